@@ -35,6 +35,7 @@ internal static class SmrTool
             MembersCommands.Define(verbs),
             GroupCommands.Transfer(verbs),
             GroupCommands.Snapshot(verbs),
+            ScrubCommand.Define(verbs),
             DivergedCommands.Define(verbs),
             RegionCommands.Define(verbs),
             DataCommands.Aggregate(verbs),

@@ -164,6 +164,9 @@ public readonly struct Input
     /// </summary>
     public static Input CommitRecordWanted() => new(InputKind.CommitRecordWanted);
 
+    /// <summary>Asks for a record or a snapshot that replaces the stored records. The host repeats it until they are deleted.</summary>
+    public static Input RewriteWanted() => new(InputKind.RewriteWanted);
+
     /// <summary>
     /// Another replica of the group has committed the entries up to this one, and has this lineage. The replica halts if they contradict
     /// its own committed entries. A former member needs this, because no leader sends it anything.

@@ -95,4 +95,7 @@ public enum InputKind : byte
 
     /// <summary>Another replica has reported its committed entries.</summary>
     HistoryReported,
+
+    /// <summary>The host has found a stored record corrupt.</summary>
+    RewriteWanted = 60,
 }

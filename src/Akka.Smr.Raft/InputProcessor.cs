@@ -3,6 +3,7 @@ using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Roles;
 using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.Raft.Storage;
 
 namespace Akka.Smr.Raft;
 
@@ -158,6 +159,9 @@ internal sealed class InputProcessor(RaftState state, ActiveRole role, Invariant
                 break;
             case InputKind.VersionUsed:
                 state.OnVersionUsed((int)input.Number);
+                break;
+            case InputKind.RewriteWanted:
+                JournalRewrite.Start(state);
                 break;
             case InputKind.CommitRecordWanted:
                 state.Storage.RequestCommitRecord(state.Log, state.Copied);

@@ -1,3 +1,4 @@
+using Akka.Smr.Storage.Disks;
 using Akka.Smr.Storage.Tables;
 using Akka.Smr.TestKit.Loop;
 using Akka.Smr.TestKit.Storage;
@@ -66,6 +67,9 @@ public sealed class SimulatedDisk
 
     /// <summary>The table files. Each of their transactions is one event of the loop, and is durable at once.</summary>
     internal MemoryTableStorage Tables { get; }
+
+    /// <summary>The space that the node measures; null if it is unknown. It does not affect writes.</summary>
+    internal DiskSpace? Space { get; set; }
 
     internal int PowerCycles { get; private set; }
 

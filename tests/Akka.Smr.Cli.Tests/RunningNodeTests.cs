@@ -46,6 +46,17 @@ public sealed class RunningNodeTests(ThreeNodes nodes) : IClassFixture<ThreeNode
     }
 
     [Fact]
+    public async Task Scrub_checks_the_replicas_of_a_group_or_of_a_region()
+    {
+        var group = await Polling.Until("n2 is scrubbed", () => _smr.Run("scrub accounts --on n2"), static run => run.Code == 0);
+        Assert.Matches(@"^accounts +n2 +[\d.,]+ \w+ +intact", Assert.Single(group.Lines[1..]));
+
+        var region = await Polling.Until("the region is scrubbed", () => _smr.Run("scrub orders"), static run => run.Code == 0);
+        region.Expect(ExitCode.Success, "orders.0");
+        (await _smr.Run("scrub accounts --on n9")).Expect(ExitCode.Refused, "No member is called n9");
+    }
+
+    [Fact]
     public async Task Token_comes_from_the_variable_a_file_or_the_command_line()
     {
         var (anonymous, file) = (_smr with { Token = null }, Path.Combine(_cluster.Folder, "token"));

@@ -61,6 +61,39 @@ groups:
           summary: "{{ $value }} replica(s) on {{ $labels.smr_node }} have a problem of the kind {{ $labels.smr_reason }}."
           description: A snapshot has failed, content is lost in serialization, or a timer or effect cannot run. smr status has the details.
 
+      - alert: SmrDiskFillingUp
+        expr: >-
+          count by (smr_node) (smr_disk_free_bytes / smr_disk_size_bytes < 0.1
+          or (smr_disk_free_bytes / smr_disk_size_bytes < 0.4 and predict_linear(smr_disk_free_bytes[6h], 86400) < 0))
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "The disk of {{ $labels.smr_node }} is over 90 % full, or will be full within a day."
+          description: Enlarge the volume, or limit the retention of events.
+
+      - alert: SmrStorageNeedsOperator
+        expr: count by (smr_node, smr_reason) (smr_storage_problem{smr_reason=~"disk_low|disk_full|corrupt"})
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $value }} replica(s) on {{ $labels.smr_node }} report {{ $labels.smr_reason }}."
+          description: See the runbook "A disk is full, slow or corrupt".
+
+      - alert: SmrStorageDegraded
+        expr: count by (smr_node, smr_reason) (smr_storage_problem{smr_reason!~"disk_low|disk_full|corrupt"})
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} replica(s) on {{ $labels.smr_node }} report {{ $labels.smr_reason }}."
+          description: A disk is slow or failing, a repair takes long, or no scrub completes. See smr status and smr scrub.
+
+      - alert: SmrCorruptionFound
+        expr: count by (smr_node) (smr_storage_corruptions > 0 unless smr_storage_corruptions == smr_storage_corruptions offset 1h)
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} replica(s) on {{ $labels.smr_node }} have found corrupt data in the last hour."
+          description: smr status shows whether it is repaired. Check the disk.
+
       - alert: SmrFrequentElections
         expr: count by (name) (smr_group:name and on (smr_group) (max by (smr_group) (increase(smr_leader_changes_total[15m])) > 8))
         labels: { severity: warning }

@@ -140,12 +140,16 @@ internal sealed record ShardView(
 internal sealed record ShardMemberView(
     string Name, bool Answers, bool Healthy, string? Role, long? Applied, string? Fault, long? MissingEvents)
 {
+    /// <summary>See <see cref="GroupStatus.Storage"/>.</summary>
+    public StorageView? Storage { get; init; }
+
     public static ShardMemberView Of(string name, GroupStatus? status, GroupVerdict verdict) => new(
         name, status is not null, status?.IsHealthy == true, status?.Role, status?.AppliedIndex, status?.Fault,
         status is { IsCountingEvents: false } ? status.MissingEvents : null)
     {
         HandlerChangeWarning = status?.HandlerChangeWarning,
         Origin = OriginView.Of(status),
+        Storage = StorageView.Of(status?.Storage),
         FaultKind = ReplicaView.FaultKindOf(status),
         Warning = status is null ? null : ProblemView.WarningOf(status, verdict),
     };

@@ -91,6 +91,8 @@ internal static class GroupHealth
                 printer.Line($"{member.Text("name")}: {detail}");
         }
 
+        ScrubCommand.PrintCounts(printer, view.Items("members").Select(static one => (one.Text("name"), one["said"]?["storage"])));
+
         T[] Zone<T>(T cell) => hasZones ? [cell] : [];
     }
 

@@ -89,7 +89,8 @@ internal static class StatusCommand
                 .Where(static replica => replica.Text("fault_kind") is not null)
                 .Select(static replica => $"{replica.Text("name")}: {replica.Text("fault_kind")}"))
             .Concat(shards.SelectMany(static shard => shard.Items("problems"))
-                .Where(static problem => problem.Text("kind") is "cut_off" or "catching_up" or "replaying" or "broken_link")
+                .Where(static problem =>
+                    problem.Text("kind") is "cut_off" or "catching_up" or "replaying" or "broken_link" or "repairing" or "storage")
                 .Select(static problem => $"{problem.Text("member")}: {problem.Text("state")}")).Distinct()
             .Concat(unhealthy.CountBy(static health => health).Select(static count => $"{count.Value} of its groups {count.Key}"))
             .Concat(CurrentPlanOf(report.View).Is("recovering") ? ["a recovery has not finished"] : [])
@@ -148,6 +149,8 @@ internal static class StatusCommand
                 shard["load"].Number("commands"),
             }));
         PrintDetails(printer, view.Items("shards"));
+        var replicas = view.Items("shards").SelectMany(static shard => shard.Items("members"));
+        ScrubCommand.PrintCounts(printer, replicas.Select(static replica => (replica.Text("name"), replica["storage"])));
     }
 
     /// <summary>Prints each distinct fault or warning once. A moving replica is not a member for a while, which is no fault.</summary>

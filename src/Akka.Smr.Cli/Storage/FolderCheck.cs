@@ -4,6 +4,7 @@ using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Storage.Journal;
+using Akka.Smr.Storage.Scrubbing;
 using Akka.Smr.Storage.Snapshots;
 
 namespace Akka.Smr.Cli.Storage;
@@ -58,7 +59,7 @@ internal sealed class FolderCheck(DataFolder folder)
         switch (StorageEnvelope.Read(stored.Payload.Bytes))
         {
             case SnapshotPiece piece:
-                _pieces[(stored.Id, stored.SequenceNr)] = new PieceSummary(piece.Bytes.Length, SnapshotDigest.Of(piece.Bytes.Span));
+                _pieces[(stored.Id, stored.SequenceNr)] = StoredChecks.SummaryOf(piece);
                 break;
             case SnapshotManifest manifest when stored.SequenceNr > _manifests.GetValueOrDefault(stored.Id).Number:
                 _manifests[stored.Id] = (stored.SequenceNr, manifest);
@@ -79,8 +80,7 @@ internal sealed class FolderCheck(DataFolder folder)
             return;
         _records += log.Records;
         _entries += log.State?.Entries.Count ?? 0;
-        if (log.State?.Entries.FirstOrDefault(static entry => !entry.IsSound) is { } unsound)
-            throw new InvalidDataException($"The hash of entry {unsound.Index} does not match its content.");
+        StoredChecks.CheckEntries(log.State?.Entries ?? []);
 
         var markId = JournalIds.Mark(replica.Settings, replica.Self.Storage);
         if (!_ownMarks.TryGetValue(markId, out var mark) && log.LastRecord > 0)

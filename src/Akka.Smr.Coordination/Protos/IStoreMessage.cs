@@ -1,3 +1,4 @@
+using Akka.Smr.StateMachines;
 using Google.Protobuf;
 
 namespace Akka.Smr.Coordination.Protos;
@@ -13,7 +14,7 @@ internal partial class PutRequest : IStoreMessage;
 
 internal partial class PutResponse : IStoreMessage;
 
-internal partial class DeleteRangeRequest : IStoreMessage;
+internal partial class DeleteRangeRequest : IStoreMessage, IReserveUser;
 
 internal partial class DeleteRangeResponse : IStoreMessage;
 
@@ -21,15 +22,15 @@ internal partial class TxnRequest : IStoreMessage;
 
 internal partial class TxnResponse : IStoreMessage;
 
-internal partial class CompactionRequest : IStoreMessage;
+internal partial class CompactionRequest : IStoreMessage, IReserveUser;
 
 internal partial class CompactionResponse : IStoreMessage;
 
 internal partial class OpenSession : IStoreMessage;
 
-internal partial class KeepAlive : IStoreMessage;
+internal partial class KeepAlive : IStoreMessage, IReserveUser;
 
-internal partial class CloseSession : IStoreMessage;
+internal partial class CloseSession : IStoreMessage, IReserveUser;
 
 internal partial class GetSessions : IStoreMessage;
 
@@ -49,15 +50,15 @@ internal partial class Changes : IStoreMessage;
 
 internal partial class TakeCache : IStoreMessage;
 
-internal partial class RecallCache : IStoreMessage;
+internal partial class RecallCache : IStoreMessage, IReserveUser;
 
-internal partial class ReturnCache : IStoreMessage;
+internal partial class ReturnCache : IStoreMessage, IReserveUser;
 
 internal partial class GetCacheHolders : IStoreMessage;
 
 internal partial class CacheHolders : IStoreMessage;
 
-internal partial class LimitHistory : IStoreMessage;
+internal partial class LimitHistory : IStoreMessage, IReserveUser;
 
 internal partial class GetStoreStatus : IStoreMessage;
 

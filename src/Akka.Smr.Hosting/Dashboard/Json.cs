@@ -82,6 +82,7 @@ internal static class Json
 [JsonSerializable(typeof(OperatorDone))]
 [JsonSerializable(typeof(TokenView))]
 [JsonSerializable(typeof(StatusView))]
+[JsonSerializable(typeof(StorageView))]
 [JsonSerializable(typeof(DigestView))]
 [JsonSerializable(typeof(LogView))]
 [JsonSerializable(typeof(GroupsView))]

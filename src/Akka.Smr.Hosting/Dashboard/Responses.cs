@@ -47,6 +47,9 @@ internal sealed record StatusView(
     /// <summary>The origin of the group; null if the replica does not know it.</summary>
     public OriginView? Origin { get; init; }
 
+    /// <summary>See <see cref="GroupStatus.Storage"/>.</summary>
+    public StorageView? Storage { get; init; }
+
     public static StatusView Of(GroupStatus status) => new(
         status.Node,
         status.Role,
@@ -71,6 +74,7 @@ internal sealed record StatusView(
     {
         Zone = ReplicaView.NullIfEmpty(status.Zone),
         Origin = OriginView.Of(status),
+        Storage = StorageView.Of(status.Storage),
     };
 }
 
@@ -212,6 +216,9 @@ internal sealed record ReplicaView(
     /// <summary>See <see cref="GroupStatus.FormatWarning"/>.</summary>
     public string? FormatWarning { get; init; }
 
+    /// <summary>See <see cref="GroupStatus.Storage"/>.</summary>
+    public StorageView? Storage { get; init; }
+
     public static ReplicaView Of(GroupStatus status, GroupVerdict verdict) => new(
         status.Role,
         status.Term,
@@ -235,6 +242,7 @@ internal sealed record ReplicaView(
         Replicates = status.Replicates(),
         Suspended = status.IsScheduledWorkSuspended,
         Origin = OriginView.Of(status),
+        Storage = StorageView.Of(status.Storage),
         Zone = NullIfEmpty(status.Zone),
         LeaderZone = NullIfEmpty(status.LeaderZone),
         LeaderZoneWarning = status.LeaderZoneWarning,

@@ -1,4 +1,5 @@
 using System.Text;
+using Akka.Smr.Model.Health;
 using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
@@ -109,6 +110,7 @@ internal static class RetryDecision
                     request, SmrRejection.TooManySessions, "The group has no room for another session; see sessions.max-sessions.", batch);
                 return NextStep.Finish;
             case ReplyKind.Invalid when Text(reply).StartsWith(FeedArchive.BacklogRejection, StringComparison.Ordinal):
+            case ReplyKind.Invalid when Text(reply).StartsWith(ReplicaConditions.FullDiskRejection, StringComparison.Ordinal):
                 result = RejectUnlessInDoubt(request, SmrRejection.Overloaded, Text(reply), batch);
                 return NextStep.Finish;
             case ReplyKind.Invalid when Text(reply) == KeyText.WasKey:

@@ -61,6 +61,15 @@ public sealed record GroupSettings
     /// <summary>Repairs corrupt storage without an operator. If false, a replica with a corrupt journal or snapshot stops.</summary>
     public bool Repair { get; init; } = true;
 
+    /// <summary>The time between two scrubs, each of which reads and checks all of a replica's stored data. Zero disables them.</summary>
+    public TimeSpan ScrubInterval { get; init; } = TimeSpan.FromHours(24);
+
+    /// <summary>The bytes per second that all scrubs of a node read together.</summary>
+    public long ScrubRate { get; init; } = 8 << 20;
+
+    /// <summary>The free bytes that commands may not use. Zero selects the snapshot's size plus at most 128 MiB.</summary>
+    public long DiskReserve { get; init; }
+
     /// <summary>Allows an in-memory journal.</summary>
     public bool AllowVolatileJournal { get; init; }
 

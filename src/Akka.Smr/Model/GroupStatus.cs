@@ -194,6 +194,9 @@ public sealed record GroupStatus
 
     /// <summary>The reason why a restore setting on this node has no effect on the group or its region; null if there is none.</summary>
     public string? RestoreWarning { get; init; }
+
+    /// <summary>The condition of its stored data and its disk; null for a version before 1.2.0.</summary>
+    public SmrStorageStatus? Storage { get; init; }
 }
 
 /// <summary>A member in a group's current configuration.</summary>

@@ -113,6 +113,9 @@ internal sealed class GroupMetrics(string group, string node, string? owner = nu
         set => Volatile.Write(ref field, value);
     } = static () => [];
 
+    /// <summary>Reads the values of the replica's storage; null for a proxy. It is called on a listener's thread.</summary>
+    public Func<StorageMetrics>? Storage { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>The lag of a standby replica; null for a member.</summary>
     public StandbyLag? Standby
     {

@@ -72,6 +72,7 @@ internal static class SmrMetrics
         Gauge(Proxies, "smr.proxy.pending", "{request}", "Requests that wait in the proxy.", static group => group.Pending);
         BackupMetrics.CreateGauges(Meter);
         CollectionMetrics.Create(Meter, Replicas);
+        StorageMetrics.Define(Replicas);
     }
 
     public static Counter<long> Requests { get; } = Meter.CreateCounter<long>(
@@ -121,6 +122,8 @@ internal static class SmrMetrics
 
     public static Counter<long> SnapshotInstalls { get; } = Meter.CreateCounter<long>(
         "smr.snapshot.installs", "{snapshot}", "Snapshots that this replica received from the leader.");
+
+    public static Counter<long> ScrubBytes { get; } = Meter.CreateCounter<long>("smr.scrub.bytes", "By", "Bytes that scrubs have read.");
 
     public static Counter<long> Dropped { get; } = Meter.CreateCounter<long>(
         "smr.dropped", "{message}", "Messages dropped as invalid or misaddressed, by reason.");

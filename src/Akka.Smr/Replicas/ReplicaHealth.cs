@@ -9,6 +9,8 @@ internal sealed class ReplicaHealth(ReplicaContext host)
 {
     private readonly PartialTransactionReports _losses = PartialTransactionReports.Of(host.Context.System);
 
+    public StorageHealth Storage { get; } = new(host);
+
     public ReplicaFault Fault { get; private set; }
 
     /// <summary>A description of the fault; null if there is none.</summary>

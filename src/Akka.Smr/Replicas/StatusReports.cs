@@ -81,6 +81,7 @@ internal static class StatusReports
             SerializationLoss = health.SerializationLoss,
             Culture = health.Culture,
             MissingEvents = health.MissingEvents,
+            Storage = health.Storage.Describe(),
         });
 
     private static GroupOriginKind OriginOf(GroupId group) => GroupEpochs.IsRecovered(group.Epoch) ? GroupOriginKind.Recovery

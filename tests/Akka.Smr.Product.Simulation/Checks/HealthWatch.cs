@@ -14,6 +14,9 @@ internal sealed record SurveyedGroup(Part Part, string Name, GroupObservation Se
 /// <summary>Does what <c>smr status --wait</c> does, and so checks that everything serves again in bounded time.</summary>
 internal sealed class HealthWatch(ProductRun run)
 {
+    private readonly bool _hasIntactDisks =
+        !run.Plan.Actions.Any(static action => action.Name.Split('-').Any(word => word is "corrupt" or "torn" or "old" or "wipe"));
+
     /// <summary>Asks the members of all groups and shards through one node.</summary>
     public async Task<SurveyedGroup[]> Survey(Host host) =>
         [.. (await Task.WhenAll(run.Parts.Select(part => Survey(host, part))).ConfigureAwait(false)).SelectMany(static groups => groups)];
@@ -110,6 +113,9 @@ internal sealed class HealthWatch(ProductRun run)
     /// <summary>A warning is no problem here, because it can outlast its cause, such as a copy that has been stopped.</summary>
     private string? ProblemOf(SurveyedGroup group)
     {
+        if (_hasIntactDisks && group.Seen.Statuses.FirstOrDefault(static status => status.Storage?.Corruptions > 0) is { } alarmed)
+            run.Fail("false corruption", $"{group.Name} on {alarmed.Node} has reported corruption on an intact disk.");
+
         var problems = group.Verdict.Problems.Where(static problem => problem.Kind != ProblemKind.Warning).ToList();
         if (problems.Count > 0 || group.Verdict.Level == HealthLevel.Unavailable || group.Seen.Leader is not { } leader)
             return $"{group.Name}: {group.Verdict.Summary} {string.Join(' ', problems.Select(one => one.Detail))} {group.Seen.Placement}";

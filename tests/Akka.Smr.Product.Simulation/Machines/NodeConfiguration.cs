@@ -42,6 +42,7 @@ internal static class NodeConfiguration
               journal-plugin-id = "akka.persistence.journal.simulated"
               snapshot-plugin-id = "akka.persistence.snapshot-store.simulated"
               snapshot-chunk-bytes = {{random.Pick([4, 64])}} KiB
+              scrub-interval = {{run.Choose("scrub-interval", "4 s", "24 h", "24 h")}}
               raft.snapshot-after-entries = {{random.Pick([15, 40, 40, 1000])}}
               raft.trailing-entries = {{random.Pick([0, 8, 100])}}
               raft.max-append-entries = {{random.Pick([4, 256])}}

@@ -81,6 +81,8 @@ internal static class ActionCatalog
         new("depose-leader", ActionClass.Runbook, LongOutages.DeposeLeader, 2) { MinServers = 3 },
         new("fall-behind", ActionClass.Runbook, LongOutages.FallBehind, 2),
         new("idle", ActionClass.Runbook, Reshaping.Idle),
+        new("scrub-corrupt-row", ActionClass.Runbook, RunningDisks.CorruptAndScrub),
+        new("out-of-space", ActionClass.Runbook, RunningDisks.RunOutOfSpace),
         new("switch-over", ActionClass.Runbook, SiteRunbooks.SwitchOver, 6) { Fits = TwoSites },
         new("promote", ActionClass.Runbook, SiteRunbooks.LosePrimary, 8) { Fits = TwoSites },
         new("wipe-primary", ActionClass.Runbook, SiteRunbooks.WipePrimary, 2) { Fits = TwoSites },

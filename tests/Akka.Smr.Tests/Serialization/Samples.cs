@@ -209,6 +209,17 @@ internal static class Samples
         new GroupIdResponse("", default, ""),
         GetStatus.Instance,
         GetStatus.WithLinks,
+        new GetStatus { Scrub = 3, SkipsFolder = true },
+        new StatusReport(new GroupStatus
+        {
+            Group = "", Node = "", Role = "", Members = [],
+            Storage = new SmrStorageStatus
+            {
+                Repair = "a", Corruption = "b", Corruptions = 2, Repairs = 1, Disk = SmrDiskCondition.Full, DiskWarning = "c",
+                WriteTime = TimeSpan.FromMilliseconds(3), Impairment = 3,
+                Scrub = new SmrScrubStatus { Number = 3, IsRunning = true, Percent = 40, Bytes = 9, Findings = ["d"], Failure = "e" },
+            },
+        }),
         GetDigest.Instance,
         DemandSnapshot.Instance,
         new DemandSnapshot { PurgeUpTo = new LogIndex(7) },

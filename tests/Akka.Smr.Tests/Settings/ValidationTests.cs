@@ -84,6 +84,8 @@ public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
         { "snapshot-retry-interval", "0 s", "10 ms" },
         { "snapshot-after-records", "99", "100" },
         { "past-entries", "-1", "0" },
+        { "scrub-interval", "999 ms", "off" },
+        { "scrub-rate", "63 KiB", "64 KiB" },
         { "replay-records", "0", "1" },
         { "replay-records", "10001", "10000" },
         { "trim-records", "1001", "1000" },

@@ -45,8 +45,10 @@ internal abstract record TransactionMessage(string Id) : IEntityMessage, IVersio
 
 /// <summary>A message with steps, which the aggregates' handlers run.</summary>
 /// <param name="Participants">The steps by aggregate. The message addresses the last one.</param>
-internal abstract record StepsMessage(IReadOnlyList<Participant> Participants) : TransactionMessage(Participants[^1].Id)
+internal abstract record StepsMessage(IReadOnlyList<Participant> Participants) : TransactionMessage(Participants[^1].Id), IReserveUser
 {
+    bool IReserveUser.MayUseReserve => false;
+
     /// <summary>The transaction's id.</summary>
     public string Transaction { get; init; } = "";
 

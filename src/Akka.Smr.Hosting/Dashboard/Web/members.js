@@ -18,18 +18,24 @@ function behindOf(member, view) {
   return isLagging(member, view) || isOut(member, view) ? count(member.behind, "entry", "entries") : "up to date";
 }
 
+function storageOf({ answers, said }) {
+  const { scrub, corruptions, repairs } = (answers && said?.storage) || {};
+  return [scrub?.is_running && `scrubbing, ${scrub.percent} %`, corruptions && `${count(corruptions, "corruption")}, ${repairs} repaired`]
+    .filter(Boolean).join("; ");
+}
+
 function memberRow(first) {
   const cell = (label, ...more) => element("td", { "data-label": label }, ...more);
   const dot = element("span", { className: "dot" }), name = element("b"), here = element("span", { className: "quiet" });
   const more = () => element("span", { className: "more" });
-  const where = more(), term = more(), applied = more(), entries = more(), covered = more();
+  const where = more(), term = more(), applied = more(), entries = more(), covered = more(), storage = more();
   const role = element("span"), becomes = element("span", { className: "becomes" });
   const behind = element("span"), bar = element("i"), progress = element("span", { className: "progress" }, bar);
   const log = element("span"), snapshot = element("span"), note = element("td", { colSpan: 6 });
   const manage = element("button", { type: "button", on: { click: () => manageMember(node.member) } }, "Manage", element("span", { className: "unseen" }, ` ${first.name}`));
   const row = element("tr", {},
     element("th", { scope: "row" }, element("div", { className: "who" }, dot, element("span", {}, name, here), where)),
-    cell("Role", role, term, becomes), cell("Behind", behind, applied, progress), cell("Log", log, entries), cell("Snapshot", snapshot, covered), element("td", {}, manage));
+    cell("Role", role, term, becomes), cell("Behind", behind, applied, progress), cell("Log", log, entries), cell("Snapshot", snapshot, covered, storage), element("td", {}, manage));
   const notes = element("tr", { className: "note" }, note);
   const node = element("tbody", {}, row, notes);
 
@@ -59,6 +65,7 @@ function memberRow(first) {
       setText(applied, said ? `at ${whole.format(said.applied)}` : "");
       setText(entries, said ? count(said.log_entries, "entry", "entries") : "");
       setText(covered, said?.snapshot_index ? `up to ${whole.format(said.snapshot_index)}` : "");
+      setText(storage, storageOf(member));
       const fetching = said?.missing_events && `Still fetching ${said.missing_events} events from the other members.`;
       const wrong = [!member.answers ? null : said.fault, said?.snapshot_fault && `The snapshot failed: ${said.snapshot_fault}`, fetching,
         said?.suspended && "Timers and effects are suspended after a restore or recovery.", said?.format_warning,

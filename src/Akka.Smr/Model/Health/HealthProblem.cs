@@ -34,4 +34,6 @@ internal enum ProblemKind
     NoLeader,
     TooFewReplicas,
     BrokenLink,
+    Repairing,
+    Storage,
 }

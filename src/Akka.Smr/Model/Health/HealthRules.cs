@@ -59,6 +59,8 @@ internal static class HealthRules
             return Unavailable(seen, rules, [.. problems, NoLeader]);
         if (seen.Leader?.AppliesEntries() == false || members.Margin(rules.Stores) < 0)
             return Unavailable(seen, rules, problems);
+        if (seen.Leader?.Storage?.Disk == SmrDiskCondition.Full || members.Margin(one => rules.Stores(one) && rules.HasSpace(one)) < 0)
+            return new GroupVerdict(HealthLevel.Unavailable, -1, leader, CannotWrite, $"{TextOf(problems)} Reads still work.", problems);
 
         if (seen.Placement is { } placement && problems.Count == 0
             && members.Count(member => member.Votes() && rules.IsComplete(member)) < placement.TargetSize)

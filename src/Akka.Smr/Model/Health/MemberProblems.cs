@@ -36,7 +36,7 @@ internal sealed class MemberProblems
 
     /// <summary>Returns the problem of a replica at a site that is not the primary; null if it has none.</summary>
     public static HealthProblem? OfCopy(GroupMember member, GroupObservation seen) =>
-        seen.StatusOf(member) is { } status ? OfReplica(status) ?? InService(status) : Silent(member);
+        seen.StatusOf(member) is { } status ? OfReplica(status) ?? OfRepair(status) ?? InService(status) : Silent(member);
 
     /// <summary>Lists the most urgent problem of each member, by name.</summary>
     public IEnumerable<HealthProblem> List() => Members.UnionBy(_seen.Placement is null ? [] : _seen.Members, static member => member.Name)
@@ -48,15 +48,25 @@ internal sealed class MemberProblems
         _seen.StatusOf(member) is { } status && status.Replicates() && OfReplication(member, status) is null;
 
     /// <summary>Returns true if the member also counts after the leader has failed.</summary>
-    public bool IsReliable(GroupMember member) => Works(member) && OfLinks(member) is null;
+    public bool IsReliable(GroupMember member) =>
+        Works(member) && HasSpace(member) && _seen.StatusOf(member)?.Storage?.Repair is null && OfLinks(member) is null;
+
+    /// <summary>Returns false if the leader rejects commands that need this member.</summary>
+    public bool HasSpace(GroupMember member) => _seen.StatusOf(member)?.Storage?.Disk != SmrDiskCondition.Full;
 
     /// <summary>Returns true if the member works and has all events.</summary>
     public bool IsComplete(GroupMember member) => Works(member) && _seen.StatusOf(member) is { MissingEvents: 0 };
 
     private static HealthProblem Silent(GroupMember member) => new(member.Name, ProblemKind.Silent, "does not answer");
 
+    private static HealthProblem? OfRepair(GroupStatus status) =>
+        status.Storage?.Repair is { } repair ? new(status.Node, ProblemKind.Repairing, "is repairing its storage", repair) : null;
+
     private static HealthProblem? InService(GroupStatus status) =>
         status.MissingEvents > 0 ? new(status.Node, ProblemKind.FetchingEvents, $"is fetching {status.MissingEvents} events")
+        : status.Storage?.Corruption is { } corruption ? new(status.Node, ProblemKind.Storage, "has corrupt data", corruption)
+        : status.Storage is { DiskWarning: { } text, Disk: var disk }
+            ? new(status.Node, ProblemKind.Storage, ReplicaConditions.StateOf(disk), text)
         : status.Warning() is { } warning ? new(status.Node, ProblemKind.Warning, "has a warning", warning)
         : null;
 
@@ -67,8 +77,8 @@ internal sealed class MemberProblems
         : null;
 
     private HealthProblem? Of(GroupMember member) => _seen.StatusOf(member) is { } status
-        ? OfReplica(status) ?? OfReplication(member, status) ?? OfStateMachine(status) ?? OfLinks(member) ?? OfChange(member)
-            ?? InService(status) ?? OfCulture(member, status)
+        ? OfReplica(status) ?? OfRepair(status) ?? OfReplication(member, status) ?? OfStateMachine(status) ?? OfLinks(member)
+            ?? OfChange(member) ?? InService(status) ?? OfCulture(member, status)
         : Silent(member);
 
     private bool Works(GroupMember member) => Stores(member) && _seen.StatusOf(member) is { } status
@@ -135,5 +145,6 @@ internal sealed class MemberProblems
     /// <summary>A replica that moves is absent or incomplete for a while. The shard's size shows whether the others suffice.</summary>
     private bool IsPartOfMove(HealthProblem problem) =>
         _seen.Placement is { } placement && (problem.Member == placement.Joining || problem.Member == placement.Leaving)
-        && problem is { Kind: not (ProblemKind.Fault or ProblemKind.Warning) } or { State: nameof(ReplicaFault.NotAMember) };
+        && problem is { Kind: not (ProblemKind.Fault or ProblemKind.Warning or ProblemKind.Storage) }
+            or { State: nameof(ReplicaFault.NotAMember) };
 }

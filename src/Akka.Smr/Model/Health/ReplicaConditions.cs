@@ -6,6 +6,19 @@ internal static class ReplicaConditions
     /// <summary>Ends the fault of a handler that is stuck in a historical query. Version 1.1.0 sends it too, so never change it.</summary>
     public const string HistoricalQueryRemedy = "It runs for a historical query, and delays only other such queries. Fix the handler.";
 
+    /// <summary>Starts the rejection of a command for lack of space. Proxies recognize it, so never change it.</summary>
+    public const string FullDiskRejection = "The group rejects commands, because a disk is full.";
+
+    /// <summary>Returns the words that follow the name of a member with such a disk.</summary>
+    public static string StateOf(SmrDiskCondition disk) => disk switch
+    {
+        SmrDiskCondition.Slow => "has a slow disk",
+        SmrDiskCondition.Failing => "has a failing disk",
+        SmrDiskCondition.Low => "is low on disk space",
+        SmrDiskCondition.Full => "has a full disk",
+        _ => "has a healthy disk",
+    };
+
     /// <summary>Returns true if the live state machine works. A historical query runs on a copy, which may be stuck meanwhile.</summary>
     public static bool AppliesEntries(this GroupStatus status) => status.IsHealthy
         || (status is { FaultKind: ReplicaFault.HandlerStuck, Fault: { } fault }
@@ -14,6 +27,7 @@ internal static class ReplicaConditions
     /// <summary>Returns the most urgent problem that leaves the replica in service but needs an operator; null if there is none.</summary>
     public static string? Warning(this GroupStatus status) =>
         status.PartialTransactions ?? (status.SnapshotFault is { } reason ? $"The snapshot failed: {reason}" : null)
+        ?? status.Storage?.Repair ?? status.Storage?.Corruption ?? status.Storage?.DiskWarning
         ?? status.CopyWarning ?? status.UpgradeWarning ?? status.ScheduledWorkFault ?? status.SerializationLoss ?? status.RestoreWarning;
 
     /// <summary>Returns true if the replica counts towards a commit. A follower does so even if its state machine has stopped.</summary>

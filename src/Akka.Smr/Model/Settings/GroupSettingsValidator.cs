@@ -218,6 +218,10 @@ internal static class GroupSettingsValidator
         errors.Between("snapshot-retry-interval", settings.SnapshotRetryInterval, Tick, Minute);
         errors.Between("snapshot-after-records", settings.SnapshotAfterRecords, 100, 100_000_000);
         errors.Between("past-entries", settings.PastEntries, 0, 1_000_000_000);
+        if (settings.ScrubInterval != TimeSpan.Zero)
+            errors.Between("scrub-interval", settings.ScrubInterval, TimeSpan.FromSeconds(1), TimeSpan.FromDays(366));
+        errors.Between("scrub-rate", settings.ScrubRate, 64 << 10, 1L << 40);
+        errors.Between("disk-reserve", settings.DiskReserve, 0, 1L << 60);
         errors.Between("replay-records", settings.ReplayRecords, 1, 10_000);
         errors.Between("trim-records", settings.TrimRecords, 1, 1000);
         errors.Between("journal-stall-timeout", settings.JournalStallTimeout, Tick, Minute);

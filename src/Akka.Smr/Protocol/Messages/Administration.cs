@@ -14,6 +14,12 @@ internal sealed record GetStatus : ISmrMessage
 
     /// <summary>True if a follower is to probe the other followers, and to report those that it cannot reach.</summary>
     public bool ChecksLinks { get; init; }
+
+    /// <summary>Starts a scrub with this number, unless the last one has reached it. So a retry starts no second scrub.</summary>
+    public long Scrub { get; init; }
+
+    /// <summary>True if that scrub omits the files of the embedded folder, which the scrub of another group has checked.</summary>
+    public bool SkipsFolder { get; init; }
 }
 
 /// <summary>Asks a replica for its <see cref="DigestAnswer"/> at its applied index.</summary>

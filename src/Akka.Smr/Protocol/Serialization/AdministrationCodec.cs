@@ -8,10 +8,15 @@ namespace Akka.Smr.Protocol.Serialization;
 /// <summary>Serializes administrative requests and their replies.</summary>
 internal static class AdministrationCodec
 {
-    public static byte[] Write(GetStatus request) => new Proto.StatusRequest { ChecksLinks = request.ChecksLinks }.ToByteArray();
+    public static byte[] Write(GetStatus request) =>
+        new Proto.StatusRequest { ChecksLinks = request.ChecksLinks, Scrub = request.Scrub, SkipsFolder = request.SkipsFolder }
+            .ToByteArray();
 
-    public static GetStatus ReadGetStatus(ReadOnlyMemory<byte> bytes) =>
-        Proto.StatusRequest.Parser.Read(bytes).ChecksLinks ? GetStatus.WithLinks : GetStatus.Instance;
+    public static GetStatus ReadGetStatus(ReadOnlyMemory<byte> bytes)
+    {
+        var message = Proto.StatusRequest.Parser.Read(bytes);
+        return new GetStatus { ChecksLinks = message.ChecksLinks, Scrub = message.Scrub, SkipsFolder = message.SkipsFolder };
+    }
 
     public static byte[] Write(StatusReport report)
     {
@@ -55,6 +60,7 @@ internal static class AdministrationCodec
             IsCountingEvents = status.IsCountingEvents,
             IsAsleep = status.IsAsleep,
             ReplicatesDecisions = status.ReplicatesDecisions,
+            Storage = StorageStatusCodec.Write(status.Storage),
         };
         if (status.Leader is { } leader)
             message.Leader = leader;
@@ -120,6 +126,7 @@ internal static class AdministrationCodec
             IsCountingEvents = message.IsCountingEvents,
             IsAsleep = message.IsAsleep,
             ReplicatesDecisions = message.ReplicatesDecisions,
+            Storage = StorageStatusCodec.Read(message.Storage),
             HandlerChangeWarning = message.HasHandlerChangeWarning ? message.HandlerChangeWarning : null,
             ScheduledWorkFault = message.HasScheduledWorkFault ? message.ScheduledWorkFault : null,
             UpgradeWarning = message.HasUpgradeWarning ? message.UpgradeWarning : null,

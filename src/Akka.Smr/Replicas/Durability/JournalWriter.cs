@@ -21,6 +21,10 @@ internal sealed class JournalWriter(
     private SnapshotMeta? _snapshot;
     private long _bytes;
     private TimeSpan _startedAt;
+    private bool _isRewriting;
+
+    /// <summary>Raised with the duration of each write, after the core has learned of it.</summary>
+    public event Action<TimeSpan>? Written;
 
     public static long SizeOf(ReadOnlySpan<Entry> entries)
     {
@@ -52,7 +56,8 @@ internal sealed class JournalWriter(
         _bytes = SizeOf(record.Entries.Span);
         _startedAt = _host.PreciseClock;
         _stallDetector.Started(record.Number, _host.Clock);
-        recorder.Write(new WriteRecord(incarnation.Core.Group, record) { MayBeClone = _host.MayBeClone });
+        var isWhole = _isRewriting && record.Snapshot is { } snapshot && record.TruncateFrom == snapshot.Id.Index.Next;
+        recorder.Write(new WriteRecord(incarnation.Core.Group, record) { MayBeClone = _host.MayBeClone, ReplacesEarlier = isWhole });
         ScheduleStallCheck();
     }
 
@@ -61,7 +66,8 @@ internal sealed class JournalWriter(
         if (number != _stallDetector.InFlight)
             return;
         recorder.OnWritten();
-        _host.Metrics.RecordWritten(_bytes, _host.PreciseClock - _startedAt);
+        var duration = _host.PreciseClock - _startedAt;
+        _host.Metrics.RecordWritten(_bytes, duration);
         if (_stallDetector.Finished())
         {
             _host.Health.Recover();
@@ -76,6 +82,16 @@ internal sealed class JournalWriter(
 
         ownerCheck.RegisterOnce();
         incarnation.Step(Input.Persisted(number));
+        if (!incarnation.HasEnded)
+            Written?.Invoke(duration);
+    }
+
+    /// <inheritdoc cref="Input.RewriteWanted" />
+    public void Rewrite()
+    {
+        _isRewriting = true;
+        incarnation.Step(Input.RewriteWanted());
+        _isRewriting = false;
     }
 
     /// <summary>Ensures that the journal soon marks the applied entries as committed, so that a restarted replica keeps them.</summary>
@@ -116,6 +132,7 @@ internal sealed class JournalWriter(
     private void OnJournalFailed(string detail)
     {
         Failure = detail;
+        _host.Health.Storage.Disk.OnWriteFailed();
         if (_stallDetector.InFlight != 0)
             incarnation.Step(Input.StorageFailed(_stallDetector.InFlight));
         incarnation.End(ReplicaFault.DiskFault, detail);

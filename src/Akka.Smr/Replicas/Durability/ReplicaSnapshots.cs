@@ -50,6 +50,9 @@ internal sealed class ReplicaSnapshots(
     /// <summary>True if a request for a snapshot has not been answered yet.</summary>
     public bool HasRequesters => _requesters.Count > 0;
 
+    /// <summary>True from the start of a local snapshot until the journal refers to it.</summary>
+    public bool IsTaking => _taking != default;
+
     public override void Register(ComponentRoutes routes)
     {
         routes.On<DemandSnapshot>(_ => OnSnapshotRequested(), when: static request => request.PurgeUpTo is null);

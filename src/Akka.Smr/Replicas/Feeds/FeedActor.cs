@@ -9,6 +9,7 @@ using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Cleanup;
 using Akka.Smr.Storage.Feeds;
+using Akka.Smr.Storage.Scrubbing;
 using Akka.Smr.Storage.Snapshots;
 using Akka.Smr.Storage.Tables;
 
@@ -39,6 +40,7 @@ internal sealed class FeedActor : TimerActor
     private readonly SnapshotStoreClient _store;
     private readonly ChunkStore _chunks;
     private readonly ChunkFetcher _fetcher;
+    private readonly ChunkCheck _check;
 
     // Chunks that were closed here and are being stored. They can be rebuilt from the log, whose size therefore bounds them.
     private readonly SortedDictionary<long, ReadOnlyMemory<byte>> _unsaved = [];
@@ -64,6 +66,7 @@ internal sealed class FeedActor : TimerActor
         _store = new SnapshotStoreClient(Context, settings);
         _chunks = new ChunkStore(_store, new SnapshotIds(settings, self.Storage).Events, OnStoreFailed);
         _fetcher = new ChunkFetcher(settings, Context, Timers, OnFetched, OnChunkUnavailable);
+        _check = new ChunkCheck(_chunks, () => _state, _unsaved.ContainsKey, FetchMissing);
     }
 
     private long FirstChunk => _state.Closed.IsEmpty ? _state.Open.Number : _state.Closed[0].Number;
@@ -105,6 +108,12 @@ internal sealed class FeedActor : TimerActor
                 break;
             case PurgeFiles purge:
                 _chunks.DeleteAgain(_state, failure => purge.Continue(failure is null ? null : $"Its trimmed events remain: {failure}"));
+                break;
+            case CorruptFilesFound:
+                _chunks.WriteListLater();
+                break;
+            case ScrubNext next:
+                _check.ReadNext(next, Sender);
                 break;
             case ReadChunk read:
                 SendChunk(read.Chunk, Sender);

@@ -131,7 +131,7 @@ internal sealed class ReplicaFeed(IReplicaIncarnation incarnation, string name, 
         Actor.Tell(update with { Origin = incarnation.Forks.OriginOf(incarnation.Core.Group) }, _host.Me);
         if (!mayBeDue)
             return;
-        requests.Admission.ArchiveBacklog = FeedArchive.Backlog(_state, _host.Settings.Feed);
+        requests.Admission.Capacity.ArchiveBacklog = FeedArchive.Backlog(_state, _host.Settings.Feed);
         Trim();
     }
 

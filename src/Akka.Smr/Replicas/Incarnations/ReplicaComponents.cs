@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Raft;
 using Akka.Smr.Replicas.Backups;
+using Akka.Smr.Replicas.Disks;
 using Akka.Smr.Replicas.Durability;
 using Akka.Smr.Replicas.Effects;
 using Akka.Smr.Replicas.Erasure;
@@ -71,6 +72,8 @@ internal sealed class ReplicaComponents
             incarnation,
             mayTransfer: () => !Requests.Decisions.IsUnresponsive,
             transfer: to => Transfers.WhenRecorded(() => incarnation.Step(Input.TransferRequested(incarnation.NextNumber(), to))));
+        var disk = new DiskGuard(incarnation, Writer, Snapshots, Requests, successors, Transfers);
+        var scrubber = new Scrubber(incarnation, recorder, new StorageRemedies(incarnation, Writer, store, Snapshots, Feed, Tables, disk));
         var cuts = new LeaderCuts(incarnation, Requests, Confirmations);
         Follower = new StandbyFollower(incarnation, () => Tables.StateAt);
         Fetches = new FetchServer(incarnation, Follower, Snapshots, store, Requests.Queries);
@@ -93,7 +96,8 @@ internal sealed class ReplicaComponents
             new LeadershipTransfers(incarnation, AdminRequests, successors, LeaderZone, Transfers, Requests.Decisions),
             new BackupHandler(incarnation, store, Snapshots, Requests.Queries, Feed, Confirmations, Tables, cuts),
             new CutHandler(incarnation, cuts),
-            new StatusResponder(incarnation, AddStatus),
+            disk, scrubber,
+            new StatusResponder(incarnation, AddStatus, scrubber),
         ];
         Routes = new ComponentRoutes(incarnation);
         foreach (var component in All)

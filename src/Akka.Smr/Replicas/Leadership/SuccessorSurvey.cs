@@ -17,6 +17,9 @@ internal sealed class SuccessorSurvey(IReplicaIncarnation incarnation) : Replica
     private readonly ReplicaContext _host = incarnation.Host;
     private readonly List<Search> _searches = [];
 
+    /// <summary>Raised for every status that another member sends.</summary>
+    public event Action<GroupStatus>? StatusReceived;
+
     public override void Register(ComponentRoutes routes) =>
         routes.On<StatusReport>(report => OnStatus(report.Status), when: report => report.Status.Group == _host.Settings.Name);
 
@@ -24,7 +27,8 @@ internal sealed class SuccessorSurvey(IReplicaIncarnation incarnation) : Replica
     /// <param name="preferred">The name of the member to choose if it is fit; empty for no preference.</param>
     /// <param name="isOnlyChoice">True if no other member will do.</param>
     /// <param name="onFound">Called exactly once, at the latest when the incarnation ends.</param>
-    public void Find(string preferred, bool isOnlyChoice, Action<string?> onFound)
+    /// <param name="needsBetterStorage">True if the member's storage must be better than the leader's, and not just as good.</param>
+    public void Find(string preferred, bool isOnlyChoice, Action<string?> onFound, bool needsBetterStorage = false)
     {
         var core = incarnation.Core;
         List<Member> candidates =
@@ -36,7 +40,13 @@ internal sealed class SuccessorSurvey(IReplicaIncarnation incarnation) : Replica
                orderby isPreferred descending, core.MatchOf(member.Identity).Value descending, member.Priority descending
                select member,
         ];
-        Start(candidates, search => onFound(search.Candidates.Find(search.Fit.Contains)));
+
+        // A leader that must leave accepts a successor with worse storage, if there is no other.
+        var mustLeave = !isOnlyChoice && !needsBetterStorage;
+        Start(
+            candidates,
+            search => onFound(search.Candidates.Find(search.Fit.Contains) ?? (mustLeave ? search.Impaired : null)),
+            needsBetterStorage);
     }
 
     /// <summary>Reports true if the named voter answers that it has not applied its log. The core judges everything else.</summary>
@@ -57,6 +67,8 @@ internal sealed class SuccessorSurvey(IReplicaIncarnation incarnation) : Replica
     /// <summary>Records an answer. A search ends when its best remaining candidate is fit, or when none remains.</summary>
     private void OnStatus(GroupStatus status)
     {
+        StatusReceived?.Invoke(status);
+        var (own, other) = (_host.Health.Storage.Impairment, status.Storage?.Impairment ?? 0);
         var lags = status.IsReplaying
             || LogLag.Exceeds(incarnation, new LogIndex(Math.Max(0, status.AppliedIndex)), _host.Settings.Raft.ElectionTimeoutMin);
         var isFit = status.IsHealthy && !lags && status.Term == incarnation.Core.Term.Value;
@@ -64,7 +76,9 @@ internal sealed class SuccessorSurvey(IReplicaIncarnation incarnation) : Replica
         {
             if (lags && status.FaultKind is ReplicaFault.None or ReplicaFault.HandlerStuck)
                 search.Replaying.Add(status.Node);
-            if (isFit)
+            if (isFit && other > own && search.Candidates.Contains(status.Node))
+                search.Impaired ??= status.Node;
+            if (isFit && (search.NeedsBetterStorage ? other < own : other <= own))
                 search.Fit.Add(status.Node);
             else
                 search.Candidates.Remove(status.Node);
@@ -82,9 +96,9 @@ internal sealed class SuccessorSurvey(IReplicaIncarnation incarnation) : Replica
         search.OnEnded(search);
     }
 
-    private void Start(List<Member> candidates, Action<Search> onEnded)
+    private void Start(List<Member> candidates, Action<Search> onEnded, bool needsBetterStorage = false)
     {
-        var search = new Search(candidates.ConvertAll(MemberNames.NameOf), onEnded);
+        var search = new Search(candidates.ConvertAll(MemberNames.NameOf), onEnded) { NeedsBetterStorage = needsBetterStorage };
         _searches.Add(search);
         incarnation.Schedule(search, Patience * _host.Settings.Raft.HeartbeatInterval, () => End(search));
         foreach (var member in candidates)
@@ -97,6 +111,11 @@ internal sealed class SuccessorSurvey(IReplicaIncarnation incarnation) : Replica
     private sealed class Search(List<string> candidates, Action<Search> onEnded)
     {
         public List<string> Candidates => candidates;
+
+        public bool NeedsBetterStorage { get; init; }
+
+        /// <summary>A member that is fit except for its storage.</summary>
+        public string? Impaired { get; set; }
 
         public HashSet<string> Fit { get; } = new(StringComparer.Ordinal);
 

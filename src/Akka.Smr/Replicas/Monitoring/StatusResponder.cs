@@ -1,12 +1,14 @@
 using Akka.Smr.Model.Health;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Replicas.Disks;
 using Akka.Smr.Replicas.Requests;
 
 namespace Akka.Smr.Replicas.Monitoring;
 
 /// <summary>Reports the status of a running replica, to which each component adds its part.</summary>
-internal sealed class StatusResponder(IReplicaIncarnation incarnation, Func<GroupStatus, GroupStatus> addComponents) : ReplicaComponent
+internal sealed class StatusResponder(IReplicaIncarnation incarnation, Func<GroupStatus, GroupStatus> addComponents, Scrubber scrubber)
+    : ReplicaComponent
 {
     private readonly ReplicaContext _host = incarnation.Host;
 
@@ -14,6 +16,7 @@ internal sealed class StatusResponder(IReplicaIncarnation incarnation, Func<Grou
 
     private void Answer(GetStatus request)
     {
+        scrubber.OnRequest(request);
         var leader = incarnation.Leader?.LeaderName;
         var status = addComponents(StatusReports.Of(incarnation.Core, _host.Settings).WithLag(incarnation)) with
         {

@@ -1,7 +1,6 @@
 using Akka.Event;
 using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft;
@@ -48,6 +47,7 @@ internal sealed class CommandAdmission
         _host = incarnation.Host;
         _requests = requests;
         _supportTable = new CommandSupportTable(ReplyTimeout);
+        Capacity = new CapacityRefusals(_host.Settings);
     }
 
     /// <summary>True while the leader holds back commands before a leadership transfer.</summary>
@@ -72,8 +72,7 @@ internal sealed class CommandAdmission
     /// <summary>True while a cut is being fixed, or the site is not the primary. The leader admits no command meanwhile.</summary>
     public bool IsPaused { get => field || !_host.Site.TakesCommands; set; }
 
-    /// <summary>The reason to reject the commands of clients to entities; see <see cref="FeedArchive.Backlog"/>.</summary>
-    public string? ArchiveBacklog { get; set; }
+    public CapacityRefusals Capacity { get; }
 
     public void Add(in Proposal proposal) => _proposals.Add(proposal);
 
@@ -234,9 +233,9 @@ internal sealed class CommandAdmission
                 continue;
             }
 
-            if (ArchiveBacklog is { } backlog && candidate.Command is ICommandEnvelope && candidate.Proposal.Kind != EntryKind.EffectAnswer)
+            if (Capacity.For(candidate.Command, candidate.Proposal.Kind) is { } shortage)
             {
-                _requests.Decline(candidate.Proposal, backlog, isPremature: true);
+                _requests.Decline(candidate.Proposal, shortage, isPremature: true);
                 continue;
             }
 

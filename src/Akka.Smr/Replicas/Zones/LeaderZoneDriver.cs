@@ -78,7 +78,8 @@ internal sealed class LeaderZoneDriver : ReplicaComponent
         return new ZoneReport(_incarnation.Self, _settings.Zone, _settings.LeaderZone)
         {
             ServesReads = servesReads,
-            MayLead = servesReads && Core.Leader != Identity.None && _host.Health is { MissingEvents: 0, SnapshotFault: null },
+            MayLead = servesReads && Core.Leader != Identity.None
+                && _host.Health is { MissingEvents: 0, SnapshotFault: null, Storage.Impairment: 0 },
             Term = Core.Term.Value,
             AppliedIndex = Core.AppliedIndex.Value,
             Uptime = _host.Clock - _startedAt,

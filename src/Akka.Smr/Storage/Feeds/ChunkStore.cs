@@ -163,6 +163,8 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
         {
             if (stored is { Failure: not null, IsCorrupt: false })
                 End(stored.Failure);
+            else if (stored.IsCorrupt) // The corrupt copy's attempt is unknown, so only the last one is sure to supersede it.
+                store.DeleteRangeIfEmbedded(persistenceId, number << AttemptBits, LastNumberOf(number), () => Save(LastNumberOf(number)));
             else if (ChunkOf(stored.Number) != number || stored.Found is not SnapshotPiece piece)
                 Save(attempt);
             else if (Matches(filled.Chunk, piece.Bytes.Span))
@@ -314,7 +316,8 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
             done(failure);
         });
 
-    private void WriteListLater() => Enqueue(WriteList);
+    /// <summary>Stores the list of missing chunks.</summary>
+    public void WriteListLater() => Enqueue(WriteList);
 
     private void WriteList(Action<string?> done)
     {

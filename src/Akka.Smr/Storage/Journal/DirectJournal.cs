@@ -58,6 +58,8 @@ internal sealed class DirectJournal : IRecordWriter
         DeleteCovered();
     }
 
+    public void Locate(LocateRecords request) => request.ReplyTo.Tell(_records.Extent, _replica);
+
     public void Purge(PurgeFiles request)
     {
         if (_records.HoldsEntriesUpTo(request.Index))

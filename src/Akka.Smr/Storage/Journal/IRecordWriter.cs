@@ -18,6 +18,9 @@ internal interface IRecordWriter
     /// <summary>Allows deleting the records whose entries a durable snapshot covers up to this index.</summary>
     void Trim(LogIndex covered);
 
+    /// <summary>Replies with the <see cref="JournalExtent"/>.</summary>
+    void Locate(LocateRecords request);
+
     /// <summary>Removes the bytes of the deleted records from the journal's files, and passes the request on.</summary>
     void Purge(PurgeFiles request);
 }

@@ -49,6 +49,9 @@ internal sealed record JournalFailed(string Detail) : ILocalMessage;
 /// <param name="Record">The record that the core has produced.</param>
 internal sealed record WriteRecord(GroupId Group, StorageRecord Record) : ILocalMessage
 {
+    /// <summary>True if the record holds the whole log, so that all earlier records are deleted once it is durable.</summary>
+    public bool ReplacesEarlier { get; init; }
+
     /// <inheritdoc cref="StoredRecord.Fence" />
     public RecoveryFence Fence { get; init; }
 

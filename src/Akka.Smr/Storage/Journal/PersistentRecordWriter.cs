@@ -15,5 +15,7 @@ internal sealed class PersistentRecordWriter(IActorRef recordsActor, IActorRef r
 
     public void Trim(LogIndex covered) => recordsActor.Tell(new TrimJournal(covered), replica);
 
+    public void Locate(LocateRecords request) => recordsActor.Tell(request, replica);
+
     public void Purge(PurgeFiles request) => recordsActor.Tell(request, replica);
 }

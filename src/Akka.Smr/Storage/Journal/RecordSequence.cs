@@ -27,6 +27,9 @@ internal sealed class RecordSequence(GroupSettings settings, Identity self, Jour
     /// <summary>The sequence number of this incarnation's last deletion; zero for none.</summary>
     public long DeletedUpTo { get; private set; }
 
+    /// <inheritdoc cref="JournalExtent" />
+    public JournalExtent Extent => retained.ExtentFrom(_declared);
+
     /// <summary>Starts a write, and returns the event to store.</summary>
     public byte[] Begin(WriteRecord write)
     {
@@ -36,7 +39,8 @@ internal sealed class RecordSequence(GroupSettings settings, Identity self, Jour
                 + $"{Writing?.Record.Number ?? 0} in flight.");
 
         _hardState = write.Record.HardState ?? _hardState;
-        Writing = new StoredRecord(write.Group, self, _incarnation, retained.NeededFrom, _hardState, write.Record)
+        var neededFrom = write.ReplacesEarlier ? write.Record.Number : retained.NeededFrom;
+        Writing = new StoredRecord(write.Group, self, _incarnation, neededFrom, _hardState, write.Record)
         {
             Fence = write.Fence,
             MayBeClone = write.MayBeClone,

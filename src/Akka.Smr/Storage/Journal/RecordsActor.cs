@@ -102,6 +102,9 @@ internal sealed class RecordsActor : UntypedPersistentActor
                 _records!.Cover(trim.Covered);
                 Trim();
                 break;
+            case LocateRecords locate:
+                locate.ReplyTo.Tell(_records!.Extent);
+                break;
             case PurgeFiles purge:
                 Purge(purge);
                 break;

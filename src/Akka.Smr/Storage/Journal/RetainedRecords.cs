@@ -44,6 +44,13 @@ internal sealed class RetainedRecords
         _records.Enqueue(new RetainedRecord(record.Number, sequenceNr, lowest, highest));
     }
 
+    /// <summary>Locates the records from a number on.</summary>
+    public JournalExtent ExtentFrom(long number)
+    {
+        var (first, last) = (_records.FirstOrDefault(retained => retained.Number >= number), _records.LastOrDefault());
+        return new JournalExtent(new(first.Number, first.SequenceNr), new(last.Number, last.SequenceNr));
+    }
+
     /// <summary>Returns true if a record that is not deleted has an entry up to this index.</summary>
     public bool HoldsEntriesUpTo(LogIndex index) =>
         _records.Any(retained => retained.LowestEntry != LogIndex.Zero && retained.LowestEntry <= index);

@@ -17,6 +17,12 @@ internal sealed class SnapshotCatalog(SnapshotStoreClient store, string persiste
     /// <summary>The listed snapshots; empty until the list has been loaded.</summary>
     public IReadOnlyList<KnownSnapshot> Known => _known ?? [];
 
+    /// <summary>Supplies the entries if the stored list is corrupt, or null after a failure. Without it, the list stays unusable.</summary>
+    public Action<string, Action<List<KnownSnapshot>?>>? Rebuild { get; init; }
+
+    /// <summary>Stores the list again, unchanged.</summary>
+    public void Rewrite() => Enqueue(new Change(default, false, static (_, _, _) => { }, IsRewrite: true));
+
     /// <summary>Loads the list unless it is already loaded. The callback receives the failure reason, or null.</summary>
     public void Open(Action<string?> done) => Enqueue(new Change(default, false, (_, _, failure) => done(failure)));
 
@@ -46,7 +52,7 @@ internal sealed class SnapshotCatalog(SnapshotStoreClient store, string persiste
                 Read();
             else if (change.IsAddition)
                 Write(change, change.Known with { Attempt = _number + 1 });
-            else if (_known.Contains(change.Known))
+            else if (change.IsRewrite || _known.Contains(change.Known))
                 Write(change, null);
             else
                 CompleteChange(default, null, null);
@@ -58,22 +64,30 @@ internal sealed class SnapshotCatalog(SnapshotStoreClient store, string persiste
         _isBusy = true;
         store.LoadHighest(persistenceId, long.MaxValue, outcome =>
         {
-            _isBusy = false;
-            var isNew = outcome is { Found: null, Failure: null };
-            if (outcome.Found is SnapshotList list || isNew)
-            {
-                _known = [.. (outcome.Found as SnapshotList)?.Snapshots ?? []];
-
-                // Writes of an earlier incarnation that are still in flight have numbers below the current time.
-                _number = Math.Max(outcome.Number, store.Hundredths);
-            }
+            if (outcome.IsCorrupt && Rebuild is { } rebuild)
+                rebuild(outcome.Failure!, known => OnRead(known is null ? outcome : new StoreOutcome(new SnapshotList(known), 0, null)));
             else
-            {
-                CompleteChange(default, null, $"the list of snapshots can't be read: {outcome.Failure ?? "its format is unknown"}");
-            }
-
-            Next();
+                OnRead(outcome);
         });
+    }
+
+    private void OnRead(StoreOutcome outcome)
+    {
+        _isBusy = false;
+        var isNew = outcome is { Found: null, Failure: null };
+        if (outcome.Found is SnapshotList || isNew)
+        {
+            _known = [.. (outcome.Found as SnapshotList)?.Snapshots ?? []];
+
+            // Writes of an earlier incarnation that are still in flight have numbers below the current time.
+            _number = Math.Max(outcome.Number, store.Hundredths);
+        }
+        else
+        {
+            CompleteChange(default, null, $"the list of snapshots can't be read: {outcome.Failure ?? "its format is unknown"}");
+        }
+
+        Next();
     }
 
     private void Write(Change change, KnownSnapshot? added)
@@ -102,5 +116,6 @@ internal sealed class SnapshotCatalog(SnapshotStoreClient store, string persiste
     private void CompleteChange(KnownSnapshot added, KnownSnapshot? replaced, string? failure) =>
         _changes.Dequeue().Done(added, replaced, failure);
 
-    private sealed record Change(KnownSnapshot Known, bool IsAddition, Action<KnownSnapshot, KnownSnapshot?, string?> Done);
+    private sealed record Change(
+        KnownSnapshot Known, bool IsAddition, Action<KnownSnapshot, KnownSnapshot?, string?> Done, bool IsRewrite = false);
 }

@@ -114,3 +114,12 @@ internal sealed record DeleteSnapshotsBelow(SnapshotMeta Keep) : ILocalMessage
     /// <summary>The older snapshots that are still needed.</summary>
     public IReadOnlyList<SnapshotName> Spared { get; init; } = [];
 }
+
+/// <summary>From the replica to <see cref="SnapshotsActor"/>: this snapshot is corrupt, so a new one may take its name.</summary>
+internal sealed record AllowSnapshotReplacement(TransferId Transfer) : ILocalMessage;
+
+/// <summary>From the replica to <see cref="SnapshotsActor"/>: the stored list of snapshots is corrupt.</summary>
+internal sealed record RewriteSnapshotList : ILocalMessage;
+
+/// <summary>From <see cref="SnapshotsActor"/> to the replica: the list of snapshots was corrupt when it was first read.</summary>
+internal sealed record SnapshotListRebuilt(string Cause) : ILocalMessage;

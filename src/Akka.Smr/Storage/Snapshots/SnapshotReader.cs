@@ -1,5 +1,6 @@
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.Storage.Scrubbing;
 
 namespace Akka.Smr.Storage.Snapshots;
 
@@ -60,7 +61,7 @@ internal sealed class SnapshotReader
             done(default, SnapshotReadFailure.Of($"Piece {piece} of {Snapshot}", outcome));
         else if (outcome.Found is not SnapshotPiece found)
             done(default, SnapshotReadFailure.Corrupt($"Piece {piece} of {Snapshot} is missing."));
-        else if (found.Bytes.Length != _pieces[piece].Length || SnapshotDigest.Of(found.Bytes.Span) != _pieces[piece].Digest)
+        else if (StoredChecks.SummaryOf(found) != _pieces[piece])
             done(default,
                 SnapshotReadFailure.Corrupt($"Piece {piece} of {Snapshot} is corrupt: its length or digest does not match the manifest."));
         else

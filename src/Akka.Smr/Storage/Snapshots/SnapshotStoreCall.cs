@@ -17,9 +17,10 @@ internal readonly record struct StoreOutcome(object? Found, long Number, string?
 /// One call to the snapshot store, with a timeout. The actor stops afterwards, so a late reply is dropped. Loads are retried, because they
 /// are idempotent. The effect of a failed write is unknown, so the caller decides how to proceed.
 /// </summary>
-internal sealed class SnapshotStoreCall(IActorRef store, TimeSpan timeout, TimeSpan retryDelay) : TimerActor
+internal sealed class SnapshotStoreCall(IActorRef store, TimeSpan timeout, TimeSpan retryDelay, int loadAttempts) : TimerActor
 {
-    private const int LoadAttempts = 3;
+    /// <summary>A persistence id without data. Loading it shows that the store works.</summary>
+    public const string ProbeId = "smr:=probe";
 
     private Start? _start;
     private int _attempts;
@@ -39,6 +40,9 @@ internal sealed class SnapshotStoreCall(IActorRef store, TimeSpan timeout, TimeS
                 Finish(default);
                 break;
             case LoadSnapshotFailed failed:
+                // Corrupt data must not open the circuit breaker, which would fail the writes of all groups. A success resets it.
+                if (failed.Cause.GetBaseException() is InvalidDataException)
+                    store.Tell(new LoadSnapshot(ProbeId, SnapshotSelectionCriteria.Latest, long.MaxValue), ActorRefs.Nobody);
                 FailToRead(failed.Cause);
                 break;
             case SaveSnapshotFailure failed:
@@ -71,7 +75,7 @@ internal sealed class SnapshotStoreCall(IActorRef store, TimeSpan timeout, TimeS
 
     private void Fail(string reason, bool isCorrupt = false)
     {
-        if (_start!.Request is not LoadSnapshot || _attempts == LoadAttempts)
+        if (_start!.Request is not LoadSnapshot || _attempts == loadAttempts)
         {
             Finish(new StoreOutcome(null, 0, reason, isCorrupt));
             return;
@@ -95,9 +99,10 @@ internal sealed class SnapshotStoreCall(IActorRef store, TimeSpan timeout, TimeS
     /// <summary>Only permanently unreadable data counts as corrupt. Data that another configuration can read is not lost.</summary>
     private void FailToRead(Exception failure)
     {
+        // The inner exception of an open circuit breaker is that of another call.
         var cause = failure;
         while (cause is not (null or SerializationException or InvalidDataException))
-            cause = cause.InnerException;
+            cause = cause is Pattern.OpenCircuitException ? null : cause.InnerException;
         var isCorrupt = cause is CorruptBytesException or InvalidDataException;
         Fail(cause is null || isCorrupt ? (cause ?? failure).Message : StorageEnvelope.Unreadable("The stored record", cause), isCorrupt);
     }

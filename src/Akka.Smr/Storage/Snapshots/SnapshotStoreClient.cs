@@ -3,6 +3,7 @@ using Akka.Persistence;
 using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime;
+using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Sqlite;
 
 namespace Akka.Smr.Storage.Snapshots;
@@ -18,17 +19,18 @@ internal sealed class SnapshotStoreClient
 
     private readonly IActorContext _context;
     private readonly Props _call;
+    private readonly string _pluginId;
     private readonly Dictionary<long, Action<StoreOutcome>> _waiting = [];
     private long _lastCall;
 
     /// <summary>
     /// Creates a client of a group's snapshot store. The owning actor receives the results and must pass them to <see cref="OnAnswered"/>.
     /// </summary>
-    public SnapshotStoreClient(IActorContext context, GroupSettings settings)
+    public SnapshotStoreClient(IActorContext context, GroupSettings settings, int loadAttempts = 3)
     {
-        _context = context;
+        (_context, _pluginId) = (context, settings.SnapshotPluginId);
         var store = DurablePlugins.Of(context.System).SnapshotStore(settings.SnapshotPluginId);
-        _call = Props.Create<SnapshotStoreCall>(store, settings.JournalWriteTimeout, settings.JournalRestartInterval);
+        _call = Props.Create<SnapshotStoreCall>(store, settings.JournalWriteTimeout, settings.JournalRestartInterval, loadAttempts);
     }
 
     /// <summary>The time since the start of 2020, in hundredths of a second.</summary>
@@ -56,6 +58,16 @@ internal sealed class SnapshotStoreClient
     /// <summary>Deletes all records up to a sequence number.</summary>
     public void DeleteUpTo(string persistenceId, long number, Action<StoreOutcome> done) =>
         Call(new DeleteSnapshots(persistenceId, new SnapshotSelectionCriteria(number, DateTime.MaxValue)), done);
+
+    /// <summary>Tries to delete a range of records in the embedded store. Other stores might ignore the lower bound.</summary>
+    public void DeleteRangeIfEmbedded(string persistenceId, long from, long to, Action done)
+    {
+        if (_pluginId.Length > 0
+            && _context.System.Settings.Config.GetString($"{_pluginId}.class") == PluginInstances.EmbeddedSnapshotStore)
+            Call(new DeleteSnapshots(persistenceId, new SnapshotSelectionCriteria(to, DateTime.MaxValue, from)), _ => done());
+        else
+            done();
+    }
 
     /// <summary>Passes the result of a call to its callback.</summary>
     public void OnAnswered(SnapshotStoreCall.Answered answer)

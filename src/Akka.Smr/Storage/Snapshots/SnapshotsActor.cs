@@ -36,6 +36,7 @@ internal sealed class SnapshotsActor : TimerActor
     private readonly IActorRef _replica = Context.Parent;
     private readonly SnapshotStoreClient _store;
     private readonly SnapshotIds _ids;
+    private readonly SnapshotCatalog _catalog;
     private readonly SnapshotLoader _loader;
     private readonly SnapshotLoader _pinnedLoader;
     private readonly SnapshotReceiver _receiver;
@@ -53,11 +54,11 @@ internal sealed class SnapshotsActor : TimerActor
         (_settings, _group, _self) = (settings, group, self);
         _ids = new SnapshotIds(settings, self.Storage);
         _store = new SnapshotStoreClient(Context, settings);
-        var catalog = new SnapshotCatalog(_store, _ids.List);
-        _deleter = new SnapshotDeleter(_store, catalog, _ids, IsInUse);
+        _catalog = new SnapshotCatalog(_store, _ids.List) { Rebuild = settings.Repair ? RebuildList : null };
+        _deleter = new SnapshotDeleter(_store, _catalog, _ids, IsInUse);
         _loader = new SnapshotLoader(_store, _ids, settings.SnapshotChunkBytes, _deleter.Sweep);
         _pinnedLoader = new SnapshotLoader(_store, _ids, settings.SnapshotChunkBytes, static () => { });
-        _newWriter = name => new SnapshotWriter(_store, catalog, _deleter, _ids, name);
+        _newWriter = name => new SnapshotWriter(_store, _catalog, _deleter, _ids, name);
         _receiver = new SnapshotReceiver(
             group, self, _replica, _newWriter, (long)WaitingWindows * settings.SnapshotWindowChunks * settings.SnapshotChunkBytes,
             ScheduleReceiverRetry);
@@ -109,6 +110,12 @@ internal sealed class SnapshotsActor : TimerActor
                 break;
             case Signal.ResumeReceiving:
                 _receiver.Resume();
+                break;
+            case AllowSnapshotReplacement corrupt:
+                _damaged = corrupt.Transfer;
+                break;
+            case RewriteSnapshotList:
+                _catalog.Rewrite();
                 break;
             case PurgeFiles purge:
                 _deleter.Purge(purge.Index, purge.Continue);
@@ -222,6 +229,23 @@ internal sealed class SnapshotsActor : TimerActor
         if (_receiver.Expected is { } staged && _deleter.IsObsolete(SnapshotName.Of(staged)))
             _receiver.Forget();
         _deleter.Sweep();
+    }
+
+    /// <summary>A store cannot be enumerated, so the new list has only the snapshot that the journal refers to.</summary>
+    private void RebuildList(string cause, Action<List<KnownSnapshot>?> done)
+    {
+        _replica.Tell(new SnapshotListRebuilt($"The list of snapshots is corrupt: {cause}"));
+        if (_deleter.Keep is not { } kept)
+        {
+            done([]);
+            return;
+        }
+
+        var name = SnapshotName.Of(kept);
+        _store.LoadHighest(_ids.Of(name), long.MaxValue, manifest => done(
+            manifest.Found is not null ? [new KnownSnapshot(name, SnapshotNumbers.AttemptOf(manifest.Number))]
+            : manifest.Failure is null || manifest.IsCorrupt ? []
+            : null));
     }
 
     private bool IsInUse(SnapshotName name) =>

@@ -6,6 +6,7 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Cleanup;
+using Akka.Smr.Storage.Scrubbing;
 
 namespace Akka.Smr.Storage.Tables;
 
@@ -30,6 +31,8 @@ internal sealed class TablesActor(GroupSettings settings, GroupId group, Storage
     private bool _hasFailed;
 
     private TableFiles Files => _files!;
+
+    private TableCheck Check => field ??= new(Files);
 
     /// <summary>Creates the props. The parent gets all reports.</summary>
     /// <param name="settings">The group's settings.</param>
@@ -110,6 +113,9 @@ internal sealed class TablesActor(GroupSettings settings, GroupId group, Storage
                 break;
             case PageServer.Expired expired:
                 _server.OnExpired(expired);
+                break;
+            case ScrubNext next:
+                Sender.Tell(Check.ReadNext(next));
                 break;
             case PinTables pin:
                 _server.Add(pin);

@@ -1,0 +1,193 @@
+using Akka.Event;
+using Akka.Smr.Model.Health;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Raft;
+using Akka.Smr.Raft.Membership;
+using Akka.Smr.Replicas.Durability;
+using Akka.Smr.Replicas.Leadership;
+using Akka.Smr.Replicas.Receipts;
+using Akka.Smr.Replicas.Requests;
+using Akka.Smr.Runtime;
+using Akka.Smr.Storage.Disks;
+
+namespace Akka.Smr.Replicas.Disks;
+
+/// <summary>
+/// Acts on the <see cref="DiskHealth"/>. A leader hands over to a member with better storage, and refuses commands unless it and a majority
+/// have space. The journal's writes drive the checks, so with healthy disks there is no timer and no message.
+/// </summary>
+internal sealed class DiskGuard(
+    IReplicaIncarnation incarnation,
+    JournalWriter writer,
+    ReplicaSnapshots snapshots,
+    CommandHandler requests,
+    SuccessorSurvey successors,
+    TransferGate gate) : ReplicaComponent
+{
+    private const int MaxDoublings = 6;
+    private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan HandoverPause = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan SnapshotDeletionTime = TimeSpan.FromSeconds(5);
+
+    private readonly ReplicaContext _host = incarnation.Host;
+    private readonly DiskHealth _disk = incarnation.Host.Health.Storage.Disk;
+
+    // On the leader: the warnings of the members whose disks are full.
+    private readonly SortedDictionary<string, string> _fullMembers = new(StringComparer.Ordinal);
+    private TimeSpan _checkAt;
+    private TimeSpan _reportAt;
+    private TimeSpan _handoverAt;
+    private int _handovers;
+    private int _impairment;
+
+    private RaftReplica Core => incarnation.Core;
+
+    private bool IsLeader => incarnation is { Role: RoleKind.Leader, HasEnded: false };
+
+    private bool IsFull => _disk.Condition == SmrDiskCondition.Full;
+
+    private Member[] Members => Core.Configuration?.Members.ToArray() ?? [];
+
+    private ReplicaTimer Timer => field ??= new(incarnation, Check);
+
+    public override void OnStarted()
+    {
+        writer.Written += OnWritten;
+        successors.StatusReceived += OnStatus;
+    }
+
+    public override void OnLeaderReady() => Check();
+
+    public override void OnLeadershipLost()
+    {
+        _fullMembers.Clear();
+        requests.Admission.Capacity.FullDisk = null;
+    }
+
+    /// <summary>An idle leader learns of a bad disk when its health is observed.</summary>
+    public override GroupStatus AddStatus(GroupStatus status)
+    {
+        Refresh();
+        if (IsLeader && _host.Health.Storage.Impairment > 0)
+            Timer.Post();
+        return status;
+    }
+
+    public void Check()
+    {
+        Refresh();
+        if (_host.Health.Storage.Impairment is var impairment && impairment != _impairment)
+            OnImpairmentChanged(impairment);
+        if ((IsFull || _fullMembers.Count > 0) && _host.Clock >= _reportAt)
+            ExchangeReports();
+        if (!IsLeader)
+            return;
+        UpdateRefusal();
+        if (impairment > 0 && _host.Clock >= _handoverAt)
+            HandOver();
+    }
+
+    private void Refresh()
+    {
+        _disk.SnapshotBytes = incarnation.IsWitness ? 0 : Core.SnapshotBytes;
+        if (snapshots.IsTaking)
+            _disk.UsesReserveUntil = _host.Clock + SnapshotDeletionTime;
+        _disk.Refresh();
+    }
+
+    private void OnWritten(TimeSpan duration)
+    {
+        var now = _host.Clock;
+        if (_disk.Writes.Record(duration, now) && !incarnation.IsCopy && !incarnation.IsWitness)
+            Ask(Members.Where(member => member.Identity != incarnation.Self));
+        if (now < _checkAt)
+            return;
+        _checkAt = now + Volumes.Interval;
+        Check();
+    }
+
+    private void OnImpairmentChanged(int impairment)
+    {
+        _impairment = impairment;
+        if (IsFull || _host.Clock > _handoverAt + Backoff.Doubled(HandoverPause, MaxDoublings))
+            (_handovers, _handoverAt) = (0, TimeSpan.Zero);
+
+        // Trimming the journal is the only way in which the replica can free space itself.
+        if (IsFull && _disk.Space!.Free > _disk.SnapshotBytes)
+            incarnation.Step(Input.OptionalSnapshotWanted());
+    }
+
+    /// <summary>A full follower sends its status to the leader, which then asks for it until the follower has space again.</summary>
+    private void ExchangeReports()
+    {
+        _reportAt = _host.Clock + (ReportInterval / 2);
+        if (IsLeader)
+            Ask(Members.Where(member => _fullMembers.ContainsKey(MemberNames.NameOf(member))));
+        else if (Core.Leader != Identity.None && _host.Peers.ReplicaOf(Core.Leader) is { } leader)
+            _host.Me.Tell(GetStatus.Instance, leader);
+    }
+
+    private void Ask(IEnumerable<Member> members)
+    {
+        foreach (var member in members)
+            _host.Peers.Tell(member.Identity, GetStatus.Instance, _host.Me);
+    }
+
+    private void OnStatus(GroupStatus status)
+    {
+        // A witness writes less than other members.
+        if (status.Storage is { } storage && status.Members.Any(member => member.Name == status.Node && !member.IsWitness()))
+            _disk.Writes.Compare(storage.WriteTime, _host.Clock);
+        if (!IsLeader)
+            return;
+        if (status.Storage is { Disk: SmrDiskCondition.Full, DiskWarning: { } warning })
+            _fullMembers[status.Node] = warning;
+        else
+            _fullMembers.Remove(status.Node);
+        UpdateRefusal();
+    }
+
+    private void UpdateRefusal()
+    {
+        var cause = IsFull ? _disk.Warning : _fullMembers.Count > 0 ? FindNeededFullMember() : null;
+        if ((cause is null) != (requests.Admission.Capacity.FullDisk is null))
+        {
+            _host.Announce(
+                cause is null ? LogLevel.InfoLevel : LogLevel.WarningLevel,
+                cause is null ? "commands are accepted again." : "commands are refused, because a disk is full.",
+                cause ?? "");
+        }
+
+        requests.Admission.Capacity.FullDisk = cause is null ? null : $"{ReplicaConditions.FullDiskRejection} {cause}";
+
+        // No writes drive the checks while commands are refused.
+        if (cause is not null && !Timer.IsActive)
+            Timer.Start(ReportInterval);
+    }
+
+    /// <summary>Returns the warning of a full member without which no command could commit; null if there is none.</summary>
+    private string? FindNeededFullMember()
+    {
+        var members = StatusReports.Of(Core.Configuration!);
+        var withSpace = Members.Where(member => member.Identity == incarnation.Self || Core.IsAsleep || Core.IsLive(member.Identity))
+            .Select(MemberNames.NameOf).Except(_fullMembers.Keys).ToList();
+        return members.Margin(member => withSpace.Contains(member.Name)) >= 0
+            ? null
+            : members.Where(MemberKinds.Votes).Select(member => _fullMembers.GetValueOrDefault(member.Name)).OfType<string>()
+                .FirstOrDefault();
+    }
+
+    /// <summary>The pause doubles after each transfer, in case an operator, an election or an older member undoes it.</summary>
+    private void HandOver()
+    {
+        _handoverAt = _host.Clock + HandoverPause;
+        successors.Find("", isOnlyChoice: false, needsBetterStorage: true, onFound: successor =>
+        {
+            if (successor is null || !IsLeader || requests.Decisions.IsUnresponsive || _host.Acceptance is not null)
+                return;
+            _handoverAt = _host.Clock + Backoff.Doubled(HandoverPause, IsFull ? 0 : Math.Min(++_handovers, MaxDoublings));
+            _host.Announce(LogLevel.InfoLevel, $"leadership moves to {successor}, because of the storage of {_host.Settings.NodeName}.");
+            gate.WhenRecorded(() => incarnation.Step(Input.TransferRequested(incarnation.NextNumber(), MemberNames.IdOf(successor))));
+        });
+    }
+}
