@@ -63,6 +63,13 @@ public sealed class PackedEntries
     /// <summary>Creates an object for the entry at an index. Its payload is not copied.</summary>
     public Entry At(LogIndex index) => _headers[index.Value - First.Value].ToEntry(index, _buffers);
 
+    /// <summary>True if the block has this very entry, and not just one with its index.</summary>
+    public bool Contains(Entry entry)
+    {
+        ArgumentNullException.ThrowIfNull(entry);
+        return entry.Index >= First && entry.Index <= Last && _headers[entry.Index.Value - First.Value].Hash == entry.Hash;
+    }
+
     /// <summary>Returns a block that retains nothing of the entries before an index, which must not exceed <see cref="Last"/>.</summary>
     public PackedEntries From(LogIndex index) => index <= First ? this : new(Unpack(index.Value, (int)(Last.Value - index.Value + 1)));
 
@@ -81,13 +88,14 @@ public sealed class PackedEntries
         private readonly Term _term = entry.Term;
         private readonly long _clusterTimeTicks = entry.ClusterTimeTicks;
         private readonly long _utcTicks = entry.UtcTicks;
-        private readonly ulong _hash = entry.Hash;
         private readonly EntryKind _kind = entry.Kind;
         private readonly bool _isStripped = entry.IsStripped;
+
+        public ulong Hash { get; } = entry.Hash;
 
         public int Length { get; } = entry.Payload.Length;
 
         public Entry ToEntry(LogIndex index, List<ReadOnlyMemory<byte>> buffers) => Entry.Restored(
-            new EntryId(index, _term), _kind, _clusterTimeTicks, _utcTicks, buffers[buffer].Slice(offset, Length), _hash, _isStripped);
+            new EntryId(index, _term), _kind, _clusterTimeTicks, _utcTicks, buffers[buffer].Slice(offset, Length), Hash, _isStripped);
     }
 }

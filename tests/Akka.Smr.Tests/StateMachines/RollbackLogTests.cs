@@ -29,6 +29,7 @@ public sealed class RollbackLogTests
         foreach (var (entry, command) in done)
             log.Add(entry, command);
 
+        entries[30] = new Entry(entries[30].Id, EntryKind.Command, 0, 0, new byte[3]);
         log.Pack(new PackedEntries(entries.AsSpan(10..40)));
         log.Pack(new PackedEntries(entries.AsSpan(40..60)));
         log.Advance(new Checkpoint(new LogIndex(@base), []));

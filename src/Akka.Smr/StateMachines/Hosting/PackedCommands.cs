@@ -19,7 +19,7 @@ internal sealed class PackedCommands
         {
             var (entry, command) = commands[i];
             Bytes += entry.Size;
-            if (entry.Index >= block.First && command.TimerAnswers is null && entry.Payload.Span.Overlaps(command.Body.Span, out var start))
+            if (block.Contains(entry) && command.TimerAnswers is null && entry.Payload.Span.Overlaps(command.Body.Span, out var start))
                 _positions[i] = ((int)(entry.Index.Value - block.First.Value), start, command.Body.Length);
             else
                 _others[i] = commands[i];
