@@ -94,6 +94,9 @@ internal static class StateComparison
     /// <summary>One comparison. A nested walk tests whether two items of unordered collections match.</summary>
     private sealed class Walk(Walk? outer, ComparisonRule rule, bool fillsCaches)
     {
+        private static readonly EqualityComparer<byte[]> SameBytes = EqualityComparer<byte[]>.Create(
+            static (one, other) => one?.GetType() == other?.GetType() && one.AsSpan().SequenceEqual(other));
+
         private readonly Queue<(object Original, object ReadBack, TypeModel Model, Step Path)> _pending = new();
         private readonly HashSet<Pair> _seen = [];
         private readonly Walk? _outer = outer;
@@ -125,6 +128,11 @@ internal static class StateComparison
 
         private static bool IsEmpty(object value, TypeModel model) =>
             value is "" || (model.Kind == TypeKind.Collection && !model.Collection.Items(value).Cast<object?>().Any());
+
+        // A binary state consists mostly of these, and a walk would record a path and a pair for each.
+        private static bool HaveSameBlobs(object original, object readBack) =>
+            original is byte[][] or List<byte[]> && readBack is byte[][] or List<byte[]>
+            && ((IEnumerable<byte[]>)original).SequenceEqual((IEnumerable<byte[]>)readBack, SameBytes);
 
         private static ulong KeyHash(object? item) =>
             Fingerprint.OfValue(
@@ -228,7 +236,7 @@ internal static class StateComparison
         private void CompareCollections(object original, object readBack, TypeModel model, Step path)
         {
             var (left, right) = (model.Collection, model.For(readBack).Collection);
-            if (left.HasSameScalars(original, readBack))
+            if (left.HasSameScalars(original, readBack) || HaveSameBlobs(original, readBack))
                 return;
             List<object?> before = [.. left.Items(original).Cast<object?>()], after = [.. right.Items(readBack).Cast<object?>()];
             if (before.Count != after.Count)
