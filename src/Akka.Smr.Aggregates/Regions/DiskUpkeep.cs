@@ -195,6 +195,6 @@ internal sealed class DiskUpkeep(RegionGroups groups, DiskSignals signals) : Unt
         _lastNotice = notice;
     }
 
-    /// <summary>Sent with every node heartbeat.</summary>
+    /// <summary>Sent with the first plan and with every node heartbeat.</summary>
     internal sealed record Tick(RegionPlan Plan) : INoSerializationVerificationNeeded;
 }

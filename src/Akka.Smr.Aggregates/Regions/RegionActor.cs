@@ -181,8 +181,13 @@ internal sealed class RegionActor : TimerActor
         var arrivedAt = _watch.ArrivedAt;
         if (_watch.OnReply(completed, Plan) is { } newer && _names.Admit(newer) is { } plan)
         {
+            var isFirst = plan.IsFounded && !Plan.IsFounded;
             _follower.Follow(plan);
             _log.Tell(new RegionLog.PlanApplied(plan));
+
+            // New shards are in memory, and a bulk load could fill a small heap before the next node heartbeat.
+            if (isFirst && _follower.IsInService)
+                _replicas?.TendDisk(Context, Plan);
         }
         else if (arrivedAt != _watch.ArrivedAt)
         {

@@ -5,6 +5,7 @@ using Akka.Smr.Aggregates.Testing;
 using Akka.Smr.Aggregates.Tests.Examples;
 using Akka.Smr.Aggregates.Tests.Observability;
 using Akka.Smr.Aggregates.Tests.Regions;
+using Akka.Smr.Model.Settings;
 using Akka.Smr.TestKit;
 using Xunit;
 using static Akka.Smr.Aggregates.Tests.Regions.RecoverySteps;
@@ -54,6 +55,25 @@ public sealed class DiskWorldTests : IDisposable
             AssertHealthy(region);
         },
         keepsText: true);
+
+    [Fact]
+    public void New_region_moves_to_disk_before_the_next_node_heartbeat() => SimulatedWorld.Run(1, world =>
+    {
+        new SimulatedRegion(world, 3, "state = disk, beacon-interval = 20 s, away-after = 1 m, replace-after = 1 h").StartAll();
+
+        Assert.True(IsOnDisk(world, 1) && IsOnDisk(world, 2));
+    });
+
+    [Fact]
+    public void Default_log_limits_shrink_only_in_a_small_process()
+    {
+        var defaults = RegionSettings.Create("orders", Config.Empty).Group;
+
+        var small = new MemoryDefaults(128 << 20).ForShardsOnDisk(defaults).Raft;
+
+        Assert.Equal((16L << 20, 4L << 20, 256L << 10), (small.MaxLogBytes, small.SnapshotAfterBytes, small.TrailingBytes));
+        Assert.Equal(defaults, new MemoryDefaults(2L << 30).ForShardsOnDisk(defaults));
+    }
 
     [Fact]
     public void Member_whose_last_snapshot_is_from_memory_catches_up_with_a_shard_on_disk() => SimulatedWorld.Run(2, world =>
