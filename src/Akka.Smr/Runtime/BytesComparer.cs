@@ -15,9 +15,11 @@ internal sealed class BytesComparer : IComparer<byte[]>, IEqualityComparer<byte[
 
     public int GetHashCode(ReadOnlySpan<byte> alternate)
     {
+#pragma warning disable RS0030 // Clients choose the keys, so the hash needs a seed. It determines no order.
         var hash = default(HashCode);
         hash.AddBytes(alternate);
         return hash.ToHashCode();
+#pragma warning restore RS0030
     }
 
     public byte[] Create(ReadOnlySpan<byte> alternate) => alternate.ToArray();
