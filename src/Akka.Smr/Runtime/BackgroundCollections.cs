@@ -1,5 +1,7 @@
 using System.Runtime;
 
+#pragma warning disable RS0030 // The collector runs on real time, and outlives any actor system.
+
 namespace Akka.Smr.Runtime;
 
 /// <summary>
@@ -16,7 +18,7 @@ internal sealed class BackgroundCollections
     private TimeSpan _since;
 
     /// <summary>Requests collections for as long as the returned timer is reachable.</summary>
-    public static Timer Start()
+    public static IDisposable Start()
     {
         var collections = new BackgroundCollections();
         return new Timer(_ => collections.Check(), null, TimeSpan.Zero, CheckInterval);

@@ -6,7 +6,7 @@ namespace Akka.Smr;
 /// <summary>Tunes .NET's garbage collector for a process that hosts replicas.</summary>
 public static class SmrGarbageCollection
 {
-    private static readonly Lazy<Timer> KeepAlive = new(BackgroundCollections.Start);
+    private static readonly Lazy<IDisposable> KeepAlive = new(BackgroundCollections.Start);
 
     /// <summary>
     /// Makes full collections run in the background, so that they do not stop the process. <c>akka.smr.low-latency-gc = on</c> does the
