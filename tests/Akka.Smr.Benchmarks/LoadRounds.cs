@@ -143,11 +143,12 @@ internal sealed class LoadRounds
         }
     }
 
-    /// <summary>Measures the baselines: the overhead of the clients themselves, and a round trip between two nodes.</summary>
+    /// <summary>Measures the baselines: the overhead of the clients themselves, a single write, and a round trip between two nodes.</summary>
     private async Task MeasureBaselines(NodeProcess[] nodes)
     {
         if (_options.IsWanted("alone"))
             await Measure(RowNames.ClientsAlone, nodes, new Workload(Target.Echo, TypicalClients, Bytes: Bytes));
+        await Measure(RowNames.WritesBetweenSnapshots, nodes, new Workload(Target.Group, 1, Bytes: Bytes));
         await Measure(RowNames.RoundTrip, nodes[..2], new Workload(Target.Echo, 1, Bytes: Bytes, EchoAt: nodes[1].Options.Address));
     }
 

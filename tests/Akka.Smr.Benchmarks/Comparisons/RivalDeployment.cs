@@ -21,7 +21,7 @@ internal sealed class RivalDeployment : IRival
         try
         {
             var nodes = await deployment.LeaderFirst();
-            await WarmUp.Of(nodes[..1], [new(Target.Group, 256), new(Target.Group, 3, PerSecond: 500)], warmUp, nodes[1..]);
+            await WarmUp.Of(nodes[..1], [new(Target.Group, 1024), new(Target.Group, 3, PerSecond: 500)], warmUp, nodes[1..]);
             return new RivalDeployment(what, deployment);
         }
         catch

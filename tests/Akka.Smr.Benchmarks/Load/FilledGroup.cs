@@ -20,7 +20,7 @@ internal sealed class FilledGroup(string what, Deployment deployment, int bytes)
     public async Task<FilledGroup> Prepare(TimeSpan maxWarmUp)
     {
         await Fill(Values);
-        Workload[] loads = [ClosedLoops(256), ClosedLoops(1), OpenLoops(6_000), ClosedLoops(64) with { ReadPercent = 20 }];
+        Workload[] loads = [ClosedLoops(1024), ClosedLoops(1), OpenLoops(6_000), ClosedLoops(64) with { ReadPercent = 20 }];
         await WarmUp.Of(await deployment.LeaderFirst(), loads, maxWarmUp, []);
         return this;
     }

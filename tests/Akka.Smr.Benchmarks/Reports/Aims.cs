@@ -15,7 +15,7 @@ internal static class Aims
     {
         var smallest = round.Where(row => row.What == RowNames.Writes).Select(row => row.Bytes).DefaultIfEmpty(0).Min();
         var writes = round.Where(row => row.What == RowNames.Writes && row.Bytes == smallest).ToList();
-        if (writes.Find(row => row.Clients == 1) is { } one)
+        if (Find(RowNames.WritesBetweenSnapshots, 1) is { } one)
         {
             if (round.FirstOrDefault(row => row.What == RowNames.Flush) is { } flush && Find(RowNames.RoundTrip, 1) is { } trip)
                 yield return Goal.OneWrite.Measured(one.P50 / (flush.P50 + trip.P50));

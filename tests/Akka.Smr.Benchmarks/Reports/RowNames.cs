@@ -13,6 +13,7 @@ internal static class RowNames
     public const string PersistSql = "one actor, Persist, SQLite";
     public const string PersistAsyncSql = "one actor, PersistAsync, SQLite";
     public const string Writes = "writes";
+    public const string WritesBetweenSnapshots = "writes, between snapshots";
     public const string Baseline = "writes, baseline";
     public const string Overload = "writes, twice the peak";
     public const string LargeState = "writes, ten times the state";
