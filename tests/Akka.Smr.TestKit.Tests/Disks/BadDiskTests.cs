@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using Akka.Smr.Model.Health;
 using Akka.Smr.Storage.Disks;
 using Akka.Smr.TestKit.Tests.Zones;
@@ -65,6 +66,8 @@ public sealed class BadDiskTests
         Assert.Equal(1, Send(sequence: 1).Value);
         Assert.Equal(SmrOutcome.Rejected, Send(sequence: 2).Outcome);
         Assert.True(group.StatusOf("a1").SnapshotIndex > 0);
+        Assert.Contains("counter a1 disk_full 1", Measure("smr.storage.problem"));
+        Assert.Contains($"counter a1 {1001 * MiB}", Measure("smr.disk.free"));
 
         SetFree(world, "a1", 1100);
         world.RunFor(Seconds(2));
@@ -109,6 +112,22 @@ public sealed class BadDiskTests
         world.RunFor(Seconds(2));
         Assert.Equal($"{leader} has a failing disk.", Assert.Single(VerdictOf(group).Problems).Text);
     });
+
+    private static List<string> Measure(string gauge)
+    {
+        List<string> measured = [];
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, _) =>
+        {
+            if (instrument.Name == gauge)
+                listener.EnableMeasurementEvents(instrument);
+        };
+        listener.SetMeasurementEventCallback<long>(
+            (_, value, tags, _) => measured.Add(string.Join(' ', tags.ToArray().Select(static tag => tag.Value).Append(value))));
+        listener.Start();
+        listener.RecordObservableInstruments();
+        return measured;
+    }
 
     private static void SetFree(SimulatedWorld world, string node, long mebibytes) =>
         world[node].Disk.Space = new DiskSpace("data", mebibytes * MiB, 10_000 * MiB);

@@ -91,6 +91,8 @@ public sealed class ScrubOnDiskTests : IDisposable
 
     private void CorruptFiles()
     {
+        var owners = Directory.GetDirectories(Path.Combine(_folder, "snapshots"), "*-names-*").Single();
+        File.WriteAllBytes(Directory.GetFiles(owners).Single(), []);
         var snapshot = Directory.GetDirectories(Path.Combine(_folder, "snapshots"), "*-snap-*").Single();
         foreach (var path in Directory.GetFiles(snapshot).Concat(Directory.GetFiles(_folder, "*.segment")))
         {
