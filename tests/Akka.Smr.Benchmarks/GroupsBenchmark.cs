@@ -6,49 +6,62 @@ using Akka.Smr.Benchmarks.Reports;
 namespace Akka.Smr.Benchmarks;
 
 /// <summary>
-/// Measures the idle cost of three nodes with a thousand groups each, relative to one group. Then measures the same for Kommander's
-/// partitions and for the shards of Cluster.Sharding, each of which is on only one node. Every group has applied one command.
+/// Measures the time from launching three nodes until a thousand new groups have each applied one command, and then their idle cost
+/// relative to one group. <c>--seconds 0</c> skips the idle cost. Measures the same for Kommander's partitions and for the shards of
+/// Cluster.Sharding, each of which is on only one node.
 /// </summary>
 internal static class GroupsBenchmark
 {
     public static async Task Run(string[] words)
     {
-        var options = new Options(words, "groups", "seconds", "settle", "rows", "folder", "sleep-ms", "journal", "storage");
-        var journal = NodeConfiguration.Journal(options.Text("journal") ?? "log");
+        var options = new Options(words, "groups", "seconds", "settle", "rows", "folder", "sleep-ms", "journal", "storage", "transport");
+        string[] common =
+        [
+            .. NodeConfiguration.Journal(options.Text("journal") ?? "log"),
+            .. NodeConfiguration.Transport(options.Text("transport") ?? "sockets"),
+        ];
         string[] settings =
         [
             string.Create(CultureInfo.InvariantCulture, $"raft.sleep-after = {options.Number("sleep-ms", 3000)} ms"),
             $"storage-name = \"{options.Text("storage") ?? "shared"}\"",
-            .. journal,
+            .. common,
         ];
-        if (options.IsWanted("groups"))
-        {
-            var (cpu, memory) = await Compare("Akka.Smr", NodeKind.Group, settings, options);
-            Findings.Add([Goal.CpuOfGroups.Measured(cpu), Goal.MemoryOfGroups.Measured(memory)]);
-        }
-
+        TimeSpan? own = options.IsWanted("groups") ? await Measure("Akka.Smr", NodeKind.Group, settings, options) : null;
         if (options.IsWanted("sharding"))
-            await Compare("Cluster.Sharding", NodeKind.ClusterSharding, journal, options);
-        if (options.IsWanted("kommander"))
-            await Compare("Kommander", NodeKind.Kommander, [], options);
+            await Measure("Cluster.Sharding", NodeKind.ClusterSharding, common, options);
+        if (options.IsWanted("kommander") && own / await Measure("Kommander", NodeKind.Kommander, [], options) is { } ratio)
+            Findings.Add([Goal.StartOfGroups.Measured(ratio)]);
     }
 
-    /// <summary>Returns the additional cost per node of many groups over one group.</summary>
-    private static async Task<(double Percent, double Megabytes)> Compare(string name, NodeKind kind, string[] settings, Options options)
+    /// <summary>Returns the start time. No other deployment runs during it.</summary>
+    private static async Task<TimeSpan> Measure(string name, NodeKind kind, string[] settings, Options options)
     {
-        var (groups, time) = (options.Number("groups", 1000), options.Seconds("seconds", 30));
-        using var one = await Deployment.Start(kind, options.Folder, 3, settings);
-        await one.Reach(slots: 1);
+        var groups = options.Number("groups", 1000);
         var started = Stopwatch.GetTimestamp();
         using var many = await Deployment.Start(kind, options.Folder, 3, [NodeOptions.WithShards(groups), .. settings]);
         await (kind == NodeKind.Group
             ? Task.WhenAll(many.Nodes.Select(node => node.Ask<bool>(new NodeRequest(Verb.Host, Groups: groups))))
             : many.Reach(groups));
-        Console.WriteLine(
-            string.Create(
-                CultureInfo.InvariantCulture,
-                $"{name}: {groups} have started and done a command after {Stopwatch.GetElapsedTime(started).TotalSeconds:0.0} s"));
+        var elapsed = Stopwatch.GetElapsedTime(started);
+        Console.WriteLine(string.Create(
+            CultureInfo.InvariantCulture, $"{name}: {groups} have started and done a command after {elapsed.TotalSeconds:0.0} s"));
+        if (IdleTime(options) == TimeSpan.Zero)
+            return elapsed;
 
+        using var one = await Deployment.Start(kind, options.Folder, 3, settings);
+        await one.Reach(slots: 1);
+        var (cpu, memory) = await CompareIdle(name, one, many, options);
+        if (kind == NodeKind.Group)
+            Findings.Add([Goal.CpuOfGroups.Measured(cpu), Goal.MemoryOfGroups.Measured(memory)]);
+        return elapsed;
+    }
+
+    private static TimeSpan IdleTime(Options options) => options.Seconds("seconds", 30);
+
+    /// <summary>Returns the additional cost per node of many groups over one group.</summary>
+    private static async Task<(double Percent, double Megabytes)> CompareIdle(string name, Deployment one, Deployment many, Options options)
+    {
+        var (groups, time) = (many.Nodes[0].Options.Shards, IdleTime(options));
         await Task.Delay(options.Seconds("settle", 60));
         var before = (One: CpuOf(one), Many: CpuOf(many));
         await Task.Delay(time);

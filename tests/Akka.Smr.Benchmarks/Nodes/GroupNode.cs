@@ -10,11 +10,13 @@ internal sealed class GroupNode : PlainNode
     private static readonly TimeSpan AdministrationTime = TimeSpan.FromMinutes(5);
     private readonly StateSize _size;
     private readonly SmrClient _client;
+    private readonly List<string> _members;
 
     private GroupNode(NodeOptions options, StateSize size)
         : base(options, system => Smr.Get(system).Start(NodeConfiguration.Group, Props.Create(() => new BlobMachine(size))))
     {
         _size = size;
+        _members = [.. options.PortsByName().Keys];
         _client = Smr.Get(System).Client(NodeConfiguration.Group);
     }
 
@@ -70,7 +72,7 @@ internal sealed class GroupNode : PlainNode
         }
     }
 
-    /// <summary>Starts additional groups like the first one, and applies one command in each.</summary>
+    /// <summary>Starts additional groups like the first one, and concurrently applies one command in its share of them.</summary>
     private async Task<bool> Host(int groups)
     {
         var smr = Smr.Get(System);
@@ -83,12 +85,11 @@ internal sealed class GroupNode : PlainNode
             clients.Add(smr.Client(name));
         }
 
-        foreach (var client in clients)
+        await Task.WhenAll(clients.Where((_, i) => _members[i % _members.Count] == Name).Select(static async client =>
         {
             while (!(await client.Execute<object>(new Fill(0, 1, 16))).IsDone)
                 await Task.Delay(TimeSpan.FromMilliseconds(100));
-        }
-
+        }));
         return true;
     }
 

@@ -43,6 +43,9 @@ internal sealed record Goal(string What, double Aim, bool IsLimit, string Unit =
     public static Goal CpuOfGroups { get; } = new(
         "at rest: CPU of a node with 1,000 groups, less that of one with one", 2, IsLimit: true, "% of a core");
 
+    public static Goal StartOfGroups { get; } = new(
+        "time until 1,000 new groups have each applied a command, to that of Kommander's partitions", 1.5, IsLimit: true);
+
     public static Goal MemoryOfGroups { get; } = new(
         "at rest: memory of a node with 1,000 groups, less that of one with one", 100, IsLimit: true, "MB");
 
