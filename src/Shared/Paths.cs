@@ -19,9 +19,13 @@ internal static class Paths
 
     private static FileAttributes? AttributesOf(string? path)
     {
+        if (string.IsNullOrEmpty(path))
+            return null;
         try
         {
-            return string.IsNullOrEmpty(path) ? null : File.GetAttributes(path);
+            // FileInfo reports a missing path as -1, which saves an exception. On Windows it does so for a drive that is not ready too.
+            var attributes = OperatingSystem.IsWindows() ? File.GetAttributes(path) : new FileInfo(path).Attributes;
+            return (int)attributes == -1 ? null : attributes;
         }
         catch (IOException missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
         {

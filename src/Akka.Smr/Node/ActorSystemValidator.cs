@@ -49,7 +49,7 @@ internal static class ActorSystemValidator
         {
             // Where Akka.Persistence has not been used yet, its defaults are not in the configuration.
             Persistence.Persistence.Instance.Apply(system);
-            JournalGuard.Check(system.Settings.Config, settings);
+            JournalGuard.CheckOnce(system, settings);
         }
 
         foreach (var warning in Warnings(system.Settings.Config, settings, hostsReplica && system.Provider.DefaultAddress.Host is not null))
@@ -191,9 +191,9 @@ internal static class ActorSystemValidator
                 "members",
                 member.Name,
                 MemberListRule(GroupSettingsValidator.MemberNameRule));
-            var isAddress = Address.TryParse(member.Address, out var address);
+            var isAddress = AddressCache.TryParse(member.Address, out var address);
             errors.Require(isAddress, "members", member.Address, "it is not an address, as in \"akka.tcp://store@10.0.0.1:4051\"");
-            if (!isAddress)
+            if (address is null)
                 continue;
             errors.Require(
                 address.Protocol == protocol, "members", member.Address, $"its protocol must be {protocol}, the same as this node's");

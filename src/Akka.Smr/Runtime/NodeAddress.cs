@@ -20,11 +20,11 @@ internal static class NodeAddress
     }
 
     /// <summary>Normalizes an address given as text. An invalid address is returned unchanged, so that validation can report it.</summary>
-    public static string Normalize(string text) => Address.TryParse(text, out var address) ? Normalize(address).ToString() : text;
+    public static string Normalize(string text) => AddressCache.TryParse(text, out var address) ? Normalize(address).ToString() : text;
 
     /// <summary>True if an address differs from the node's own only in the case of the system name, or as localhost for its IP.</summary>
     public static bool IsOtherSpelling(string text, Address own) =>
-        Address.TryParse(text, out var listed) && listed != own && listed.Port == own.Port
+        AddressCache.TryParse(text, out var listed) && listed != own && listed.Port == own.Port
         && listed.System.Equals(own.System, StringComparison.OrdinalIgnoreCase)
         && (listed.Host == own.Host
             || (listed.Host, own.Host) is ("localhost", "127.0.0.1" or "[::1]") or ("127.0.0.1" or "[::1]", "localhost"));

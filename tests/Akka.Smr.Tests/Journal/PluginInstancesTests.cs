@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Akka.Persistence.Journal;
 using Akka.Persistence.Log;
 using Akka.Smr.Raft.Tests;
+using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Tests.Groups;
 using Xunit;
@@ -41,6 +42,29 @@ public sealed class PluginInstancesTests
             CreateInstances(system, "other");
             return Task.CompletedTask;
         });
+
+    [Fact]
+    public async Task Cached_validation_does_not_cover_a_group_with_stricter_settings() => await InSystem("", system =>
+    {
+        var settings = GroupSettings.Create("a", system.Settings.Config) with { StorageName = "shared" };
+        foreach (var name in new[] { "a", "b", "c" })
+            Assert.Equal(name, PluginInstances.DeclareAndValidate((ExtendedActorSystem)system, settings with { Name = name }).Name);
+        Assert.Throws<ConfigurationException>(
+            () => PluginInstances.DeclareAndValidate((ExtendedActorSystem)system, settings with { AllowVolatileJournal = false }));
+        return Task.CompletedTask;
+    });
+
+    [Fact]
+    public async Task Cached_value_is_computed_again_only_after_the_configuration_has_changed() => await InSystem("", system =>
+    {
+        var reads = 0;
+        Assert.Equal((1, 1), (Read(), Read()));
+        system.Settings.InjectTopLevelFallback("added = 1");
+        Assert.Equal((2, 2), (Read(), Read()));
+        return Task.CompletedTask;
+
+        int Read() => ConfigCache.Get(system, "key", _ => ++reads);
+    });
 
     [Theory]
     [InlineData("akka.smr.dispatchers.replicas.inline-flush = maybe", "replicas.inline-flush = \"maybe\"")]

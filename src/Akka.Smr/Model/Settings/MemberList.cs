@@ -90,7 +90,8 @@ internal static partial class MemberList
     public static string NameOf(Address address) => address.Host is null ? address.System : $"{address.Host}:{address.Port}";
 
     /// <summary>Returns true if an entry has only an address. Such an entry matches the node at that address, whatever its name.</summary>
-    public static bool IsNameless(MemberAddress entry) => Address.TryParse(entry.Address, out var address) && NameOf(address) == entry.Name;
+    public static bool IsNameless(MemberAddress entry) =>
+        AddressCache.TryParse(entry.Address, out var address) && NameOf(address) == entry.Name;
 
     // A name may contain a comma or a semicolon, but an address may not. So an entry ends at the first separator after its address.
     [GeneratedRegex(@"[^,;\s][^\n]*?://[^,;\n]*|[^,;\s][^\n]*")]

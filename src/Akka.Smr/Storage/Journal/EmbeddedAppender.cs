@@ -57,8 +57,9 @@ internal sealed class EmbeddedAppender : IRunnable, IDisposable
     /// </summary>
     public static EmbeddedAppender? TryOpen(ExtendedActorSystem system, string journalId, string persistenceId)
     {
-        var config = system.Settings.Config;
-        return IsEmbedded(config, journalId) && IsOn(config, journalId, DirectAppend)
+        var isAllowed = ConfigCache.Get(
+            system, (DirectAppend, journalId), config => IsEmbedded(config, journalId) && IsOn(config, journalId, DirectAppend));
+        return isAllowed
             && Persistence.Persistence.Instance.Apply(system).AdaptersFor(journalId).Get<byte[]>() is IdentityEventAdapter
                 ? OpenIfEmbedded(system, journalId, persistenceId)
                 : null;
@@ -67,9 +68,10 @@ internal sealed class EmbeddedAppender : IRunnable, IDisposable
     /// <summary>Opens a persistence id, whether or not direct appends are allowed. Returns null if the journal is another one.</summary>
     public static EmbeddedAppender? OpenIfEmbedded(ExtendedActorSystem system, string journalId, string persistenceId)
     {
-        var config = system.Settings.Config;
-        return IsEmbedded(config, journalId) && Type.GetType(TypeName) is { } type
-            ? new EmbeddedAppender(system, (IDisposable)Activator.CreateInstance(type, system, config.GetConfig(journalId), persistenceId)!)
+        var (type, section) = ConfigCache.Get(system, (TypeName, journalId), config =>
+            IsEmbedded(config, journalId) ? (Type.GetType(TypeName), config.GetConfig(journalId)) : default);
+        return type is not null
+            ? new EmbeddedAppender(system, (IDisposable)Activator.CreateInstance(type, system, section, persistenceId)!)
             : null;
     }
 

@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Runtime;
 
@@ -21,6 +22,18 @@ internal static class JournalGuard
         CheckJournal(config, settings);
         CheckSnapshotStore(config, settings);
     }
+
+    /// <summary>Like <see cref="Check"/>, but skips storage that has passed for another group.</summary>
+    public static void CheckOnce(ActorSystem system, GroupSettings settings) =>
+        ConfigCache.Get(system, (typeof(JournalGuard), InputsOf(settings)), config =>
+        {
+            Check(config, settings);
+            return true;
+        });
+
+    /// <summary>Returns the settings of a group that decide whether its storage passes.</summary>
+    public static (string, string, bool, bool) InputsOf(GroupSettings settings) =>
+        (settings.JournalPluginId, settings.SnapshotPluginId, settings.AllowVolatileJournal, settings.AllowLocalSnapshotStore);
 
     /// <summary>Throws <see cref="ConfigurationException"/> unless the replay filter of a group's journal instance is fail.</summary>
     public static void CheckReplayFilter(Config config, string id)

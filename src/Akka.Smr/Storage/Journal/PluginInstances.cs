@@ -31,21 +31,26 @@ internal static class PluginInstances
     /// </summary>
     public static GroupSettings DeclareAndValidate(ExtendedActorSystem system, GroupSettings settings)
     {
-        // The user's settings under the instance's own id override the plugin's, so the merged result is validated.
-        var own = Declare(system, settings);
-        JournalGuard.Check(system.Settings.Config, own);
-        JournalGuard.CheckFolders(system.Settings.Config, own);
-        EmbeddedAppender.CheckSettings(system.Settings.Config, own.JournalPluginId);
-        JournalGuard.CheckReplayFilter(system.Settings.Config, own.JournalPluginId);
-        JournalRoundTripCheck.Check(system, own.JournalPluginId);
-        return own;
+        var key = (typeof(PluginInstances), StorageNameOf(settings), JournalGuard.InputsOf(settings));
+        var (journalId, snapshotsId) = ConfigCache.Get(system, key, _ =>
+        {
+            // The user's settings under the instance's own id override the plugin's, so the merged result is validated.
+            var own = Declare(system, settings);
+            JournalGuard.Check(system.Settings.Config, own);
+            JournalGuard.CheckFolders(system.Settings.Config, own);
+            EmbeddedAppender.CheckSettings(system.Settings.Config, own.JournalPluginId);
+            JournalGuard.CheckReplayFilter(system.Settings.Config, own.JournalPluginId);
+            JournalRoundTripCheck.Check(system, own.JournalPluginId);
+            return (own.JournalPluginId, own.SnapshotPluginId);
+        });
+        return settings with { JournalPluginId = journalId, SnapshotPluginId = snapshotsId };
     }
 
     /// <summary>Adds the instances' sections to the configuration without starting them, and returns the settings with their ids.</summary>
     public static GroupSettings Declare(ExtendedActorSystem system, GroupSettings settings)
     {
         // A dot would open a section inside another group's section. A tilde is safe because no group name contains one.
-        var name = (settings.StorageName.Length > 0 ? settings.StorageName : settings.Name).Replace('.', '~');
+        var name = StorageNameOf(settings).Replace('.', '~');
         var config = system.Settings.Config;
         var (journalId, journal) = InstanceOf(config, settings.JournalPluginId, Journal, $"akka.persistence.smr.{name}.journal");
         var (snapshotsId,
@@ -86,6 +91,8 @@ internal static class PluginInstances
                 $"{id}.plugin-dispatcher = \"{HighThroughputDispatcher.On(system, SmrDispatchers.Replicas)}\"").WithFallback(journal)
             : journal;
     }
+
+    private static string StorageNameOf(GroupSettings settings) => settings.StorageName.Length > 0 ? settings.StorageName : settings.Name;
 
     private static (string Id, Config Section) InstanceOf(Config config, string named, string defaultKey, string own)
     {

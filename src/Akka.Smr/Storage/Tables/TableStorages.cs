@@ -3,6 +3,7 @@ using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Persistence.Journal;
 using Akka.Smr.Model.Settings;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Storage.Tables;
 
@@ -50,17 +51,18 @@ internal static class TableStorages
     }
 
     /// <summary>Returns the storage, or null if the group cannot have tables on this node.</summary>
-    public static ITableStorage? Find(ActorSystem system, GroupSettings settings)
-    {
-        try
+    public static ITableStorage? Find(ActorSystem system, GroupSettings settings) =>
+        ConfigCache.Get(system, (Engine, settings.JournalPluginId, settings.Tables.Folder), _ =>
         {
-            return For(system, settings);
-        }
-        catch (ConfigurationException)
-        {
-            return null;
-        }
-    }
+            try
+            {
+                return For(system, settings);
+            }
+            catch (ConfigurationException)
+            {
+                return null;
+            }
+        });
 
     private sealed class MemoryProvider : ExtensionIdProvider<MemoryTableStorage>
     {
