@@ -20,7 +20,9 @@ internal sealed class EventLoops : IExtension
     public void Offer(EventLoop[] loops) => Interlocked.CompareExchange(ref _loops, loops, []);
 
     /// <summary>Queues a task that does not block. It stays on the calling loop, unless that loop has a backlog.</summary>
-    public bool TryRun(IRunnable task)
+    /// <param name="task">The task.</param>
+    /// <param name="maxAhead">See <see cref="StageQueue.Enqueue"/>.</param>
+    public bool TryRun(IRunnable task, int maxAhead = int.MaxValue)
     {
         var loops = Volatile.Read(ref _loops);
         if (loops.Length == 0)
@@ -28,7 +30,7 @@ internal sealed class EventLoops : IExtension
         var target = CurrentOf(loops) ?? loops[0];
         if (target.Queue.Count >= ShareFrom)
             target = Array.Find(loops, static loop => loop.Queue.IsBlocked) ?? target;
-        return target.Queue.TryAdd(LoopStage.Actors, new LoopTask(task, Policy: null));
+        return target.Queue.TryAdd(LoopStage.Actors, new LoopTask(task, Policy: null), maxAhead);
     }
 
     /// <summary>

@@ -8,7 +8,7 @@ namespace Akka.Remote.Sockets.Loops;
 internal sealed class LoopQueue(Action interrupt)
 {
     private readonly Lock _gate = new();
-    private readonly Queue<LoopTask>[] _stages = [new(), new(), new(), new()];
+    private readonly StageQueue[] _stages = [new(), new(), new(), new()];
     private int _count;
     private bool _isBlocked;
     private bool _isWakeRequested;
@@ -21,14 +21,14 @@ internal sealed class LoopQueue(Action interrupt)
     public bool IsBlocked => Volatile.Read(ref _isBlocked);
 
     /// <summary>Queues a task and wakes the loop. Returns false if the loop has ended.</summary>
-    public bool TryAdd(LoopStage stage, LoopTask task)
+    public bool TryAdd(LoopStage stage, LoopTask task, int maxAhead = int.MaxValue)
     {
         bool wasBlocked;
         lock (_gate)
         {
             if (_isClosed)
                 return false;
-            _stages[(int)stage].Enqueue(task);
+            _stages[(int)stage].Enqueue(task, maxAhead);
             _count++;
             (wasBlocked, _isBlocked) = (_isBlocked, false);
         }
@@ -51,7 +51,7 @@ internal sealed class LoopQueue(Action interrupt)
     /// <summary>Forgets earlier calls of <see cref="Wake"/>. The loop must then read all state that they announced.</summary>
     public void BeginRound() => Interlocked.Exchange(ref _isWakeRequested, false);
 
-    /// <summary>Takes the oldest task of the first stage in the range that has one.</summary>
+    /// <summary>Takes the next task of the first stage in the range that has one.</summary>
     public bool TryTake(LoopStage first, LoopStage last, out LoopTask task)
     {
         task = default;

@@ -49,15 +49,19 @@ internal class BlockingDispatcherConfigurator : MessageDispatcherConfigurator
     /// <inheritdoc />
     public override MessageDispatcher Dispatcher() => _chosen?.Dispatcher() ?? _dispatcher;
 
-    /// <summary>Runs a task of another dispatcher on these threads.</summary>
-    public void Run(IRunnable run) => _dispatcher.Run(run);
+    /// <summary>Runs a task of another dispatcher on these threads. On an event loop it waits for a limited backlog.</summary>
+    public void Run(IRunnable run, int maxAhead) => _dispatcher.Run(run, maxAhead);
 
     /// <summary>Stops the threads once they have run the queued tasks. A later task starts new threads.</summary>
     public void StopThreads() => _dispatcher.StopThreads();
 
     private sealed class BlockingDispatcher : MessageDispatcher
     {
+        // The messages of all groups pass through the actors of remoting, so these wait for only a few others on an event loop.
+        private const int MaxAheadOfRemoting = 8;
+
         private readonly object _poolLock = new();
+        private readonly int _maxAhead;
         private readonly int _threads;
         private readonly int _maxReplacementThreads;
         private readonly TimeSpan? _pollInterval;
@@ -85,18 +89,22 @@ internal class BlockingDispatcherConfigurator : MessageDispatcherConfigurator
                 throw new ConfigurationException($"{Id}.event-loop is \"{use}\". It must be on, off or while-fast.");
             _loops = use is "off" or "false" ? null : EventLoops.Of(configurator.Prerequisites.Settings.System);
             _inlinePolicy = use == "while-fast" ? new InlinePolicy(RunOnPool) : null;
+            var isOfRemoting = Id == configurator.Prerequisites.Settings.Config.GetString("akka.remote.use-dispatcher", "");
+            _maxAhead = isOfRemoting ? MaxAheadOfRemoting : int.MaxValue;
         }
 
-        public void Run(IRunnable run)
+        public void Run(IRunnable run, int maxAhead)
         {
-            var isOnLoop = _inlinePolicy is null ? _loops?.TryRun(run) : _loops?.TryRunInline(run, LoopStage.Handlers, _inlinePolicy);
+            var isOnLoop = _inlinePolicy is null
+                ? _loops?.TryRun(run, maxAhead)
+                : _loops?.TryRunInline(run, LoopStage.Handlers, _inlinePolicy);
             if (isOnLoop != true)
                 RunOnPool(run);
         }
 
         public void StopThreads() => Interlocked.Exchange(ref _pool, null)?.Stop();
 
-        protected override void ExecuteTask(IRunnable run) => Run(run);
+        protected override void ExecuteTask(IRunnable run) => Run(run, _maxAhead);
 
         protected override void Shutdown() => StopThreads();
 

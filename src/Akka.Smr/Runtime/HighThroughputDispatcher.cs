@@ -12,6 +12,9 @@ internal sealed class HighThroughputDispatcher : MessageDispatcherConfigurator
 {
     private const int MessagesPerRun = 8192;
 
+    // The backlog that such an actor waits for on an event loop. A shorter one would make its batches smaller.
+    private const int MaxAhead = 64;
+
     private readonly SharedThreadDispatcher _dispatcher;
 
     private HighThroughputDispatcher(string id, BlockingDispatcherConfigurator host)
@@ -46,7 +49,7 @@ internal sealed class HighThroughputDispatcher : MessageDispatcherConfigurator
             ShutdownTimeout = host.Dispatcher().ShutdownTimeout;
         }
 
-        protected override void ExecuteTask(IRunnable run) => _host.Run(run);
+        protected override void ExecuteTask(IRunnable run) => _host.Run(run, MaxAhead);
 
         // The host dispatcher may have no actors of its own whose termination would stop the threads.
         protected override void Shutdown() => _host.StopThreads();
