@@ -36,7 +36,7 @@ internal sealed class BatchRetries(ProxyContext proxy, ProxyQueues queues)
                 proxy.Routing.OnBatchFailed(inflight, now);
                 var isBypassed = queues.BypassLocalReplica(inflight, now + proxy.Settings.RetryInterval);
                 if (!proxy.Routing.Finder.OnNotLeader(inflight.Target, batch.Leader) || isBypassed)
-                    queue.Pause(now, AtMost(batch.RetryAfter, proxy.Settings.RetryInterval), MaxLeaderSearchDelay);
+                    queue.Pause(now, MinLeaderSearchDelay(inflight, batch, now), MaxLeaderSearchDelay);
                 break;
             case RefusalReason.Transferring when batch.Leader is { } next && next != inflight.Target:
                 if (!proxy.Routing.Finder.OnNotLeader(inflight.Target, next))
@@ -80,6 +80,15 @@ internal sealed class BatchRetries(ProxyContext proxy, ProxyQueues queues)
             Retry(queue, inflight =>
                 inflight.Target != known.Leader && (queue == queues.Commands || inflight.Target != proxy.Routing.LocalAddress));
         }
+    }
+
+    /// <summary>Keeps to the node's budget during a group's first election, which shows when another node knows no leader either.</summary>
+    private TimeSpan MinLeaderSearchDelay(InflightBatch inflight, ReplyBatch batch, TimeSpan now)
+    {
+        var delay = AtMost(batch.RetryAfter, proxy.Settings.RetryInterval);
+        var isElecting = proxy.Routing.AwaitsFirstLeader && batch is { Leader: null, Fault: null }
+            && inflight.Target != proxy.Routing.LocalAddress;
+        return isElecting ? proxy.Budget.Reserve(now, delay, limit: proxy.Settings.RequestTimeout / 2) : delay;
     }
 
     private void Retry(RequestQueue queue, Predicate<InflightBatch> predicate)

@@ -11,9 +11,14 @@ namespace Akka.Smr.Clients;
 /// <param name="settings">The group's settings on this node.</param>
 /// <param name="routing">The replicas to ask.</param>
 /// <param name="backoff">The delays between refreshes until the handled types are known.</param>
+/// <param name="budget">Extends those delays while many groups start on this node.</param>
 /// <param name="boundNameOf">See <see cref="TypeClassifier"/>.</param>
-internal sealed class GroupDescriptionCache(GroupSettings settings, ProxyRouting routing, Backoff backoff, Func<Type, string?> boundNameOf)
+internal sealed class GroupDescriptionCache(
+    GroupSettings settings, ProxyRouting routing, Backoff backoff, RetryBudget budget, Func<Type, string?> boundNameOf)
 {
+    private TimeSpan _dueAt;
+    private TimeSpan _postponedUntil;
+
     /// <summary>Distinguishes commands from queries; null until a replica has reported the handled types.</summary>
     public TypeClassifier? Classifier { get; private set; }
 
@@ -30,7 +35,16 @@ internal sealed class GroupDescriptionCache(GroupSettings settings, ProxyRouting
     public bool IsRefreshing { get; private set; }
 
     /// <summary>The earliest time of the next <see cref="RefreshIfDue"/>.</summary>
-    public TimeSpan NextRefreshAt { get; private set; }
+    public TimeSpan NextRefreshAt => IsStarting && _postponedUntil > _dueAt ? _postponedUntil : _dueAt;
+
+    private bool IsStarting => Classifier is null && routing.AwaitsFirstLeader;
+
+    /// <summary>Asks for the description before a request needs it, unless many replicas are starting on this node.</summary>
+    public void Prefetch(TimeSpan now)
+    {
+        if (!IsStarting || budget.TryReserve(now))
+            Refresh(now);
+    }
 
     /// <summary>Refreshes the description, unless the last refresh is too recent.</summary>
     public void RefreshIfDue(TimeSpan now)
@@ -39,11 +53,21 @@ internal sealed class GroupDescriptionCache(GroupSettings settings, ProxyRouting
             Refresh(now);
     }
 
+    /// <summary>Like <see cref="RefreshIfDue"/>, for waiting requests. Until there is a leader, it keeps to the node's budget.</summary>
+    public void RetryIfDue(TimeSpan now)
+    {
+        if (now < NextRefreshAt)
+            return;
+        Refresh(now);
+        if (IsStarting)
+            _postponedUntil = now + budget.Reserve(now, TimeSpan.Zero, limit: 32 * settings.RetryInterval);
+    }
+
     /// <summary>Asks all replicas for the description. Refreshes are rare, and the first answer is as good as any.</summary>
     public void Refresh(TimeSpan now)
     {
         IsRefreshing = true;
-        NextRefreshAt = now + (Classifier is null ? backoff.Next() : settings.RetryInterval);
+        _dueAt = now + (Classifier is null ? backoff.Next() : settings.RetryInterval);
         routing.Broadcast(new DescribeGroup(settings.Name));
     }
 

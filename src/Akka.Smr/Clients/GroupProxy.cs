@@ -60,9 +60,9 @@ internal sealed class GroupProxy : TimerActor
 
     protected override void PreStart()
     {
-        Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
+        SharedSubscription<DisassociatedEvent>.Add(Context);
         Routing.SubscribeToLeaders();
-        _proxy.Description.RefreshIfDue(_proxy.Now);
+        _proxy.Description.Prefetch(_proxy.Now);
     }
 
     protected override bool AroundReceive(Receive receive, object message)
@@ -157,7 +157,7 @@ internal sealed class GroupProxy : TimerActor
 
     protected override void PostStop()
     {
-        Context.System.EventStream.Unsubscribe(Self);
+        SharedSubscription<DisassociatedEvent>.Remove(Context);
         while (_tracker.Pending.First is { } request)
             _tracker.Finish(request, RetryDecision.Stopped(request));
         _batches.CloseSession();
@@ -181,7 +181,7 @@ internal sealed class GroupProxy : TimerActor
         foreach (var queue in _queues.All)
             _retries.RetryTimedOutBatches(queue, now);
         if (_intake.NeedsDescription)
-            _proxy.Description.RefreshIfDue(now);
+            _proxy.Description.RetryIfDue(now);
         _tracker.OpenSessionIfNeeded(now);
         foreach (var queue in _queues.All)
             _batches.Send(queue, now);

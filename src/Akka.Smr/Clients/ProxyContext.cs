@@ -22,7 +22,8 @@ internal sealed class ProxyContext
         SiteGate = new SiteGate(actor.System, settings.Owner);
         _random = random ?? RandomSource.For(actor.System, $"proxy of {settings.Name}").Next;
         Routing = new ProxyRouting(settings, actor, localReplica, resolve ?? ReplicaRefs.In(actor.System, settings.Name));
-        Description = new GroupDescriptionCache(settings, Routing, NewBackoff(), UserJson.Of(Serialization).BoundNameOf);
+        Budget = RetryBudget.Of(actor.System);
+        Description = new GroupDescriptionCache(settings, Routing, NewBackoff(), Budget, UserJson.Of(Serialization).BoundNameOf);
         Shutdown = new ProxyShutdown(settings, Self);
         ShardName = new ShardNameCheck(settings, Routing, actor.System.Log);
         Session = new ProxySession(settings.Sessions.WindowCommands);
@@ -41,6 +42,8 @@ internal sealed class ProxyContext
     public SiteGate SiteGate { get; }
 
     public ProxyRouting Routing { get; }
+
+    public RetryBudget Budget { get; }
 
     public GroupDescriptionCache Description { get; }
 

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
+using Akka.Smr.Transport.Batching;
 
 namespace Akka.Smr.Clients;
 
@@ -50,6 +51,9 @@ internal sealed class ProxyRouting
 
     /// <summary>The name of the last known leader, which rejections report.</summary>
     public string? LeaderName { get; private set; }
+
+    /// <summary>True if the local replica will announce the leader, and no leader has been announced yet.</summary>
+    public bool AwaitsFirstLeader => _localReplica is not null && _leaderTerm == 0;
 
     /// <summary>Subscribes the proxy to leader changes at the local replica, if there is one.</summary>
     public void SubscribeToLeaders() => _localReplica?.Tell(WatchLeaders.Instance, _proxy);
@@ -117,7 +121,10 @@ internal sealed class ProxyRouting
     public void Broadcast(ISmrMessage message)
     {
         foreach (var address in Finder.Candidates)
-            Replicas.At(address)?.Tell(message, _proxy);
+        {
+            if (Replicas.At(address) is { } replica)
+                MessageBatcher.Of(_system).Tell(replica, message, _proxy);
+        }
     }
 
     /// <summary>Records the leader's name, if a reply has one.</summary>

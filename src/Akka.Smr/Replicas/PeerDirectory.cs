@@ -158,6 +158,9 @@ internal sealed class PeerDirectory
     /// <summary>The address of a member's node.</summary>
     public string? AddressOf(Identity member) => Find(member)?.Address.ToString();
 
+    /// <summary>Like <see cref="AddressOf"/>, without formatting the address.</summary>
+    public Address? NodeOf(Identity member) => Find(member)?.Address;
+
     /// <summary>
     /// The address that proxies may learn. After a move, an address that only the storage has may belong to the source of a clone, and a
     /// proxy would send commands there. A new replica of a shard finds such addresses in its log, so it prefers its list.
@@ -235,6 +238,9 @@ internal sealed class PeerDirectory
 
     /// <summary>The replica on the node at an address.</summary>
     public IActorRef RefAt(Address address) => _system.Provider.ResolveActorRef(GroupPaths.ReplicaAt(address, _group));
+
+    /// <summary>Like <see cref="RefAt"/>, but reuses the ref of a listed member.</summary>
+    public IActorRef ReplicaAt(Address address) => EndpointAt(address).Replica;
 
     private bool IsExcluded(PeerEndpoint endpoint, PeerAddresses? peer) =>
         Excluded.Count > 0 && (_isShard || !HasMoved) && !endpoint.Address.Equals(peer?.Observed?.Address)

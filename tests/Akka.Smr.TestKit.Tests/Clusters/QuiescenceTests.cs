@@ -30,6 +30,19 @@ public sealed class QuiescenceTests
     });
 
     [Fact]
+    public void Group_quiesces_although_a_round_trip_exceeds_the_heartbeat_interval() => SimulatedWorld.Run(1, world =>
+    {
+        var group = Bootstrap(world);
+        var leader = StatusOf(world, "n1").Leader!;
+        world.Network.Across([leader], [.. group.Members.Except([leader])]).Delay(Latency.Of(TimeSpan.FromMilliseconds(100)));
+        group.Ask<Takings>(leader, new Sell(1), Soon);
+
+        world.RunFor(TimeSpan.FromSeconds(10));
+
+        Assert.All(group.Members, member => Assert.True(StatusOf(world, member).IsAsleep));
+    });
+
+    [Fact]
     public void Partitioned_leader_of_a_quiesced_group_is_replaced_without_a_request() => SimulatedWorld.Run(2, world =>
     {
         var group = Bootstrap(world);

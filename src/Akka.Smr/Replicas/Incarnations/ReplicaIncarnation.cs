@@ -7,6 +7,7 @@ using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Messages;
 using Akka.Smr.Replicas.Durability;
+using Akka.Smr.Replicas.Leadership;
 using Akka.Smr.Replicas.Membership;
 using Envelope = Akka.Smr.Raft.Messages.Envelope;
 
@@ -22,6 +23,7 @@ internal sealed class ReplicaIncarnation : IReplicaIncarnation
     private readonly WaiterTable _waiters = new();
     private readonly ReplicaComponents _components;
     private readonly ReplicaTimer _deadline;
+    private readonly IdleHeartbeatPacing? _pacing;
     private Identity _lastLeader;
     private bool _isExecutingEffects;
     private bool _hasBecomeReady;
@@ -40,6 +42,7 @@ internal sealed class ReplicaIncarnation : IReplicaIncarnation
     {
         (Host, Core, Self, _end) = (host, core, startup.Self, end);
         _deadline = new ReplicaTimer(this, OnDeadline);
+        _pacing = IdleHeartbeatPacing.For(host);
         _components = new ReplicaComponents(this, startup, number, stateMachine, _waiters, duplicateGroups);
         Inbox = new ReplicaInbox(this, _components, duplicateGroups);
     }
@@ -92,6 +95,8 @@ internal sealed class ReplicaIncarnation : IReplicaIncarnation
             _components.ReceiptWriter.StartBefore(input.Proposals.Span);
         if (HasEnded)
             return;
+        if (_pacing?.OnInput(input) is { } deadline)
+            SetDeadline(deadline);
         StepCore(input);
         if (_hasBecomeReady)
             AnnounceLeaderReady();
@@ -239,6 +244,7 @@ internal sealed class ReplicaIncarnation : IReplicaIncarnation
     {
         if (envelope.Body is AppendEntries { Entries.IsEmpty: false } append && SmrMetrics.ReplicationBytes.Enabled)
             Host.Metrics.Replicated(JournalWriter.SizeOf(append.Entries.Span));
+        _pacing?.OnSent(envelope.Body);
         if (!_components.Quiescence.TrySendCoalesced(envelope))
             Host.Peers.Tell(envelope.To, envelope, Host.Me);
     }
@@ -248,11 +254,12 @@ internal sealed class ReplicaIncarnation : IReplicaIncarnation
         if (deadline == TimeSpan.MaxValue)
             _deadline.Cancel();
         else
-            _deadline.Start(deadline - Host.Clock);
+            _deadline.Start((_pacing?.Schedule(deadline) ?? deadline) - Host.Clock);
     }
 
     private void OnDeadline()
     {
+        _pacing?.OnTimer(Host.Clock, Role);
         _components.Requests.Decisions.KeepAwake();
         Step(Input.TimerFired());
         _components.Log.CheckFollowers();

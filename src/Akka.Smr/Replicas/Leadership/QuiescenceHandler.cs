@@ -45,7 +45,7 @@ internal sealed class QuiescenceHandler(IReplicaIncarnation incarnation) : Repli
             HeartbeatResponse { MayWait: true } => true,
             _ => false,
         };
-        if (!mayWait || !AddressCache.TryParse(_host.Peers.AddressOf(envelope.To), out var address))
+        if (!mayWait || _host.Peers.NodeOf(envelope.To) is not { } address)
             return false;
         _livenessMonitor.Tell(new SendHeartbeat(address, new GroupHeartbeat(_host.Settings.Name, envelope)), _host.Me);
         return true;

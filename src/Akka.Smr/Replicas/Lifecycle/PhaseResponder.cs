@@ -1,4 +1,5 @@
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Transport.Batching;
 
 namespace Akka.Smr.Replicas.Lifecycle;
 
@@ -12,7 +13,9 @@ internal sealed class PhaseResponder(ReplicaLifecycle replica)
     public void Register(MessageRoutes routes)
     {
         routes.On<GetStatus>(_ => Reply(StatusReports.Report(replica.LastStatus, Host.Health, Stage, leader: null, isRunning: false)));
-        routes.On<DescribeGroup>(_ => Reply(Describe()), when: request => request.Group == Host.Settings.Name);
+        routes.On<DescribeGroup>(
+            _ => MessageBatcher.Of(Host.Context.System).Tell(Host.Sender, Describe(), Host.Me),
+            when: request => request.Group == Host.Settings.Name);
         routes.On<WatchLeaders>(_ => Host.Replies.SubscribeLocalProxy(Host.Sender, known: null));
         routes.On<PrepareToLeave>(_ => OnLeaving());
     }

@@ -40,8 +40,8 @@ internal sealed class ReplicaActor : UntypedActor
 
     protected override void PreStart()
     {
-        Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
-        Context.System.EventStream.Subscribe(Self, typeof(ThisActorSystemQuarantinedEvent));
+        SharedSubscription<DisassociatedEvent>.Add(Context);
+        SharedSubscription<ThisActorSystemQuarantinedEvent>.Add(Context);
         if (Host.IsFollowed)
             Context.System.EventStream.Subscribe(Self, typeof(SiteView));
         _replica.Start();
@@ -50,6 +50,8 @@ internal sealed class ReplicaActor : UntypedActor
     protected override void PostStop()
     {
         Host.ReportToSite(null);
+        SharedSubscription<DisassociatedEvent>.Remove(Context);
+        SharedSubscription<ThisActorSystemQuarantinedEvent>.Remove(Context);
         Context.System.EventStream.Unsubscribe(Self);
         Host.Timers.CancelAll();
         _replica.Incarnation?.Shutdown();

@@ -12,7 +12,6 @@ using Akka.Smr.Replicas.Standby;
 using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Ownership;
-using Akka.Smr.Transport.Batching;
 
 namespace Akka.Smr.Replicas.Lifecycle;
 
@@ -26,6 +25,7 @@ internal sealed class ReplicaStartup
     private readonly IActorRef _journal;
     private readonly StorageOwnerCheck _ownerCheck;
     private readonly RestoreCheck _restoreCheck;
+    private readonly HelloSender _hellos;
     private readonly StoredRoleCheck _roleCheck;
     private readonly Action<StartupResult> _onStarted;
     private readonly Action<ReplicaFault, string> _fail;
@@ -53,6 +53,7 @@ internal sealed class ReplicaStartup
     {
         _host = host;
         _restoreCheck = new RestoreCheck(host);
+        _hellos = new HelloSender(host);
         _roleCheck = new StoredRoleCheck(host, detail => fail(ReplicaFault.DiskFault, detail));
         _expected = expected;
         _onStarted = onStarted;
@@ -142,8 +143,13 @@ internal sealed class ReplicaStartup
                 return true;
             case BootstrapHello hello when hello.GroupName == group:
                 bootstrap.OnHello(hello);
+                _hellos.OnHello(bootstrap, hello.Self.Id);
                 TryBootstrap(bootstrap);
                 return true;
+            case Raft.Messages.Envelope:
+                // The sender already runs the group.
+                _hellos.AnswerIfPostponed(bootstrap);
+                return false;
             case GetIdentity request when request.GroupName == group:
                 _host.Sender.Tell(bootstrap.CreateHello(), _host.Me);
                 return true;
@@ -233,9 +239,7 @@ internal sealed class ReplicaStartup
 
     private void SendHello(BootstrapProtocol bootstrap)
     {
-        foreach (var peer in bootstrap.Peers.Select(_host.Peers.ContactAddressOf).OfType<Address>())
-            MessageBatcher.Of(_host.Context.System).Tell(_host.Peers.RefAt(peer), bootstrap.CreateHello(), _host.Me);
-        _host.Timers.StartSingleTimer(Signal.ResendHello, _host.Settings.IntroductionInterval);
+        _host.Timers.StartSingleTimer(Signal.ResendHello, _hellos.SendRound(bootstrap));
         TryBootstrap(bootstrap);
     }
 

@@ -7,6 +7,7 @@ using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Messages;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Raft.Storage;
+using Akka.Smr.Transport.Batching;
 using Envelope = Akka.Smr.Raft.Messages.Envelope;
 
 namespace Akka.Smr.Replicas.Membership;
@@ -131,7 +132,7 @@ internal sealed class MembershipStatus(
         if (_initialSnapshot is { } founding && founding.Configuration.Find(hello.Self.Identity) is not null)
         {
             if (_isBootstrapDurable)
-                _host.Sender.Tell(new BootstrapCompleted(_host.Settings.Name, founding), _host.Me);
+                MessageBatcher.Of(_host.Context.System).Tell(_host.Sender, new BootstrapCompleted(_host.Settings.Name, founding), _host.Me);
             return;
         }
 

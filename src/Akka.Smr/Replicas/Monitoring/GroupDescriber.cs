@@ -3,6 +3,7 @@ using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Replicas.Tables;
 using Akka.Smr.Replicas.Upgrades;
 using Akka.Smr.Replicas.Zones;
+using Akka.Smr.Transport.Batching;
 
 namespace Akka.Smr.Replicas.Monitoring;
 
@@ -17,7 +18,9 @@ internal sealed class GroupDescriber(
 
     public override void Register(ComponentRoutes routes)
     {
-        routes.On<DescribeGroup>(_ => _host.Sender.Tell(Describe(), _host.Me), when: request => request.Group == _host.Settings.Name);
+        routes.On<DescribeGroup>(
+            _ => MessageBatcher.Of(_host.Context.System).Tell(_host.Sender, Describe(), _host.Me),
+            when: request => request.Group == _host.Settings.Name);
         routes.On<WatchLeaders>(_ => _host.Replies.SubscribeLocalProxy(_host.Sender, incarnation.Leader));
     }
 

@@ -10,14 +10,20 @@ namespace Akka.Smr.Storage.Journal;
 /// </summary>
 internal sealed class JournalActor(GroupSettings settings) : UntypedActor
 {
+    private readonly RecoveryPermits _permits = RecoveryPermits.For(Context.System, settings.JournalPluginId);
     private IActorRef _identity = ActorRefs.Nobody;
     private bool _hasOwner;
     private bool _hasEnded;
 
     public static Props Props(GroupSettings settings) => Actor.Props.Create(() => new JournalActor(settings));
 
-    protected override void PreStart() =>
-        _identity = Context.Watch(Context.ActorOnSameDispatcher(StorageIdActor.Props(settings), "identity"));
+    protected override void PreStart()
+    {
+        if (_permits.Request(Self))
+            ReadIdentity();
+    }
+
+    protected override void PostStop() => _permits.Release(Self);
 
     // A failed child must not continue with its in-memory state, because the storage may hold more or less.
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(_ => Directive.Stop);
@@ -26,7 +32,11 @@ internal sealed class JournalActor(GroupSettings settings) : UntypedActor
     {
         switch (message)
         {
+            case RecoveryPermitted:
+                ReadIdentity();
+                break;
             case JournalRecovered recovered:
+                _permits.Release(Self);
                 Context.Parent.Tell(recovered with { HasOwner = _hasOwner });
                 break;
             case JournalGrown:
@@ -49,6 +59,8 @@ internal sealed class JournalActor(GroupSettings settings) : UntypedActor
                 break;
         }
     }
+
+    private void ReadIdentity() => _identity = Context.Watch(Context.ActorOnSameDispatcher(StorageIdActor.Props(settings), "identity"));
 
     private void ReportAndStop(ILocalMessage failure)
     {
