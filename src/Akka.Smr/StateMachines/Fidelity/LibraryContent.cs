@@ -18,7 +18,7 @@ internal static class LibraryContent
         IActorRef actor => OfHandle(actor.Path),
         ActorPath path => path.ToStringWithoutAddress().Split('#')[0],
 
-        // The root as an anchor is read back as dead letters.
+        // Earlier payload formats read the root as an anchor back as dead letters.
         ActorSelection { Anchor: var anchor } selection =>
             $"{(anchor is null or DeadLetterActorRef ? "" : OfHandle(anchor)!.TrimEnd('/'))}{selection.PathString}".TrimEnd('/'),
         Address address => address.ToString(),

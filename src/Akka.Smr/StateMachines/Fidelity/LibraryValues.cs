@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Globalization;
 using System.Numerics;
 using System.Text;
@@ -5,6 +6,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
+using Akka.Actor;
 using Newtonsoft.Json.Linq;
 
 namespace Akka.Smr.StateMachines.Fidelity;
@@ -38,12 +40,58 @@ internal static class LibraryValues
         (StringBuilder or XNode or Regex, _) => original.ToString() == readBack.ToString(),
         (Uri or Type, _) => original.Equals(readBack),
 
-        // For example, the ref of a terminated actor is read back as an instance of another class.
+        // HaveSameDetails compares the other handles.
         _ => kind == TypeKind.Handle || original.Equals(readBack),
+    };
+
+    /// <summary>Compares the content that <see cref="AreEqual"/> leaves out, and whose loss version 1.1 has accepted.</summary>
+    public static bool HaveSameDetails(object original, object readBack, TypeKind kind) => (original, readBack) switch
+    {
+        (JToken left, JToken right) => LeavesOf(left).Zip(LeavesOf(right), KeepsDigits).All(static isKept => isKept),
+        _ when kind != TypeKind.Handle => true,
+        (Exception left, Exception right) => left.GetType() == right.GetType() && TextOf(left) == TextOf(right),
+
+        // Whether an actor is reachable depends on the node and the time.
+        (IActorRef, EmptyLocalActorRef) => true,
+        (IActorRef or ActorPath or Encoding, _) => LibraryContent.OfHandle(original) == LibraryContent.OfHandle(readBack),
+        (ActorSelection left, ActorSelection right) => (left.Path ?? []).SequenceEqual(right.Path ?? []),
+        (Regex left, Regex right) => (left.Options | RegexOptions.Compiled) == (right.Options | RegexOptions.Compiled),
+        (CultureInfo left, CultureInfo right) => SampleOf(left) == SampleOf(right),
+        (TimeZoneInfo left, TimeZoneInfo right) => left.Id == right.Id && left.BaseUtcOffset == right.BaseUtcOffset,
+
+        // Each compilation of an expression creates a method without a type.
+        (Delegate left, Delegate right) => left.Method == right.Method || (left.Method.DeclaringType ?? right.Method.DeclaringType) is null,
+        _ => original.ToString() == readBack.ToString(),
     };
 
     // A date or GUID in a JSON tree is read back as a string.
     public static JToken Reparsed(JToken token) => JToken.Parse(token.ToString(Newtonsoft.Json.Formatting.None, []));
+
+    private static IEnumerable<object?> LeavesOf(JToken token) =>
+        (token is JContainer tree ? tree.Descendants() : [token]).OfType<JValue>().Select(static leaf => leaf.Value);
+
+    private static bool KeepsDigits(object? original, object? readBack) => original is not decimal exact || readBack is not double
+        || (decimal.TryParse(NumberOf(readBack), NumberStyles.Float, CultureInfo.InvariantCulture, out var read) && read == exact);
+
+    // Only the name of a culture is stored, and not the formats that the application has changed.
+    private static string SampleOf(CultureInfo culture) =>
+        string.Format(culture, "{0} {1:N} {1:C} {1:P} {2:F} {2:g}", culture.Name, -1234567.891m, DateTime.UnixEpoch);
+
+    private static string? TextOf(Exception exception)
+    {
+        try
+        {
+            var entries = new List<string>();
+            foreach (DictionaryEntry entry in exception.Data)
+                entries.Add($"{entry.Key}={entry.Value}");
+            return string.Join('\n', entries.Order(StringComparer.Ordinal).Prepend(exception.Message));
+        }
+        catch (Exception thrown) when (thrown is not OutOfMemoryException)
+        {
+            // An overridden message may need a field that was lost.
+            return null;
+        }
+    }
 
     // A number that is declared as object may be read back as another numeric type.
     private static string? NumberOf(object value) => value switch

@@ -15,6 +15,8 @@ internal static class StateComparison
 {
     private const string BindSerializer = "bind a serializer that stores it (akka.actor.serialization-bindings)";
 
+    private const string ExceptionRemedy = $"Copy what you need from the exception into a record, or {BindSerializer}.";
+
     private const string ComparerRemedy =
         "A StringComparer, or a comparer class without fields that the JSON binder allows, is stored once all members and all listed nodes "
         + $"of a standby run version 1.2.0. Use one of those, apply the comparer in the owner's constructor, or {BindSerializer}.";
@@ -185,6 +187,27 @@ internal static class StateComparison
                 Report(path.Loss("it is read back with another value"));
             else if (rule == ComparisonRule.Request && original is string text && !text.Equals(readBack))
                 Report(path.Loss("does not survive serialization", Identifiers.Problem(text, "text") ?? ""));
+            else if (model.Kind != TypeKind.Scalar && HasCurrentRules && rule != ComparisonRule.WithoutCaches)
+                CompareDetails(original, readBack, model, path);
+        }
+
+        // These losses count as private, so that the settings can tolerate them. A message that reports a failure is never refused.
+        private void CompareDetails(object original, object readBack, TypeModel model, Step path)
+        {
+            var inside = path with { IsPrivate = true };
+            if (!LibraryValues.HaveSameDetails(original, readBack, model.Kind))
+            {
+                Report(original is Exception
+                    ? inside.Loss("is read back with another class, message, Data or inner exception", ExceptionRemedy)
+                    : inside.Loss("it is read back with another value") with { ChangesBehavior = IsMessage && !path.IsPrivate });
+            }
+            else if ((original, readBack) is (Exception before, Exception after))
+            {
+                if ((before.InnerException is null) != (after.InnerException is null))
+                    Report(inside.Loss("does not keep its inner exception when it is serialized", ExceptionRemedy));
+                Compare(before.InnerException, after.InnerException, model, inside);
+                Enqueue(original, readBack, model, inside);
+            }
         }
 
         private void Enqueue(object original, object readBack, TypeModel model, Step path)

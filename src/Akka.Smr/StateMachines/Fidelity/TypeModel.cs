@@ -81,6 +81,8 @@ internal sealed class TypeModel
     {
         if (Kind == TypeKind.Composite)
             return StateMember.OfMessage(Type) ?? StateMember.Of(Type);
+        if (Type.IsAssignableTo(typeof(Exception)))
+            return StateMember.Of(Type).Where(static member => member.IsPublic || !KnownTypes.IsLibrary(member.Field.DeclaringType!));
         if (Kind != TypeKind.Collection)
             return [];
 

@@ -31,11 +31,24 @@ public sealed class UnhashedContentTests() : ChangedTypesTest("""
     }
 
     [Fact]
-    public void Restored_replica_may_differ_in_addresses_anchors_and_messages()
+    public void Only_earlier_formats_change_anchors_and_messages()
+    {
+        Check(Sys.ActorSelection("/user/*"), static selection => selection.Anchor);
+        Check<Exception>(new DeclinedException(5), static exception => exception.Message);
+
+        void Check<T>(T value, Func<T, object> observe)
+        {
+            var earlier = Load<Holder<T>>(Save(new Holder<T>(value), 3)).Value;
+            Assert.Equal(observe(value), observe(Load<Holder<T>>(Save(new Holder<T>(value), 4)).Value));
+            Assert.NotEqual(observe(value), observe(earlier));
+            Assert.False(Differs(value, earlier));
+        }
+    }
+
+    [Fact]
+    public void Restored_replica_may_differ_in_addresses()
     {
         AssertDiffersWhenRestored(TestActor.Path, static path => path.Address);
-        AssertDiffersWhenRestored(Sys.ActorSelection("/user/*"), static selection => selection.Anchor);
-        AssertDiffersWhenRestored<Exception>(new DeclinedException(5), static exception => exception.Message);
 
         // A ref that was logged without remoting is local on every node, so it gets each node's own address.
         var own = ((ExtendedActorSystem)Sys).Provider.DefaultAddress;

@@ -36,6 +36,13 @@ internal sealed class CompleteContracts(
         return contract;
     }
 
+    protected override JsonObjectContract CreateObjectContract(Type objectType)
+    {
+        var contract = base.CreateObjectContract(objectType);
+        ExceptionMessage.Apply(contract, _isCompared);
+        return contract;
+    }
+
     protected override JsonContract CreateContract(Type objectType) =>
         JsonDomConverter.Instance.CanConvert(objectType) ? CreateStringContract(objectType) : base.CreateContract(objectType);
 

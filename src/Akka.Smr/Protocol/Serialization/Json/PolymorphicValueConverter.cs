@@ -84,12 +84,22 @@ internal sealed class PolymorphicValueConverter(ExtendedActorSystem system) : Js
                 return (int)number;
             case JsonToken.StartObject:
                 var value = serializer.Deserialize<object>(reader);
-                return value is ISurrogate surrogate ? surrogate.FromSurrogate(system) : value;
+                return value is ISurrogate surrogate ? Resolve(surrogate, serializer) : value;
             case JsonToken.StartArray when reader.Read() && reader.TokenType == JsonToken.String:
                 return ReadTyped(reader, serializer);
             default:
                 throw new SerializationException($"Unexpected token {reader.TokenType} at {reader.Path}.");
         }
+    }
+
+    // Akka.NET resolves this node's own root, which anchors every absolute selection, to dead letters.
+    private object Resolve(ISurrogate surrogate, JsonSerializer serializer)
+    {
+        object resolved = surrogate.FromSurrogate(system);
+        return resolved is DeadLetterActorRef && serializer.ContractResolver is CompleteContracts
+            && surrogate is ActorRefBase.Surrogate stored && ActorPath.TryParse(stored.Path, out var path) && path.Elements.Count == 0
+                ? system.Provider.RootGuardianAt(path.Address)
+                : resolved;
     }
 
     private static object? ReadTyped(JsonReader reader, JsonSerializer serializer)
