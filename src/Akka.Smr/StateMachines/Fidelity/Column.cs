@@ -41,6 +41,12 @@ internal enum ColumnKind
     Guid = 16,
     DateTime = 17,
     DateTimeOffset = 18,
+
+    /// <summary>The positions of the nulls in a member of a nullable value type. The parent counts them as zero.</summary>
+    Nulls = 19,
+
+    /// <summary>Names the parent's declared type, which is a <see cref="Subtype"/> for a replica that declares its base type.</summary>
+    DeclaredType = 20,
 }
 
 /// <summary>
@@ -54,6 +60,8 @@ internal sealed class Column
 
     public static readonly TypeModel Undeclared = TypeModel.Of(typeof(object));
 
+    private bool? _isAssignedByOwner;
+
     /// <summary>Creates a root.</summary>
     public Column(TypeModel declared, bool isConverted)
         : this(parent: null, name: 1, declared, kind: null, isConverted)
@@ -65,8 +73,9 @@ internal sealed class Column
         (Parent, Name, Declared, Depth) = (parent, name, declared, parent is null ? 0 : parent.Depth + 1);
         IsConverted = isConverted || parent is { IsConverted: true };
         (Kind, Tree) = (kind ?? KindOf(declared), parent?.Tree ?? new ColumnTree(declared.Type));
-        if (Tree.Add(this) is { } outer)
-            (Kind, Outer) = (ColumnKind.Recursion, outer);
+        Path = parent is null ? 0 : Fingerprint.Append(parent.Path, name);
+        if (Tree.Add(this) is ({ } outer, var levels))
+            (Kind, Outer, LevelsToOuter) = (ColumnKind.Recursion, outer, levels);
 
         // A null may be read back as an empty text or collection.
         KeepsNull = declared.Kind == TypeKind.Scalar ? declared.Type.IsValueType : declared.FingerprintPlan.HasShape;
@@ -89,6 +98,18 @@ internal sealed class Column
 
     /// <summary>The column that receives the values of a <see cref="ColumnKind.Recursion"/>.</summary>
     public Column? Outer { get; }
+
+    /// <summary>Zero if <see cref="Outer"/> does not enclose this column. The outline then leaves out the values.</summary>
+    public int LevelsToOuter { get; }
+
+    /// <summary>The hash of the names from the root to this column.</summary>
+    public ulong Path { get; }
+
+    /// <summary>The column of the kind <see cref="ColumnKind.Nulls"/>, if this one is a member of a nullable value type.</summary>
+    public Column? Nulls { get; private set; }
+
+    /// <summary>True if an enclosing object may give this member a value that the stored data lacks.</summary>
+    public bool IsAssignedByOwner => _isAssignedByOwner ??= Parent!.MayAssign(Parent.Declared.Type, Member!);
 
     /// <summary>True if the application's serializer or converter stores the values, so that any name may change.</summary>
     public bool IsConverted { get; }
@@ -114,6 +135,10 @@ internal sealed class Column
 
     /// <summary>The columns of the members of <see cref="Type"/>, in their order.</summary>
     public Column[] Members => field ??= CreateMembers(Type!);
+
+    private StateMember? Member { get; set; }
+
+    private NestedAssignments Assignments => field ??= new(Member!, Parent!.Declared.Type);
 
     /// <summary>Hashes a stored name. Json.NET ignores its case.</summary>
     public static uint NameOf(string stored) => NameOf(Fingerprint.OfText(stored.ToUpperInvariant()));
@@ -168,10 +193,25 @@ internal sealed class Column
         _ => ColumnKind.Other,
     };
 
+    private static bool HasBaseType(Type type) =>
+        type.GetInterfaces().Append(type.BaseType).Any(static one => one is not null && !KnownTypes.IsLibrary(one));
+
+    private bool MayAssign(Type type, StateMember nested) =>
+        (Member is not null && Assignments.Contains(type, nested)) || Parent?.MayAssign(type, nested) == true;
+
     private Column[] CreateMembers(HashedType type)
     {
         var members = Array.ConvertAll(type.Members, member => new Column(
             this, member.Name, member.Access.Model, member.IsIgnored ? ColumnKind.Retired : null, type.IsConverted || member.IsConverted));
+        foreach (var (column, member) in members.Zip(type.Members))
+        {
+            column.Member = member.Access;
+            if (Nullable.GetUnderlyingType(member.Access.Type) is not null)
+                column.Nulls = new Column(column, name: 1, Undeclared, ColumnKind.Nulls, isConverted: false);
+        }
+
+        if (Kind == ColumnKind.Object && Declared.FingerprintPlan.HasShape && HasBaseType(Declared.Type))
+            _ = new Column(this, HashedType.StoredNameOf(Declared.Type), Undeclared, ColumnKind.DeclaredType, isConverted: false);
         foreach (var name in type.RetiredNames())
             _ = new Column(this, name, Undeclared, ColumnKind.Retired, isConverted: false);
         return members;

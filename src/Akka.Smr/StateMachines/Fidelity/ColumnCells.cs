@@ -48,6 +48,13 @@ internal sealed class ColumnCells
             Add(cell);
     }
 
+    /// <summary>Records whether a nullable member is null. It is marked renamable if its type's default does not hash to zero.</summary>
+    public void AddNull(Column nulls, bool isNull, bool isCompared) => Add(
+        nulls,
+        isNull && isCompared ? 1UL : 0,
+        (isNull ? ColumnMarks.NonZero : ColumnMarks.None)
+        | (nulls.Parent!.Declared.Kind == TypeKind.Scalar ? ColumnMarks.None : ColumnMarks.Renamable));
+
     public void MarkLast(ColumnMarks marks) => _cells[Count - 1].Marks |= marks;
 
     /// <summary>Makes the cells from an index onwards depend on their position or key.</summary>

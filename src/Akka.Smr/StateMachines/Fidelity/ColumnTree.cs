@@ -2,7 +2,7 @@ namespace Akka.Smr.StateMachines.Fidelity;
 
 /// <summary>
 /// Bounds the number of columns under one root. Types that refer to each other in many ways have exponentially many paths. Above the limit,
-/// further paths share the first column of their type, and the state has no outline.
+/// further paths share the first column of their type, and the outline leaves out their values.
 /// </summary>
 internal sealed class ColumnTree(Type root)
 {
@@ -16,18 +16,18 @@ internal sealed class ColumnTree(Type root)
 
     public bool IsTooLarge => _count > MaxColumns;
 
-    /// <summary>Counts a new column. Returns the column that receives its values instead, or null.</summary>
-    public Column? Add(Column column)
+    /// <summary>Counts a new column. Returns the column that receives its values instead, if any, and its distance.</summary>
+    public (Column? Outer, int Levels) Add(Column column)
     {
         _count++;
         if (column.Kind is not (ColumnKind.Open or ColumnKind.Object) || _firstOfType.TryAdd(column.Declared, column))
-            return null;
+            return default;
         for (var outer = column.Parent; outer is not null; outer = outer.Parent)
         {
             if (outer.Declared == column.Declared && outer.Kind == column.Kind)
-                return outer;
+                return (outer, column.Depth - outer.Depth);
         }
 
-        return IsTooLarge ? _firstOfType[column.Declared] : null;
+        return IsTooLarge ? (_firstOfType[column.Declared], 0) : default;
     }
 }

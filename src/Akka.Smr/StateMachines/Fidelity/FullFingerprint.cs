@@ -36,6 +36,7 @@ internal sealed class FullFingerprint
     private bool _hasTooManyPaths;
     private Column? _root;
     private uint _method;
+    private FullFingerprint? _ofCommonMembers;
 
     /// <summary>Initializes a hasher for the states of one state machine.</summary>
     /// <param name="json">The serializer of the states; null if it is not the JSON serializer.</param>
@@ -51,6 +52,11 @@ internal sealed class FullFingerprint
     public long Work => _cache.Position - _cache.WalkStart;
 
     public bool IsJson => _json is not null;
+
+    /// <summary>True if the outline of the last state may leave out paths.</summary>
+    public bool HasPartialOutline => _root is not { Tree.IsTooLarge: false };
+
+    private HashSet<ulong>? OmittedPaths { get; init; }
 
     private FullFingerprint Separate => field ??= new FullFingerprint(_json, _isLossless) { IsSeparate = true };
 
@@ -90,12 +96,28 @@ internal sealed class FullFingerprint
         }
     }
 
-    /// <summary>Returns the <see cref="StateOutline"/> of the last state; empty if it has no hashes or too many columns.</summary>
-    public byte[] Outline() => _root is { Tree.IsTooLarge: false } ? StateOutline.Encode(_root, _method, _cells) : [];
+    /// <summary>Returns the <see cref="StateOutline"/> of the last state; empty if it has no hashes.</summary>
+    public byte[] Outline() => _root is not null ? StateOutline.Encode(_root, _method, _cells) : [];
 
-    /// <summary>Returns true if the last state differs from one of other types.</summary>
-    public bool Differs(ReadOnlySpan<byte> outline) => Outline() is [_, ..] own
-        && new OutlineComparison(_types.IsDeclared).Differs(StateOutline.Decode(outline), StateOutline.Decode(own));
+    /// <summary>Returns true if the state, which was hashed last, differs from one of other types.</summary>
+    public bool Differs(ReadOnlySpan<byte> outline, object? state)
+    {
+        if (_root is null)
+            return false;
+        var (logged, own) = (StateOutline.Decode(outline), StateOutline.Decode(Outline()));
+        var comparison = new OutlineComparison(_types.IsDeclared);
+        if (comparison.Differs(logged, own))
+            return true;
+        if (OmittedPaths is not null || !comparison.HasSkippedCommonMembers
+            || OutlineComparison.ExtraPaths(logged, own).ToHashSet() is not { Count: > 0 } extra)
+            return false;
+
+        // Without the members that the leader lacks, this replica can reproduce the hashes that cover several members.
+        if (_ofCommonMembers?.OmittedPaths!.SetEquals(extra) != true)
+            _ofCommonMembers = new FullFingerprint(_json, _isLossless) { OmittedPaths = extra };
+        _ofCommonMembers.Of(state, _root.Declared.Type);
+        return _ofCommonMembers.Differs(outline, state);
+    }
 
     /// <summary>Hashes a value that is not part of the state that is being hashed.</summary>
     public ContentHash HashSeparately(object? value, Type declared) => Separate.Of(value, declared).Content;
@@ -107,12 +129,14 @@ internal sealed class FullFingerprint
         if (value is null)
         {
             var none = _isLossless && column.KeepsNull ? Null : default;
-            return Add(column, column.Kind >= ColumnKind.Enum ? none.Exact : 0, none);
+            return Add(column, column is { Kind: >= ColumnKind.Enum, Nulls: null } ? none.Exact : 0, none);
         }
 
         if (column.Outer is { } outer)
         {
             var (start, inner) = (_cells.Count, Hash(value, outer));
+            if (column.LevelsToOuter == 0)
+                _cells.Count = start;
             _cells.Multiply(start, Fingerprint.Mix(column.Name + 1));
             _cells.Seal(start);
             _cells.Add(column, 0, ColumnMarks.NonZero);
@@ -237,7 +261,7 @@ internal sealed class FullFingerprint
         return ScalarContent.OfText(text);
     }
 
-    // Only the class survives serialization, and a converter need not keep even that.
+    // Earlier payload formats keep only the class, and a converter need not keep even that.
     private ContentHash HashException(TypeModel model, Column column)
     {
         var subtype = column.Subtype(_types.Of(model), _types);
@@ -301,8 +325,13 @@ internal sealed class FullFingerprint
         var ((exact, named), members, columns) = (start, column.Type!.Members, column.Members);
         for (var i = 0; i < members.Length; i++)
         {
-            var (firstCell, hash) = (_cells.Count, Hash(members[i].Access.Get(owner), columns[i]));
-            if (!IsSeparate && !column.IsConverted && members[i].IsFilled(owner, hash, this))
+            if (OmittedPaths?.Contains(columns[i].Path) == true)
+                continue;
+            var (firstCell, value) = (_cells.Count, members[i].Access.Get(owner));
+            if (columns[i].Nulls is { } nulls)
+                _cells.AddNull(nulls, value is null, _isLossless);
+            var hash = Hash(value, columns[i]);
+            if (!IsSeparate && !column.IsConverted && members[i].IsFilled(owner, hash, this) && !columns[i].IsAssignedByOwner)
                 _cells.MarkLast(ColumnMarks.Filled);
             if (column.Kind == ColumnKind.Pair && i > 0)
             {

@@ -10,6 +10,23 @@ internal sealed class OutlineComparison(Func<uint, bool> isDeclaredHere)
     private static readonly Result Different = new(Differs: true, IsPartial: false, SkippedLevels: 0);
     private static readonly Result Partial = new(Differs: false, IsPartial: true, SkippedLevels: 0);
 
+    /// <summary>True if skipped members have prevented the comparison of others: in a set item, a key or a recursive type.</summary>
+    public bool HasSkippedCommonMembers { get; private set; }
+
+    /// <summary>Returns the <see cref="Column.Path"/> of each member that only this replica has.</summary>
+    public static IEnumerable<ulong> ExtraPaths(StateOutline logged, StateOutline own, ulong path = 0)
+    {
+        var (theirs, ours) = (logged.Children.ToLookup(static one => one.Name), own.Children.ToLookup(static one => one.Name));
+        var mayBeRenamed = logged.Children.Exists(one => NeedsCounterpart(one) && !ours.Contains(one.Name));
+        return ours.SelectMany(named => (theirs[named.Key].ToArray(), named.ToArray()) switch
+        {
+            ([] or [{ Kind: ColumnKind.Retired }], [{ Kind: not ColumnKind.Retired }]) when !mayBeRenamed =>
+                [Fingerprint.Append(path, named.Key)],
+            ([var one], [var other]) when one.Kind == other.Kind => ExtraPaths(one, other, Fingerprint.Append(path, named.Key)),
+            _ => Enumerable.Empty<ulong>(),
+        });
+    }
+
     public bool Differs(StateOutline logged, StateOutline own) => logged.Name == own.Name && Compare(logged, own).Differs;
 
     private static Result Skip(StateOutline column) => new(Differs: false, column.Marks.HasFlag(ColumnMarks.NonZero), LevelsFedBy(column));
@@ -37,16 +54,48 @@ internal sealed class OutlineComparison(Func<uint, bool> isDeclaredHere)
 
     private static bool IsNumber(StateOutline column) => column.Kind == ColumnKind.EnumNumber;
 
+    /// <summary>Returns a column's children, with the members of the subtype that the other side declares in its place.</summary>
+    private static List<StateOutline> ChildrenOf(StateOutline column, StateOutline other) =>
+        [.. column.Children.Where(static one => !IsNumber(one)).SelectMany(one => IsDeclaredBy(other, one) ? one.Children : [one])];
+
+    private static bool IsDeclaredBy(StateOutline column, StateOutline subtype) =>
+        subtype.Kind == ColumnKind.Subtype && subtype.Name == column.DeclaredType;
+
+    private static bool IsNarrowed(StateOutline wide, StateOutline narrow) => wide.Children.Exists(one => IsDeclaredBy(narrow, one));
+
+    /// <summary>True if a null may stand for the other side's default, and the column's hash tells the two apart.</summary>
+    private static bool HasNullForDefault(StateOutline nullable, StateOutline other) =>
+        nullable.Kind <= ColumnKind.Enum && other.Nulls is null && nullable.Nulls?.Marks.HasFlag(ColumnMarks.NonZero) == true;
+
+    // The only child of a scalar has its values, to which neither a null nor a zero contributes.
+    private static bool ScalarsDiffer(StateOutline nullable, StateOutline other) =>
+        !nullable.Nulls!.Marks.HasFlag(ColumnMarks.Renamable) && other.Children is [var values]
+        && (nullable.Children is [var own] ? own.Name == values.Name && own.Hash != values.Hash : values.Hash != 0);
+
     private Result Compare(StateOutline logged, StateOutline own)
     {
+        if (IsNarrowed(logged, own) || IsNarrowed(own, logged))
+        {
+            // A subtype adds a level, so the recursions of the two sides do not correspond.
+            return logged.Children.Concat(own.Children).Any(static one => LevelsFedBy(one) > 0)
+                ? Partial | Skip(logged) | Skip(own)
+                : Partial with { Differs = logged.Hash != own.Hash } | CompareChildren(logged, own);
+        }
+
         if (!AreAlike(logged, own))
             return Skip(logged) | Skip(own);
         if (own.Kind == ColumnKind.Recursion)
             return Partial;
+        var (nullable, other) = own.Nulls is null ? (logged, own) : (own, logged);
+        if (HasNullForDefault(nullable, other))
+            return Partial with { Differs = ScalarsDiffer(nullable, other) } | Skip(logged) | Skip(own);
 
         var inner = own.Kind == ColumnKind.Pair ? CompareEntries(logged, own) : CompareChildren(logged, own);
+        HasSkippedCommonMembers |= inner.SkippedLevels > 0 || (own.Kind is ColumnKind.Unordered or ColumnKind.Pair && inner.IsPartial);
         if (inner.SkippedLevels > 0)
             return Partial with { SkippedLevels = inner.SkippedLevels - 1 };
+        if (other.Nulls is { } nulls && nulls.Hash != nullable.Nulls!.Hash)
+            inner |= Different;
 
         // The hash of an unordered collection tells which values are in the same item, so it covers all their columns.
         if (logged.Hash == own.Hash || (own.Kind is ColumnKind.Unordered or ColumnKind.Pair && inner.IsPartial))
@@ -67,7 +116,7 @@ internal sealed class OutlineComparison(Func<uint, bool> isDeclaredHere)
 
     private Result CompareChildren(StateOutline logged, StateOutline own)
     {
-        var (theirs, ours) = (logged.Children.FindAll(static one => !IsNumber(one)), own.Children.FindAll(static one => !IsNumber(one)));
+        var (theirs, ours) = (ChildrenOf(logged, own), ChildrenOf(own, logged));
 
         // Several columns may have one name, so those that agree are paired first.
         var byName = theirs.Join(ours, static one => one.Name, static one => one.Name, (one, other) => (one, other, Compare(one, other)));

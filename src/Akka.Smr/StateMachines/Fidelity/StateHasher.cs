@@ -26,7 +26,7 @@ internal sealed class StateHasher(Type declared, Akka.Serialization.Serializatio
         if (state is not null && losses.ToleratesPublicLoss(serialization, state))
             return default;
         var hashes = new StateHashes { Full = InFull(state, out var hasher), Outline = hasher.Outline() };
-        return hasEarlierReplicas || !hasher.IsJson || hashes.Outline.IsEmpty
+        return hasEarlierReplicas || !hasher.IsJson || hasher.HasPartialOutline
             ? hashes with { Sample = Fingerprint.Of(state, declared), Summary = FingerprintSummary.Of(state) }
             : hashes;
     }
@@ -47,7 +47,8 @@ internal sealed class StateHasher(Type declared, Akka.Serialization.Serializatio
             return SampleDiffers(logged, state, out _);
 
         // A custom serializer may rename any member. The summary finds a difference in such a member, because it ignores names.
-        return hasher.Differs(logged.Outline.Span) || (!hasher.IsJson && SampleDiffers(logged, state, out _));
+        return hasher.Differs(logged.Outline.Span, state)
+            || ((!hasher.IsJson || hasher.HasPartialOutline) && SampleDiffers(logged, state, out _));
     }
 
     /// <summary>Returns true if a copy of a state was changed.</summary>

@@ -36,7 +36,15 @@ internal sealed class StateOutline
         hasSibling = (links & HasSibling) != 0;
         rest = rest[ColumnBytes..];
         for (var hasNext = (links & HasChildren) != 0; hasNext;)
-            Children.Add(new StateOutline(ref rest, depth + 1, out hasNext));
+        {
+            var child = new StateOutline(ref rest, depth + 1, out hasNext);
+            if (child.Kind == ColumnKind.Nulls)
+                Nulls = child;
+            else if (child.Kind == ColumnKind.DeclaredType)
+                DeclaredType = child.Name;
+            else
+                Children.Add(child);
+        }
     }
 
     public ushort Hash { get; }
@@ -48,6 +56,12 @@ internal sealed class StateOutline
     public ColumnMarks Marks { get; }
 
     public List<StateOutline> Children { get; } = [];
+
+    /// <inheritdoc cref="ColumnKind.Nulls" />
+    public StateOutline? Nulls { get; }
+
+    /// <inheritdoc cref="ColumnKind.DeclaredType" />
+    public uint? DeclaredType { get; }
 
     public static StateOutline Decode(ReadOnlySpan<byte> bytes) => new(ref bytes, depth: 0, out _);
 
@@ -67,7 +81,7 @@ internal sealed class StateOutline
         column.Slot < cells.Length && cells[column.Slot].Column == column;
 
     private static bool IsWritten(Column column, Span<ColumnCells.Cell> cells) =>
-        column.Kind == ColumnKind.Retired || HasCell(column, cells);
+        column.Kind is ColumnKind.Retired or ColumnKind.DeclaredType || HasCell(column, cells);
 
     private static int Count(Column column, Span<ColumnCells.Cell> cells)
     {
@@ -80,7 +94,7 @@ internal sealed class StateOutline
     private static int Write(Column column, uint name, Span<ColumnCells.Cell> cells, Span<byte> bytes, int offset)
     {
         var cell = HasCell(column, cells) ? cells[column.Slot] : default;
-        var hash = column.Outer is { } outer ? (ushort)(column.Depth - outer.Depth) : (ushort)Fingerprint.Fold(cell.Hash);
+        var hash = column.Outer is not null ? (ushort)column.LevelsToOuter : (ushort)Fingerprint.Fold(cell.Hash);
         BinaryPrimitives.WriteUInt16LittleEndian(bytes[offset..], hash);
         BinaryPrimitives.WriteUInt32LittleEndian(
             bytes[(offset + sizeof(ushort))..], name | ((uint)column.Kind << NameBits) | ((uint)cell.Marks << (NameBits + KindBits)));

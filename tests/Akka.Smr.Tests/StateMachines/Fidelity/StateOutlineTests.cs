@@ -76,7 +76,7 @@ public sealed class StateOutlineTests : ChangedTypesTest
     }
 
     [Fact]
-    public void State_with_too_many_paths_has_no_outline_but_is_still_compared()
+    public void State_with_too_many_paths_has_a_bounded_outline_and_is_still_compared()
     {
         Check(static value => Four(Four(Four(Four(Four(Four(Four(value))))))));
 
@@ -84,7 +84,9 @@ public sealed class StateOutlineTests : ChangedTypesTest
 
         void Check<T>(Func<int, T> state)
         {
-            Assert.Equal("", OutlineOf(state(1)));
+            Assert.InRange(OutlineOf(state(1)).Length, 1, 17_000);
+            Assert.False(Differ((state(1), 1), (state(1), 1L)));
+            Assert.True(Differ((state(1), 1), (state(2), 1L)));
             Assert.False(Differ(state(1), state(1)));
             Assert.True(Differ(state(1), state(2)));
         }
@@ -97,6 +99,65 @@ public sealed class StateOutlineTests : ChangedTypesTest
         Assert.True(Differ(new Line(1, 2, 9), new Validating(1, 2, 9) { Currency = "USD" }));
         Assert.True(Differ(new Line(1, 2, 9), new Computed(1, 2, 9) { Total = 3 }));
         Assert.False(Differ(new Line(1, 2, 9), Reread<Line, Completed>(new Line(1, 2, 9))));
+    }
+
+    [Fact]
+    public void Added_member_may_be_filled_by_the_constructor_of_an_enclosing_object()
+    {
+        var old = new Order([new(1, 2, 9)]);
+
+        Assert.False(Differ(old, new TaxedOrder([new(1, 2, 9)])));
+        Assert.True(Differ(old, new TaxedOrder([new(1, 3, 9)])));
+        Assert.True(Differ(old, new TaxedOrder([new(1, 2, 9, Discount: 1)])));
+    }
+
+    [Fact]
+    public void Declaration_may_be_narrowed_to_the_subtype_of_its_values()
+    {
+        Assert.False(Differ<HashSet<Fee>, HashSet<LateFee>>([new LateFee(1, 2)], [new(1, 2)]));
+        Assert.True(Differ<Fee, LateFee>(new LateFee(1, 2), new(1, 3)));
+        Assert.True(Differ<Fee, Fee>(new LateFee(1, 0), new(1)));
+        Assert.False(Differ<IPayment, Cash>(new Cash(1), new(1)));
+        Assert.True(Differ<IPayment, Cash>(new Cash(1), new(2)));
+    }
+
+    [Fact]
+    public void Unassigned_member_may_become_nullable()
+    {
+        Check(1);
+        Check(1m);
+        Check(true);
+        Check(DayOfWeek.Friday);
+        Check(TimeSpan.FromDays(1));
+        Check(DateTime.UnixEpoch);
+        Check(Guid.AllBitsSet);
+        Assert.False(Differ(Tuple.Create((0, 0)), Tuple.Create(default((int, int)?))));
+
+        void Check<T>(T value)
+            where T : struct
+        {
+            Assert.False(Differ<(T, int)[], (T?, int)[]>([(default, 1), (value, 2)], [(null, 1), (value, 2)]));
+            Assert.True(Differ<(T, int)[], (T?, int)[]>([(value, 1), (value, 2)], [(null, 1), (value, 2)]));
+            Assert.False(Differ<(T, int), (T?, int)>((default, 1), (null, 1)));
+            Assert.True(Differ<(T, int), (T?, int)>((value, 1), (null, 1)));
+            Assert.True(Differ<(T?, int), (T?, long)>((default(T), 1), (null, 1)));
+        }
+    }
+
+    [Fact]
+    public void Replica_that_has_all_members_of_the_leader_compares_whole_items_keys_and_trees()
+    {
+        Check<HashSet<Line>, HashSet<Validating>>([new(1, 2, 9), new(3, 4, 9)], static (x, y) => [new(1, x, 9), new(3, y, 9)]);
+        Check<Dictionary<Line, int>, Dictionary<Validating, int>>(
+            new() { [new(1, 1, 1)] = 2, [new(3, 3, 3)] = 4 }, static (x, y) => new() { [new(1, 1, 1)] = x, [new(3, 3, 3)] = y });
+        Check<Chain, Tree>(new(2, new(4)), static (x, y) => new(x, new(y), new(7)));
+
+        void Check<TLeader, TOwn>(TLeader logged, Func<int, int, TOwn> own)
+        {
+            var (hashes, hasher) = (HasherOf<TLeader>().Of(logged), HasherOf<TOwn>());
+            Assert.False(hasher.Differs(hashes, own(2, 4), out _));
+            Assert.True(hasher.Differs(hashes, own(4, 2), out _));
+        }
     }
 
     [Fact]
@@ -122,7 +183,7 @@ public sealed class StateOutlineTests : ChangedTypesTest
         var hasher = new FullFingerprint(json: null, isLossless: true);
         var (cash, card) = (Outline(new Cash(1)), Outline(new Card(1)));
 
-        Assert.True(hasher.Differs(cash));
+        Assert.True(hasher.Differs(cash, new Card(1)));
         Assert.False(new OutlineComparison(static _ => false).Differs(StateOutline.Decode(cash), StateOutline.Decode(card)));
 
         byte[] Outline(IPayment payment)
@@ -236,6 +297,19 @@ public sealed class StateOutlineTests : ChangedTypesTest
         [OnDeserialized]
         private void Complete(StreamingContext _) => Label ??= Code.ToString(CultureInfo.InvariantCulture);
     }
+
+    private sealed record Order(Line[] Lines);
+
+    private sealed record TaxedLine(int Count, int Price, int Code, int Tax = 0, int Discount = 0);
+
+    private sealed record TaxedOrder(TaxedLine[] Lines)
+    {
+        public TaxedLine[] Lines { get; } = [.. Lines.Select(static line => line with { Tax = 19 })];
+    }
+
+    private record Fee(int Cents);
+
+    private sealed record LateFee(int Cents, int Days) : Fee(Cents);
 
     private sealed record Cash(int Cents) : IPayment;
 
