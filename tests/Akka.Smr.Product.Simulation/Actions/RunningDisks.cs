@@ -1,7 +1,6 @@
 using System.Text.RegularExpressions;
 using Akka.Smr.Product.Simulation.Runner;
 using Akka.Smr.Storage.Disks;
-using Akka.Smr.TestKit;
 
 namespace Akka.Smr.Product.Simulation.Actions;
 
