@@ -135,6 +135,12 @@ public readonly struct Input
     /// <summary>The requested snapshot cannot be completed until later entries are applied. Until then a full log accepts them.</summary>
     public static Input SnapshotAwaitsEntries() => new(InputKind.SnapshotAwaitsEntries);
 
+    /// <summary>
+    /// The entries after the last snapshot should take at most this much memory; null for no limit. A snapshot is due at that size. See
+    /// also <see cref="RaftReplica.IsSnapshotLagging"/>.
+    /// </summary>
+    public static Input LogShareChanged(long? bytes) => new(InputKind.LogShareChanged, bytes ?? long.MaxValue);
+
     /// <summary>The log has held entries of this version before it was compacted, so all members can read it.</summary>
     public static Input VersionUsed(int version) => new(InputKind.VersionUsed, version);
 

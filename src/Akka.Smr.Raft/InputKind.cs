@@ -98,4 +98,7 @@ public enum InputKind : byte
 
     /// <summary>The host has found a stored record corrupt.</summary>
     RewriteWanted = 60,
+
+    /// <summary>The log's share of the host's memory has changed.</summary>
+    LogShareChanged,
 }

@@ -157,6 +157,9 @@ internal sealed class InputProcessor(RaftState state, ActiveRole role, Invariant
             case InputKind.SnapshotAwaitsEntries:
                 state.Snapshots.OnAwaitsEntries();
                 break;
+            case InputKind.LogShareChanged:
+                state.Snapshots.LogShare = input.Number;
+                break;
             case InputKind.VersionUsed:
                 state.OnVersionUsed((int)input.Number);
                 break;

@@ -103,6 +103,12 @@ public sealed class RaftReplica
     /// <summary>True if a caller or a follower needs the next snapshot, so that the host should not delay it.</summary>
     public bool IsSnapshotAwaited => _state.Snapshots.IsAwaited;
 
+    /// <summary>
+    /// True if the log has grown to twice its share of the memory while a snapshot is in progress. The host should add no commands until
+    /// that snapshot ends. The core does not refuse them, because it could split a decision that is larger than the share.
+    /// </summary>
+    public bool IsSnapshotLagging => _state.Snapshots.IsLagging;
+
     /// <summary>The active configuration, or null for a member that has not joined a group yet.</summary>
     public Configuration? Configuration => _state.Configurations.Latest;
 

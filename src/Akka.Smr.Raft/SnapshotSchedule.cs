@@ -38,6 +38,20 @@ internal sealed class SnapshotSchedule(RaftState state)
     /// <inheritdoc cref="RaftReplica.IsSnapshotAwaited" />
     public bool IsAwaited => AwaitedUpTo > _state.SavedUpTo || IsLatestCorrupt;
 
+    /// <summary>The size from <see cref="Input.LogShareChanged"/>. Like the options, it is not encoded.</summary>
+    public long LogShare { get; set; } = long.MaxValue;
+
+    /// <inheritdoc cref="RaftReplica.IsSnapshotLagging" />
+    public bool IsLagging => InProgressAt is not null && UnsavedBytes / 2 > LogShare;
+
+    /// <summary>
+    /// True if the log exceeds a limit at which a follower accepts no entries. The leader refuses commands earlier, so this affects a
+    /// follower that has slower storage or less memory.
+    /// </summary>
+    public bool IsLogFull => Log.Bytes > Options.MaxLogBytes || (IsLagging && UnsavedBytes / 3 > LogShare);
+
+    private long UnsavedBytes => Log.Bytes - _state.Compaction.TrailingBytes;
+
     // No rule of the protocol reads this, so it is not encoded.
     private LogIndex AwaitedUpTo { get; set; }
 
@@ -78,7 +92,7 @@ internal sealed class SnapshotSchedule(RaftState state)
         if (_state.Divergence.IsDiverged)
             return;
         var isOptional = !IsRequested && !IsLatestCorrupt && Issued.Value - _state.SavedUpTo.Value < Options.SnapshotAfterEntries
-            && Log.Bytes - _state.Compaction.TrailingBytes < Options.SnapshotAfterBytes;
+            && UnsavedBytes < Math.Min(Options.SnapshotAfterBytes, LogShare);
         if (isOptional && (!IsOptionalRequested || IsBackingOff))
             return;
 

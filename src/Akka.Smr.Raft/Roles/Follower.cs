@@ -303,8 +303,7 @@ internal sealed class Follower : Role
     /// appends, because any response would make the leader send a full window of entries, only to be refused again. A snapshot
     /// that needs later entries lifts the limit, or it would never free anything.
     /// </summary>
-    private bool IsFull =>
-        State.Log.Bytes > State.Options.MaxLogBytes && State.Snapshots.HasUnsavedEntries && !State.Snapshots.AwaitsEntries;
+    private bool IsFull => State.Snapshots.IsLogFull && State.Snapshots.HasUnsavedEntries && !State.Snapshots.AwaitsEntries;
 
     /// <summary>The highest index that may be acknowledged: verified against this leader, and durable (§10.2.1).</summary>
     private LogIndex Acknowledgeable => LogIndex.Min(Verified, State.Storage.Durable);

@@ -128,6 +128,24 @@ public sealed class OverloadRules
     }
 
     [Fact]
+    public void Follower_accepts_no_entries_beyond_three_times_its_share_until_its_snapshot_ends()
+    {
+        var group = TestGroup.WithLeader(3, new RaftOptions());
+        group[2].Step(Input.LogShareChanged(1000));
+        for (var i = 0; i < 25; i++)
+        {
+            group.Propose(group[1], new string('x', 100));
+            group.Run(group.Options.HeartbeatInterval);
+        }
+
+        Assert.InRange(group[2].Replica.LogBytes, 3000, 3200);
+        Assert.NotEqual(group[1].Replica.LastEntry, group[2].Replica.LastEntry);
+
+        SnapshotRules.FinishSnapshot(group[2]);
+        group.RunUntil(() => group[2].Replica.LastEntry == group[1].Replica.LastEntry);
+    }
+
+    [Fact]
     public void Follower_with_a_full_log_does_not_respond_to_appends()
     {
         var group = TestGroup.WithLeader(2, Bounded with { MaxUncommittedBytes = 5000 });

@@ -16,6 +16,7 @@ public sealed class TableMemoryTests
 
     [Theory]
     [InlineData(128 * MiB, 1, 8 * MiB, 4 * MiB, null)]
+    [InlineData(128 * MiB, 2, 4 * MiB, 2 * MiB, 4 * MiB)]
     [InlineData(128 * MiB, 8, MiB, 512 * KiB, MiB)]
     [InlineData(128 * MiB, 1000, 128 * KiB, 128 * KiB, 128 * KiB)]
     [InlineData(8192 * MiB, 3, 32 * MiB, 32 * MiB, null)]

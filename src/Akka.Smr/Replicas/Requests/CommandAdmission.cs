@@ -239,7 +239,8 @@ internal sealed class CommandAdmission
                 continue;
             }
 
-            if (candidate.IsOutOfMemory || (toDecide is not null && _requests.Decisions.IsFull))
+            var lacksMemory = candidate.IsOutOfMemory || (candidate.Command is not null && _incarnation.Core.IsSnapshotLagging);
+            if (lacksMemory || (toDecide is not null && _requests.Decisions.IsFull))
             {
                 _requests.Refuse(candidate.Proposal.Waiter, RefusalReason.Overloaded);
                 continue;

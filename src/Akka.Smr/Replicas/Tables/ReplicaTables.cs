@@ -35,8 +35,8 @@ internal sealed class ReplicaTables(IReplicaIncarnation incarnation, string name
     private LogIndex _stateAt;
     private bool? _hasTables;
 
-    // The smallest size of the log since LimitLog last requested a snapshot.
-    private long _lowestLogBytes;
+    // The share that the core was last given.
+    private long? _logShare;
 
     /// <summary>The actor that owns the files. It is created on first use, so a group without tables needs no folder.</summary>
     public IActorRef Actor => _actor ??= _host.Context.Watch(_host.Context.ActorOf(
@@ -61,7 +61,7 @@ internal sealed class ReplicaTables(IReplicaIncarnation incarnation, string name
 
     private ReplicaTimer RetryTimer => field ??= new(incarnation, StoreAgain);
 
-    private ReplicaTimer SnapshotTimer => field ??= new(incarnation, RequestSnapshot);
+    private ReplicaTimer ShareTimer => field ??= new(incarnation, () => incarnation.Step(Input.LogShareChanged(_logShare)));
 
     public override void Register(ComponentRoutes routes)
     {
@@ -153,17 +153,14 @@ internal sealed class ReplicaTables(IReplicaIncarnation incarnation, string name
 
     private bool IsFrom(IActorRef sender) => sender.Equals(_actor);
 
-    /// <summary>Requests a snapshot when the log has grown by this replica's share of the memory. That costs only a checkpoint.</summary>
+    /// <summary>Limits the log to this replica's share of the memory. That also bounds the events that are not stored yet.</summary>
     private void LimitLog()
     {
-        if (!AreInUse)
+        var share = AreInUse ? _memory.LogBytes(_host.Settings) : null;
+        if (share == _logShare)
             return;
-        var bytes = incarnation.Core.LogBytes;
-        _lowestLogBytes = Math.Min(_lowestLogBytes, bytes);
-        if (_memory.LogBytes(_host.Settings) is not { } limit || bytes - _lowestLogBytes < limit)
-            return;
-        _lowestLogBytes = bytes;
-        SnapshotTimer.Post();
+        _logShare = share;
+        ShareTimer.Post();
     }
 
     private void RequestSnapshot() => incarnation.Step(Input.SnapshotWanted());

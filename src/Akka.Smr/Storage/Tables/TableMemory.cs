@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Actor.Setup;
 using Akka.Smr.Model.Settings;
 
 namespace Akka.Smr.Storage.Tables;
@@ -8,7 +9,7 @@ namespace Akka.Smr.Storage.Tables;
 /// more replicas start. It decides only when a replica writes to its own disk, so members may have different shares. Thread-safe.
 /// </summary>
 /// <param name="memory">The memory of the process; null for fixed limits.</param>
-internal sealed class TableMemory(MemoryDefaults? memory)
+internal sealed class TableMemory(MemoryDefaults? memory) : Setup
 {
     private const long MinBytes = 128 << 10;
     private const long MaxBytes = 32 << 20;
@@ -23,7 +24,8 @@ internal sealed class TableMemory(MemoryDefaults? memory)
     public MemoryDefaults? Defaults => memory;
 
     /// <summary>Returns the instance for an actor system. A simulation must depend neither on the machine nor on other tests.</summary>
-    public static TableMemory Of(ActorSystem system) => system.Settings.Setup.Get<TableStorageSetup>().HasValue ? Fixed : OfProcess;
+    public static TableMemory Of(ActorSystem system) =>
+        system.Settings.Setup.Get<TableMemory>().GetOrElse(system.Settings.Setup.Get<TableStorageSetup>().HasValue ? Fixed : OfProcess);
 
     public void AddReplica() => Interlocked.Increment(ref _replicas);
 
@@ -37,12 +39,12 @@ internal sealed class TableMemory(MemoryDefaults? memory)
     public long CacheBytes(GroupSettings settings) =>
         settings.Tables.ExplicitCacheBytes ?? ShareOf(fraction: 32, MaxBytes) ?? settings.Tables.CacheBytes;
 
-    /// <summary>Returns the growth of the log at which a snapshot is due; null if <c>raft.snapshot-after-bytes</c> alone decides.</summary>
+    /// <summary>Returns the share for the entries after the last snapshot; null if the group's own limits suffice or are set.</summary>
     public long? LogBytes(GroupSettings settings)
     {
-        var limit = settings.Raft.SnapshotAfterBytes;
+        var limit = settings.Raft.MaxLogBytes / 2;
         var isDefault = settings.Tables.ExplicitOverlayBytes is null
-            && limit == (settings.IsShard ? memory?.ShardPartBytes : memory?.PartBytes);
+            && settings.Raft.SnapshotAfterBytes == (settings.IsShard ? memory?.ShardPartBytes : memory?.PartBytes);
         return isDefault && ShareOf(fraction: 16, limit) is { } share && share < limit ? share : null;
     }
 
