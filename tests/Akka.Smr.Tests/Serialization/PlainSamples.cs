@@ -27,6 +27,7 @@ internal sealed class PlainSamples(Random random)
         new Renamed(1), new Conditional(1), new Chain(null, 1), new Widened(1), new Box<object>(1L), new Box<char>('a'),
         new Box<byte[]>([1]), new Box<HashSet<int>>([1]), new Box<(int, int)>((1, 2)), new Box<IEnumerable<int>>(Enumerable.Range(0, 2)),
         new Box<Line[]>(new SpecialLine[1]), new Box<IReadOnlyList<byte>>(new byte[1]), new Box<ImmutableArray<int>>(default),
+        new Box<IImmutableList<int>>(ImmutableList.Create(1)),
     ];
 
     public object Next() => random.Next(8) switch

@@ -92,6 +92,9 @@ internal sealed class PlainShapes(IContractResolver contracts)
             return null;
         }
 
+        // Json.NET names the type of a value that is declared as IImmutableList, although it would create that type anyway.
+        if (declared.IsInterface && created.IsSealed)
+            return null;
         var array = item.MakeArrayType();
         var arrayName = declared.IsInterface && array.IsAssignableTo(declared) && Of(array, depth) is not null ? NameOf(array) : null;
         return (arrayName is null || _names.UnrestrictedTypeOf(arrayName) == array) && contracts.ResolveContract(created).Converter is null
