@@ -43,6 +43,16 @@ public sealed class TableMemoryTests
         Assert.Null(memory.LogBytes(Parse("raft.snapshot-after-bytes = 20 MiB")));
     }
 
+    [Theory]
+    [InlineData(100 * MiB)]
+    [InlineData(384 * MiB)]
+    public void Small_process_keeps_the_size_limit_of_a_decision(long available)
+    {
+        var raft = new MemoryDefaults(available).ForShardsOnDisk(Shard).Raft;
+
+        Assert.Equal(16 * MiB, Math.Min(raft.MaxUncommittedBytes, raft.MaxLogBytes));
+    }
+
     private static GroupSettings Parse(string settings) =>
         GroupSettings.Create("g", $"akka.smr.group {{ {settings} }}") with { IsShard = true };
 }

@@ -39,8 +39,8 @@ internal readonly record struct MemoryDefaults(long AvailableBytes)
             return groups;
         var raft = groups.Raft with
         {
-            MaxLogBytes = Math.Min(ShardLogBytes, LogBytes),
-            MaxUncommittedBytes = ShardPartBytes,
+            // This and MaxUncommittedBytes limit the size of a decision, which must not depend on the leader's memory.
+            MaxLogBytes = Math.Clamp(LogBytes, groups.Raft.MaxUncommittedBytes, ShardLogBytes),
             SnapshotAfterBytes = ShardPartBytes,
             TrailingBytes = Scaled(ShardTrailingBytes),
         };
