@@ -151,8 +151,6 @@ internal sealed class AggregateSystems : IDisposable
             await nodes.Reach(Probed);
             if (kind != NodeKind.Kommander)
                 await nodes.Nodes[0].Ask<bool>(new NodeRequest(Verb.Activate, _loads.MaxBy(static load => load.Clients * load.Slots)));
-            if (kind == NodeKind.Region)
-                await Deployment.TakeSnapshots(nodes.Nodes);
             var writers = await WritersOf(nodes);
             await WarmUp.Of(writers, _loads, _options.Seconds("compile", 90), [.. nodes.Nodes.Except(writers)]);
             _all.Add((name, nodes));

@@ -40,7 +40,7 @@ internal static class WarmUp
             }
 
             await Deployment.StopLoad(nodes);
-            if (nodes[0].Options.Kind == NodeKind.Group)
+            if (nodes[0].Options is { Kind: NodeKind.Group } or { Kind: NodeKind.Region or NodeKind.Journal, Build: null })
                 await Deployment.TakeSnapshots(all);
             calm = await AwaitCompiler(all) > Cycle * LittleCompiling ? 0 : calm + 1;
         }
