@@ -30,7 +30,7 @@ internal static class GoalsBenchmark
             "charts", "baseline", "rows");
         var sections = options.Choices("sections", Sections);
         var variants = options.Choices("variants", ["dotnetty", "spare"]);
-        var rivals = RivalSet.Wanted(options);
+        var rivals = RivalSet.Wanted(options.With("rows", "rivals"));
         var file = options.Text("json") ?? "goals.json";
         var results = await GoalResults.Load(file);
         Deployment? idleGroup = null;
