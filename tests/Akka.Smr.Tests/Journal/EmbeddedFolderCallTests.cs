@@ -34,7 +34,7 @@ public sealed class EmbeddedFolderCallTests : IDisposable
             [("", 0L, false), ("p", 1L, false), ("q", 5L, true)],
             found.Select(static each => (each.PersistenceId, each.From, each.IsSnapshot)));
         Assert.Equal(1, JournalLoss.CorruptEventOf(await ReplayFailure(plugins, "p")));
-        Assert.True(folder.ReadDisk() is (> 0, > 0, 0, 2));
+        Assert.True(folder.ReadDisk() is ( > 0, > 0, 0, 2));
         Assert.Equal(_path.FullName, folder.Path);
     });
 
