@@ -7,12 +7,14 @@ const store = (members, term, candidate, entries, cut = 0) => [...members].map(m
 const install = (m, term, candidate, [index, lastTerm], cut, voters = 'abc') =>
   [['stored', m, term, candidate, [[index, lastTerm, [0, [...voters], []]]], cut, []]]
 const apply = (m, ...entries) => [['applied', m, entries]]
+const discard = (m, term, candidate, [index, lastTerm]) => [['discarded', m, term, candidate, index, lastTerm]]
 const event = (...parts) => [parts]
 const steps = (...parts) => parts.flat()
 
 const start = [['founded', [...'abc']], ['formatted', 'd'], ['formatted', 'e']]
 const led = steps(elect('a', 1, 'abc'), append('a', id(1, 1)))
 const chosen = steps(led, store('ab', 1, 'a', [id(1, 1)]))
+const repairing = steps(chosen, discard('b', 1, 'a', id(1, 1)))
 const joint = steps(chosen, append('a', id(2, 1), 'ade', 'abc'), store('a', 1, 'a', [id(2, 1)]))
 const newHalfHoldsJoint = steps(joint, store('de', 1, '', [id(1, 1), id(2, 1)]))
 
@@ -25,6 +27,10 @@ const oldEntryOnMajority = steps(rivals, elect('a', 3, 'ab', id(1, 1)), store('a
 const oldEntryChosen = steps(oldEntryOnMajority, append('a', id(2, 3)), store('ab', 3, 'a', [id(2, 3)]))
 
 const accepted = {
+  'a member without its log elects a log that reaches its floor': steps(repairing, elect('a', 2, 'ab', id(1, 1))),
+  'a repaired member is elected': steps(repairing, store('b', 1, 'a', [id(1, 1)]), elect('b', 2, 'bc', id(1, 1))),
+  'a discarded entry still counts towards its quorum':
+    steps(led, store('b', 1, 'a', [id(1, 1)]), discard('b', 1, 'a', id(1, 1)), store('a', 1, 'a', [id(1, 1)]), apply('a', id(1, 1))),
   'a leader commits on its followers before its own flush': steps(led, store('bc', 1, 'a', [id(1, 1)]), apply('b', id(1, 1))),
   'a leader commits several entries at once':
     steps(led, append('a', id(2, 1)), store('ab', 1, 'a', [id(1, 1), id(2, 1)]), apply('a', id(1, 1), id(2, 1))),
@@ -45,6 +51,22 @@ const accepted = {
 // The guard `by` refuses the last event. Without the guard `needs`, which defaults to `by`, the trace is accepted, and the further
 // events in `harm` then violate `safety`.
 const refused = {
+  'a repair forgets the vote': { by: 'a repair keeps the term and the vote', trace: steps(chosen, discard('b', 1, '', id(1, 1))) },
+  'a repair forgets the term': {
+    by: 'a repair keeps the term and the vote', trace: steps(rivals, discard('b', 1, 'a', [0, 0])), harm: store('b', 1, 'a', [id(1, 1)]),
+  },
+  'a log is discarded without a floor': {
+    by: 'the floor covers the discarded log', trace: steps(chosen, discard('b', 1, 'a', [0, 0])), harm: elect('c', 2, 'bc'),
+  },
+  'a second repair forgets the floor of the first': {
+    by: 'the floor does not fall', trace: steps(repairing, discard('b', 1, 'a', [0, 0])), harm: elect('c', 2, 'bc'),
+  },
+  'a member votes for a log below its floor': {
+    by: 'a quorum has stored its votes', needs: "no voter's floor is more recent", trace: steps(repairing, elect('c', 2, 'bc')), harm: [],
+  },
+  'a member campaigns below its floor': {
+    by: 'a quorum has stored its votes', needs: "no voter's floor is more recent", trace: steps(repairing, elect('b', 2, 'bc')), harm: [],
+  },
   'a wiped member keeps its storage id': {
     by: 'an empty disk has a new storage id', trace: steps(chosen, event('formatted', 'b')), harm: elect('c', 2, 'bc'),
   },

@@ -62,6 +62,12 @@ module model {
     applied(m, [log.idAt(index)])
   }
 
+  action discard(m: Member): bool = {
+    val disk = s.disks.get(m)
+    nondet floor = Set(disk.log, disk.floor).oneOf()
+    discarded(m, disk.term, disk.vote, floor.lastIndex(), floor.last().term)
+  }
+
   action init = founded(Members)
 
   action step = {
@@ -73,7 +79,7 @@ module model {
       all { source > 0, extend(source) },
       all { source > 0, replicate(m, source) },
       all { source > 0, replicate(m, latestTerm) },
-      all { source > 0, any { install(m, source), applyEntry(m) } },
+      all { source > 0, any { install(m, source), applyEntry(m), discard(m) } },
     }
   }
 }

@@ -17,10 +17,11 @@ module raft {
   type Id = { index: int, term: int, hash: int }
   type Snapshot = { index: int, term: int, config: Config }
 
-  type Disk = { term: int, vote: Member, log: Log }
+  /// `floor` is a log that the member has discarded as corrupt, until its own is as recent. A replica stores only its last id.
+  type Disk = { term: int, vote: Member, log: Log, floor: Log }
 
-  /// `log` is the voter's log at the time when the vote was stored.
-  type Vote = { voter: Member, term: int, candidate: Member, log: Log }
+  /// `log` and `floor` are the voter's at the time when the vote was stored.
+  type Vote = { voter: Member, term: int, candidate: Member, log: Log, floor: Log }
 
   /// `held` says how much of the log each member has had on disk during the term. `chosen` is the last index chosen in the term.
   type Leader = { member: Member, log: Log, held: Member -> int, chosen: int }
@@ -91,7 +92,7 @@ module raft {
   action founded(voters: Set[Member]): bool =
     val log = [{ term: 0, hash: 0, config: { index: 0, voters: voters, outgoing: Set() } }]
     s' = {
-      disks: voters.mapBy(_ => { term: 0, vote: Nobody, log: log }),
+      disks: voters.mapBy(_ => { term: 0, vote: Nobody, log: log, floor: log }),
       leaders: Map(0 -> { member: Nobody, log: log, held: Map(), chosen: 0 }),
       votes: [], applied: [], lastApplied: 0, reads: [],
     }
@@ -99,8 +100,19 @@ module raft {
   /// A node starts on an empty disk.
   action formatted(m: Member): bool = all {
     guard("an empty disk has a new storage id", not(s.disks.keys().contains(m))),
-    s' = { ...s, disks: s.disks.put(m, { term: 0, vote: Nobody, log: logOf(0) }) },
+    s' = { ...s, disks: s.disks.put(m, { term: 0, vote: Nobody, log: logOf(0), floor: logOf(0) }) },
   }
+
+  /// A member discards its corrupt log. The event names the term, the vote and the floor that it keeps.
+  action discarded(m: Member, term: int, vote: Member, floorIndex: int, floorTerm: int): bool =
+    val old = s.disks.get(m)
+    val floor = logOf(floorTerm).upTo(floorIndex)
+    all {
+      guard("a repair keeps the term and the vote", term == old.term and vote == old.vote),
+      guard("the floor covers the discarded log", floor.isAsRecentAs(old.log)),
+      guard("the floor does not fall", floor.isAsRecentAs(old.floor)),
+      s' = { ...s, disks: s.disks.set(m, { term: term, vote: vote, log: logOf(0), floor: floor }) },
+    }
 
   /// A snapshot replaces the entries up to its index, and keeps the others.
   def withSnapshot(log: Log, snapshot: Snapshot): Log =
@@ -121,6 +133,10 @@ module raft {
       conflict(old.log.upTo(kept), logOf(t)),
     })
 
+  /// What a member has held still counts after it has discarded its log, because its acknowledgement may be on its way.
+  pure def heldWith(leader: Leader, m: Member, index: int): int =
+    if (leader.held.keys().contains(m)) max(leader.held.get(m), index) else index
+
   /// Counts a disk towards the commit quorum of its term. Entries that reach it after it has left their term do not count.
   def withHeld(m: Member, disk: Disk): int -> Leader =
     val index = disk.log.lastIndex()
@@ -128,7 +144,7 @@ module raft {
       guard("only an entry of the current term is counted", disk.log.last().term == disk.term),
       terms.contains(disk.term),
       agree(disk.log, logOf(disk.term), index),
-    }) s.leaders.setBy(disk.term, leader => { ...leader, held: leader.held.put(m, index) }.choose())
+    }) s.leaders.setBy(disk.term, leader => { ...leader, held: leader.held.put(m, leader.heldWith(m, index)) }.choose())
     else s.leaders
 
   /// A record becomes durable. Its parts apply in order: at most one snapshot, a truncation from `cut` unless that is 0, and entries.
@@ -137,7 +153,7 @@ module raft {
     val restored = snapshots.foldl(old.log, withSnapshot)
     val kept = if (cut == 0) restored else restored.upTo(cut - 1)
     val log = entries.foldl(kept, (result, e) => result.append(logOf(e.term)[e.index]))
-    val new = { term: term, vote: vote, log: log }
+    val new = { term: term, vote: vote, log: log, floor: if (log.isAsRecentAs(old.floor)) logOf(0) else old.floor }
     val isNewVote = vote != Nobody and (term != old.term or vote != old.vote)
     all {
       guard("the term does not fall", term >= old.term),
@@ -157,7 +173,7 @@ module raft {
       s' = {
         ...s,
         disks: s.disks.set(m, new),
-        votes: if (isNewVote) s.votes.append({ voter: m, term: term, candidate: vote, log: log }) else s.votes,
+        votes: if (isNewVote) s.votes.append({ voter: m, term: term, candidate: vote, log: log, floor: new.floor }) else s.votes,
         leaders: withHeld(m, new),
       },
     }
@@ -182,7 +198,12 @@ module raft {
   /// A candidate becomes leader. The event names the end of its log, which may not be durable yet.
   action elected(m: Member, term: int, logIndex: int, logTerm: int): bool =
     val log = logOf(logTerm).upTo(logIndex)
-    val votes = s.votes.select(v => v.term == term and v.candidate == m and guard("no voter's log is more recent", log.isAsRecentAs(v.log)))
+    val votes = s.votes.select(v => and {
+      v.term == term and v.candidate == m,
+      guard("no voter's log is more recent", log.isAsRecentAs(v.log)),
+      // A member may lose its log, but never votes as if it had not had it. That includes its vote for itself.
+      guard("no voter's floor is more recent", log.isAsRecentAs(v.floor)),
+    })
     all {
       guard("one leader in a term", not(terms.contains(term))),
       guard("the candidate's log is an earlier leader's", logTerm < term and wasCreated(logIndex, logTerm)),

@@ -40,5 +40,8 @@ test('every guard has an example that needs it', () =>
   assert.deepEqual(new Set(Object.values(refused).map(example => example.needs ?? example.by)), new Set(model.guards.keys())))
 
 // A model that never gets anywhere would also be safe.
-for (const without of ['the term does not fall', "no voter's log is more recent", 'the log is cut only at a conflict'])
+const essential = [
+  'the term does not fall', "no voter's log is more recent", "no voter's floor is more recent", 'the log is cut only at a conflict',
+]
+for (const without of essential)
   test(`random simulation violates safety without "${without}"`, () => assert.ok(findsViolation(new Behavior(model, { without }))))
