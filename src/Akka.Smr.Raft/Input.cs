@@ -52,6 +52,12 @@ public readonly struct Input
     /// </summary>
     public static Input StartedWithOthers() => new(InputKind.Started, flag: 1);
 
+    /// <summary>
+    /// Forbids or allows campaigns. A member that is elected before it finds its snapshot corrupt raises the vote floors of its voters
+    /// above the log of an absent member, which can then no longer repair them.
+    /// </summary>
+    public static Input CampaignHeld(bool isHeld) => new(InputKind.CampaignHeld, flag: isHeld ? (byte)1 : (byte)0);
+
     /// <summary>The timer's deadline has been reached.</summary>
     public static Input TimerFired() => new(InputKind.TimerFired);
 

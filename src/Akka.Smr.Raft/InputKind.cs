@@ -101,4 +101,7 @@ public enum InputKind : byte
 
     /// <summary>The log's share of the host's memory has changed.</summary>
     LogShareChanged,
+
+    /// <summary>The host forbids or allows campaigns.</summary>
+    CampaignHeld,
 }

@@ -143,7 +143,7 @@ internal sealed class InputProcessor(RaftState state, ActiveRole role, Invariant
         }
     }
 
-    /// <summary>Handles the inputs of a host that compares its results with those in the log.</summary>
+    /// <summary>Handles the inputs of a host that verifies its results and its stored data.</summary>
     private void DispatchResultInput(in Input input)
     {
         switch (input.Kind)
@@ -169,6 +169,9 @@ internal sealed class InputProcessor(RaftState state, ActiveRole role, Invariant
             case InputKind.CommitRecordWanted:
                 state.Storage.RequestCommitRecord(state.Log, state.Copied);
                 break;
+            case InputKind.CampaignHeld:
+                HoldCampaign(input.Flag != 0);
+                break;
             case InputKind.HistoryReported:
                 var (committed, lineage) = ((EntryId, LogLineage))input.Body!;
                 HistoryRule.Check(state, committed, lineage);
@@ -176,6 +179,15 @@ internal sealed class InputProcessor(RaftState state, ActiveRole role, Invariant
             default:
                 throw new InvalidOperationException($"Input {input.Kind} has no handler.");
         }
+    }
+
+    private void HoldCampaign(bool isHeld)
+    {
+        state.IsCampaignHeld = isHeld;
+
+        // The short first timeout may have passed in the meantime.
+        if (!isHeld && state is { Lease: null, LeaderContactAt: null, VotedAt: null } && role.Current is Follower follower)
+            follower.OnStartedWithOthers();
     }
 
     private void Diverge()
@@ -209,6 +221,8 @@ internal sealed class InputProcessor(RaftState state, ActiveRole role, Invariant
         // The lease promise of an earlier incarnation is lost, so assume that one was made and honour it (§6.4.1).
         if (!isNew && state.Lease is { } lease)
             state.WithholdVotesUntil = state.Now.Monotonic + VoteRule.StickyFor(state.Options, lease);
+        if (state.Floor.StoredLease > (state.Lease?.Duration ?? TimeSpan.Zero))
+            state.WithholdVotesUntil = state.Now.Monotonic + state.Floor.StoredLease + state.Options.ElectionTimeoutMin;
         if (isWithOthers && state.Lease is null)
             follower.OnStartedWithOthers();
 
@@ -230,6 +244,7 @@ internal sealed class InputProcessor(RaftState state, ActiveRole role, Invariant
             return;
 
         var snapshot = storage.Complete();
+        state.Floor.OnPersisted();
         state.Outbox.Release(state.Hard, storage);
         if (snapshot is not null)
             state.OnSnapshotDurable(snapshot);
@@ -242,7 +257,7 @@ internal sealed class InputProcessor(RaftState state, ActiveRole role, Invariant
             return;
         role.Become(role.Current.OnStepEnd());
         state.Snapshots.TakeIfDue();
-        if (state.Storage.Next(state.Log, state.Hard, state.Copied) is { } record)
+        if (state.Storage.Next(state.Log, state.Hard, state.Copied, state.Floor) is { } record)
             state.Effects.Add(Effect.Persist(record));
         invariants.CheckStep(state, role.Current);
         role.ReportChange();

@@ -145,6 +145,15 @@ public sealed class RaftReplica
     /// <summary>True from <see cref="Input.Diverged"/> until a snapshot replaces the state.</summary>
     public bool IsDiverged => _state.Divergence.IsDiverged;
 
+    /// <summary>True from a start on a discarded log until the durable log is as up to date as <see cref="VoteFloor"/>.</summary>
+    public bool IsRepairing => _state.Floor.IsActive;
+
+    /// <summary>The end of the discarded log while <see cref="IsRepairing"/>; otherwise zero.</summary>
+    public EntryId VoteFloor => _state.Floor.Id;
+
+    /// <summary>True if the replica has halted because its log lacks entries that it has acknowledged.</summary>
+    public bool HasLostEntries => _state.HasLostEntries;
+
     /// <summary>The full state, for checkers, which must not modify it.</summary>
     internal RaftState State => _state;
 

@@ -46,6 +46,7 @@ internal sealed class RaftState
         Snapshots = new SnapshotSchedule(this);
         Compaction = new LogCompaction(this, recovered.Snapshot?.ClusterTimeTicks ?? 0);
         Divergence = new Divergence(this);
+        Floor = new VoteFloor(this, recovered.Promises ?? default);
     }
 
     /// <summary>The member and its storage id.</summary>
@@ -77,6 +78,8 @@ internal sealed class RaftState
     public LogCompaction Compaction { get; private set; }
 
     public Divergence Divergence { get; private set; }
+
+    public VoteFloor Floor { get; private set; }
 
     /// <summary>The time of this step.</summary>
     public Instant Now { get; set; }
@@ -137,6 +140,12 @@ internal sealed class RaftState
 
     /// <summary>True while the storage does not respond.</summary>
     public bool IsStalled { get; set; }
+
+    /// <summary>True while the host forbids campaigns; see <see cref="Input.CampaignHeld"/>.</summary>
+    public bool IsCampaignHeld { get; set; }
+
+    /// <summary>True if the replica has halted because its log lacks entries that it has acknowledged.</summary>
+    public bool HasLostEntries { get; set; }
 
     /// <summary>The number of this incarnation's first record. No earlier incarnation has sent a message with this number.</summary>
     public long Incarnation { get; set; }
@@ -351,6 +360,7 @@ internal sealed class RaftState
         clone.Snapshots = Snapshots.Clone(clone);
         clone.Compaction = Compaction.Clone(clone);
         clone.Divergence = Divergence.Clone(clone);
+        clone.Floor = Floor.Clone(clone);
         return clone;
     }
 }

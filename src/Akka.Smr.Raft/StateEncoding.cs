@@ -15,7 +15,7 @@ internal static class StateEncoding
         writer.WriteMember(state.Leader);
         writer.Write(
             (isSticky ? 1 : 0) + (state.IsStalled ? 2 : 0) + (state.Now.Monotonic < state.WithholdVotesUntil ? 4 : 0)
-                + (VoteRule.HasJustVoted(state) ? 8 : 0));
+                + (VoteRule.HasJustVoted(state) ? 8 : 0) + (state.IsCampaignHeld ? 16 : 0));
         writer.Write(state.Commit.Value);
         writer.Write(state.Machine.Issued.Value);
         writer.Write(state.Machine.Applied.Value);
@@ -29,6 +29,8 @@ internal static class StateEncoding
         state.Snapshots.Encode(writer);
         state.Compaction.Encode(writer);
         state.Divergence.Encode(writer);
+        writer.Write(state.Floor.Id.Index.Value);
+        writer.Write(state.Floor.Id.Term.Value);
         writer.Write(state.Configurations.LatestIndex.Value);
         writer.Write(state.Incarnation);
         writer.Write(state.ReadContexts);

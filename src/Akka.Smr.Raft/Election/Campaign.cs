@@ -11,13 +11,15 @@ internal static class Campaign
     /// True if this member may campaign. It must be a voter in its latest configuration, committed or not, or in an earlier one that is not
     /// yet known to be superseded. The group may still need a leader that is being removed until the removal is committed; such a member
     /// does not count its own vote (§4.2.2). A member never campaigns if it is a witness, while its storage is stalled, while its state
-    /// has diverged, or while it withholds its own vote.
+    /// has diverged, while its log is below its vote floor, while its host forbids it, or while it withholds its own vote.
     /// </summary>
     public static bool IsPossible(RaftState state) =>
         state.Configurations.WasVoterSince(state.Commit, state.Self)
         && state.Kind == MemberKind.Full
         && !state.IsStalled
         && !state.Divergence.IsDiverged
+        && !state.Floor.IsActive
+        && !state.IsCampaignHeld
         && state.Storage.DurableHard is not null
         && state.Now.Monotonic >= state.WithholdVotesUntil;
 

@@ -8,16 +8,17 @@ internal static class VoteRule
 {
     /// <summary>
     /// True if the vote of the current term is granted. A member votes once per term, and only for a log that is at least as up to date as
-    /// its own (§3.6.1).
+    /// its own (§3.6.1), and as any that it has discarded.
     /// </summary>
     public static bool Grants(RaftState state, Identity candidate, EntryId last, bool force) =>
         (state.Hard.Vote == candidate || (state.Hard.Vote == Identity.None && state.Leader == Identity.None))
         && last.IsAtLeastAsUpToDateAs(state.Log.Last)
+        && ReachesFloor(state, last)
         && (force || !IsSticky(state));
 
     /// <summary>True if a vote would be granted in the requested term. A pre-vote changes no state (§9.6).</summary>
     public static bool WouldGrant(RaftState state, Term asked, EntryId last, bool isSticky) =>
-        asked > state.Term && last.IsAtLeastAsUpToDateAs(state.Log.Last) && !isSticky && !HasJustVoted(state);
+        ReachesFloor(state, last) && asked > state.Term && last.IsAtLeastAsUpToDateAs(state.Log.Last) && !isSticky && !HasJustVoted(state);
 
     /// <summary>
     /// True if this member has just voted, so that its candidate may already be the leader although no message from it has arrived yet. The
@@ -44,4 +45,6 @@ internal static class VoteRule
     /// </summary>
     public static TimeSpan StickyFor(RaftOptions options, LeaseTerms? lease) =>
         lease is { } terms && terms.Duration > options.ElectionTimeoutMin ? terms.Duration : options.ElectionTimeoutMin;
+
+    private static bool ReachesFloor(RaftState state, EntryId last) => last.IsAtLeastAsUpToDateAs(state.Floor.Id);
 }

@@ -11,7 +11,7 @@ internal sealed class FollowerResponses(RaftState state, Followers followers, He
 
     public void OnAppendResponse(Identity from, AppendResponse message)
     {
-        if (RecordContact(from, message.Session) is { } follower)
+        if (RecordContact(from, message.Session) is { } follower && !TryRestart(follower, message.RepairIncarnation))
             replication.OnAppendResponse(follower, message);
     }
 
@@ -20,6 +20,9 @@ internal sealed class FollowerResponses(RaftState state, Followers followers, He
         if (RecordContact(from, message.Session) is not { } follower || message.Round > rounds.Current)
             return;
         follower.SupportedVersion = message.SupportedVersion;
+        if (TryRestart(follower, message.RepairIncarnation))
+            return;
+        follower.IsRepairing = message.RepairIncarnation != 0;
         follower.MayQuiesce = message.MaySleep;
         if (message.Round > follower.AckedRound)
         {
@@ -49,6 +52,17 @@ internal sealed class FollowerResponses(RaftState state, Followers followers, He
         new(into, table, clonedRounds, clonedReplication) { _leaseAfterRound = _leaseAfterRound };
 
     public void Encode(IStateWriter writer) => writer.Write(_leaseAfterRound);
+
+    /// <summary>Starts the replication anew, once for each incarnation that reports a discarded log. Returns true if it has.</summary>
+    private bool TryRestart(Progress follower, long repairIncarnation)
+    {
+        if (repairIncarnation <= follower.RepairIncarnation)
+            return false;
+        replication.Stop(follower);
+        followers.Restart(follower, repairIncarnation);
+        replication.PinLog();
+        return true;
+    }
 
     /// <summary>
     /// Records contact with the sender and returns its progress. Returns null if the sender is not a member or the response belongs to

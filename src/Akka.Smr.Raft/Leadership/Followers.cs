@@ -70,6 +70,19 @@ internal sealed class Followers
     }
 
     /// <summary>
+    /// Replaces the progress of a member that has discarded its log. The new session excludes acknowledgements that are still on their way.
+    /// </summary>
+    public void Restart(Progress old, long repairIncarnation) => _bySlot[Array.IndexOf(_bySlot, old)] =
+        new Progress(old.Member, isSelf: false, ++_sessions, _state.Log.Last.Index.Next, _state.Now.Monotonic, _state.Options)
+        {
+            RepairIncarnation = repairIncarnation,
+            IsRepairing = true,
+            SupportedVersion = old.SupportedVersion,
+            Round = old.Round,
+            AckedRound = old.AckedRound,
+        };
+
+    /// <summary>
     /// Returns the highest index that a quorum has verified and made durable. The leader counts only up to its own durable index (§10.2.1).
     /// </summary>
     public LogIndex Match() => Match(ofWitness: null);

@@ -119,6 +119,12 @@ internal sealed class Progress
     /// <summary>The time at which the sending of <see cref="Replacement"/> ended, or null while it lasts.</summary>
     public TimeSpan? ReplacementSentAt { get; set; }
 
+    /// <summary>The member's incarnation for whose discarded log this record was created; zero for none.</summary>
+    public long RepairIncarnation { get; init; }
+
+    /// <summary>True if the member has reported that its log is below its vote floor.</summary>
+    public bool IsRepairing { get; set; }
+
     public Inflights Window { get; private set; }
 
     /// <summary>The catch-up state of a learner (§4.2.1).</summary>
@@ -246,6 +252,7 @@ internal sealed class Progress
                 + (LeaseUntil <= now ? 32 : 0) + (MayQuiesce ? 64 : 0) + (IsDiverged ? 128 : 0) + (Replacement is null ? 0 : 256)
                 + (IsSpare ? 512 : 0) + (HeldUntil is null ? 0 : 1024) + (FastestAck < options.MaxAppendHold ? 2048 : 0));
         writer.Write(Session);
+        writer.Write(IsRepairing ? -RepairIncarnation : RepairIncarnation);
         writer.Write(Match.Value);
         writer.Write(Next.Value);
         writer.Write(round - AckedRound);

@@ -43,5 +43,6 @@ internal static class QuiescenceRule
         && follower.AckedRound == round
         && follower.Transfer is null
         && !follower.IsDiverged
+        && !follower.IsRepairing
         && IsCaughtUp(state, follower);
 }

@@ -270,10 +270,10 @@ internal sealed class Replication(RaftState state, Followers followers)
 
     /// <summary>
     /// Returns true for a voting witness that no commit needs. It gets the log only up to the committed configuration, from which it knows
-    /// that it is a member, and who the others are.
+    /// that it is a member, and who the others are. A witness that has discarded its log needs entries to reach its vote floor.
     /// </summary>
     private bool IsSpareWitness(Progress follower) =>
-        follower.Member is { IsWitness: true, IsVoter: true } && followers.HasResponsiveDataQuorum();
+        !follower.IsRepairing && follower.Member is { IsWitness: true, IsVoter: true } && followers.HasResponsiveDataQuorum();
 
     private void RequestAcknowledgement(Progress follower, LogIndex verified)
     {

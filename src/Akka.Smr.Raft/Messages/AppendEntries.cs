@@ -31,6 +31,9 @@ public sealed record AppendEntries(long Session, EntryId Previous, LogIndex Comm
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AppendResponse(long Session, bool Success, LogIndex Index, EntryId Hint) : Message
 {
+    /// <summary>On failure, see <see cref="HeartbeatResponse.RepairIncarnation"/>.</summary>
+    public long RepairIncarnation { get; init; }
+
     /// <inheritdoc />
     public override string ToString() =>
         Success ? $"AppendOk(s{Session} {Index})" : $"AppendRejected(s{Session} after {Index}, hint {Hint})";

@@ -53,6 +53,11 @@ public sealed record HeartbeatResponse(long Session, long Round, LogIndex Verifi
     /// <summary>The lowest index of a snapshot with which the follower asks to replace its diverged state; zero for none.</summary>
     public LogIndex WantedSnapshot { get; init; }
 
+    /// <summary>
+    /// The follower's incarnation while it replaces a discarded log; otherwise zero. It no longer has what earlier ones acknowledged.
+    /// </summary>
+    public long RepairIncarnation { get; init; }
+
     /// <inheritdoc />
     public override string ToString() => $"HeartbeatOk(s{Session} r{Round}, verified {Verified})";
 }

@@ -184,9 +184,10 @@ internal sealed class Follower : Role
         State.ObserveClusterTime(message.ClusterTimeTicks, State.Term);
 
         // A heartbeat's commit index never exceeds what this member has acknowledged to the sender in this term. A shorter log means data
-        // loss (§3.8).
-        if (message.Commit > State.Log.Last.Index)
+        // loss (§3.8), unless the vote floor accounts for it.
+        if (message.Commit > State.Log.Last.Index && message.Commit > State.Floor.Id.Index)
         {
+            State.HasLostEntries = true;
             throw new CorruptDataException(
                 $"The leader of term {State.Term} reports that this replica has acknowledged all entries up to {message.Commit}, but the "
                 + $"local log ends at {State.Log.Last}: acknowledged entries are missing.");
@@ -203,6 +204,7 @@ internal sealed class Follower : Role
                 MaySleep = State.Options.SleepAfter > TimeSpan.Zero,
                 IsDiverged = State.Divergence.IsDiverged,
                 WantedSnapshot = State.Divergence.WantedSnapshot,
+                RepairIncarnation = State.Floor.RepairIncarnation,
             });
         }
 
@@ -236,10 +238,9 @@ internal sealed class Follower : Role
 
         if (!State.Log.Contains(previous))
         {
+            var refusal = new AppendResponse(message.Session, false, message.Previous.Index, LogMatching.Hint(State.Log, message.Previous));
             if (!IsFull)
-                State.Send(
-                    from,
-                    new AppendResponse(message.Session, false, message.Previous.Index, LogMatching.Hint(State.Log, message.Previous)));
+                State.Send(from, refusal with { RepairIncarnation = State.Floor.RepairIncarnation });
             else
                 State.Compaction.FreeLogSpace();
             return this;

@@ -103,7 +103,7 @@ internal sealed class RecordWriter
     }
 
     /// <summary>Returns the next record, or null if there is nothing to write or a record is in flight.</summary>
-    public StorageRecord? Next(RaftLog log, HardState hard, LogIndex committed)
+    public StorageRecord? Next(RaftLog log, HardState hard, LogIndex committed, IPromiseSource promises)
     {
         if (InFlight != 0)
             return null;
@@ -120,7 +120,11 @@ internal sealed class RecordWriter
         LastNumber++;
         _written = new LogIndex(_written.Value + entries.Length);
         (_issuedCommit, _isCommitDue) = (LogIndex.Min(committed, _written), false);
-        var record = new StorageRecord(LastNumber, newHard, _snapshot, _truncateFrom, entries) { Committed = _issuedCommit };
+        var record = new StorageRecord(LastNumber, newHard, _snapshot, _truncateFrom, entries)
+        {
+            Committed = _issuedCommit,
+            Promises = promises.PromisesAt(_written),
+        };
         _issuedHard = hard;
         _inFlightHard = hard;
         _inFlightSnapshot = _snapshot;

@@ -38,6 +38,9 @@ public sealed class RecoveredState
     /// <summary>The evidence of a second history with which the replica has halted, or null.</summary>
     public string? Conflict { get; private set; }
 
+    /// <summary>The promises of the last record; null if it has none.</summary>
+    public LogPromises? Promises { get; private set; }
+
     private LogIndex Last => _entries.Count > 0 ? _entries[^1].Index : Snapshot?.Id.Index ?? LogIndex.Zero;
 
     /// <summary>Returns the state of storage that was never written, for a member that is waiting to be added to a group.</summary>
@@ -61,6 +64,13 @@ public sealed class RecoveredState
 
         LastRecord = record.Number;
         HardState = record.HardState ?? HardState;
+        Promises = record.Promises;
+        if (record.DiscardsLog)
+        {
+            (Snapshot, Committed) = (null, LogIndex.Zero);
+            _entries.Clear();
+        }
+
         if (record.Snapshot is { } snapshot)
         {
             Snapshot = snapshot;

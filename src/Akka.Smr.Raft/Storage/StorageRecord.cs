@@ -45,6 +45,20 @@ public sealed class StorageRecord
     /// <summary>If present, the evidence with which the replica has halted; see <see cref="HaltReason.TwoHistories"/>.</summary>
     public string? Conflict { get; init; }
 
+    /// <summary>What remains of the resulting log if it is lost; null if the record does not say.</summary>
+    public LogPromises? Promises { get; init; }
+
+    /// <summary>True if the snapshot and the entries of all earlier records are discarded, before the other parts apply.</summary>
+    public bool DiscardsLog { get; init; }
+
+    /// <summary>Creates the record with which a member gives up its corrupt log, from the values of its last record.</summary>
+    /// <param name="last">The number of that record.</param>
+    /// <param name="hard">Its term and vote.</param>
+    /// <param name="promises">Its promises.</param>
+    /// <param name="founding">The group's initial snapshot, which is needed if no entry repeats its configuration.</param>
+    public static StorageRecord Discarding(long last, HardState hard, LogPromises promises, SnapshotMeta? founding = null) =>
+        new(last + 1, hard, founding, null, default) { Promises = promises with { IsRepairing = true }, DiscardsLog = true };
+
     /// <inheritdoc />
     public override string ToString()
     {

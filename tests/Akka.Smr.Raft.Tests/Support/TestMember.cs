@@ -126,6 +126,14 @@ public sealed class TestMember
         Restart();
     }
 
+    /// <summary>Restarts the process with nothing but the values of its last record.</summary>
+    public void DiscardLog(bool keepsFounding = true)
+    {
+        var stored = ReadDisk();
+        var founding = keepsFounding ? _founding : null;
+        RestartFrom([.. _disk, StorageRecord.Discarding(stored.LastRecord, stored.HardState, stored.Promises!.Value, founding)]);
+    }
+
     /// <summary>The state that can be read from the disk now.</summary>
     public RecoveredState ReadDisk()
     {

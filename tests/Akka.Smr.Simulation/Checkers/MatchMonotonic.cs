@@ -15,7 +15,8 @@ internal sealed class MatchMonotonic
     /// <summary>A leader has processed a message from a follower.</summary>
     public static void OnResponse(int leader, Envelope received, LogIndex before, LogIndex after)
     {
-        if (after < before)
+        var isRestart = received.Body is HeartbeatResponse { RepairIncarnation: > 0 } or AppendResponse { RepairIncarnation: > 0 };
+        if (after < before && !isRestart)
             throw new RuleViolationException(
                 nameof(MatchMonotonic), $"disk {leader} takes {received.From} back from {before} to {after} by {received}");
     }

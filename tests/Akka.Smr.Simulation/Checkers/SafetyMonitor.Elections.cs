@@ -45,7 +45,8 @@ internal sealed partial class SafetyMonitor
         var target = Majority.DiskOf(invitation.To);
         foreach (var other in Nodes)
         {
-            if (other.Disk.Number == target)
+            // The leader may not know yet that the target has discarded its log.
+            if (other.Disk.Number == target && !other.Disk.WasCorrupt)
                 TransferRule.OnTimeoutNow(node.Disk.Number, node.LastEntry, target, other.Disk.Durable);
         }
     }

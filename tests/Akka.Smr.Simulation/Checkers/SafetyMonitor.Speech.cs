@@ -18,11 +18,15 @@ internal sealed partial class SafetyMonitor
         {
             case RequestVote request:
                 _votes.OnCandidacy(disk.Number, term, request.Last);
+                _votes.CheckUpToDate(disk.Number, term, envelope.From, disk.Floor);
                 _votes.OnVoteSent(disk.Number, term, envelope.From, disk.DurableHard);
                 break;
             case RequestVoteResponse { Granted: true }:
                 _votes.OnVoteSent(disk.Number, term, envelope.To, disk.DurableHard);
                 _votes.CheckUpToDate(disk.Number, term, envelope.To, disk.Durable.Last);
+                _votes.CheckUpToDate(disk.Number, term, envelope.To, disk.Floor);
+                if (disk.Floor != EntryId.Zero)
+                    _coverage.Count(CoveragePoint.VotedDuringRepair);
                 if (disk.Kind == MemberKind.Witness)
                     _coverage.Count(CoveragePoint.WitnessVoted);
                 break;

@@ -95,6 +95,8 @@ internal static class Actions
 
         if (budget.Wipes > 0 && isFrail)
             into.Add(new ExplorerAction(ActionKind.Wipe, slot));
+        if (budget.Corruptions > 0 && isFrail && host.Disk.Promises is not null)
+            into.Add(new ExplorerAction(ActionKind.Corrupt, slot));
         if (budget.Proposals > 0 && leads)
             into.Add(new ExplorerAction(ActionKind.Propose, slot));
         if (budget.Reads > 0)
@@ -160,6 +162,11 @@ internal static class Actions
             case ActionKind.FailWriteLanded:
                 world.Budget = budget with { FailedWrites = budget.FailedWrites - 1 };
                 FailWrite(world, slot, action.Kind == ActionKind.FailWriteLanded);
+                break;
+            case ActionKind.Corrupt:
+                world.Budget = budget with { Corruptions = budget.Corruptions - 1 };
+                world.Own(slot).Disk = world.Hosts[slot].Disk.WithoutLog();
+                Restart(world, slot, landed: false);
                 break;
             case ActionKind.Wipe:
                 world.Budget = budget with { Wipes = budget.Wipes - 1 };

@@ -47,13 +47,16 @@ internal readonly record struct Budget()
     /// <summary>Hints that a peer's connection is gone.</summary>
     public int Hints { get; init; }
 
+    /// <summary>Logs discarded as corrupt.</summary>
+    public int Corruptions { get; init; }
+
     public Budget AfterMessage() => Messages == Unbounded ? this : this with { Messages = Messages - 1 };
 
     public UInt128 Hash()
     {
         var hash = StateHash.Start(3);
         hash = StateHash.Add(hash, Pack(Timeouts, Heartbeats, Ages, Crashes, Drops, Duplicates, Proposals, Reads));
-        return StateHash.Finish(StateHash.Add(hash, Pack(FailedWrites, Transfers, Changes, Wipes, Hints, Messages, 0, 0)));
+        return StateHash.Finish(StateHash.Add(hash, Pack(FailedWrites, Transfers, Changes, Wipes, Hints, Messages, Corruptions, 0)));
     }
 
     private static ulong Pack(params ReadOnlySpan<int> counts)

@@ -151,7 +151,7 @@ internal static class Checker
     }
 
     private static bool IsOnQuorum(SmallWorld world, EntryId id, RaftConfiguration? configuration) =>
-        configuration is not null && HasQuorum(world, configuration, disk => disk.Holds(id));
+        configuration is not null && HasQuorum(world, configuration, disk => disk.HasHeld(id));
 
     private static bool HasQuorum(SmallWorld world, RaftConfiguration configuration, Func<ExplorerDisk, bool> counts) =>
         HasMajority(world, configuration, counts, member => member.IsIncomingVoter)

@@ -21,6 +21,7 @@ internal enum ActionKind : byte
     Change,
     Wipe,
     Hint,
+    Corrupt,
 }
 
 /// <summary>One action.</summary>

@@ -32,6 +32,11 @@ internal sealed class ExplorerDisk
 
     public Entry[] Entries { get; }
 
+    public LogPromises? Promises { get; private init; }
+
+    /// <summary>The disk before it discarded its log. Its entries still count as having been durable.</summary>
+    private ExplorerDisk? Discarded { get; init; }
+
     public static ExplorerDisk Blank(StorageId id) => new(id, 0, default, null, []);
 
     public static ExplorerDisk Founded(StorageId id, SnapshotMeta founding) =>
@@ -48,8 +53,19 @@ internal sealed class ExplorerDisk
 
         var state = Recover();
         state.Replay(record);
-        return new ExplorerDisk(Id, record.Number, hard, state.Snapshot, [.. state.Entries], state.Committed);
+        return new ExplorerDisk(Id, record.Number, hard, state.Snapshot, [.. state.Entries], state.Committed)
+        {
+            Promises = state.Promises,
+            Discarded = record.DiscardsLog ? this : Discarded,
+        };
     }
+
+    /// <summary>The disk at the start of a repair. It keeps only an initial snapshot.</summary>
+    public ExplorerDisk WithoutLog() =>
+        With(StorageRecord.Discarding(_lastRecord, Hard, Promises!.Value, Snapshot is { Id.Index.Value: 0 } ? Snapshot : null));
+
+    /// <summary>Whether the disk holds an entry, or did when it discarded its log.</summary>
+    public bool HasHeld(EntryId id) => Holds(id) || Discarded?.HasHeld(id) == true;
 
     /// <summary>Whether an entry, or a snapshot that covers it, is on the disk.</summary>
     public bool Holds(EntryId id)
@@ -65,7 +81,7 @@ internal sealed class ExplorerDisk
     {
         var state = Snapshot is null ? RecoveredState.Blank() : RecoveredState.Founded(Snapshot);
         if (_lastRecord > 0)
-            state.Replay(new StorageRecord(_lastRecord, Hard, null, null, Entries) { Committed = _committed });
+            state.Replay(new StorageRecord(_lastRecord, Hard, null, null, Entries) { Committed = _committed, Promises = Promises });
         return state;
     }
 
@@ -76,5 +92,8 @@ internal sealed class ExplorerDisk
         writer.Write(Snapshot?.Id.Index.Value ?? -1);
         writer.Write(Snapshot?.Id.Term.Value ?? -1);
         writer.Write(Entries);
+        if (Promises is { IsRepairing: true } promises)
+            writer.Write(promises.Floor);
+        Discarded?.Encode(writer);
     }
 }

@@ -1,4 +1,5 @@
 using Akka.Smr.Raft;
+using Akka.Smr.Raft.Messages;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Simulation.Checkers;
 
@@ -31,7 +32,9 @@ internal static class HostSteps
         var match = ReplicaView.Match(host.Replica, sender);
         var observed = ObservableState.Of(host.Replica);
         var effects = host.Replica.Step(input, new Instant(host.Now)).ToArray();
-        Checker.OnMatch(host.Replica, sender, match);
+        if (input.Kind == InputKind.Received
+            && input.Envelope.Body is not (HeartbeatResponse { RepairIncarnation: > 0 } or AppendResponse { RepairIncarnation: > 0 }))
+            Checker.OnMatch(host.Replica, sender, match);
         if (input.Kind == InputKind.Received)
             Checker.OnStray(host.Replica, input.Envelope, observed);
         Checker.OnCommit(world, slot, before, since);

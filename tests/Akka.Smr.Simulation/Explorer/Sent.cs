@@ -56,6 +56,7 @@ internal sealed class Sent
                 break;
             case AppendResponse appended:
                 writer.Write(appended.Success ? 9 : 10);
+                writer.Write(appended.RepairIncarnation);
                 writer.Write(appended.Session);
                 writer.Write(appended.Index.Value);
                 writer.Write(appended.Hint);
@@ -68,6 +69,7 @@ internal sealed class Sent
                 break;
             case HeartbeatResponse answer:
                 writer.Write(12);
+                writer.Write(answer.RepairIncarnation);
                 writer.Write(answer.Session);
                 writer.Write(answer.Round);
                 writer.Write(answer.Verified.Value);

@@ -53,6 +53,12 @@ public sealed class LeadershipSliceTests(ITestOutputHelper output) : SliceTests(
 
     [Fact, Hazard(32)]
     public void Wiped_member() => Exhaust();
+
+    [Fact, Hazard(32)]
+    public void Vote_floor() => Exhaust();
+
+    [Fact, Hazard(16)]
+    public void Repair_against_late_acknowledgements() => Exhaust();
 }
 
 /// <summary>Slices about the log and the membership.</summary>

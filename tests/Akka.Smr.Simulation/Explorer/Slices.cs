@@ -127,6 +127,16 @@ internal static class Slices
             Voters(3) with { MayFail = [C] },
             new Budget { Messages = 14, Wipes = 1, Timeouts = 2 },
             start => start.Elect(A).Age(leadersToo: true)),
+        new(
+            "vote-floor",
+            Voters(3) with { MayFail = [B], MayTimeOut = [B, C] },
+            new Budget { Messages = 8, Corruptions = 2, Timeouts = 2 },
+            start => start.Elect(A).Do(ActionKind.Propose, A).Exchange(A, B).Lose().Age(leadersToo: true)),
+        new(
+            "repair-against-late-acknowledgements",
+            Voters(3) with { Options = OneByOne, Reorders = true, MayFail = [B] },
+            new Budget { Messages = 9, Corruptions = 2, Heartbeats = 1 },
+            start => start.Elect(A).Do(ActionKind.Propose, A)),
     ];
 
     public static Slice Named(string name) => All.Single(slice => slice.Name == name);

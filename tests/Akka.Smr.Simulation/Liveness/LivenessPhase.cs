@@ -178,14 +178,15 @@ internal sealed class LivenessPhase(SimulatedGroup group)
     {
         foreach (var node in group.Nodes)
         {
-            if (node.Configuration?.Find(node.Disk.Identity) is not { IsVoter: true, IsWitness: false })
+            if (node.Configuration?.Find(node.Disk.Identity) is not { IsVoter: true, IsWitness: false } || node.Disk.Floor != default)
                 continue;
             var quorum = Majority.MaskOf(node.Disk.Identity);
             foreach (var member in node.Configuration.Members)
             {
                 var other = group.Nodes[(int)member.Id.Value - 1];
                 var isInContact = group.Network.IsOpen(node.Number, other.Number) && group.Network.IsOpen(other.Number, node.Number);
-                if (other != node && IsAlive(member) && isInContact && node.LastEntry.IsAtLeastAsUpToDateAs(other.LastEntry))
+                if (other != node && IsAlive(member) && isInContact && node.LastEntry.IsAtLeastAsUpToDateAs(other.LastEntry)
+                    && node.LastEntry.IsAtLeastAsUpToDateAs(other.Disk.Floor))
                     quorum |= Majority.MaskOf(member.Identity);
             }
 

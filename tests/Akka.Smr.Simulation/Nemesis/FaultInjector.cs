@@ -69,6 +69,9 @@ internal sealed class FaultInjector(SimulatedGroup group)
                 node.Wipe(group.NewDisk(node));
                 Later(act.Duration, () => group.EnsureStarted(node));
                 break;
+            case SimulatorActionKind.Corrupt:
+                Corrupt(node, act.Duration);
+                break;
             case SimulatorActionKind.Pause:
                 group.Coverage.Count(CoveragePoint.Paused);
                 node.Pause();
@@ -162,6 +165,16 @@ internal sealed class FaultInjector(SimulatedGroup group)
             if (other != node && other.IsUp && group.Network.IsOpen(node.Number, other.Number) && (downtime & 1) == 0)
                 SendHint(other, node.Number, PeerHintKind.Lost);
         }
+    }
+
+    private void Corrupt(SimulatedNode node, long downtime)
+    {
+        if (node.Disk.LastRecord == 0 || !_changes.MayLose(node))
+            return;
+        Kill(node, downtime);
+        group.Coverage.Count(node.Disk.Floor == default ? CoveragePoint.LogDiscarded : CoveragePoint.LogDiscardedDuringRepair);
+        var record = node.Disk.DiscardLog(group.Founding);
+        group.Recorder?.Discarded(node.Disk.Identity, record);
     }
 
     private void SendHint(SimulatedNode node, int peer, PeerHintKind kind)

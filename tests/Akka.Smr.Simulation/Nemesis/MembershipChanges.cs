@@ -41,7 +41,7 @@ internal sealed class MembershipChanges(SimulatedGroup group)
     /// <summary>Returns whether the group can permanently lose this node's disk, whichever configuration is eventually committed.</summary>
     public bool MayLose(SimulatedNode node)
     {
-        if (!group.HasDisksLeft)
+        if (!group.HasDisksLeft || group.Nodes.Any(other => other != node && other.Disk.Floor != default))
             return false;
         foreach (var other in group.Nodes)
         {

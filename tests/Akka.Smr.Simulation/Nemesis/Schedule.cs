@@ -24,6 +24,8 @@ internal static class Schedule
         Operations(scene, random, acts);
         for (var i = 0; i < scene.Faults; i++)
             acts.Add(Fault(scene, random));
+        if (scene.Seed % 3 == 0)
+            Corruptions(scene, random, acts);
         acts.Sort(static (left, right) => left.At != right.At ? left.At.CompareTo(right.At) : left.Salt.CompareTo(right.Salt));
         return acts;
     }
@@ -37,6 +39,19 @@ internal static class Schedule
             if (i == 0 || random.Below(3) > 0)
                 at = random.Between(400 * SimulationParameters.Ms, scene.FaultDuration - (500 * SimulationParameters.Ms));
             acts.Add(new SimulatorAction(at, SimulatorActionKind.Operate, random.Below(scene.Clients), 0, random.Next()));
+        }
+    }
+
+    /// <summary>Adds pairs of corruptions, of which the second may hit the repair of the first.</summary>
+    private static void Corruptions(SimulationParameters scene, SplitMixRandom random, List<SimulatorAction> acts)
+    {
+        for (var i = 0; i < Math.Min(2, scene.Faults); i++)
+        {
+            var at = random.Between(300 * SimulationParameters.Ms, scene.FaultDuration - (900 * SimulationParameters.Ms));
+            var downtime = random.Between(SimulationParameters.Ms, 200 * SimulationParameters.Ms);
+            var first = new SimulatorAction(at, SimulatorActionKind.Corrupt, random.Below(scene.Nodes), downtime, random.Next());
+            acts.Add(first);
+            acts.Add(first with { At = at + downtime + random.Between(1, 300 * SimulationParameters.Ms) });
         }
     }
 

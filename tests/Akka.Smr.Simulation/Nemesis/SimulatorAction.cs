@@ -73,6 +73,9 @@ internal enum SimulatorActionKind : byte
 
     /// <summary>A client does nothing for so long that its session may expire.</summary>
     SleepClient,
+
+    /// <summary>A process dies, and finds everything but its last record corrupt.</summary>
+    Corrupt,
 }
 
 /// <summary>

@@ -50,6 +50,15 @@ internal sealed class EventRecorder(TraceWriter trace)
         trace.Close().Number(record.TruncateFrom?.Value ?? 0).Entries(record.Entries.Span).End();
     }
 
+    /// <summary>Records the start of a repair.</summary>
+    public void Discarded(Identity member, StorageRecord record)
+    {
+        var (hard, floor) = (record.HardState!.Value, record.Promises!.Value.Floor);
+        trace.Begin("discarded"u8).Member(member).Number(hard.Term.Value).Member(hard.Vote);
+        trace.Number(floor.Index.Value).Number(floor.Term.Value).End();
+        Seen |= Situations.DiscardedLog;
+    }
+
     /// <summary>Records an input, before the replica processes it.</summary>
     public void BeforeStep(RaftReplica replica, in Input input)
     {

@@ -20,4 +20,5 @@ internal enum Situations
     Apply = 1 << 12,
     LeaderRead = 1 << 13,
     FollowerRead = 1 << 14,
+    DiscardedLog = 1 << 15,
 }

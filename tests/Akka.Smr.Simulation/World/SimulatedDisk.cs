@@ -71,6 +71,12 @@ internal sealed class SimulatedDisk
     /// <summary>The number of the last durable record.</summary>
     public long LastRecord => _records.Count == 0 ? 0 : _records[^1].Number;
 
+    /// <summary>The end of a discarded log, until the durable log is as up to date; otherwise zero.</summary>
+    public EntryId Floor { get; private set; }
+
+    /// <summary>True if the disk has ever discarded its log.</summary>
+    public bool WasCorrupt { get; private set; }
+
     /// <summary>True while the disk does not respond.</summary>
     public bool IsStalled { get; set; }
 
@@ -93,7 +99,22 @@ internal sealed class SimulatedDisk
         _records.Add(record);
         DurableHard = record.HardState ?? DurableHard;
         Snapshot = record.Snapshot ?? Snapshot;
-        return Replay(record, Durable);
+        var truncated = Replay(record, Durable);
+        Floor = Durable.Last.IsAtLeastAsUpToDateAs(Floor) ? EntryId.Zero : Floor;
+        return truncated;
+    }
+
+    /// <summary>Loses everything but the values of the last record, and returns the record that starts the repair.</summary>
+    public StorageRecord DiscardLog(SnapshotMeta founding)
+    {
+        var record = StorageRecord.Discarding(LastRecord, DurableHard, _records[^1].Promises!.Value, founding);
+        (Floor, WasCorrupt, Snapshot) = (Floor == EntryId.Zero ? Durable.Last : Floor, true, founding);
+        _records.Add(record);
+        _snapshots.Clear();
+        _snapshots.Add(founding.Transfer, []);
+        Durable.CopyFrom(new ShadowLog());
+        Crash();
+        return record;
     }
 
     /// <summary>Discards the record in flight, to simulate a false flush.</summary>

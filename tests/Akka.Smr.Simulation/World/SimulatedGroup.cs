@@ -34,7 +34,7 @@ internal sealed class SimulatedGroup
         Monitor = new SafetyMonitor(parameters, Coverage) { Nodes = Nodes };
         _lastSeen = new ulong[parameters.Keys];
 
-        var founding = BootstrapSnapshot(parameters);
+        var founding = Founding = BootstrapSnapshot(parameters);
         recorder?.Founded(founding.Configuration);
         for (var number = 0; number < parameters.Nodes; number++)
         {
@@ -80,6 +80,9 @@ internal sealed class SimulatedGroup
 
     /// <summary>Records the events of the specification, if set.</summary>
     public EventRecorder? Recorder { get; }
+
+    /// <summary>The initial snapshot.</summary>
+    public SnapshotMeta Founding { get; }
 
     /// <summary>The situations covered so far.</summary>
     public Coverage Coverage { get; } = new();

@@ -151,6 +151,8 @@ internal sealed partial class SimulatedNode
         _withholdsUntil = recovered.LastRecord > 0 && _replica.Configuration?.Lease is not null
             ? Clock.Local(_group.Now) + StickinessDuration(_replica.Configuration)
             : 0;
+        if (Disk.WasCorrupt)
+            _withholdsUntil = Math.Max(_withholdsUntil, Clock.Local(_group.Now) + recovered.Promises!.Value.Lease.Ticks);
         _votedUntil = 0;
         Step(Input.StartedWithOthers());
     }
