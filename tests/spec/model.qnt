@@ -70,7 +70,7 @@ module model {
 
   action init = founded(Members)
 
-  action step = {
+  action intactStep = {
     nondet m = Members.oneOf()
     nondet source = recentTerms.union(Set(latestTerm)).oneOf()
     any {
@@ -79,7 +79,14 @@ module model {
       all { source > 0, extend(source) },
       all { source > 0, replicate(m, source) },
       all { source > 0, replicate(m, latestTerm) },
-      all { source > 0, any { install(m, source), applyEntry(m), discard(m) } },
+      all { source > 0, any { install(m, source), applyEntry(m) } },
     }
+  }
+
+  /// Corruption is rare, or no log would grow long enough for the other rules to matter.
+  action step = {
+    nondet m = Members.oneOf()
+    nondet roll = 1.to(6).oneOf()
+    if (roll == 1) any { discard(m), intactStep } else intactStep
   }
 }

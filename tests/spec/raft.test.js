@@ -16,10 +16,10 @@ function behaviorAfter(events, options) {
   return behavior
 }
 
-function findsViolation(behavior) {
+function findsViolation(behavior, action = 'intactStep') {
   for (let sample = 0; sample < 200; sample++) {
     behavior.take(['init'])
-    for (let step = 0; step < 80 && !behavior.take(['step']); step++) {
+    for (let step = 0; step < 80 && !behavior.take([action]); step++) {
       if (!behavior.holds('safety')) return true
     }
   }
@@ -40,8 +40,8 @@ test('every guard has an example that needs it', () =>
   assert.deepEqual(new Set(Object.values(refused).map(example => example.needs ?? example.by)), new Set(model.guards.keys())))
 
 // A model that never gets anywhere would also be safe.
-const essential = [
-  'the term does not fall', "no voter's log is more recent", "no voter's floor is more recent", 'the log is cut only at a conflict',
-]
-for (const without of essential)
+for (const without of ['the term does not fall', "no voter's log is more recent", 'the log is cut only at a conflict'])
   test(`random simulation violates safety without "${without}"`, () => assert.ok(findsViolation(new Behavior(model, { without }))))
+
+test('random simulation with corruption violates safety without the floor', () =>
+  assert.ok(findsViolation(new Behavior(model, { without: "no voter's floor is more recent" }), 'step')))
