@@ -224,7 +224,7 @@ public enum ReplicaFault : byte
     /// <summary>No fault.</summary>
     None = 0,
 
-    /// <summary>The replica's storage is corrupt or incomplete. It does not participate until it rejoins as a new member.</summary>
+    /// <summary>The replica's storage is corrupt or incomplete. It does not participate until it is repaired or replaced.</summary>
     StorageDamaged = 1,
 
     /// <summary>The replica's storage fails or stalls. The replica recovers automatically.</summary>

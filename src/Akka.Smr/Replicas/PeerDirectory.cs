@@ -48,6 +48,10 @@ internal sealed class PeerDirectory
     /// </summary>
     public IReadOnlyList<string> Excluded { get; set; } = [];
 
+    /// <summary>The addresses of all listed, configured and observed members.</summary>
+    public IEnumerable<Address> Addresses =>
+        _listed.Values.Concat(_peers.Values.Select(static peer => peer.Current).OfType<PeerEndpoint>()).Select(static one => one.Address);
+
     /// <summary>Returns a number that identifies the process of a replica; zero if the ref is not a replica's own.</summary>
     public static long ProcessOf(IActorRef sender) => sender.Path is { Depth: 2 } path ? path.Uid : 0;
 

@@ -137,6 +137,18 @@ internal sealed class ReplicaContext
     /// <inheritdoc cref="GroupSettings.WantsDecisions" />
     public bool WantsDecisions { get; set; }
 
+    /// <summary>The repair for which the storage id was created; null once the corrupt data has been erased.</summary>
+    public Protocol.Records.StorageReplacement? Replacement { get; set; }
+
+    /// <summary>True from a start on an emptied log until the replica has the group's data and membership again.</summary>
+    public bool IsRefilling { get; set; }
+
+    /// <summary>True if the incarnation is ending for a corrupt snapshot or journal, which other members can replace.</summary>
+    public bool IsRepairable { get; set; }
+
+    /// <summary>The nodes that a repair asks besides the known members, because it may have lost the configuration.</summary>
+    public SortedSet<string> RepairContacts { get; } = new(StringComparer.Ordinal);
+
     /// <summary>True once the node has begun to shut down.</summary>
     public bool IsLeaving { get; set; }
 

@@ -174,7 +174,7 @@ public sealed class JournalFaultTests() : PeeredTest(Unserialized)
         StopReplica(replica);
         InjectFaults(new JournalFaults { LoseLast = true });
 
-        replica = StartReplica(Settings);
+        replica = StartReplica(Settings with { Repair = false });
         N2.ConnectToRef(replica);
         var fault = Event<SmrReplicaFaulted>();
         Assert.Equal(ReplicaFault.StorageDamaged, fault.Kind);

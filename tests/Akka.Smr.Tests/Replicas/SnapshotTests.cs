@@ -103,7 +103,7 @@ public sealed class SnapshotTests : ReplicaTest
         StopReplica(replica);
         InjectFaults(new StoreFaults { LosePieces = !hasPieces, LoseManifests = hasPieces });
 
-        replica = StartReplica(SingleMember);
+        replica = StartReplica(SingleMember with { Repair = false });
 
         var fault = Event<SmrReplicaFaulted>();
         Assert.Equal(ReplicaFault.StorageDamaged, fault.Kind);

@@ -18,6 +18,7 @@ internal static class HistorySamples
         var start = new EntryFingerprint(snapshot.Id, ulong.MaxValue);
         var lineage = LogLineage.TryCreate([new EntryFingerprint(new EntryId(new LogIndex(7), new Term(2)), 0), start])!;
         var record = new StorageRecord(12, null, null, null, default) { Committed = snapshot.Id.Index, Conflict = "two" };
+        var discard = StorageRecord.Discarding(11, new HardState(term, member), new LogPromises(snapshot.Id, start, new(5), false));
         return
         [
             new Envelope(group, member, member, term, new AppendEntries(1, snapshot.Id, default, default) { PreviousTermHash = 9 })
@@ -39,6 +40,15 @@ internal static class HistorySamples
             JournalRecord.Of(new StoredRecord(group, member, 4, 2, new HardState(term, member), record) { MayBeClone = true }),
             new CutReply(1, CutStep.Cut, "a", true) { Position = new CutPosition("a", "a", group, 3, 2) { LastReceipt = 5 } },
             new BackupPart(default, default, "there", 3) { Receipts = new byte[] { 4 } },
+            JournalRecord.Of(new StoredRecord(group, member, 4, 12, new HardState(term, member), discard)),
+            StorageIdentity.Of("bank", member, "bank", new StorageReplacement(group, [new StorageId(3), new StorageId(-4)])),
+            new Envelope(group, member, member, term, new AppendResponse(1, false, default, snapshot.Id) { RepairIncarnation = 13 }),
+            new Envelope(group, member, member, term, new HeartbeatResponse(1, 2, default, 0, 7) { RepairIncarnation = 13 }),
+            new RecoveryRequest("bank", RecoveryStep.Inspect) { Repairing = snapshot.Configuration.Members[0], Replaces = new(-4) },
+            new SurvivorReport(snapshot.Configuration.Members[0], SurvivorStage.Running)
+            {
+                VoteFloor = snapshot.Id, CanRepair = true, HasOlderMember = true,
+            },
         ];
     }
 }

@@ -47,10 +47,11 @@ public sealed class WireFormatTests : Akka.TestKit.Xunit2.TestKit
     [Fact]
     public void Journal_record_is_stored_in_the_storage_envelope_format()
     {
-        var records = Samples.All.OfType<JournalRecord>().ToList();
+        var records = Samples.All.OfType<JournalRecord>().ToLookup(static record => record.Read().Promises is { IsRepairing: true });
 
-        Assert.NotEmpty(records);
-        Assert.All(records, record => Assert.Equal(StorageEnvelope.Write(record), JournalRecord.ToStore(record.Read())));
+        Assert.NotEmpty(records[false]);
+        Assert.All(records[false], record => Assert.Equal(StorageEnvelope.Write(record), JournalRecord.ToStore(record.Read())));
+        Assert.Equal("JF1"u8.ToArray(), JournalRecord.ToStore(Assert.Single(records[true]).Read())[5..8]);
     }
 
     private string Line(string manifest, object message) => $"{manifest} {Convert.ToHexString(_serializer.ToBinary(message))}";

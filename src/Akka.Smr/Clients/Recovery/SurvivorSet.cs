@@ -88,11 +88,11 @@ internal sealed class SurvivorSet
 
     // A voter can win if a quorum of the voters that take part have no better log. A witness with the best log can prevent that.
     private bool CanElect => Source is { } source && _members.Any(member => member is { IsVoter: true, IsWitness: false }
-        && Find(member) is { HasData: true } candidate && candidate.Group == source.Group
-        && IsQuorum(voter => Find(voter) is { Stage: not SurvivorStage.Stopped } report && Rank(report).CompareTo(Rank(candidate)) <= 0));
+        && Find(member) is { HasData: true, VoteFloor.Index.Value: 0 } candidate && candidate.Group == source.Group
+        && IsQuorum(voter => Find(voter) is { Stage: not SurvivorStage.Stopped } report && !Outranks(report, candidate)));
 
     private bool MayLoseCommands => Source is not { } source || _members.Length == 0
-        || IsQuorum(voter => Find(voter) is not { HasData: true } report || Rank(report).CompareTo(Rank(source)) > 0);
+        || IsQuorum(voter => Find(voter) is not { HasData: true } report || Outranks(report, source));
 
     public static string NameOf(SurvivorReport report) => MemberNames.NameOf(report.Self);
 
@@ -179,6 +179,10 @@ internal sealed class SurvivorSet
 
     private static (long Epoch, long Term, long Index) Rank(SurvivorReport report) =>
         (report.Group.Epoch, report.Last.Term.Value, report.Last.Index.Value);
+
+    // A member that is being repaired has acknowledged entries up to its vote floor.
+    private static bool Outranks(SurvivorReport voter, SurvivorReport other) =>
+        Rank(voter).CompareTo(Rank(other)) > 0 || Rank(voter with { Last = voter.VoteFloor }).CompareTo(Rank(other)) > 0;
 
     // Such a replica may hold commands and events that the later epoch lacks.
     private bool IsLeftBehind(SurvivorReport report) =>

@@ -52,6 +52,12 @@ internal sealed record RecoveryRequest(string GroupName, RecoveryStep Step) : IS
 
     /// <summary>True if all members of the successor can read a <see cref="ForkHistory"/> in its snapshots.</summary>
     public bool RecordsFork { get; init; }
+
+    /// <summary>The sender, if it is a replica of <see cref="Successor"/> that waits for data to replace its corrupt storage.</summary>
+    public Member? Repairing { get; init; }
+
+    /// <summary>The storage id in whose place the leader is to put <see cref="Repairing"/>; the default for none.</summary>
+    public StorageId Replaces { get; init; }
 }
 
 /// <summary>The stages of a replica that matter to a recovery.</summary>
@@ -120,6 +126,15 @@ internal sealed record SurvivorReport(Member Self, SurvivorStage Stage) : ISmrMe
 
     /// <inheritdoc cref="BootstrapHello.ReadsForks" />
     public bool ReadsForks { get; init; }
+
+    /// <inheritdoc cref="Raft.RaftReplica.VoteFloor" />
+    public EntryId VoteFloor { get; init; }
+
+    /// <summary>True if the replica runs, and has an intact log and state from which another can be repaired.</summary>
+    public bool CanRepair { get; init; }
+
+    /// <summary>True if the replica leads, and a member has last reported a version before 1.2.0.</summary>
+    public bool HasOlderMember { get; init; }
 
     /// <summary>True if the replica holds any part of a group's log.</summary>
     public bool HasData => Configuration is not null || Last.Index > LogIndex.Zero;

@@ -11,7 +11,7 @@ namespace Akka.Smr.Protocol.Records;
 /// </summary>
 internal sealed class JournalRecord(ReadOnlyMemory<byte> bytes) : ChecksummedPayload(bytes)
 {
-    private const int OverheadBytes = 192;
+    private const int OverheadBytes = 240;
 
     public static JournalRecord Of(StoredRecord stored) => new(Write(stored).ToArray());
 
@@ -19,7 +19,8 @@ internal sealed class JournalRecord(ReadOnlyMemory<byte> bytes) : ChecksummedPay
     /// Serializes a record into a <see cref="StorageEnvelope"/> without an intermediate copy, because under load records go on the large
     /// object heap.
     /// </summary>
-    public static byte[] ToStore(StoredRecord stored) => StorageEnvelope.Write(Manifests.JournalRecord, Write(stored));
+    public static byte[] ToStore(StoredRecord stored) => StorageEnvelope.Write(
+        stored.Promises is { IsRepairing: true } ? StorageEnvelope.RepairRecord : Manifests.JournalRecord, Write(stored));
 
     private static ProtoWriter Write(StoredRecord stored)
     {
@@ -44,6 +45,9 @@ internal sealed class JournalRecord(ReadOnlyMemory<byte> bytes) : ChecksummedPay
         writer.Int64(13, record.Committed.Value);
         writer.String(14, record.Conflict);
         writer.Bool(195, stored.MayBeClone);
+        if (stored.Promises is { } promises)
+            WritePromises(ref writer, promises);
+        writer.Bool(571, record.DiscardsLog);
         EndBody(ref writer, start);
         return writer;
     }
@@ -59,7 +63,8 @@ internal sealed class JournalRecord(ReadOnlyMemory<byte> bytes) : ChecksummedPay
         var vote = default(Identity);
         var fence = default(RecoveryFence);
         long incarnation = 0, number = 0, term = 0, neededFrom = 0, committed = 0;
-        var mayBeClone = false;
+        var (mayBeClone, discardsLog) = (false, false);
+        LogPromises? promises = null;
         string? conflict = null;
         SnapshotMeta? snapshot = null;
         LogIndex? truncateFrom = null;
@@ -113,6 +118,12 @@ internal sealed class JournalRecord(ReadOnlyMemory<byte> bytes) : ChecksummedPay
                 case 195:
                     mayBeClone = reader.Bool();
                     break;
+                case 570:
+                    promises = ReadPromises(new ProtoReader(reader.Bytes()));
+                    break;
+                case 571:
+                    discardsLog = reader.Bool();
+                    break;
             }
         }
 
@@ -121,7 +132,39 @@ internal sealed class JournalRecord(ReadOnlyMemory<byte> bytes) : ChecksummedPay
         {
             Committed = new LogIndex(committed),
             Conflict = conflict,
+            Promises = promises,
+            DiscardsLog = discardsLog,
         };
         return new StoredRecord(group, self, incarnation, neededFrom, hardState, record) { Fence = fence, MayBeClone = mayBeClone };
+    }
+
+    private static void WritePromises(ref ProtoWriter writer, in LogPromises promises)
+    {
+        var start = writer.Begin(570);
+        writer.Position(1, promises.Floor);
+        writer.Position(2, promises.Committed.Id);
+        writer.Fixed64(3, promises.Committed.TermHash);
+        writer.Int64(4, promises.Lease.Ticks);
+        writer.Bool(5, promises.IsRepairing);
+        writer.End(start);
+    }
+
+    private static LogPromises ReadPromises(ProtoReader reader)
+    {
+        var read = default(LogPromises);
+        while (reader.Next())
+        {
+            read = reader.Field switch
+            {
+                1 => read with { Floor = reader.Position() },
+                2 => read with { Committed = read.Committed with { Id = reader.Position() } },
+                3 => read with { Committed = read.Committed with { TermHash = reader.Fixed64() } },
+                4 => read with { Lease = new TimeSpan(reader.Count()) },
+                5 => read with { IsRepairing = reader.Bool() },
+                _ => read,
+            };
+        }
+
+        return read;
     }
 }

@@ -7,8 +7,10 @@ namespace Akka.Smr.Protocol.Records;
 internal sealed class StorageIdentity(ReadOnlyMemory<byte> bytes) : ChecksummedPayload(bytes)
 {
     private const int OwnerField = 350;
+    private const int ReplacedInField = 570;
+    private const int ReplacedField = 571;
 
-    public static StorageIdentity Of(string group, Identity self, string owner = "")
+    public static StorageIdentity Of(string group, Identity self, string owner = "", StorageReplacement? replacement = null)
     {
         var writer = new ProtoWriter(128);
         var start = BeginBody(ref writer, 36 + group.Length + owner.Length);
@@ -17,6 +19,10 @@ internal sealed class StorageIdentity(ReadOnlyMemory<byte> bytes) : ChecksummedP
         writer.Fixed64(3, self.Storage.Value);
         if (owner.Length > 0)
             writer.String(OwnerField, owner);
+        if (replacement is not null)
+            writer.Group(ReplacedInField, replacement.Group);
+        foreach (var replaced in replacement?.Replaced ?? [])
+            writer.Fixed64(ReplacedField, replaced.Value);
         return new StorageIdentity(Seal(ref writer, start));
     }
 
@@ -30,6 +36,21 @@ internal sealed class StorageIdentity(ReadOnlyMemory<byte> bytes) : ChecksummedP
         }
 
         return null;
+    }
+
+    /// <summary>Returns the repair for which this storage id was created; null if there is none, or it is complete.</summary>
+    public StorageReplacement? ReadReplacement()
+    {
+        var (group, replaced) = (default(GroupId), new List<StorageId>());
+        for (var reader = Open(); reader.Next();)
+        {
+            if (reader.Field == ReplacedInField)
+                group = reader.Group();
+            else if (reader.Field == ReplacedField)
+                replaced.Add(new StorageId((long)reader.Fixed64()));
+        }
+
+        return group == default ? null : new StorageReplacement(group, replaced);
     }
 
     public (string Group, Identity Self) Read()

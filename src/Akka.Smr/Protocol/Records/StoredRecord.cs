@@ -23,4 +23,7 @@ internal sealed record StoredRecord(
     /// source of a clone. The last record counts, because the log forgets the move when it is compacted.
     /// </summary>
     public bool MayBeClone { get; init; }
+
+    /// <summary>The promises as of this record; null if a version before 1.2.0 wrote it, or no core has run on this log.</summary>
+    public LogPromises? Promises { get; init; } = Record.Promises;
 }

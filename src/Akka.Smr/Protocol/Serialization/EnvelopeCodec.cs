@@ -92,6 +92,7 @@ internal static class EnvelopeCodec
                 writer.Bool(2, m.Success);
                 writer.Int64(3, m.Index.Value);
                 writer.Position(4, m.Hint);
+                writer.Int64(570, m.RepairIncarnation);
                 break;
             case Heartbeat m:
                 Write(ref writer, m.Session, m.Round, m.Commit, m.ClusterTimeTicks);
@@ -105,6 +106,7 @@ internal static class EnvelopeCodec
                 writer.Bool(7, m.MayWait);
                 writer.Bool(8, m.IsDiverged);
                 writer.Int64(9, m.WantedSnapshot.Value);
+                writer.Int64(570, m.RepairIncarnation);
                 break;
             case PreVote m:
                 writer.Position(1, m.Last);
@@ -163,7 +165,7 @@ internal static class EnvelopeCodec
         var fifth = 0L;
         var sixth = 0L;
         var seventh = 0L;
-        var (isDiverged, wantedSnapshot, termHash) = (false, 0L, 0UL);
+        var (isDiverged, wantedSnapshot, termHash, repair) = (false, 0L, 0UL, 0L);
         var position = default(EntryId);
         ReadOnlyMemory<Entry> entries = default;
         Raft.Snapshots.SnapshotMeta? snapshot = null;
@@ -193,6 +195,9 @@ internal static class EnvelopeCodec
                 case (BodyField.HeartbeatResponse, 9):
                     wantedSnapshot = reader.Int64();
                     break;
+                case (BodyField.AppendResponse or BodyField.HeartbeatResponse, 570):
+                    repair = reader.Count();
+                    break;
                 case (_, 1):
                     first = reader.Int64();
                     break;
@@ -220,11 +225,16 @@ internal static class EnvelopeCodec
         return field switch
         {
             BodyField.AppendEntries => new AppendEntries(first, position, Index(third), entries) { PreviousTermHash = termHash },
-            BodyField.AppendResponse => new AppendResponse(first, second != 0, Index(third), position),
+            BodyField.AppendResponse => new AppendResponse(first, second != 0, Index(third), position) { RepairIncarnation = repair },
             BodyField.Heartbeat => new Heartbeat(first, second, Index(third), fourth) { Sleep = fifth != 0, MayWait = sixth != 0 },
-            BodyField.HeartbeatResponse => new HeartbeatResponse(
-                first, second, Index(third), fourth, SmallNumber(fifth))
-            { MaySleep = sixth != 0, MayWait = seventh != 0, IsDiverged = isDiverged, WantedSnapshot = Index(wantedSnapshot) },
+            BodyField.HeartbeatResponse => new HeartbeatResponse(first, second, Index(third), fourth, SmallNumber(fifth))
+            {
+                MaySleep = sixth != 0,
+                MayWait = seventh != 0,
+                IsDiverged = isDiverged,
+                WantedSnapshot = Index(wantedSnapshot),
+                RepairIncarnation = repair,
+            },
             BodyField.PreVote => new PreVote(position),
             BodyField.PreVoteResponse => new PreVoteResponse(first != 0),
             BodyField.RequestVote => new RequestVote(position, second != 0),

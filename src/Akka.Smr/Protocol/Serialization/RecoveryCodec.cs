@@ -21,6 +21,8 @@ internal static class RecoveryCodec
         KeepsMissingEvents = request.KeepsMissingEvents,
         Attempt = request.Attempt,
         RecordsFork = request.RecordsFork,
+        Repairing = request.Repairing is { } member ? BootstrapCodec.ToProto(member) : null,
+        Replaces = request.Replaces.Value,
         UpToIndex = request.UpTo?.Index.Value ?? 0,
         UpToTerm = request.UpTo?.Term.Value ?? 0,
     }.ToByteArray();
@@ -37,6 +39,8 @@ internal static class RecoveryCodec
             KeepsMissingEvents = message.KeepsMissingEvents,
             Attempt = message.Attempt,
             RecordsFork = message.RecordsFork,
+            Repairing = message.Repairing is { } member ? BootstrapCodec.ToCore(member) : null,
+            Replaces = new StorageId(message.Replaces),
             UpTo = message.UpToIndex == 0 ? null : new EntryId(new LogIndex(Count(message.UpToIndex)), new Term(Count(message.UpToTerm))),
         };
     }
@@ -63,6 +67,10 @@ internal static class RecoveryCodec
             GapAfterTerm = report.Gap.AfterTerm,
             ReadsForks = report.ReadsForks,
             IsLeader = report.IsLeader,
+            FloorIndex = report.VoteFloor.Index.Value,
+            FloorTerm = report.VoteFloor.Term.Value,
+            CanRepair = report.CanRepair,
+            HasOlderMember = report.HasOlderMember,
         };
         if (report.Fault is { } fault)
             message.Fault = fault;
@@ -88,6 +96,9 @@ internal static class RecoveryCodec
             ReadsForks = message.ReadsForks,
             Fault = message.HasFault ? message.Fault : null,
             IsLeader = message.IsLeader,
+            VoteFloor = new EntryId(new LogIndex(Count(message.FloorIndex)), new Term(Count(message.FloorTerm))),
+            CanRepair = message.CanRepair,
+            HasOlderMember = message.HasOlderMember,
         };
     }
 

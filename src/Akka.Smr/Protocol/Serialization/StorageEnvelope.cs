@@ -20,6 +20,9 @@ namespace Akka.Smr.Protocol.Serialization;
 /// </summary>
 internal static class StorageEnvelope
 {
+    /// <summary>The manifest of a journal record with a vote floor. A version that would ignore the floor refuses it.</summary>
+    public const string RepairRecord = "JF1";
+
     private const byte Format = 2;
 
     private static ReadOnlySpan<byte> Magic => "smr"u8;
@@ -101,7 +104,7 @@ internal static class StorageEnvelope
         var name = Encoding.ASCII.GetString(bytes, Magic.Length + 2, nameLength);
         return name switch
         {
-            Manifests.JournalRecord => new JournalRecord(body),
+            Manifests.JournalRecord or RepairRecord => new JournalRecord(body),
             Manifests.StorageIdentity => new StorageIdentity(body),
             Manifests.HighWaterMark => new HighWaterMark(body),
             Manifests.MarkList => HighWaterMarkCodec.Read(body),

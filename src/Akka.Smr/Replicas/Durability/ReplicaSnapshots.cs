@@ -107,11 +107,11 @@ internal sealed class ReplicaSnapshots(
         }
     }
 
-    /// <summary>Deletes the snapshots that a newer one has made unnecessary.</summary>
+    /// <summary>Deletes the snapshots that a newer one has made unnecessary. A repair keeps all until it ends.</summary>
     public void DeleteOlder()
     {
         Kept.DropBefore(incarnation.Core.LogBase.Index);
-        if (_durable is { Length: > 0 } kept)
+        if (_durable is { Length: > 0 } kept && !incarnation.Core.IsRepairing)
             store.Tell(new DeleteSnapshotsBelow(kept) { Spared = [.. Kept.Older.Concat(Pinned).Select(SnapshotName.Of)] }, _host.Me);
     }
 

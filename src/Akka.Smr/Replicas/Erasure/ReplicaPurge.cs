@@ -28,6 +28,10 @@ internal sealed class ReplicaPurge(
         {
             host.Sender.Tell(success, host.Me);
         }
+        else if (host.IsRefilling || host.Replacement is not null)
+        {
+            host.Sender.Tell(success with { Obstacle = "It keeps corrupt data until its repair ends.", IsTransient = true }, host.Me);
+        }
         else if (ObstacleAt(index) is { } obstacle)
         {
             host.Sender.Tell(success with { Obstacle = obstacle }, host.Me);

@@ -96,6 +96,7 @@ internal sealed class MachineReports(ReplicaIncarnation incarnation, ReplicaComp
                 components.Tables.Fail(unreadable.Message, unreadable.IsCorrupt);
                 break;
             case CorruptSnapshotException corruption:
+                _host.IsRepairable = true;
                 incarnation.End(ReplicaFault.StorageDamaged, corruption.Message);
                 break;
             case UnknownVersionException unknown:

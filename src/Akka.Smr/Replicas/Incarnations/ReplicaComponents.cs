@@ -11,6 +11,7 @@ using Akka.Smr.Replicas.Leadership;
 using Akka.Smr.Replicas.Membership;
 using Akka.Smr.Replicas.Monitoring;
 using Akka.Smr.Replicas.Receipts;
+using Akka.Smr.Replicas.Repair;
 using Akka.Smr.Replicas.Requests;
 using Akka.Smr.Replicas.Standby;
 using Akka.Smr.Replicas.Tables;
@@ -95,6 +96,8 @@ internal sealed class ReplicaComponents
             new ReplicaPurge(host, recorder, store, Snapshots, Feed, Tables),
             new LeadershipTransfers(incarnation, AdminRequests, successors, LeaderZone, Transfers, Requests.Decisions),
             new BackupHandler(incarnation, store, Snapshots, Requests.Queries, Feed, Confirmations, Tables, cuts),
+            new CampaignHold(incarnation, store, startup.State.Snapshot),
+            new RepairProgress(incarnation, Membership, Snapshots),
             new CutHandler(incarnation, cuts),
             disk, scrubber,
             new StatusResponder(incarnation, AddStatus, scrubber),

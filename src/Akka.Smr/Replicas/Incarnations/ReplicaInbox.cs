@@ -45,7 +45,7 @@ internal sealed class ReplicaInbox(ReplicaIncarnation incarnation, ReplicaCompon
             case CommandsDecided decided when IsFrom(components.Machine):
                 components.Requests.Decisions.OnDecided(decided);
                 return true;
-            case QueryBatch batch when components.Tables.AreUnusable:
+            case QueryBatch batch when components.Tables.AreUnusable || (_host.IsRefilling && !incarnation.IsCopy):
                 _host.Replies.RefuseAll(batch.Requests);
                 return true;
             case QueryBatch batch:

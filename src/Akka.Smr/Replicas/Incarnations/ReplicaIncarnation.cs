@@ -147,6 +147,14 @@ internal sealed class ReplicaIncarnation : IReplicaIncarnation
     /// <summary>Makes the leader move its group to the members of a switch-over.</summary>
     public void MoveTo(Raft.Membership.Configuration target) => _components.MemberChanges.MoveTo(target);
 
+    /// <summary>Serves a replica that is being repaired. It requests no votes, so nothing else would wake a quiesced group.</summary>
+    public void AssistRepair(Member member, StorageId replaced)
+    {
+        if (Core.IsAsleep && Core.Configuration?.Find(member.Identity) is not null)
+            Step(Input.PeerHint(member.Id, PeerHintKind.Back));
+        _components.MemberChanges.Replace(member.Identity with { Storage = replaced }, member);
+    }
+
     public void Schedule(object key, TimeSpan delay, Action callback) =>
         Host.Timers.StartSingleTimer(key, new ReplicaTimer(this, callback), delay);
 

@@ -19,7 +19,7 @@ internal sealed class NodeEvents(ReplicaLifecycle replica)
 
     public void Register(MessageRoutes routes)
     {
-        routes.On<ClusterNodesKnown>(known => replica.DuplicateGroups.OnNodesKnown(known, replica.Incarnation?.Core.Configuration));
+        routes.On<ClusterNodesKnown>(OnNodesKnown);
         routes.On<DuplicateGroupDetector.Signal>(_ => replica.DuplicateGroups.ProbeDueNodes(OwnGroup));
         routes.On<GetGroupId>(OnGetGroupId, when: request => request.GroupName == Host.Settings.Name);
         routes.On<GroupIdResponse>(OnGroupId, when: answer => answer.GroupName == Host.Settings.Name);
@@ -40,6 +40,15 @@ internal sealed class NodeEvents(ReplicaLifecycle replica)
         else if (replica.LastGroup != default || replica.Phase.IsBootstrapping)
             replica.DuplicateGroups.Answer(request, replica.LastGroup);
         replica.Recovery.OnGroupSeen(request.Group);
+    }
+
+    private void OnNodesKnown(ClusterNodesKnown known)
+    {
+        replica.DuplicateGroups.OnNodesKnown(known, replica.Incarnation?.Core.Configuration);
+        if (Host.Settings.Members.Count > 0)
+            return;
+        Host.RepairContacts.Clear();
+        Host.RepairContacts.UnionWith(known.Up.Select(static address => address.ToString()));
     }
 
     private void OnGroupId(GroupIdResponse answer)

@@ -145,6 +145,9 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
             && moving.Term == (long)request.Round)
             replica.Incarnation?.MoveTo(target);
 
+        if (request.Repairing is { } repairing && replica.Incarnation is { } running && running.Core.Group == request.Successor)
+            running.AssistRepair(repairing, request.Replaces);
+
         // A deactivated replica does not run on this node, and so does not answer.
         var report = Describe(isStopped) with { ReadsForks = true };
         if (report.Stage == SurvivorStage.Unusable && Host.Health.Fault == ReplicaFault.None)
@@ -158,6 +161,7 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
     /// </summary>
     private void OnEnvelope(Envelope envelope, bool isStopped)
     {
+        (replica.Phase as ReplicaPhase.Corrupt)?.Replica.OnContact(Host.Sender.Path.Address);
         var own = Describe(isStopped);
         if (own is { Stage: SurvivorStage.Bootstrapping } && envelope.To == own.Self.Identity && envelope.Group.Epoch > 0)
         {

@@ -11,6 +11,7 @@ using Akka.Smr.Replicas.Durability;
 using Akka.Smr.Replicas.Incarnations;
 using Akka.Smr.Replicas.Membership;
 using Akka.Smr.Replicas.Recovery;
+using Akka.Smr.Replicas.Repair;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Replicas.Lifecycle;
@@ -95,13 +96,18 @@ internal sealed class ReplicaLifecycle
     /// </summary>
     public void End(ReplicaFault fault, string detail, bool isPermanent = false)
     {
-        Host.Health.Report(fault, detail);
+        var (core, isRepairable) = (Incarnation?.Core, Host.IsRepairable);
+        var repairs = Host.Settings.Repair && fault == ReplicaFault.StorageDamaged && (isRepairable || core is { HasLostEntries: true });
+        Host.IsRepairable = false;
+        Host.Health.Report(fault, repairs ? CorruptReplica.Describe(detail) : detail);
         Release();
         Site.ReportStoredLog(fault is ReplicaFault.StorageDamaged or ReplicaFault.Quarantined ? null : LastLog);
         var restarts = Host.RestartsOnRequest
             || fault is ReplicaFault.DiskFault or ReplicaFault.MachineFailed or ReplicaFault.HandlerStuck or ReplicaFault.RestoreFailed;
         Host.RestartsOnRequest = false;
-        if (restarts && !isPermanent)
+        if (repairs)
+            Phase = new ReplicaPhase.Corrupt(new CorruptReplica(Host, detail, core, StartRepair));
+        else if (restarts && !isPermanent)
             BackOff(NextRestartDelay());
     }
 
@@ -211,6 +217,14 @@ internal sealed class ReplicaLifecycle
         Site.ReportStoredLog(dormant.Report);
         Recovery.OnDormant(dormant, startup.Restore);
         return true;
+    }
+
+    /// <summary>Starts on the emptied log. Storage that is corrupt again before any entry is applied makes the replica back off.</summary>
+    private void StartRepair()
+    {
+        var isFirst = Host.FaultsInARow == 0;
+        var delay = NextRestartDelay();
+        Restart(isFirst ? TimeSpan.Zero : delay);
     }
 
     private void Fail(ReplicaFault fault, string detail) => End(fault, detail);

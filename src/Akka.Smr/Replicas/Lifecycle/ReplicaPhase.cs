@@ -1,6 +1,7 @@
 using Akka.Smr.Model.Health;
 using Akka.Smr.Replicas.Incarnations;
 using Akka.Smr.Replicas.Recovery;
+using Akka.Smr.Replicas.Repair;
 
 namespace Akka.Smr.Replicas.Lifecycle;
 
@@ -18,7 +19,7 @@ internal abstract record ReplicaPhase
         Starting starting => starting.Startup.Stage,
         Dormant dormant => dormant.Replica.Stage,
         BackingOff => RoleNames.Resting,
-        Stopped => RoleNames.Stopped,
+        Stopped or Corrupt => RoleNames.Stopped,
         _ => null,
     };
 
@@ -31,6 +32,7 @@ internal abstract record ReplicaPhase
         Running running => running.Incarnation.Inbox.Receive(message),
         Starting starting => starting.Startup.Receive(message),
         Dormant dormant => dormant.Replica.Receive(message),
+        Corrupt corrupt => corrupt.Replica.Receive(message),
         _ => false,
     };
 
@@ -45,6 +47,9 @@ internal abstract record ReplicaPhase
 
     /// <summary>The journal has been read, but a recovery or a restore forbids running a core on it.</summary>
     public sealed record Dormant(DormantReplica Replica) : ReplicaPhase;
+
+    /// <summary>The storage is corrupt, and the replica looks for a member that can repair it.</summary>
+    public sealed record Corrupt(CorruptReplica Replica) : ReplicaPhase;
 
     /// <summary>The replica starts again when its delay is over and its earlier children have stopped.</summary>
     public sealed record BackingOff(bool IsDelayOver = false) : ReplicaPhase;

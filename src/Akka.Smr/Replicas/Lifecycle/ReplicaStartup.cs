@@ -78,6 +78,7 @@ internal sealed class ReplicaStartup
         switch (message)
         {
             case JournalCorrupt damaged when _host.Sender.Equals(_journal):
+                _host.IsRepairable = !damaged.HasOtherWriter;
                 _fail(ReplicaFault.StorageDamaged, damaged.Detail);
                 return true;
             case JournalFailed failed when _host.Sender.Equals(_journal):
@@ -174,6 +175,10 @@ internal sealed class ReplicaStartup
     {
         _self = new Identity(_host.Member, found.Storage);
         (_recordsActor, _direct) = (found.RecordsActor, found.Direct);
+        _host.Replacement = found.Replacement;
+        _host.IsRefilling = found.Replacement is not null || found.State?.Promises is { IsRepairing: true };
+        if (found is { State: null, Replacement: { } replacement })
+            found = found with { State = RecoveredState.Blank(), Group = replacement.Group };
         if (found is not { State: { } state, Group: { } group })
         {
             _ownerCheck.Find();

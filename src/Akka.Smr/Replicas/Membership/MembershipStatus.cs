@@ -75,7 +75,7 @@ internal sealed class MembershipStatus(
     public override void OnStarted()
     {
         _needsCheck = false;
-        if (incarnation.Core.Configuration is { } configuration ? IsMemberOf(configuration) : startup.IsInvited)
+        if (_host.IsRefilling || (incarnation.Core.Configuration is { } configuration ? IsMemberOf(configuration) : startup.IsInvited))
             return;
         var (ownerDescription, wasMember) = (startup.OwnerCheck.OwnerDescription, WasMember(startup.State));
         Report(wasMember
@@ -102,7 +102,7 @@ internal sealed class MembershipStatus(
             if (_host.Health.Fault == ReplicaFault.NotAMember)
                 _host.Health.Recover();
         }
-        else if (isCommitted && _host.Health.Fault == ReplicaFault.None)
+        else if (isCommitted && _host.Health.Fault == ReplicaFault.None && !_host.IsRefilling)
         {
             Report(RemovedMessage);
         }
@@ -157,6 +157,15 @@ internal sealed class MembershipStatus(
     {
         if (envelope.Body is PreVote or RequestVote)
             NotifyIfRemoved(envelope.From);
+    }
+
+    /// <summary>Takes the leader's word during a repair, in which the local log may have only outdated configurations.</summary>
+    public void OnLeaderReport(bool isMember)
+    {
+        if (!isMember && _host.Health.Fault == ReplicaFault.None)
+            Report(UnknownStorageMessage);
+        else if (isMember && _host.Health.Fault == ReplicaFault.NotAMember)
+            _host.Health.Recover();
     }
 
     /// <summary>Only at the primary is it a fault not to be a member.</summary>

@@ -22,6 +22,9 @@ internal static class SurvivorReports
             Lineage = core.Lineage,
             Configuration = core.Configuration,
             IsLeader = core.Role == RoleKind.Leader,
+            VoteFloor = core.VoteFloor,
+            CanRepair = core is { Kind: MemberKind.Full, IsRepairing: false, IsInstallingSnapshot: false, IsDiverged: false },
+            HasOlderMember = core.HasMemberBefore(EntryCodec.StrictVersion),
         };
     }
 
@@ -34,6 +37,7 @@ internal static class SurvivorReports
         {
             Group = stored.Group,
             Fence = stored.Fence,
+            VoteFloor = state.Promises is { IsRepairing: true } promises ? promises.Floor : default,
             Last = last?.Id ?? state.Snapshot?.Id ?? default,
             LastUtcTicks = last?.UtcTicks ?? 0,
             CommitIndex = state.Snapshot?.Id.Index.Value ?? 0,

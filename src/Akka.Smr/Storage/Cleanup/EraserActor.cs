@@ -12,7 +12,6 @@ using Akka.Smr.Storage.Feeds;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Ownership;
 using Akka.Smr.Storage.Snapshots;
-using Akka.Smr.Storage.Sqlite;
 using Akka.Smr.Storage.Tables;
 
 namespace Akka.Smr.Storage.Cleanup;
@@ -27,35 +26,13 @@ namespace Akka.Smr.Storage.Cleanup;
 /// The member stays in the storage owner registry: otherwise, members that were all erased could bootstrap their group a second time from
 /// an outdated plan.
 /// </remarks>
-internal sealed class EraserActor : TimerActor
+internal sealed class EraserActor(GroupSettings settings, SurvivorReport? leader, bool onlyReplaced) : StorageProcedure(settings)
 {
     // The number of chunks deleted at a time, so that the store is not blocked for long.
     private const int StepChunks = 256;
 
     // The number of records read at a time.
     private const int StepRecords = 128;
-
-    private readonly GroupSettings _settings;
-    private readonly SurvivorReport? _leader;
-    private readonly SnapshotStoreClient _store;
-    private readonly IActorRef _journal;
-    private readonly IEnumerator<Action> _steps;
-
-    // The results of the latest steps.
-    private StoreOutcome _stored;
-    private IPersistentRepresentation? _replayed;
-    private long _highest;
-
-    // Null unless the records are being compared with the leader's report.
-    private StoredHistory? _history;
-
-    public EraserActor(GroupSettings settings, SurvivorReport? leader)
-    {
-        (_settings, _leader) = (settings, leader);
-        _store = new SnapshotStoreClient(Context, settings);
-        _journal = DurablePlugins.Of(Context.System).Journal(settings.JournalPluginId);
-        _steps = Steps().GetEnumerator();
-    }
 
     /// <summary>Creates the props for a group that has, or may have, run on this node with these settings.</summary>
     /// <param name="system">The node.</param>
@@ -65,103 +42,98 @@ internal sealed class EraserActor : TimerActor
     {
         var settings = PluginInstances.DeclareAndValidate(
             system, Model.Settings.NodeSettingsResolver.Complete(system, requested, hostsReplica: false));
-        return Actor.Props.Create(() => new EraserActor(settings, leader));
+        return Actor.Props.Create(() => new EraserActor(settings, leader, false));
     }
 
-    protected override void PreStart() => Next();
+    /// <summary>Creates the props to erase only the corrupt data that a running replica has replaced under a new storage id.</summary>
+    public static Props AfterRepair(GroupSettings settings, SurvivorReport repaired) =>
+        Actor.Props.Create(() => new EraserActor(settings, repaired, true));
 
-    protected override void PostStop() => _steps.Dispose();
+    protected override ILocalMessage ResultOf(string? failure) => new Erased(failure);
 
-    protected override void OnReceive(object message)
+    protected override IEnumerable<Action> Steps()
     {
-        switch (message)
-        {
-            case SnapshotStoreCall.Answered answer:
-                _store.OnAnswered(answer);
-                break;
-            case ReplayedMessage replayed:
-                _replayed = replayed.Persistent;
-                _history?.Add(RecordIn(_replayed));
-                break;
-            case RecoverySuccess read:
-                _highest = read.HighestSequenceNr;
-                Next();
-                break;
-            case DeleteMessagesSuccess:
-                Next();
-                break;
-            case ReplayMessagesFailure when _history is not null:
-                _history.Add(null);
-                Next();
-                break;
-            case ReplayMessagesFailure failed:
-                Finish(failed.Cause.Message);
-                break;
-            case DeleteMessagesFailure failed:
-                Finish(failed.Cause.Message);
-                break;
-            case Signal.TimedOut:
-                Finish($"the journal has not answered for {_settings.JournalWriteTimeout.TotalSeconds} s");
-                break;
-            default:
-                Unhandled(message);
-                break;
-        }
-    }
-
-    /// <summary>Each step is one call to the journal or the snapshot store. The next step starts when that call has completed.</summary>
-    private IEnumerable<Action> Steps()
-    {
-        var (identity, notes) = (JournalIds.Identity(_settings), JournalIds.Erasing(_settings));
-        yield return ToJournal(new ReplayMessages(1, long.MaxValue, long.MaxValue, identity, Self));
-        if (_replayed is { } name)
+        foreach (var step in ReadLast(JournalIds.Identity(Settings)))
+            yield return step;
+        if (Corruption is { IsEndUncertain: false })
+            throw new IOException("its storage id is corrupt");
+        if (Events is [var name])
         {
             // A group that does not run now may have stored its data under the shard's name.
             var stored = As<StorageIdentity>(StorageEnvelope.Read(name.Payload));
-            if (stored.ReadOwner() is { } owner && owner != _settings.Owner)
+            if (stored.ReadOwner() is { } owner && owner != Settings.Owner)
                 yield break;
-            var own = stored.Read().Self.Storage;
-            foreach (var step in KeepIfInConflict(own))
+            foreach (var step in Identity(stored, name.SequenceNr))
                 yield return step;
-            var note = new byte[sizeof(long)];
-            BinaryPrimitives.WriteInt64LittleEndian(note, own.Value);
-            yield return () => _store.Call(StorageOwnerRegistry.RegistrationRequest(_settings, Context.System), OnStoreOutcome);
-            yield return () => _store.Save(notes, name.SequenceNr, new SnapshotPiece(note), OnStoreOutcome);
-            yield return ToJournal(new DeleteMessagesTo(identity, name.SequenceNr, Self));
         }
 
-        while (true)
+        for (var notes = JournalIds.Erasing(Settings); !onlyReplaced;)
         {
             yield return LoadHighest(notes);
-            if (_stored is not { Found: { } found, Number: var number })
+            if (Stored.IsCorrupt)
+                throw new IOException(Stored.Failure);
+            if (Stored is not { Found: { } found, Number: var number })
                 yield break;
-            var storage = new StorageId(BinaryPrimitives.ReadInt64LittleEndian(As<SnapshotPiece>(found).Bytes.Span));
-            var ids = new SnapshotIds(_settings, storage);
-            foreach (var step in Records(storage).Concat(Snapshots(ids)).Concat(Events(ids)))
+            foreach (var step in Data(new StorageId(BinaryPrimitives.ReadInt64LittleEndian(As<SnapshotPiece>(found).Bytes.Span))))
                 yield return step;
-            if (TableStorages.Find(Context.System, _settings) is { } tables)
-                TableFiles.DeleteAll(tables, _settings, storage);
-            yield return () => _store.Delete(notes, number, OnStoreOutcome);
-            Context.GetLogger().Info(
-                "Group {0}: erased the data of member {1} with storage id {2}.", _settings.Name, _settings.NodeName, storage);
+            yield return () => Store.Delete(notes, number, OnStoreOutcome);
         }
+    }
+
+    /// <summary>Erases the data of replaced storage ids. Then rewrites the storage id without them, or deletes it.</summary>
+    private IEnumerable<Action> Identity(StorageIdentity stored, long sequenceNr)
+    {
+        var self = stored.Read().Self;
+        foreach (var step in (stored.ReadReplacement()?.Replaced ?? []).SelectMany(old => KeepIfInConflict(old).Concat(Data(old))))
+            yield return step;
+        if (!onlyReplaced)
+        {
+            foreach (var step in KeepIfInConflict(self.Storage))
+                yield return step;
+            var note = new byte[sizeof(long)];
+            BinaryPrimitives.WriteInt64LittleEndian(note, self.Storage.Value);
+            yield return () => Store.Call(StorageOwnerRegistry.RegistrationRequest(Settings, Context.System), OnStoreOutcome);
+            yield return () => Store.Save(JournalIds.Erasing(Settings), sequenceNr, new SnapshotPiece(note), OnStoreOutcome);
+        }
+
+        var kept = onlyReplaced ? StorageEnvelope.Write(StorageIdentity.Of(Settings.Name, self, Settings.Owner)) : null;
+        foreach (var step in ReplaceEvents(JournalIds.Identity(Settings), kept))
+            yield return step;
+    }
+
+    private IEnumerable<Action> Data(StorageId storage)
+    {
+        var ids = new SnapshotIds(Settings, storage);
+        foreach (var step in Records(storage).Concat(Snapshots(ids)).Concat(Chunks(ids)))
+            yield return step;
+        if (TableStorages.Find(Context.System, Settings) is { } tables)
+            TableFiles.DeleteAll(tables, Settings, storage);
+        Context.GetLogger().Info(
+            "Group {0}: erased the data of member {1} with storage id {2}.", Settings.Name, Settings.NodeName, storage);
     }
 
     /// <summary>Fails if the member has halted with <see cref="ReplicaFault.TwoHistories"/>, or would if it met the leader.</summary>
     private IEnumerable<Action> KeepIfInConflict(StorageId storage)
     {
-        var id = JournalIds.Records(_settings, storage);
-        yield return ToJournal(new ReplayMessages(1, 0, 0, id, Self));
-        _replayed = null;
-        yield return ToJournal(new ReplayMessages(Math.Max(1, _highest), _highest, 1, id, Self));
-        var last = RecordIn(_replayed);
-        var conflict = last?.Record.Conflict;
-        if (conflict is null && last is not null && _leader is not null)
+        var id = JournalIds.Records(Settings, storage);
+        foreach (var step in ReadLast(id))
+            yield return step;
+        var (last, end) = (ReadableRecordIn(Events.LastOrDefault()), Corruption is { IsEndUncertain: true } ? 0 : Highest);
+        var conflict = onlyReplaced && last is not null && last.Group.Id != leader!.Group.Id
+            ? $"It belongs to another group of this name, {last.Group}."
+            : last?.Record.Conflict;
+        if (conflict is null && leader is not null)
         {
-            var history = _history = new StoredHistory();
-            for (var (from, end) = (Math.Max(1, last.NeededFrom), _highest); from <= end; from += StepRecords)
-                yield return ToJournal(new ReplayMessages(from, Math.Min(end, from + StepRecords - 1), StepRecords, id, Self));
-            (conflict, _history) = (history.FindConflict(_leader), null);
+            var history = new StoredHistory();
+            for (var from = Math.Max(1, last?.NeededFrom ?? end - StepRecords); from <= end; from += StepRecords)
+            {
+                yield return Replay(id, from, Math.Min(end, from + StepRecords - 1));
+                Events.ForEach(stored => history.Add(ReadableRecordIn(stored)));
+                if (Corruption is not null)
+                    history.Add(null);
+            }
+
+            conflict = history.FindConflict(leader);
         }
 
         if (conflict is not null)
@@ -172,11 +144,11 @@ internal sealed class EraserActor : TimerActor
         }
     }
 
-    private static StoredRecord? RecordIn(IPersistentRepresentation? stored)
+    private static StoredRecord? ReadableRecordIn(IPersistentRepresentation? stored)
     {
         try
         {
-            return stored is null ? null : As<JournalRecord>(StorageEnvelope.Read(stored.Payload)).Read();
+            return RecordIn(stored);
         }
         catch (SerializationException)
         {
@@ -189,26 +161,31 @@ internal sealed class EraserActor : TimerActor
     // older.
     private IEnumerable<Action> Records(StorageId storage)
     {
-        var id = JournalIds.Records(_settings, storage);
-        yield return ToJournal(new ReplayMessages(1, 0, 0, id, Self));
-        foreach (var upTo in Bounds(_highest, 2L * _settings.SnapshotAfterRecords, _settings.TrimRecords))
-            yield return ToJournal(new DeleteMessagesTo(id, upTo, Self));
-        yield return DeleteUpTo(JournalIds.Mark(_settings, storage));
+        var id = JournalIds.Records(Settings, storage);
+        yield return ReadHighest(id);
+        var bounds = Bounds(Highest, 2L * Settings.SnapshotAfterRecords, Settings.TrimRecords);
+        foreach (var step in Corruption is null ? bounds.Select(upTo => DeleteEvents(id, upTo)) : ReplaceEvents(id, null))
+            yield return step;
+        yield return DeleteUpTo(JournalIds.Mark(Settings, storage));
     }
 
     private IEnumerable<Action> Snapshots(SnapshotIds ids)
     {
         yield return LoadHighest(ids.List);
-        foreach (var known in _stored.Found is { } list ? As<SnapshotList>(list).Snapshots : [])
+        if (Stored.IsCorrupt)
+            Context.GetLogger().Warning("The list {0} is corrupt, so its snapshots remain in the store. No purge finds them.", ids.List);
+        foreach (var known in Stored.Found is { } list ? As<SnapshotList>(list).Snapshots : [])
             yield return DeleteUpTo(ids.Of(known.Name));
         yield return DeleteUpTo(ids.List);
     }
 
-    private IEnumerable<Action> Events(SnapshotIds ids)
+    private IEnumerable<Action> Chunks(SnapshotIds ids)
     {
         yield return LoadHighest(ids.Events);
-        var reach = _settings.Feed.MaxBytes > 0 ? _settings.Feed.MaxBytes / OpenChunk.MaxBytes : long.MaxValue;
-        foreach (var chunk in Bounds(ChunkStore.ChunkOf(_stored.Number), reach, StepChunks))
+        if (Stored.IsCorrupt)
+            yield return DeleteUpTo(ids.Events);
+        var reach = Settings.Feed.MaxBytes > 0 ? Settings.Feed.MaxBytes / OpenChunk.MaxBytes : long.MaxValue;
+        foreach (var chunk in Bounds(ChunkStore.ChunkOf(Stored.Number), reach, StepChunks))
             yield return DeleteUpTo(ids.Events, ChunkStore.LastNumberOf(chunk));
         yield return DeleteUpTo(ChunkStore.ListOf(ids.Events));
     }
@@ -226,49 +203,5 @@ internal sealed class EraserActor : TimerActor
     private static T As<T>(object? stored) =>
         stored is T wanted ? wanted : throw new SerializationException($"the stored record is not a {typeof(T).Name}");
 
-    private Action LoadHighest(string id) => () => _store.LoadHighest(id, long.MaxValue, OnStoreOutcome);
-
-    private Action DeleteUpTo(string id, long number = long.MaxValue) => () => _store.DeleteUpTo(id, number, OnStoreOutcome);
-
-    private Action ToJournal(IJournalRequest request) => () =>
-    {
-        _journal.Tell(request, Self);
-        Timers.StartSingleTimer(Signal.TimedOut, _settings.JournalWriteTimeout);
-    };
-
-    private void OnStoreOutcome(StoreOutcome outcome)
-    {
-        _stored = outcome;
-        if (outcome.Failure is null)
-            Next();
-        else
-            Finish(outcome.Failure);
-    }
-
-    private void Next()
-    {
-        Timers.CancelAll();
-        try
-        {
-            if (_steps.MoveNext())
-                _steps.Current();
-            else
-                Finish(failure: null);
-        }
-        catch (Exception unreadable) when (unreadable is SerializationException or IOException or UnauthorizedAccessException)
-        {
-            Finish(unreadable.Message);
-        }
-    }
-
-    private void Finish(string? failure)
-    {
-        Context.Parent.Tell(new Erased(failure), Self);
-        Context.Stop(Self);
-    }
-
-    private enum Signal
-    {
-        TimedOut,
-    }
+    private Action DeleteUpTo(string id, long number = long.MaxValue) => () => Store.DeleteUpTo(id, number, OnStoreOutcome);
 }

@@ -19,6 +19,7 @@ internal static class CommitEvidence
         {
             Committed = new LogIndex(Math.Max(last.Last, 0)),
             Conflict = record.Conflict,
+            Promises = record.Promises,
         };
     }
 }

@@ -79,7 +79,7 @@ internal sealed class HighWaterMarkWriter(
             throw new CorruptJournalException("The record stored as its high-water mark has another type.");
         var (of, number) = mark.Read();
         if (of != storage)
-            throw new CorruptJournalException($"Its high-water mark belongs to another storage id, {of}.");
+            throw CorruptJournalException.OfOtherWriter($"Its high-water mark belongs to another storage id, {of}.");
         Saved = number;
         sharedMarks?.Tell(new HighWaterMarkSaved(id, Saved), journal);
     }

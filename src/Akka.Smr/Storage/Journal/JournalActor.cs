@@ -11,16 +11,21 @@ namespace Akka.Smr.Storage.Journal;
 internal sealed class JournalActor(GroupSettings settings) : UntypedActor
 {
     private readonly RecoveryPermits _permits = RecoveryPermits.For(Context.System, settings.JournalPluginId);
-    private IActorRef _identity = ActorRefs.Nobody;
-    private bool _hasOwner;
+    private IActorRef? _child;
+    private StorageIdentified? _identified;
     private bool _hasEnded;
+
+    // The result of the first attempt to read, while a second one runs.
+    private JournalCorrupt? _corruption;
+
+    private Props IdentityProps => StorageIdActor.Props(settings);
 
     public static Props Props(GroupSettings settings) => Actor.Props.Create(() => new JournalActor(settings));
 
     protected override void PreStart()
     {
         if (_permits.Request(Self))
-            ReadIdentity();
+            Read(IdentityProps, "identity");
     }
 
     protected override void PostStop() => _permits.Release(Self);
@@ -32,21 +37,37 @@ internal sealed class JournalActor(GroupSettings settings) : UntypedActor
     {
         switch (message)
         {
+            case JournalCorrupt or JournalFailed when !Sender.Equals(_child):
+                break;
             case RecoveryPermitted:
-                ReadIdentity();
+                Read(IdentityProps, "identity");
                 break;
             case JournalRecovered recovered:
                 _permits.Release(Self);
-                Context.Parent.Tell(recovered with { HasOwner = _hasOwner });
+                Context.Parent.Tell(recovered with { HasOwner = _identified!.HasOwner, Replacement = _identified.Replacement });
                 break;
             case JournalGrown:
                 Context.Parent.Tell(message);
                 break;
             case StorageIdentified identified:
-                _hasOwner = identified.HasOwner;
-                Context.Unwatch(_identity);
-                Context.Stop(_identity);
-                Context.Watch(Context.ActorOnSameDispatcher(RecordsActor.Props(settings, identified.Self, Context.Parent), "records"));
+                (_identified, _corruption) = (identified, null);
+                Read(RecordsActor.Props(settings, identified.Self, Context.Parent), "records");
+                break;
+            case JournalCorrupt when _corruption is not null:
+            case UnusedStreamReset.Done { WasUnused: false }:
+                ReportAndStop(_corruption!);
+                break;
+            case JournalCorrupt { IsEndUncertain: true } corrupt when settings.Repair:
+                _corruption = corrupt;
+                Read(UnusedStreamReset.Props(settings, _identified?.Self.Storage), name: null);
+                break;
+            case UnusedStreamReset.Done:
+                Read(_identified is { Self: var self } ? RecordsActor.Props(settings, self, Context.Parent) : IdentityProps, name: null);
+                break;
+            case JournalCorrupt { HasOtherWriter: false } corrupt when _identified is not null:
+                // Corrupt records stay until their repair is complete, and a crash may precede their deletion.
+                _corruption = corrupt;
+                Read(RecordsActor.Props(settings, _identified.Self, Context.Parent, skipsUnneeded: true), "needed-records");
                 break;
             case JournalCorrupt or JournalFailed:
                 ReportAndStop((ILocalMessage)message);
@@ -60,7 +81,13 @@ internal sealed class JournalActor(GroupSettings settings) : UntypedActor
         }
     }
 
-    private void ReadIdentity() => _identity = Context.Watch(Context.ActorOnSameDispatcher(StorageIdActor.Props(settings), "identity"));
+    /// <summary>Replaces the child with that of the next stage.</summary>
+    private void Read(Props props, string? name)
+    {
+        if (_child is not null)
+            Context.Stop(Context.Unwatch(_child));
+        _child = Context.Watch(Context.ActorOnSameDispatcher(props, name));
+    }
 
     private void ReportAndStop(ILocalMessage failure)
     {

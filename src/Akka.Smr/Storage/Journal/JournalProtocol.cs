@@ -23,6 +23,9 @@ internal sealed record JournalRecovered(StorageId Storage, RecoveredState? State
     /// <summary>True if the storage records whether a group or a region owns it.</summary>
     public bool HasOwner { get; init; }
 
+    /// <summary>The repair for which the storage id was created; null for none.</summary>
+    public StorageReplacement? Replacement { get; init; }
+
     /// <summary>The fence of the last record.</summary>
     public RecoveryFence Fence { get; init; }
 
@@ -36,7 +39,14 @@ internal sealed record JournalRecovered(StorageId Storage, RecoveredState? State
 /// <summary>
 /// Sent by the journal if the storage is corrupt or has lost acknowledged data. The replica stops and reports it (exit code 3).
 /// </summary>
-internal sealed record JournalCorrupt(string Detail) : ILocalMessage;
+internal sealed record JournalCorrupt(string Detail) : ILocalMessage
+{
+    /// <inheritdoc cref="CorruptJournalException.HasOtherWriter" />
+    public bool HasOtherWriter { get; init; }
+
+    /// <inheritdoc cref="JournalLoss.IsEndUncertain" />
+    public bool IsEndUncertain { get; init; }
+}
 
 /// <summary>
 /// Sent by the journal before it stops, if recovery or a write has failed. The failure may be transient, so the replica starts a new

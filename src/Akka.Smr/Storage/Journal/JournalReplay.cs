@@ -13,8 +13,8 @@ internal sealed class JournalReplay(Identity self)
 {
     private RecoveredState _whole = RecoveredState.Blank();
 
-    // True from the record that moves the storage to a successor of its group. No earlier record is needed after it.
-    private bool _hasMoved;
+    // True from the record that moves the storage to a successor, or discards the log. No earlier record is needed after it.
+    private bool _isAfresh;
 
     // The buffered records of a trimmed journal. Its starting snapshot is known only after the last record.
     private readonly List<StorageRecord> _held = [];
@@ -50,7 +50,10 @@ internal sealed class JournalReplay(Identity self)
     /// <inheritdoc cref="StoredRecord.MayBeClone" />
     public bool MayBeClone { get; private set; }
 
-    private bool IsTrimmed => First > 1 && !_hasMoved;
+    /// <summary>The promises of the last record.</summary>
+    public LogPromises? Promises { get; private set; }
+
+    private bool IsTrimmed => First > 1 && !_isAfresh;
 
     /// <summary>Adds the next record. Throws <see cref="CorruptJournalException"/> if it is not a valid successor.</summary>
     public void Add(StoredRecord stored)
@@ -58,9 +61,11 @@ internal sealed class JournalReplay(Identity self)
         Check(stored);
         var record = CommitEvidence.Complete(stored.Record);
         if (Group is { } group && stored.Group != group)
-            MoveToSuccessor();
+            StartAfresh();
         if (Records > 0 && record.Number > Last + 1)
             RestartAfterGap(record, stored.Incarnation);
+        if (record.DiscardsLog)
+            StartAfresh();
         First = Records == 0 ? record.Number : First;
         Records++;
         Last = record.Number;
@@ -68,6 +73,7 @@ internal sealed class JournalReplay(Identity self)
         Incarnation = stored.Incarnation;
         HardState = stored.HardState;
         Fence = stored.Fence;
+        Promises = stored.Promises;
         MayBeClone = stored.MayBeClone;
         NeededFrom = Math.Max(NeededFrom, stored.NeededFrom);
         if (IsTrimmed)
@@ -109,13 +115,13 @@ internal sealed class JournalReplay(Identity self)
             throw new CorruptJournalException(_gap);
         Records = 0;
         _held.Clear();
-        (_newest, _hasMoved) = (null, false);
+        (_newest, _isAfresh) = (null, false);
     }
 
-    private void MoveToSuccessor()
+    private void StartAfresh()
     {
         _held.Clear();
-        (_whole, _newest, _hasMoved) = (RecoveredState.Blank(), null, true);
+        (_whole, _newest, _isAfresh) = (RecoveredState.Blank(), null, true);
     }
 
     private void Check(StoredRecord stored)
@@ -124,14 +130,15 @@ internal sealed class JournalReplay(Identity self)
         if (number <= 0)
             throw new CorruptJournalException("A record has no number.");
         if (Records > 0 && number <= Last)
-            throw new CorruptJournalException($"Record {number} follows record {Last}: the journal had two writers.");
+            throw CorruptJournalException.OfOtherWriter($"Record {number} follows record {Last}: the journal had two writers.");
         if (stored.Self != self)
-            throw new CorruptJournalException(
+            throw CorruptJournalException.OfOtherWriter(
                 $"Record {number} was written by {stored.Self}, but this storage is {self}: the journal was copied from elsewhere.");
         if (Group is { } group && stored.Group != group && !stored.Group.Succeeds(group))
-            throw new CorruptJournalException($"Record {number} belongs to group {stored.Group}, and those before it to {group}.");
+            throw CorruptJournalException.OfOtherWriter(
+                $"Record {number} belongs to group {stored.Group}, and those before it to {group}.");
         if (stored.Incarnation < Incarnation)
-            throw new CorruptJournalException(
+            throw CorruptJournalException.OfOtherWriter(
                 $"Record {number} was written in incarnation {stored.Incarnation} after records of incarnation {Incarnation}: the journal "
                 + $"had two writers.");
     }
@@ -153,6 +160,7 @@ internal sealed class JournalReplay(Identity self)
         {
             Committed = record.Committed,
             Conflict = record.Conflict,
+            Promises = record.Promises,
         };
 
     private static StorageRecord WithoutCovered(StorageRecord record, Raft.Snapshots.SnapshotMeta snapshot)

@@ -41,9 +41,12 @@ internal sealed class RecordReader(
     }
 
     /// <summary>Reads one event.</summary>
-    public void ReadOne(long sequenceNr)
+    public void ReadOne(long sequenceNr) => ReadRange(sequenceNr, sequenceNr);
+
+    /// <summary>Reads the events between two sequence numbers, inclusive.</summary>
+    public void ReadRange(long from, long to)
     {
-        (_next, _end) = (sequenceNr, sequenceNr);
+        (_next, _end) = (from, to);
         RequestNextBatch();
     }
 

@@ -15,6 +15,9 @@ internal sealed class RecordSequence(GroupSettings settings, Identity self, Jour
     private readonly long _grownStep = Math.Max(1, settings.SnapshotAfterRecords / 10);
     private HardState _hardState = replay.HardState;
 
+    // The group and the promises of the last durable record. A record that changes no log, such as a fence, repeats them.
+    private (GroupId? Group, LogPromises? Promises) _durable = (replay.Group, replay.Promises);
+
     // A durable record declares that all records below this number may be deleted.
     private long _declared = replay.NeededFrom;
 
@@ -43,6 +46,7 @@ internal sealed class RecordSequence(GroupSettings settings, Identity self, Jour
         Writing = new StoredRecord(write.Group, self, _incarnation, neededFrom, _hardState, write.Record)
         {
             Fence = write.Fence,
+            Promises = write.Record.Promises ?? (write.Group == _durable.Group ? _durable.Promises : null),
             MayBeClone = write.MayBeClone,
         };
         return JournalRecord.ToStore(Writing);
@@ -53,6 +57,7 @@ internal sealed class RecordSequence(GroupSettings settings, Identity self, Jour
     {
         var stored = Writing!;
         (Writing, Last, _declared) = (null, stored.Record.Number, stored.NeededFrom);
+        _durable = (stored.Group, stored.Promises);
         retained.Add(stored, sequenceNr);
     }
 
@@ -66,8 +71,8 @@ internal sealed class RecordSequence(GroupSettings settings, Identity self, Jour
     /// <inheritdoc cref="RetainedRecords.Cover" />
     public void Cover(LogIndex covered) => retained.Cover(covered);
 
-    /// <summary>Returns the sequence number up to which to delete next; null if there is nothing to delete.</summary>
-    public long? NextDeletion() => retained.NextStep(_declared, settings.TrimRecords);
+    /// <summary>Returns the sequence number up to which to delete next; null for none. A repair keeps all until it ends.</summary>
+    public long? NextDeletion() => _durable.Promises is { IsRepairing: true } ? null : retained.NextStep(_declared, settings.TrimRecords);
 
     /// <inheritdoc cref="RetainedRecords.Deleted" />
     public void Deleted(long upToSequenceNr) => retained.Deleted(DeletedUpTo = upToSequenceNr);

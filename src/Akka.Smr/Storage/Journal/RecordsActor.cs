@@ -39,8 +39,13 @@ internal sealed class RecordsActor : UntypedPersistentActor
     // A write that waits for a deletion in progress; there is at most one.
     private WriteRecord? _waiting;
 
-    public RecordsActor(GroupSettings settings, Identity self, IActorRef replica)
+    // True while only the last record is read, which names the first one that is needed.
+    private bool _seeksStart;
+    private long _start = 1;
+
+    public RecordsActor(GroupSettings settings, Identity self, IActorRef replica, bool skipsUnneeded)
     {
+        _seeksStart = skipsUnneeded;
         _settings = settings;
         _self = self;
         _replica = replica;
@@ -62,8 +67,8 @@ internal sealed class RecordsActor : UntypedPersistentActor
     // Akka.NET's recovery only determines the highest sequence number, for the next write. The records are read separately.
     public override Recovery Recovery => Recovery.None;
 
-    public static Props Props(GroupSettings settings, Identity self, IActorRef replica) =>
-        Actor.Props.Create(() => new RecordsActor(settings, self, replica));
+    public static Props Props(GroupSettings settings, Identity self, IActorRef replica, bool skipsUnneeded = false) =>
+        Actor.Props.Create(() => new RecordsActor(settings, self, replica, skipsUnneeded));
 
     protected override void PostStop()
     {
@@ -74,7 +79,9 @@ internal sealed class RecordsActor : UntypedPersistentActor
 
     protected override void OnRecover(object message)
     {
-        if (message is RecoveryCompleted)
+        if (message is RecoveryCompleted && _seeksStart)
+            _reader.ReadOne(Math.Max(1, LastSequenceNr));
+        else if (message is RecoveryCompleted)
             _reader.ReadUpTo(LastSequenceNr);
         else
             Unhandled(message);
@@ -177,6 +184,14 @@ internal sealed class RecordsActor : UntypedPersistentActor
     private void OnRecordRead(IPersistentRepresentation read)
     {
         var stored = Read(read.Payload, _replay!.Last);
+        if (_seeksStart)
+        {
+            _start = Math.Max(1, read.SequenceNr - (stored.Record.Number - stored.NeededFrom));
+            if (_start > 1)
+                _retained.AddUnread(stored.NeededFrom - 1, _start - 1);
+            return;
+        }
+
         _replay.Add(stored);
         _retained.Add(stored, read.SequenceNr);
     }
@@ -201,6 +216,13 @@ internal sealed class RecordsActor : UntypedPersistentActor
         if (failure is not null)
         {
             ReportAndStop(RecoveryFailureClassifier.Of(failure, PersistenceId));
+            return;
+        }
+
+        if (_seeksStart)
+        {
+            _seeksStart = false;
+            _reader.ReadRange(_start > 1 ? _start : throw new CorruptJournalException("All its records are needed."), LastSequenceNr);
             return;
         }
 

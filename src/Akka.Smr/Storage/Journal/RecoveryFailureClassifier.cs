@@ -19,7 +19,14 @@ internal static class RecoveryFailureClassifier
         if (Find(
             reason, static cause => cause is CorruptJournalException or CorruptBytesException or InvalidDataException
                 or Pattern.IllegalStateException) is { } damage)
-            return Damaged(damage.Message, persistenceId);
+        {
+            return Damaged(damage.Message, persistenceId) with
+            {
+                HasOtherWriter = damage is CorruptJournalException { HasOtherWriter: true } or Pattern.IllegalStateException,
+                IsEndUncertain = JournalLoss.IsEndUncertain(reason),
+            };
+        }
+
         if (Find(reason, static cause => cause is SerializationException) is { } unreadable)
             return new JournalFailed(StorageEnvelope.Unreadable($"The journal {persistenceId}", unreadable));
         return new JournalFailed($"The journal {persistenceId} could not be read: {reason.Message}");

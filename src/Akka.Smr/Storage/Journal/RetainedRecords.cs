@@ -33,6 +33,8 @@ internal sealed class RetainedRecords
         var record = stored.Record;
         _last = record.Number;
         NeededFrom = Math.Max(NeededFrom, stored.NeededFrom);
+        if (record.DiscardsLog)
+            (_pointer, _pointsTo) = (record.Number, LogIndex.Zero);
         if (record.Snapshot is { } snapshot)
         {
             _pointer = record.Number;
@@ -50,6 +52,10 @@ internal sealed class RetainedRecords
         var (first, last) = (_records.FirstOrDefault(retained => retained.Number >= number), _records.LastOrDefault());
         return new JournalExtent(new(first.Number, first.SequenceNr), new(last.Number, last.SequenceNr));
     }
+
+    /// <summary>Accounts for the records up to this one, which were not read. They are not needed, and may hold any entry.</summary>
+    public void AddUnread(long number, long sequenceNr) =>
+        _records.Enqueue(new RetainedRecord(number, sequenceNr, LogIndex.Zero.Next, LogIndex.Zero));
 
     /// <summary>Returns true if a record that is not deleted has an entry up to this index.</summary>
     public bool HoldsEntriesUpTo(LogIndex index) =>

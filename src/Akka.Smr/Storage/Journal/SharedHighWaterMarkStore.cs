@@ -1,5 +1,6 @@
 using System.Runtime.Serialization;
 using Akka.Actor;
+using Akka.Event;
 using Akka.Persistence;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
@@ -12,7 +13,7 @@ namespace Akka.Smr.Storage.Journal;
 /// <see cref="HighWaterMarkWriter"/> would save its own. So the store gets one write per second, however many groups are busy. The groups
 /// save their own marks less often, and a shared mark is removed once the group's own mark has caught up.
 /// </summary>
-internal sealed class SharedHighWaterMarkStore(string id, IActorRef store, TimeSpan timeout) : TimerActor
+internal sealed class SharedHighWaterMarkStore(string id, IActorRef store, TimeSpan timeout, bool repairs) : TimerActor
 {
     // Each mark with the journal that reported it, while that journal runs.
     private readonly Dictionary<string, (long Number, IActorRef? Journal)> _marks = new(StringComparer.Ordinal);
@@ -26,8 +27,8 @@ internal sealed class SharedHighWaterMarkStore(string id, IActorRef store, TimeS
     private IEnumerable<KeyValuePair<string, (long Number, IActorRef? Journal)>> InOrder =>
         _marks.OrderBy(static mark => mark.Key, StringComparer.Ordinal);
 
-    public static Props Props(string id, IActorRef store, TimeSpan timeout) =>
-        Actor.Props.Create(() => new SharedHighWaterMarkStore(id, store, timeout));
+    public static Props Props(string id, IActorRef store, TimeSpan timeout, bool repairs = false) =>
+        Actor.Props.Create(() => new SharedHighWaterMarkStore(id, store, timeout, repairs));
 
     protected override void OnReceive(object message)
     {
@@ -52,7 +53,10 @@ internal sealed class SharedHighWaterMarkStore(string id, IActorRef store, TimeS
                 Loaded(result.Snapshot);
                 break;
             case LoadSnapshotFailed failed when !_isLoaded:
-                AnswerReaders(RecoveryFailureClassifier.Of(failed.Cause, id));
+                OnUnreadable(failed.Cause);
+                break;
+            case DeleteSnapshotsSuccess when !_isLoaded:
+                Loaded(null);
                 break;
             case SaveSnapshotSuccess saved when saved.Metadata.SequenceNr == _sequenceNr:
                 if (_sequenceNr > 1)
@@ -114,12 +118,26 @@ internal sealed class SharedHighWaterMarkStore(string id, IActorRef store, TimeS
         }
         catch (Exception failure) when (failure is CorruptJournalException or SerializationException)
         {
-            AnswerReaders(RecoveryFailureClassifier.Of(failure, id));
+            OnUnreadable(failure);
             return;
         }
 
         (_isLoaded, _sequenceNr) = (true, found?.Metadata.SequenceNr ?? 0);
         AnswerReaders(failure: null);
+    }
+
+    /// <summary>Deletes corrupt marks. They hold no data, and each group still has its own, older mark.</summary>
+    private void OnUnreadable(Exception cause)
+    {
+        var failure = RecoveryFailureClassifier.Of(cause, id);
+        if (!repairs || failure is not JournalCorrupt)
+        {
+            AnswerReaders(failure);
+            return;
+        }
+
+        Context.GetLogger().Warning("The high-water marks {0} are corrupt, and are written anew: {1}", id, cause.Message);
+        store.Tell(new DeleteSnapshots(id, SnapshotSelectionCriteria.Latest), Self);
     }
 
     /// <summary>Replies to the waiting readers. After a failure, the next reader triggers another load.</summary>

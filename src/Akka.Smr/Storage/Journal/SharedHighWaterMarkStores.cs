@@ -22,7 +22,7 @@ internal sealed class SharedHighWaterMarkStores(ExtendedActorSystem system) : IE
     private IActorRef Find(GroupSettings settings, IActorRef store, string dispatcher) => _actors.GetOrAdd(
         JournalIds.SharedMarks(settings),
         id => new(() => system.SystemActorOf(
-            SharedHighWaterMarkStore.Props(id, store, settings.JournalWriteTimeout).OnDispatcher(
+            SharedHighWaterMarkStore.Props(id, store, settings.JournalWriteTimeout, settings.Repair).OnDispatcher(
                 HighThroughputDispatcher.On(system, dispatcher)), $"smr-marks-{Interlocked.Increment(ref _count)}"))).Value;
 
     private sealed class Provider : ExtensionIdProvider<SharedHighWaterMarkStores>

@@ -10,7 +10,7 @@ using Akka.Smr.Storage.Sqlite;
 namespace Akka.Smr.Storage.Journal;
 
 /// <summary>Tells the journal actor the durable storage id that its <see cref="StorageIdActor"/> has read or created.</summary>
-internal sealed record StorageIdentified(Identity Self, bool HasOwner) : ILocalMessage;
+internal sealed record StorageIdentified(Identity Self, bool HasOwner, StorageReplacement? Replacement) : ILocalMessage;
 
 /// <summary>
 /// Reads the storage id, or creates it as the first record of empty storage. It has its own persistence id, because the persistence id of
@@ -27,6 +27,7 @@ internal sealed class StorageIdActor : UntypedPersistentActor
     private readonly RecordReader _reader;
     private Identity? _self;
     private string? _owner;
+    private StorageReplacement? _replacement;
     private int _blankRecords;
 
     public StorageIdActor(GroupSettings settings)
@@ -47,6 +48,17 @@ internal sealed class StorageIdActor : UntypedPersistentActor
     private bool HasOtherOwner => _owner is not null && _owner != _settings.Owner;
 
     public static Props Props(GroupSettings settings) => Actor.Props.Create(() => new StorageIdActor(settings));
+
+    /// <summary>Returns this node's member with a new storage id.</summary>
+    public static Identity CreateIdentity(ActorSystem system, GroupSettings settings)
+    {
+        var random = RandomSource.For(system, "storage-id");
+        long storage;
+        do
+            storage = random.NextLong();
+        while (storage == 0);
+        return new Identity(MemberNames.IdOf(settings.NodeName), new StorageId(storage));
+    }
 
     /// <summary>Describes the refusal of another owner's storage. It is not corruption, whose remedy is to wipe the storage.</summary>
     public static string DescribeOtherOwner(GroupSettings settings, string owner)
@@ -69,7 +81,7 @@ internal sealed class StorageIdActor : UntypedPersistentActor
                 ReportResult(null);
                 break;
             case RecoveryCompleted:
-                Store(CreateIdentity());
+                Store(CreateIdentity(Context.System, _settings));
                 break;
             default:
                 OnStoredIdentity(message);
@@ -126,7 +138,7 @@ internal sealed class StorageIdActor : UntypedPersistentActor
 
     private void ReportResult(Exception? failure) => Context.Parent.Tell(
         _self is { } self && failure is null
-            ? new StorageIdentified(self, _owner is not null)
+            ? new StorageIdentified(self, _owner is not null, _replacement)
             : new JournalFailed(
                 $"The journal acknowledged the write of the storage id, but does not return it: "
                 + $"{failure?.Message ?? "no record was found."}"));
@@ -137,20 +149,12 @@ internal sealed class StorageIdActor : UntypedPersistentActor
             ?? throw new CorruptJournalException("The stored record is not a storage id.");
         var (group, self) = identity.Read();
         if (group != _settings.Name || self.Member != _member)
-            throw new CorruptJournalException(
+            throw CorruptJournalException.OfOtherWriter(
                 $"The storage belongs to member {self.Member} of group {group}, and this is member {_member} of group {_settings.Name}.");
-        if (_self is not null && _self != self)
-            throw new CorruptJournalException($"The journal contains two storage identities, {_self} and {self}: it had two writers.");
+        _replacement = identity.ReadReplacement();
+        if (_self is { } earlier && earlier != self && _replacement?.Replaced.Contains(earlier.Storage) != true)
+            throw CorruptJournalException.OfOtherWriter(
+                $"The journal contains two storage identities, {_self} and {self}: it had two writers.");
         (_self, _owner) = (self, identity.ReadOwner());
-    }
-
-    private Identity CreateIdentity()
-    {
-        var random = RandomSource.For(Context.System, "storage-id");
-        long storage;
-        do
-            storage = random.NextLong();
-        while (storage == 0);
-        return new Identity(_member, new StorageId(storage));
     }
 }

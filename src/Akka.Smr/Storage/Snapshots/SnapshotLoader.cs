@@ -20,6 +20,9 @@ internal sealed class SnapshotLoader(SnapshotStoreClient store, SnapshotIds ids,
     /// </summary>
     public SnapshotMeta? Snapshot { get; private set; }
 
+    /// <summary>Called when the last piece of a snapshot has been read and verified.</summary>
+    public Action? OnVerified { get; set; }
+
     /// <summary>Replies to the state machine with the requested piece, or with the reason why it cannot be read.</summary>
     public void Load(ReadSnapshot read, IActorRef machine)
     {
@@ -67,8 +70,10 @@ internal sealed class SnapshotLoader(SnapshotStoreClient store, SnapshotIds ids,
     private void SendPiece(ReadSnapshot read, IActorRef machine, ReadOnlyMemory<byte> bytes, bool isLast)
     {
         machine.Tell(new SnapshotRead(read.Snapshot.Id, read.Piece, bytes, isLast));
-        if (isLast)
-            End(read);
+        if (!isLast)
+            return;
+        OnVerified?.Invoke();
+        End(read);
     }
 
     private void SendFailure(ReadSnapshot read, IActorRef machine, SnapshotReadFailure failure)

@@ -123,3 +123,9 @@ internal sealed record RewriteSnapshotList : ILocalMessage;
 
 /// <summary>From <see cref="SnapshotsActor"/> to the replica: the list of snapshots was corrupt when it was first read.</summary>
 internal sealed record SnapshotListRebuilt(string Cause) : ILocalMessage;
+
+/// <summary>Asks for a <see cref="SnapshotVerified"/> after each later read of a whole snapshot.</summary>
+internal sealed record ReportVerification : ILocalMessage;
+
+/// <summary>To the replica: the state machine has been sent a whole snapshot, and no piece of it was corrupt.</summary>
+internal sealed record SnapshotVerified : ILocalMessage;

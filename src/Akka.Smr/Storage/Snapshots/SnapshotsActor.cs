@@ -117,6 +117,9 @@ internal sealed class SnapshotsActor : TimerActor
             case RewriteSnapshotList:
                 _catalog.Rewrite();
                 break;
+            case ReportVerification:
+                _loader.OnVerified = () => _replica.Tell(new SnapshotVerified());
+                break;
             case PurgeFiles purge:
                 _deleter.Purge(purge.Index, purge.Continue);
                 break;

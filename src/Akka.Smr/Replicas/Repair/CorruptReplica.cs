@@ -1,0 +1,142 @@
+using Akka.Actor;
+using Akka.Event;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Raft;
+using Akka.Smr.Raft.Membership;
+using Akka.Smr.Runtime;
+using Akka.Smr.Storage.Repair;
+
+namespace Akka.Smr.Replicas.Repair;
+
+/// <summary>
+/// A replica that has stopped for corrupt storage. It reads what is left, and asks the other members until <see cref="RepairRules"/> allow
+/// a repair. Then it writes one event, and starts again with an empty log.
+/// </summary>
+internal sealed class CorruptReplica
+{
+    private readonly ReplicaContext _host;
+    private readonly PeerSurvey _survey;
+    private readonly string _cause;
+    private readonly bool _hasLostEntries;
+    private readonly Action _restart;
+    private IActorRef? _worker;
+    private Salvage? _found;
+
+    // Until this time, a member that has not answered may still object.
+    private TimeSpan _patientUntil;
+
+    // The report of the latest recovery. It is kept, or this replica could revive the earlier group while the successor is unreachable.
+    private SurvivorReport? _latestEpoch;
+
+    /// <param name="host">The replica.</param>
+    /// <param name="cause">The description of the corruption.</param>
+    /// <param name="core">The core that has run on the storage, or null.</param>
+    /// <param name="restart">Starts the next incarnation.</param>
+    public CorruptReplica(ReplicaContext host, string cause, RaftReplica? core, Action restart)
+    {
+        (_host, _survey, _cause, _restart) = (host, new PeerSurvey(host), cause, restart);
+        _hasLostEntries = core is { HasLostEntries: true };
+        host.Health.Storage.BeginRepair("It looks for a member with intact data.");
+
+        // The delay lets a write that the core has started reach the journal.
+        host.Timers.StartSingleTimer(Signal.Tick, core is null ? TimeSpan.Zero : host.Settings.JournalRestartInterval);
+    }
+
+    /// <summary>Returns the fault's description for as long as no obstacle is known.</summary>
+    public static string Describe(string cause) => $"An automatic repair has started, so act only if this fault lasts. {cause}";
+
+    /// <summary>Records a node that has sent a Raft message, which the member list may lack.</summary>
+    public void OnContact(Address address) => _survey.AddContact(address.ToString());
+
+    /// <summary>Handles a message of the repair. Returns false for any other message.</summary>
+    public bool Receive(object message)
+    {
+        switch (message)
+        {
+            case Signal.Tick when _found is null:
+                _worker = _host.Context.ActorOnSameDispatcher(SalvageReader.Props(_host.Settings));
+                return true;
+            case Signal.Tick:
+                Ask();
+                Decide();
+                return true;
+            case Salvage found when _host.Sender.Equals(_worker):
+                (_worker, _found) = (null, found with { IsEndIntact = found.IsEndIntact && !_hasLostEntries });
+                _patientUntil = _host.Clock + _host.Settings.Raft.ElectionTimeoutMax;
+                Ask();
+                return true;
+            case SurvivorReport report:
+                OnReport(report);
+                return true;
+            case RepairStepFailed failed when _host.Sender.Equals(_worker):
+                (_worker, _found) = (null, null);
+                Report($"The storage has failed: {failed.Reason.TrimEnd('.')}.");
+                _host.Timers.StartSingleTimer(Signal.Tick, _host.Settings.JournalRestartInterval);
+                return true;
+            case RepairWriter.Written when _host.Sender.Equals(_worker):
+                _restart();
+                return true;
+            default:
+                return false;
+        }
+    }
+
+    private static long EpochOf(SurvivorReport? report) => report is null ? 0 : Math.Max(report.Group.Epoch, report.Fence.Epoch);
+
+    private void Ask()
+    {
+        _survey.Ask(new RecoveryRequest(_host.Settings.Name, RecoveryStep.Inspect));
+        _host.Timers.StartSingleTimer(Signal.Tick, _survey.Interval);
+    }
+
+    private void OnReport(SurvivorReport report)
+    {
+        _survey.OnReport(report);
+        if (report.Group.Id == _found?.Group?.Id && EpochOf(report) > EpochOf(_latestEpoch))
+            _latestEpoch = report with { CanRepair = false, ReadsForks = true, HasOlderMember = false };
+        Decide();
+    }
+
+    private void Decide()
+    {
+        var isPatient = _host.Clock < _patientUntil;
+        if (_found is null || _worker is not null || (isPatient && _survey.Silent.Any()))
+            return;
+        var rules = new RepairRules(_found, _host.MemberEntryOf(new Identity(_host.Member, default)), _host.Site.Role == SiteRole.Standby)
+        {
+            DiscardEpoch = _host.Site.Role == SiteRole.Standby ? _host.Site.Record.DiscardEpochOf(_host.SiteSettings.Name) : 0,
+        };
+        var decision = _host.Site.Role is SiteRole.Halted or SiteRole.Promoting
+            ? new RepairDecision.Refuse("Its site has halted, or is being promoted.")
+            : rules.Decide(_latestEpoch is null ? _survey.Reports : [.. _survey.Reports, _latestEpoch]);
+        switch (decision)
+        {
+            case RepairDecision.Refuse refusal:
+                Report(refusal.Reason);
+                break;
+            case RepairDecision.Wait wait when !isPatient:
+                Report($"{wait.Reason} {_survey.Remedy}");
+                break;
+            case RepairDecision.Discard or RepairDecision.Replace:
+                var replacement = (decision as RepairDecision.Replace)?.Replacement;
+                var how = replacement is null ? "keeps its vote" : "takes a new storage id";
+                _host.Announce(LogLevel.WarningLevel, $"member {_host.Settings.NodeName} {how}, and copies the data of another member.");
+                _host.Timers.Cancel(Signal.Tick);
+                _worker = _host.Context.ActorOnSameDispatcher(RepairWriter.Props(_host.Settings, _found, replacement));
+                break;
+            default:
+                break;
+        }
+    }
+
+    private void Report(string obstacle)
+    {
+        _host.Health.Storage.BeginRepair(obstacle);
+        _host.Health.Report(ReplicaFault.StorageDamaged, $"The automatic repair waits, and keeps all data. {obstacle} Its cause: {_cause}");
+    }
+
+    private enum Signal
+    {
+        Tick,
+    }
+}
