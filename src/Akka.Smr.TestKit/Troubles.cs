@@ -39,6 +39,12 @@ public enum Troubles
     /// </summary>
     Deployments = 1 << 9,
 
-    /// <summary>All kinds of fault.</summary>
+    /// <summary>All kinds of fault except <see cref="Corruption"/>.</summary>
     All = (1 << 10) - 1,
+
+    /// <summary>
+    /// Stored records and snapshots are corrupted while their node is down, one node of at least three at a time. No operator acts. Name it
+    /// explicitly: neither <see cref="All"/> nor a complement such as <c>~Kills</c> includes it.
+    /// </summary>
+    Corruption = 1 << 10,
 }

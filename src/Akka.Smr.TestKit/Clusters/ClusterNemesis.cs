@@ -1,4 +1,5 @@
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.TestKit.Storage;
 
 namespace Akka.Smr.TestKit.Clusters;
 
@@ -25,7 +26,9 @@ internal sealed class ClusterNemesis(SimulatedWorld world, ClusterOperator @oper
             throw new InvalidOperationException("The nemesis has nothing to deploy. Add releases to SimulatedClusterSettings.Releases.");
         Stop();
         _deck.Clear();
-        _troubles = troubles;
+
+        // A complement has all higher bits set, and must not gain the faults of later versions.
+        _troubles = troubles < 0 ? troubles & Troubles.All : troubles;
         if ((troubles & ~Troubles.Deployments) != Troubles.None)
             Repeat(MaxInterval, InjectFault);
         if (troubles.HasFlag(Troubles.Deployments) && deployer is not null)
@@ -90,6 +93,7 @@ internal sealed class ClusterNemesis(SimulatedWorld world, ClusterOperator @oper
         (Troubles.Clocks, (node, _) => node.Clock.Drift(_random.Next(4000) - 2000)),
         (Troubles.Operators, (node, other) => @operator.Tell(node, new TransferLeadership(other.Name))),
         (Troubles.Operators, (node, _) => @operator.Tell(node, DemandSnapshot.Instance)),
+        (Troubles.Corruption, (node, _) => Corrupt(node)),
     ];
 
     private void InjectTemporarily(Action begin, Action end)
@@ -110,6 +114,15 @@ internal sealed class ClusterNemesis(SimulatedWorld world, ClusterOperator @oper
     {
         if (@operator.MayLoseDisk)
             @operator.LoseDisk(node);
+    }
+
+    private void Corrupt(SimulatedNode node)
+    {
+        if (!@operator.MayLoseDisk || @operator.Leader is null)
+            return;
+        Down(node, node.Crash);
+        DiskCorruption.Inject(node.Disk, _random);
+        @operator.AwaitRepair(node);
     }
 
     private void Links(Links links, Action<Links> begin, Action<Links> end) => InjectTemporarily(() => begin(links), () => end(links));

@@ -19,6 +19,7 @@ internal sealed class ClusterOperator(SimulatedWorld world, SimulatedGroup group
 
     private readonly Dictionary<string, SmrRoleChanged> _roles = new(StringComparer.Ordinal);
     private readonly HashSet<ActorSystem> _leaving = [];
+    private readonly Dictionary<string, IActorRef> _listeners = new(StringComparer.Ordinal);
     private string? _lost;
     private bool _isUnknownMember;
     private TimeSpan _nextLoss;
@@ -31,7 +32,10 @@ internal sealed class ClusterOperator(SimulatedWorld world, SimulatedGroup group
         .FirstOrDefault();
 
     /// <summary>True if the group can tolerate the loss of a disk now.</summary>
-    public bool MayLoseDisk => group.Members.Count > 2 && _lost is null && world.Now >= _nextLoss;
+    public bool MayLoseDisk => group.Members.Count > 2 && _lost is null && Corrupted is null && world.Now >= _nextLoss;
+
+    /// <summary>The node whose corrupted storage is not known to be repaired, or null.</summary>
+    public string? Corrupted { get; private set; }
 
     /// <summary>The first report of a replica that has diverged, or null if there was none.</summary>
     public string? Divergence { get; set; }
@@ -46,7 +50,7 @@ internal sealed class ClusterOperator(SimulatedWorld world, SimulatedGroup group
             node.Kill();
         _roles.Remove(node.Name);
         releases.Start(node, group);
-        var listener = node.System.ActorOf(Props.Create(() => new Listener(node, OnEvent)));
+        var listener = _listeners[node.Name] = node.System.ActorOf(Props.Create(() => new Listener(node, OnEvent)));
         node.System.EventStream.Subscribe(listener, typeof(SmrEvent));
         node.System.EventStream.Subscribe(listener, typeof(ThisActorSystemQuarantinedEvent));
     }
@@ -67,6 +71,19 @@ internal sealed class ClusterOperator(SimulatedWorld world, SimulatedGroup group
         node.Disk.Wipe();
         Start(node);
         AddLost();
+    }
+
+    /// <summary>Watches a node until it is a voter with intact data again, and does nothing to help it.</summary>
+    public void AwaitRepair(SimulatedNode node)
+    {
+        Corrupted = node.Name;
+        if (node.State == NodeState.Running)
+            group.Replica(node.Name).Tell(new RecoveryRequest(group.Name, RecoveryStep.Inspect), _listeners[node.Name]);
+        world.After(RetryInterval, "operator", () =>
+        {
+            if (Corrupted == node.Name)
+                AwaitRepair(node);
+        });
     }
 
     /// <summary>Ends all faults that can be ended and starts every node.</summary>
@@ -111,6 +128,10 @@ internal sealed class ClusterOperator(SimulatedWorld world, SimulatedGroup group
             case SmrMembershipChanged changed when node.Name == _lost && !_isUnknownMember:
                 if (changed.Members.Count == group.Members.Count && changed.Members.All(member => member.Kind == MemberKinds.Voter))
                     (_lost, _nextLoss) = (null, world.Now + DelayAfterLoss);
+                break;
+            case SurvivorReport { Stage: SurvivorStage.Running, CanRepair: true, Configuration: { Intent: null } members } report
+                when node.Name == Corrupted && members.Find(report.Self.Identity) is not null:
+                (Corrupted, _nextLoss) = (null, world.Now + DelayAfterLoss);
                 break;
             case SmrReplicaRecovered when node.Name == _lost:
                 _isUnknownMember = false;

@@ -27,6 +27,7 @@ internal sealed class FinalVerification(ClusterParts parts)
         if (parts.Deployer is { IsFaultExpected: true, Fault: { } fault })
             throw new SimulationException($"the script has ended without calling RollBack after a failed deployment: {fault}");
         Await(() => parts.Clients.Calls.All(static call => !call.IsOpen), "the group does not answer after all faults have ended");
+        Await(() => parts.Operator.Corrupted is null, "corrupt storage is not repaired after all faults have ended");
         List<GroupStatus> statuses = [];
         Await(() => Agree(statuses = Statuses()), "the replicas do not converge after all faults have ended");
         parts.ThrowIfFailed();

@@ -160,6 +160,7 @@ internal sealed class Fleet(ProductRun run)
             ReplicaFault.NotAMember or ReplicaFault.DiskFault or ReplicaFault.Quarantined => true,
             ReplicaFault.Fenced or ReplicaFault.Superseded => run.Forks.Count > 0,
             ReplicaFault.RestoreFailed when this[host].RestoreFrom.Length > 0 && host.Smr.Site.Role == SiteRole.Standby => true,
+            ReplicaFault.StorageDamaged when host.Node.Disk.IsDamaged => true,
             ReplicaFault.InvariantBroken => false,
             ReplicaFault.MachineFailed when fault.Detail.Contains(Faults.DiskFaults.ReadError, StringComparison.Ordinal) => true,
             _ => this[host].IsSuspect,

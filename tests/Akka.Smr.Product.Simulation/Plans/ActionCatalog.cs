@@ -68,6 +68,7 @@ internal static class ActionCatalog
         new("recover", ActionClass.Runbook, LostMajority.Recover, 3) { MinServers = 3 },
         new("wipe-disk", ActionClass.Runbook, LostDisk.Wipe) { MinServers = 3 },
         new("corrupt-disk", ActionClass.Runbook, LostDisk.Corrupt) { MinServers = 3 },
+        new("corrupt-minority", ActionClass.Runbook, CorruptMinority.Perform, 3) { MinServers = 3 },
         new("torn-write", ActionClass.Runbook, LostDisk.TearWrite) { MinServers = 3 },
         new("old-disk", ActionClass.Runbook, LostDisk.StartFromOldCopy) { MinServers = 3 },
         new("wipe-shard", ActionClass.Runbook, WipedShard.Perform, 2) { Fits = OneSite, NeedsRegion = true },

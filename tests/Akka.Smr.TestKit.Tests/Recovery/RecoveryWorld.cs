@@ -38,6 +38,8 @@ internal sealed class RecoveryWorld
     public static void Run(ulong seed, int nodes, Action<RecoveryWorld> script, string config = "") =>
         SimulatedWorld.Run(seed, world => script(new RecoveryWorld(world, nodes, config)));
 
+    public IActorRef Replica(string node) => _group.Replica(node);
+
     public T Await<T>(Task<T> task) => World.RunUntil(task, Long);
 
     public void Start(params string[] nodes) => Array.ForEach(nodes, node => _group.Start(node));
