@@ -3,7 +3,6 @@ using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Roles;
 using Akka.Smr.Raft.Snapshots;
-using Akka.Smr.Raft.Storage;
 
 namespace Akka.Smr.Raft;
 

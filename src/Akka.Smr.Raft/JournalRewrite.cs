@@ -1,4 +1,4 @@
-namespace Akka.Smr.Raft.Storage;
+namespace Akka.Smr.Raft;
 
 /// <summary>Makes the stored records unnecessary, because the host has found one of them corrupt.</summary>
 internal static class JournalRewrite
