@@ -1,4 +1,3 @@
-using Akka.Smr.Product.Simulation.Machines;
 using Akka.Smr.Product.Simulation.Runner;
 using Akka.Smr.TestKit.Storage;
 

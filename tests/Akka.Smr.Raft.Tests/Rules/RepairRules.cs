@@ -91,8 +91,13 @@ public class RepairRules
         var term = group[1].Replica.Term;
         group[2].DiscardLog();
 
-        group.RunUntil(() => group[2].Commands.Any());
+        group.Advance(group.Options.HeartbeatInterval);
+        group[1].FireTimer();
+        group.Deliver(envelope => envelope.Body is Heartbeat);
+        group.Deliver(envelope => envelope.Body is HeartbeatResponse);
 
+        Assert.Equal(LogIndex.Zero, group[1].Replica.MatchOf(group[2].Identity));
+        group.RunUntil(() => group[2].Commands.Any());
         Assert.Equal(term, group[2].Replica.Term);
     }
 
