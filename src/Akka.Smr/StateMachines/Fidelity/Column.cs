@@ -74,6 +74,7 @@ internal sealed class Column
         IsConverted = isConverted || parent is { IsConverted: true };
         (Kind, Tree) = (kind ?? KindOf(declared), parent?.Tree ?? new ColumnTree(declared.Type));
         Path = parent is null ? 0 : Fingerprint.Append(parent.Path, name);
+        HasUnkeyedHash = parent is not null && (parent.HasUnkeyedHash || StateOutline.IsCompoundValue(parent.Kind, name, Kind));
         if (Tree.Add(this) is ({ } outer, var levels))
             (Kind, Outer, LevelsToOuter) = (ColumnKind.Recursion, outer, levels);
 
@@ -115,6 +116,12 @@ internal sealed class Column
     public bool IsConverted { get; }
 
     public bool KeepsNull { get; }
+
+    /// <summary>True if the outline also has the <see cref="ColumnCells.Cell.Unkeyed"/> hash.</summary>
+    public bool HasUnkeyedHash { get; }
+
+    /// <summary>The number of recursive links on the path that the <see cref="ColumnTree"/> has expanded, and the last of them.</summary>
+    public (int Count, ulong Last) Links { get; set; }
 
     /// <summary>The hash of the declared type's name.</summary>
     public ulong TypeName => field != 0 ? field : field = Fingerprint.OfText(Declared.Type.Name);

@@ -57,8 +57,15 @@ internal sealed class ColumnCells
 
     public void MarkLast(ColumnMarks marks) => _cells[Count - 1].Marks |= marks;
 
-    /// <summary>Makes the cells from an index onwards depend on their position or key.</summary>
+    /// <summary>Makes the cells from an index onwards depend on their position.</summary>
     public void Multiply(int start, ulong factor)
+    {
+        foreach (ref var cell in _cells.AsSpan(start..Count))
+            (cell.Hash, cell.Unkeyed) = (cell.Hash * (factor | 1), cell.Unkeyed * (uint)(factor | 1));
+    }
+
+    /// <summary>Makes the cells from an index onwards depend on their key.</summary>
+    public void MultiplyByKey(int start, ulong factor)
     {
         foreach (ref var cell in _cells.AsSpan(start..Count))
             cell.Hash *= factor | 1;
@@ -68,7 +75,7 @@ internal sealed class ColumnCells
     public void Seal(int start)
     {
         foreach (ref var cell in Merge(start))
-            cell.Hash = Fingerprint.Mix(cell.Hash);
+            (cell.Hash, cell.Unkeyed) = (Fingerprint.Mix(cell.Hash), Fingerprint.Fold(cell.Unkeyed));
     }
 
     /// <summary>Bounds the memory that a large collection takes.</summary>
@@ -88,6 +95,7 @@ internal sealed class ColumnCells
             if (column.Slot >= start && column.Slot < end && _cells[column.Slot].Column == column)
             {
                 _cells[column.Slot].Hash += hash;
+                _cells[column.Slot].Unkeyed += _cells[i].Unkeyed;
                 _cells[column.Slot].Marks |= marks;
             }
             else if ((column.Slot = end++) != i)
@@ -100,5 +108,9 @@ internal sealed class ColumnCells
     }
 
     /// <summary>The contribution of some values to their column.</summary>
-    internal record struct Cell(Column Column, ulong Hash, ColumnMarks Marks);
+    internal record struct Cell(Column Column, ulong Hash, ColumnMarks Marks)
+    {
+        /// <summary>A hash that does not depend on the keys of the enclosing dictionaries.</summary>
+        public uint Unkeyed { get; set; } = (uint)Hash;
+    }
 }

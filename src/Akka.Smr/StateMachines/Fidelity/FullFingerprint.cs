@@ -335,7 +335,7 @@ internal sealed class FullFingerprint
                 _cells.MarkLast(ColumnMarks.Filled);
             if (column.Kind == ColumnKind.Pair && i > 0)
             {
-                _cells.Multiply(firstCell, named);
+                _cells.MultiplyByKey(firstCell, named);
                 _cells.Add(column, hash.Named);
             }
 

@@ -72,6 +72,14 @@ internal sealed class OutlineComparison(Func<uint, bool> isDeclaredHere)
         !nullable.Nulls!.Marks.HasFlag(ColumnMarks.Renamable) && other.Children is [var values]
         && (nullable.Children is [var own] ? own.Name == values.Name && own.Hash != values.Hash : values.Hash != 0);
 
+    // Neither a null nor the default of a struct contributes to the columns of its numbers, texts and dates.
+    private static bool MembersDiffer(StateOutline logged, StateOutline own) =>
+        own.Kind == ColumnKind.Object && logged.DeclaredType == own.DeclaredType
+        && logged.Children.Concat(own.Children).All(static one => LevelsFedBy(one) == 0)
+        && logged.Children.GroupBy(static one => one.Name).Any(named =>
+            (named.ToList(), own.Children.FindAll(child => child.Name == named.Key)) is ([var theirs], [var ours])
+            && theirs.Kind == ours.Kind && (ours.Kind >= ColumnKind.Number ? theirs.Hash != ours.Hash : MembersDiffer(theirs, ours)));
+
     private Result Compare(StateOutline logged, StateOutline own)
     {
         if (IsNarrowed(logged, own) || IsNarrowed(own, logged))
@@ -88,7 +96,7 @@ internal sealed class OutlineComparison(Func<uint, bool> isDeclaredHere)
             return Partial;
         var (nullable, other) = own.Nulls is null ? (logged, own) : (own, logged);
         if (HasNullForDefault(nullable, other))
-            return Partial with { Differs = ScalarsDiffer(nullable, other) } | Skip(logged) | Skip(own);
+            return Partial with { Differs = ScalarsDiffer(nullable, other) || MembersDiffer(logged, own) } | Skip(logged) | Skip(own);
 
         var inner = own.Kind == ColumnKind.Pair ? CompareEntries(logged, own) : CompareChildren(logged, own);
         HasSkippedCommonMembers |= inner.SkippedLevels > 0 || (own.Kind is ColumnKind.Unordered or ColumnKind.Pair && inner.IsPartial);
@@ -108,10 +116,11 @@ internal sealed class OutlineComparison(Func<uint, bool> isDeclaredHere)
     {
         if (logged.Children is not [var loggedKey, var loggedValue] || own.Children is not [var ownKey, var ownValue])
             return CompareChildren(logged, own);
-        var (keys, values) = (Compare(loggedKey, ownKey), Compare(loggedValue, ownValue));
-        return keys.IsPartial
-            ? keys | Skip(loggedValue) | Skip(ownValue) | (!values.IsPartial && logged.Hash != own.Hash ? Different : Partial)
-            : keys | values;
+        var keys = Compare(loggedKey, ownKey);
+        if (!keys.IsPartial || own.IgnoresKeys)
+            return keys | Compare(loggedValue, ownValue);
+        var values = Compare(loggedValue.WithoutKeys(), ownValue.WithoutKeys());
+        return keys | values | Skip(loggedValue) | Skip(ownValue) | (!values.IsPartial && logged.Hash != own.Hash ? Different : Partial);
     }
 
     private Result CompareChildren(StateOutline logged, StateOutline own)

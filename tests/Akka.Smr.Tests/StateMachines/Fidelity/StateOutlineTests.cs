@@ -76,6 +76,66 @@ public sealed class StateOutlineTests : ChangedTypesTest
     }
 
     [Fact]
+    public void Common_members_of_values_are_compared_although_keys_and_values_have_other_types()
+    {
+        Check(static old => old, static own => own);
+        Check(static old => new SortedDictionary<int, Line>(old), static own => new SortedDictionary<string, Dropped>(own));
+        Check(static old => new[] { KeyValuePair.Create(1, old) }, static own => new[] { KeyValuePair.Create("1", own) });
+
+        void Check<TOld, TNew>(Func<Dictionary<int, Line>, TOld> before, Func<Dictionary<string, Dropped>, TNew> after)
+        {
+            var old = before(new() { [9] = new(1, 2, 9), [10] = new(3, 4, 9) });
+            Assert.False(Differ(old, after(new() { ["10"] = new(3, 4), ["9"] = new(1, 2) })));
+            Assert.True(Differ(old, after(new() { ["10"] = new(3, 5), ["9"] = new(1, 2) })));
+        }
+    }
+
+    [Fact]
+    public void Nodes_that_remain_reachable_are_compared_after_a_link_is_dropped_or_retyped()
+    {
+        Check<Chain>(static (x, y, z) => new(x, new(y, new(3, new(z)))));
+        Check<Relinked>(static (x, y, z) => new(x, new(y, new(3, new(z), "7"), "6"), "5"));
+
+        void Check<T>(Func<int, int, int, T> own)
+        {
+            var old = new Tree(1, new(2, new(3, new(4), new(7, new(8))), new(6)), new(5, new(9)));
+            Assert.False(Differ(old, own(1, 2, 4)));
+            Assert.All([own(0, 2, 4), own(1, 0, 4), own(1, 2, 0), own(1, 4, 2)], wrong => Assert.True(Differ(old, wrong)));
+        }
+    }
+
+    [Fact]
+    public void Tree_of_dictionaries_is_compared_although_its_keys_have_another_type()
+    {
+        Assert.False(Differ(Nest(1, leaf: 4), Nest("1", leaf: 4)));
+        Assert.True(Differ(Nest(1, leaf: 4), Nest("1", leaf: 5)));
+
+        static Folder<T> Nest<T>(T key, int leaf)
+            where T : notnull =>
+            Enumerable.Range(1, 4).Aggregate(new Folder<T>(leaf, []), (inner, size) => new(size, new() { [key] = inner }));
+    }
+
+    [Fact]
+    public void First_node_of_a_narrowed_recursive_type_is_compared()
+    {
+        var split = new Split(1, new Split(2, new Split(3, new Split(4, new Cash(5)))));
+
+        Assert.False(Differ<IPayment, Split>(split, split));
+        Assert.True(Differ<IPayment, Split>(split, split with { Cents = 2 }));
+    }
+
+    [Fact]
+    public void Members_of_a_newly_nullable_struct_are_compared_beside_nulls()
+    {
+        Tuple<(int, TimeSpan)>[] old = [new(default), new((1, TimeSpan.MaxValue))];
+
+        Assert.False(Differ(old, Own(1)));
+        Assert.True(Differ(old, Own(2)));
+
+        static Tuple<(int, TimeSpan)?>[] Own(int count) => [new(null), new((count, TimeSpan.MaxValue))];
+    }
+
+    [Fact]
     public void State_with_too_many_paths_has_a_bounded_outline_and_is_still_compared()
     {
         Check(static value => Four(Four(Four(Four(Four(Four(Four(value))))))));
@@ -229,7 +289,7 @@ public sealed class StateOutlineTests : ChangedTypesTest
 
     [Fact]
     public void Stored_outline_never_changes() => Assert.Equal(
-        "NfUHAIBJgmMAAMDJz0+/K+zKdMMBAIACAAB30kNJlEkAAMBIaI2kXBSbf7zffjGbAADeSQwAAAC3F2AC",
+        "NfUHAIBJgmMAAMDJz0+/K+zKdMMBAIACAAB30kNJAACUSQAAwEgpmmiNpFwUm3Wrf7zffjGbrMQAAN5JDAAAAAAAtxdgAg==",
         OutlineOf(new Dictionary<Rights, Dropped[]> { [Rights.Read] = [new(1, 2), new(3, 4)] }));
 
     [Fact]
@@ -317,6 +377,13 @@ public sealed class StateOutlineTests : ChangedTypesTest
     private sealed record Coins(int Cents) : IPayment;
 
     private sealed record Card(int Cents) : IPayment;
+
+    private sealed record Split(int Cents, IPayment Rest) : IPayment;
+
+    private sealed record Folder<T>(int Size, Dictionary<T, Folder<T>> Children)
+        where T : notnull;
+
+    private sealed record Relinked(int Value, Relinked? Left = null, string? Right = null);
 
     private sealed record Tree(int Value, Tree? Left = null, Tree? Right = null);
 
