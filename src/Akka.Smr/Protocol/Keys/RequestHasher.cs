@@ -82,7 +82,7 @@ internal sealed class RequestHasher(Akka.Serialization.Serialization serializati
         var sum = contract.ExtensionDataGetter?.Invoke(value) is { } extra ? Hash(extra.ToDictionary(), typeof(object)) : EmptyCollection;
         for (var i = 0; i < contract.Properties.Count; i++)
         {
-            if (contract.Properties[i] is not { Ignored: false, Readable: true } member)
+            if (contract.Properties[i] is not { Ignored: false, Readable: true, PropertyName: not ExceptionFields.StackTraceName } member)
                 continue;
             var name = RequestFingerprint.OfText(member.PropertyName);
             var content = HashMember(member, member.ValueProvider!.GetValue(value));

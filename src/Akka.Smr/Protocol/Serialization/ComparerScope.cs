@@ -25,6 +25,11 @@ internal readonly ref struct ComparerScope
     /// <summary>True if no setting tolerates an unknown comparer, because other replicas may have it.</summary>
     public static bool Requires => _current.Requires;
 
+    /// <summary>True if the stack traces of <see cref="Json.ExceptionFields"/> are not written.</summary>
+    public static bool OmitsStackTraces => _current.OmitsStackTraces;
+
+    public static ComparerScope OmitStackTraces() => new(_current with { OmitsStackTraces = true });
+
     public static ComparerScope IgnoreIf(bool condition) => new(_current with { Ignores = condition });
 
     public static ComparerScope OmitIf(bool condition) => new(_current with { Omits = condition });
@@ -35,5 +40,5 @@ internal readonly ref struct ComparerScope
 
     public void Dispose() => _current = _outer;
 
-    private readonly record struct Rules(bool Ignores, bool Omits, bool OmitsNamed, bool Requires);
+    private readonly record struct Rules(bool Ignores, bool Omits, bool OmitsNamed, bool Requires, bool OmitsStackTraces);
 }

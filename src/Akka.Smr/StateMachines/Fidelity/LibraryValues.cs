@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Globalization;
 using System.Numerics;
+using System.Reflection;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -84,6 +85,7 @@ internal static class LibraryValues
             var entries = new List<string>();
             foreach (DictionaryEntry entry in exception.Data)
                 entries.Add($"{entry.Key}={entry.Value}");
+            entries.AddRange(exception.GetType().GetProperties().Where(IsLibraryDetail).Select(one => $"{one}={one.GetValue(exception)}"));
             return string.Join('\n', entries.Order(StringComparer.Ordinal).Prepend(exception.Message));
         }
         catch (Exception thrown) when (thrown is not OutOfMemoryException)
@@ -92,6 +94,12 @@ internal static class LibraryValues
             return null;
         }
     }
+
+    // Even a [Serializable] exception may leave out a field, as a SocketException does with its SocketErrorCode.
+    private static bool IsLibraryDetail(PropertyInfo property) =>
+        property.GetMethod is { IsStatic: false } getter && getter.GetParameters() is []
+        && getter.GetBaseDefinition().DeclaringType != typeof(Exception) && KnownTypes.IsLibrary(property.DeclaringType!)
+        && TypeModel.Of(property.PropertyType).Kind == TypeKind.Scalar;
 
     // A number that is declared as object may be read back as another numeric type.
     private static string? NumberOf(object value) => value switch

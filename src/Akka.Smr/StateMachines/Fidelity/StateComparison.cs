@@ -198,7 +198,7 @@ internal static class StateComparison
             if (!LibraryValues.HaveSameDetails(original, readBack, model.Kind))
             {
                 Report(original is Exception
-                    ? inside.Loss("is read back with another class, message, Data or inner exception", ExceptionRemedy)
+                    ? inside.Loss("is read back with another class, message, property, Data or inner exception", ExceptionRemedy)
                     : inside.Loss("it is read back with another value") with { ChangesBehavior = IsMessage && !path.IsPrivate });
             }
             else if ((original, readBack) is (Exception before, Exception after))

@@ -30,7 +30,9 @@ internal sealed class ValueCodec(Akka.Serialization.Serialization serialization,
                 return number;
             default:
                 var format = EarlierFormatScope.AppliesToWriting ? PayloadFormatVersion.Second : PayloadFormatVersion.Fourth;
-                var bytes = _codec.Encode(value, format);
+                byte[] bytes;
+                using (ComparerScope.OmitStackTraces())
+                    bytes = _codec.Encode(value, format);
                 return _codec.FindLoss(value, bytes, ComparisonRule.Row) is { } loss
                     ? throw new InvalidOperationException($"The value cannot be stored in a table. {loss.Message}")
                     : bytes;

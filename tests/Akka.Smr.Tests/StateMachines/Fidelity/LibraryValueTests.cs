@@ -1,10 +1,13 @@
 using System.Globalization;
+using System.Net.Sockets;
 using System.Text;
 using System.Text.RegularExpressions;
 using Akka.Actor;
+using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.StateMachines.Fidelity;
+using Akka.Smr.StateMachines.Tables;
 using Akka.Smr.Tests.Serialization;
 using Newtonsoft.Json.Linq;
 using Xunit;
@@ -30,6 +33,61 @@ public sealed class LibraryValueTests : ChangedTypesTest
             Assert.Equal(exception.Message, Sent(exception).Message);
             Assert.Null(LossOf(exception));
         });
+
+    [Fact]
+    public void Exception_keeps_its_stack_trace() => Assert.All<Exception>(
+        [new DeclinedException(5), new TimeoutException()],
+        exception =>
+        {
+            var trace = Thrown(exception).StackTrace;
+
+            Assert.Equal(trace, Sent(exception).StackTrace);
+            Assert.Equal(trace, Load<Holder<Exception>>(Save(new Holder<Exception>(Sent(exception)), 4)).Value.StackTrace);
+        });
+
+    [Fact]
+    public void Stack_trace_changes_no_row_replicated_reply_or_request_fingerprint()
+    {
+        var (thrown, rows) = (Thrown(new DeclinedException(5)), new ValueCodec(Sys.Serialization, typeof(Exception)));
+        var created = new DeclinedException(5) { Source = thrown.Source };
+
+        Assert.Single(WarningsOf(() => Assert.Equal(rows.Encode(created), rows.Encode(thrown))));
+        Assert.True(RequestFingerprint.Of(Sys.Serialization, created).Matches(RequestFingerprint.Of(Sys.Serialization, thrown)));
+        CanonicalOrder.IsEnabled = true;
+        var (one, other) = (Write(created, 4), Write(thrown, 4));
+        CanonicalOrder.IsEnabled = false;
+        Assert.Equal(one, other);
+    }
+
+    [Fact]
+    public void Exception_keeps_the_private_fields_of_its_library_base_class()
+    {
+        Assert.Equal("amount", Sent(new InvalidFieldException("amount")).ParamName);
+        Assert.Null(LossOf(new InvalidFieldException("amount")));
+    }
+
+    [Fact]
+    public void Property_that_a_library_exception_does_not_store_is_reported() =>
+        Assert.NotNull(LossOf(new SocketException((int)SocketError.TimedOut)));
+
+    [Fact]
+    public void Regex_keeps_its_timeout_unless_an_earlier_version_may_read_it()
+    {
+        var regex = new Regex("a", RegexOptions.IgnoreCase, TimeSpan.FromSeconds(2));
+        var (sent, earlier) = (Sent(regex), Load<Holder<Regex>>(Replace(Save(new Holder<Regex>(regex), 4), " {", "{")).Value);
+
+        Assert.Equal(("a", regex.Options, regex.MatchTimeout), (sent.ToString(), sent.Options, sent.MatchTimeout));
+        Assert.Equal(("a", regex.Options, Regex.InfiniteMatchTimeout), (earlier.ToString(), earlier.Options, earlier.MatchTimeout));
+        Assert.Null(Sent<Regex?>(null));
+        using var mixedGroup = ComparerScope.IgnoreIf(true);
+        Assert.Equal(Regex.InfiniteMatchTimeout, Sent(regex).MatchTimeout);
+    }
+
+    [Theory]
+    [MemberData(nameof(Formats))]
+    public void Delegate_cannot_be_stored(int format) => Assert.All<Func<int, int>>(
+        [Math.Abs, number => number + format],
+        function => Assert.ThrowsAny<Exception>(() => Read(Write(new Holder<Func<int, int>>(function), format))));
 
     [Fact]
     public void Message_is_neither_compared_by_replicas_nor_read_by_earlier_versions()
@@ -89,6 +147,8 @@ public sealed class LibraryValueTests : ChangedTypesTest
         ],
         static pair => Assert.NotNull(StateComparison.FirstLoss(pair.One, pair.Other)));
 
+    private static Exception Thrown(Exception exception) => Record.Exception(new Action(() => throw exception))!;
+
     private T Sent<T>(T value) => ((Holder<T>)Read(Write(new Holder<T>(value), 4, PayloadUse.Request))!).Value;
 
     private string? LossOf<T>(T value) => StateComparison.FirstLoss(value, Load<Holder<T>>(Save(new Holder<T>(value), 4)).Value);
@@ -96,6 +156,8 @@ public sealed class LibraryValueTests : ChangedTypesTest
     private sealed record Holder<T>(T Value);
 
     private sealed class DeclinedException(int code, Exception? cause = null) : Exception($"Code {code}", cause);
+
+    private sealed class InvalidFieldException(string name) : ArgumentException("Invalid", name);
 
     private sealed class PrefixedException(string message) : Exception($"Declined: {message}");
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Reflection;
+using System.Text.RegularExpressions;
 using Akka.Actor;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Serialization;
@@ -39,7 +40,7 @@ internal sealed class CompleteContracts(
     protected override JsonObjectContract CreateObjectContract(Type objectType)
     {
         var contract = base.CreateObjectContract(objectType);
-        ExceptionMessage.Apply(contract, _isCompared);
+        ExceptionFields.Apply(contract, _isCompared, _system);
         return contract;
     }
 
@@ -47,7 +48,8 @@ internal sealed class CompleteContracts(
         JsonDomConverter.Instance.CanConvert(objectType) ? CreateStringContract(objectType) : base.CreateContract(objectType);
 
     protected override JsonConverter? ResolveContractConverter(Type objectType) =>
-        base.ResolveContractConverter(objectType) ?? (JsonDomConverter.Instance.CanConvert(objectType) ? JsonDomConverter.Instance : null);
+        base.ResolveContractConverter(objectType) ?? (JsonDomConverter.Instance.CanConvert(objectType) ? JsonDomConverter.Instance : null)
+        ?? (objectType == typeof(Regex) ? (JsonConverter)new RegexTimeoutConverter(_isCompared) : null);
 
     protected override List<MemberInfo> GetSerializableMembers(Type objectType)
     {
