@@ -4,7 +4,7 @@ namespace Akka.Smr.Benchmarks.Reports;
 internal sealed class LatencyChart
 {
     private const int Height = 420;
-    private const int Left = 76;
+    private const int Left = 92;
     private const int Right = Svg.Width - 40;
     private const int Top = 92;
     private const int Bottom = Height - 76;
