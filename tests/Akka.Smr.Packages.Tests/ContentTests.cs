@@ -11,7 +11,7 @@ public sealed class ContentTests(Feed feed)
 {
     private static readonly string[] DependentPackageNames =
     [
-        "Akka.Smr.Aggregates.History",
+        "Akka.Smr.Aggregates.History", "Akka.Smr.Backups.Azure", "Akka.Smr.Backups.S3",
         "Akka.Smr.Aggregates", "Akka.Smr.Aggregates.Hosting", "Akka.Smr.Aggregates.Migration", "Akka.Smr.Coordination",
         "Akka.Smr.Coordination.Etcd",
         "Akka.Smr.Events", "Akka.Smr.Hosting", "Akka.Smr.Sqlite", "Akka.Smr.TestKit",

@@ -14,7 +14,8 @@ public sealed class SeamTests
     private const string Plugin = "Akka.Smr";
 
     // These are not built on the plugin: they read its files, implement its storage, or simulate it.
-    private static readonly string[] Exempt = ["Akka.Smr.Cli", "Akka.Smr.Sqlite", "Akka.Smr.TestKit"];
+    private static readonly string[] Exempt =
+        ["Akka.Smr.Backups.Azure", "Akka.Smr.Backups.S3", "Akka.Smr.Cli", "Akka.Smr.Sqlite", "Akka.Smr.TestKit"];
 
     [Fact]
     public void Packages_use_exactly_the_approved_internal_types()

@@ -2,6 +2,9 @@ using System.CommandLine;
 using Akka.Shared;
 using Akka.Smr.Cli.Http;
 using Akka.Smr.Cli.Storage;
+using Akka.Smr.Model.Settings;
+using Akka.Smr.Protocol.Backups.Stores;
+using Akka.Smr.Protocol.Records;
 
 namespace Akka.Smr.Cli.Commands;
 
@@ -13,7 +16,7 @@ internal static class BackupCommand
         var name = Parameters.Target();
         name.Arity = ArgumentArity.ZeroOrOne;
         var all = Parameters.Flag("--all", "Back up all groups and regions in one cut, in place of a name.");
-        var output = new Option<string>("--output", "-o") { Description = "The file on this machine.", HelpName = "file", Required = true };
+        var output = new Option<string>("--output", "-o") { Description = "A local file, or a URL.", HelpName = "file", Required = true };
         var except = new Option<string[]>("--except") { Description = "Leave out a group or region. May be repeated.", HelpName = "name" };
         var withoutEvents = Parameters.Flag("--without-events", "Leave the published events out.");
         var withoutLeader = Parameters.Flag("--without-leader", "If a group has no leader, back up whatever the node's replica holds.");
@@ -22,7 +25,7 @@ internal static class BackupCommand
         {
             if (call.Get(all) == (call.Get(name) is not null))
                 throw new CommandException(ExitCode.Usage, "Give either the name of a group or region, or --all.");
-            var path = CheckOutput(call.Get(output)!);
+            var (path, exists) = CheckOutput(call.Get(output)!);
             var (target, omitted) = (call.Get(all) ? null : await Target.Find(call.Api, call.Get(name)), call.Get(except) ?? []);
             if (target is not { IsRegion: false } && call.Get(withoutLeader))
                 throw new CommandException(ExitCode.Usage, "--without-leader applies only to groups: any other backup needs all leaders.");
@@ -33,9 +36,9 @@ internal static class BackupCommand
             var route = $"{target?.Route("backup") ?? "backup"}?without_events={call.Get(withoutEvents)}"
                 + $"&without_leader={call.Get(withoutLeader)}"
                 + string.Concat(omitted.Select(static each => $"&except={Uri.EscapeDataString(each)}"));
-            if (Paths.IsFile(path))
+            if (exists)
                 await ConfirmReplacement(call, target?.ToString() ?? BackupFiles.Cluster, path);
-            var backup = await Download(call, route, path);
+            var backup = await (BackupUrl.IsUrl(path) ? Upload(call, route, path, exists) : Download(call, route, path));
             call.Printer.Result(backup, () =>
             {
                 BackupFiles.Print(call.Printer, backup);
@@ -44,22 +47,53 @@ internal static class BackupCommand
         });
     }
 
-    private static string CheckOutput(string output)
+    private static (string Path, bool Exists) CheckOutput(string output)
     {
+        if (BackupUrl.IsUrl(output))
+        {
+            using var existing = BackupStores.TryOpenRead(output);
+            return existing is null || BackupHeader.IsEmptyOrBackup(existing) ? (output, existing is not null) : throw NotABackup(output);
+        }
+
         if (output is "" or "-" || Paths.IsFolder(output))
             throw new CommandException(ExitCode.Usage, $"--output must name a file, but was [{output}].");
         var path = Path.GetFullPath(output);
         if (!Paths.IsFolder(Path.GetDirectoryName(path)))
             throw new CommandException(ExitCode.Refused, $"The folder of {path} does not exist. Create it, or choose another path.");
         if (Paths.IsFile(path) && !BackupFiles.IsBackup(path))
-            throw new CommandException(ExitCode.Refused, $"{path} exists and is not a backup. Choose another path, or delete the file.");
-        return path;
+            throw NotABackup(path);
+        return (path, Paths.IsFile(path));
     }
+
+    private static CommandException NotABackup(string path) =>
+        new(ExitCode.Refused, $"{path} exists and is not a backup. Choose another path, or delete the file.");
 
     private static Task ConfirmReplacement(Invocation call, string subject, string path) =>
         BackupFiles.OriginOf(path) is { } origin && origin != subject
             ? throw new CommandException(ExitCode.Refused, $"{path} is a backup of the {origin}. Choose another path, or delete the file.")
             : call.Confirm($"This replaces the backup in {path}.");
+
+    /// <summary>Uploads from a temporary file, so that only a verified backup appears at the URL or replaces another.</summary>
+    private static async Task<BackupInfo> Upload(Invocation call, string route, string url, bool overwrite)
+    {
+        var (store, name) = BackupStores.OfFile(url);
+        var folder = Directory.CreateTempSubdirectory("smr-backup-");
+        try
+        {
+            var path = Path.Combine(folder.FullName, "download");
+            await Download(call, route, path);
+            await using var file = File.OpenRead(path);
+            var isCreated = await call.Printer.WithProgress(
+                "Uploading", _ => store.Create(name, overwrite, upload => file.CopyToAsync(upload, call.Cancellation), call.Cancellation));
+            return isCreated
+                ? await BackupFiles.Verify(call, url)
+                : throw new CommandException(ExitCode.Refused, $"{url} was created during the backup. Choose another path.");
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+    }
 
     /// <summary>Downloads into a temporary file, which gets its name only when it is durable and verified.</summary>
     private static async Task<BackupInfo> Download(Invocation call, string route, string path)

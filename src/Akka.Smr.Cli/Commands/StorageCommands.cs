@@ -3,6 +3,7 @@ using Akka.Persistence.Log.Folders;
 using Akka.Shared;
 using Akka.Smr.Cli.Output;
 using Akka.Smr.Cli.Storage;
+using Akka.Smr.Model.Settings;
 using Akka.Smr.Raft.Log;
 
 namespace Akka.Smr.Cli.Commands;
@@ -102,10 +103,13 @@ internal static class StorageCommands
         });
     }
 
-    private static Argument<string> PathArgument() => Parameters.Name("path", "The data folder of a stopped node, or a backup file.");
+    private static Argument<string> PathArgument() =>
+        Parameters.Name("path", "The data folder of a stopped node, or a backup's file or URL.");
 
     private static bool IsFile(string path)
     {
+        if (BackupUrl.Of(path) is not null)
+            return true;
         if (!Paths.Exists(path))
             throw new CommandException(ExitCode.Refused, $"{path} does not exist. Pass a node's data folder or a backup file.");
         if (Paths.IsFile(path) && Path.GetFileName(path) is "events.db" or "events.manifest")

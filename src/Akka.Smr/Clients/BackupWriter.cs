@@ -1,12 +1,12 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Shared;
-using Akka.Smr.Model.Settings;
+using Akka.Smr.Protocol.Backups.Stores;
 using Akka.Smr.Protocol.Records;
 
 namespace Akka.Smr.Clients;
 
-/// <summary>Writes a backup to a file, which appears only when it is complete and on the disk.</summary>
+/// <summary>Writes a backup to a file or URL, where it appears only when it is complete and durable.</summary>
 internal static class BackupWriter
 {
     // The replica that is being read may restart, which forces a new attempt.
@@ -15,8 +15,9 @@ internal static class BackupWriter
     private const string WalSuffix = "-wal";
 
     /// <summary>Writes the file and logs the result.</summary>
-    public static Task<BackupInfo> ToFile(ActorSystem system, string file, Func<Stream, Task<BackupInfo>> write) =>
-        Logged(system, $"\"{file}\"", Write(file, write));
+    public static Task<BackupInfo> ToFile(
+        ActorSystem system, string file, Func<Stream, Task<BackupInfo>> write, CancellationToken cancellationToken) =>
+        Logged(system, $"\"{file}\"", Write(file, write, cancellationToken));
 
     /// <summary>Logs one line when a backup has succeeded.</summary>
     public static async Task<BackupInfo> Logged(ActorSystem system, string destination, Task<BackupInfo> backup)
@@ -34,60 +35,59 @@ internal static class BackupWriter
     }
 
     /// <summary>Writes the file. If the backup is rejected after it has written data, it starts over.</summary>
-    public static async Task<BackupInfo> Write(string file, Func<Stream, Task<BackupInfo>> write)
+    public static async Task<BackupInfo> Write(
+        string file, Func<Stream, Task<BackupInfo>> write, CancellationToken cancellationToken = default)
     {
-        file = Path.GetFullPath(ValueText.ExpandHome(file));
-        ThrowIfOtherData(file);
-        var unfinished = $"{file}.part";
-
-        // This fails if another backup is writing the same file, which must then not be deleted.
-        var stream = File.Create(unfinished);
-        try
-        {
-            BackupInfo info;
-            using (stream)
-            {
-                info = await WriteWithRetries(stream, write).ConfigureAwait(false);
-                DurableFiles.Flush(stream);
-            }
-
-            DurableFiles.Replace(unfinished, file);
-            DurableFiles.FlushFolder(Path.GetDirectoryName(file)!);
-            return info;
-        }
-        finally
-        {
-            File.Delete(unfinished);
-        }
-    }
-
-    private static void ThrowIfOtherData(string file)
-    {
-        if (Paths.IsFile(file) && (IsOpenDatabase(file) || !BackupHeader.IsEmptyOrBackup(file)))
+        var (store, name) = BackupStores.OfFile(file);
+        file = store.LocationOf(name);
+        if (store is FolderStore && !Paths.IsFolder(Path.GetDirectoryName(file)))
+            throw new DirectoryNotFoundException($"Cannot write the backup to \"{file}\": its folder does not exist. Create it.");
+        if (store is FolderStore ? IsOtherFile(file) : await IsOtherObject(file).WaitAsync(cancellationToken).ConfigureAwait(false))
         {
             throw new IOException(
                 $"Cannot write the backup to \"{file}\": the file exists and is not a backup, so its data would be lost. "
                 + "Choose another path, or delete the file if it is no longer needed.");
         }
+
+        for (var attempt = 1; ; attempt++)
+        {
+            var (info, hasWritten) = (default(BackupInfo), false);
+            try
+            {
+                await store.Create(name, overwrite: true, Fill, cancellationToken).ConfigureAwait(false);
+                return info!;
+            }
+            catch (SmrRejectedException) when (attempt < Attempts && hasWritten)
+            {
+                // The store has discarded the data.
+            }
+
+            async Task Fill(Stream stream)
+            {
+                try
+                {
+                    info = await write(stream).ConfigureAwait(false);
+                }
+                catch (SmrRejectedException)
+                {
+                    hasWritten = stream.Position > 0;
+                    throw;
+                }
+            }
+        }
     }
+
+    private static bool IsOtherFile(string file) => Paths.IsFile(file) && (IsOpenDatabase(file) || !BackupHeader.IsEmptyOrBackup(file));
+
+    // The caller may be an actor, which must not wait for the network.
+    private static Task<bool> IsOtherObject(string url) => Task.Run(() =>
+    {
+        using var existing = BackupStores.TryOpenRead(url);
+        return existing is not null && !BackupHeader.IsEmptyOrBackup(existing);
+    });
 
     // The files of an open SQLite database are recognized by their names. The write-ahead log may be empty, and closing a handle of the
     // database would release all POSIX locks that this process holds on it.
     private static bool IsOpenDatabase(string file) =>
         Paths.IsFile(file + WalSuffix) || (file.EndsWith(WalSuffix, StringComparison.Ordinal) && Paths.IsFile(file[..^WalSuffix.Length]));
-
-    private static async Task<BackupInfo> WriteWithRetries(FileStream stream, Func<Stream, Task<BackupInfo>> write)
-    {
-        for (var attempt = 1; ; attempt++)
-        {
-            try
-            {
-                return await write(stream).ConfigureAwait(false);
-            }
-            catch (SmrRejectedException) when (attempt < Attempts && stream.Position > 0)
-            {
-                stream.SetLength(0);
-            }
-        }
-    }
 }

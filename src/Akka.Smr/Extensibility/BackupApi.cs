@@ -30,7 +30,7 @@ internal sealed class BackupApi(Smr smr, string region)
     }
 
     public Task<BackupInfo> ToFile(string file, BackupOptions options, CancellationToken cancellationToken) =>
-        BackupWriter.ToFile(smr.System, file, stream => Write(stream, options, cancellationToken));
+        BackupWriter.ToFile(smr.System, file, stream => Write(stream, options, cancellationToken), cancellationToken);
 
     public Task<BackupInfo> ToStream(Stream destination, BackupOptions options, CancellationToken cancellationToken) =>
         BackupWriter.Logged(smr.System, "a stream", Write(destination, options, cancellationToken));
@@ -48,7 +48,7 @@ internal sealed class BackupApi(Smr smr, string region)
     /// <summary>Returns the id of a backup and the region's plan. Throws <see cref="InvalidDataException"/> if it has none.</summary>
     public (string Id, byte[] Plan) OpenForRestore(string file)
     {
-        var archive = BackupArchive.Open(file);
+        var archive = BackupArchive.Peek(file);
         return (archive.Id, archive.Manifest.PlanOf(region) ?? throw new InvalidDataException(archive.Manifest.Region is not null
             ? $"It is a backup of {archive.Manifest.ListContents()}, and can be restored only under that name."
             : "It is the backup of a single group. Take a region's backup with RegionClient.Backup."));

@@ -3,7 +3,7 @@ namespace Akka.Smr;
 /// <summary>The schedule and the limits of the backups of a group or region: the <c>backup</c> section.</summary>
 public sealed record BackupSettings
 {
-    /// <summary>The directory to which this node writes scheduled backups; empty for no schedule. Several nodes may share it.</summary>
+    /// <summary>The directory or URL to which this node writes scheduled backups; empty for no schedule. Nodes may share it.</summary>
     public string Directory { get; init; } = "";
 
     /// <summary>A scheduled backup starts when the newest one in the directory is this old.</summary>

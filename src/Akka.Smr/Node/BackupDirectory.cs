@@ -1,7 +1,8 @@
 using System.Globalization;
-using Akka.Shared;
+using Akka.Actor;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Backups;
+using Akka.Smr.Protocol.Backups.Stores;
 using Akka.Smr.Protocol.Records;
 
 namespace Akka.Smr.Node;
@@ -14,12 +15,12 @@ namespace Akka.Smr.Node;
 /// A group and a region of one name share their file names and their lock. So do names that differ only by case, on some file systems. The
 /// manifest therefore decides to which schedule a file belongs.
 /// </remarks>
-internal sealed class BackupDirectory(string name, bool isRegion, BackupSettings settings)
+internal sealed class BackupDirectory(string name, bool isRegion, BackupSettings settings, IScheduler clock)
 {
     private const string TimeFormat = "yyyyMMdd'T'HHmmss'Z'";
     private const string Suffix = ".backup";
 
-    private readonly string _path = ValueText.ExpandHome(settings.Directory);
+    private readonly IBackupStore _store = BackupStores.OfFolder(settings.Directory);
 
     /// <summary>
     /// Takes a backup if one is due and no other node is taking it, verifies it, and deletes the oldest ones. Returns the number of files
@@ -27,33 +28,37 @@ internal sealed class BackupDirectory(string name, bool isRegion, BackupSettings
     /// </summary>
     public async Task<int?> BackUpIfDue(DateTimeOffset now, Func<string, Task> backUp)
     {
-        Directory.CreateDirectory(_path);
-        using var exclusive = TryLock();
-        if (exclusive is null || now - Newest(now) < settings.Interval)
+        var exclusive = _store is FolderStore ? TryLock() : await new ScheduleLease(_store, name, clock).TryAcquire().ConfigureAwait(false);
+        if (exclusive is null)
             return null;
-        foreach (var (unfinished, _) in List(Suffix + ".part"))
-            File.Delete(unfinished);
+        await using var held = exclusive.ConfigureAwait(false);
+        if (now - Newest(now) < settings.Interval)
+            return null;
+        _store.DeleteUnfinished($"{name}-", unfinished => TimeOf(unfinished) is not null);
 
-        var file = Path.Combine(_path, $"{name}-{now.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)}{Suffix}");
-        if (Paths.Exists(file) && IsOfOtherSchedule(file))
+        // Only these may be deleted, so two nodes that both hold the lease cannot delete each other's new backup.
+        var earlier = List().ConvertAll(static backup => backup.File);
+        var file = $"{name}-{now.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)}{Suffix}";
+        if (IsOfOtherSchedule(ManifestOf(file)))
             return null;
-        await backUp(file).ConfigureAwait(false);
+        await backUp(_store.LocationOf(file)).ConfigureAwait(false);
         try
         {
-            SmrBackups.Verify(file);
+            SmrBackups.Verify(_store.LocationOf(file));
         }
         catch
         {
-            File.Delete(file);
+            _store.Delete(file);
             throw;
         }
 
         // After a loss of all storage, a new and empty group of the same name must not displace the backups that could restore the old one.
-        var own = GroupIdsIn(file);
-        var others = List(Suffix).Where(other => other.File != file && !IsOfOtherSchedule(other.File))
-            .ToLookup(other => Continues(own, GroupIdsIn(other.File)));
-        foreach (var (old, _) in others[true].Skip(settings.Keep - 1))
-            File.Delete(old);
+        var own = GroupIdsIn(ManifestOf(file));
+        var others = earlier.Where(other => other != file).Select(other => (File: other, Manifest: ManifestOf(other)))
+            .Where(other => !IsOfOtherSchedule(other.Manifest))
+            .ToLookup(other => Continues(own, GroupIdsIn(other.Manifest)), static other => other.File);
+        foreach (var old in others[true].Skip(settings.Keep - 1))
+            _store.Delete(old);
         return others[false].Count();
     }
 
@@ -61,8 +66,9 @@ internal sealed class BackupDirectory(string name, bool isRegion, BackupSettings
     /// Returns the time of the newest readable backup; null if there is none. A time far in the future comes from a wrong clock, and must
     /// not suspend the schedule.
     /// </summary>
-    public DateTimeOffset? Newest(DateTimeOffset now) => List(Suffix)
-        .Where(backup => backup.Time - now <= settings.Interval && GroupIdsIn(backup.File).Count > 0 && !IsOfOtherSchedule(backup.File))
+    public DateTimeOffset? Newest(DateTimeOffset now) => List()
+        .Where(backup => backup.Time - now <= settings.Interval
+            && ManifestOf(backup.File) is var manifest && GroupIdsIn(manifest).Count > 0 && !IsOfOtherSchedule(manifest))
         .Select(static backup => (DateTimeOffset?)backup.Time)
         .FirstOrDefault();
 
@@ -73,57 +79,62 @@ internal sealed class BackupDirectory(string name, bool isRegion, BackupSettings
     /// <summary>
     /// Returns the ids of a backup's groups, by region or group; none if it is unreadable. A restore changes them; a recovery does not.
     /// </summary>
-    private static ILookup<string, Guid> GroupIdsIn(string file)
+    private static ILookup<string, Guid> GroupIdsIn(BackupManifest? manifest)
     {
         try
         {
-            var manifest = BackupArchive.Open(file).Manifest;
-            return manifest.Groups.ToLookup(
-                each => manifest.RegionOf(each.Name) is { } region ? $"region {region}" : each.Name,
+            return (manifest?.Groups ?? []).ToLookup(
+                each => manifest!.RegionOf(each.Name) is { } region ? $"region {region}" : each.Name,
                 static each => BackupHeader.Read(each.Header, out _).Snapshot.Group.Id);
         }
-        catch (Exception unreadable) when (unreadable is InvalidDataException or FileNotFoundException)
+        catch (InvalidDataException)
         {
-            return Array.Empty<Guid>().ToLookup(static _ => "");
+            return GroupIdsIn(null);
         }
     }
 
-    private bool IsOfOtherSchedule(string file)
+    /// <summary>Returns null if the file is corrupt or does not exist.</summary>
+    private BackupManifest? ManifestOf(string file)
     {
         try
         {
-            var manifest = BackupArchive.Open(file).Manifest;
-            var subject = manifest.Region ?? manifest.Groups[0].Name;
-            return subject.Equals(name, StringComparison.OrdinalIgnoreCase) && (subject, manifest.Region is not null) != (name, isRegion);
+            return BackupArchive.Open(_store.LocationOf(file)).Manifest;
         }
         catch (Exception unreadable) when (unreadable is InvalidDataException or FileNotFoundException)
         {
-            return false;
+            return null;
         }
     }
 
-    /// <summary>Lists the files with this schedule's name and a suffix, newest first.</summary>
-    private List<(string File, DateTimeOffset Time)> List(string suffix)
-    {
-        var found = new List<(string File, DateTimeOffset Time)>();
-        foreach (var file in Paths.Exists(_path) ? Directory.GetFiles(_path, $"{name}-*{suffix}") : [])
-        {
-            var time = Path.GetFileName(file)[(name.Length + 1)..^suffix.Length];
-            if (DateTimeOffset.TryParseExact(time, TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at))
-                found.Add((file, at));
-        }
+    private bool IsOfOtherSchedule(BackupManifest? manifest) =>
+        manifest is not null && (manifest.Region ?? manifest.Groups[0].Name) is var subject
+        && subject.Equals(name, StringComparison.OrdinalIgnoreCase) && (subject, manifest.Region is not null) != (name, isRegion);
 
-        return [.. found.OrderByDescending(static backup => backup.Time)];
-    }
+    /// <summary>Lists the backups with this schedule's name, newest first.</summary>
+    private List<(string File, DateTimeOffset Time)> List() =>
+    [
+        .. from file in _store.List($"{name}-")
+           let time = TimeOf(file)
+           where time is not null
+           orderby time descending
+           select (file, time.Value),
+    ];
+
+    private DateTimeOffset? TimeOf(string file) => DateTimeOffset.TryParseExact(
+        file[(name.Length + 1)..], $"{TimeFormat}'{Suffix}'", CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+        ? time
+        : null;
 
     /// <summary>Returns null if another node holds the lock. The operating system releases the lock of a process that dies.</summary>
     private FileStream? TryLock()
     {
+        Directory.CreateDirectory(ValueText.ExpandHome(settings.Directory));
+
         // EWOULDBLOCK on Linux, the same on macOS and FreeBSD, and ERROR_SHARING_VIOLATION.
         var isHeld = OperatingSystem.IsLinux() ? 11 : OperatingSystem.IsWindows() ? unchecked((int)0x80070020) : 35;
         try
         {
-            return new FileStream(Path.Combine(_path, $"{name}.lock"), FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
+            return new FileStream(_store.LocationOf($"{name}.lock"), FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
         }
         catch (IOException failure) when (failure.HResult == isHeld)
         {

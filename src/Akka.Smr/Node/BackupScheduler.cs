@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Akka.Smr.Model.Settings;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Runtime;
@@ -37,7 +38,7 @@ internal sealed class BackupScheduler : TimerActor, IDisposable
         (_settings, _backUp) = (settings, backUp);
         var isRegion = settings.Region.Length > 0;
         var kind = isRegion ? "region" : settings.Name == ClusterName ? "cluster" : "group";
-        _directory = new BackupDirectory(settings.Name, isRegion, settings.Backup);
+        _directory = new BackupDirectory(settings.Name, isRegion, settings.Backup, Context.System.Scheduler);
         _metrics = new BackupMetrics(settings.Name, kind, settings.NodeName, settings.Backup.Interval, Context.System.Scheduler);
     }
 
@@ -126,6 +127,9 @@ internal sealed class BackupScheduler : TimerActor, IDisposable
     // Runs outside the actor after its first await, so it uses only immutable fields.
     private async Task Check(IActorRef self, DateTimeOffset now, bool mayBackUp, CancellationToken stopped)
     {
+        // A store that does not answer must not keep the actor from stopping.
+        if (BackupUrl.IsUrl(_settings.Backup.Directory))
+            await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         var result = new Checked(null, null);
         try
         {

@@ -170,7 +170,7 @@ public sealed class Smr : IExtension
     {
         ArgumentException.ThrowIfNullOrEmpty(file);
         return BackupWriter.ToFile(
-            _system, file, stream => new CombinedBackup(this, options ?? new(), cancellationToken).OfCluster(stream));
+            _system, file, stream => new CombinedBackup(this, options ?? new(), cancellationToken).OfCluster(stream), cancellationToken);
     }
 
     /// <summary>

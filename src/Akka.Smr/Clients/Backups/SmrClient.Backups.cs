@@ -42,7 +42,8 @@ public sealed partial class SmrClient
     {
         ArgumentException.ThrowIfNullOrEmpty(file);
         ArgumentNullException.ThrowIfNull(options);
-        return BackupWriter.ToFile(System, file, stream => BackupAttempt.OfGroup(this, stream, options, cancellationToken));
+        return BackupWriter.ToFile(
+            System, file, stream => BackupAttempt.OfGroup(this, stream, options, cancellationToken), cancellationToken);
     }
 
     /// <summary>

@@ -52,6 +52,7 @@ internal static class GroupSettingsValidator
         CheckSessions(settings.Sessions, errors);
         CheckEffects(settings.Effects, errors);
         CheckFeed(settings.Feed, errors);
+        errors.BackupLocation("restore-from", settings.RestoreFrom);
         CheckBackup(settings.Backup, errors);
         errors.Between("tables.overlay-bytes", settings.Tables.OverlayBytes, 1 << 10, 4L << 30);
         errors.Between("tables.cache-bytes", settings.Tables.CacheBytes, 64 << 10, 64L << 30);
@@ -154,6 +155,7 @@ internal static class GroupSettingsValidator
 
     private static void CheckBackup(BackupSettings backup, ValidationErrors errors)
     {
+        errors.BackupLocation("backup.directory", backup.Directory);
         errors.Between("backup.interval", backup.Interval, Second, TimeSpan.FromDays(366));
         errors.Between("backup.keep", backup.Keep, 1, 100_000);
         errors.Between("backup.max-pause", backup.MaxPause, TimeSpan.FromMilliseconds(10), TimeSpan.FromMinutes(1));

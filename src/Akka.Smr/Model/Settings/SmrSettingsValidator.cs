@@ -20,6 +20,7 @@ internal static class SmrSettingsValidator
             + $"not count as a node failure, and at most 60 s");
         errors.Between("unreachable-log-interval", settings.UnreachableLogInterval, TimeSpan.Zero, TimeSpan.FromDays(1));
         errors.Require(settings.CompressionMinBytes >= 64, "compression-min-bytes", settings.CompressionMinBytes, "it must be at least 64");
+        errors.BackupLocation("backup.directory", settings.Backup.Directory);
         errors.Between("backup.interval", settings.Backup.Interval, TimeSpan.FromSeconds(1), TimeSpan.FromDays(366));
         errors.Between("backup.keep", settings.Backup.Keep, 1, 100_000);
         errors.Throw();

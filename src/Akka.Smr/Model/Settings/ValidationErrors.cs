@@ -22,6 +22,13 @@ internal sealed class ValidationErrors(string path)
     public void Between(string key, TimeSpan value, TimeSpan min, TimeSpan max) =>
         Require(value >= min && value <= max, key, value, $"it must be between {Show(min)} and {Show(max)}");
 
+    /// <summary>Checks the path or URL of a backup. The error omits the value, which may hold a secret.</summary>
+    public void BackupLocation(string key, string value)
+    {
+        if (BackupUrl.ProblemOf(value) is { } problem)
+            _errors.Add($"{path}.{key}: {problem}");
+    }
+
     /// <summary>All errors, one per line; null if there are none.</summary>
     public string? Text => _errors.Count > 0 ? string.Join(Environment.NewLine, _errors) : null;
 

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
+using Akka.Smr.Protocol.Backups.Stores;
 using Akka.Smr.Protocol.Records;
 
 namespace Akka.Smr.Protocol.Backups;
@@ -64,8 +65,11 @@ internal sealed class BackupArchive
 
     public BackupInfo Describe() => Manifest.Describe(Id, Format, _length);
 
-    public static BackupArchive Open(string path) =>
-        new(() => new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete));
+    /// <summary>Opens a path or URL. A URL makes this and all reads wait for the network.</summary>
+    public static BackupArchive Open(string location) => new(() => BackupStores.OpenRead(location));
+
+    /// <summary>Opens a backup for its id and manifest, without waiting for the network; see <see cref="BackgroundRead{T}"/>.</summary>
+    public static BackupArchive Peek(string location) => BackgroundRead<BackupArchive>.Latest(location, null, () => Open(location));
 
     /// <summary>Returns a group of the backup of a region or cluster, or the only group of any other backup, whatever its name.</summary>
     public BackupFile Group(string name) => new(

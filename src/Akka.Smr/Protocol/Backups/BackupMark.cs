@@ -41,7 +41,7 @@ internal static class BackupMark
     {
         try
         {
-            var archive = BackupArchive.Open(file);
+            var archive = BackupArchive.Peek(file);
             var epoch = GroupEpochs.AfterRestore(archive.Group(name).Header.Snapshot.Group.Epoch);
             return GroupEpochs.RestoreCount(group.Epoch) == epoch && archive.Id.StartsWith(Of(group) ?? "", StringComparison.Ordinal);
         }
@@ -56,7 +56,7 @@ internal static class BackupMark
     {
         try
         {
-            return BackupArchive.Open(file);
+            return BackupArchive.Peek(file);
         }
         catch (Exception unreadable) when (IsUnreadable(unreadable))
         {

@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Akka.Smr.Model.Settings;
+using Akka.Smr.Protocol.Backups.Stores;
 
 namespace Akka.Smr.Protocol.Backups;
 
@@ -37,6 +38,7 @@ internal sealed class RestoreAudit : IExtension
     private readonly ConcurrentDictionary<RestoreTarget, string> _started = new();
     private readonly ConcurrentDictionary<RestoreTarget, string?> _warnings = new();
     private readonly ConcurrentDictionary<RestoreTarget, bool> _emptyAtStart = new();
+    private readonly ConcurrentDictionary<string, bool> _preparedUrls = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, BackupManifest> _manifests = new(StringComparer.Ordinal);
 
     /// <param name="config">The configuration of the actor system.</param>
@@ -58,7 +60,19 @@ internal sealed class RestoreAudit : IExtension
     public static RestoreAudit Of(ActorSystem system) => system.WithExtension<RestoreAudit, Provider>();
 
     /// <summary>Records that a group or region has started on this node, with its <c>restore-from</c> or an empty string.</summary>
-    public void OnStarted(RestoreTarget target, string file) => _started[target] = file;
+    /// <remarks>It reads each URL once on the caller's thread, so that the actors find a result when they first ask.</remarks>
+    public void OnStarted(RestoreTarget target, string file)
+    {
+        foreach (var (owner, url) in _configured.Append((Target: target, File: file)).Where(static each => BackupUrl.IsUrl(each.File)))
+        {
+            if (BackupUrl.ProblemOf(url) is { } problem)
+                throw new ConfigurationException($"{owner.Section}.{Key}: {problem}");
+            if (_preparedUrls.TryAdd(url, true))
+                BackgroundRead<BackupArchive>.Prepare(url, null, () => BackupArchive.Open(url));
+        }
+
+        _started[target] = file;
+    }
 
     /// <summary>Returns the <c>restore-from</c> with which a group or region has started; empty if it has none.</summary>
     public string FileOf(RestoreTarget target) => _started.GetValueOrDefault(target, "");

@@ -68,6 +68,11 @@ internal sealed record BackupHeader(SnapshotMeta Snapshot, LogIndex Last, long C
     public static bool IsEmptyOrBackup(string path)
     {
         using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+        return IsEmptyOrBackup(file);
+    }
+
+    public static bool IsEmptyOrBackup(Stream file)
+    {
         Span<byte> start = stackalloc byte[Magic.Length];
         var length = file.ReadAtLeast(start, start.Length, throwOnEndOfStream: false);
         return length == 0 || start[..length].StartsWith(Magic[..^1]);

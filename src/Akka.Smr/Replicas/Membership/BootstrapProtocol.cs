@@ -190,7 +190,7 @@ internal sealed class BootstrapProtocol
 
         try
         {
-            var archive = BackupArchive.Open(_settings.RestoreFrom);
+            var archive = BackupArchive.Peek(_settings.RestoreFrom);
             var old = archive.Group(_settings.Name).Header.Snapshot.Group;
             var group = new GroupId(BackupMark.Apply(GroupOrigin.Inherit(newGuid(), old), archive.Id), GroupEpochs.AfterRestore(old.Epoch));
             return SnapshotMeta.Founding(group, configuration);
@@ -199,7 +199,8 @@ internal sealed class BootstrapProtocol
             when (exception is IOException or UnauthorizedAccessException or InvalidDataException or ArgumentException)
         {
             BlockingReason =
-                $"the backup \"{_settings.RestoreFrom}\" can't be used: {exception.Message} Copy it to every member; see restore-from.";
+                $"the backup \"{_settings.RestoreFrom}\" can't be used: {exception.Message}"
+                + (BackupUrl.IsUrl(_settings.RestoreFrom) ? "" : " Copy it to every member; see restore-from.");
             return null;
         }
     }

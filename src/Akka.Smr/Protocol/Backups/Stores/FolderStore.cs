@@ -22,17 +22,19 @@ internal sealed class FolderStore(string folder) : IBackupStore
         CreateFolder(parent);
 
         // This fails if another writer has the file open, which must then not be deleted.
-        var stream = File.Create(file + Unfinished);
+        var stream = new FileStream(file + Unfinished, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
         var isRenamed = false;
         try
         {
             if (!overwrite && Paths.Exists(file))
                 return false;
+            if (stream.CanSeek)
+                stream.SetLength(0);
             await write(stream).ConfigureAwait(false);
             DurableFiles.Flush(stream);
 
-            // Unix renames an open file, so it stays locked until then, or a second writer could empty it. Windows refuses that rename.
-            if (OperatingSystem.IsWindows())
+            // The lock keeps a second writer out until the file exists. Windows cannot rename an open file, which has the same effect.
+            if (overwrite || OperatingSystem.IsWindows())
                 stream.Close();
             DurableFiles.Replace(file + Unfinished, file);
             isRenamed = true;
