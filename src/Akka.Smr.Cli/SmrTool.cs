@@ -40,6 +40,7 @@ internal static class SmrTool
             RegionCommands.Define(verbs),
             DataCommands.Aggregate(verbs),
             DataCommands.Events(verbs),
+            JournalCommand.Define(verbs),
             BackupCommand.Define(verbs),
             RecoveryCommands.Survivors(verbs),
             RecoveryCommands.Recover(verbs),

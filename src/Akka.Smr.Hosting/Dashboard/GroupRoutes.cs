@@ -35,6 +35,7 @@ internal static class GroupRoutes
 
         var added = routes.YieldingToTheApplication();
         added.MapGet("/events", Protected(GroupEvents.Serve));
+        added.MapGet("/journal", Protected(IJournalEndpoint.Handle));
         added.MapGet("/backup", Protected(Backup));
         added.MapGet("/survivors", Protected((client, http) => RecoveryRoutes.Inspect(http, client.System, client.InspectSurvivors)));
         added.MapPost(

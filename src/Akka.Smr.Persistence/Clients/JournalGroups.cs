@@ -39,6 +39,10 @@ internal sealed class JournalGroups : IExtension
 
     public static JournalGroups Of(ActorSystem system) => system.WithExtension<JournalGroups, Provider>();
 
+    /// <summary>Returns the client of a journal that has started on this node; null for any other name.</summary>
+    public static JournalClient? FindStarted(ActorSystem system, string name) =>
+        system.HasExtension<JournalGroups>() ? Of(system)._clients.GetValueOrDefault(name)?.Value : null;
+
     /// <summary>Returns true if a journal is listed, or its group has settings.</summary>
     public bool IsConfigured(string name) => Names.Contains(name) || _system.Settings.Config.HasPath($"akka.smr.groups.\"{name}\"");
 

@@ -7,6 +7,16 @@ namespace Akka.Smr.Persistence.Clients;
 /// <param name="whileClosed">True to use a closed journal too.</param>
 internal sealed class SnapshotClient(JournalClient client, bool whileClosed = false)
 {
+    /// <summary>Returns the range of the snapshot with one number.</summary>
+    public static SnapshotRange RangeOf(string persistenceId, long sequenceNr) => new()
+    {
+        PersistenceId = persistenceId,
+        MinSequenceNr = sequenceNr,
+        MaxSequenceNr = sequenceNr,
+        MinTimestamp = long.MinValue,
+        MaxTimestamp = long.MaxValue,
+    };
+
     /// <summary>Saves a snapshot of any size atomically. It replaces one with the same number.</summary>
     public async Task Save(string persistenceId, long sequenceNr, SnapshotRow row, Fence? fence = null, Fence? known = null)
     {

@@ -60,7 +60,7 @@ internal sealed class JournalMachine : TableStateMachine
         Query<FindSnapshot>(query => tables.Refusal(query.WhileClosed) ?? snapshots.Find(query.Range));
         Query<ReadPart>(blobs.Read);
 
-        Command<BeginImport>(_ => importer.Begin());
+        Command<BeginImport>(importer.Begin);
         Change<ImportRows>(importer.Import);
         Command<FinishImport>(importer.Finish);
         Query<GetImport>(_ => importer.State);

@@ -20,19 +20,25 @@ internal sealed class OffsetMarks(JournalTables tables, ApplyContext apply, Func
     /// <summary>True if commands store and check marks. In version 1 they have the results that they have in release 1.1.0.</summary>
     public bool AreStored => apply.Version >= 2;
 
+    public bool HasForeignOffsets => Skipped.Ranges is [{ IsForeign: true }, ..];
+
     private SkippedOffsets Skipped => SkippedOffsets.Parser.ParseFrom(tables.Meta.Get(SkippedKey) ?? []);
 
     public static Mark At(HeadRow head, long offset) => new() { Offset = offset, Origin = offset > head.OriginAfter ? head.Origin : 0 };
 
     /// <summary>A journal stores fewer than a million events a second, so the time in microseconds exceeds every lost offset.</summary>
-    public void SkipOffsets(long utcMicroseconds)
+    public void SkipOffsets(long utcMicroseconds, bool areForeign = false)
     {
         var (head, skipped) = (tables.Head, Skipped);
         var next = RestoreIndexGap.StartAfter(head.LastOffset, utcMicroseconds);
-        skipped.Ranges.Add(new OffsetRange { After = head.LastOffset, Before = next });
+        skipped.Ranges.Add(new OffsetRange { After = head.LastOffset, Before = next, IsForeign = areForeign });
         head.LastOffset = next;
         (tables.Head, tables.Meta[SkippedKey]) = (head, skipped.ToByteArray());
     }
+
+    /// <summary>Skips the offsets that the source of an import may have issued, so that no reader resumes at one of them.</summary>
+    public void SkipForeignOffsets() =>
+        SkipOffsets((apply.UtcNow - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond, areForeign: true);
 
     /// <summary>Issues an offset. The caller stores the head.</summary>
     public long NextOffset(HeadRow head)
@@ -57,7 +63,8 @@ internal sealed class OffsetMarks(JournalTables tables, ApplyContext apply, Func
     {
         var stream = tables.StreamOf(query.PersistenceId);
         (stream.Mark, stream.IsLost) = (Of(query.PersistenceId, stream), query.Known is { } known && IsLost(stream, known));
-        (stream.GroupOrigin, stream.TakesParts, stream.HasForked) = (groupOrigin(), AreStored, tables.Meta.Contains(SkippedKey));
+        (stream.GroupOrigin, stream.TakesParts) = (groupOrigin(), AreStored);
+        stream.HasForked = Skipped.Ranges is [.., { IsForeign: false }];
         return stream;
     }
 
@@ -78,6 +85,13 @@ internal sealed class OffsetMarks(JournalTables tables, ApplyContext apply, Func
         const string Cause = "were lost when the journal was restored or recovered, or a standby was promoted";
         if (query.Listing != Listing.Stream && SkippedAt(query.After) is { } lost)
         {
+            if (lost.IsForeign)
+            {
+                return new CommandFailure(
+                    $"Cannot read after offset {query.After}: the import of this journal has given all events new offsets. Read from the "
+                    + "start, or after the LastOffset that the import has returned and logged.");
+            }
+
             return new CommandFailure(
                 $"Cannot read after offset {query.After}: the events after offset {lost.After} {Cause}. Undo or rebuild what was derived "
                 + $"from them, and then read after offset {lost.After}.");

@@ -23,20 +23,15 @@ internal sealed class RowImporter(JournalTables tables, OffsetMarks marks, Event
         private set => tables.Meta[ImportKey] = value.ToByteArray();
     }
 
-    public object Begin()
+    public object Begin(BeginImport begin)
     {
-        if (State.Running)
-            return tables.Head;
-        if (State.Finished)
-            return Finished;
-        if (tables.Head.LastOffset > 0 || tables.Streams.Range(1).Count > 0 || tables.Snapshots.Range(1).Count > 0)
-        {
-            return new CommandFailure(
-                "It already has events or snapshots, whose offsets an import would reuse. Import into a new journal.");
-        }
-
-        State = new ImportRow { Running = true };
-        return tables.Head = new HeadRow { ClosedReason = Importing };
+        var reply = Close();
+        if (reply is not HeadRow head || !begin.HasNewOffsets || !marks.AreStored || marks.HasForeignOffsets)
+            return reply;
+        if (head.LastOffset > 0)
+            return new CommandFailure("Its import has begun with FromSql. Finish that import, or import into a new journal.");
+        marks.SkipForeignOffsets();
+        return tables.Head;
     }
 
     public object? Finish(FinishImport finish)
@@ -93,6 +88,22 @@ internal sealed class RowImporter(JournalTables tables, OffsetMarks marks, Event
         if (rows.RemovedSnapshot is { } range)
             snapshots.Remove(new RemoveSnapshots { Range = range });
         return rows.Snapshot is { } snapshot ? snapshots.Put(snapshot) : null;
+    }
+
+    private object Close()
+    {
+        if (State.Running)
+            return tables.Head;
+        if (State.Finished)
+            return Finished;
+        if (tables.Head.LastOffset > 0 || tables.Streams.Range(1).Count > 0 || tables.Snapshots.Range(1).Count > 0)
+        {
+            return new CommandFailure(
+                "It already has events or snapshots, whose offsets an import would reuse. Import into a new journal.");
+        }
+
+        State = new ImportRow { Running = true };
+        return tables.Head = new HeadRow { ClosedReason = Importing };
     }
 
     /// <summary>Removes the event at an offset, if there is one. Its id is no longer listed there, so that another id can be.</summary>

@@ -50,6 +50,9 @@ internal sealed record TransferredEvent(
     long Offset, string PersistenceId, long SequenceNr, long Timestamp, string Writer, int SerializerId, string Manifest,
     ReadOnlyMemory<byte> Payload, IReadOnlyList<string> Tags)
 {
+    /// <summary>The manifest that event adapters get; null for the serializer's.</summary>
+    public string? AdapterManifest { get; init; }
+
     /// <summary>Compares all values that the copy can hold.</summary>
     public bool IsCopiedBy(TransferredEvent copy, bool keepsWriters) =>
         (Offset, PersistenceId, SequenceNr, Timestamp, SerializerId, Manifest)

@@ -17,6 +17,10 @@ internal sealed class JournalEnd(JournalClient client, bool isTarget, bool drops
     // The state machine reads each snapshot's row for its timestamp, and a row can be large.
     private const int SnapshotsPerPage = 64;
 
+    // A new journal switches to the newest version of its state machine shortly after its start.
+    private const int VersionChecks = 120;
+    private static readonly TimeSpan VersionInterval = TimeSpan.FromMilliseconds(250);
+
     private readonly EventReader _events = new(client, whileClosed: isTarget);
     private readonly SnapshotClient _snapshots = new(client, whileClosed: isTarget);
 
@@ -61,6 +65,41 @@ internal sealed class JournalEnd(JournalClient client, bool isTarget, bool drops
             : null;
 
     public async Task<long> Begin() => ((HeadRow)(await Execute(new BeginImport()).ConfigureAwait(false))!).LastOffset;
+
+    /// <summary>Starts or resumes an import that does not keep the source's offsets. Returns the last offset that is in use.</summary>
+    public async Task<long> BeginWithNewOffsets()
+    {
+        for (var checks = 1; !(await _events.Stream("", cancellation).ConfigureAwait(false)).Value.TakesParts; checks++)
+        {
+            if (checks == VersionChecks)
+            {
+                throw new JournalTransferException(
+                    $"Cannot import until all members of \"{client.Group.Group}\" run version 1.2.0. Start or upgrade them.");
+            }
+
+            await client.Delay(VersionInterval).ConfigureAwait(false);
+        }
+
+        return ((HeadRow)(await Execute(new BeginImport { HasNewOffsets = true }).ConfigureAwait(false))!).LastOffset;
+    }
+
+    public async Task<long> HighestOf(string id) => (await _events.Stream(Name(id), cancellation).ConfigureAwait(false)).Value.Highest;
+
+    /// <summary>Returns the events of an id in a range of sequence numbers, by number.</summary>
+    public async Task<Dictionary<long, TransferredEvent>> EventsOf(string id, long after, long upTo) =>
+        await _events.Pages(_events.Range(Listing.Stream, id, after, upTo), 0, cancellation)
+            .SelectMany(page => _events.Events(page, cancellation)).SelectMany(static batch => batch)
+            .Select(static stored => EventOf(stored.Offset, stored.Row) with { AdapterManifest = stored.Row.AdapterManifest })
+            .ToDictionaryAsync(static one => one.SequenceNr, null, cancellation).ConfigureAwait(false);
+
+    /// <summary>Returns the snapshots of an id, by number.</summary>
+    public async Task<Dictionary<long, SnapshotKey>> SnapshotsOf(string id)
+    {
+        var (found, after) = (new Dictionary<long, SnapshotKey>(), new NumberKey { PersistenceId = id, SequenceNr = -1 });
+        while ((await KeysAfter(after, ofSnapshots: true, 1).ConfigureAwait(false)).Items is [var next] && next.PersistenceId == id)
+            (found[next.SequenceNr], after) = (new SnapshotKey(id, next.SequenceNr, next.Timestamp), next);
+        return found;
+    }
 
     public async Task PutEvents(IReadOnlyList<TransferredEvent> events)
     {
@@ -126,7 +165,7 @@ internal sealed class JournalEnd(JournalClient client, bool isTarget, bool drops
             Writer = one.Writer,
 
             // Akka.Persistence.Sql gives event adapters the serializer's manifest, so they keep getting that.
-            AdapterManifest = one.Manifest,
+            AdapterManifest = Name(one.AdapterManifest ?? one.Manifest, "manifest"),
             Tags = { one.Tags.Select(static tag => Name(tag, "tag")) },
             Payload = PayloadOf(one.SerializerId, one.Manifest, one.Payload),
         }
@@ -137,14 +176,7 @@ internal sealed class JournalEnd(JournalClient client, bool isTarget, bool drops
         offset, row.PersistenceId, row.SequenceNr, row.Timestamp, row.Writer, row.Payload.Serializer, row.Payload.Manifest,
         row.Payload.Data.Memory, row.Tags);
 
-    private static SnapshotRange RangeOf(SnapshotKey key) => new()
-    {
-        PersistenceId = key.PersistenceId,
-        MinSequenceNr = key.SequenceNr,
-        MaxSequenceNr = key.SequenceNr,
-        MinTimestamp = long.MinValue,
-        MaxTimestamp = long.MaxValue,
-    };
+    private static SnapshotRange RangeOf(SnapshotKey key) => SnapshotClient.RangeOf(key.PersistenceId, key.SequenceNr);
 
     private async IAsyncEnumerable<IReadOnlyList<T>> List<T>(bool ofSnapshots, int rows, Func<NumberKey, T> convert)
     {

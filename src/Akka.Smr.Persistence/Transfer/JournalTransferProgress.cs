@@ -28,7 +28,7 @@ public sealed record JournalTransferProgress
     /// <summary>The offset up to which events were copied or verified.</summary>
     public long Offset { get; init; }
 
-    /// <summary>The last offset of the source when the call started.</summary>
+    /// <summary>The last offset of the source when the call started. In an import from a plugin, that of the target.</summary>
     public long LastOffset { get; init; }
 
     /// <summary>The number of events that the call has written.</summary>

@@ -38,10 +38,13 @@ internal sealed class DefaultSerializer
     }
 
     /// <summary>Returns the serializer that a plugin's section chooses; null if it chooses none.</summary>
-    public static DefaultSerializer? Of(IActorContext plugin, Config section)
+    public static DefaultSerializer? Of(IActorContext plugin, Config section) =>
+        Of((ExtendedActorSystem)plugin.System, plugin.Self.Path.Name, section);
+
+    public static DefaultSerializer? Of(ExtendedActorSystem system, string plugin, Config section)
     {
         // Akka.Persistence names a plugin's actor after its section, and adds its fallback values to the section that it passes.
-        var (system, key, name) = ((ExtendedActorSystem)plugin.System, $"{plugin.Self.Path.Name}.{Key}", section.GetString(Key, ""));
+        var (key, name) = ($"{plugin}.{Key}", section.GetString(Key, ""));
         return string.IsNullOrEmpty(name) || (name == Fallback && !system.Settings.Config.HasPath(key))
             ? null
             : new DefaultSerializer(system, name, key);

@@ -17,7 +17,7 @@ public sealed class RouteAccessTests : IAsyncLifetime
     private static readonly string[] Protected =
     [
         "admin/accept-results", "admin/recover", "admin/replicate-decisions", "admin/resume", "admin/retire", "aggregate", "backup",
-        "events", "survivors", "transactions", "site/promote", "site/rejoin", "site/resume", "site/switch-over",
+        "events", "journal", "survivors", "transactions", "site/promote", "site/rejoin", "site/resume", "site/switch-over",
     ];
 
     private readonly ActorSystem _system = ActorSystem.Create("shop", "akka.loglevel = OFF");
