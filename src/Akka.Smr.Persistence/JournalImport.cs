@@ -43,7 +43,6 @@ public sealed class JournalImport
     {
         ArgumentNullException.ThrowIfNull(system);
         ArgumentNullException.ThrowIfNull(source);
-        ArgumentNullException.ThrowIfNull(source.ReadJournal);
         var target = JournalPluginIds.Of(journal);
 
         // The extension adds the sections of Akka's own plugins.

@@ -9,8 +9,8 @@ namespace Akka.Smr.Persistence;
 /// </summary>
 /// <param name="JournalPluginId">The journal's configuration path, such as <c>akka.persistence.journal.mongodb</c>.</param>
 /// <param name="SnapshotPluginId">The snapshot store's configuration path; null if the actors have no snapshots.</param>
-/// <param name="ReadJournal">The journal's read journal. It only lists the persistence ids.</param>
-public sealed record JournalImportSource(string JournalPluginId, string? SnapshotPluginId, ICurrentPersistenceIdsQuery ReadJournal)
+/// <param name="ReadJournal">The read journal, which only lists the persistence ids; null if the plugin cannot list them.</param>
+public sealed record JournalImportSource(string JournalPluginId, string? SnapshotPluginId, ICurrentPersistenceIdsQuery? ReadJournal)
 {
     /// <summary>
     /// The ids that the read journal omits. Many omit an actor that has only snapshots, or has deleted all its events. The list may include

@@ -33,6 +33,23 @@ public class TransferManualTests
     }
 
     [Fact]
+    public async Task Example_imports_through_the_plugins()
+    {
+        await using var source = await TwoJournals.Start();
+        await source.Run(TwoJournals.Sql, "a", new Diary.Add(["a1"]), new Diary.Save(), new Diary.Add(["a2"]));
+        var (system, (journalPluginId, snapshotPluginId, readJournal)) = (source.System, PluginImportTests.SourceOf(source));
+
+        var import = JournalImport.FromPlugin(system, new JournalImportSource(journalPluginId, snapshotPluginId, readJournal)
+        {
+            UnlistedIds = [],
+            TagsOf = stored => [],
+        });
+        await import.Finish();
+
+        Assert.Equal("2: saved a1 a2", await source.Show(TwoJournals.Replicated, "a"));
+    }
+
+    [Fact]
     public async Task Snapshots_can_be_left_out_or_go_to_another_database()
     {
         await using var source = await TwoJournals.Start();

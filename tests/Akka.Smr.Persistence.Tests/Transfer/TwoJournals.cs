@@ -26,7 +26,8 @@ internal sealed class TwoJournals : IAsyncDisposable
     private readonly bool _isLegacy;
 
     /// <param name="store">One of <see cref="Stores"/>.</param>
-    private TwoJournals(string store)
+    /// <param name="hocon">Further settings.</param>
+    private TwoJournals(string store, string hocon)
     {
         var isPostgres = store.StartsWith("postgresql", StringComparison.Ordinal);
         _isLegacy = store.EndsWith("legacy", StringComparison.Ordinal);
@@ -43,6 +44,7 @@ internal sealed class TwoJournals : IAsyncDisposable
         var config = ConfigurationFactory.ParseString($$"""
             akka { loglevel = {{Environment.GetEnvironmentVariable("SMR_LOG") ?? "OFF"}}, stdout-loglevel = OFF }
             akka.smr.persistence.page-events = 100
+            {{hocon}}
             akka.persistence {
               log.folder = "{{folder}}/log"
               journal.sql {
@@ -85,9 +87,9 @@ internal sealed class TwoJournals : IAsyncDisposable
     public JournalExport Export => JournalExport.ToSql(System, Connection, Tables);
 
     /// <summary>Starts the system, and lets the SQL plugins create their tables.</summary>
-    public static async Task<TwoJournals> Start(string store = "sqlite")
+    public static async Task<TwoJournals> Start(string store = "sqlite", string hocon = "")
     {
-        var journals = new TwoJournals(store);
+        var journals = new TwoJournals(store, hocon);
         await journals.Show(Sql, "nothing");
         await journals.Connection.OpenAsync();
         return journals;

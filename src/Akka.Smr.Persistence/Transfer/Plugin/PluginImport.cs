@@ -18,6 +18,13 @@ internal sealed class PluginImport(JournalClient client, JournalImportSource sou
         var tally = new ImportTally(await target.BeginWithNewOffsets().ConfigureAwait(false), report);
         var copier = new StreamCopier(reader, new PluginEncoder(Client, source), target, tally, source.MayLackEvents);
         await Pass(JournalTransferStep.CopyingEvents).ConfigureAwait(false);
+        if (!await target.HighestNumbers().AnyAsync(cancellation).ConfigureAwait(false)
+            && !await target.SnapshotKeys().AnyAsync(cancellation).ConfigureAwait(false))
+        {
+            throw new JournalTransferException(
+                $"The import has found no data. Check the database of {source.JournalPluginId}, the read journal and UnlistedIds.");
+        }
+
         if (finishes)
         {
             // A correction is verified too. The last pass finds writes to the ids that the comparison had already visited.
@@ -60,7 +67,6 @@ internal sealed class PluginImport(JournalClient client, JournalImportSource sou
             ids.TryAdd(key.PersistenceId, false);
         await foreach (var key in target.SnapshotKeys().SelectMany(static page => page).ConfigureAwait(false))
             ids.TryAdd(key.PersistenceId, false);
-        return ids.Count > 0 ? ids : throw new JournalTransferException(
-            $"The read journal lists no persistence id. Check that it reads the database of {source.JournalPluginId}.");
+        return ids;
     }
 }

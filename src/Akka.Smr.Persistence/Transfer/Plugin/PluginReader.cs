@@ -27,7 +27,7 @@ internal sealed class PluginReader
     }
 
     /// <summary>Reads all ids at once, because a database may not keep a cursor open for a whole import.</summary>
-    public async Task<HashSet<string>> ListedIds() => await _source.ReadJournal.CurrentPersistenceIds()
+    public async Task<HashSet<string>> ListedIds() => _source.ReadJournal is null ? [] : await _source.ReadJournal.CurrentPersistenceIds()
         .RunAsAsyncEnumerable(_system.Materializer()).ToHashSetAsync(StringComparer.Ordinal, _cancellation).ConfigureAwait(false);
 
     /// <summary>Returns the highest sequence number with the request of <see cref="Recovery.None"/>.</summary>
