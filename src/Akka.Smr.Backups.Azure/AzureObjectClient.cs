@@ -17,27 +17,6 @@ internal sealed class AzureObjectClient(BackupUrl url) : IObjectClient
 
     private readonly BlobContainerClient _container = Connect(url, Environment.GetEnvironmentVariable(Variable));
 
-    /// <summary>Uses the connection string unless the URL names another account. It sends no request.</summary>
-    public static BlobContainerClient Connect(BackupUrl url, string? connectionString)
-    {
-        // The SDK's newest version of the protocol reaches some regions and emulators months after its release.
-        var options = new BlobClientOptions(BlobClientOptions.ServiceVersion.V2024_08_04) { Retry = { MaxRetries = 3 } };
-        BlobContainerClient? configured;
-        try
-        {
-            configured = string.IsNullOrEmpty(connectionString) ? null : new BlobContainerClient(connectionString, url.Bucket, options);
-        }
-        catch (Exception invalid) when (invalid is FormatException or ArgumentException)
-        {
-            throw new IOException($"{Variable} is not a valid connection string. Copy it from the storage account.");
-        }
-
-        if (!url.IsHttps)
-            return configured ?? throw new IOException($"{Variable} is not set. Set it, or use the container's https:// URL.");
-        var address = new Uri(url.Root);
-        return configured?.Uri.Host == address.Host ? configured : new BlobContainerClient(address, new DefaultAzureCredential(), options);
-    }
-
     public async Task<(IEnumerable<string> Keys, string? Next)> List(string prefix, string? page, CancellationToken cancellationToken)
     {
         var listed = await _container.GetBlobsByHierarchyAsync(BlobTraits.None, BlobStates.None, "/", prefix, cancellationToken)
@@ -89,6 +68,27 @@ internal sealed class AzureObjectClient(BackupUrl url) : IObjectClient
         ? (error.ErrorCode == "BlobAlreadyExists" ? HttpStatusCode.PreconditionFailed : (HttpStatusCode)error.Status,
             $"{error.ErrorCode ?? ((HttpStatusCode)error.Status).ToString()}: {error.Message.Split('\r', '\n')[0]}")
         : null;
+
+    /// <summary>Uses the connection string unless the URL names another account. It sends no request.</summary>
+    private static BlobContainerClient Connect(BackupUrl url, string? connectionString)
+    {
+        // The SDK's newest version of the protocol reaches some regions and emulators months after its release.
+        var options = new BlobClientOptions(BlobClientOptions.ServiceVersion.V2024_08_04) { Retry = { MaxRetries = 3 } };
+        BlobContainerClient? configured;
+        try
+        {
+            configured = string.IsNullOrEmpty(connectionString) ? null : new BlobContainerClient(connectionString, url.Bucket, options);
+        }
+        catch (Exception invalid) when (invalid is FormatException or ArgumentException)
+        {
+            throw new IOException($"{Variable} is not a valid connection string. Copy it from the storage account.");
+        }
+
+        if (!url.IsHttps)
+            return configured ?? throw new IOException($"{Variable} is not set. Set it, or use the container's https:// URL.");
+        var address = new Uri(url.Root);
+        return configured?.Uri.Host == address.Host ? configured : new BlobContainerClient(address, new DefaultAzureCredential(), options);
+    }
 
     private static BlobRequestConditions? ConditionsFor(bool overwrite) => overwrite ? null : new() { IfNoneMatch = ETag.All };
 

@@ -8,7 +8,7 @@ namespace Akka.Smr.Protocol.Backups.Stores;
 /// </summary>
 internal interface IObjectClient
 {
-    /// <summary>Lists the keys that have a prefix and no slash after it. The token of the first page, and after the last, is null.</summary>
+    /// <summary>Lists the keys with a prefix and no slash after it. The token of the first page, and after the last, is null.</summary>
     Task<(IEnumerable<string> Keys, string? Next)> List(string prefix, string? page, CancellationToken cancellationToken);
 
     Task<(long Length, string ETag)> Describe(string key, CancellationToken cancellationToken);

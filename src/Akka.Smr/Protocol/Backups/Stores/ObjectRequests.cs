@@ -5,7 +5,7 @@ using Akka.Smr.Model.Settings;
 
 namespace Akka.Smr.Protocol.Backups.Stores;
 
-/// <summary>Sends the requests for one object or folder with a timeout, and converts each failure to an <see cref="IOException"/>.</summary>
+/// <summary>Sends the requests for one object or folder with a timeout, and converts failures to <see cref="IOException"/>.</summary>
 /// <param name="url">The object or folder.</param>
 /// <param name="action">The verb for error messages.</param>
 internal sealed class ObjectRequests(BackupUrl url, string action)
