@@ -53,6 +53,7 @@
     - href: operations/monitoring.md
     - href: operations/membership.md
     - href: operations/backup-and-restore.md
+    - href: operations/restore-to-a-time.md
     - href: operations/upgrading.md
     - href: operations/troubleshooting.md
     - href: operations/runbooks.md

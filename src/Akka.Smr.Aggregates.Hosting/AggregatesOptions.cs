@@ -46,6 +46,9 @@ public sealed class AggregatesOptions : AggregatesProxyOptions
     /// </summary>
     public string? RestoreFrom { get; set; }
 
+    /// <summary>The time to restore from the archive that <see cref="RestoreFrom"/> names: <c>restore-at</c>.</summary>
+    public DateTimeOffset? RestoreAtTime { get; set; }
+
     /// <summary>For tests: keeps all data in memory. The data is lost if a majority restarts at the same time.</summary>
     public bool InMemory { get; set; }
 
@@ -87,6 +90,7 @@ public sealed class AggregatesOptions : AggregatesProxyOptions
     private protected override void WriteTo(HoconSection section)
     {
         section.Add("restore-from", RestoreFrom);
+        section.Add("restore-at", RestoreAtTime);
         section.Add("zone", Zone);
         section.Add("leader-zone", LeaderZone);
         section.Add("shards", Shards);

@@ -41,6 +41,9 @@ public class AggregatesProxyOptions
     /// <summary>The number of scheduled backups to keep. The default is 7.</summary>
     public int? BackupsToKeep { get; set; }
 
+    /// <summary>How often the log is archived in <see cref="BackupDirectory"/>, so that a time can be restored. Off by default.</summary>
+    public TimeSpan? BackupArchiveInterval { get; set; }
+
     /// <summary>
     /// Enables two health checks. <c>akka.smr.regions.NAME.live</c>, tagged "live", fails if the process should be restarted.
     /// <c>akka.smr.regions.NAME.ready</c>, tagged "ready", passes if the coordinator group has a leader, and every replica on this node has
@@ -60,6 +63,7 @@ public class AggregatesProxyOptions
         section.Add("group.backup.directory", BackupDirectory);
         section.Add("group.backup.interval", BackupInterval);
         section.Add("group.backup.keep", BackupsToKeep);
+        section.Add("group.backup.archive-interval", BackupArchiveInterval);
         WriteTo(section);
         return section.ToConfig();
     }

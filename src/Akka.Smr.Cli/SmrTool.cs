@@ -42,6 +42,7 @@ internal static class SmrTool
             DataCommands.Events(verbs),
             JournalCommand.Define(verbs),
             BackupCommand.Define(verbs),
+            ArchiveCommand.Define(verbs),
             RecoveryCommands.Survivors(verbs),
             RecoveryCommands.Recover(verbs),
             RestoredCommand.Define(verbs),

@@ -20,6 +20,8 @@ internal sealed class HoconSection(string path)
     public void Add(string key, TimeSpan? value) =>
         Write(key, value is { } time ? string.Create(CultureInfo.InvariantCulture, $"{time.TotalMilliseconds} ms") : null);
 
+    public void Add(string key, DateTimeOffset? value) => Add(key, value?.ToString("O", CultureInfo.InvariantCulture));
+
     public void Add<TChoice>(string key, TChoice? value)
         where TChoice : struct, Enum =>
         Write(key, value?.ToString().ToLowerInvariant());

@@ -35,6 +35,9 @@ public sealed class ReplicatedActorOptions : ReplicatedActorProxyOptions
     /// </summary>
     public string? RestoreFrom { get; set; }
 
+    /// <summary>The time to restore from the archive that <see cref="RestoreFrom"/> names: <c>restore-at</c>.</summary>
+    public DateTimeOffset? RestoreAtTime { get; set; }
+
     /// <summary>
     /// The zone to which leadership moves while a member there is healthy. Use the same value on all members, and give each node its zone
     /// with <see cref="AkkaSmrHostingExtensions.WithSmrZone"/>.
@@ -97,6 +100,7 @@ public sealed class ReplicatedActorOptions : ReplicatedActorProxyOptions
         base.WriteTo(section);
         section.Add("bootstrap", Bootstrap);
         section.Add("restore-from", RestoreFrom);
+        section.Add("restore-at", RestoreAtTime);
         section.Add("leader-zone", LeaderZone);
         var (journal, snapshots) = (InMemory, DataFolder) switch
         {

@@ -53,6 +53,9 @@ public class ReplicatedActorProxyOptions
     /// <summary>The number of scheduled backups to keep. The default is 7.</summary>
     public int? BackupsToKeep { get; set; }
 
+    /// <summary>How often the log is archived in <see cref="BackupDirectory"/>, so that a time can be restored. Off by default.</summary>
+    public TimeSpan? BackupArchiveInterval { get; set; }
+
     /// <summary>The consistency of queries that do not specify one. The default is linearizable.</summary>
     public ReadConsistency? Read { get; set; }
 
@@ -81,6 +84,7 @@ public class ReplicatedActorProxyOptions
         section.Add("backup.directory", BackupDirectory);
         section.Add("backup.interval", BackupInterval);
         section.Add("backup.keep", BackupsToKeep);
+        section.Add("backup.archive-interval", BackupArchiveInterval);
         section.Add("read", Read);
     }
 }

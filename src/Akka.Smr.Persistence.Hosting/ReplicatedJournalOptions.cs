@@ -33,6 +33,9 @@ public sealed class ReplicatedJournalOptions
     /// <inheritdoc cref="ReplicatedActorOptions.RestoreFrom" />
     public string? RestoreFrom { get; set; }
 
+    /// <summary>The time to restore from the archive that <see cref="RestoreFrom"/> names: <c>restore-at</c>.</summary>
+    public DateTimeOffset? RestoreAtTime { get; set; }
+
     /// <inheritdoc cref="ReplicatedActorProxyOptions.BootstrapExpect"/>
     public int? BootstrapExpect { get; set; }
 
@@ -62,6 +65,9 @@ public sealed class ReplicatedJournalOptions
 
     /// <inheritdoc cref="ReplicatedActorProxyOptions.BackupsToKeep"/>
     public int? BackupsToKeep { get; set; }
+
+    /// <summary>How often the log is archived in <see cref="BackupDirectory"/>, so that a time can be restored. Off by default.</summary>
+    public TimeSpan? BackupArchiveInterval { get; set; }
 
     /// <inheritdoc cref="ReplicatedActorProxyOptions.HealthChecks"/>
     public bool HealthChecks { get; set; } = true;
@@ -103,6 +109,7 @@ public sealed class ReplicatedJournalOptions
         LeaderZone = LeaderZone,
         Bootstrap = Bootstrap,
         RestoreFrom = RestoreFrom,
+        RestoreAtTime = RestoreAtTime,
         BootstrapExpect = BootstrapExpect,
         Role = Role,
         ServiceName = ServiceName,
@@ -112,6 +119,7 @@ public sealed class ReplicatedJournalOptions
         BackupDirectory = BackupDirectory,
         BackupInterval = BackupInterval,
         BackupsToKeep = BackupsToKeep,
+        BackupArchiveInterval = BackupArchiveInterval,
         HealthChecks = HealthChecks,
         InMemory = InMemory,
     };

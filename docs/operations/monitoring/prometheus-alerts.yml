@@ -177,6 +177,14 @@ groups:
           summary: "The newest good backup of {{ $labels.smr_group }} is {{ $value | humanizeDuration }} old."
           description: The nodes log the reason why a scheduled backup failed.
 
+      - alert: SmrArchiveLagging
+        expr: min by (smr_group, smr_kind) (smr_archive_lag_seconds) > 3 * max by (smr_group, smr_kind) (smr_archive_interval_seconds) + 30
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The archive of {{ $labels.smr_group }} lags by {{ $value | humanizeDuration }}."
+          description: Later commands cannot be restored. The nodes' logs and smr status name the cause.
+
       - alert: SmrStandbyLagging
         expr: count by (name) (smr_group:name and on (smr_group) (max by (smr_group) (smr_standby_lag_seconds) > 30))
         for: 5m

@@ -51,7 +51,8 @@ internal sealed class PurgeFindings
         OutOfReach =
         [
             $"Earlier backups and exports of the region \"{region.Name}\" and of the journal \"{region.History}\" keep the data. Delete "
-                + "every one that was started before a complete purge.",
+                + "every one that was started before a complete purge. The archive of their log, if there is one, keeps the data too: "
+                + "delete its whole folder after a complete purge, and it starts anew.",
             .. _outOfReach.Distinct(),
             "Former members, and the free blocks and snapshots of a file system, may keep the data. Wipe or encrypt those disks.",
         ],

@@ -33,6 +33,9 @@ public sealed record RegionSettings
     /// </summary>
     public string RestoreFrom { get; init; } = "";
 
+    /// <summary>The time in <c>restore-at</c>; null for none. <see cref="RestoreFrom"/> must then name an archive.</summary>
+    public DateTimeOffset? RestoreAtTime { get; init; }
+
     /// <summary>Only cluster nodes with this role host aggregates. Empty means all nodes.</summary>
     public string Role { get; init; } = "";
 

@@ -13,13 +13,14 @@ internal static class RegionSettingsParser
     public static RegionSettings Read(string name, Config config)
     {
         RegionSettingsValidator.CheckName(name);
-        var (reader, group, restoreFrom) = RegionSections.Read(name, config, RegionSettings.Reference);
+        var (reader, group, restoreFrom, restoreAt) = RegionSections.Read(name, config, RegionSettings.Reference);
         var settings = new RegionSettings
         {
             Name = name,
             Members = reader.Members("members"),
             ExpectNodes = reader.Count("expect-nodes"),
             RestoreFrom = restoreFrom,
+            RestoreAtTime = restoreAt,
             History = reader.Text("history"),
             Role = reader.Text("role"),
             Zone = reader.Text("zone"),

@@ -20,6 +20,8 @@ internal sealed class RegionBackup(SmrClient coordinator, RegionGroups groups) :
 
     public string History => groups.Settings.History;
 
+    public SmrClient Coordinator => coordinator;
+
     private string Region => groups.Settings.Name;
 
     public async Task<BackupScope> Describe(CancellationToken cancellationToken)

@@ -106,7 +106,7 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
         RegionSettingsDiagnostics.Check(system, settings, isProxy: actors is null);
         RegionSettingsValidator.Check(settings, system.HasExtension<Cluster.Cluster>());
         var groups = new RegionGroups(smr, settings);
-        groups.Backups.OnStarted(settings.RestoreFrom);
+        groups.Backups.OnStarted(settings.RestoreFrom, settings.RestoreAtTime);
         var history = HistoryPlugin.For(system, settings);
         var isProxy = actors is null;
         if (!RegionNodeResolver.MayHaveAggregates(system, settings))

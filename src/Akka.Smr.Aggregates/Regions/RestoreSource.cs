@@ -15,6 +15,8 @@ internal sealed class RestoreSource(RegionSettings settings, Smr smr)
 {
     private readonly BackupApi _backups = new(smr, settings.Name);
     private BackupSeed? _seed;
+    private string _file = "";
+    private DateTimeOffset? _unreportedCut;
     private string? _fault;
     private string? _unusedSetting;
     private string? _logged;
@@ -29,7 +31,8 @@ internal sealed class RestoreSource(RegionSettings settings, Smr smr)
         plan.IsFounded || plan.Nodes.All(node => node.Backup is not "" && node.Backup == plan.Nodes[0].Backup)
             ? null
             : string.Join(", ", plan.Nodes.Select(static node => $"{node.Name} has {Describe(node)}"))
-                + ". Set restore-from to a copy of the same backup of this region on every node. The nodes' logs have the details.";
+                + ". Set restore-from to a copy of the same backup of this region on every node. A time in restore-at must be "
+                + "the same too. The nodes' logs have the details.";
 
     /// <summary>Logs why the region cannot be restored according to a new plan, unless that was logged last.</summary>
     public void Check(RegionPlan plan)
@@ -52,6 +55,11 @@ internal sealed class RestoreSource(RegionSettings settings, Smr smr)
         }
 
         _backups.SetRestoreWarning(warning);
+        if (_unreportedCut is { } cut && plan.IsSuspended && plan.RestoredFrom == _seed?.Id)
+        {
+            _unreportedCut = null;
+            smr.System.Log.Info("Region {0} is restored to {1}, the last cut up to restore-at.", settings.Name, $"{cut:O}");
+        }
     }
 
     /// <summary>Returns the settings of a local replica. A restored shard is bootstrapped from its backup or not at all.</summary>
@@ -60,7 +68,7 @@ internal sealed class RestoreSource(RegionSettings settings, Smr smr)
         if (plan.Find(number) is not { IsRestored: true } || replica.Bootstrap != BootstrapMode.New)
             return replica;
         if (Seed()?.Id == plan.RestoredFrom)
-            return replica with { RestoreFrom = settings.RestoreFrom };
+            return replica with { RestoreFrom = _file };
         if (plan.IsSuspended)
         {
             Log(
@@ -89,7 +97,7 @@ internal sealed class RestoreSource(RegionSettings settings, Smr smr)
             return _seed;
         try
         {
-            var (id, plan) = _backups.OpenForRestore(settings.RestoreFrom);
+            (var id, _file, _unreportedCut, var plan) = _backups.OpenForRestore(settings.RestoreFrom, settings.RestoreAtTime);
             PackedPlan.Read(plan);
             return _seed = new BackupSeed(id, plan);
         }

@@ -217,7 +217,7 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
     private FeedOptions ShardFeed => settings.Group.Feed with { IsArchived = settings.History.Length > 0 };
 
     /// <summary>The backup schedule applies to the region as a whole, and not to each of its groups.</summary>
-    private BackupSettings Unscheduled => settings.Group.Backup with { Directory = "" };
+    private BackupSettings Unscheduled => settings.Group.Backup with { Directory = "", ArchiveInterval = TimeSpan.Zero };
 
     /// <summary>The effect options for moves. A new member may take long to catch up, and a failed move is retried later.</summary>
     private static EffectOptions MoveOptions =>

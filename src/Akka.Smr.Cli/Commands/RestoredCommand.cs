@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Akka.Smr.Cli.Http;
+using Akka.Smr.Protocol.Backups;
 
 namespace Akka.Smr.Cli.Commands;
 
@@ -8,11 +9,13 @@ internal static class RestoredCommand
 {
     public static Command Define(Verbs verbs)
     {
-        var file = Parameters.Name("file", "The backup file.");
+        var file = Parameters.Name("file", "The backup file, or an archive.");
+        var at = ArchiveCommand.TimeOption();
         const string Description = "Check that every group and region in a backup was restored from it. Exits with 6 otherwise.";
-        return verbs.Create("restored", Description, [file], async call =>
+        return verbs.Create("restored", Description, [file, at], async call =>
         {
-            var backup = SmrBackups.Describe(call.Get(file));
+            var point = RestorePoint.Find(call.Get(file), ArchiveCommand.TimeIn(call.Get(at)));
+            var backup = point.File.Describe() with { Id = point.Id };
             var running = await Task.WhenAll((await Target.All(call.Api)).Select(target => Check(call, target, backup)));
             var parts = backup.Groups.Select(part => PartOf(part, backup, running)).DistinctBy(static part => part.Target).ToList();
             var isRestored = parts.TrueForAll(static part => part.IsRestored);

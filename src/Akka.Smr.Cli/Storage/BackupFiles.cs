@@ -63,6 +63,8 @@ internal static class BackupFiles
                 Printer.Size(group.SnapshotBytes), Printer.Size(group.LogBytes), Printer.Size(group.EventBytes),
             }));
 
+        if (backup.Format == BackupArchive.SegmentFormat)
+            printer.Line("This file is one segment of an archive, and needs the earlier ones. Check them with smr archive --verify.");
         if (backup.Omitted.Count > 0)
             printer.Line($"Left out on request: {string.Join(", ", backup.Omitted)}.");
 

@@ -27,6 +27,7 @@ internal sealed class BackupApi(Smr smr, string region)
     {
         smr.BackupRegions[region] = source;
         BackupScheduler.Start(smr.System, $"smr-region-backups-{region}", groups with { Region = region }, ToFile);
+        ArchiveScheduler.Start(smr.System, ArchiveSubject.OfRegion(smr, region), groups.Backup, groups.NodeName);
     }
 
     public Task<BackupInfo> ToFile(string file, BackupOptions options, CancellationToken cancellationToken) =>
@@ -36,7 +37,7 @@ internal sealed class BackupApi(Smr smr, string region)
         BackupWriter.Logged(smr.System, "a stream", Write(destination, options, cancellationToken));
 
     /// <summary>Records that the region has started on this node, with its <c>restore-from</c> or an empty string.</summary>
-    public void OnStarted(string restoreFrom) => _audit.OnStarted(_target, restoreFrom);
+    public void OnStarted(string restoreFrom, DateTimeOffset? time) => _audit.OnStarted(_target, restoreFrom, time);
 
     /// <summary>Describes a restore setting that has no effect, and so must prevent a bootstrap; null if there is none.</summary>
     public string? FindUnusedSetting(string restoreFrom, GroupSettings groups) =>
@@ -45,12 +46,13 @@ internal sealed class BackupApi(Smr smr, string region)
     /// <summary>Sets or clears <see cref="GroupStatus.RestoreWarning"/> for all groups of the region.</summary>
     public void SetRestoreWarning(string? warning) => _audit.SetWarning(_target, warning);
 
-    /// <summary>Returns the id of a backup and the region's plan. Throws <see cref="InvalidDataException"/> if it has none.</summary>
-    public (string Id, byte[] Plan) OpenForRestore(string file)
+    /// <summary>Finds the backup or segment, and the region's plan. Throws <see cref="InvalidDataException"/> if it has none.</summary>
+    public (string Id, string File, DateTimeOffset? CutAt, byte[] Plan) OpenForRestore(string file, DateTimeOffset? time)
     {
-        var archive = BackupArchive.Peek(file);
-        return (archive.Id, archive.Manifest.PlanOf(region) ?? throw new InvalidDataException(archive.Manifest.Region is not null
-            ? $"It is a backup of {archive.Manifest.ListContents()}, and can be restored only under that name."
+        var point = RestorePoint.Peek(file, time);
+        var manifest = point.File.Manifest;
+        return (point.Id, point.Location, point.Time, manifest.PlanOf(region) ?? throw new InvalidDataException(manifest.Region is not null
+            ? $"It is a backup of {manifest.ListContents()}, and can be restored only under that name."
             : "It is the backup of a single group. Take a region's backup with RegionClient.Backup."));
     }
 

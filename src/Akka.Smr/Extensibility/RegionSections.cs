@@ -20,8 +20,9 @@ internal static class RegionSections
     private static readonly string[] NotForGroups =
         ["members", "bootstrap", "bootstrap-expect", "role", "restore-from", "restore-at", "state-machine"];
 
-    /// <summary>Checks the keys of all regions. Returns one region's section, the settings of its groups, and its backup file.</summary>
-    public static (SettingsReader Section, GroupSettings Groups, string RestoreFrom) Read(string name, Config config, Config reference)
+    /// <summary>Checks the keys of all regions. Returns one region's section, the settings of its groups, and what to restore.</summary>
+    public static (SettingsReader Section, GroupSettings Groups, string RestoreFrom, DateTimeOffset? RestoreAt) Read(
+        string name, Config config, Config reference)
     {
         var whole = ByteOrderMark.Over(ByteOrderMark.Over(config, reference), SmrSettings.Reference);
         CheckKeys(whole, reference);
@@ -42,7 +43,11 @@ internal static class RegionSections
         // The file in the defaults of groups also applies to regions. An empty key in the region's own section overrides it.
         var ownFile = reader.FilePath("restore-from");
         var restoreFrom = ownFile.Length > 0 || whole.HasPath($"{path}.restore-from") ? ownFile : groups.RestoreFrom;
-        return (reader, OfRegion(groups) with { HasParsedRestoreFrom = restoreFrom.Length > 0 }, restoreFrom);
+        var (index, ownTime) = reader.IndexOrTime("restore-at");
+        if (index != 0)
+            throw new ConfigurationException($"{where}.restore-at = {index}: a region needs a time, as in: \"{Timestamps.Example}\".");
+        var time = ownTime ?? (whole.HasPath($"{path}.restore-at") ? null : groups.RestoreAtTime);
+        return (reader, OfRegion(groups) with { HasParsedRestoreFrom = restoreFrom.Length > 0 }, restoreFrom, time);
     }
 
     /// <summary>Fills in the settings of a region's groups that depend on the node. A region may have its own <c>zone-role</c>.</summary>
@@ -98,6 +103,7 @@ internal static class RegionSections
         StateMachine = "",
         RestoreFrom = "",
         RestoreAt = 0,
+        RestoreAtTime = null,
         Effects = group.Effects with { Actor = "" },
     };
 
@@ -124,7 +130,7 @@ internal static class RegionSections
                 throw new ConfigurationException(
                     $"{path}.group.{key} is not a valid setting: a region configures the members, bootstrap and state machine of its "
                     + $"groups itself. Remove the key."
-                    + (key == "restore-from" ? $" To restore the region, set {path}.restore-from." : ""));
+                    + (key is "restore-from" or "restore-at" ? $" To restore the region, set {path}.{key}." : ""));
         }
 
         KnownKeys.Check(group, knownOfGroups, $"{path}.group");

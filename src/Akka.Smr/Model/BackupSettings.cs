@@ -12,6 +12,9 @@ public sealed record BackupSettings
     /// <summary>The number of scheduled backups to keep. Older ones are deleted after a new one has been verified.</summary>
     public int Keep { get; init; } = 7;
 
+    /// <summary>The new log entries are copied to the directory this often, so that a time can be restored. Zero for no archive.</summary>
+    public TimeSpan ArchiveInterval { get; init; }
+
     /// <summary>The longest time for which one attempt to back up a region delays a shard's commands.</summary>
     public TimeSpan MaxPause { get; init; } = TimeSpan.FromSeconds(2);
 

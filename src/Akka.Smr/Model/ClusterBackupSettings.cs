@@ -12,6 +12,12 @@ public sealed record ClusterBackupSettings
     /// <inheritdoc cref="BackupSettings.Keep" />
     public int Keep { get; init; } = 7;
 
+    /// <inheritdoc cref="BackupSettings.ArchiveInterval" />
+    public TimeSpan ArchiveInterval { get; init; }
+
     /// <inheritdoc cref="BackupOptions.Except" />
     public IReadOnlyList<string> Except { get; init; } = [];
+
+    internal BackupSettings ToSchedule() =>
+        new() { Directory = Directory, Interval = Interval, Keep = Keep, ArchiveInterval = ArchiveInterval };
 }

@@ -172,6 +172,11 @@ public sealed record GroupSettings
     /// <summary>The log index to restore, within the range that the backup covers; zero for the last index.</summary>
     public long RestoreAt { get; init; }
 
+    /// <summary>
+    /// The time to restore, if <c>restore-at</c> is a timestamp; otherwise null. <see cref="RestoreFrom"/> must then name an archive.
+    /// </summary>
+    public DateTimeOffset? RestoreAtTime { get; init; }
+
     /// <summary>For a restore of the coordination group, see <see cref="RecoveryOptions.Revision"/>.</summary>
     public long RestoreRevision { get; init; }
 

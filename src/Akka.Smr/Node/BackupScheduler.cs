@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Observability;
+using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Runtime;
 
@@ -62,9 +63,8 @@ internal sealed class BackupScheduler : TimerActor, IDisposable
         ExtendedActorSystem system, ClusterBackupSettings settings, string node,
         Func<string, BackupOptions, CancellationToken, Task<BackupInfo>> backUp)
     {
-        var schedule = new BackupSettings { Directory = settings.Directory, Interval = settings.Interval, Keep = settings.Keep };
         Start(
-            system, "smr-cluster-backups", new GroupSettings { Name = ClusterName, NodeName = node, Backup = schedule },
+            system, "smr-cluster-backups", new GroupSettings { Name = ClusterName, NodeName = node, Backup = settings.ToSchedule() },
             (file, options, stopped) => backUp(file, options with { Except = settings.Except }, stopped));
     }
 
@@ -139,6 +139,8 @@ internal sealed class BackupScheduler : TimerActor, IDisposable
                 result = await _directory.BackUpIfDue(now, file => _backUp(file, Options, stopped)).ConfigureAwait(false) is { } exempt
                     ? result with { Newest = now, ExemptFiles = exempt }
                     : result with { IsBusy = true };
+                if (!result.IsBusy && _settings.Backup is { ArchiveInterval.Ticks: > 0 } schedule)
+                    ArchiveRetention.Apply(new ArchiveFolder(schedule.Directory, RestoreTarget.Of(_settings)), schedule, stopped);
             }
         }
         catch (Exception failure)

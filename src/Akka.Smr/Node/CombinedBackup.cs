@@ -19,6 +19,9 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
     // The journals of histories that were not started on this node.
     private readonly Dictionary<string, TemporaryProxy> _proxies = new(StringComparer.Ordinal);
 
+    /// <summary>Set to write a segment of an archive in place of a backup. The destination is then unused.</summary>
+    public SegmentWriter? Segment { get; init; }
+
     /// <summary>Writes the backup of a region that was started on this node.</summary>
     public async Task<BackupInfo> OfRegion(string region, Stream destination)
     {
@@ -45,6 +48,10 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
             Include(region);
         if (_groups.Count + _regions.Count == 0)
             throw Rejected("This node has started no group or region, or BackupOptions.Except names all of them.");
+
+        // A survey waits for silent nodes, which would delay every segment.
+        if (Segment?.Parent is not null)
+            return await Write(BackupManifest.Cluster, destination).ConfigureAwait(false);
 
         var members = await Task.WhenAll(_groups.Select(group => ClusterInventory.MembersOf(smr.Client(group), cancellationToken)))
             .ConfigureAwait(false);
@@ -128,7 +135,7 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
         {
             var scopes = await DescribeRegions().ConfigureAwait(false);
             using var attempt = new BackupAttempt(
-                [.. scopes.SelectMany(static scope => scope.Shards), .. _groups.Select(ClientOf)], options, cancellationToken);
+                [.. scopes.SelectMany(static scope => scope.Shards), .. _groups.Select(ClientOf)], options, Segment, cancellationToken);
             var partners = new List<(string Region, string Partner)>();
             var histories = new List<(string Region, string Journal)>();
             try
@@ -169,7 +176,7 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
                 GroupsOutsideRegions = _groups.Count > 0 ? [.. _groups] : null,
                 Omitted = _omitted.Count > 0 ? [.. _omitted] : null,
             };
-            return await attempt.Write(destination, contents).ConfigureAwait(false);
+            return await (Segment?.Write(attempt, contents) ?? attempt.Write(destination, contents)).ConfigureAwait(false);
         }
     }
 

@@ -49,7 +49,7 @@ internal sealed class RunningGroup
     {
         var settings = Validated(system, requested, hostsReplica: stateMachine is not null);
         if (settings.Region.Length == 0)
-            RestoreAudit.Of(system).OnStarted(RestoreTarget.Of(settings), settings.RestoreFrom);
+            RestoreAudit.Of(system).OnStarted(RestoreTarget.Of(settings), settings.RestoreFrom, settings.RestoreAtTime);
         IActorRef? effectExecutor = null;
         var replica = stateMachine is null ? null : CreateReplica(system, ref settings, stateMachine, effects, out effectExecutor);
         var proxy = system.SystemActorOf(
@@ -57,6 +57,7 @@ internal sealed class RunningGroup
         guardian.Tell(new GroupStarted(settings, replica, proxy) { EffectExecutor = effectExecutor });
         var description = new StartedGroup(settings.Name, settings.NodeName, replica is not null);
         var group = new RunningGroup(requested, settings, description, proxy, system, guardian) { _replica = replica };
+        ArchiveScheduler.Start(system, ArchiveSubject.OfGroup(group.Client), settings.Backup, settings.NodeName);
         BackupScheduler.Start(system, $"smr-backups-{settings.Name}", settings, group.Client.Backup);
         return group;
     }

@@ -55,6 +55,7 @@ public sealed class Smr : IExtension
         ShutdownTasks.Register(system, _guardian);
         Site = SiteActor.Start(system, group => _running.TryGetValue(group, out var running) ? running.Value.Client : null);
         LeaseGroup.StartKeeper(system);
+        ArchiveScheduler.Start(system, ArchiveSubject.OfCluster(this), Settings.Backup.ToSchedule(), node);
         BackupScheduler.StartForCluster(system, Settings.Backup, node, Backup);
     }
 

@@ -71,6 +71,7 @@ internal static class SmrMetrics
         StandbyGauge("smr.standby.lag.entries", "{entry}", "Entries that a standby replica has yet to apply.", static lag => lag.Entries);
         Gauge(Proxies, "smr.proxy.pending", "{request}", "Requests that wait in the proxy.", static group => group.Pending);
         BackupMetrics.CreateGauges(Meter);
+        ArchiveMetrics.CreateGauges(Meter);
         CollectionMetrics.Create(Meter, Replicas);
         StorageMetrics.Define(Replicas);
     }

@@ -57,11 +57,13 @@ internal sealed record FoundingSource(GroupId Group, SnapshotMeta? Snapshot, IEn
     }
 
     /// <summary>Opens a backup. Throws <see cref="IOException"/> or <see cref="InvalidDataException"/> if it cannot be used.</summary>
-    public static FoundingSource OfBackup(GroupSettings settings)
+    public static FoundingSource OfBackup(GroupSettings settings, ArchiveContext archives)
     {
-        var backup = BackupFile.Open(settings.RestoreFrom, settings.Name);
+        var point = RestorePoint.Find(settings.RestoreFrom, settings.RestoreAtTime);
+        var index = point.Index ?? (settings.RestoreAt == 0 ? null : settings.RestoreAt);
+        var backup = (point with { Index = index }).Read(settings.Name, archives);
         var (snapshot, last) = (backup.Header.Snapshot, backup.Header.Last);
-        var at = settings.RestoreAt == 0 ? last.Value : settings.RestoreAt;
+        var at = index ?? last.Value;
         if (at < snapshot.Id.Index.Value || at > last.Value)
         {
             throw new InvalidDataException(
@@ -73,7 +75,7 @@ internal sealed record FoundingSource(GroupId Group, SnapshotMeta? Snapshot, IEn
         return new FoundingSource(snapshot.Group, snapshot, entries, new EntryId(last, snapshot.Id.Term))
         {
             Backup = backup,
-            LaterReceipts = Receipt.After(new LogIndex(at), (at < last.Value ? backup.Entries() : []).Concat(backup.LaterReceipts())),
+            LaterReceipts = Receipt.After(new LogIndex(at), backup.Entries(after: at).Concat(backup.LaterReceipts())),
         };
     }
 }

@@ -45,7 +45,7 @@ internal sealed class BackupReplay(Props machine, string file, Func<StateMachine
         var requester = Sender;
         try
         {
-            var backup = Backup.Load(BackupFile.Open(ValueText.ExpandHome(file), shard));
+            var backup = Backup.Load(RestorePoint.Find(ValueText.ExpandHome(file), time: null).Read(shard));
             var start = new StartMachine(new GroupSettings { Name = Path.GetFileName(file) }) { Group = backup.Header.Snapshot.Group };
             requester.Tell(new MachineHost(CreateVersions(), start, Context, NoLogger.Instance).Replay.Check(backup, decodeStates));
         }

@@ -90,6 +90,7 @@ public sealed class HostedRegionTests : IAsyncLifetime
         {
             (options.Members, options.InMemory, options.Shards, options.RequestTimeout) = (Members, true, 2, TimeSpan.FromSeconds(20));
             (options.BackupDirectory, options.BackupInterval, options.BackupsToKeep) = (_folder, TimeSpan.FromHours(3), 5);
+            options.BackupArchiveInterval = TimeSpan.FromHours(1);
         }));
         var system = host.Services.GetRequiredService<ActorSystem>();
         await Tell(host, 1);
@@ -98,7 +99,7 @@ public sealed class HostedRegionTests : IAsyncLifetime
 
         Assert.Equal(["orders.1", "orders.2"], info.Groups.Select(group => group.Group));
         Assert.Equal(
-            new BackupSettings { Directory = _folder, Interval = TimeSpan.FromHours(3), Keep = 5 },
+            new BackupSettings { Directory = _folder, Interval = TimeSpan.FromHours(3), Keep = 5, ArchiveInterval = TimeSpan.FromHours(1) },
             RegionSettings.Create("orders", system.Settings.Config).Group.Backup);
     }
 

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Node;
+using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Backups.Stores;
 using Xunit;
 
@@ -162,6 +163,42 @@ public sealed class ObjectStoreTests(StoreServers servers) : IClassFixture<Store
         await Polling.Until("the order exists", () => smr.Run("aggregate orders a"), static run => run.Code == 0);
 
         Task<IReadOnlyList<string>> Scheduled() => Task.FromResult(store.List("accounts-"));
+    }
+
+    [StoreTheory]
+    [MemberData(nameof(Schemes))]
+    public async Task Group_and_region_are_restored_to_a_time_from_a_URL(string scheme)
+    {
+        var folder = servers.NewFolder(scheme);
+        var store = BackupStores.OfFolder(folder);
+        var (accounts, orders) = (store.LocationOf("accounts.archive"), store.LocationOf("orders.region-archive"));
+        await using var cluster = new DepotCluster { InitialMembers = 1 };
+        var smr = cluster.Through(1);
+        await cluster.StartHost(1, $$"""akka.smr.group.backup { directory = "{{folder}}", archive-interval = 1 s }""");
+        await smr.Json("status --wait");
+        await CutAfter(accounts, DateTimeOffset.MinValue);
+        await cluster.Execute(1, "orders/a/add/8");
+        await cluster.Execute(1, "accounts/add/7");
+        var time = DateTimeOffset.UtcNow;
+
+        // The cut may have begun before the command, but the next one has not.
+        var cut = await CutAfter(orders, await CutAfter(orders, time));
+        await cluster.Execute(1, "accounts/add/9");
+        await CutAfter(accounts, time);
+        await cluster.StopHost(1);
+        cluster.LoseDisks(1);
+
+        await smr.Json("archive --verify", accounts);
+        await cluster.StartHost(1, $$"""
+            akka.smr.groups.accounts { restore-from = "{{accounts}}", restore-at = "{{time:O}}" }
+            akka.smr.regions.orders { restore-from = "{{orders}}", restore-at = "{{cut:O}}" }
+            """);
+        Assert.Equal([7], await cluster.Accounts(1));
+        await Polling.Until("the order exists", () => smr.Run("aggregate orders a"), static run => run.Code == 0);
+
+        static async Task<DateTimeOffset> CutAfter(string archive, DateTimeOffset time) => (await Polling.Until(
+            "a later segment exists", () => Task.FromResult(ArchiveFolder.At(archive)!.Segments()),
+            segments => segments.LastOrDefault()?.Time > time))[^1].Time;
     }
 
     [Theory]

@@ -40,6 +40,8 @@ internal static class HistorySamples
             JournalRecord.Of(new StoredRecord(group, member, 4, 2, new HardState(term, member), record) { MayBeClone = true }),
             new CutReply(1, CutStep.Cut, "a", true) { Position = new CutPosition("a", "a", group, 3, 2) { LastReceipt = 5 } },
             new BackupPart(default, default, "there", 3) { Receipts = new byte[] { 4 } },
+            new BackupPart(default, default, "there", 3) { Group = group, IsIncrement = true },
+            new ReadBackup(default) { Archived = new ArchivePosition(7, group, snapshot.Id, 9) },
             JournalRecord.Of(new StoredRecord(group, member, 4, 12, new HardState(term, member), discard)),
             StorageIdentity.Of("bank", member, "bank", new StorageReplacement(group, [new StorageId(3), new StorageId(-4)])),
             new Envelope(group, member, member, term, new AppendResponse(1, false, default, snapshot.Id) { RepairIncarnation = 13 }),

@@ -14,7 +14,8 @@ namespace Akka.Smr.Tests.Settings;
 public partial class ReferenceTests
 {
     // Properties without a key in the group's section: the section's name, the node-level keys, and values computed when the group starts.
-    private static readonly string[] WithoutKey = ["Name", "NodeName", "Zone", "Raft.Seed", "Raft.MaxCommandBytes"];
+    // RestoreAtTime shares the key of RestoreAt.
+    private static readonly string[] WithoutKey = ["Name", "RestoreAtTime", "NodeName", "Zone", "Raft.Seed", "Raft.MaxCommandBytes"];
 
     // By default there is no lease, so the drift setting has no effect.
     private static readonly Config WithLease = "akka.smr.group.lease.duration = 900 ms";

@@ -19,17 +19,28 @@ internal sealed class BackupAttempt : IDisposable
     private readonly CancellationToken _cancellationToken;
     private readonly TimeSpan _renewInterval;
     private readonly Guid _id;
+    private readonly bool _isSegment;
     private TimeSpan _renewedAt;
     private long _utcTicks;
 
-    public BackupAttempt(IReadOnlyList<SmrClient> groups, BackupOptions options, CancellationToken cancellationToken)
+    public BackupAttempt(
+        IReadOnlyList<SmrClient> groups, BackupOptions options, SegmentWriter? segment, CancellationToken cancellationToken)
     {
         (_system, _options, _cancellationToken) = (groups[0].System, options, cancellationToken);
         var random = RandomSource.For(_system, "backup");
         (_id, _renewInterval) = (random.NextGuid(), groups.Min(static group => group.BackupSettings.PinTimeout) / 4);
         var id = random.NextLong() | 1;
-        _sources = [.. groups.Select(group => new BackupSource(group, id, !options.WithoutEvents, cancellationToken))];
+        _isSegment = segment is not null;
+        _sources =
+        [
+            .. groups.Select(group =>
+                new BackupSource(group, id, !options.WithoutEvents, cancellationToken) { Archived = segment?.PositionOf(group.Group) }),
+        ];
     }
+
+    public Guid Id => _id;
+
+    public IReadOnlyList<BackupSource> Sources => _sources;
 
     /// <summary>Writes the backup of a single group.</summary>
     public static async Task<BackupInfo> OfGroup(
@@ -38,7 +49,7 @@ internal sealed class BackupAttempt : IDisposable
         var isConfirmed = true;
         for (var number = 1; ; number++)
         {
-            using var attempt = new BackupAttempt([group], options, cancellationToken);
+            using var attempt = new BackupAttempt([group], options, segment: null, cancellationToken);
             var source = attempt._sources[0];
             try
             {
@@ -67,7 +78,7 @@ internal sealed class BackupAttempt : IDisposable
     public async Task CutTogether()
     {
         // A leader of version 1.1.0 pins nothing without a pause.
-        var cut = new CutSequence(_system.Scheduler, needsPause: true);
+        var cut = new CutSequence(_system.Scheduler, needsPause: !_isSegment || _sources.Count > 1);
         do
         {
             _renewedAt = _system.Scheduler.MonotonicClock;
@@ -82,7 +93,7 @@ internal sealed class BackupAttempt : IDisposable
     /// <param name="manifest">The manifest, without its time and its groups.</param>
     public async Task<BackupInfo> Write(Stream destination, BackupManifest manifest)
     {
-        var writer = new BackupArchiveWriter(destination, _id, _cancellationToken);
+        var writer = new BackupArchiveWriter(destination, _id, _cancellationToken) { IsSegment = _isSegment };
         var (total, done) = (_sources.Sum(static source => source.TotalBytes), 0L);
         var groups = new List<ManifestGroup>();
         foreach (var source in _sources)

@@ -2,6 +2,8 @@ using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Raft.Membership;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Clients.Backups;
 
@@ -18,16 +20,33 @@ internal sealed class BackupSource(SmrClient client, long id, bool withEvents, C
     private BackupPart? _last;
     private BackupPart? _first;
     private bool _isConfirmed = true;
+    private bool _hasPaused;
     private bool _isReleased;
 
     public string Group => client.Group;
+
+    /// <inheritdoc cref="ReadBackup.Archived" />
+    public ArchivePosition? Archived { get; init; }
+
+    /// <inheritdoc cref="BackupPart.IsIncrement" />
+    public bool IsIncrement => _first!.IsIncrement;
+
+    public BackupHeader Header => BackupHeader.Read(_first!.Bytes, out _);
 
     /// <summary>The sizes of the pinned data; null from version 1.0.0, which neither pins data nor delivers events.</summary>
     public BackupContents? Contents => _first!.Contents;
 
     public long TotalBytes => SnapshotBytes + (Contents is { } contents ? contents.LogBytes + contents.EventBytes : 0);
 
-    private long SnapshotBytes => BackupHeader.Read(_first!.Bytes, out _).Snapshot.Length;
+    private long SnapshotBytes => Header.Snapshot.Length;
+
+    /// <summary>Asks the leader for the group's id.</summary>
+    public static async Task<GroupId> Identify(SmrClient client, CancellationToken cancellationToken)
+    {
+        var source = new BackupSource(client, id: 0, withEvents: false, cancellationToken) { Archived = new ArchivePosition(0) };
+        await source.Take(CutStep.Prepare).ConfigureAwait(false);
+        return source._last!.Group;
+    }
 
     /// <summary>Pins the data of any replica: up to a confirmed index, or its whole log.</summary>
     public async Task Open(bool isConfirmed)
@@ -39,8 +58,10 @@ internal sealed class BackupSource(SmrClient client, long id, bool withEvents, C
     /// <summary>Takes the group's leader through a step of a cut. The last step pins its data.</summary>
     public async Task Take(CutStep step)
     {
+        _hasPaused |= step == CutStep.Pause;
         if (step == CutStep.Cut)
         {
+            _last = _hasPaused ? _last : _last! with { Token = 0 };
             _first = await Ask(BackupStep.Cut).ConfigureAwait(false);
         }
         else if ((await Ask(step == CutStep.Pause ? BackupStep.Pause : BackupStep.Prepare).ConfigureAwait(false)).Token == 0)
@@ -49,6 +70,20 @@ internal sealed class BackupSource(SmrClient client, long id, bool withEvents, C
             throw new SmrRejectedException(
                 SmrRejection.NotHandled, $"Cannot back up {Group}: {_last!.Address} runs version 1.0.0. Upgrade all nodes first.");
         }
+        else if (step == CutStep.Prepare && Archived is not null && _last!.Group == default)
+        {
+            throw new SmrRejectedException(
+                SmrRejection.NotHandled, $"Cannot archive {Group}: its leader at {_last.Address} runs version 1.1.0. Upgrade all nodes.");
+        }
+    }
+
+    /// <summary>Asks the followers to keep the log that the archive lacks, because any of them may be the next leader.</summary>
+    public void RetainOnFollowers()
+    {
+        // Only the header of an increment has the current members.
+        var members = IsIncrement ? Header.Snapshot.Configuration.Members.ToArray() : [];
+        foreach (var address in members.Where(static member => !member.IsWitness).Select(MemberNames.AddressOf).Except([_last!.Address]))
+            _ = client.AskForBackup(Request(BackupStep.Renew, default), address, CancellationToken.None);
     }
 
     public void Renew() => Notify(BackupStep.Renew);
@@ -76,6 +111,7 @@ internal sealed class BackupSource(SmrClient client, long id, bool withEvents, C
             Chunks = contents.Chunks,
             Tables = tables,
             Receipts = receipts,
+            IsIncrement = IsIncrement,
         };
     }
 
@@ -133,5 +169,5 @@ internal sealed class BackupSource(SmrClient client, long id, bool withEvents, C
     }
 
     private ReadBackup Request(BackupStep step, ReadOnlyMemory<byte> cursor) =>
-        new(cursor) { Step = step, Id = id, Token = _last?.Token ?? 0, WithEvents = withEvents, WithTables = true };
+        new(cursor) { Step = step, Id = id, Token = _last?.Token ?? 0, WithEvents = withEvents, WithTables = true, Archived = Archived };
 }

@@ -9,6 +9,9 @@ internal interface IBackupRegion
     /// <summary>The group of the journal that holds the region's history; empty for none.</summary>
     string History { get; }
 
+    /// <summary>The group that holds the region's plan.</summary>
+    SmrClient Coordinator { get; }
+
     /// <summary>Returns the region's current shards, from a linearizable read.</summary>
     Task<BackupScope> Describe(CancellationToken cancellationToken);
 }

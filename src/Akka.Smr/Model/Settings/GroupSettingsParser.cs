@@ -37,7 +37,8 @@ internal static class GroupSettingsParser
         StateMachine = reader.Text("state-machine"),
         RestoreFrom = reader.FilePath("restore-from"),
         HasParsedRestoreFrom = reader.FilePath("restore-from").Length > 0,
-        RestoreAt = reader.LongCount("restore-at"),
+        RestoreAt = reader.IndexOrTime("restore-at").Index,
+        RestoreAtTime = reader.IndexOrTime("restore-at").Time,
         RestoreRevision = reader.LongCount("restore-revision"),
         StateMachineVersionLimit = reader.Count("state-machine-version-limit"),
         JournalPluginId = reader.Text("journal-plugin-id"),
@@ -125,6 +126,7 @@ internal static class GroupSettingsParser
         Directory = reader.FilePath("directory"),
         Interval = reader.Time("interval"),
         Keep = reader.Count("keep"),
+        ArchiveInterval = reader.Time("archive-interval"),
         MaxPause = reader.Time("max-pause"),
         PinTimeout = reader.Time("pin-timeout"),
     };

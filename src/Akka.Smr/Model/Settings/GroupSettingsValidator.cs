@@ -108,6 +108,9 @@ internal static class GroupSettingsValidator
             settings.StorageName,
             $"it must have {NameRule}");
         errors.Between("restore-at", settings.RestoreAt, 0, long.MaxValue);
+        errors.Require(
+            settings.RestoreAt == 0 || settings.RestoreAtTime is null, "restore-at", settings.RestoreAt,
+            "set either RestoreAt or RestoreAtTime");
         errors.Between("restore-revision", settings.RestoreRevision, 0, RecoveryOptions.MaxRevision);
         errors.Between("state-machine-version-limit", settings.StateMachineVersionLimit, 0, int.MaxValue);
         errors.Between("bootstrap-expect", settings.BootstrapExpect, 0, Raft.Membership.Configuration.MaxVoters);
@@ -153,11 +156,20 @@ internal static class GroupSettingsValidator
         errors.Between("effects.max-retry-interval", effects.MaxRetryInterval, Tick, TimeSpan.FromDays(1));
     }
 
+    public static void CheckArchive(TimeSpan interval, string directory, ValidationErrors errors)
+    {
+        if (interval == TimeSpan.Zero)
+            return;
+        errors.Between("backup.archive-interval", interval, Second, TimeSpan.FromHours(1));
+        errors.Require(directory.Length > 0, "backup.archive-interval", interval, "it needs backup.directory, or must be 0 s");
+    }
+
     private static void CheckBackup(BackupSettings backup, ValidationErrors errors)
     {
         errors.BackupLocation("backup.directory", backup.Directory);
         errors.Between("backup.interval", backup.Interval, Second, TimeSpan.FromDays(366));
         errors.Between("backup.keep", backup.Keep, 1, 100_000);
+        CheckArchive(backup.ArchiveInterval, backup.Directory, errors);
         errors.Between("backup.max-pause", backup.MaxPause, TimeSpan.FromMilliseconds(10), TimeSpan.FromMinutes(1));
         errors.Between("backup.pin-timeout", backup.PinTimeout, Second, TimeSpan.FromHours(1));
     }

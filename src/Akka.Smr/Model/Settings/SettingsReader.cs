@@ -53,6 +53,10 @@ internal sealed class SettingsReader(Config section, string path)
 
     public long LongCount(string key) => Read(key, "a whole number", "1000", ValueText.Count);
 
+    public (long Index, DateTimeOffset? Time) IndexOrTime(string key) => Read<(long, DateTimeOffset?)>(
+        key, "a whole number or a quoted time with its offset", $"1000 or \"{Timestamps.Example}\"",
+        static text => ValueText.Count(text) is { } index ? (index, null) : Timestamps.Parse(text) is { } time ? (0, time) : null);
+
     public long LongBytes(string key) =>
         Read(key, "a size in bytes", "65536, 500 KB or 1.5 GiB", static text => text.Length == 0 ? 0 : ValueText.Bytes(text));
 

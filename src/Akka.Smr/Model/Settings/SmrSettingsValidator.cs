@@ -23,6 +23,7 @@ internal static class SmrSettingsValidator
         errors.BackupLocation("backup.directory", settings.Backup.Directory);
         errors.Between("backup.interval", settings.Backup.Interval, TimeSpan.FromSeconds(1), TimeSpan.FromDays(366));
         errors.Between("backup.keep", settings.Backup.Keep, 1, 100_000);
+        GroupSettingsValidator.CheckArchive(settings.Backup.ArchiveInterval, settings.Backup.Directory, errors);
         errors.Throw();
     }
 }

@@ -15,6 +15,9 @@ namespace Akka.Smr.Protocol.Backups;
 /// </remarks>
 internal sealed class BackupArchive
 {
+    /// <summary>The format of a segment of an archive. Only its magic number differs from 2, so that version 1.1.0 refuses it.</summary>
+    public const int SegmentFormat = 3;
+
     public const int PrefixBytes = 8 + 16;
     public const int TrailerBytes = 2 * sizeof(long);
 
@@ -32,7 +35,7 @@ internal sealed class BackupArchive
         _length = file.Length;
         var start = new byte[Math.Min(PrefixBytes, _length)];
         BackupBlock.Fill(file, start);
-        Format = start.AsSpan().StartsWith(Magic) ? 2 : 1;
+        Format = start.AsSpan().StartsWith(Magic) ? 2 : start.AsSpan().StartsWith(SegmentMagic) ? SegmentFormat : 1;
         if (Format == 1)
         {
             Manifest = ManifestOfFormat1(file);
@@ -55,10 +58,12 @@ internal sealed class BackupArchive
     /// <summary>The magic number of format 2.</summary>
     public static ReadOnlySpan<byte> Magic => "SMRBACK2"u8;
 
+    public static ReadOnlySpan<byte> SegmentMagic => "SMRBACK3"u8;
+
     public int Format { get; }
 
     /// <summary>The manifest. For format 1, it is derived from the header.</summary>
-    public BackupManifest Manifest { get; }
+    public BackupManifest Manifest { get; private set; }
 
     /// <summary>See <see cref="BackupInfo.Id"/>.</summary>
     public string Id => _id.ToString("N");
@@ -67,9 +72,6 @@ internal sealed class BackupArchive
 
     /// <summary>Opens a path or URL. A URL makes this and all reads wait for the network.</summary>
     public static BackupArchive Open(string location) => new(() => BackupStores.OpenRead(location));
-
-    /// <summary>Opens a backup for its id and manifest, without waiting for the network; see <see cref="BackgroundRead{T}"/>.</summary>
-    public static BackupArchive Peek(string location) => BackgroundRead<BackupArchive>.Latest(location, null, () => Open(location));
 
     /// <summary>Returns a group of the backup of a region or cluster, or the only group of any other backup, whatever its name.</summary>
     public BackupFile Group(string name) => new(
@@ -82,6 +84,14 @@ internal sealed class BackupArchive
                     : "Name a backup that holds the group. To start it empty, set its own restore-from to \"\".")));
 
     public SectionReader Read(BackupSection section) => new(Blocks(section), section.Bytes);
+
+    /// <summary>Returns a call that reads a section later, and does not keep the manifest in memory.</summary>
+    public Func<SectionReader> ReaderOf(BackupSection section)
+    {
+        var bare = (BackupArchive)MemberwiseClone();
+        bare.Manifest = new BackupManifest(UtcTicks: 0, Region: null, Plan: [], Groups: []);
+        return () => bare.Read(section);
+    }
 
     /// <summary>Returns the verified content of a section, in pieces of at most <see cref="BackupBlock.MaxBytes"/>.</summary>
     public IEnumerable<ReadOnlyMemory<byte>> Blocks(BackupSection section)

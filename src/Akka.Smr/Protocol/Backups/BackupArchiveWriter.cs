@@ -10,6 +10,9 @@ internal sealed class BackupArchiveWriter(Stream destination, Guid id, Cancellat
     private long _offset;
     private BackupSection _section = new(BackupArchive.PrefixBytes, 0);
 
+    /// <summary>True to write a segment of an archive.</summary>
+    public bool IsSegment { get; init; }
+
     /// <summary>Appends bytes to the current section.</summary>
     public async Task Append(ReadOnlyMemory<byte> bytes)
     {
@@ -44,10 +47,12 @@ internal sealed class BackupArchiveWriter(Stream destination, Guid id, Cancellat
         BinaryPrimitives.WriteInt64LittleEndian(trailer, section.Offset);
         BinaryPrimitives.WriteInt64LittleEndian(trailer.AsSpan(sizeof(long)), section.Bytes);
         await Write(trailer).ConfigureAwait(false);
-        return manifest.Describe(id.ToString("N"), format: 2, _offset);
+        return manifest.Describe(id.ToString("N"), IsSegment ? BackupArchive.SegmentFormat : 2, _offset);
     }
 
-    private ValueTask WritePrefix() => _offset > 0 ? ValueTask.CompletedTask : Write((byte[])[.. BackupArchive.Magic, .. id.ToByteArray()]);
+    private ValueTask WritePrefix() => _offset > 0
+        ? ValueTask.CompletedTask
+        : Write((byte[])[.. IsSegment ? BackupArchive.SegmentMagic : BackupArchive.Magic, .. id.ToByteArray()]);
 
     private async Task WriteBlock()
     {

@@ -10,7 +10,12 @@ namespace Akka.Smr.Protocol.Backups;
 /// </summary>
 internal sealed class BackupFile(BackupArchive archive, ManifestGroup group)
 {
-    public BackupHeader Header { get; } = BackupHeader.Read(group.Header, out _);
+    private readonly BackupHeader _own = group.ReadHeader();
+
+    /// <summary>The archived log that follows the file's own; null for none.</summary>
+    public ArchivedLog? Continuation { get; init; }
+
+    public BackupHeader Header => Continuation is { } log ? log.End.Header with { Snapshot = _own.Snapshot } : _own;
 
     /// <summary>The file's format version. Format 1 has no event chunks.</summary>
     public int Format => archive.Format;
@@ -39,26 +44,32 @@ internal sealed class BackupFile(BackupArchive archive, ManifestGroup group)
             yield return pages.Read(BinaryPrimitives.ReadInt32LittleEndian(pages.Read(sizeof(int))));
     }
 
-    /// <summary>Returns the log entries after the snapshot, up to the last index.</summary>
-    public IEnumerable<Entry> Entries()
+    /// <summary>Returns the log entries after the snapshot and after an index, up to the last index.</summary>
+    public IEnumerable<Entry> Entries(long after = -1) =>
+        (after < _own.Last.Value ? ReadLog(() => archive.Read(group.Log), _own.Snapshot.Id.Index, _own.Last) : [])
+        .Concat(Continuation?.Entries(_own, after) ?? []).Where(entry => entry.Index.Value > after);
+
+    /// <summary>Reads a section that must have exactly the entries after one index and up to another.</summary>
+    public static IEnumerable<Entry> ReadLog(Func<SectionReader> open, LogIndex index, LogIndex last)
     {
-        using var log = archive.Read(group.Log);
-        var index = Header.Snapshot.Id.Index;
+        using var log = open();
         while (log.Remaining > 0)
         {
             index = index.Next;
-            yield return ReadEntry(log) is { } entry && entry.Index == index && index <= Header.Last
+            yield return ReadEntry(log) is { } entry && entry.Index == index && index <= last
                 ? entry
                 : throw new InvalidDataException(
                     $"Cannot read entry {index} of the backup. The backup may have been written by a newer version of Akka.Smr.");
         }
 
-        if (index != Header.Last)
-            throw BackupBlock.Corrupt($"its log ends at index {index} instead of {Header.Last}");
+        if (index != last)
+            throw BackupBlock.Corrupt($"its log ends at index {index} instead of {last}");
     }
 
     /// <summary>Returns the receipts that were logged after the last index. A restore compares them, but does not apply them.</summary>
-    public IEnumerable<Entry> LaterReceipts()
+    public IEnumerable<Entry> LaterReceipts() => (Continuation?.End ?? this).OwnReceipts();
+
+    private IEnumerable<Entry> OwnReceipts()
     {
         if (group.Receipts is not { } section)
             yield break;

@@ -47,6 +47,21 @@ internal sealed record BackupManifest(long UtcTicks, string? Region, byte[] Plan
     /// <summary>Returns the plan of a region; null if the backup does not have that region.</summary>
     public byte[]? PlanOf(string region) => region == Region ? Plan : OtherPlans?.GetValueOrDefault(region);
 
+    /// <summary>Returns true if another file has the same or a later state of every region and group in this one.</summary>
+    public bool Precedes(BackupManifest other)
+    {
+        var pairs = Groups.Join(
+                other.Groups, static own => own.Name, static later => later.Name,
+                (own, later) => (Owner: OwnerOf(own), Own: own.ReadHeader(), Later: later.ReadHeader()))
+            .Where(static pair => pair.Own.Snapshot.Group.Id == pair.Later.Snapshot.Group.Id).ToList();
+        return !Groups.Select(OwnerOf).Except(pairs.Select(static pair => pair.Owner)).Any()
+            && pairs.TrueForAll(static pair => PositionOf(pair.Own).CompareTo(PositionOf(pair.Later)) <= 0);
+
+        string OwnerOf(ManifestGroup group) => RegionOf(group.Name) is { } region ? $"region {region}" : group.Name;
+
+        static (long, long) PositionOf(BackupHeader header) => (header.Snapshot.Group.Epoch, header.Last.Value);
+    }
+
     public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this, Json);
 
     /// <summary>Throws <see cref="InvalidDataException"/> for bytes that <see cref="Encode"/> did not write.</summary>
@@ -106,9 +121,15 @@ internal sealed record ManifestGroup(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public BackupSection? Receipts { get; init; }
 
+    /// <summary>True if a segment of an archive has only the entries after its parent. The header's snapshot is that position.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsIncrement { get; init; }
+
+    public BackupHeader ReadHeader() => BackupHeader.Read(Header, out _);
+
     public GroupBackupInfo Describe()
     {
-        var header = BackupHeader.Read(Header, out _);
+        var header = ReadHeader();
         return new GroupBackupInfo
         {
             Group = Name,

@@ -37,13 +37,13 @@ internal static class BackupMark
     /// Returns true if a group may have been restored from a file, and null if the file cannot be read or lacks the group. Without the
     /// mark, only the epoch can be compared, which each restore advances by one.
     /// </summary>
-    public static bool? MayBeOrigin(string file, string name, GroupId group)
+    public static bool? MayBeOrigin(string file, DateTimeOffset? time, string name, GroupId group)
     {
         try
         {
-            var archive = BackupArchive.Peek(file);
-            var epoch = GroupEpochs.AfterRestore(archive.Group(name).Header.Snapshot.Group.Epoch);
-            return GroupEpochs.RestoreCount(group.Epoch) == epoch && archive.Id.StartsWith(Of(group) ?? "", StringComparison.Ordinal);
+            var point = RestorePoint.Peek(file, time);
+            var epoch = GroupEpochs.AfterRestore(point.File.Group(name).Header.Snapshot.Group.Epoch);
+            return GroupEpochs.RestoreCount(group.Epoch) == epoch && point.Id.StartsWith(Of(group) ?? "", StringComparison.Ordinal);
         }
         catch (Exception unreadable) when (IsUnreadable(unreadable))
         {
@@ -52,11 +52,11 @@ internal static class BackupMark
     }
 
     /// <summary>Opens a backup; null if it cannot be read.</summary>
-    public static BackupArchive? TryOpen(string file)
+    public static RestorePoint? TryOpen(string file, DateTimeOffset? time)
     {
         try
         {
-            return BackupArchive.Peek(file);
+            return RestorePoint.Peek(file, time);
         }
         catch (Exception unreadable) when (IsUnreadable(unreadable))
         {

@@ -3,7 +3,6 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Akka.Smr.Model.Settings;
-using Akka.Smr.Protocol.Backups.Stores;
 
 namespace Akka.Smr.Protocol.Backups;
 
@@ -36,9 +35,10 @@ internal sealed class RestoreAudit : IExtension
     private readonly List<(RestoreTarget Target, string File)> _configured;
     private readonly HoconValue? _groupDefaults;
     private readonly ConcurrentDictionary<RestoreTarget, string> _started = new();
+    private readonly ConcurrentDictionary<RestoreTarget, DateTimeOffset?> _times = new();
     private readonly ConcurrentDictionary<RestoreTarget, string?> _warnings = new();
     private readonly ConcurrentDictionary<RestoreTarget, bool> _emptyAtStart = new();
-    private readonly ConcurrentDictionary<string, bool> _preparedUrls = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<(string Url, DateTimeOffset? Time), bool> _preparedUrls = new();
     private readonly ConcurrentDictionary<string, BackupManifest> _manifests = new(StringComparer.Ordinal);
 
     /// <param name="config">The configuration of the actor system.</param>
@@ -61,18 +61,26 @@ internal sealed class RestoreAudit : IExtension
 
     /// <summary>Records that a group or region has started on this node, with its <c>restore-from</c> or an empty string.</summary>
     /// <remarks>It reads each URL once on the caller's thread, so that the actors find a result when they first ask.</remarks>
-    public void OnStarted(RestoreTarget target, string file)
+    public void OnStarted(RestoreTarget target, string file, DateTimeOffset? time)
     {
         foreach (var (owner, url) in _configured.Append((Target: target, File: file)).Where(static each => BackupUrl.IsUrl(each.File)))
         {
             if (BackupUrl.ProblemOf(url) is { } problem)
                 throw new ConfigurationException($"{owner.Section}.{Key}: {problem}");
-            if (_preparedUrls.TryAdd(url, true))
-                BackgroundRead<BackupArchive>.Prepare(url, null, () => BackupArchive.Open(url));
+            var at = url == file ? time : null;
+            if (_preparedUrls.TryAdd((url, at), true))
+                RestorePoint.Prepare(url, at);
+
+            // The shards are restored from the segment that the region has found.
+            if (target.IsRegion && BackupMark.TryOpen(url, at) is { } point && _preparedUrls.TryAdd((point.Location, null), true))
+                RestorePoint.Prepare(point.Location, time: null);
         }
 
-        _started[target] = file;
+        (_times[target], _started[target]) = (time, file);
     }
+
+    /// <summary>Returns the time in the <c>restore-at</c> with which a group or region has started; null if it has none.</summary>
+    public DateTimeOffset? TimeOf(RestoreTarget target) => _times.GetValueOrDefault(target);
 
     /// <summary>Returns the <c>restore-from</c> with which a group or region has started; empty if it has none.</summary>
     public string FileOf(RestoreTarget target) => _started.GetValueOrDefault(target, "");
@@ -112,7 +120,14 @@ internal sealed class RestoreAudit : IExtension
                 + $"that key or set {target.Section}.{Key} = \"\".";
         }
 
-        // A region does not read restore-at from the defaults of groups.
+        if (TimeOf(target) is { } time)
+        {
+            var isDefault = time == Timestamps.Parse(TextOf(_groupDefaults, "restore-at") ?? "");
+            if (WithoutFile(target, "restore-at", $"\"{Timestamps.Show(time)}\"", isDefault ? null : target.Section) is { } unused)
+                return unused;
+        }
+
+        // A region does not read an index from the defaults of groups.
         return WithoutFile(target, "restore-at", target.IsRegion ? DefaultOf("restore-at") : settings.RestoreAt)
             ?? WithoutFile(target, "restore-revision", settings.RestoreRevision);
     }
@@ -136,7 +151,7 @@ internal sealed class RestoreAudit : IExtension
         }
 
         // The backup of a single group can be restored under any name, so the default would give its state to every group.
-        return ManifestOf(file) is { Region: null, Groups: [{ Name: var name }] } && name != target.Name
+        return ManifestOf(file, TimeOf(target)) is { Region: null, Groups: [{ Name: var name }] } && name != target.Name
             && _started.ContainsKey(new RestoreTarget(name, IsRegion: false))
                 ? $"akka.smr.group.{Key} = \"{file}\" is a backup of the group \"{name}\", and the {target} would get a copy of its state. "
                     + $"Set {target.Section}.{Key} to its own backup, or to \"\" to start it empty."
@@ -171,7 +186,9 @@ internal sealed class RestoreAudit : IExtension
         if (file.Length == 0 || section == target
             || (section.Name.Length == 0 ? _started.Keys.Any(static started => started.IsRegion) : _started.ContainsKey(section)))
             return false;
-        var backup = ManifestOf(file);
+        var backup = ManifestOf(file, time: null);
+        if (backup is null && ArchiveFolder.ScheduleOf(file) is { } schedule && schedule == target)
+            return true;
         if (IsShardOf(target, section) && backup?.GroupsOutsideRegions?.Contains(section.Name) != true)
             return true;
         var typos = Math.Min(MaxTypos, target.Name.Length / 3);
@@ -179,23 +196,25 @@ internal sealed class RestoreAudit : IExtension
             && (Holds(backup, target) || KnownKeys.EditDistance(section.Name.ToUpperInvariant(), target.Name.ToUpperInvariant()) <= typos);
     }
 
+    private string? WithoutFile(RestoreTarget target, string key, long value) => value == 0
+        ? null
+        : WithoutFile(target, key, $"{value}", value == DefaultOf(key) ? null : target.Section + (target.IsRegion ? ".group" : ""));
+
     /// <summary>Judges a key that only modifies a restore. In the defaults of groups, it may be meant for another group.</summary>
-    private string? WithoutFile(RestoreTarget target, string key, long value)
+    private string? WithoutFile(RestoreTarget target, string key, string value, string? ownSection)
     {
-        var isDefault = value == DefaultOf(key);
-        if (value == 0
-            || (isDefault && (_configured.Exists(static section => section is { Target.IsRegion: false, File.Length: > 0 })
-                || TextOf(_groupDefaults, Key) is { Length: > 0 } || _started.Values.Any(static file => file.Length > 0))))
+        if (ownSection is null && (_configured.Exists(static section => section is { Target.IsRegion: false, File.Length: > 0 })
+                || TextOf(_groupDefaults, Key) is { Length: > 0 } || _started.Values.Any(static file => file.Length > 0)))
             return null;
-        var section = isDefault ? "akka.smr.group" : target.IsRegion ? $"{target.Section}.group" : target.Section;
+        var section = ownSection ?? "akka.smr.group";
         return $"{section}.{key} = {value} has no effect without {Key}, and the {target} would start empty. To restore it, set "
             + $"{target.Section}.{Key}. To start it empty, remove {key}.";
     }
 
     private long DefaultOf(string key) => long.TryParse(TextOf(_groupDefaults, key), out var value) ? value : 0;
 
-    private BackupManifest? ManifestOf(string file) => _manifests.TryGetValue(file, out var known) ? known
-        : BackupMark.TryOpen(file) is { } archive ? _manifests.GetOrAdd(file, archive.Manifest)
+    private BackupManifest? ManifestOf(string file, DateTimeOffset? time) => _manifests.TryGetValue(file, out var known) ? known
+        : BackupMark.TryOpen(file, time) is { } point ? _manifests.GetOrAdd(file, point.File.Manifest)
         : null;
 
     private sealed class Provider : ExtensionIdProvider<RestoreAudit>

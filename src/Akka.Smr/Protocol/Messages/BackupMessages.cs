@@ -1,3 +1,6 @@
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Membership;
+
 namespace Akka.Smr.Protocol.Messages;
 
 /// <summary>
@@ -21,6 +24,9 @@ internal sealed record ReadBackup(ReadOnlyMemory<byte> Cursor) : ISmrMessage, IR
     /// <summary>True if the caller stores the parts after the events, which hold the tables of a state on disk.</summary>
     public bool WithTables { get; init; }
 
+    /// <summary>Set if the data is for a segment of an archive. Versions before 1.2.0 ignore it.</summary>
+    public ArchivePosition? Archived { get; init; }
+
     bool IReplicaRequest.NeedsState => Cursor.IsEmpty;
 
     // Retryable, so that a group without a healthy member is backed up from a diverged replica's log, and a cut looks for the leader.
@@ -43,7 +49,7 @@ internal enum BackupStep : byte
     /// <summary>Pins the leader's data at its commit index, and ends the pause. It fails if the pause has already ended.</summary>
     Cut = 3,
 
-    /// <summary>Keeps the pinned data for another <c>backup.pin-timeout</c>.</summary>
+    /// <summary>Keeps the pinned data for another <c>backup.pin-timeout</c>, and the log that an archive lacks.</summary>
     Renew = 4,
 
     /// <summary>Ends the pause and releases the pinned data.</summary>
@@ -68,6 +74,12 @@ internal sealed record BackupPart(ReadOnlyMemory<byte> Bytes, ReadOnlyMemory<byt
 
     /// <summary>In the first part, the cursor of the receipts that follow the last index; empty if there are none.</summary>
     public ReadOnlyMemory<byte> Receipts { get; init; }
+
+    /// <summary>After <see cref="BackupStep.Prepare"/> for an archive, the group's id; the default before version 1.2.0.</summary>
+    public GroupId Group { get; init; }
+
+    /// <summary>In the first part, true if the data is only the log after <see cref="ReadBackup.Archived"/>.</summary>
+    public bool IsIncrement { get; init; }
 }
 
 /// <summary>The data that a replica has pinned for a backup, beyond what the header states.</summary>
@@ -78,3 +90,10 @@ internal sealed record BackupPart(ReadOnlyMemory<byte> Bytes, ReadOnlyMemory<byt
 /// <param name="Chunks">The number of chunks.</param>
 /// <param name="LastEvent">The last event that the replica had applied.</param>
 internal sealed record BackupContents(long Term, long LogBytes, long EventBytes, long FirstChunk, long Chunks, long LastEvent);
+
+/// <summary>The end of a group's log in an archive. Only the archive's number is set if it lacks the group.</summary>
+/// <param name="Archive">Identifies the archive; zero if the caller only asks for the group's id.</param>
+/// <param name="Group">The group that wrote the log.</param>
+/// <param name="Last">The last entry.</param>
+/// <param name="ClusterTimeTicks">Its cluster time, because a group that has lost entries may have reused the index and term.</param>
+internal sealed record ArchivePosition(uint Archive, GroupId Group = default, EntryId Last = default, long ClusterTimeTicks = 0);

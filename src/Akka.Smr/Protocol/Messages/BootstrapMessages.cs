@@ -30,6 +30,9 @@ internal sealed record BootstrapHello(string GroupName, Member Self, bool MayBoo
     /// <inheritdoc cref="GroupSettings.RestoreAt" />
     public long RestoreAt { get; init; }
 
+    /// <summary><see cref="GroupSettings.RestoreAtTime"/> as text in UTC; empty for none.</summary>
+    public string RestoreAtTime { get; init; } = "";
+
     /// <inheritdoc cref="GroupSettings.RestoreRevision" />
     public long RestoreRevision { get; init; }
 

@@ -1,4 +1,5 @@
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Raft.Log;
 using Google.Protobuf;
 using static Akka.Smr.Protocol.Serialization.ProtoMessages;
 
@@ -15,6 +16,14 @@ internal static class BackupCodec
         Token = request.Token,
         WithEvents = request.WithEvents,
         WithTables = request.WithTables,
+        Archived = request.Archived is not { } end ? null : new Proto.ArchivePosition
+        {
+            Archive = end.Archive,
+            Group = end.Group == default ? null : end.Group.ToProto(),
+            Index = end.Last.Index.Value,
+            Term = end.Last.Term.Value,
+            ClusterTime = end.ClusterTimeTicks,
+        },
     }.ToByteArray();
 
     public static ReadBackup ReadRequest(ReadOnlyMemory<byte> bytes)
@@ -27,6 +36,8 @@ internal static class BackupCodec
             Token = message.Token,
             WithEvents = message.WithEvents,
             WithTables = message.WithTables,
+            Archived = message.Archived is not { } end ? null : new ArchivePosition(
+                end.Archive, end.Group.ToCore(), new EntryId(new LogIndex(end.Index), new Term(end.Term)), end.ClusterTime),
         };
     }
 
@@ -37,6 +48,8 @@ internal static class BackupCodec
         Address = part.Address,
         Index = part.Index,
         Token = part.Token,
+        Group = part.Group == default ? null : part.Group.ToProto(),
+        IsIncrement = part.IsIncrement,
         Receipts = UnsafeByteOperations.UnsafeWrap(part.Receipts),
         Contents = part.Contents is not { } contents ? null : new Proto.BackupContents
         {
@@ -56,6 +69,8 @@ internal static class BackupCodec
         {
             Token = message.Token,
             Receipts = message.Receipts.Memory,
+            Group = message.Group.ToCore(),
+            IsIncrement = message.IsIncrement,
             Contents = message.Contents is not { } contents ? null : new BackupContents(
                 contents.Term, contents.LogBytes, contents.EventBytes, contents.FirstChunk, contents.Chunks, contents.LastEvent),
         };

@@ -22,7 +22,7 @@ namespace Akka.Smr.Replicas.Backups;
 /// </summary>
 internal sealed class BackupHandler(
     IReplicaIncarnation incarnation, IActorRef store, ReplicaSnapshots snapshots, QueryHandler queries, ReplicaFeed feed,
-    ConfirmationGate confirmations, ReplicaTables tables, LeaderCuts cuts) : ReplicaComponent
+    ConfirmationGate confirmations, ReplicaTables tables, LeaderCuts cuts, LogRetention retention) : ReplicaComponent
 {
     private const string NoLeader =
         "There is no leader to confirm that this replica is up to date. If a majority is lost, back up this replica's whole log by "
@@ -53,6 +53,8 @@ internal sealed class BackupHandler(
             case BackupStep.Renew:
                 if (_pins.OfCaller(request.Id) is { } renewed)
                     _pins.Renew(renewed);
+                if (request.Archived is { } end && end.Group == incarnation.Core.Group)
+                    retention.KeepForArchive(end.Archive, end.Last.Index);
                 requester.Tell(EmptyPart, _host.Me);
                 break;
             case BackupStep.Release:
@@ -144,7 +146,8 @@ internal sealed class BackupHandler(
         queries.WhenCurrent(index => requester.Tell(
             index is null || !cuts.IsReadyIn(term) ? Redirect()
             : _pins.Obstacle(request.WithEvents) is { } obstacle ? Deferral(obstacle)
-            : EmptyPart with { Token = term },
+            : _pins.IsCopiedByOther(request) ? Refusal("Another node is copying its state to the archive.")
+            : EmptyPart with { Token = term, Group = request.Archived is null ? default : incarnation.Core.Group },
             _host.Me));
 
         AdministrationDone Redirect() => new(
@@ -170,10 +173,25 @@ internal sealed class BackupHandler(
             return;
         }
 
-        var pin = repeated ?? _pins.Add(request, last!.Value.Index);
+        if ((repeated ?? Pin(request, last!.Value.Index)) is not { } pin)
+        {
+            requester.Tell(Refusal("Changed results were accepted, and no snapshot has them yet. Take a snapshot."), _host.Me);
+            return;
+        }
+
         cuts.Confirm(
             new EntryId(pin.Header.Last, pin.PinnedIn),
             receipts => requester.Tell(Complete(pin, receipts, Refusal(LeaderChanged)), _host.Me));
+    }
+
+    private BackupPin? Pin(ReadBackup request, LogIndex last)
+    {
+        if (request.Archived is not { } end)
+            return _pins.Add(request, last);
+        var pin = _pins.AddForArchive(request, end, last);
+        if (pin is not null)
+            retention.KeepForArchive(end.Archive, pin.IsIncrement ? end.Last.Index : last);
+        return pin;
     }
 
     private void Continue(ReadBackup request, IActorRef requester)

@@ -30,12 +30,19 @@ internal sealed class BackupPin(long number, BackupHeader header, Entry[] entrie
     /// <summary>The receipts that follow the last entry; null until they are complete.</summary>
     public Entry[]? Receipts { get; set; }
 
+    /// <summary>The number of the archive for which the data is read; null for a backup.</summary>
+    public uint? Archive { get; init; }
+
+    /// <inheritdoc cref="BackupPart.IsIncrement" />
+    public bool IsIncrement { get; init; }
+
     public BackupHeader Header => header;
 
     public IReadOnlyList<FeedChunk> Chunks => chunks;
 
     public BackupPart FirstPart(string address) => Part(header.Encode(), new BackupCursor(number, BackupStage.Snapshot), address) with
     {
+        IsIncrement = IsIncrement,
         Contents = new BackupContents(
             (entries is [.., var last] ? last.Term : header.Snapshot.Id.Term).Value,
             entries.Sum(static entry => (long)entry.Size),

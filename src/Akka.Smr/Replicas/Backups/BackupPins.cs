@@ -37,6 +37,45 @@ internal sealed class BackupPins(IReplicaIncarnation incarnation, ReplicaSnapsho
             ? "This replica is still loading a snapshot. Try again, or take the backup on another node."
         : null;
 
+    /// <summary>Returns true if another caller is copying the whole state to the same archive.</summary>
+    public bool IsCopiedByOther(ReadBackup request) =>
+        request.Archived is { } end && _pins.Exists(pin => pin.Archive == end.Archive && !pin.IsIncrement && pin.Caller != request.Id);
+
+    /// <summary>
+    /// Pins the entries that an archive lacks, or the whole state if this log does not continue the archive's. No replay can pass an
+    /// acceptance of changed results, so the result is null until a snapshot covers it.
+    /// </summary>
+    public BackupPin? AddForArchive(ReadBackup request, ArchivePosition end, LogIndex last)
+    {
+        var (core, after) = (incarnation.Core, end.Last.Index);
+        var continues = end.Group == core.Group && after <= last && core.IdAt(after) == end.Last
+            && core.ClusterTimeTicksAt(after) == end.ClusterTimeTicks;
+        if (!continues || Replayable(after) is not { } entries)
+            return Replayable(Start.Index) is null ? null : Add(request, last);
+
+        // An earlier leader's clock may be ahead, and the time of a segment must not precede that of an entry in it.
+        var header = new BackupHeader(
+            new SnapshotMeta(core.Group, end.Last, core.Configuration!, after, end.ClusterTimeTicks, default, 0, 0), last,
+            core.ClusterTimeTicksAt(last)!.Value, entries.Select(static entry => entry.UtcTicks).Append(_host.Now.UtcTicks).Max());
+        var pin = new BackupPin(_host.Random.NextLong(), header, entries, [])
+        {
+            Caller = request.Id,
+            PinnedIn = core.Term,
+            LastEvent = feed.State.LastPublished,
+            Archive = end.Archive,
+            IsIncrement = true,
+        };
+        _pins.Add(pin);
+        Renew(pin);
+        return pin;
+
+        Entry[]? Replayable(LogIndex start)
+        {
+            var log = core.Read(start.Next, last, int.MaxValue).ToArray();
+            return Array.Exists(log, static entry => Receipt.In(entry) is { Kind: ReceiptKind.Acceptance }) ? null : log;
+        }
+    }
+
     /// <summary>Pins the data up to an index, or up to the snapshot if that is newer. There must be no <see cref="Obstacle"/>.</summary>
     public BackupPin Add(ReadBackup request, LogIndex last)
     {
@@ -50,6 +89,7 @@ internal sealed class BackupPins(IReplicaIncarnation incarnation, ReplicaSnapsho
         var pin = new BackupPin(_host.Random.NextLong(), header, entries, request.WithEvents ? feed.State.Closed : [])
         {
             Caller = request.Id,
+            Archive = request.Archived?.Archive,
             PinnedIn = incarnation.Core.Term,
             LastEvent = feed.State.LastPublished,
         };
@@ -69,6 +109,8 @@ internal sealed class BackupPins(IReplicaIncarnation incarnation, ReplicaSnapsho
         if (!_pins.Remove(pin))
             return;
         _host.Timers.Cancel(pin);
+        if (pin.IsIncrement)
+            return;
         if (TableMarker.Is(pin.Header.Snapshot))
             tables.Actor.Tell(new UnpinTables(pin.Number), _host.Me);
         snapshots.Pinned.Remove(pin.Header.Snapshot);

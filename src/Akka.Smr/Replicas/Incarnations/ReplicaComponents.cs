@@ -77,7 +77,8 @@ internal sealed class ReplicaComponents
         var scrubber = new Scrubber(incarnation, recorder, new StorageRemedies(incarnation, Writer, store, Snapshots, Feed, Tables, disk));
         var cuts = new LeaderCuts(incarnation, Requests, Confirmations);
         Follower = new StandbyFollower(incarnation, () => Tables.StateAt);
-        Fetches = new FetchServer(incarnation, Follower, Snapshots, store, Requests.Queries);
+        var retention = new LogRetention(incarnation);
+        Fetches = new FetchServer(incarnation, Follower, Snapshots, store, Requests.Queries, retention);
         Describer = new GroupDescriber(incarnation, Versions, Tables, LeaderZone);
         MachineReports = new MachineReports(incarnation, this);
 
@@ -95,7 +96,7 @@ internal sealed class ReplicaComponents
             new DigestExchange(incarnation, Machine),
             new ReplicaPurge(host, recorder, store, Snapshots, Feed, Tables),
             new LeadershipTransfers(incarnation, AdminRequests, successors, LeaderZone, Transfers, Requests.Decisions),
-            new BackupHandler(incarnation, store, Snapshots, Requests.Queries, Feed, Confirmations, Tables, cuts),
+            new BackupHandler(incarnation, store, Snapshots, Requests.Queries, Feed, Confirmations, Tables, cuts, retention),
             new CampaignHold(incarnation, store, startup.State.Snapshot),
             new RepairProgress(incarnation, Membership, Snapshots),
             new CutHandler(incarnation, cuts),

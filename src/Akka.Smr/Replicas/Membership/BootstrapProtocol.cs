@@ -25,6 +25,7 @@ internal sealed class BootstrapProtocol
     // The members that have no group, and only wait to be added to one.
     private readonly SortedDictionary<MemberId, Member> _abstaining = [];
     private IReadOnlyList<MemberAddress> _expected;
+    private RestorePoint? _archived;
 
     /// <param name="settings">The group's settings.</param>
     /// <param name="self">This member.</param>
@@ -71,8 +72,9 @@ internal sealed class BootstrapProtocol
     public BootstrapHello CreateHello() => new(_settings.Name, Self, MayBootstrap, default)
     {
         Restores = Restores || FindMisplacedRestore?.Invoke() is not null,
-        BackupId = Restores && !_settings.IsShard ? BackupMark.TryOpen(_settings.RestoreFrom)?.Id ?? "" : "",
+        BackupId = Restores && !_settings.IsShard ? TryOpen()?.Id ?? "" : "",
         RestoreAt = _settings.RestoreAt,
+        RestoreAtTime = _settings.RestoreAtTime is { } time ? Timestamps.Show(time) : "",
         RestoreRevision = _settings.IsShard ? 0 : _settings.RestoreRevision,
         ReadsForks = true,
     };
@@ -190,9 +192,9 @@ internal sealed class BootstrapProtocol
 
         try
         {
-            var archive = BackupArchive.Peek(_settings.RestoreFrom);
-            var old = archive.Group(_settings.Name).Header.Snapshot.Group;
-            var group = new GroupId(BackupMark.Apply(GroupOrigin.Inherit(newGuid(), old), archive.Id), GroupEpochs.AfterRestore(old.Epoch));
+            var point = _archived ?? RestorePoint.Peek(_settings.RestoreFrom, _settings.RestoreAtTime);
+            var old = point.File.Group(_settings.Name).Header.Snapshot.Group;
+            var group = new GroupId(BackupMark.Apply(GroupOrigin.Inherit(newGuid(), old), point.Id), GroupEpochs.AfterRestore(old.Epoch));
             return SnapshotMeta.Founding(group, configuration);
         }
         catch (Exception exception)
@@ -200,10 +202,17 @@ internal sealed class BootstrapProtocol
         {
             BlockingReason =
                 $"the backup \"{_settings.RestoreFrom}\" can't be used: {exception.Message}"
-                + (BackupUrl.IsUrl(_settings.RestoreFrom) ? "" : " Copy it to every member; see restore-from.");
+                + (BackupUrl.IsUrl(_settings.RestoreFrom) || _settings.RestoreAtTime is not null
+                    ? ""
+                    : " Copy it to every member; see restore-from.");
             return null;
         }
     }
+
+    /// <summary>A file is opened each time, because an operator may replace it. The search in an archive is too costly for that.</summary>
+    private RestorePoint? TryOpen() => _settings.RestoreAtTime is { } time
+        ? _archived ??= BackupMark.TryOpen(_settings.RestoreFrom, time)
+        : BackupMark.TryOpen(_settings.RestoreFrom, time: null);
 
     private bool IsAbstaining(MemberAddress expected) => _abstaining.Values.Any(member => Is(member, expected));
 

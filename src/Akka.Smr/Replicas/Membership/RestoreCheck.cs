@@ -18,6 +18,12 @@ internal sealed class RestoreCheck(ReplicaContext host)
     public static string? Disagreement(BootstrapHello founder, IEnumerable<BootstrapHello> members) => members.Select(member =>
     {
         var (own, other) = (MemberNames.NameOf(founder.Self), MemberNames.NameOf(member.Self));
+        if (member.RestoreAtTime.Length > 0 && member.RestoreAtTime != founder.RestoreAtTime)
+        {
+            return $"{other} has restore-at = {member.RestoreAtTime}, but {own}, which restores the group, has "
+                + $"{(founder.RestoreAtTime.Length > 0 ? founder.RestoreAtTime : "no time")}. Set the same restore-at on all members.";
+        }
+
         return member.BackupId.Length > 0 && founder.BackupId.Length > 0 && member.BackupId != founder.BackupId
             ? $"restore-from names the backup {member.BackupId} on {other}, but {founder.BackupId} on {own}. Give all members a copy of "
                 + "the same file."
@@ -52,7 +58,8 @@ internal sealed class RestoreCheck(ReplicaContext host)
     public bool RefusesToCopy(GroupId group)
     {
         if ((_target.IsRegion && !host.Settings.IsShard) || !_audit.WasEmptyAtStart(_target)
-            || _audit.FileOf(_target) is not { Length: > 0 } file || BackupMark.MayBeOrigin(file, host.Settings.Name, group) != false)
+            || _audit.FileOf(_target) is not { Length: > 0 } file
+            || BackupMark.MayBeOrigin(file, _audit.TimeOf(_target), host.Settings.Name, group) != false)
             return false;
         host.Health.Report(ReplicaFault.RestoreFailed, AtStandby(file, "the primary was not restored from that backup"));
         return true;
@@ -61,10 +68,10 @@ internal sealed class RestoreCheck(ReplicaContext host)
     /// <summary>Warns if the group exists and was not restored from the file. A file that is gone may have been the origin.</summary>
     public void WarnIfIgnored(GroupId group)
     {
-        var (name, file) = (host.Settings.Name, host.Settings.RestoreFrom);
+        var (name, file, time) = (host.Settings.Name, host.Settings.RestoreFrom, host.Settings.RestoreAtTime);
         if (file.Length == 0)
             return;
-        var warning = GroupEpochs.RestoreCount(group.Epoch) > 0 && BackupMark.MayBeOrigin(file, name, group) != false
+        var warning = GroupEpochs.RestoreCount(group.Epoch) > 0 && BackupMark.MayBeOrigin(file, time, name, group) != false
             ? null
             : $"restore-from = \"{file}\" is ignored, because the group already exists as {group} and was not restored from that "
                 + "backup. To restore, stop all members and start them with empty storage and this setting. Otherwise remove the setting.";

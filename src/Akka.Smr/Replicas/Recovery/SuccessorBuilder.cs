@@ -32,6 +32,8 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
     private IActorRef _machine = ActorRefs.Nobody;
     private IActorRef? _tables;
     private Position _restored;
+    private long _unsavedBytes;
+    private long _savedBytes;
     private IEnumerator<Predicate<object>>? _steps;
     private object? _received;
     private string? _childFailure;
@@ -101,7 +103,7 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
     {
         var source = order.Survivor is var (group, state)
             ? FoundingSource.Of(group, state, order.UpTo)
-            : FoundingSource.OfBackup(settings);
+            : FoundingSource.OfBackup(settings, ArchiveContext.Of(Context.System));
         var events = new SnapshotIds(settings, self.Storage).Events;
         _client = new SnapshotStoreClient(Context, settings);
         _chunks = new ChunkStore(_client, events, reason => Fail($"Published events could not be stored: {reason}"));
@@ -195,6 +197,8 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
             _closed.Clear();
             (last, clusterTime) = (batch[^1].Id, batch[^1].ClusterTimeTicks);
             hasCommands |= Array.Exists(batch, static entry => !IsBookkeeping(entry.Kind));
+            foreach (var step in source.Backup is { Continuation: not null } && _tables is null ? SaveIfDue(batch) : [])
+                yield return step;
         }
 
         // A survivor may have copied tables that are ahead of its log.
@@ -208,12 +212,29 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
         yield return static message => message is SuccessorPrepared;
         yield return Store(((SuccessorPrepared)_received!).Closed is { } closed ? [closed] : []);
 
+        yield return Save(request.At, clusterTime);
+        End(new SuccessorBuilt(((SnapshotStored)_received!).Snapshot));
+    }
+
+    /// <summary>Bounds the commands that a large state retains for a rollback, because an archive's log has no size limit.</summary>
+    private IEnumerable<Predicate<object>> SaveIfDue(Entry[] batch)
+    {
+        if ((_unsavedBytes += batch.Sum(static entry => (long)entry.Size)) < Math.Max(settings.Raft.SnapshotAfterBytes, _savedBytes))
+            yield break;
+        yield return Save(batch[^1].Id, batch[^1].ClusterTimeTicks);
+        var stored = (SnapshotStored)_received!;
+        (_unsavedBytes, _savedBytes) = (0, stored.Snapshot.Length);
+        _machine.Tell(stored);
+        _store.Tell(new DeleteSnapshotsBelow(stored.Snapshot));
+    }
+
+    private Predicate<object> Save(EntryId at, long clusterTime)
+    {
         // Only this version founds groups in this way, so all members read the newest payload format.
-        var snapshot = new SnapshotMeta(order.Group, request.At, order.Configuration, request.At.Index, clusterTime, self.Storage, 0, 0);
+        var snapshot = new SnapshotMeta(order.Group, at, order.Configuration, at.Index, clusterTime, self.Storage, 0, 0);
         _store.Tell(new BeginSnapshot(snapshot));
         _machine.Tell(new TakeSnapshot(snapshot, _store) { FormatVersion = Enum.GetValues<PayloadFormatVersion>().Max() });
-        yield return message => message is SnapshotStored stored && stored.Snapshot.Id == snapshot.Id;
-        End(new SuccessorBuilt(((SnapshotStored)_received!).Snapshot));
+        return message => message is SnapshotStored stored && stored.Snapshot.Id == snapshot.Id;
     }
 
     private PrepareSuccessor Describe(FoundingSource source, Term lastTerm, long clusterTime)

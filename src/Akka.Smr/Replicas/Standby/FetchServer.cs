@@ -4,6 +4,7 @@ using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.Replicas.Backups;
 using Akka.Smr.Replicas.Durability;
 using Akka.Smr.Replicas.Requests;
 using Akka.Smr.Storage.Snapshots;
@@ -15,14 +16,14 @@ namespace Akka.Smr.Replicas.Standby;
 /// serves its own. The requester drives every transfer and has one request in flight, so a slow link queues nothing here.
 /// </summary>
 internal sealed class FetchServer(
-    IReplicaIncarnation incarnation, StandbyFollower follower, ReplicaSnapshots snapshots, IActorRef store, QueryHandler queries)
+    IReplicaIncarnation incarnation, StandbyFollower follower, ReplicaSnapshots snapshots, IActorRef store, QueryHandler queries,
+    LogRetention retention)
     : ReplicaComponent
 {
     private const int MaxRequesters = 128;
 
     private readonly ReplicaContext _host = incarnation.Host;
     private readonly List<Requester> _requesters = [];
-    private LogIndex? _retained;
     private int _held;
 
     private LogIndex Committed => follower.IsCopy ? incarnation.Core.CopiedIndex : incarnation.Core.CommitIndex;
@@ -183,10 +184,7 @@ internal sealed class FetchServer(
             .Where(index => index >= core.LogBase.Index).Select(static index => (LogIndex?)index).Min();
         if (_requesters.Count > 0 && !RetentionTimer.IsActive)
             RetentionTimer.Start(keepFor / 4);
-        if (retained == _retained)
-            return;
-        _retained = retained;
-        incarnation.Step(Input.Retained(retained));
+        retention.KeepForStandby(retained);
     }
 
     private void Release(Requester requester)

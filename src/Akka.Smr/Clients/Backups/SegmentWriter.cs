@@ -1,0 +1,64 @@
+using Akka.Smr.Protocol.Backups;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Raft.Log;
+
+namespace Akka.Smr.Clients.Backups;
+
+/// <summary>Appends one cut to a history of an archive.</summary>
+/// <param name="folder">The archive.</param>
+/// <param name="history">See <see cref="ArchiveSegment.History"/>.</param>
+/// <param name="head">The history's newest segment; null for none.</param>
+/// <param name="interval">The schedule's <c>archive-interval</c>.</param>
+/// <param name="cancellationToken">Cancels the write.</param>
+internal sealed class SegmentWriter(
+    ArchiveFolder folder, uint history, ArchiveSegment? head, TimeSpan interval, CancellationToken cancellationToken)
+{
+    // The search for deleted files lists the whole history.
+    private const int SegmentsPerCheck = 32;
+
+    /// <summary>The groups of the segment that is continued. Null if there is none or it is unusable, so that all are copied.</summary>
+    public Dictionary<string, ManifestGroup>? Parent { get; } =
+        head is null || (head.Number % SegmentsPerCheck == 0 && ArchiveHistory.IsBroken(folder, history))
+            ? null
+            : folder.ManifestOf(head)?.Groups.ToDictionary(static group => group.Name);
+
+    /// <summary>The new segment, once it is stored.</summary>
+    public ArchiveSegment? Written { get; private set; }
+
+    /// <summary>The reason why the times since the previous segment cannot be restored; null if they can.</summary>
+    public string? Gap { get; private set; }
+
+    public ArchivePosition PositionOf(string name) => Parent?.GetValueOrDefault(name) is { } group && group.ReadHeader() is var header
+        ? new ArchivePosition(history, header.Snapshot.Group, new EntryId(header.Last, new Term(group.Term)), header.ClusterTimeTicks)
+        : new ArchivePosition(history);
+
+    /// <summary>Stores the data of an attempt that has fixed its cut.</summary>
+    public async Task<BackupInfo> Write(BackupAttempt attempt, BackupManifest contents)
+    {
+        foreach (var source in attempt.Sources)
+            source.RetainOnFollowers();
+        var ticks = attempt.Sources.Max(static source => source.Header.UtcTicks) + TimeSpan.TicksPerMillisecond - 1;
+        var time = new DateTimeOffset(ticks - (ticks % TimeSpan.TicksPerMillisecond), TimeSpan.Zero);
+        Gap = head is null ? null : FindGap(attempt.Sources, contents, time);
+        var segment = new ArchiveSegment(
+            history, (head?.Number ?? 0) + 1, time, attempt.Id.ToString("N")[..ArchiveSegment.IdDigits],
+            Parent is null ? ArchiveSegment.NoParent : head!.Id, FollowsGap: Gap is not null);
+        var info = await folder.Write(segment, stream => attempt.Write(stream, contents), cancellationToken).ConfigureAwait(false);
+        Written = segment;
+        return info;
+    }
+
+    /// <summary>A single group needs every entry. Several groups are restored to the earlier cut, which must be recent.</summary>
+    private string? FindGap(IReadOnlyList<BackupSource> sources, BackupManifest contents, DateTimeOffset time)
+    {
+        if (Parent is null)
+            return "an earlier file is missing or corrupt, which may affect earlier times too";
+        if (sources.Any(source => Parent.ContainsKey(source.Group) && PositionOf(source.Group).Group != source.Header.Snapshot.Group))
+            return "a group was recovered or restored";
+        if (contents.Region is null)
+            return sources[0].IsIncrement ? null : "the leader has trimmed that part of its log, or changed results were accepted";
+        return time.UtcTicks - Parent.Values.Min(static group => group.ReadHeader().UtcTicks) > 2 * interval.Ticks
+            ? "no cut was taken for more than twice archive-interval, or the leaders' clocks differ"
+            : null;
+    }
+}

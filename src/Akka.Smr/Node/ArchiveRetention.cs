@@ -1,0 +1,35 @@
+using Akka.Smr.Protocol.Backups;
+
+namespace Akka.Smr.Node;
+
+/// <summary>
+/// Deletes the segments that precede the oldest kept backup. Log positions decide that, so a wrong clock deletes nothing that is needed.
+/// Like its backups, the archive of a group that has since been restored or started anew is never deleted.
+/// </summary>
+internal static class ArchiveRetention
+{
+    /// <summary>Called after a scheduled backup has been verified, and the oldest ones have been deleted.</summary>
+    public static void Apply(ArchiveFolder folder, BackupSettings settings, CancellationToken cancellationToken)
+    {
+        var histories = ArchiveHistory.AllIn(folder);
+        var backups = histories.Count > 0 ? folder.Backups() : [];
+        var kept = backups.FindAll(backup => backup.Manifest.Precedes(backups[^1].Manifest));
+        if (kept.Count < settings.Keep)
+            return;
+
+        var oldest = kept[0].Manifest;
+        foreach (var history in histories)
+        {
+            if (history.Segments.Select(folder.ManifestOf).FirstOrDefault(static cut => cut is not null)?.Precedes(oldest) != true)
+                continue;
+            var covered = history.Segments.FindLast(
+                segment => segment.Time.UtcTicks <= oldest.UtcTicks && folder.ManifestOf(segment)?.Precedes(oldest) == true);
+            if (covered is null)
+                continue;
+
+            // The last covered segment shows that none is missing after the backup, and may be the parent of the next.
+            var hasEnded = covered == history.Segments[^1] && history != histories[^1];
+            folder.DeleteBefore(covered.History, covered.Number + (hasEnded ? 1 : 0), cancellationToken);
+        }
+    }
+}
