@@ -4,7 +4,11 @@ using Akka.Smr.Product.Simulation.Runner;
 namespace Akka.Smr.Product.Simulation.Actions;
 
 /// <summary>A backup of the whole cluster, and the time of the call that took it.</summary>
-internal sealed record TakenBackup(string File, BackupInfo Info, TimeSpan CalledAt);
+internal sealed record TakenBackup(string File, BackupInfo Info, TimeSpan CalledAt)
+{
+    /// <summary>The value of <c>restore-at</c>.</summary>
+    public string At { get; init; } = "0";
+}
 
 /// <summary>The runbooks "Take backups", "All nodes are lost" and "Both sites are lost".</summary>
 internal static class BackupAndRestore
@@ -52,6 +56,7 @@ internal static class BackupAndRestore
         fork.EndedAt = run.World.Now;
         fleet.Primary = Fleet.East;
         fleet.Primaries.ForEach(host => (fleet[host].RestoreFrom, fleet[host].BootstrapsAlone) = (backup.File, true));
+        fleet.Primaries.ForEach(host => fleet[host].RestoreAt = backup.At);
         fleet.Start(lost.Where(static host => host.Site == Fleet.East));
         if (fleet.Lease.ThirdSite is not null || (keepsClient && run.Plan.Layout.HasStandby))
             ClaimRole(run);

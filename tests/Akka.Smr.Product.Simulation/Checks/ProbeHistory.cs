@@ -55,6 +55,8 @@ internal sealed class ProbeHistory(ProductRun run)
         {
             if (kept.Result!.Value.Index > fork.Kept[kept.Group].Index)
                 run.Fail("probe: kept after the cut", $"The report names {fork.Kept[kept.Group].Index}, but the group has {kept}.");
+            else if (kept.SentAt > fork.LostAfter)
+                run.Fail("probe: kept after the time", $"{fork.LostAfter} was to be restored, but the group has {kept}.");
             else if (kept.SentAt >= firstLost?.AnsweredAt)
                 run.Fail("probe: inconsistent cut", $"The cut lacks {firstLost}, but has the later {kept}.");
         }

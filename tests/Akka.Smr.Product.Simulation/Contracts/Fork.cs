@@ -28,6 +28,9 @@ internal sealed class Fork(ForkKind kind, TimeSpan startedAt)
     /// </summary>
     public TimeSpan KeptBefore { get; set; }
 
+    /// <summary>The fork keeps no write that was sent after this time; null if it promises nothing of the kind.</summary>
+    public TimeSpan? LostAfter { get; set; }
+
     /// <summary>
     /// The reported end of the kept log of each group that has forked, such as "journal" or the shard "orders.2". The term is
     /// <see cref="long.MaxValue"/> if the report has none. A recovery does not list the groups that stayed intact.

@@ -37,6 +37,9 @@ internal sealed class Installation(string member, LeaseChoice lease)
 
     public string RestoreFrom { get; set; } = "";
 
+    /// <summary>Applies only with <see cref="RestoreFrom"/>.</summary>
+    public string RestoreAt { get; set; } = "0";
+
     /// <summary>The member list; null for the current servers of the node's site.</summary>
     public IReadOnlyList<Host>? Listed { get; set; }
 

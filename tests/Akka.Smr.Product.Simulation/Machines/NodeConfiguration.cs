@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using Akka.Smr.Product.Simulation.Actions;
 using Akka.Smr.Product.Simulation.Runner;
 
 namespace Akka.Smr.Product.Simulation.Machines;
@@ -34,11 +35,13 @@ internal static class NodeConfiguration
         return $$"""
             akka.smr.compression = {{random.Pick(["auto", "off", "off"])}}
             akka.smr.zone = "{{installed.Zone}}"
+            {{RestoreToTime.Settings(run, host)}}
             akka.smr.group {
               members = {{ListOf(run.Fleet, members, marksWitnesses: true)}}
               {{(run.Plan.Layout.HasZones ? "leader-zone = zone0, leader-zone-delay = 3 s, leader-zone-pause = 10 s" : "")}}
               bootstrap = {{(installed.Joins ? "join" : "new")}}
               restore-from = "{{installed.RestoreFrom}}"
+              restore-at = "{{(installed.RestoreFrom.Length > 0 ? installed.RestoreAt : "0")}}"
               journal-plugin-id = "akka.persistence.journal.simulated"
               snapshot-plugin-id = "akka.persistence.snapshot-store.simulated"
               snapshot-chunk-bytes = {{random.Pick([4, 64])}} KiB

@@ -65,6 +65,7 @@ internal static class ActionCatalog
         new("snapshot", ActionClass.Change, Reshaping.TakeSnapshots),
         new("backup", ActionClass.Change, BackupAndRestore.TakeBackup),
         new("restore", ActionClass.Runbook, BackupAndRestore.Restore, 4),
+        new(RestoreToTime.Name, ActionClass.Runbook, RestoreToTime.Perform, 3),
         new("recover", ActionClass.Runbook, LostMajority.Recover, 3) { MinServers = 3 },
         new("wipe-disk", ActionClass.Runbook, LostDisk.Wipe) { MinServers = 3 },
         new("corrupt-disk", ActionClass.Runbook, LostDisk.Corrupt) { MinServers = 3 },
