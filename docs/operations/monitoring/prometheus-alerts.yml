@@ -208,3 +208,11 @@ groups:
         annotations:
           summary: "{{ $value }} node(s) belong to a halted site, so the primary has no standby."
           description: The other site was promoted. Run smr site rejoin.
+
+      - alert: SmrCertificateExpiring
+        expr: min by (instance, listener) (akka_certificate_remaining_seconds) < 14 * 86400
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The {{ $labels.listener }} certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}."
+          description: Renew it. If the alert stays, restart the node, which reads a single PKCS 12 file for remoting only at its start.

@@ -6,6 +6,7 @@ using Akka.Configuration;
 using Akka.Event;
 using Akka.Remote.Sockets.IO;
 using Akka.Remote.Transport.DotNetty;
+using Akka.Shared;
 
 namespace Akka.Remote.Sockets.Tls;
 
@@ -19,6 +20,7 @@ internal sealed class TlsAuthenticator : IDisposable
     private readonly CertificateValidationCallback _validate;
     private readonly ILoggingAdapter _log;
     private readonly Timer _renewalCheck;
+    private readonly IDisposable _expiryGauge;
     private string _thumbprint;
 
     private TlsAuthenticator(DotNettySslSetup setup, IssuerFiles? issuers, X509Certificate2 first, ILoggingAdapter log)
@@ -34,6 +36,7 @@ internal sealed class TlsAuthenticator : IDisposable
 
         // A folder or store is read only after it is asked. Without the timer, a node that rarely connects would miss a renewal.
         _renewalCheck = new Timer(_ => CheckForRenewal(), null, RenewalCheckInterval, RenewalCheckInterval);
+        _expiryGauge = CertificateExpiry.Publish("remoting", Expiry);
     }
 
     /// <summary>Waits for the first certificate. Throws a <see cref="ConfigurationException"/> if there is no usable one.</summary>
@@ -91,7 +94,11 @@ internal sealed class TlsAuthenticator : IDisposable
         });
     }
 
-    public void Dispose() => _renewalCheck.Dispose();
+    public void Dispose()
+    {
+        _renewalCheck.Dispose();
+        _expiryGauge.Dispose();
+    }
 
     /// <summary>
     /// A folder or store is read in the background, and throws until that is done. Akka has no public way to wait for it, and only the
@@ -131,6 +138,12 @@ internal sealed class TlsAuthenticator : IDisposable
         if (certificate.Thumbprint is var thumbprint && Interlocked.Exchange(ref _thumbprint, thumbprint) != thumbprint)
             _log.Info("New connections use the TLS certificate {0} ({1}).", thumbprint, certificate.Subject);
         return certificate;
+    }
+
+    private DateTimeOffset Expiry()
+    {
+        var certificate = CurrentCertificate();
+        return CertificateExpiry.Of(certificate, _issuers?.ChainOf(certificate));
     }
 
     private void CheckForRenewal()

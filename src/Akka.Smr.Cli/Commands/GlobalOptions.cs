@@ -9,7 +9,7 @@ internal sealed class GlobalOptions
 
     public Option<string?> Url { get; } = new("--url")
     {
-        Description = "Where a node serves MapSmr, such as http://10.0.0.1:8080/smr. Default: the variable SMR_URL.",
+        Description = "Where a node serves MapSmr, such as http://10.0.0.1:8080/smr, or several URLs with commas. Default: SMR_URL.",
         Recursive = true,
     };
 
@@ -19,12 +19,14 @@ internal sealed class GlobalOptions
         Recursive = true,
     };
 
-    public Option<string?> TokenFile { get; } = new Option<string?>("--token-file")
-    {
-        Description = "A file that contains the bearer token.",
-        HelpName = "file",
-        Recursive = true,
-    }.NotEmpty();
+    public Option<string?> TokenFile { get; } = FileOption("--token-file", "A file that contains the bearer token.");
+
+    public Option<string?> CaFile { get; } =
+        FileOption("--ca-file", "The certificate authorities to trust instead of the machine's, as PEM. Default: SMR_CA_FILE.");
+
+    public Option<string?> CertFile { get; } = FileOption("--cert-file", "The certificate to present, as PEM. Default: SMR_CERT_FILE.");
+
+    public Option<string?> KeyFile { get; } = FileOption("--key-file", "The certificate's key, as PEM. Default: SMR_KEY_FILE.");
 
     public Option<bool> Json { get; } = new("--json") { Description = "Print JSON instead of tables.", Recursive = true };
 
@@ -39,5 +41,8 @@ internal sealed class GlobalOptions
         Recursive = true,
     }.Within(1, MaxTimeoutSeconds);
 
-    public IEnumerable<Option> All => [Url, Token, TokenFile, Json, Yes, Timeout];
+    public IEnumerable<Option> All => [Url, Token, TokenFile, CaFile, CertFile, KeyFile, Json, Yes, Timeout];
+
+    private static Option<string?> FileOption(string name, string description) =>
+        new Option<string?>(name) { Description = description, HelpName = "file", Recursive = true }.NotEmpty();
 }

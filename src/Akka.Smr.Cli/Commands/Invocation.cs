@@ -30,6 +30,10 @@ internal sealed class Invocation(ParseResult parsed, GlobalOptions options, Term
 
     public T? Get<T>(Option<T> option) => parsed.GetValue(option);
 
+    /// <summary>Returns an option's value, or else that of an environment variable; null if that is empty.</summary>
+    public string? Get(Option<string?> option, string variable) =>
+        (Get(option) ?? terminal.Variable(variable)) is { Length: > 0 } value ? value : null;
+
     /// <summary>Returns if <c>--yes</c> was given or the operator confirms at the prompt, and throws otherwise.</summary>
     /// <param name="consequence">Describes what the command is about to do.</param>
     public Task Confirm(string consequence) =>
@@ -140,15 +144,16 @@ internal sealed class Invocation(ParseResult parsed, GlobalOptions options, Term
         if (string.IsNullOrEmpty(text))
             throw new CommandException(
                 ExitCode.Usage, "No node is given. Pass --url or set SMR_URL, for example to http://10.0.0.1:8080/smr.");
-        if (!Uri.TryCreate(text.TrimEnd('/') + "/", UriKind.Absolute, out var url) || url.Scheme is not ("http" or "https"))
-            throw new CommandException(ExitCode.Usage, $"[{text}] is not an HTTP URL. Use the form http://10.0.0.1:8080/smr.");
+        var urls = new NodeUrls(text, Printer.Warn);
 
         var token = (Get(options.Token) ?? (Get(options.TokenFile) is { } file ? File.ReadAllText(file) : terminal.Variable("SMR_TOKEN")))
             ?.Trim() ?? "";
         if (token.AsSpan().ContainsAnyExceptInRange('!', '~'))
             throw new CommandException(ExitCode.Usage, "The token must consist of visible ASCII characters.");
-        if (token.Length > 0 && url is { Scheme: "http", IsLoopback: false })
-            Printer.Warn($"The token is sent to {url.Host} without encryption. Use https unless you trust the network.");
-        return new NodeApi(url, token, Timeout, cancellationToken);
+        if (token.Length > 0 && urls.All.FirstOrDefault(static url => url is { Scheme: "http", IsLoopback: false }) is { } plain)
+            Printer.Warn($"The token is sent to {plain.Host} without encryption. Use https unless you trust the network.");
+        var tls = ClientTls.Read(
+            Get(options.CaFile, "SMR_CA_FILE"), Get(options.CertFile, "SMR_CERT_FILE"), Get(options.KeyFile, "SMR_KEY_FILE"));
+        return new NodeApi(urls, token, tls, Timeout, cancellationToken);
     }
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Headers;
+using System.Net.Security;
 using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
@@ -12,17 +13,18 @@ namespace Akka.Smr.Cli.Http;
 internal sealed class NodeApi : IDisposable
 {
     private readonly HttpClient _http;
+    private readonly NodeUrls _urls;
     private readonly CancellationToken _cancellation;
     private readonly TimeSpan _timeout;
 
-    public NodeApi(Uri url, string token, TimeSpan timeout, CancellationToken cancellation)
+    public NodeApi(NodeUrls urls, string token, SslClientAuthenticationOptions tls, TimeSpan timeout, CancellationToken cancellation)
     {
         // A redirect leads to a sign-in page or another address. It would drop the token and turn a POST into a GET.
-        var handler = new SocketsHttpHandler { AllowAutoRedirect = false, ConnectTimeout = TimeSpan.FromSeconds(10) };
-        _http = new HttpClient(handler) { BaseAddress = url, Timeout = timeout };
+        var handler = new SocketsHttpHandler { AllowAutoRedirect = false, ConnectTimeout = TimeSpan.FromSeconds(10), SslOptions = tls };
+        _http = new HttpClient(handler) { Timeout = timeout };
         if (token.Length > 0)
             _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token);
-        (_timeout, _cancellation) = (timeout, cancellation);
+        (_urls, _timeout, _cancellation) = (urls, timeout, cancellation);
     }
 
     public async Task<JsonNode> Get(string route) => await GetIfServed(route) ?? throw NotServed(route);
@@ -88,7 +90,7 @@ internal sealed class NodeApi : IDisposable
         {
             throw new CommandException(
                 ExitCode.Unavailable,
-                $"The download from {_http.BaseAddress} broke off: {ReasonOf(failure)} The node's log may give the cause. Try again.");
+                $"The download from {_urls.Chosen} broke off: {ReasonOf(failure)} The node's log may give the cause. Try again.");
         }
     }
 
@@ -139,6 +141,7 @@ internal sealed class NodeApi : IDisposable
         var isChange = request.Method == HttpMethod.Post;
         try
         {
+            request.RequestUri = new Uri(await _urls.Choose(_http, _cancellation), request.RequestUri!);
             var response = await _http.SendAsync(request, completion, _cancellation);
             if (response.IsSuccessStatusCode)
                 return response;
@@ -152,8 +155,10 @@ internal sealed class NodeApi : IDisposable
         catch (HttpRequestException failure) when (failure.HttpRequestError
             is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError or HttpRequestError.SecureConnectionError)
         {
-            throw new CommandException(
-                ExitCode.Unavailable, $"Cannot reach {_http.BaseAddress}: {ReasonOf(failure)} Check the URL, or use another node.");
+            var remedy = failure.HttpRequestError == HttpRequestError.SecureConnectionError
+                ? "Check the URL, --ca-file and --cert-file."
+                : "Check the URL, or use another node.";
+            throw new CommandException(ExitCode.Unavailable, $"Cannot reach {_urls.Chosen}: {ReasonOf(failure)} {remedy}");
         }
         catch (Exception failure) when (IsTransportFailure(failure))
         {
@@ -170,7 +175,7 @@ internal sealed class NodeApi : IDisposable
     /// </summary>
     private CommandException Failure(HttpResponseMessage response, string? detail, bool isChange)
     {
-        var status = $"{_http.BaseAddress} answers with status {(int)response.StatusCode} ({response.ReasonPhrase}).";
+        var status = $"{_urls.Chosen} answers with status {(int)response.StatusCode} ({response.ReasonPhrase}).";
         return (int)response.StatusCode switch
         {
             401 => new(ExitCode.Denied, $"{detail ?? status} Pass the token in SMR_TOKEN, or with --token-file."),
@@ -191,21 +196,21 @@ internal sealed class NodeApi : IDisposable
     private bool IsTransportFailure(Exception failure) =>
         failure is HttpRequestException or IOException or OperationCanceledException && !_cancellation.IsCancellationRequested;
 
-    private static string ReasonOf(Exception failure) =>
+    public static string ReasonOf(Exception failure) =>
         failure is OperationCanceledException ? "it timed out." : $"{failure.GetBaseException().Message.TrimEnd('.')}.";
 
     private CommandException Lost(Exception failure, bool isChange) => new(
         isChange ? ExitCode.Unknown : ExitCode.Unavailable,
-        $"The request to {_http.BaseAddress} got no complete response: {ReasonOf(failure)} "
+        $"The request to {_urls.Chosen} got no complete response: {ReasonOf(failure)} "
         + (isChange ? "The change may have been made: check with smr status." : "Try again, or use another node."));
 
     private CommandException NotThisApi(HttpResponseMessage response) => new(
         ExitCode.Refused,
-        $"{response.RequestMessage?.RequestUri ?? _http.BaseAddress} does not answer with JSON. The URL must end with the prefix that "
+        $"{response.RequestMessage?.RequestUri ?? _urls.Chosen} does not answer with JSON. The URL must end with the prefix that "
         + "the application passes to MapSmr, such as /smr.");
 
     private CommandException NotServed(string route) => new(
         ExitCode.Refused,
-        $"{_http.BaseAddress}{route.Split('?')[0]} does not exist. The URL must end with the prefix that the application passes to "
+        $"{_urls.Chosen}{route.Split('?')[0]} does not exist. The URL must end with the prefix that the application passes to "
         + "MapSmr, such as /smr, and the node must not run an older version than this tool.");
 }

@@ -2,8 +2,13 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Configuration;
+using Akka.Shared;
 using Akka.Smr.Coordination.Etcd.Settings;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 
 namespace Akka.Smr.Coordination.Etcd.Server;
 
@@ -28,7 +33,13 @@ internal sealed class Certificates
         _options = Read();
     }
 
-    public TlsHandshakeCallbackOptions Handshake => new() { OnConnection = _ => ValueTask.FromResult(Current()) };
+    /// <summary>Makes a listener use these certificates, and publishes their expiry under its name while the application runs.</summary>
+    public void Secure(ListenOptions listener, string name)
+    {
+        listener.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = _ => ValueTask.FromResult(Current()) });
+        var lifetime = listener.ApplicationServices.GetRequiredService<IHostApplicationLifetime>();
+        lifetime.ApplicationStarted.Register(() => lifetime.ApplicationStopping.Register(CertificateExpiry.Publish(name, Expiry).Dispose));
+    }
 
     /// <summary>Returns the options for a new connection.</summary>
     public SslServerAuthenticationOptions Current()
@@ -67,6 +78,12 @@ internal sealed class Certificates
         {
             return null;
         }
+    }
+
+    private DateTimeOffset Expiry()
+    {
+        var chain = Current().ServerCertificateContext!;
+        return CertificateExpiry.Of(chain.TargetCertificate, chain);
     }
 
     private SslServerAuthenticationOptions Read()

@@ -82,7 +82,7 @@ internal sealed class EtcdWebServer
                 listen.Protocols = HttpProtocols.Http2;
                 listen.Use(next => connection => next(new GracefulConnection(connection)));
                 if (settings.Tls.IsOn)
-                    listen.UseHttps(new Certificates(settings.Tls).Handshake);
+                    new Certificates(settings.Tls).Secure(listen, "etcd");
             });
         });
         var application = builder.Build();

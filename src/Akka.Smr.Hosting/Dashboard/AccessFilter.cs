@@ -24,13 +24,24 @@ internal sealed class AccessFilter(IAntiforgery? antiforgery, string header, str
     private const string ReadOnly = "AllowAnonymousReadOnly permits no changes and no access to the application's data. Map the routes "
         + "again under another path, with RequireBearerToken or RequireAuthorization.";
 
+    private const string ReadOnlyToken = "This token is read-only. Changes and the application's data need an administrator's token.";
+
+    public static bool IsChange(HttpRequest request) => !HttpMethods.IsGet(request.Method) && !HttpMethods.IsHead(request.Method);
+
     /// <summary>Returns the error response for a rejected request; null if the request is allowed.</summary>
     /// <param name="http">The request.</param>
     /// <param name="isProtected">True for a route that returns the application's data or can discard it.</param>
     public async Task<IResult?> Check(HttpContext http, bool isProtected)
     {
         var metadata = http.GetEndpoint()?.Metadata ?? EndpointMetadataCollection.Empty;
-        var tokens = metadata.GetMetadata<BearerTokens>();
+        var isChange = IsChange(http.Request);
+        var readers = metadata.GetMetadata<ReadOnlyTokens>()?.Tokens;
+        if (readers?.Find(http.Request) is TokenProof.Bearer or TokenProof.Password)
+            return isChange || isProtected ? Json.Failed(StatusCodes.Status403Forbidden, "closed", ReadOnlyToken) : null;
+
+        // If there are only read-only tokens, the request has none of them, and is asked for one.
+        var administrators = metadata.GetMetadata<BearerTokens>();
+        var tokens = administrators is { IsEmpty: false } ? administrators : readers ?? administrators;
         if ((tokens is null ? WhyClosed(metadata, isProtected) : tokens.IsEmpty ? NoToken : null) is { } reason)
             return Json.Failed(StatusCodes.Status403Forbidden, "closed", reason);
 
@@ -44,7 +55,6 @@ internal sealed class AccessFilter(IAntiforgery? antiforgery, string header, str
                 "The token is missing or wrong. Send the token that the application passes to RequireBearerToken.");
         }
 
-        var isChange = !HttpMethods.IsGet(http.Request.Method) && !HttpMethods.IsHead(http.Request.Method);
         if ((isChange || isProtected) && metadata.GetMetadata<ReadOnlyAccess>() is not null)
             return Json.Failed(StatusCodes.Status403Forbidden, "closed", ReadOnly);
         return !isChange || proof == TokenProof.Bearer || metadata.GetMetadata<IAntiforgeryMetadata>() is { RequiresValidation: false }

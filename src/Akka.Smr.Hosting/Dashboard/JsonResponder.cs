@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 namespace Akka.Smr.Hosting.Dashboard;
 
 /// <summary>Runs route handlers and converts their errors to JSON responses.</summary>
-internal sealed class JsonResponder(AccessFilter accessFilter, NodeMonitor node)
+internal sealed class JsonResponder(AccessFilter accessFilter, AuditLog audit, NodeMonitor node)
 {
     public NodeMonitor Node => node;
 
@@ -22,10 +22,24 @@ internal sealed class JsonResponder(AccessFilter accessFilter, NodeMonitor node)
 
     private async Task Respond(HttpContext http, Func<HttpContext, Task<IResult>> handler, bool isProtected)
     {
+        var isAudited = isProtected || AccessFilter.IsChange(http.Request);
+        if (await accessFilter.Check(http, isProtected).ConfigureAwait(false) is { } denial)
+        {
+            if (isAudited)
+                audit.Deny(http);
+            await Send(http, denial).ConfigureAwait(false);
+            return;
+        }
+
+        await (isAudited ? audit.Record(http, () => Run(http, handler)) : Run(http, handler)).ConfigureAwait(false);
+    }
+
+    private static async Task Run(HttpContext http, Func<HttpContext, Task<IResult>> handler)
+    {
         IResult response;
         try
         {
-            response = await accessFilter.Check(http, isProtected).ConfigureAwait(false) ?? await handler(http).ConfigureAwait(false);
+            response = await handler(http).ConfigureAwait(false);
         }
         catch (BadRequestException invalid)
         {
@@ -48,9 +62,14 @@ internal sealed class JsonResponder(AccessFilter accessFilter, NodeMonitor node)
             response = Json.Failed(StatusCodes.Status504GatewayTimeout, "unknown", unknown.Message);
         }
 
+        await Send(http, response).ConfigureAwait(false);
+    }
+
+    private static Task Send(HttpContext http, IResult response)
+    {
         // A handler that streams a backup has sent its response already.
         if (!http.Response.HasStarted)
             http.Response.Headers.CacheControl = "no-store";
-        await response.ExecuteAsync(http).ConfigureAwait(false);
+        return response.ExecuteAsync(http);
     }
 }

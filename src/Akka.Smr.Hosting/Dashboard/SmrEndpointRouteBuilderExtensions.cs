@@ -8,6 +8,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace Akka.Smr.Hosting;
@@ -102,7 +103,8 @@ public static class SmrEndpointRouteBuilderExtensions
         var routes = endpoints.MapGroup(pattern);
         ((IEndpointConventionBuilder)routes).Add(RemoveInheritedAllowAnonymous);
         routes.WithMetadata(new OperatorRoute());
-        return (routes, new JsonResponder(new AccessFilter(antiforgery, header, mapMethod), NodeMonitor.In(services)));
+        var audit = new AuditLog(services.GetRequiredService<ILoggerFactory>().CreateLogger(AuditLog.Category));
+        return (routes, new JsonResponder(new AccessFilter(antiforgery, header, mapMethod), audit, NodeMonitor.In(services)));
     }
 
     /// <summary>

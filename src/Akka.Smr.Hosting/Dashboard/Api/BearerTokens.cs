@@ -12,6 +12,9 @@ internal sealed class BearerTokens
     public const string Challenge = "Basic realm=\"Akka.Smr: enter the token as the password\"";
 
     private const int MinLength = 16;
+    private const int NameBytes = 4;
+
+    private static readonly object Accepted = new();
 
     // Hashes have equal lengths, so the time of a comparison reveals nothing about a token.
     private readonly byte[][] _hashes;
@@ -30,28 +33,34 @@ internal sealed class BearerTokens
 
     public bool IsEmpty => _hashes.Length == 0;
 
+    /// <summary>Returns the start of the SHA-256 hash of the token that <see cref="Find"/> has accepted for a request, if any.</summary>
+    public static string? AcceptedIn(HttpContext http) => http.Items[Accepted] as string;
+
     /// <summary>Returns how a request presents an accepted token.</summary>
     public TokenProof Find(HttpRequest request)
     {
         if (!AuthenticationHeaderValue.TryParse(request.Headers.Authorization, out var header) || header.Parameter is not { } value)
             return TokenProof.None;
         if (header.Scheme.Equals("Bearer", StringComparison.OrdinalIgnoreCase))
-            return Accepts(value) ? TokenProof.Bearer : TokenProof.None;
+            return Accepts(request, value) ? TokenProof.Bearer : TokenProof.None;
 
         var decoded = new byte[value.Length];
         return header.Scheme.Equals("Basic", StringComparison.OrdinalIgnoreCase)
             && Convert.TryFromBase64String(value, decoded, out var length)
-            && Encoding.UTF8.GetString(decoded, 0, length).Split(':', 2) is [_, var password] && Accepts(password)
+            && Encoding.UTF8.GetString(decoded, 0, length).Split(':', 2) is [_, var password] && Accepts(request, password)
             ? TokenProof.Password
             : TokenProof.None;
     }
 
     private static byte[] Hash(string token) => SHA256.HashData(Encoding.UTF8.GetBytes(token));
 
-    private bool Accepts(string token)
+    private bool Accepts(HttpRequest request, string token)
     {
         var hash = Hash(token);
-        return Array.Exists(_hashes, accepted => CryptographicOperations.FixedTimeEquals(accepted, hash));
+        if (!Array.Exists(_hashes, accepted => CryptographicOperations.FixedTimeEquals(accepted, hash)))
+            return false;
+        request.HttpContext.Items[Accepted] = Convert.ToHexStringLower(hash, 0, NameBytes);
+        return true;
     }
 }
 
@@ -73,6 +82,9 @@ internal sealed class OperatorRoute;
 
 /// <summary>Endpoint metadata: anonymous clients may also use the protected routes.</summary>
 internal sealed class AnonymousFullAccess;
+
+/// <summary>Endpoint metadata: the tokens that show only the status.</summary>
+internal sealed record ReadOnlyTokens(BearerTokens Tokens);
 
 /// <summary>Endpoint metadata: no client may make a change.</summary>
 internal sealed class ReadOnlyAccess;

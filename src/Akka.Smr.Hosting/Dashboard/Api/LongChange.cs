@@ -37,6 +37,7 @@ internal static class LongChange
             await Write(http, new { Progress = step }).ConfigureAwait(false);
 
         var (last, status) = await outcome.ConfigureAwait(false);
+        AuditLog.SetStatus(http, status);
         if (!http.Response.HasStarted)
             http.Response.StatusCode = status;
         await Write(http, last).ConfigureAwait(false);

@@ -24,6 +24,17 @@ public static class SmrAccessExtensions
         Apply(routes, new BearerTokens(tokens ?? []), nameof(RequireBearerToken));
 
     /// <summary>
+    /// Accepts further tokens, which show the status and the dashboard, but neither read the application's data nor change anything. A
+    /// request without an accepted token gets status 401, so pass the administrators' tokens to <see cref="RequireBearerToken"/>.
+    /// </summary>
+    /// <param name="routes">The result of <c>MapSmr</c>, <c>MapSmrGroup</c> or <c>MapSmrRegion</c>.</param>
+    /// <param name="tokens">The tokens. Null and empty values are ignored. A token that is in both lists is read-only.</param>
+    /// <returns>The same builder.</returns>
+    /// <exception cref="ArgumentException">A token has fewer than 16 characters, or one that is not visible ASCII.</exception>
+    public static IEndpointConventionBuilder AllowReadOnlyToken(this IEndpointConventionBuilder routes, params string?[] tokens) =>
+        Apply(routes, new ReadOnlyTokens(new BearerTokens(tokens ?? [])), nameof(AllowReadOnlyToken));
+
+    /// <summary>
     /// Opens all routes to every client that can reach them, for development. Unlike <c>AllowAnonymous</c>, this includes the routes that
     /// return the application's data or can discard it: backups, events, aggregates and disaster recovery.
     /// </summary>

@@ -69,7 +69,7 @@ var dashboard = app.MapSmr("/smr");
 if (app.Environment.IsDevelopment())
     dashboard.AllowAnonymousFullAccess();
 else
-    dashboard.RequireBearerToken(app.Configuration["Smr:Token"]);
+    dashboard.RequireBearerToken(app.Configuration["Smr:Token"]).AllowReadOnlyToken(app.Configuration["Smr:ReadOnlyToken"]);
 
 app.Run();
 

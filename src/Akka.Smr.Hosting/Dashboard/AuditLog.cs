@@ -1,0 +1,76 @@
+using System.Security.Claims;
+using System.Text;
+using Akka.Smr.Hosting.Dashboard.Api;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+
+namespace Akka.Smr.Hosting.Dashboard;
+
+/// <summary>Logs each request for a change or for the application's data, with its caller and its outcome.</summary>
+internal sealed class AuditLog(ILogger log)
+{
+    public const string Category = "Akka.Smr.Audit";
+
+    private const int MaxBodyBytes = 2048;
+
+    private static readonly object LateStatus = new();
+
+    private static readonly Action<ILogger, string, string, Exception?> Requested =
+        LoggerMessage.Define<string, string>(LogLevel.Information, new(1, nameof(Requested)), "{Caller} requests {Action}");
+
+    private static readonly Action<ILogger, string, string, int, string, Exception?> Ended =
+        LoggerMessage.Define<string, string, int, string>(
+            LogLevel.Information, new(2, nameof(Ended)), "{Caller}: {Action} ended with status {Status}. Arguments: [{Body}]");
+
+    private static readonly Action<ILogger, string, string, Exception?> Denied =
+        LoggerMessage.Define<string, string>(LogLevel.Warning, new(3, nameof(Denied)), "{Caller} was denied {Action}");
+
+    /// <summary>Records the outcome of a change whose response began before the outcome was known.</summary>
+    public static void SetStatus(HttpContext http, int status) => http.Items[LateStatus] = status;
+
+    public void Deny(HttpContext http) => Denied(log, CallerOf(http), ActionOf(http.Request), null);
+
+    /// <summary>Serves a request. The first line precedes the action, which may outlast the process.</summary>
+    public async Task Record(HttpContext http, Func<Task> serve)
+    {
+        var (caller, action, status) = (CallerOf(http), ActionOf(http.Request), StatusCodes.Status500InternalServerError);
+        Requested(log, caller, action, null);
+
+        // The server limits the body's size. A threshold would need a writable temporary folder.
+        http.Request.EnableBuffering(bufferThreshold: int.MaxValue);
+        try
+        {
+            await serve().ConfigureAwait(false);
+            status = http.Items[LateStatus] as int? ?? http.Response.StatusCode;
+        }
+        finally
+        {
+            Ended(log, caller, action, status, await ConsumedPartOf(http.Request.Body).ConfigureAwait(false), null);
+        }
+    }
+
+    private static async Task<string> ConsumedPartOf(Stream body)
+    {
+        var bytes = new byte[Math.Min(body.Position, MaxBodyBytes)];
+        body.Position = 0;
+        await body.ReadExactlyAsync(bytes).ConfigureAwait(false);
+        return OnOneLine(Encoding.UTF8.GetString(bytes));
+    }
+
+    // The query of a read can name an aggregate, which a purge could not remove from the log.
+    private static string ActionOf(HttpRequest request) =>
+        OnOneLine($"{request.Method} {request.PathBase}{request.Path}{(AccessFilter.IsChange(request) ? request.QueryString : default)}");
+
+    private static string CallerOf(HttpContext http)
+    {
+        var user = http.User.Identity is { IsAuthenticated: true } identity
+            ? identity.Name ?? http.User.FindFirstValue(ClaimTypes.NameIdentifier) ?? http.User.FindFirstValue("sub") ?? "without a name"
+            : null;
+        (string Kind, string? Name)[] credentials =
+            [("user", user), ("certificate", http.Connection.ClientCertificate?.Subject), ("token", BearerTokens.AcceptedIn(http))];
+        var names = credentials.Where(static one => one.Name is not null).Select(static one => $"{one.Kind} {one.Name}");
+        return OnOneLine($"{string.Join(", ", names.DefaultIfEmpty("anonymous"))} at {http.Connection.RemoteIpAddress}");
+    }
+
+    private static string OnOneLine(string text) => string.Concat(text.Select(static one => char.IsControl(one) ? ' ' : one));
+}
