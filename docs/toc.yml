@@ -45,6 +45,7 @@
     - href: guides/coordination/etcd.md
 - name: Operations
   items:
+    - href: operations/server.md
     - href: operations/deployment.md
     - href: operations/storage.md
     - href: operations/transport.md

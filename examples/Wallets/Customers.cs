@@ -3,7 +3,7 @@ using Akka.Actor;
 namespace Wallets;
 
 /// <summary>One customer for each wallet. A customer repeats a deposit until it gets the receipt.</summary>
-internal sealed class Customers(IActorRef wallets)
+internal sealed class Customers(IActorRef wallets, string idPrefix = "")
 {
     private const int Count = 48;
 
@@ -41,7 +41,7 @@ internal sealed class Customers(IActorRef wallets)
 
     private async Task Deposit(int customer)
     {
-        var deposit = new Deposit(IdOf(customer), _paid[customer].Deposits + 1, Random.Shared.Next(1, 10_000));
+        var deposit = new Deposit(idPrefix + IdOf(customer), _paid[customer].Deposits + 1, Random.Shared.Next(1, 10_000));
         for (var attempts = GiveUpAfter / RetryAfter; ; attempts--)
         {
             try

@@ -6,7 +6,8 @@ using Wallets;
 
 SmrGarbageCollection.UseLowLatency();
 
-int[] ports = [.. (Environment.GetEnvironmentVariable("PORTS") ?? "4080 4081 4082 4083").Split(' ').Select(
+var defaultPorts = args is ["server"] ? "4080 4051 4052 4053" : "4080 4081 4082 4083";
+int[] ports = [.. (Environment.GetEnvironmentVariable("PORTS") ?? defaultPorts).Split(' ').Select(
     port => int.Parse(port, CultureInfo.InvariantCulture))];
 var node = new Node(ports, Path.GetFullPath(Environment.GetEnvironmentVariable("DATA") ?? Path.Combine("artifacts", "wallets")));
 
@@ -27,10 +28,13 @@ switch (args)
 
         return 0;
 
+    case ["server"]:
+        return await ServerClient.Run(ports) ? 0 : 1;
+
     case []:
         return await Story.Run(node) ? 0 : 1;
 
     default:
-        Console.Error.WriteLine("Usage: Wallets, without arguments.");
+        Console.Error.WriteLine("Usage: Wallets [server]");
         return 2;
 }

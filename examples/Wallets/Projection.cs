@@ -2,11 +2,12 @@ using Akka.Actor;
 using Akka.Persistence.Query;
 using Akka.Smr.Persistence;
 using Akka.Streams;
+using Akka.Streams.Dsl;
 
 namespace Wallets;
 
 /// <summary>An ordinary projection that sums all deposits. A missed or repeated event would change the sum.</summary>
-internal sealed class Projection(ActorSystem system)
+internal sealed class Projection(ActorSystem system, string idPrefix = "")
 {
     private readonly Lock _lock = new();
     private Offset _offset = Offset.NoOffset();
@@ -25,6 +26,7 @@ internal sealed class Projection(ActorSystem system)
     public Task Run(CancellationToken cancellationToken) => PersistenceQuery.Get(system)
         .ReadJournalFor<SmrReadJournal>(SmrReadJournal.Identifier)
         .EventsByTag(MoneyTagger.Tag, _offset)
+        .Where(envelope => envelope.PersistenceId.StartsWith(idPrefix, StringComparison.Ordinal))
         .Via(cancellationToken.AsFlow<EventEnvelope>(cancelGracefully: true))
         .RunForeach(Apply, system.Materializer());
 

@@ -42,6 +42,17 @@ internal sealed class Story(Node node, ActorSystem shop, Dictionary<string, Node
         }
     }
 
+    /// <summary>Waits for the projection, and returns true if it and the balances equal the acknowledged deposits.</summary>
+    public static async Task<bool> Compare(Customers customers, Projection projection)
+    {
+        var paid = customers.Paid;
+        var isExact = await Until(() => projection.Total.Deposits >= paid.Deposits) && projection.Total == paid && customers.BalancesMatch;
+        Console.WriteLine(string.Create(
+            CultureInfo.InvariantCulture,
+            $"  {paid.Deposits} deposits, {paid.Cents / 100m} in total: the sums {(isExact ? "match" : $"differ: {projection.Total}")}."));
+        return isExact;
+    }
+
     private static async Task<bool> Until(Func<Task<bool>> condition)
     {
         for (var start = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(start) < Timeout; await Task.Delay(50))
@@ -61,14 +72,9 @@ internal sealed class Story(Node node, ActorSystem shop, Dictionary<string, Node
         using var stop = new CancellationTokenSource();
         var (projecting, acting) = (_projection.Run(stop.Token), action());
         await _customers.DepositDuring(acting);
-        var paid = _customers.Paid;
-        var isExact = await Until(() => _projection.Total.Deposits >= paid.Deposits)
-            && _projection.Total == paid && _customers.BalancesMatch;
+        var isExact = await Compare(_customers, _projection);
         await stop.CancelAsync();
         await projecting;
-        Console.WriteLine(string.Create(
-            CultureInfo.InvariantCulture,
-            $"  {paid.Deposits} deposits, {paid.Cents / 100m} in total: the sums {(isExact ? "match" : $"differ: {_projection.Total}")}."));
         return await acting && isExact;
     }
 

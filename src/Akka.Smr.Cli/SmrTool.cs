@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Help;
 using Akka.Smr.Cli.Commands;
 using Akka.Smr.Cli.Output;
+using Akka.Smr.Cli.Server;
 
 namespace Akka.Smr.Cli;
 
@@ -20,9 +21,13 @@ internal static class SmrTool
             return (int)new Printer(terminal, arguments.Contains("--json")).Report(usage);
         }
 
-        return await parsed.InvokeAsync(
-            new InvocationConfiguration { Output = terminal.Out, Error = terminal.Error, EnableDefaultExceptionHandler = false },
-            cancellationToken);
+        var invocation =
+            new InvocationConfiguration { Output = terminal.Out, Error = terminal.Error, EnableDefaultExceptionHandler = false };
+
+        // After a signal, a node hands over its leadership and takes a snapshot.
+        if (parsed.CommandResult.Command.Name is "serve" or "dev")
+            invocation.ProcessTerminationTimeout = TimeSpan.FromMinutes(2);
+        return await parsed.InvokeAsync(invocation, cancellationToken);
     }
 
     /// <summary>Creates the tree of all commands.</summary>
@@ -31,6 +36,8 @@ internal static class SmrTool
         var verbs = new Verbs(terminal);
         var root = new Command("smr", "Operates the groups and regions of an Akka.Smr cluster, and checks their stored data.")
         {
+            ServeCommand.Define(verbs),
+            DevCommand.Define(verbs),
             StatusCommand.Define(verbs),
             MembersCommands.Define(verbs),
             GroupCommands.Transfer(verbs),

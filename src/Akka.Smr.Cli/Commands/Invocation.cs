@@ -24,6 +24,10 @@ internal sealed class Invocation(ParseResult parsed, GlobalOptions options, Term
     /// <summary>The API of the node that the command line names.</summary>
     public NodeApi Api => _api ??= Connect();
 
+    /// <summary>The bearer token; empty if none is given.</summary>
+    public string Token =>
+        (Get(options.Token) ?? (Get(options.TokenFile) is { } file ? File.ReadAllText(file) : Variable("SMR_TOKEN")))?.Trim() ?? "";
+
     private TimeSpan Timeout => TimeSpan.FromSeconds(parsed.GetValue(options.Timeout));
 
     public T Get<T>(Argument<T> argument) => parsed.GetValue(argument)!;
@@ -31,8 +35,15 @@ internal sealed class Invocation(ParseResult parsed, GlobalOptions options, Term
     public T? Get<T>(Option<T> option) => parsed.GetValue(option);
 
     /// <summary>Returns an option's value, or else that of an environment variable; null if that is empty.</summary>
-    public string? Get(Option<string?> option, string variable) =>
-        (Get(option) ?? terminal.Variable(variable)) is { Length: > 0 } value ? value : null;
+    public string? Get(Option<string?> option, string variable) => Get(option) ?? Variable(variable);
+
+    /// <summary>Returns an environment variable; null if it is empty.</summary>
+    public string? Variable(string name) => terminal.Variable(name) is { Length: > 0 } value ? value : null;
+
+    /// <summary>Returns the next line of the input; null at its end. It has its own thread, because it may wait for days.</summary>
+    public Task<string?> ReadLine() => Task.Factory
+        .StartNew(terminal.In.ReadLine, cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default)
+        .WaitAsync(cancellationToken);
 
     /// <summary>Returns if <c>--yes</c> was given or the operator confirms at the prompt, and throws otherwise.</summary>
     /// <param name="consequence">Describes what the command is about to do.</param>
@@ -134,7 +145,7 @@ internal sealed class Invocation(ParseResult parsed, GlobalOptions options, Term
         if (!mayAsk)
             throw new CommandException(ExitCode.NotConfirmed, $"{statement} Nothing was changed. To confirm, add {flag}.");
         await terminal.Error.WriteAsync($"{Printer.Printable(statement)}\nType yes to continue: ");
-        if ((await Task.Run(terminal.In.ReadLine, cancellationToken).WaitAsync(cancellationToken))?.Trim() != "yes")
+        if ((await ReadLine())?.Trim() != "yes")
             throw new CommandException(ExitCode.NotConfirmed, "Not confirmed. Nothing was changed.");
     }
 
@@ -145,9 +156,7 @@ internal sealed class Invocation(ParseResult parsed, GlobalOptions options, Term
             throw new CommandException(
                 ExitCode.Usage, "No node is given. Pass --url or set SMR_URL, for example to http://10.0.0.1:8080/smr.");
         var urls = new NodeUrls(text, Printer.Warn);
-
-        var token = (Get(options.Token) ?? (Get(options.TokenFile) is { } file ? File.ReadAllText(file) : terminal.Variable("SMR_TOKEN")))
-            ?.Trim() ?? "";
+        var token = Token;
         if (token.AsSpan().ContainsAnyExceptInRange('!', '~'))
             throw new CommandException(ExitCode.Usage, "The token must consist of visible ASCII characters.");
         if (token.Length > 0 && urls.All.FirstOrDefault(static url => url is { Scheme: "http", IsLoopback: false }) is { } plain)

@@ -41,7 +41,8 @@ internal static class ClientTls
             certificates.ImportFromPemFile(path);
             return certificates.Count > 0 ? use(certificates) : throw new CryptographicException("It has no certificate.");
         }
-        catch (Exception failure) when (failure is CryptographicException or IOException or UnauthorizedAccessException or ArgumentException)
+        catch (Exception failure)
+            when (failure is CryptographicException or IOException or UnauthorizedAccessException or ArgumentException)
         {
             throw new CommandException(
                 ExitCode.Usage, $"{option} {path} cannot be used: {failure.Message} Certificates and keys must be unencrypted PEM files.");

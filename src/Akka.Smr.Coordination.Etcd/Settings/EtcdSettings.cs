@@ -16,6 +16,8 @@ internal sealed record EtcdSettings
 
     public required string Hostname { get; init; }
 
+    public bool AllowsUnauthenticated { get; init; }
+
     public required int Port { get; init; }
 
     public required TlsSettings Tls { get; init; }
@@ -43,6 +45,7 @@ internal sealed record EtcdSettings
         var settings = new EtcdSettings
         {
             Hostname = reader.Text("hostname"),
+            AllowsUnauthenticated = reader.Switch("allow-unauthenticated"),
             Port = reader.Count("port"),
             Tls = TlsSettings.Read(reader.Section("tls")),
             Users = reader.TextsByKey("users"),

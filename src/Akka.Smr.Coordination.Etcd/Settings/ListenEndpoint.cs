@@ -8,7 +8,7 @@ internal static class ListenEndpoint
 {
     /// <summary>
     /// Returns the address to listen on. Throws <see cref="ConfigurationException"/> if other machines can reach it, unless both TLS and
-    /// client authentication are configured.
+    /// client authentication are configured, or the user has waived them.
     /// </summary>
     public static IPAddress AddressOf(EtcdSettings settings)
     {
@@ -16,10 +16,12 @@ internal static class ListenEndpoint
             return IPAddress.Loopback;
         if (!IPAddress.TryParse(settings.Hostname, out var address))
             throw Refuse(settings, "it must be an IP address of this node, or localhost.");
-        if (!IPAddress.IsLoopback(address) && !settings.Tls.IsOn)
+        if (IPAddress.IsLoopback(address) || settings.AllowsUnauthenticated)
+            return address;
+        if (!settings.Tls.IsOn)
             throw Refuse(
                 settings, $"other machines can reach this address, so {EtcdSettings.Path}.tls.certificate must name a certificate.");
-        if (!IPAddress.IsLoopback(address) && !settings.Tls.RequiresClientCertificate && settings.Users.Count == 0)
+        if (!settings.Tls.RequiresClientCertificate && settings.Users.Count == 0)
             throw Refuse(
                 settings,
                 $"other machines can reach this address, so {EtcdSettings.Path}.users or {EtcdSettings.Path}.tls.client-authorities must "

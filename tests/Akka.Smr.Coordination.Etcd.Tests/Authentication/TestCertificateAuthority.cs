@@ -39,20 +39,30 @@ internal sealed class TestCertificateAuthority : IDisposable
         return X509CertificateLoader.LoadPkcs12(read.Export(X509ContentType.Pkcs12), null);
     }
 
+    /// <summary>Returns a folder like that of a Kubernetes secret, with a certificate for both ends of a connection.</summary>
+    public string WriteNodeFolder()
+    {
+        var folder = Directory.CreateDirectory(PathOf("node")).FullName;
+        Write("node", ForServers, ForClients);
+        foreach (var (source, target) in new[] { ("node.pem", "tls.crt"), ("node.key", "tls.key"), ("authority.pem", "ca.crt") })
+            File.Copy(PathOf(source), Path.Combine(folder, target));
+        return folder;
+    }
+
     public void Dispose()
     {
         _authority.Dispose();
         Directory.Delete(_folder, recursive: true);
     }
 
-    private void Write(string name, string purpose)
+    private void Write(string name, params string[] purposes)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256);
         var names = new SubjectAlternativeNameBuilder();
         names.AddIpAddress(IPAddress.Loopback);
         request.CertificateExtensions.Add(names.Build());
-        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid(purpose)], critical: false));
+        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([.. purposes.Select(static id => new Oid(id))], false));
         using var certificate = request.Create(_authority, _authority.NotBefore, _authority.NotAfter, RandomNumberGenerator.GetBytes(8));
         File.WriteAllText(PathOf($"{name}.pem"), certificate.ExportCertificatePem());
         File.WriteAllText(PathOf($"{name}.key"), key.ExportPkcs8PrivateKeyPem());

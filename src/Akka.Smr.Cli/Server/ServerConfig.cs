@@ -1,0 +1,72 @@
+using Akka.Configuration;
+using Akka.Smr.Coordination.Etcd.Settings;
+using Akka.Smr.Hosting;
+
+namespace Akka.Smr.Cli.Server;
+
+/// <summary>Combines a server's options with its HOCON file.</summary>
+internal static class ServerConfig
+{
+    private const string Tcp = "remote.dot-netty.tcp";
+    private const string Etcd = "smr.coordination.etcd";
+
+    public static Config Of(ServerSettings server)
+    {
+        var file = server.ConfigFile is { } path ? Parse(path) : Config.Empty;
+        var section = new HoconSection("akka");
+        var members = server.Members.DefaultIfEmpty($"n1={server.Host}:{server.PeerPort}").Select(static member => member.Split('='));
+        section.Add(Key("--members", "smr.group.members"), [.. members.Select(member => $"{member[0]}={server.AddressOf(member[1])}")]);
+        section.Add(Key("--data", "persistence.log.folder"), server.DataFolder);
+        section.Add(Key("--bind", $"{Tcp}.hostname"), server.Bind.ToString());
+        section.Add(Key("--host", $"{Tcp}.public-hostname"), server.Host);
+        section.Add(Key("--peer-port", $"{Tcp}.port"), server.PeerPort);
+        section.Add(Key("--tls", $"{Tcp}.enable-ssl"), server.Tls is not null);
+        section.Add(Key("--tls", $"{Tcp}.ssl.certificate.path"), server.TlsFolder);
+        section.Add(Key("--bind", $"{Etcd}.hostname"), server.Bind.ToString());
+        section.Add(Key("--etcd-port", $"{Etcd}.port"), server.EtcdPort);
+        section.Add(Key("--allow-unauthenticated", $"{Etcd}.allow-unauthenticated"), server.AllowsUnauthenticated);
+        if (server.Zone is not null)
+            section.Add(Key("--zone", "smr.zone"), server.Zone);
+        if (server.JoinAs is not null)
+        {
+            section.Add(Key("--join-as", "smr.node-name"), server.JoinAs);
+            section.Add(Key("--join-as", "smr.group.bootstrap"), "join");
+        }
+
+        return section.ToConfig().WithFallback(file).WithFallback(Defaults(server, file));
+
+        // The checks of the options hold only if the file cannot override them.
+        string Key(string option, string key) => file.HasPath($"akka.{key}")
+            ? throw new CommandException(ExitCode.Usage, $"{server.ConfigFile} sets akka.{key}. Remove it, and use only {option}.")
+            : key;
+    }
+
+    private static Config Defaults(ServerSettings server, Config file)
+    {
+        var section = new HoconSection("akka");
+        section.Add("actor.provider", "remote");
+        section.Add("log-dead-letters", false);
+        section.Add("smr.low-latency-gc", true);
+        if (server.Tls is { } tls)
+        {
+            section.Add($"{Etcd}.tls.certificate", tls.Certificate);
+            section.Add($"{Etcd}.tls.key", tls.Key);
+            if (!file.HasPath($"{EtcdSettings.Path}.users"))
+                section.Add($"{Etcd}.tls.client-authorities", tls.ClientAuthorities);
+        }
+
+        return section.ToConfig();
+    }
+
+    private static Config Parse(string path)
+    {
+        try
+        {
+            return SmrConfig.Parse(File.ReadAllText(path));
+        }
+        catch (Exception invalid) when (invalid is not OutOfMemoryException)
+        {
+            throw new CommandException(ExitCode.Usage, $"--config {path} is not a readable HOCON file: {invalid.Message}");
+        }
+    }
+}

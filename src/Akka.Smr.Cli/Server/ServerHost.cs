@@ -1,0 +1,118 @@
+using System.Net;
+using System.Security.Cryptography.X509Certificates;
+using Akka.Configuration;
+using Akka.Hosting;
+using Akka.IO;
+using Akka.Remote.Transport.DotNetty;
+using Akka.Smr.Coordination.Etcd;
+using Akka.Smr.Coordination.Etcd.Server;
+using Akka.Smr.Coordination.Etcd.Settings;
+using Akka.Smr.Hosting;
+using Akka.Smr.Persistence.Hosting;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using OpenTelemetry.Metrics;
+
+namespace Akka.Smr.Cli.Server;
+
+/// <summary>Assembles a server from the packages that an application would use.</summary>
+internal static class ServerHost
+{
+    public static WebApplication Build(ServerSettings server, bool logsJson)
+    {
+        var config = ServerConfig.Of(server);
+        var (peers, web) = server.Tls is { } tls ? (Load(tls), Load(tls with { ClientAuthorities = "" })) : (null, null);
+
+        // The empty builder reads no appsettings.json or ASPNETCORE_ variable, which could open further ports.
+        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        AddLogging(builder.Logging, logsJson);
+        builder.WebHost.UseKestrelCore()
+            .ConfigureKestrel(kestrel => kestrel.Listen(server.Bind, server.HttpPort, listener => web?.Secure(listener, "http")));
+        builder.Services.AddSingleton<IHostLifetime, NoSignalHostLifetime>().AddRouting().AddHealthChecks();
+        builder.Services.AddOpenTelemetry()
+            .WithMetrics(static metrics => metrics.AddSmrInstrumentation().AddMeter("System.Runtime").AddPrometheusExporter());
+        builder.Services.AddAkka(ServerSettings.SystemName, akka =>
+        {
+            akka.ConfigureLoggers(static loggers => loggers.ClearLoggers().AddLoggerFactory()).WithSocketTransport();
+            if (peers is not null)
+                akka.AddSetup(MutualTls(server.TlsFolder!, peers));
+            AddServices(akka, server);
+            akka.AddHocon(config, HoconAddMode.Prepend);
+        });
+
+        var app = builder.Build();
+        MapRoutes(app, server);
+        return app;
+    }
+
+    private static void AddServices(AkkaConfigurationBuilder akka, ServerSettings server)
+    {
+        akka.WithSmrLease(store => store.DataFolder = server.DataFolder);
+        foreach (var name in server.Journals)
+            akka.WithReplicatedJournal(name, journal => (journal.DataFolder, journal.IsDefault) = (server.DataFolder, false));
+        akka.StartActors(static (system, _) => { EtcdServer.Get(system); });
+    }
+
+    private static void MapRoutes(WebApplication app, ServerSettings server)
+    {
+        app.MapHealthChecks("/healthz/live", new() { Predicate = static check => check.Tags.Contains("live") });
+        app.MapHealthChecks("/healthz/ready", new() { Predicate = static check => check.Tags.Contains("ready") });
+        app.MapSmrPrimaryProbe();
+        app.MapPrometheusScrapingEndpoint();
+        app.MapGet("/", static () => Results.Redirect("smr"));
+        if ((server.Token ?? server.ReadOnlyToken) is not null)
+        {
+            app.MapSmr().RequireBearerToken(server.Token).AllowReadOnlyToken(server.ReadOnlyToken);
+            return;
+        }
+
+        app.MapSmr().AllowAnonymousFullAccess();
+
+        // A web page can reach a loopback port by letting its own host name resolve to that address.
+        app.Use((http, next) => server.AllowsUnauthenticated || IsOwnName(http.Request.Host.Host, server)
+            ? next(http)
+            : Results.Text($"Without a token, use {server.UrlOf(server.HttpPort)}.", statusCode: 421).ExecuteAsync(http));
+    }
+
+    private static bool IsOwnName(string host, ServerSettings server) =>
+        host == "localhost" || host.Equals(server.Host, StringComparison.OrdinalIgnoreCase) || IPAddress.TryParse(host, out _);
+
+    private static void AddLogging(ILoggingBuilder logging, bool isJson)
+    {
+        const string Time = "yyyy-MM-ddTHH:mm:ss.fffZ";
+
+        // The command reports a failed start itself, and a failed probe is the prober's to report.
+        logging.AddFilter("Microsoft", LogLevel.Warning).AddFilter("Microsoft.Extensions", LogLevel.Critical)
+            .AddFilter("Akka", LogLevel.Debug);
+        if (isJson)
+            logging.AddJsonConsole(static format => (format.TimestampFormat, format.UseUtcTimestamp) = (Time, true));
+        else
+            logging.AddSimpleConsole(static log => (log.TimestampFormat, log.UseUtcTimestamp, log.SingleLine) = (Time + " ", true, true));
+    }
+
+    /// <summary>Admits only the peers of the folder's own authorities. Akka.Remote would admit all that the machine trusts.</summary>
+    private static DotNettySslSetup MutualTls(string folder, Certificates peers) => DotNettySslSetup.FromSource(
+        TlsCertificateSource.FromFolder(folder, null, X509KeyStorageFlags.DefaultKeySet),
+        suppressValidation: false,
+        requireMutualAuthentication: true,
+        validateCertificateHostname: false,
+        (presented, chain, peer, errors, _) => peers.Current().RemoteCertificateValidationCallback!(peer, presented, chain, errors));
+
+    private static Certificates Load(TlsSettings tls)
+    {
+        try
+        {
+            return new Certificates(tls);
+        }
+        catch (ConfigurationException invalid)
+        {
+            throw new CommandException(
+                ExitCode.Usage,
+                $"--tls must name a folder with the PEM files tls.crt, tls.key and ca.crt. {invalid.InnerException?.Message}");
+        }
+    }
+}

@@ -1,0 +1,80 @@
+using System.Net;
+using Akka.Smr.Coordination.Etcd.Settings;
+
+namespace Akka.Smr.Cli.Server;
+
+/// <summary>The settings of a server that come from its command line and environment. <see cref="ServeOptions"/> describes them.</summary>
+internal sealed class ServerSettings
+{
+    public const string SystemName = "smr";
+
+    public required IPAddress Bind { get; init; }
+
+    public required string Host { get; init; }
+
+    public int PeerPort { get; init; } = ServeOptions.DefaultPeerPort;
+
+    public int HttpPort { get; init; } = ServeOptions.DefaultHttpPort;
+
+    public int EtcdPort { get; init; } = ServeOptions.DefaultEtcdPort;
+
+    public required string DataFolder { get; init; }
+
+    public IReadOnlyList<string> Members { get; init; } = [];
+
+    public string? JoinAs { get; init; }
+
+    public string? Zone { get; init; }
+
+    public IReadOnlyList<string> Journals { get; init; } = [];
+
+    public string? ConfigFile { get; init; }
+
+    public string? TlsFolder { get; init; }
+
+    public string? Token { get; init; }
+
+    public string? ReadOnlyToken { get; init; }
+
+    public bool AllowsUnauthenticated { get; init; }
+
+    public TlsSettings? Tls => TlsFolder is { } folder
+        ? new(Path.Combine(folder, "tls.crt"), Path.Combine(folder, "tls.key"), "", Path.Combine(folder, "ca.crt"))
+        : null;
+
+    public IEnumerable<(string Option, int Number)> Ports =>
+        [("--peer-port", PeerPort), ("--http-port", HttpPort), ("--etcd-port", EtcdPort)];
+
+    public string UrlOf(int port) => $"{(TlsFolder is null ? "http" : "https")}://{Host}:{port}";
+
+    public string AddressOf(string hostAndPort) => $"akka.{(TlsFolder is null ? "" : "ssl.")}tcp://{SystemName}@{hostAndPort}";
+
+    /// <summary>Throws if the settings contradict each other, or would let any machine read and change the data.</summary>
+    public void Check()
+    {
+        var isLocal = IPAddress.IsLoopback(Bind);
+        Require(
+            isLocal || AllowsUnauthenticated || (TlsFolder is not null && Token is not null),
+            $"Other machines can reach {Bind}. Pass --tls and set SMR_TOKEN, or pass --allow-unauthenticated if you trust the network.");
+        Require(Host is not ("0.0.0.0" or "[::]"), $"Other nodes cannot connect to {Host}. Pass this machine's name with --host.");
+        Require(Uri.CheckHostName(Host) != UriHostNameType.Unknown, $"--host must be a host name or an IP address, but is [{Host}].");
+        Require(Ports.DistinctBy(static port => port.Number).Count() == 3, "--peer-port, --http-port and --etcd-port must differ.");
+        Require(
+            Members.Count > 0 || (isLocal && JoinAs is null),
+            "Pass --members with the same list on all nodes. Without it, each node would have data of its own.");
+        Require(!Journals.Contains("coordination"), "--journals must not contain coordination, which names the coordination store.");
+        foreach (var member in Members)
+        {
+            Require(
+                member.Split('=') is [[_, ..], var address] && !address.Contains('/', StringComparison.Ordinal)
+                    && Uri.TryCreate(AddressOf(address), UriKind.Absolute, out var uri) && uri.Port > 0,
+                $"Each of --members must have the form n1=host:4051, but one is [{member}].");
+        }
+    }
+
+    private static void Require(bool condition, string message)
+    {
+        if (!condition)
+            throw new CommandException(ExitCode.Usage, message);
+    }
+}

@@ -1,0 +1,67 @@
+using System.Net;
+using System.Net.Sockets;
+using Akka.Smr.Cli.Server;
+using Xunit;
+
+namespace Akka.Smr.Cli.Tests.Server;
+
+/// <summary>Tests what the server refuses before it starts a node.</summary>
+public sealed class ServeOptionsTests
+{
+    [Theory]
+    [InlineData("", "--data or SMR_DATA must be a folder")]
+    [InlineData("--data d --http-port 0", "SMR_HTTP_PORT must be a number")]
+    [InlineData("--data d --http-port 4051", "must differ")]
+    [InlineData("--data d --bind localhost", "must be an IP address")]
+    [InlineData("--data d --members n1=127.0.0.1", "n1=host:4051")]
+    [InlineData("--data d --join-as n4", "Pass --members")]
+    [InlineData("--data d --journals coordination", "must not contain")]
+    public async Task Bad_option_is_named(string options, string words) =>
+        (await new Tool().Run($"serve {options}")).Expect(ExitCode.Usage, words);
+
+    [Theory]
+    [InlineData(null, null, false, true)]
+    [InlineData("tls", null, false, true)]
+    [InlineData(null, "token", false, true)]
+    [InlineData("tls", "token", false, false)]
+    [InlineData(null, null, true, false)]
+    public void Another_interface_needs_TLS_and_a_token_or_consent(string? tls, string? token, bool consents, bool isRefused)
+    {
+        var settings = new ServerSettings
+        {
+            Bind = IPAddress.Any,
+            Host = "localhost",
+            DataFolder = "data",
+            Members = ["n1=localhost:4051"],
+            TlsFolder = tls,
+            Token = token,
+            AllowsUnauthenticated = consents,
+        };
+
+        Assert.Equal(isRefused, Record.Exception(settings.Check) is CommandException);
+    }
+
+    [Fact]
+    public void File_cannot_change_the_interface()
+    {
+        var file = Path.GetTempFileName();
+        File.WriteAllText(file, "akka.remote.dot-netty.tcp.hostname = 127.0.0.2");
+        var settings = new ServerSettings { Bind = IPAddress.Loopback, Host = "localhost", DataFolder = "data", ConfigFile = file };
+
+        var refused = Record.Exception(() => ServerConfig.Of(settings));
+
+        File.Delete(file);
+        Assert.Contains("use only --bind", refused?.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Used_port_is_named()
+    {
+        using var other = new TcpListener(IPAddress.Loopback, 0);
+        other.Start();
+
+        var outcome = await new Tool().Run($"serve --data d --peer-port {((IPEndPoint)other.LocalEndpoint).Port}");
+
+        outcome.Expect(ExitCode.Refused, "Change --peer-port");
+    }
+}

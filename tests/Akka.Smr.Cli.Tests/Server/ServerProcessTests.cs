@@ -1,0 +1,122 @@
+using System.Globalization;
+using System.Net;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Akka.Smr.Cli.Http;
+using Akka.Smr.Cluster.Tests;
+using Akka.Smr.Coordination.Etcd.Tests.Authentication;
+using Depot;
+using Xunit;
+
+namespace Akka.Smr.Cli.Tests.Server;
+
+/// <summary>Runs <c>smr dev</c> and <c>smr serve</c> as processes, with real clients.</summary>
+[Trait("Category", "Slow")]
+[Collection(TestCollections.Processes)]
+public sealed class ServerProcessTests : IDisposable
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("smr-serve-");
+
+    [EtcdctlFact]
+    public async Task Etcdctl_and_wallets_keep_their_data_through_the_loss_of_each_leader()
+    {
+        var (peer, web, etcd) = (ThreePorts(), ThreePorts(), ThreePorts());
+        using var dev = RunningProgram.Smr(
+            ["dev", "--json", "--data", _folder.FullName, $"--peer-port={peer[0]}", $"--http-port={web[0]}", $"--etcd-port={etcd[0]}"]);
+        await dev.Expect("\"leads\"");
+        using var wallets = new RunningProgram(
+            "dotnet", [Tool.Built("examples", "Wallets"), "server"], ("PORTS", string.Join(' ', FreePorts.Take(1).Concat(peer))));
+        await wallets.Expect("Depositing");
+        await Etcdctl("OK", etcd, "put", "shop", "open");
+
+        foreach (var group in new[] { "coordination", "journal" })
+        {
+            await dev.Type($"kill {group}");
+            var killed = Assert.Single(JsonNode.Parse(await dev.Expect("\"leads\""))!.AsArray(), node => node!.Text("state") == "down");
+            await Etcdctl("open", etcd, "get", "shop");
+            await dev.Type($"start {killed!.Text("name")}");
+            await dev.Expect("\"leads\"");
+        }
+
+        await wallets.Type("");
+        await wallets.Expect("the sums match");
+        await wallets.ExpectExit(0);
+        using var http = new HttpClient { DefaultRequestHeaders = { Host = "rebound.invalid" } };
+        Assert.Equal(HttpStatusCode.MisdirectedRequest, (await http.GetAsync($"http://127.0.0.1:{web[0]}/smr/backup")).StatusCode);
+        await dev.Type("quit");
+        await dev.ExpectExit(0);
+    }
+
+    [EtcdctlFact]
+    public async Task Servers_with_TLS_replicate_report_their_certificates_and_stop_on_SIGTERM()
+    {
+        using var files = new TestCertificateAuthority();
+        var (tls, first, second) = (files.WriteNodeFolder(), FreePorts.Take(3), FreePorts.Take(3));
+        using var n1 = Serve(first);
+        using var n2 = Serve(second);
+        await Task.WhenAll(n1.Expect("Listening."), n2.Expect("Listening."));
+        var url = $"https://127.0.0.1:{first[1]}";
+
+        (await new Tool($"{url}/smr").Run("status --wait --timeout 60 --ca-file", files.Authority)).Expect(ExitCode.Success, "orders");
+        (await new Tool($"{url}/smr") { Token = null }.Run("status --ca-file", files.Authority)).Expect(ExitCode.Denied);
+        string[] identity = ["--cacert", files.Authority, "--cert", files.PathOf("client.pem"), "--key", files.PathOf("client.key")];
+        await Etcdctl("OK", [first[2]], [.. identity, "put", "shop", "open"]);
+        using var http = new HttpClient(new SocketsHttpHandler { SslOptions = ClientTls.Read(files.Authority, null, null) });
+        await Polling.Until("readiness", () => http.GetAsync($"{url}/healthz/ready"), static response => response.IsSuccessStatusCode);
+        var metrics = await http.GetStringAsync($"{url}/metrics");
+        Assert.Contains("smr_requests_total", metrics, StringComparison.Ordinal);
+        Assert.Equal(
+            ["etcd 29", "http 29", "remoting 29"],
+            Regex.Matches(metrics, """akka_certificate_remaining_seconds\{.*listener="(\w+)".*\} (\d+)""")
+                .Select(static one => $"{one.Groups[1]} {long.Parse(one.Groups[2].Value, CultureInfo.InvariantCulture) / 86_400}").Order());
+
+        await n1.Terminate();
+        await n1.ExpectExit(0);
+
+        RunningProgram Serve(int[] ports) => RunningProgram.Smr(
+            ["serve", "--journals", "orders", .. NodeOptions(ports)],
+            ("SMR_MEMBERS", $"n1=127.0.0.1:{first[0]},n2=127.0.0.1:{second[0]}"),
+            ("SMR_TLS", tls),
+            ("SMR_TOKEN", DepotApp.Token));
+    }
+
+    [Fact]
+    public async Task Bad_value_in_the_file_ends_the_process_with_its_key()
+    {
+        var file = Path.Combine(_folder.FullName, "node.conf");
+        await File.WriteAllTextAsync(file, "akka.smr.group.request-timeout = soon");
+
+        using var node = RunningProgram.Smr(["serve", "--config", file, .. NodeOptions(FreePorts.Take(3))]);
+
+        Assert.Contains("request-timeout", await node.Expect("The server cannot start"), StringComparison.Ordinal);
+        await node.ExpectExit((int)ExitCode.Usage);
+    }
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    private static int[] ThreePorts() => FreePorts.Take(3) is var ports && ports[2] == ports[0] + 2 ? ports : ThreePorts();
+
+    private static async Task Etcdctl(string expected, int[] ports, params string[] arguments)
+    {
+        var endpoints = string.Join(',', ports.Select(static port => $"127.0.0.1:{port}"));
+        using var client = new RunningProgram(
+            "etcdctl", ["--endpoints", endpoints, "--dial-timeout=60s", "--command-timeout=60s", .. arguments], ("ETCDCTL_API", "3"));
+        await client.Expect(expected);
+        await client.ExpectExit(0);
+    }
+
+    private string[] NodeOptions(int[] ports) =>
+    [
+        "--data", Path.Combine(_folder.FullName, $"{ports[0]}"),
+        $"--peer-port={ports[0]}", $"--http-port={ports[1]}", $"--etcd-port={ports[2]}",
+    ];
+
+    private sealed class EtcdctlFactAttribute : FactAttribute
+    {
+        public EtcdctlFactAttribute()
+        {
+            var folders = Environment.GetEnvironmentVariable("PATH")?.Split(Path.PathSeparator) ?? [];
+            Skip = folders.Any(static folder => File.Exists(Path.Combine(folder, "etcdctl"))) ? null : "etcdctl is not on the PATH.";
+        }
+    }
+}
