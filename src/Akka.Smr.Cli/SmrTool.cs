@@ -3,6 +3,7 @@ using System.CommandLine.Help;
 using Akka.Smr.Cli.Commands;
 using Akka.Smr.Cli.Output;
 using Akka.Smr.Cli.Server;
+using Akka.Smr.Model.Settings;
 
 namespace Akka.Smr.Cli;
 
@@ -17,6 +18,8 @@ internal static class SmrTool
         if (parsed.Errors.Count > 0)
         {
             var problems = string.Join(" ", parsed.Errors.Select(static error => error.Message).Distinct());
+            foreach (var refused in arguments.Where(static argument => BackupUrl.ProblemOf(argument) is not null))
+                problems = problems.Replace(refused, "(a URL that may hold a secret)", StringComparison.Ordinal);
             var usage = new CommandException(ExitCode.Usage, $"{problems} See: {PathOf(parsed.CommandResult.Command)} --help");
             return (int)new Printer(terminal, arguments.Contains("--json")).Report(usage);
         }

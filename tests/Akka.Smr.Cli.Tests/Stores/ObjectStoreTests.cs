@@ -166,6 +166,7 @@ public sealed class ObjectStoreTests(StoreServers servers) : IClassFixture<Store
     }
 
     [StoreTheory]
+<<<<<<< HEAD
     [MemberData(nameof(Schemes))]
     public async Task Group_and_region_are_restored_to_a_time_from_a_URL(string scheme)
     {
@@ -199,6 +200,19 @@ public sealed class ObjectStoreTests(StoreServers servers) : IClassFixture<Store
         static async Task<DateTimeOffset> CutAfter(string archive, DateTimeOffset time) => (await Polling.Until(
             "a later segment exists", () => Task.FromResult(ArchiveFolder.At(archive)!.Segments()),
             segments => segments.LastOrDefault()?.Time > time))[^1].Time;
+=======
+    [InlineData("valid", 1)]
+    [InlineData("expired", -1)]
+    public async Task Shared_access_signature_works_until_it_expires_and_is_not_shown(string container, int days)
+    {
+        var signature = await servers.UseSignature(container, DateTimeOffset.UtcNow.AddDays(days));
+
+        var failure = await Record.ExceptionAsync(() => Put(BackupStores.OfFolder(servers.NewFolder("azblob", container)), "file", [1]));
+        servers.UseSecret();
+
+        Assert.Matches(days > 0 ? "^$" : "Check the credentials", $"{failure}");
+        Assert.DoesNotContain(signature, Uri.UnescapeDataString($"{failure}"), StringComparison.Ordinal);
+>>>>>>> 3c18a611 (cli: keep a misplaced URL's secret out of usage errors)
     }
 
     [Theory]
@@ -215,6 +229,8 @@ public sealed class ObjectStoreTests(StoreServers servers) : IClassFixture<Store
             var run = (await new Tool().Run(line, url)).Expect(ExitCode.Refused, "may hold a secret");
             Assert.DoesNotContain("ter2", run.Out + run.Error, StringComparison.Ordinal);
         }
+
+        (await new Tool().Run("backup accounts", url)).Expect(ExitCode.Usage, "(a URL that may hold a secret)");
     }
 
     [Theory]

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using Akka.Smr.Cluster.Tests;
 using Amazon.S3;
 using Azure.Storage.Blobs;
+using Azure.Storage.Sas;
 using Xunit;
 
 namespace Akka.Smr.Cli.Tests.Stores;
@@ -27,6 +28,8 @@ public sealed class StoreServers : IAsyncLifetime
 
     private string S3Endpoint => $"http://{Loopback}:{_ports[0]}";
 
+    private string BlobEndpoint => $"BlobEndpoint=http://{Loopback}:{_ports[8]}/dummy";
+
     /// <summary>Returns a folder that no other test uses.</summary>
     public string NewFolder(string scheme, string bucket = Bucket) => scheme switch
     {
@@ -48,6 +51,16 @@ public sealed class StoreServers : IAsyncLifetime
         Environment.SetEnvironmentVariable("AWS_ACCESS_KEY_ID", "dummy");
         Environment.SetEnvironmentVariable("AWS_SECRET_ACCESS_KEY", secret);
         Environment.SetEnvironmentVariable("AZURE_STORAGE_CONNECTION_STRING", ConnectionString(secret));
+    }
+
+    /// <summary>Creates a container, sets a shared access signature for it as the credentials, and returns that signature.</summary>
+    public async Task<string> UseSignature(string name, DateTimeOffset expiry)
+    {
+        var container = ConnectToAzure(name);
+        await container.CreateAsync();
+        var signed = container.GenerateSasUri(BlobContainerSasPermissions.Write, expiry);
+        Environment.SetEnvironmentVariable("AZURE_STORAGE_CONNECTION_STRING", $"{BlobEndpoint};SharedAccessSignature={signed.Query[1..]}");
+        return new BlobUriBuilder(signed).Sas.Signature;
     }
 
     public async Task<int> UnfinishedS3Uploads()
@@ -74,8 +87,7 @@ public sealed class StoreServers : IAsyncLifetime
         Start(Azurite!, $"--blobHost {Loopback} --blobPort {_ports[8]} --disableTelemetry --inMemoryPersistence --silent");
 
         using var s3 = ConnectToS3();
-        var options = new BlobClientOptions(BlobClientOptions.ServiceVersion.V2024_08_04) { Retry = { MaxRetries = 0 } };
-        await Retry(() => new BlobContainerClient(ConnectionString(Secret), Bucket, options).CreateIfNotExistsAsync());
+        await Retry(() => ConnectToAzure(Bucket).CreateIfNotExistsAsync());
         await Retry(() => s3.ListBucketsAsync());
         await s3.PutBucketAsync(Bucket);
         await Retry(() => s3.PutObjectAsync(new() { BucketName = Bucket, Key = "ready", ContentBody = new string('x', 100_000) }));
@@ -97,7 +109,11 @@ public sealed class StoreServers : IAsyncLifetime
         .Select(folder => Path.Combine(folder, program)).FirstOrDefault(File.Exists);
 
     private string ConnectionString(string secret) =>
-        $"DefaultEndpointsProtocol=http;AccountName=dummy;AccountKey={secret};BlobEndpoint=http://{Loopback}:{_ports[8]}/dummy";
+        $"DefaultEndpointsProtocol=http;AccountName=dummy;AccountKey={secret};{BlobEndpoint}";
+
+    private BlobContainerClient ConnectToAzure(string container) => new(
+        ConnectionString(Secret), container,
+        new BlobClientOptions(BlobClientOptions.ServiceVersion.V2024_08_04) { Retry = { MaxRetries = 0 } });
 
     private AmazonS3Client ConnectToS3() => new(
         "dummy", Secret,
