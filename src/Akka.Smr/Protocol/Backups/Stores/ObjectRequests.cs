@@ -57,6 +57,12 @@ internal sealed class ObjectRequests(BackupUrl url, string action)
     private static IObjectClient Connect(BackupUrl bucket) =>
         (IObjectClient)bucket.ClientType!.GetConstructors()[0].Invoke(BindingFlags.DoNotWrapExceptions, null, [bucket], null);
 
+    // The outer exceptions of a network failure only say that the request has failed.
+    private static string CauseOf(Exception failure) =>
+        failure.InnerException is { } inner && (failure is AggregateException or HttpRequestException || inner is HttpRequestException)
+            ? CauseOf(inner)
+            : failure.Message;
+
     // The SDK's exception is not attached, because it may quote a signed request.
     private IOException Convert(Exception failure, (HttpStatusCode Status, string Text)? response) => response switch
     {
@@ -66,9 +72,7 @@ internal sealed class ObjectRequests(BackupUrl url, string action)
             new IOException(Describe(text, $"Check the credentials, and their permissions for \"{url.Bucket}\".")),
         (HttpStatusCode.PreconditionFailed, _) => new ObjectChangedException(Describe("it was written meanwhile", "Try again.")),
         var (status, text) => new IOException(Describe(text, $"The status was {(int)status}.")),
-        null => new IOException(Describe(
-            (failure is AggregateException { InnerException: { } first } ? first : failure).Message,
-            "Check the endpoint, the network and the credentials.")),
+        null => new IOException(Describe(CauseOf(failure), "Check the endpoint, the network and the credentials.")),
     };
 
     private string Describe(string cause, string remedy) => $"Cannot {action} \"{url}\": {cause.TrimEnd('.', ' ', '\n')}. {remedy}";
