@@ -1,4 +1,5 @@
 using Akka.Persistence.Journal;
+using Akka.Persistence.Log.Tests;
 using Akka.Persistence.Query;
 using Akka.Smr.Persistence.Tests.Support;
 using Akka.Streams.Dsl;
@@ -22,6 +23,28 @@ public sealed class ForkedQueryTests
         Assert.Equal(["new1", "new2"], After(journal, kept));
         Assert.Contains("after offset 1 were lost", Assert.Throws<SmrCommandFailedException>(() => After(journal, lost)).Message);
     });
+
+    [Fact]
+    public void Restore_to_a_time_keeps_exactly_the_earlier_events()
+    {
+        using var folder = new TemporaryFolder();
+        var directory = folder.Path.Replace('\\', '/');
+        JournalForks.Run(
+            (journal, forks) =>
+            {
+                var first = Write(journal, "first");
+                Write(journal, "kept");
+                var time = Akka.Smr.TestKit.SimulatedWorld.Epoch + journal.World.Now;
+                journal.World.RunFor(TimeSpan.FromMilliseconds(1));
+                Write(journal, "wrong");
+                journal.World.RunFor(TimeSpan.FromSeconds(2));
+
+                forks.Restore($"{directory}/journal.archive", $"{time:O}");
+                Write(journal, "new");
+                Assert.Equal(["kept", "new"], After(journal, first));
+            },
+            $"akka.smr.groups.journal.backup {{ directory = \"{directory}\", archive-interval = 1 s }}");
+    }
 
     /// <summary>The first restore moves the offsets to the present time, which the later ones must not take for a wrong clock.</summary>
     [Fact]

@@ -59,12 +59,13 @@ internal sealed class JournalForks(JournalWorld journal) : IDisposable
     }
 
     /// <summary>Starts all members with empty storage, from a backup or, if the name is empty, without one.</summary>
-    public void Restore(string backup)
+    public void Restore(string backup, string at = "0")
     {
         Array.ForEach(JournalWorld.Members, name => journal.World[name].Kill());
         foreach (var node in JournalWorld.Members.Select(name => journal.World[name]))
         {
             node.Reconfigure(ConfigurationFactory.ParseString($"akka.smr.groups.journal.restore-from = \"{backup}\""));
+            node.Reconfigure(ConfigurationFactory.ParseString($"akka.smr.groups.journal.restore-at = \"{at}\""));
             ReplicatedJournal.Get(node.Restart(wiped: true));
         }
 
