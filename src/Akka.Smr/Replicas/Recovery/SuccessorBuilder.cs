@@ -224,7 +224,6 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
         yield return Save(batch[^1].Id, batch[^1].ClusterTimeTicks);
         var stored = (SnapshotStored)_received!;
         (_unsavedBytes, _savedBytes) = (0, stored.Snapshot.Length);
-        _machine.Tell(stored);
         _store.Tell(new DeleteSnapshotsBelow(stored.Snapshot));
     }
 
