@@ -1,6 +1,9 @@
+using System.Text.Json.Nodes;
 using Akka.Actor;
 using Akka.Hosting;
 using Akka.Smr.Aggregates.Hosting;
+using Akka.Smr.Cli.Commands;
+using Akka.Smr.Cli.Output;
 using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Hosting;
 using Depot;
@@ -43,5 +46,16 @@ public sealed class ZoneStatusTests
 
         Task Shows(string name, string text) =>
             Polling.Until($"{name} shows {text}", () => smr.Run($"status {name}"), run => run.Out.Contains(text, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Status_shows_both_quorums_even_without_a_leader()
+    {
+        using var text = new StringWriter();
+        var view = JsonNode.Parse("""{"members":[{"name":"n1","answers":true,"said":{"commit_quorum":2,"election_quorum":4}}]}""")!;
+
+        GroupHealth.Print(new Printer(new Terminal(TextReader.Null, text, text, static _ => null), isJson: false), view);
+
+        Assert.Contains("A write needs 2 voters, and an election 4.", text.ToString(), StringComparison.Ordinal);
     }
 }

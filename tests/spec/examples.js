@@ -2,16 +2,16 @@
 const id = (index, term) => [index, term, 100 * term + index]
 const vote = (members, term, candidate) => [...members].map(m => ['stored', m, term, candidate, [], 0, []])
 const elect = (m, term, voters, [index, lastTerm] = [0, 0]) => [...vote(voters, term, m), ['elected', m, term, index, lastTerm]]
-const append = (m, entry, voters = '', outgoing = '') => [['extended', m, entry, [...voters], [...outgoing]]]
+const append = (m, entry, voters = '', outgoing = '', quorums = [0, 0]) => [['extended', m, entry, [...voters], [...outgoing], ...quorums]]
 const store = (members, term, candidate, entries, cut = 0) => [...members].map(m => ['stored', m, term, candidate, [], cut, entries])
 const install = (m, term, candidate, [index, lastTerm], cut, voters = 'abc') =>
-  [['stored', m, term, candidate, [[index, lastTerm, [0, [...voters], []]]], cut, []]]
+  [['stored', m, term, candidate, [[index, lastTerm, [0, [...voters], [], 0, 0]]], cut, []]]
 const apply = (m, ...entries) => [['applied', m, entries]]
 const discard = (m, term, candidate, [index, lastTerm]) => [['discarded', m, term, candidate, index, lastTerm]]
 const event = (...parts) => [parts]
 const steps = (...parts) => parts.flat()
 
-const start = [['founded', [...'abc']], ['formatted', 'd'], ['formatted', 'e']]
+const start = [['founded', [...'abc'], 0], ['formatted', 'd'], ['formatted', 'e']]
 const led = steps(elect('a', 1, 'abc'), append('a', id(1, 1)))
 const chosen = steps(led, store('ab', 1, 'a', [id(1, 1)]))
 const repairing = steps(chosen, discard('b', 1, 'a', id(1, 1)))
@@ -26,7 +26,14 @@ const rivals = steps(
 const oldEntryOnMajority = steps(rivals, elect('a', 3, 'ab', id(1, 1)), store('ab', 3, 'a', [id(1, 1)], 1))
 const oldEntryChosen = steps(oldEntryOnMajority, append('a', id(2, 3)), store('ab', 3, 'a', [id(2, 3)]))
 
+// All of the voters hold the configuration 3@1, which has this commit quorum.
+const grownTo = (voters, quorum) => steps(
+  chosen, append('a', id(2, 1), voters, 'abc', [quorum, 0]), store(voters, 1, 'a', [id(1, 1), id(2, 1)], 1),
+  append('a', id(3, 1), voters, '', [quorum, 0]), store(voters, 1, 'a', [id(3, 1)]))
+const onTwoOfFive = steps(grownTo('abcde', 2), append('a', id(4, 1)), store('ab', 1, 'a', [id(4, 1)]))
+
 const accepted = {
+  'two of five commit, and four elect': steps(onTwoOfFive, apply('a', id(4, 1)), elect('b', 2, 'bcde', id(4, 1))),
   'a member without its log elects a log that reaches its floor': steps(repairing, elect('a', 2, 'ab', id(1, 1))),
   'a repaired member is elected': steps(repairing, store('b', 1, 'a', [id(1, 1)]), elect('b', 2, 'bc', id(1, 1))),
   'a discarded entry still counts towards its quorum':
@@ -51,6 +58,19 @@ const accepted = {
 // The guard `by` refuses the last event. Without the guard `needs`, which defaults to `by`, the trace is accepted, and the further
 // events in `harm` then violate `safety`.
 const refused = {
+  'three of five elect although two commit': {
+    by: 'a quorum has stored its votes', needs: 'the other voters cannot commit',
+    trace: steps(onTwoOfFive, elect('c', 2, 'cde', id(3, 1))), harm: [],
+  },
+  'two of four elect because three commit': {
+    by: 'a quorum has stored its votes', needs: 'an election needs a majority',
+    trace: steps(grownTo('abcd', 3), elect('c', 2, 'cd', id(3, 1))),
+  },
+  'the commit quorum shrinks in one step': {
+    by: 'the commit quorum changes only through a joint configuration',
+    trace: steps(grownTo('abcde', 0), append('a', id(4, 1), 'abcde', '', [2, 0])),
+    harm: steps(store('ab', 1, 'a', [id(4, 1)]), elect('c', 2, 'cde', id(3, 1))),
+  },
   'a repair forgets the vote': { by: 'a repair keeps the term and the vote', trace: steps(chosen, discard('b', 1, '', id(1, 1))) },
   'a repair forgets the term': {
     by: 'a repair keeps the term and the vote', trace: steps(rivals, discard('b', 1, 'a', [0, 0])), harm: store('b', 1, 'a', [id(1, 1)]),
@@ -74,7 +94,7 @@ const refused = {
     by: 'a quorum has stored its votes', trace: steps(vote('ab', 1, 'a'), event('formatted', 'a/2'), elect('a/2', 1, ['a/2'])),
   },
   'a wiped member votes in place of its old disk': {
-    by: 'a quorum has stored its votes', needs: 'a majority of the voters',
+    by: 'a quorum has stored its votes', needs: 'enough of the voters',
     trace: steps(chosen, event('formatted', 'b/2'), elect('c', 2, ['b/2', 'c'])), harm: [],
   },
   'a member returns to an earlier term': {
@@ -142,15 +162,15 @@ const refused = {
     trace: steps(rivals, store('b', 2, 'c', [id(1, 2)]), append('a', id(2, 1)), elect('a', 3, 'ab', id(2, 1))), harm: [],
   },
   'the new half elects alone': {
-    by: 'a quorum has stored its votes', needs: 'a majority of the outgoing voters',
+    by: 'a quorum has stored its votes', needs: 'enough of the outgoing voters',
     trace: steps(newHalfHoldsJoint, elect('d', 2, 'de', id(2, 1))),
   },
   'the new half commits alone': {
-    by: 'applied entries are chosen', needs: 'a majority of the outgoing voters',
+    by: 'applied entries are chosen', needs: 'enough of the outgoing voters',
     trace: steps(newHalfHoldsJoint, apply('a', id(2, 1))), harm: elect('b', 2, 'bc', id(1, 1)),
   },
   'the old half commits alone': {
-    by: 'applied entries are chosen', needs: 'a majority of the voters',
+    by: 'applied entries are chosen', needs: 'enough of the voters',
     trace: steps(joint, store('b', 1, 'a', [id(2, 1)]), apply('a', id(2, 1))),
   },
   'a follower appends': { by: "only the term's leader appends", trace: steps(led, append('b', id(2, 1))) },

@@ -33,7 +33,17 @@ module model {
     val current = leader.log.last().config.voters
     nondet other = Halves.oneOf()
     nondet halves = Set((Set(), Set()), (other, current), (current, Set()), (other, Set())).oneOf()
-    extended(leader.member, id, halves._1, halves._2)
+    val quorum = leader.log.last().config.quorum
+    extended(leader.member, id, halves._1, halves._2, quorum, quorum)
+  }
+
+  /// Among three members, only a commit quorum of one differs from a majority. It is safe, although the product refuses it.
+  action changeQuorum(term: int): bool = {
+    val leader = s.leaders.get(term)
+    val old = leader.log.last().config
+    nondet quorum = Set(0, 1).oneOf()
+    nondet outgoing = Set(Set(), old.voters).oneOf()
+    extended(leader.member, { index: leader.log.length(), term: term, hash: 0 }, old.voters, outgoing, quorum, old.quorum)
   }
 
   /// Stores a part of a leader's log, in that leader's term or in the member's own.
@@ -68,7 +78,7 @@ module model {
     discarded(m, disk.term, disk.vote, floor.lastIndex(), floor.last().term)
   }
 
-  action init = founded(Members)
+  action init = founded(Members, 0)
 
   action intactStep = {
     nondet m = Members.oneOf()
@@ -88,5 +98,10 @@ module model {
     nondet m = Members.oneOf()
     nondet roll = 1.to(6).oneOf()
     if (roll == 1) any { discard(m), intactStep } else intactStep
+  }
+
+  action flexibleStep = {
+    nondet roll = 1.to(6).oneOf()
+    if (roll == 1 and latestTerm > 0) any { changeQuorum(latestTerm), step } else step
   }
 }

@@ -5,7 +5,8 @@ module raft {
   type Member = str
 
   /// The voters that the entry at `index` has set. `outgoing` is the old half of a joint configuration, and otherwise empty.
-  type Config = { index: int, voters: Set[Member], outgoing: Set[Member] }
+  /// Each half has the size of its commit quorum, or 0 for a majority.
+  type Config = { index: int, voters: Set[Member], outgoing: Set[Member], quorum: int, outgoingQuorum: int }
 
   /// `config` is the last configuration at or before this entry.
   type Entry = { term: int, hash: int, config: Config }
@@ -41,6 +42,7 @@ module raft {
   pure def guard(name: str, holds: bool): bool = holds
 
   pure def max(a: int, b: int): int = if (a > b) a else b
+  pure def min(a: int, b: int): int = if (a < b) a else b
   pure def every(items: List[a], holds: a => bool): bool = items.foldl(true, (result, x) => result and holds(x))
 
   // Logs
@@ -63,18 +65,27 @@ module raft {
 
   // Quorums. Every election quorum must intersect every commit quorum, and every other election quorum.
 
-  pure def isMajority(half: Set[Member], members: Set[Member]): bool = 2 * half.intersect(members).size() > half.size()
+  /// `count` of the `total` voters of one half are enough to commit.
+  pure def commits(count: int, total: int, quorum: int): bool = 2 * count > total or (quorum > 0 and count >= quorum)
+
+  pure def elects(count: int, total: int, quorum: int): bool = and {
+    guard("an election needs a majority", 2 * count > total),
+    guard("the other voters cannot commit", not(commits(total - count, total, quorum))),
+  }
 
   /// §4.3
-  pure def isQuorum(config: Config, members: Set[Member]): bool = and {
-    guard("a majority of the voters", isMajority(config.voters, members)),
-    guard("a majority of the outgoing voters", config.outgoing.size() == 0 or isMajority(config.outgoing, members)),
+  pure def isQuorum(config: Config, members: Set[Member], suffice: (int, int, int) => bool): bool = and {
+    guard("enough of the voters", suffice(config.voters.intersect(members).size(), config.voters.size(), config.quorum)),
+    guard("enough of the outgoing voters", or {
+      config.outgoing.size() == 0,
+      suffice(config.outgoing.intersect(members).size(), config.outgoing.size(), config.outgoingQuorum),
+    }),
   }
 
   /// Advances `chosen` to the highest index that a quorum of the leader's last configuration has held.
   pure def choose(leader: Leader): Leader =
     val ahead = leader.held.keys().filter(m => leader.held.get(m) > leader.chosen)
-    def isOnQuorum(index) = leader.log.last().config.isQuorum(ahead.filter(m => leader.held.get(m) >= index))
+    def isOnQuorum(index) = leader.log.last().config.isQuorum(ahead.filter(m => leader.held.get(m) >= index), commits)
     { ...leader, chosen: ahead.map(m => leader.held.get(m)).filter(isOnQuorum).fold(leader.chosen, max) }
 
   val terms = s.leaders.keys()
@@ -89,8 +100,8 @@ module raft {
   // Disks
 
   /// The group is bootstrapped. This is the first event.
-  action founded(voters: Set[Member]): bool =
-    val log = [{ term: 0, hash: 0, config: { index: 0, voters: voters, outgoing: Set() } }]
+  action founded(voters: Set[Member], quorum: int): bool =
+    val log = [{ term: 0, hash: 0, config: { index: 0, voters: voters, outgoing: Set(), quorum: quorum, outgoingQuorum: 0 } }]
     s' = {
       disks: voters.mapBy(_ => { term: 0, vote: Nobody, log: log, floor: log }),
       leaders: Map(0 -> { member: Nobody, log: log, held: Map(), chosen: 0 }),
@@ -204,10 +215,11 @@ module raft {
       // A member may lose its log, but never votes as if it had not had it. That includes its vote for itself.
       guard("no voter's floor is more recent", log.isAsRecentAs(v.floor)),
     })
+    val voters = votes.foldl(Set(), (result, v) => result.union(Set(v.voter)))
     all {
       guard("one leader in a term", not(terms.contains(term))),
       guard("the candidate's log is an earlier leader's", logTerm < term and wasCreated(logIndex, logTerm)),
-      guard("a quorum has stored its votes", log.last().config.isQuorum(votes.foldl(Set(), (voters, v) => voters.union(Set(v.voter))))),
+      guard("a quorum has stored its votes", log.last().config.isQuorum(voters, elects)),
       s' = { ...s, leaders: s.leaders.put(term, { member: m, log: log, held: Map(), chosen: 0 }) },
     }
 
@@ -215,18 +227,23 @@ module raft {
   pure def mayFollow(new: Config, old: Config): bool =
     if (new.outgoing == Set()) new.voters == old.voters else old.outgoing == Set() and new.outgoing == old.voters
 
+  /// Otherwise two of five voters could commit while the other three elect.
+  pure def keepsQuorum(new: Config, old: Config): bool = old.quorum == (if (new.outgoing == Set()) new.quorum else new.outgoingQuorum)
+
   /// A leader appends an entry in memory. It is a configuration if it has voters, and then takes effect at once (§4.1).
-  action extended(m: Member, id: Id, voters: Set[Member], outgoing: Set[Member]): bool =
+  action extended(m: Member, id: Id, voters: Set[Member], outgoing: Set[Member], quorum: int, outgoingQuorum: int): bool =
     val leader = s.leaders.get(id.term)
     val old = leader.log.last().config
     val isConfig = voters.size() > 0
-    val config = if (isConfig) { index: id.index, voters: voters, outgoing: outgoing } else old
+    val config =
+      if (isConfig) { index: id.index, voters: voters, outgoing: outgoing, quorum: quorum, outgoingQuorum: outgoingQuorum } else old
     val longer = { ...leader, log: leader.log.append({ term: id.term, hash: id.hash, config: config }) }
     all {
       guard("only the term's leader appends", terms.contains(id.term) and leader.member == m),
       guard("a leader appends at the end", id.index == leader.log.length()),
       guard("a configuration follows a chosen one", isConfig implies old.index <= leader.chosen),
       guard("voters change only through a joint configuration", isConfig implies config.mayFollow(old)),
+      guard("the commit quorum changes only through a joint configuration", isConfig implies config.keepsQuorum(old)),
       // A new quorum may already hold entries that the old one does not.
       s' = { ...s, leaders: s.leaders.set(id.term, if (isConfig) longer.choose() else longer) },
     }

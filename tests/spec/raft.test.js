@@ -16,8 +16,8 @@ function behaviorAfter(events, options) {
   return behavior
 }
 
-function findsViolation(behavior, action = 'intactStep') {
-  for (let sample = 0; sample < 200; sample++) {
+function findsViolation(behavior, action = 'intactStep', samples = 200) {
+  for (let sample = 0; sample < samples; sample++) {
     behavior.take(['init'])
     for (let step = 0; step < 80 && !behavior.take([action]); step++) {
       if (!behavior.holds('safety')) return true
@@ -45,3 +45,5 @@ for (const without of ['the term does not fall', "no voter's log is more recent"
 
 test('random simulation with corruption violates safety without the floor', () =>
   assert.ok(findsViolation(new Behavior(model, { without: "no voter's floor is more recent" }), 'step')))
+
+test('random simulation with flexible quorums is safe', () => assert.ok(!findsViolation(new Behavior(model), 'flexibleStep', 15)))

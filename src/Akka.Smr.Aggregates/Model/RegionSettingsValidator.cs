@@ -44,6 +44,9 @@ internal static class RegionSettingsValidator
             "members",
             string.Join(", ", settings.Members.Select(static member => member.Address)),
             "each entry must be a node's name and address; witnesses and priorities are not supported");
+        errors.Require(
+            settings.Group.CommitQuorum == 0, "group.commit-quorum", settings.Group.CommitQuorum,
+            "a region places and drains its replicas by majorities: set it to 0, or set commit-quorum only under akka.smr.groups");
         errors.Between("expect-nodes", settings.ExpectNodes, 0, MaxNodes);
         errors.Require(
             settings.Members.Count > 0 || settings.ExpectNodes > 0, "members", "[]",

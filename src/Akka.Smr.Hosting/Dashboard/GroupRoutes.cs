@@ -31,6 +31,7 @@ internal static class GroupRoutes
         routes.MapPost("/admin/snapshot", With(TakeSnapshot));
         routes.MapPost("/admin/members", With((client, http) => ChangeMembers(client, responder.Node.System, http)));
         routes.MapPost("/admin/lease", With(ChangeLease));
+        routes.MapPost("/admin/commit-quorum", With(ChangeCommitQuorum));
         routes.MapPost("/admin/sessions", With(ChangeSessions));
 
         var added = routes.YieldingToTheApplication();
@@ -142,6 +143,13 @@ internal static class GroupRoutes
             "witness" => client.AddWitness(name, address, deadline),
             var kind => throw new BadRequestException($"kind must be learner, voter or witness, but was [{kind}]"),
         };
+    }
+
+    private static async Task<IResult> ChangeCommitQuorum(SmrClient client, HttpContext http)
+    {
+        var request = await Json.Read(http, DashboardJson.Default.CommitQuorumRequest).ConfigureAwait(false);
+        var size = request.Size ?? throw new BadRequestException("size is missing: give the number of voters, or 0 for a majority");
+        return Json.Of(await client.ChangeCommitQuorum(size, http.RequestAborted).ConfigureAwait(false));
     }
 
     /// <summary>Sets the lease parameters. A request without a duration disables leases.</summary>

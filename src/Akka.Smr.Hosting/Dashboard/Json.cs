@@ -77,6 +77,7 @@ internal static class Json
 [JsonSerializable(typeof(MembersRequest))]
 [JsonSerializable(typeof(NamedMember))]
 [JsonSerializable(typeof(LeaseRequest))]
+[JsonSerializable(typeof(CommitQuorumRequest))]
 [JsonSerializable(typeof(SessionsRequest))]
 [JsonSerializable(typeof(Failure))]
 [JsonSerializable(typeof(OperatorDone))]

@@ -22,6 +22,9 @@ internal sealed record NamedMember(string? Name);
 
 internal sealed record LeaseRequest(long? DurationMs, long? MaxDriftMs);
 
+/// <summary>The number of voters that must store a command; zero for a majority.</summary>
+internal sealed record CommitQuorumRequest(int? Size);
+
 internal sealed record SessionsRequest(
     long? MaxSessions, long? WindowCommands, long? MaxReplyBytes, long? ExpireAfterMs, long? MaxNameBytes, long? MaxExpiredNames);
 

@@ -207,6 +207,12 @@ internal sealed record ReplicaView(
     /// <summary>The member's zone; null for none.</summary>
     public string? Zone { get; init; }
 
+    /// <summary>See <see cref="GroupStatus.CommitQuorum"/>; null for a majority.</summary>
+    public int? CommitQuorum { get; init; }
+
+    /// <summary>See <see cref="GroupStatus.ElectionQuorum"/>; null for a majority.</summary>
+    public int? ElectionQuorum { get; init; }
+
     /// <summary>The member's <c>leader-zone</c>; null for none.</summary>
     public string? LeaderZone { get; init; }
 
@@ -244,6 +250,8 @@ internal sealed record ReplicaView(
         Origin = OriginView.Of(status),
         Storage = StorageView.Of(status.Storage),
         Zone = NullIfEmpty(status.Zone),
+        CommitQuorum = status.CommitQuorum > 0 ? status.CommitQuorum : null,
+        ElectionQuorum = status.ElectionQuorum > 0 ? status.ElectionQuorum : null,
         LeaderZone = NullIfEmpty(status.LeaderZone),
         LeaderZoneWarning = status.LeaderZoneWarning,
         FormatWarning = status.FormatWarning,

@@ -80,11 +80,14 @@ internal sealed class ReadinessProbe(ActorSystem system, CancellationToken cance
         await foreach (var reply in Task.WhenEach(others.Append(Task.FromResult(status.Node))).ConfigureAwait(false))
         {
             running.Add(await reply.ConfigureAwait(false));
-            if (status.Members.Margin(member => running.Contains(member.Name)) >= 0)
+            var margin = status.Leader is { } leader && running.Contains(leader)
+                ? status.Members.CommitMargin(status, member => running.Contains(member.Name))
+                : status.Members.ElectionMargin(status, member => running.Contains(member.Name));
+            if (margin >= 0)
                 return null;
         }
 
-        return $"{status.Node} cannot reach a majority of the members of {status.Group}.";
+        return $"{status.Node} cannot reach a {(status.CommitQuorum > 0 ? "quorum" : "majority")} of the members of {status.Group}.";
     }
 
     private async Task<string?> FindLag(GroupStatus status, Dictionary<string, Task<GroupStatus?>> answers)

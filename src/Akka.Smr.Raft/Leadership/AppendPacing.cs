@@ -47,7 +47,7 @@ internal static class AppendPacing
         var chosen = 0UL;
         for (var slot = 0; slot < all.Length; slot++)
             chosen |= all[slot].IsSelf ? 1UL << slot : 0;
-        while (!followers.Quorum.Elects(chosen))
+        while (!followers.Quorum.Commits(chosen))
         {
             var best = -1;
             for (var slot = 0; slot < all.Length; slot++)

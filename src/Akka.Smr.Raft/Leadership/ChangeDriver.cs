@@ -134,7 +134,7 @@ internal sealed class ChangeDriver(RaftState state, Followers followers, Heartbe
             return RefusalReason.ChangeInProgress;
         if (!MembershipChange.IsValid(current, intent, state.Options.MaxWitnesses) || !VersionRule.Allows(intent, state, followers))
             return RefusalReason.Invalid;
-        return RefusalReason.None;
+        return VersionRule.AllowsCommitQuorum(intent, state, followers) ? RefusalReason.None : RefusalReason.Invalid;
     }
 
     private Configuration Start(long waiter, MembershipIntent intent)

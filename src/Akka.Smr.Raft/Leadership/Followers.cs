@@ -102,13 +102,13 @@ internal sealed class Followers
         return Quorum.Reached(values);
     }
 
-    /// <summary>True if the leader and this member together form a quorum (§6.4).</summary>
+    /// <summary>True if the leader and this member together form a commit quorum (§6.4).</summary>
     public bool IsQuorumWith(Identity member)
     {
         var pair = 0UL;
         for (var slot = 0; slot < _bySlot.Length; slot++)
             pair |= _bySlot[slot].IsSelf || _bySlot[slot].Identity == member ? 1UL << slot : 0;
-        return Quorum.Elects(pair);
+        return Quorum.Commits(pair);
     }
 
     /// <summary>Returns the latest time at which the leader was in contact with a quorum (§6.2).</summary>

@@ -41,6 +41,8 @@ internal sealed class LeadershipTransfer(RaftState state, Followers followers)
 
         if (Choose(to) is not { } target)
             return RefusalReason.Invalid;
+        if (!HasElectorsSince(state.Now.Monotonic - state.Options.ElectionTimeoutMin))
+            return RefusalReason.NoLiveMajority;
 
         _waiter = waiter;
         _target = target.Identity;
@@ -59,6 +61,8 @@ internal sealed class LeadershipTransfer(RaftState state, Followers followers)
             return;
         }
 
+        if (!HasElectorsSince(_deadline - state.Options.LeadershipTransferTimeout))
+            return;
         if (target.Match == state.Log.Last.Index && !_timeoutNowSent)
             SendTimeoutNow(target);
     }
@@ -108,6 +112,13 @@ internal sealed class LeadershipTransfer(RaftState state, Followers followers)
 
     private static bool MayLead(Progress member) =>
         !member.IsSelf && member.Member.IsIncomingVoter && !member.Member.IsWitness && !member.IsDiverged;
+
+    /// <summary>
+    /// Returns false if too few voters have responded after a time to elect a successor. A commit quorum keeps a leader in office without
+    /// them, and the transfer would then stop the group.
+    /// </summary>
+    private bool HasElectorsSince(TimeSpan time) => followers.Quorum.Configuration is not { HasCommitQuorum: true } configuration
+        || configuration.CanElect(member => member.Identity == state.Self || followers.Find(member.Identity)!.ContactAt > time);
 
     private Progress? Choose(MemberId to)
     {

@@ -4,12 +4,13 @@ namespace Akka.Smr.Raft.Leadership;
 
 /// <summary>
 /// The voters of a new configuration must have a live majority. A configuration takes effect when it is appended (§4.1). Without such a
-/// majority the group can commit nothing, so it cannot undo the change either.
+/// majority the group can commit nothing, so it cannot undo the change either. With a smaller commit quorum, they must be enough to
+/// elect a leader, or the group would stop with this one.
 /// </summary>
 internal static class LiveMajorityRule
 {
     /// <summary>
-    /// Checks a change before it starts. A change that only adds voters always passes, and new voters count as live, because the change
+    /// Checks a change before it starts. A change that only enlarges a majority passes, and new voters count as live, because the change
     /// waits until they have caught up. Any other voter confirms that it is live by answering a heartbeat round that was sent after the
     /// request arrived: an earlier response does not show that it is still running.
     /// </summary>
@@ -34,8 +35,12 @@ internal static class LiveMajorityRule
             confirmed += voter.IsSelf || voter.AckedRound >= round ? 1 : 0;
         }
 
-        var needed = ((keptVoters + newVoters) / 2) + 1 - newVoters;
-        if (confirmed >= needed || keptVoters == CountVoters(followers))
+        var needed = QuorumSizes.ToElect(keptVoters + newVoters, intent.CommitQuorum) - newVoters;
+
+        // A leader with a commit quorum may lack an election quorum, and new voters would then wait forever.
+        var keepsQuorums = intent.CommitQuorum == followers.Quorum.Configuration.CommitQuorum
+            && (intent.CommitQuorum == 0 || newVoters == 0);
+        if (confirmed >= needed || (keepsQuorums && keptVoters == CountVoters(followers)))
             return true;
         return live >= needed ? null : false;
     }
@@ -52,7 +57,7 @@ internal static class LiveMajorityRule
             live += followers.Find(member.Identity) is { } voter && IsLive(state, voter) ? 1 : 0;
         }
 
-        return live > voters / 2;
+        return live >= QuorumSizes.ToElect(voters, intent.CommitQuorum);
     }
 
     /// <summary>False if the member has been silent, or has owed an acknowledgement, for an election timeout.</summary>

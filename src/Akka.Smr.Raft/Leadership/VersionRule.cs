@@ -69,4 +69,9 @@ internal static class VersionRule
     public static bool Allows(MembershipIntent intent, RaftState state, Followers followers) =>
         intent.Sessions is null || state.Configurations.Latest is { Sessions: not null }
             || CommonVersion(state, followers) >= EntryCodec.SessionLimitsVersion;
+
+    /// <summary>The first configuration with a commit quorum needs entry version 7.</summary>
+    public static bool AllowsCommitQuorum(MembershipIntent intent, RaftState state, Followers followers) =>
+        intent.CommitQuorum == 0 || state.Configurations.Latest is { HasCommitQuorum: true }
+            || CommonVersion(state, followers) >= EntryCodec.StrictVersion;
 }

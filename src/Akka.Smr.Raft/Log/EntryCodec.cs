@@ -34,6 +34,9 @@ public static class EntryCodec
     /// <summary>The size of the header that precedes the payload.</summary>
     public const int HeaderBytes = 3 + (5 * sizeof(long)) + sizeof(int);
 
+    /// <summary>The format of a configuration with a commit quorum, whose entry has <see cref="StrictVersion"/>.</summary>
+    internal const byte CommitQuorumFormat = 3;
+
     private const byte StrippedFlag = 1;
 
     /// <summary>
@@ -112,5 +115,7 @@ public static class EntryCodec
 
     /// <summary>A configuration's payload starts with its own format version. Only format 1 is written as entry version 1.</summary>
     private static byte VersionOf(EntryKind kind, ReadOnlySpan<byte> payload) =>
-        kind == EntryKind.Configuration && !payload.IsEmpty && payload[0] > 1 ? SessionLimitsVersion : VersionOf(kind);
+        kind != EntryKind.Configuration || payload.IsEmpty || payload[0] <= 1 ? VersionOf(kind)
+        : payload[0] == CommitQuorumFormat ? StrictVersion
+        : SessionLimitsVersion;
 }

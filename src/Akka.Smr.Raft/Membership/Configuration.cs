@@ -30,7 +30,7 @@ public sealed class Configuration
     /// <summary>All members, sorted by identity.</summary>
     public ReadOnlySpan<Member> Members => _members;
 
-    /// <summary>True if this is a joint configuration, which needs a majority in each of its two halves.</summary>
+    /// <summary>True if this is a joint configuration, which needs a quorum in each of its two halves.</summary>
     public bool IsJoint { get; }
 
     /// <summary>The parameters of lease reads, or null if lease reads are disabled.</summary>
@@ -42,6 +42,15 @@ public sealed class Configuration
     /// </summary>
     public SessionOptions? Sessions { get; }
 
+    /// <summary>The commit quorum, or zero for a majority. In a joint configuration it is that of the old half.</summary>
+    public int CommitQuorum { get; private init; }
+
+    /// <summary>The commit quorum of the new half of a joint configuration; otherwise <see cref="CommitQuorum"/>.</summary>
+    public int IncomingCommitQuorum => IsJoint && Intent is { } intent ? intent.CommitQuorum : CommitQuorum;
+
+    /// <summary>True if the configuration or its intent has chosen a commit quorum.</summary>
+    public bool HasCommitQuorum => CommitQuorum != 0 || Intent is { CommitQuorum: not 0 };
+
     /// <summary>The target membership of the change in progress, or null if there is none.</summary>
     public MembershipIntent? Intent { get; }
 
@@ -49,7 +58,7 @@ public sealed class Configuration
     /// The membership that was requested last: the target of the change in progress, or else the current membership. Base a new change on
     /// this value, so that it does not undo a change that another caller started.
     /// </summary>
-    public MembershipIntent Intended => Intent ?? new MembershipIntent(_members, Lease);
+    public MembershipIntent Intended => Intent ?? new MembershipIntent(_members, Lease) { CommitQuorum = CommitQuorum };
 
     /// <summary>
     /// Creates a configuration. Throws <see cref="ArgumentException"/> if a member is listed twice or there are too many members.
@@ -70,6 +79,15 @@ public sealed class Configuration
 
         return new Configuration([.. sorted], lease, intent, sessions);
     }
+
+    /// <summary>Returns a copy with another <see cref="CommitQuorum"/>.</summary>
+    public Configuration WithCommitQuorum(int size) => new(_members, Lease, Intent, Sessions) { CommitQuorum = size };
+
+    /// <summary>Returns true if the members that meet a condition can elect a leader.</summary>
+    public bool CanElect(Func<Member, bool> counts) => new Quorum(this).Elects(MaskOf(counts));
+
+    /// <summary>Returns true if the members that meet a condition can commit an entry.</summary>
+    public bool CanCommit(Func<Member, bool> counts) => new Quorum(this).Commits(MaskOf(counts));
 
     /// <summary>The slot of an identity in <see cref="Members"/>, or -1.</summary>
     public int SlotOf(Identity identity)
@@ -106,9 +124,19 @@ public sealed class Configuration
             parts.Add(member.IsWitness ? $"{member.Id}:{role}:witness" : $"{member.Id}:{role}");
         }
 
+        if (HasCommitQuorum)
+            parts.Add($"quorum:{CommitQuorum}/{IncomingCommitQuorum}");
         if (Intent is not null)
             parts.Add("changing");
         return string.Join(' ', parts);
+    }
+
+    private ulong MaskOf(Func<Member, bool> counts)
+    {
+        var mask = 0UL;
+        for (var slot = 0; slot < _members.Length; slot++)
+            mask |= counts(_members[slot]) ? 1UL << slot : 0;
+        return mask;
     }
 
     private static int Compare(Identity left, Identity right)

@@ -1,37 +1,48 @@
 using System.Buffers.Binary;
 using System.Text;
+using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Sessions;
 
 namespace Akka.Smr.Raft.Membership;
 
 /// <summary>
 /// The binary format of a configuration, in entries and in snapshots. A reader rejects unknown versions. Version 2 adds session limits
-/// after each set of lease parameters, and is written only if there are session limits.
+/// after each set of lease parameters, and is written only if there are session limits. Version 3 ends with the active and
+/// the intended commit quorum, and is written only if there is one.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ConfigurationCodec
 {
     private const byte InitialVersion = 1;
     private const byte WithSessions = 2;
+    private const byte WithCommitQuorum = EntryCodec.CommitQuorumFormat;
 
     /// <summary>Encodes a configuration.</summary>
     public static byte[] Encode(Configuration configuration)
     {
         ArgumentNullException.ThrowIfNull(configuration);
         var writer = new Writer();
-        var version = configuration.Sessions is null && configuration.Intent?.Sessions is null ? InitialVersion : WithSessions;
+        var version = configuration.HasCommitQuorum ? WithCommitQuorum
+            : configuration.Sessions is null && configuration.Intent?.Sessions is null ? InitialVersion
+            : WithSessions;
         writer.Byte(version);
         writer.Members(configuration.Members);
         writer.Lease(configuration.Lease);
-        if (version == WithSessions)
+        if (version >= WithSessions)
             writer.Sessions(configuration.Sessions);
         writer.Byte(configuration.Intent is null ? (byte)0 : (byte)1);
         if (configuration.Intent is { } intent)
         {
             writer.Members([.. intent.Members]);
             writer.Lease(intent.Lease);
-            if (version == WithSessions)
+            if (version >= WithSessions)
                 writer.Sessions(intent.Sessions);
+        }
+
+        if (version == WithCommitQuorum)
+        {
+            writer.Byte((byte)configuration.CommitQuorum);
+            writer.Byte((byte)configuration.Intended.CommitQuorum);
         }
 
         return writer.ToArray();
@@ -42,16 +53,21 @@ public static class ConfigurationCodec
     {
         var reader = new Reader(bytes);
         var version = reader.Byte();
-        if (version is not (InitialVersion or WithSessions))
+        if (version is not (InitialVersion or WithSessions or WithCommitQuorum))
             return null;
         var members = reader.Members();
         var lease = reader.Lease();
-        var sessions = version == WithSessions ? reader.Sessions() : null;
+        var sessions = version >= WithSessions ? reader.Sessions() : null;
         MembershipIntent? intent = null;
         if (reader.Byte() == 1)
             intent = new MembershipIntent(
                 reader.Members(), reader.Lease())
-            { Sessions = version == WithSessions ? reader.Sessions() : null };
+            { Sessions = version >= WithSessions ? reader.Sessions() : null };
+        var (quorum, intended) = version == WithCommitQuorum ? (reader.Byte(), reader.Byte()) : default;
+        if (!QuorumSizes.IsValid(Configuration.MaxVoters, quorum) || !QuorumSizes.IsValid(Configuration.MaxVoters, intended))
+            return null;
+        if (intent is not null)
+            intent = intent with { CommitQuorum = intended };
         if (sessions is { AreValid: false } || intent?.Sessions is { AreValid: false })
             return null;
         if (reader.Failed || !reader.AtEnd || members.Count > Configuration.MaxMembers)
@@ -66,7 +82,7 @@ public static class ConfigurationCodec
             }
         }
 
-        return Configuration.Create(members, lease, intent, sessions);
+        return Configuration.Create(members, lease, intent, sessions).WithCommitQuorum(quorum);
     }
 
     private sealed class Writer

@@ -32,6 +32,8 @@ internal static class MembershipChange
         return voters is >= 1 and <= Configuration.MaxVoters
             && witnesses <= maxWitnesses
             && witnesses < (voters / 2) + 1
+            && (intent.CommitQuorum == 0 || witnesses == 0)
+            && (intent.CommitQuorum == current.CommitQuorum || QuorumSizes.IsValid(voters, intent.CommitQuorum))
             && intent.Lease is not { AreValid: false }
             && AreAllowed(current.Sessions, intent.Sessions)
             && CountOfUnion(current, intent) <= Configuration.MaxMembers;
@@ -56,14 +58,16 @@ internal static class MembershipChange
         }
 
         return (waiting.Lease == current.Lease || waiting.Lease == next.Lease)
+            && (waiting.CommitQuorum == current.CommitQuorum || waiting.CommitQuorum == next.CommitQuorum)
             && (waiting.Sessions is null || waiting.Sessions == current.Sessions || waiting.Sessions == next.Sessions);
     }
 
     /// <summary>Returns the first configuration of a change.</summary>
     public static Configuration FirstConfiguration(Configuration current, MembershipIntent intent)
     {
-        if (HasSameVoters(current, intent))
-            return Configuration.Create(intent.Members, intent.Lease, sessions: intent.Sessions ?? current.Sessions);
+        // Without a joint configuration, two of five voters could commit by the new quorum while the other three elect by the old one.
+        if (HasSameVoters(current, intent) && intent.CommitQuorum == current.CommitQuorum)
+            return Final(current, intent);
         return NeedsLearners(current, intent) ? WithLearners(current, intent) : Joint(current, intent);
     }
 
@@ -83,14 +87,13 @@ internal static class MembershipChange
                 members.Add(member with { Role = MemberRole.OutgoingVoter });
         }
 
-        return Configuration.Create(members, current.Lease, intent, current.Sessions);
+        return Configuration.Create(members, current.Lease, intent, current.Sessions).WithCommitQuorum(current.CommitQuorum);
     }
 
     /// <summary>
     /// Leaves the joint configuration for the intended one. A voter that is demoted becomes a learner only at this point.
     /// </summary>
-    public static Configuration LeaveJoint(Configuration joint) =>
-        Configuration.Create(joint.Intent!.Members, joint.Intent.Lease, sessions: joint.Intent.Sessions ?? joint.Sessions);
+    public static Configuration LeaveJoint(Configuration joint) => Final(joint, joint.Intent!);
 
     /// <summary>True if the member must catch up before the change continues.</summary>
     public static bool IsToBePromoted(Member member, MembershipIntent intent) =>
@@ -102,6 +105,10 @@ internal static class MembershipChange
     /// </summary>
     private static bool AreAllowed(SessionOptions? current, SessionOptions? intended) =>
         intended is null || (intended.AreValid && intended.MaxNameBytes >= (current?.MaxNameBytes ?? 0));
+
+    private static Configuration Final(Configuration current, MembershipIntent intent) =>
+        Configuration.Create(intent.Members, intent.Lease, sessions: intent.Sessions ?? current.Sessions)
+            .WithCommitQuorum(intent.CommitQuorum);
 
     private static Configuration WithLearners(Configuration current, MembershipIntent intent)
     {
@@ -119,7 +126,7 @@ internal static class MembershipChange
                 members.Add(member with { Role = MemberRole.Learner });
         }
 
-        return Configuration.Create(members, current.Lease, intent, current.Sessions);
+        return Configuration.Create(members, current.Lease, intent, current.Sessions).WithCommitQuorum(current.CommitQuorum);
     }
 
     private static bool NeedsLearners(Configuration current, MembershipIntent intent)

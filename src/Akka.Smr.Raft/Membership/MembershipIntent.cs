@@ -17,4 +17,7 @@ public sealed record MembershipIntent(IReadOnlyList<Member> Members, LeaseTerms?
     /// removed.
     /// </summary>
     public SessionOptions? Sessions { get; init; }
+
+    /// <summary>The number of voters that commit an entry, or zero for a majority; see <see cref="QuorumSizes"/>.</summary>
+    public int CommitQuorum { get; init; }
 }

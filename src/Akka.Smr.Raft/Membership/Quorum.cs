@@ -1,64 +1,34 @@
 namespace Akka.Smr.Raft.Membership;
 
 /// <summary>
-/// The single definition of a quorum, used for votes, commitment, CheckQuorum, read rounds and leases. A joint configuration needs a
-/// majority in each half (§4.3).
+/// The quorums of a configuration. Votes and pre-votes need an election quorum. Commitment, CheckQuorum, read rounds and leases need a
+/// commit quorum, without which no other leader can be elected. A joint configuration needs a quorum in each half (§4.3).
 /// </summary>
 internal sealed class Quorum
 {
-    private readonly int[] _incoming;
-    private readonly int[] _outgoing;
+    private readonly Half _incoming;
+    private readonly Half? _outgoing;
 
     public Quorum(Configuration configuration)
     {
-        _incoming = SlotsOf(configuration, outgoing: false);
-        _outgoing = SlotsOf(configuration, outgoing: true);
+        _incoming = new Half(SlotsOf(configuration, outgoing: false), configuration.IncomingCommitQuorum);
+        _outgoing = configuration.IsJoint ? new Half(SlotsOf(configuration, outgoing: true), configuration.CommitQuorum) : null;
         Configuration = configuration;
     }
 
     public Configuration Configuration { get; }
 
     /// <summary>True if these members, given as a bit mask of slots, can elect a leader.</summary>
-    public bool Elects(ulong members) =>
-        HasMajority(_incoming, members) && (_outgoing.Length == 0 || HasMajority(_outgoing, members));
+    public bool Elects(ulong members) => _incoming.Elects(members) && (_outgoing is null || _outgoing.Elects(members));
 
-    /// <summary>The greatest value that a quorum has reached, given the value of each slot.</summary>
+    /// <summary>True if these members, given as a bit mask of slots, can commit an entry.</summary>
+    public bool Commits(ulong members) => _incoming.Commits(members) && (_outgoing is null || _outgoing.Commits(members));
+
+    /// <summary>The greatest value that a commit quorum has reached, given the value of each slot.</summary>
     public long Reached(ReadOnlySpan<long> bySlot)
     {
-        var incoming = MajorityOf(_incoming, bySlot);
-        return _outgoing.Length == 0 ? incoming : Math.Min(incoming, MajorityOf(_outgoing, bySlot));
-    }
-
-    private static bool HasMajority(int[] half, ulong members)
-    {
-        var count = 0;
-        foreach (var slot in half)
-            count += (int)(members >> slot) & 1;
-        return count > half.Length / 2;
-    }
-
-    private static long MajorityOf(int[] half, ReadOnlySpan<long> bySlot)
-    {
-        // A half without voters never reaches a majority.
-        if (half.Length == 0)
-            return long.MinValue;
-
-        Span<long> sorted = stackalloc long[Configuration.MaxVoters];
-        var count = 0;
-        foreach (var slot in half)
-        {
-            var value = bySlot[slot];
-            var position = count++;
-            while (position > 0 && sorted[position - 1] < value)
-            {
-                sorted[position] = sorted[position - 1];
-                position--;
-            }
-
-            sorted[position] = value;
-        }
-
-        return sorted[half.Length / 2];
+        var incoming = _incoming.Reached(bySlot);
+        return _outgoing is null ? incoming : Math.Min(incoming, _outgoing.Reached(bySlot));
     }
 
     private static int[] SlotsOf(Configuration configuration, bool outgoing)
@@ -72,5 +42,47 @@ internal sealed class Quorum
         }
 
         return [.. slots];
+    }
+
+    private sealed class Half(int[] slots, int commitQuorum)
+    {
+        private readonly int _toCommit = QuorumSizes.ToCommit(slots.Length, commitQuorum);
+        private readonly int _toElect = QuorumSizes.ToElect(slots.Length, commitQuorum);
+
+        public bool Elects(ulong members) => CountOf(members) >= _toElect;
+
+        public bool Commits(ulong members) => CountOf(members) >= _toCommit;
+
+        public long Reached(ReadOnlySpan<long> bySlot)
+        {
+            // A half without voters never has a quorum.
+            if (slots.Length == 0)
+                return long.MinValue;
+
+            Span<long> sorted = stackalloc long[Configuration.MaxVoters];
+            var count = 0;
+            foreach (var slot in slots)
+            {
+                var value = bySlot[slot];
+                var position = count++;
+                while (position > 0 && sorted[position - 1] < value)
+                {
+                    sorted[position] = sorted[position - 1];
+                    position--;
+                }
+
+                sorted[position] = value;
+            }
+
+            return sorted[_toCommit - 1];
+        }
+
+        private int CountOf(ulong members)
+        {
+            var count = 0;
+            foreach (var slot in slots)
+                count += (int)(members >> slot) & 1;
+            return count;
+        }
     }
 }

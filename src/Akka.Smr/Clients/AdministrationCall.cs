@@ -173,7 +173,7 @@ internal sealed class AdministrationCall : ReplicaCall
     private SmrRejection RejectionOf(AdministrationDone done) => (done.IsRetryable, _request.Message) switch
     {
         (true, _) => done.Leader is null ? SmrRejection.NoLeader : SmrRejection.Unavailable,
-        (false, ChangeMembership or ChangeLease or ChangeSessions or AcceptResults) => SmrRejection.InvalidChange,
+        (false, ChangeMembership or ChangeLease or ChangeCommitQuorum or ChangeSessions or AcceptResults) => SmrRejection.InvalidChange,
         _ => SmrRejection.Unavailable,
     };
 

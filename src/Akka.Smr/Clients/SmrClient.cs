@@ -291,6 +291,16 @@ public sealed partial class SmrClient
         Calls.Administer<bool>(new ChangeLease(terms), cancellationToken);
 
     /// <summary>
+    /// Changes the number of voters that must store a command. A smaller number makes writes faster, but an election then needs all voters
+    /// except <paramref name="size"/> - 1. Rejected in a region, with a witness, while a node runs a version before 1.2.0, and if too few
+    /// voters respond for an election.
+    /// </summary>
+    /// <param name="size">From 2 to a majority of the voters, or zero to return to majorities.</param>
+    /// <param name="cancellationToken">Stops waiting, but does not cancel the change.</param>
+    public Task<SmrResult<bool>> ChangeCommitQuorum(int size, CancellationToken cancellationToken = default) =>
+        Calls.Administer<bool>(new ChangeCommitQuorum(size), cancellationToken);
+
+    /// <summary>
     /// Changes the group's session limits; <see cref="GroupStatus.Sessions"/> reports the active ones. The limits determine which commands
     /// are applied, so all members adopt them at the same log index, regardless of their own settings. Lower limits immediately evict
     /// whatever no longer fits. Rejected for values that <c>akka.smr.group.sessions</c> does not allow, for a lower

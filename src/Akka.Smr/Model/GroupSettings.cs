@@ -97,6 +97,12 @@ public sealed record GroupSettings
     /// </summary>
     public LeaseTerms? Lease { get; init; }
 
+    /// <summary>
+    /// The number of voters that must store a command, from 2 to a majority; zero for a majority. The group adopts the value of the member
+    /// that bootstraps it. After that, only <see cref="SmrClient.ChangeCommitQuorum"/> changes it.
+    /// </summary>
+    public int CommitQuorum { get; init; }
+
     /// <summary>The time for which a proxy retries a request before it reports failure.</summary>
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(4);
 

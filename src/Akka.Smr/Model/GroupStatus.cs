@@ -102,6 +102,15 @@ public sealed record GroupStatus
     /// <summary>The active parameters of lease reads; null if they are disabled.</summary>
     public LeaseTerms? Lease { get; init; }
 
+    /// <summary>The number of voters that must store a command; zero if the group uses majorities.</summary>
+    public int CommitQuorum { get; init; }
+
+    /// <summary>The number of voters that an election needs; zero if the group uses majorities.</summary>
+    public int ElectionQuorum { get; init; }
+
+    /// <inheritdoc cref="Raft.Membership.Configuration.IncomingCommitQuorum" />
+    internal int IncomingCommitQuorum { get; init; }
+
     /// <summary>The active session limits; null if the group has not replicated any, in which case each member uses its own.</summary>
     public SessionOptions? Sessions { get; init; }
 

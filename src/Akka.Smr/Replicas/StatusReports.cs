@@ -32,6 +32,9 @@ internal static class StatusReports
         IntendedMembers = core.Configuration?.Intent is { } intent ? Of(intent.Members, isJoint: false) : [],
         Lease = core.Configuration?.Lease,
         Sessions = core.Configuration?.Sessions,
+        CommitQuorum = SizeOf(QuorumSizes.ToCommit, core.Configuration),
+        ElectionQuorum = SizeOf(QuorumSizes.ToElect, core.Configuration),
+        IncomingCommitQuorum = core.Configuration?.IncomingCommitQuorum ?? 0,
         Origin = OriginOf(core.Group),
         RestoredFrom = BackupMark.Of(core.Group),
     };
@@ -83,6 +86,15 @@ internal static class StatusReports
             MissingEvents = health.MissingEvents,
             Storage = health.Storage.Describe(),
         });
+
+    /// <summary>Returns the size of a quorum, during a change that of the old voters; zero if the group uses majorities.</summary>
+    private static int SizeOf(Func<int, int, int> quorum, Raft.Membership.Configuration? configuration)
+    {
+        if (configuration is not { CommitQuorum: > 0 })
+            return 0;
+        var voters = configuration.Members.ToArray().Count(member => configuration.IsJoint ? member.IsOutgoingVoter : member.IsVoter);
+        return quorum(voters, configuration.CommitQuorum);
+    }
 
     private static GroupOriginKind OriginOf(GroupId group) => GroupEpochs.IsRecovered(group.Epoch) ? GroupOriginKind.Recovery
         : GroupEpochs.RestoreCount(group.Epoch) > 0 ? GroupOriginKind.Restore

@@ -1,3 +1,4 @@
+using Akka.Configuration;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Observability;
 using Akka.Smr.TestKit;
@@ -79,6 +80,13 @@ public sealed class LeaderZoneWorldTests
 
         Assert.Equal(["a", "b", "x"], region.RunAdmin(static admin => admin.Plan()).Nodes.Select(static node => node.Zone));
         Assert.Equal(["a", "b", "x"], region.Nodes.Select(node => region.StatusOf(1, node).Zone));
+    });
+
+    [Fact]
+    public void Region_refuses_a_commit_quorum() => SimulatedWorld.Run(8, world =>
+    {
+        var error = Assert.Throws<ConfigurationException>(() => Start(world, "a b c", "group.commit-quorum = 2"));
+        Assert.Contains("by majorities", error.Message, StringComparison.Ordinal);
     });
 
     [Fact]

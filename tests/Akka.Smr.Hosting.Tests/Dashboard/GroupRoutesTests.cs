@@ -58,6 +58,14 @@ public sealed class GroupRoutesTests(GroupOfOne group) : IClassFixture<GroupOfOn
         Assert.Null((await _site.Get("smr/store/status"))["lease"]);
     }
 
+    [Fact]
+    public async Task Commit_quorum_is_changed_unless_it_is_missing_or_too_large()
+    {
+        await Done("commit-quorum", """{"size":0}""");
+        Assert.Contains("1 of 1", await Refused("commit-quorum", """{"size":2}""", HttpStatusCode.Conflict), StringComparison.Ordinal);
+        Assert.Contains("size is missing", await Refused("commit-quorum", "{}", HttpStatusCode.BadRequest), StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("transfer", "nonsense", "JSON")]
     [InlineData("transfer", "[]", "JSON")]

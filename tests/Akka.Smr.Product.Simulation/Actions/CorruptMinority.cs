@@ -12,7 +12,9 @@ internal static class CorruptMinority
         if (run.Plan.Layout.HasWitness)
             run.Health.AwaitReplication();
         run.Health.Settle();
-        var minority = run.Regions.Count > 0 || run.Plan.Layout.HasWitness ? 1 : (run.Fleet.Primaries.Count - 1) / 2;
+        var minority = run.Regions.Count > 0 || run.Plan.Layout is { HasWitness: true } or { HasCommitQuorum: true }
+            ? 1
+            : (run.Fleet.Primaries.Count - 1) / 2;
         List<Host> hosts = [.. random.Shuffle(run.Fleet.Primaries).Take(minority), .. random.Shuffle(run.Fleet.Standbys).Take(1)];
 
         // The second round may hit the repair of the first.

@@ -36,7 +36,9 @@ internal static class LostMajority
         var replaced = lost.FindAll(_ => run.Plan.Layout.HasStandby || random.Chance(0.6));
         fleet.Wipe(replaced);
         lost.ForEach(host => fleet[host].Joins = random.Chance(0.7));
-        fleet.Start([.. replaced, .. survivors.Where(_ => leaves || random.Chance(0.3))]);
+
+        // With a commit quorum, a surviving leader would continue until its restart.
+        fleet.Start([.. replaced, .. survivors.Where(_ => leaves || run.Plan.Layout.HasCommitQuorum || random.Chance(0.3))]);
         run.Wait(2);
         foreach (var group in run.Groups)
             RecoverGroup(run, random, fork, group, survivors);

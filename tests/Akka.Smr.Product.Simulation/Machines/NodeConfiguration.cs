@@ -39,6 +39,7 @@ internal static class NodeConfiguration
             akka.smr.group {
               members = {{ListOf(run.Fleet, members, marksWitnesses: true)}}
               {{(run.Plan.Layout.HasZones ? "leader-zone = zone0, leader-zone-delay = 3 s, leader-zone-pause = 10 s" : "")}}
+              commit-quorum = {{(run.Plan.Layout.HasCommitQuorum && members.Count > 1 ? 2 : 0)}}
               bootstrap = {{(installed.Joins ? "join" : "new")}}
               restore-from = "{{installed.RestoreFrom}}"
               restore-at = "{{(installed.RestoreFrom.Length > 0 ? installed.RestoreAt : "0")}}"
@@ -53,6 +54,7 @@ internal static class NodeConfiguration
             akka.smr.region {
               members = {{ListOf(run.Fleet, members)}}
               shards = {{run.Choose("shards", 1, 2)}}
+              group.commit-quorum = 0
               beacon-interval = 1500 ms
               away-after = 4500 ms
               replace-after = 1 h

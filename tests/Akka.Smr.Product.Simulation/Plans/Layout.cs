@@ -10,8 +10,11 @@ namespace Akka.Smr.Product.Simulation.Plans;
 /// <param name="HasZones">True if each site has three zones, and prefers one for its leaders.</param>
 internal sealed record Layout(int East, int West = 0, bool HasLease = false, bool HasWitness = false, bool HasZones = false)
 {
-    private static readonly string[] Options = ["lease", "witness", "zones"];
+    private static readonly string[] Options = ["lease", "witness", "zones", "quorum"];
     private static readonly Layout[] TwoSites = [new(1, 1), new(1, 1), new(1, 3), new(3, 1), new(3, 1), new(3, 1), new(3, 3), new(4, 3)];
+
+    /// <summary>True if the groups outside regions have a commit quorum of two.</summary>
+    public bool HasCommitQuorum { get; init; }
 
     public bool HasStandby => West > 0;
 
@@ -29,9 +32,19 @@ internal sealed record Layout(int East, int West = 0, bool HasLease = false, boo
         var sizes = parts.Where(static part => !Options.Contains(part))
             .Select(static size => int.Parse(size, CultureInfo.InvariantCulture)).ToList();
         var has = Array.ConvertAll(Options, option => parts.Contains(option));
-        return new Layout(sizes[0], sizes.ElementAtOrDefault(1), has[0], has[1], has[2]);
+        return new Layout(sizes[0], sizes.ElementAtOrDefault(1), has[0], has[1], has[2])
+        {
+            HasCommitQuorum = has[3],
+        };
     }
 
+    /// <summary>Draws the options of the protocol, which no action depends on.</summary>
+    public Layout WithProtocolOptions(SeededRandom random) => this with
+    {
+        HasCommitQuorum = random.Chance(0.5) && East > 3 && !HasWitness,
+    };
+
     public override string ToString() =>
-        $"{East}{(HasStandby ? $"+{West}" : "")}{(HasLease ? "+lease" : "")}{(HasWitness ? "+witness" : "")}{(HasZones ? "+zones" : "")}";
+        $"{East}{(HasStandby ? $"+{West}" : "")}{(HasLease ? "+lease" : "")}{(HasWitness ? "+witness" : "")}{(HasZones ? "+zones" : "")}"
+        + (HasCommitQuorum ? "+quorum" : "");
 }

@@ -20,7 +20,7 @@ internal sealed class PlanDrawer(ulong seed, IReadOnlyList<string>? only)
     {
         List<ActionKind> first =
             [.. _random.Shuffle(InTurn(2, ActionClass.Fault, ActionClass.Change)), .. InTurn(1, ActionClass.Runbook)];
-        var layout = DrawLayout(first.Count > 0 ? first : _allowed);
+        var layout = DrawLayout(first.Count > 0 ? first : _allowed).WithProtocolOptions(new SeededRandom(seed, "protocol"));
         first.RemoveAll(kind => !kind.TakesEffectIn(layout));
         List<ActionKind> kinds = [.. Subset(layout, ActionClass.Fault, _random.Next(2)), .. first, .. DrawLaterRounds(layout, first)];
         if (only is not null || _random.Chance(0.15))

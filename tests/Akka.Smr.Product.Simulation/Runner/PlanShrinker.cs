@@ -24,6 +24,7 @@ internal static class PlanShrinker
             Try(failed.Plan with { Layout = failed.Plan.Layout with { HasLease = false } });
             Try(failed.Plan with { Layout = failed.Plan.Layout with { HasWitness = false } });
             Try(failed.Plan with { Layout = failed.Plan.Layout with { HasZones = false } });
+            Try(failed.Plan with { Layout = failed.Plan.Layout with { HasCommitQuorum = false } });
         }
 
         return failed;

@@ -28,7 +28,7 @@ internal sealed class CheckQuorum(long patience)
                 heard |= 1UL << other;
         }
 
-        if (!Majority.Agrees(configuration, heard))
+        if (!Majority.Commits(configuration, heard))
             throw new RuleViolationException(
                 nameof(CheckQuorum),
                 $"disk {disk} goes on leading, and has heard only {heard:b} of {configuration} for an election timeout");

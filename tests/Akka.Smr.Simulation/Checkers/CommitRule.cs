@@ -45,5 +45,5 @@ internal sealed class CommitRule(LogMatching entries)
     }
 
     /// <summary>Whether an entry is durable on a quorum.</summary>
-    public bool IsOnQuorum(EntryId at, RaftConfiguration configuration) => Majority.Agrees(configuration, entries.DurableOn(at));
+    public bool IsOnQuorum(EntryId at, RaftConfiguration configuration) => Majority.Commits(configuration, entries.DurableOn(at));
 }

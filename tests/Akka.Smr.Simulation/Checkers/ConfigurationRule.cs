@@ -38,7 +38,7 @@ internal sealed class ConfigurationRule
             (false, true) => was == leaves,
             (false, false) => was == isNow,
         };
-        if (!allowed)
+        if (!allowed || after.CommitQuorum != before.IncomingCommitQuorum)
             throw new RuleViolationException(nameof(ConfigurationRule), $"configuration {at} '{after}' follows '{before}'");
         if (isNow == 0)
             throw new RuleViolationException(nameof(ConfigurationRule), $"configuration {at} '{after}' has no voters");

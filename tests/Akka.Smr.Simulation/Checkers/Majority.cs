@@ -7,9 +7,16 @@ namespace Akka.Smr.Simulation.Checkers;
 /// </summary>
 internal static class Majority
 {
-    /// <summary>Whether these disks hold a majority of every half of a configuration.</summary>
-    public static bool Agrees(RaftConfiguration configuration, ulong disks) =>
-        Half(configuration, disks, outgoing: false) && (!configuration.IsJoint || Half(configuration, disks, outgoing: true));
+    /// <summary>Whether these disks can elect a leader: in every half they are a majority, and the others cannot commit.</summary>
+    public static bool Agrees(RaftConfiguration configuration, ulong disks) => InEveryHalf(configuration, disks, isElection: true);
+
+    /// <summary>Whether these disks can commit an entry.</summary>
+    public static bool Commits(RaftConfiguration configuration, ulong disks) => InEveryHalf(configuration, disks, isElection: false);
+
+    /// <summary>Whether some of the voters of one half are enough.</summary>
+    public static bool Suffice(int count, int voters, int commitQuorum, bool isElection) => isElection
+        ? 2 * count > voters && (commitQuorum == 0 || voters - count < commitQuorum)
+        : 2 * count > voters || (commitQuorum > 0 && count >= commitQuorum);
 
     /// <summary>The voters of one half, as a mask of disks.</summary>
     public static ulong Voters(RaftConfiguration configuration, bool outgoing)
@@ -30,9 +37,14 @@ internal static class Majority
     /// <summary>The disk of an identity.</summary>
     public static int DiskOf(Identity identity) => (int)identity.Storage.Value - 1;
 
-    private static bool Half(RaftConfiguration configuration, ulong disks, bool outgoing)
+    private static bool InEveryHalf(RaftConfiguration configuration, ulong disks, bool isElection) =>
+        Half(configuration, disks, outgoing: false, isElection)
+        && (!configuration.IsJoint || Half(configuration, disks, outgoing: true, isElection));
+
+    private static bool Half(RaftConfiguration configuration, ulong disks, bool outgoing, bool isElection)
     {
         var voters = Voters(configuration, outgoing);
-        return ulong.PopCount(voters & disks) * 2 > ulong.PopCount(voters);
+        var quorum = outgoing ? configuration.CommitQuorum : configuration.IncomingCommitQuorum;
+        return Suffice((int)ulong.PopCount(voters & disks), (int)ulong.PopCount(voters), quorum, isElection);
     }
 }

@@ -56,7 +56,7 @@ internal sealed partial class SafetyMonitor
                 CheckPreVote(node, envelope);
                 break;
             case ReadIndexResponse { Confirmed: true } when node.CurrentMessage is ReadIndexRequest:
-                if (Majority.Agrees(node.Configuration!, Majority.MaskOf(envelope.From) | Majority.MaskOf(envelope.To)))
+                if (Majority.Commits(node.Configuration!, Majority.MaskOf(envelope.From) | Majority.MaskOf(envelope.To)))
                     _coverage.Count(CoveragePoint.ReadByQuorumOfTwo);
                 else
                     OnLeaseRead(node);

@@ -43,7 +43,7 @@ internal static class Checker
 
         // A member that has moved to a later term may have voted before.
         bool Voted(ExplorerDisk disk) => disk.Hard.Term > term || (disk.Hard.Term == term && disk.Hard.Vote == self);
-        if (!HasQuorum(world, configuration, Voted))
+        if (!HasQuorum(world, configuration, Voted, isElection: true))
             throw new SafetyViolation("leaders have a quorum's votes", $"{self} leads term {term} of {configuration}");
     }
 
@@ -151,19 +151,19 @@ internal static class Checker
     }
 
     private static bool IsOnQuorum(SmallWorld world, EntryId id, RaftConfiguration? configuration) =>
-        configuration is not null && HasQuorum(world, configuration, disk => disk.HasHeld(id));
+        configuration is not null && HasQuorum(world, configuration, disk => disk.HasHeld(id), isElection: false);
 
-    private static bool HasQuorum(SmallWorld world, RaftConfiguration configuration, Func<ExplorerDisk, bool> counts) =>
-        HasMajority(world, configuration, counts, member => member.IsIncomingVoter)
-        && (!configuration.IsJoint || HasMajority(world, configuration, counts, member => member.IsOutgoingVoter));
+    private static bool HasQuorum(SmallWorld world, RaftConfiguration configuration, Func<ExplorerDisk, bool> counts, bool isElection) =>
+        HasHalf(world, configuration, counts, outgoing: false, isElection)
+        && (!configuration.IsJoint || HasHalf(world, configuration, counts, outgoing: true, isElection));
 
-    private static bool HasMajority(
-        SmallWorld world, RaftConfiguration configuration, Func<ExplorerDisk, bool> counts, Func<Member, bool> isIn)
+    private static bool HasHalf(
+        SmallWorld world, RaftConfiguration configuration, Func<ExplorerDisk, bool> counts, bool outgoing, bool isElection)
     {
         var (counted, all) = (0, 0);
         foreach (var member in configuration.Members)
         {
-            if (!isIn(member))
+            if (outgoing ? !member.IsOutgoingVoter : !member.IsIncomingVoter)
                 continue;
             all++;
             var host = world.Hosts[SmallWorld.SlotOf(member.Identity)];
@@ -172,7 +172,7 @@ internal static class Checker
                 counted++;
         }
 
-        return 2 * counted > all;
+        return Majority.Suffice(counted, all, outgoing ? configuration.CommitQuorum : configuration.IncomingCommitQuorum, isElection);
     }
 
     /// <summary>A leader has everything that was committed in earlier terms (§3.6.3).</summary>

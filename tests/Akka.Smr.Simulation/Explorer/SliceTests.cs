@@ -85,6 +85,12 @@ public sealed class LogSliceTests(ITestOutputHelper output) : SliceTests(output)
     [Fact, Hazard(29)]
     public void Leader_leaves() => Exhaust();
 
+    [Fact]
+    public void Two_of_five() => Exhaust();
+
+    [Fact]
+    public void Commit_quorum_shrinks() => Exhaust();
+
     [Fact, Hazard(35), Hazard(36)]
     public void Snapshot_against_append() => Exhaust();
 }

@@ -10,6 +10,7 @@ internal static class Slices
     private const int B = 1;
     private const int C = 2;
     private const int D = 3;
+    private const int E = 4;
     private const int Plenty = 200;
 
     private static LeaseTerms Lease { get; } = new(TimeSpan.FromMilliseconds(900), TimeSpan.FromMilliseconds(100));
@@ -137,6 +138,16 @@ internal static class Slices
             Voters(3) with { Options = OneByOne, Reorders = true, MayFail = [B] },
             new Budget { Messages = 9, Corruptions = 2, Heartbeats = 1 },
             start => start.Elect(A).Do(ActionKind.Propose, A)),
+        new(
+            "two-of-five",
+            Voters(5) with { CommitQuorum = 2, Peers = [[D, E]], MayTimeOut = [B, C] },
+            new Budget { Messages = 12, Timeouts = 1 },
+            start => start.Elect(A).Do(ActionKind.Propose, A).Exchange(A, B).Lose().Age(leadersToo: true)),
+        new(
+            "commit-quorum-shrinks",
+            Voters(5) with { Intents = [Intent([A, B, C, D, E]) with { CommitQuorum = 2 }], Peers = [[D, E]], MayTimeOut = [C] },
+            new Budget { Messages = 8, Timeouts = 1 },
+            start => start.Elect(A).Age().Do(ActionKind.Change, A).Exchange(A, B)),
     ];
 
     public static Slice Named(string name) => All.Single(slice => slice.Name == name);

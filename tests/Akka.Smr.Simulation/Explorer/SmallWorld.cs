@@ -61,7 +61,8 @@ internal sealed class SmallWorld
     public static SmallWorld Bootstrap(WorldRules rules)
     {
         var renaming = new Renaming(rules.Members, rules.Peers);
-        var founding = SnapshotMeta.Founding(Group, RaftConfiguration.Create(rules.InitialMembers, rules.Lease));
+        var founding = SnapshotMeta.Founding(
+            Group, RaftConfiguration.Create(rules.InitialMembers, rules.Lease).WithCommitQuorum(rules.CommitQuorum));
         var hosts = new Host[rules.Members];
         var links = new Sent[rules.Members * rules.Members][];
         Array.Fill(links, []);

@@ -15,6 +15,9 @@ internal sealed record WorldRules
     /// <summary>The lease parameters of the group.</summary>
     public LeaseTerms? Lease { get; init; }
 
+    /// <summary>The initial commit quorum; zero for a majority.</summary>
+    public int CommitQuorum { get; init; }
+
     /// <summary>True if any message on a link may be delivered next. False if only the first may, as in Akka.</summary>
     public bool Reorders { get; init; }
 

@@ -28,14 +28,15 @@ internal sealed class MembershipChanges(SimulatedGroup group)
         }
 
         Unique(members);
-        for (var i = 1 + random.Below(2); i > 0; i--)
+        var quorum = group.Parameters.CommitQuorum == 0 ? 0 : random.Pick<int>([0, 2, 2, 3]);
+        for (var i = (quorum == now.CommitQuorum ? 1 : 0) + random.Below(2); i > 0; i--)
             Mutate(members, leader, random);
         Repair(members);
 
         // Lease parameters change too, in simulations whose clocks allow leases.
         var lease = random.Happens(200) ? (now.Lease is null ? group.Parameters.Lease : null) : now.Lease;
         if (members.Exists(static member => member.IsIncomingVoter && !member.IsWitness))
-            leader.RequestChange(new MembershipIntent(members, lease) { Sessions = OtherLimits(random.Fork(1)) });
+            leader.RequestChange(new MembershipIntent(members, lease) { Sessions = OtherLimits(random.Fork(1)), CommitQuorum = quorum });
     }
 
     /// <summary>Returns whether the group can permanently lose this node's disk, whichever configuration is eventually committed.</summary>
@@ -70,7 +71,7 @@ internal sealed class MembershipChanges(SimulatedGroup group)
             isOneOfThem |= member.Identity == node.Disk.Identity;
         }
 
-        var quorum = (voters / 2) + 1;
+        var quorum = QuorumSizes.ToElect(voters, outgoing ? configuration.CommitQuorum : configuration.IncomingCommitQuorum);
         return !isOneOfThem || lost + 1 <= Math.Min(quorum - witnesses - 1, voters - quorum);
     }
 

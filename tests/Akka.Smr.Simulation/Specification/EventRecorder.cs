@@ -26,7 +26,7 @@ internal sealed class EventRecorder(TraceWriter trace)
     /// <summary>Records the bootstrap configuration.</summary>
     public void Founded(RaftConfiguration configuration)
     {
-        trace.Begin("founded"u8).Voters(configuration, MemberRole.Voter).End();
+        trace.Begin("founded"u8).Voters(configuration, MemberRole.Voter).Number(configuration.CommitQuorum).End();
         foreach (var member in configuration.Members)
             _members.Add(member.Identity);
     }
@@ -114,6 +114,8 @@ internal sealed class EventRecorder(TraceWriter trace)
             var entry = replica.Read(index, index, 1).Span[0];
             var configuration = entry.Kind == EntryKind.Configuration ? ConfigurationCodec.TryDecode(entry.Payload.Span) : null;
             trace.Begin("extended"u8).Member(replica.Self).Entry(entry).Halves(configuration).End();
+            if (configuration?.CommitQuorum != configuration?.IncomingCommitQuorum)
+                Seen |= Situations.CommitQuorumChanged;
             if (configuration is { IsJoint: true })
                 Seen |= Situations.JointEntered;
             else if (configuration is not null && _wasJoint)

@@ -15,6 +15,8 @@ internal sealed record RecordedRun(Situations Seen, string? Error)
     public static SimulationParameters Shortened(ulong seed)
     {
         var full = SimulationParameters.Of(seed);
+        if (seed % 5 == 0)
+            full = full.WithCommitQuorum();
         return full with { Operations = 100, FaultDuration = full.FaultDuration / 2 };
     }
 

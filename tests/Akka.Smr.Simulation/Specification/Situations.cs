@@ -21,4 +21,5 @@ internal enum Situations
     LeaderRead = 1 << 13,
     FollowerRead = 1 << 14,
     DiscardedLog = 1 << 15,
+    CommitQuorumChanged = 1 << 16,
 }

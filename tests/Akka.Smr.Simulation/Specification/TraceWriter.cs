@@ -79,9 +79,10 @@ internal sealed class TraceWriter(Stream output)
         return Close();
     }
 
-    /// <summary>Writes the voters and the outgoing voters. Both sets are empty for null.</summary>
+    /// <summary>Writes the voters, the outgoing voters and their commit quorums. Both sets are empty for null.</summary>
     public TraceWriter Halves(RaftConfiguration? configuration) =>
-        Voters(configuration, MemberRole.Voter).Voters(configuration, MemberRole.OutgoingVoter);
+        Voters(configuration, MemberRole.Voter).Voters(configuration, MemberRole.OutgoingVoter)
+            .Number(configuration?.IncomingCommitQuorum ?? 0).Number(configuration is { IsJoint: true } ? configuration.CommitQuorum : 0);
 
     /// <summary>Writes the set of members that have a role.</summary>
     public TraceWriter Voters(RaftConfiguration? configuration, MemberRole role)

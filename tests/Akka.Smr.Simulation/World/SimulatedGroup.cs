@@ -219,8 +219,8 @@ internal sealed class SimulatedGroup
         }
 
         var id = new GroupId(new Guid((int)parameters.Seed, 1, 2, [3, 4, 5, 6, 7, 8, 9, 10]), 1);
-        return SnapshotMeta.Founding(
-            id, RaftConfiguration.Create(members, parameters.Lease, sessions: parameters.AgreesOnSessions ? parameters.Sessions : null));
+        var founding = RaftConfiguration.Create(members, parameters.Lease, null, parameters.AgreesOnSessions ? parameters.Sessions : null);
+        return SnapshotMeta.Founding(id, founding.WithCommitQuorum(parameters.CommitQuorum));
     }
 
     private void Deliver(SimulationEventKind kind, int target, object body, SplitMixRandom random, long later)

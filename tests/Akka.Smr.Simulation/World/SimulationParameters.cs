@@ -76,6 +76,9 @@ internal sealed record SimulationParameters
     /// <summary>How many records in a thousand a disk falsely reports as flushed. Used only to test the checkers.</summary>
     public int FalseFlushesPerMille { get; init; }
 
+    /// <summary>The initial commit quorum. Unless it is zero, membership changes also change the quorum.</summary>
+    public int CommitQuorum { get; init; }
+
     /// <summary>The replicas' limits; each gets a seed of its own.</summary>
     public required RaftOptions Options { get; init; }
 
@@ -102,6 +105,16 @@ internal sealed record SimulationParameters
 
     /// <summary>True if these limits are part of the bootstrap configuration, rather than only a setting of each node.</summary>
     public bool AgreesOnSessions => new SplitMixRandom(Seed).Fork(10).Happens(500);
+
+    /// <summary>Returns the same parameters for four to six voters, of which two commit.</summary>
+    public SimulationParameters WithCommitQuorum() => this with
+    {
+        InitialMembers = 4 + (int)(Seed % 3),
+        Nodes = 7,
+        Witness = -1,
+        CommitQuorum = 2,
+        Operations = Math.Min(Operations, 600),
+    };
 
     /// <summary>Picks a limit for the reply cache.</summary>
     public static int ReplyBytes(SplitMixRandom random) => random.Pick([300, 1000, 64 << 20]);

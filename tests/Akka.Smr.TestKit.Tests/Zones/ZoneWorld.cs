@@ -133,6 +133,18 @@ internal sealed class ZoneWorld
         return result.Index;
     }
 
+    /// <summary>Returns the mean virtual time of consecutive writes through a node, after some that open its session.</summary>
+    public TimeSpan TimeOfWrite(string node)
+    {
+        const int Writes = 10;
+        for (var i = 0; i < 3; i++)
+            Write(node);
+        var start = _world.Now;
+        for (var i = 0; i < Writes; i++)
+            Write(node);
+        return (_world.Now - start) / Writes;
+    }
+
     /// <summary>The links between a node and all other members. Those to proxies are not included.</summary>
     public Links ToMembers(string node) => _world.Network.Across([node], [.. _nodes.Where(other => other != node && other[^1] != 'p')]);
 

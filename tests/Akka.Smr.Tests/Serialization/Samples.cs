@@ -269,6 +269,9 @@ internal static class Samples
         new ChangeMembership(MembershipStep.Remove, "n2", "") { Force = true },
         new ChangeLease(new LeaseTerms(TimeSpan.FromMilliseconds(900), TimeSpan.Zero)),
         new ChangeLease(null),
+        new ChangeCommitQuorum(2),
+        new StatusReport(
+            new() { Group = "", Node = "", Role = "", Members = [], CommitQuorum = 2, ElectionQuorum = 4, IncomingCommitQuorum = 3 }),
         new ChangeMembership(MembershipStep.ChangePriority, "n2", "") { Priority = -1 },
         new ChangeSessions(new SessionOptions()),
         new AdministrationDone(true, true, "why", "n2") { IsRetryable = true },

@@ -202,7 +202,7 @@ internal sealed class GroupRecovery(SmrClient client, IProgress<string>? progres
                 return null;
             if (!reports.Exists(static report => report is { Stage: SurvivorStage.Starting, Fault: null })
                 && !(survivors.Epoch >= epoch
-                    && survivors.IsQuorum(voter => survivors.Find(voter) is { Stage: not SurvivorStage.Stopped })))
+                    && survivors.IsElectionQuorum(voter => survivors.Find(voter) is { Stage: not SurvivorStage.Stopped })))
             {
                 var fault = reports.Find(static report => report.Fault is not null) is { } faulty
                     ? $" {SurvivorSet.NameOf(faulty)}: {faulty.Fault}"

@@ -43,7 +43,7 @@ internal sealed class SurvivorSet
     /// <summary>True if a replica has stopped for a successor that no survivor holds.</summary>
     public bool IsInterrupted => Participants.Any(report => report.Fence.Epoch > Epoch || report.Group.Epoch > Epoch);
 
-    public bool NeedsRecovery => Source is null || IsInterrupted || !CanElect;
+    public bool NeedsRecovery => Source is null || IsInterrupted || !(CanElect || IsLed);
 
     /// <summary>The reason why the group cannot be recovered; null if it can.</summary>
     public string? Obstacle
@@ -89,10 +89,15 @@ internal sealed class SurvivorSet
     // A voter can win if a quorum of the voters that take part have no better log. A witness with the best log can prevent that.
     private bool CanElect => Source is { } source && _members.Any(member => member is { IsVoter: true, IsWitness: false }
         && Find(member) is { HasData: true, VoteFloor.Index.Value: 0 } candidate && candidate.Group == source.Group
-        && IsQuorum(voter => Find(voter) is { Stage: not SurvivorStage.Stopped } report && !Outranks(report, candidate)));
+        && IsElectionQuorum(voter => Find(voter) is { Stage: not SurvivorStage.Stopped } report && !Outranks(report, candidate)));
+
+    // A leader with a commit quorum works without an election quorum, and can remove the lost voters.
+    private bool IsLed => Participants.Any(leader => leader is { IsLeader: true, Configuration: { HasCommitQuorum: true } configuration }
+        && leader.Group == Source?.Group && leader.Last.Term == Source.Last.Term
+        && configuration.CanCommit(voter => Find(voter) is { Stage: SurvivorStage.Running }));
 
     private bool MayLoseCommands => Source is not { } source || _members.Length == 0
-        || IsQuorum(voter => Find(voter) is not { HasData: true } report || Outranks(report, source));
+        || source.Configuration!.CanCommit(voter => Find(voter) is not { HasData: true } report || Outranks(report, source));
 
     public static string NameOf(SurvivorReport report) => MemberNames.NameOf(report.Self);
 
@@ -107,13 +112,8 @@ internal sealed class SurvivorSet
         Priority = member.Priority,
     };
 
-    /// <summary>Returns true if the members that satisfy the test are a quorum of the source's configuration.</summary>
-    public bool IsQuorum(Func<Member, bool> counts)
-    {
-        var incoming = Array.FindAll(_members, static member => member.IsIncomingVoter);
-        var outgoing = Array.FindAll(_members, static member => member.IsOutgoingVoter);
-        return incoming.Count(counts) > incoming.Length / 2 && (outgoing.Length == 0 || outgoing.Count(counts) > outgoing.Length / 2);
-    }
+    /// <summary>Returns true if the members that satisfy the test can elect a leader in the source's configuration.</summary>
+    public bool IsElectionQuorum(Func<Member, bool> counts) => Source?.Configuration?.CanElect(counts) == true;
 
     /// <summary>Returns the report of a member's storage; null if it does not take part.</summary>
     public SurvivorReport? Find(Member member) => Participants.FirstOrDefault(report => report.Self.Identity == member.Identity);
@@ -140,7 +140,9 @@ internal sealed class SurvivorSet
             .Where(report => chosen.Count == 0 && !names.Contains(NameOf(report))
                 && _members.Any(old => old.Id == report.Self.Id && !old.IsVoter && !old.IsWitness))
             .Select(report => EntryOf(report, MemberRole.Learner));
-        return Members.Create(voters.Concat(learners), Source!.Configuration?.Lease, sessions: Source.Configuration?.Sessions);
+        var keepsQuorum = !voters.Exists(static voter => voter.IsWitness) && Participants.All(static report => report.ReadsForks);
+        return Members.Create(voters.Concat(learners), Source!.Configuration?.Lease, sessions: Source.Configuration?.Sessions)
+            .WithCommitQuorum(keepsQuorum ? Source.Configuration?.CommitQuorum ?? 0 : 0);
 
         static SmrRejectedException Invalid(string why) => new(SmrRejection.InvalidChange, $"The successor's members are invalid: {why}");
     }
@@ -221,6 +223,9 @@ internal sealed class SurvivorSet
             yield return $"Commands after index {source.Last.Index}{time} and commands of a term after {source.Last.Term} are lost, if "
                 + $"there are any. The missing members may have acknowledged them without {name}.";
         }
+
+        if (MayLoseCommands && source.Configuration is { CommitQuorum: > 0 and var quorum })
+            yield return $"The commit quorum is {quorum}, so that many missing members may still be taking commands. Stop them first.";
 
         if (source.Last.Index.Value > source.CommitIndex)
         {

@@ -17,6 +17,9 @@ internal sealed record GroupObservation(IReadOnlyList<GroupMember> Members, IRea
     /// <summary>The status of the leader with the highest term; null if no leader has answered.</summary>
     public GroupStatus? Leader => Statuses.Where(RoleNames.IsLeader).MaxBy(static status => status.Term);
 
+    /// <summary>The status whose quorum sizes count: the leader's, or else that of the member that has committed most.</summary>
+    public GroupStatus? Newest => Leader ?? Statuses.MaxBy(static status => (status.Replicates(), status.CommitIndex, status.LastLogIndex));
+
     public GroupStatus? StatusOf(GroupMember member) => Statuses.FirstOrDefault(status => status.Node == member.Name);
 }
 

@@ -38,7 +38,7 @@ internal static class HealthRules
     private static GroupVerdict JudgeAtOtherSite(GroupObservation seen)
     {
         List<HealthProblem> problems = [.. seen.Members.Select(member => MemberProblems.OfCopy(member, seen)).OfType<HealthProblem>()];
-        var margin = seen.Members.Margin(member => seen.StatusOf(member)?.AppliesEntries() == true);
+        var margin = seen.Members.ElectionMargin(sizes: null, member => seen.StatusOf(member)?.AppliesEntries() == true);
         if (seen.Site != SiteRole.Standby)
         {
             return new GroupVerdict(
@@ -57,20 +57,28 @@ internal static class HealthRules
         List<HealthProblem> problems = [.. rules.List()];
         if (rules.Leader is not { } leader)
             return Unavailable(seen, rules, [.. problems, NoLeader]);
-        if (seen.Leader?.AppliesEntries() == false || members.Margin(rules.Stores) < 0)
+
+        // A leader that does not answer may be gone, so the others must be able to replace it.
+        var storing = seen.Leader is null
+            ? members.ElectionMargin(seen.Newest, rules.Stores)
+            : members.CommitMargin(seen.Leader, rules.Stores);
+        if (seen.Leader?.AppliesEntries() == false || storing < 0)
             return Unavailable(seen, rules, problems);
-        if (seen.Leader?.Storage?.Disk == SmrDiskCondition.Full || members.Margin(one => rules.Stores(one) && rules.HasSpace(one)) < 0)
+        if (seen.Leader?.Storage?.Disk == SmrDiskCondition.Full
+            || members.CommitMargin(seen.Newest, one => rules.Stores(one) && rules.HasSpace(one)) < 0)
             return new GroupVerdict(HealthLevel.Unavailable, -1, leader, CannotWrite, $"{TextOf(problems)} Reads still work.", problems);
 
         if (seen.Placement is { } placement && problems.Count == 0
             && members.Count(member => member.Votes() && rules.IsComplete(member)) < placement.TargetSize)
             problems.Add(new HealthProblem(null, ProblemKind.TooFewReplicas, "has too few replicas"));
-        var mayFail = IsToleranceKnown(seen, members) ? Math.Max(0, members.Margin(rules.IsReliable)) : 0;
+        var mayFail = IsToleranceKnown(seen, members) ? Math.Max(0, members.ElectionMargin(seen.Newest, rules.IsReliable)) : 0;
         var rest = problems.Count > 0 ? TextOf(problems) : members.Count > 1 ? "All members are up to date." : "";
         var advice = mayFail switch
         {
             0 when members.Count(MemberKinds.Votes) == 1 => "The group has only one voter and stops if it fails.",
             0 when IsCheckingLinks(seen) => "The followers are still checking whether they can reach each other.",
+            0 when seen.Leader is { ElectionQuorum: > 0 and var electors } && members.CommitMargin(seen.Leader, rules.IsReliable) > 0 =>
+                $"A failure of {leader} would stop its writes, because an election needs {electors} voters.",
             0 => "One more failure would stop its writes.",
             _ => $"{(mayFail == 1 ? "One more member" : $"{mayFail} more members")} may fail without stopping writes.",
         };
@@ -102,10 +110,13 @@ internal static class HealthRules
     private static GroupVerdict Unavailable(GroupObservation seen, MemberProblems rules, List<HealthProblem> problems)
     {
         var voters = rules.Members.Where(MemberKinds.Votes).ToList();
-        var running = rules.Members.Margin(IsRunning);
+        var (running, size) = seen.Leader?.AppliesEntries() == true
+            ? (rules.Members.CommitMargin(seen.Newest, IsRunning), seen.Newest?.CommitQuorum)
+            : (rules.Members.ElectionMargin(seen.Newest, IsRunning), seen.Newest?.ElectionQuorum);
+        var needed = size > 0 ? $"{size} voters" : "a majority";
         var missing = voters.Where(member => !IsRunning(member)).Select(static member => member.Name).ToList();
         var (summary, advice) =
-            running < 0 ? (CannotWrite, $"It needs a majority, but only {voters.Count - missing.Count} of {voters.Count} voters can vote. "
+            running < 0 ? (CannotWrite, $"It needs {needed}, but only {voters.Count - missing.Count} of {voters.Count} voters can vote. "
                 + $"Restart {string.Join(" or ", missing)}. Local reads still work.")
             : seen.Leader?.AppliesEntries() == false || !voters.Exists(member => seen.StatusOf(member)?.AppliesEntries() == true)
                 ? (CannotWrite, "A majority is running, but no member with a working state machine leads. See their faults.")

@@ -1,3 +1,5 @@
+using Akka.Smr.Raft.Membership;
+
 namespace Akka.Smr.Model.Health;
 
 /// <summary>Typed access to <see cref="GroupMember.Kind"/>.</summary>
@@ -19,18 +21,27 @@ internal static class MemberKinds
     /// <summary>Returns true if the member counts towards a majority, in either half of a joint configuration.</summary>
     public static bool Votes(this GroupMember member) => VoteOf(member) != Learner;
 
-    /// <summary>
-    /// Returns by how many the voters that meet a condition exceed a majority; negative if they are no majority. In a joint configuration,
-    /// both halves need one.
-    /// </summary>
-    public static int Margin(this IReadOnlyList<GroupMember> members, Func<GroupMember, bool> counts)
-    {
-        return Math.Min(Without(Incoming), Without(Outgoing));
+    /// <summary>Returns by how many the voters that meet a condition exceed a commit quorum; negative if they are too few.</summary>
+    /// <param name="members">The members.</param>
+    /// <param name="sizes">A status with the group's commit quorum; null for majorities.</param>
+    /// <param name="counts">The condition.</param>
+    public static int CommitMargin(this IReadOnlyList<GroupMember> members, GroupStatus? sizes, Func<GroupMember, bool> counts) =>
+        Margin(members, sizes, counts, QuorumSizes.ToCommit);
 
-        int Without(string half)
+    /// <summary>Like <see cref="CommitMargin"/>, for an election quorum.</summary>
+    public static int ElectionMargin(this IReadOnlyList<GroupMember> members, GroupStatus? sizes, Func<GroupMember, bool> counts) =>
+        Margin(members, sizes, counts, QuorumSizes.ToElect);
+
+    /// <summary>In a joint configuration, both halves need a quorum.</summary>
+    private static int Margin(
+        IReadOnlyList<GroupMember> members, GroupStatus? sizes, Func<GroupMember, bool> counts, Func<int, int, int> needed)
+    {
+        return Math.Min(Without(Incoming, sizes?.CommitQuorum ?? 0), Without(Outgoing, sizes?.IncomingCommitQuorum ?? 0));
+
+        int Without(string half, int commitQuorum)
         {
             var voters = members.Where(member => member.Votes() && VoteOf(member) != half).ToList();
-            return voters.Count(counts) - ((voters.Count / 2) + 1);
+            return voters.Count(counts) - needed(voters.Count, commitQuorum);
         }
     }
 

@@ -27,6 +27,11 @@ internal static class BootstrapValidator
                 || (witnesses <= settings.Raft.MaxWitnesses && (witnesses == 0 || witnesses < (settings.Members.Count / 2) + 1)),
             "members", string.Join(", ", settings.Members.Where(member => member.IsWitness).Select(member => member.Name)),
             $"the number of witnesses must be at most raft.max-witnesses ({settings.Raft.MaxWitnesses}) and less than a quorum");
+        var voters = settings.Bootstrap == BootstrapMode.Join
+            ? Raft.Membership.Configuration.MaxVoters
+            : Math.Max(settings.Members.Count, settings.BootstrapExpect);
+        if (CommitQuorumValidator.ErrorOf(settings.CommitQuorum, voters, witnesses > 0, settings.Region.Length > 0) is { } error)
+            errors.Require(false, "commit-quorum", settings.CommitQuorum, error);
         if (settings.Bootstrap == BootstrapMode.New)
             CheckOwnEntry(settings, own, errors);
     }

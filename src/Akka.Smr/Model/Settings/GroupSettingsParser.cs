@@ -56,6 +56,7 @@ internal static class GroupSettingsParser
         LeaderZonePause = reader.Time("leader-zone-pause"),
         Read = reader.Choice<ReadConsistency>("read"),
         Lease = ReadLease(reader.Section("lease")),
+        CommitQuorum = reader.Count("commit-quorum"),
         RequestTimeout = reader.Time("request-timeout"),
         CommandAsyncTimeout = reader.Time("command-async-timeout"),
         RetryInterval = reader.Time("retry-interval"),

@@ -116,6 +116,9 @@ internal enum MembershipStep : byte
 /// <summary>Asks the leader to change the parameters of lease reads. Null disables them.</summary>
 internal sealed record ChangeLease(LeaseTerms? Terms) : ISmrMessage, ILeaderRequest;
 
+/// <summary>Asks the leader to change the commit quorum. Zero stands for a majority.</summary>
+internal sealed record ChangeCommitQuorum(int Size) : ISmrMessage, ILeaderRequest;
+
 /// <summary>Asks the leader to change the session limits.</summary>
 internal sealed record ChangeSessions(SessionOptions Limits) : ISmrMessage, ILeaderRequest;
 

@@ -54,6 +54,9 @@ internal static class AdministrationCodec
             ArchiveWarning = status.ArchiveWarning ?? "",
             PartialTransactions = status.PartialTransactions ?? "",
             Lease = status.Lease?.ToProto(),
+            CommitQuorum = status.CommitQuorum,
+            ElectionQuorum = status.ElectionQuorum,
+            IncomingCommitQuorum = status.IncomingCommitQuorum,
             Sessions = status.Sessions?.ToProto(),
             StateMachineVersion = status.StateMachineVersion,
             MissingEvents = status.MissingEvents,
@@ -118,6 +121,9 @@ internal static class AdministrationCodec
             Fault = message.HasFault ? message.Fault : null,
             FaultKind = FaultOf(message),
             Lease = message.Lease.ToCore(),
+            CommitQuorum = message.CommitQuorum,
+            ElectionQuorum = message.ElectionQuorum,
+            IncomingCommitQuorum = message.IncomingCommitQuorum,
             SnapshotFault = message.HasSnapshotFault ? message.SnapshotFault : null,
             SerializationLoss = message.HasSerializationLoss ? message.SerializationLoss : null,
             Sessions = message.Sessions.ToCore(),
@@ -214,6 +220,10 @@ internal static class AdministrationCodec
     public static byte[] Write(ChangeLease request) => new Proto.ChangeLease { Terms = request.Terms?.ToProto() }.ToByteArray();
 
     public static ChangeLease ReadLease(ReadOnlyMemory<byte> bytes) => new(Proto.ChangeLease.Parser.Read(bytes).Terms.ToCore());
+
+    public static byte[] Write(ChangeCommitQuorum request) => new Proto.ChangeCommitQuorum { Size = request.Size }.ToByteArray();
+
+    public static ChangeCommitQuorum ReadCommitQuorum(ReadOnlyMemory<byte> bytes) => new(Proto.ChangeCommitQuorum.Parser.Read(bytes).Size);
 
     public static byte[] Write(ChangeSessions request) => new Proto.ChangeSessions { Limits = request.Limits.ToProto() }.ToByteArray();
 

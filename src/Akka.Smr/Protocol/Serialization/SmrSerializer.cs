@@ -70,6 +70,7 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
         Row<ReplaceState>("AV1", _ => [], _ => ReplaceState.Instance),
         Row<AcceptResults>("AY1", _ => [], _ => AcceptResults.Instance),
         Row<ChangeMembership>("AC1", AdministrationCodec.Write, b => AdministrationCodec.ReadChange(b)),
+        Row<ChangeCommitQuorum>("AQ1", AdministrationCodec.Write, b => AdministrationCodec.ReadCommitQuorum(b)),
         Row<ChangeLease>("AE1", AdministrationCodec.Write, b => AdministrationCodec.ReadLease(b)),
         Row<ChangeSessions>("AX1", AdministrationCodec.Write, b => AdministrationCodec.ReadSessions(b)),
         Row<AdministrationDone>("AO1", AdministrationCodec.Write, b => AdministrationCodec.ReadDone(b)),

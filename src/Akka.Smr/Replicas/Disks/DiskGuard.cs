@@ -13,7 +13,7 @@ using Akka.Smr.Storage.Disks;
 namespace Akka.Smr.Replicas.Disks;
 
 /// <summary>
-/// Acts on the <see cref="DiskHealth"/>. A leader hands over to a member with better storage, and refuses commands unless it and a majority
+/// Acts on the <see cref="DiskHealth"/>. A leader hands over to a member with better storage, and refuses commands unless it and a quorum
 /// have space. The journal's writes drive the checks, so with healthy disks there is no timer and no message.
 /// </summary>
 internal sealed class DiskGuard(
@@ -171,7 +171,7 @@ internal sealed class DiskGuard(
         var members = StatusReports.Of(Core.Configuration!);
         var withSpace = Members.Where(member => member.Identity == incarnation.Self || Core.IsAsleep || Core.IsLive(member.Identity))
             .Select(MemberNames.NameOf).Except(_fullMembers.Keys).ToList();
-        return members.Margin(member => withSpace.Contains(member.Name)) >= 0
+        return Core.Configuration!.CanCommit(member => withSpace.Contains(MemberNames.NameOf(member)))
             ? null
             : members.Where(MemberKinds.Votes).Select(member => _fullMembers.GetValueOrDefault(member.Name)).OfType<string>()
                 .FirstOrDefault();

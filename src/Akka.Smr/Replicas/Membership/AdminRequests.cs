@@ -17,16 +17,19 @@ internal sealed class AdminRequests(IReplicaIncarnation incarnation) : ReplicaCo
 
     private readonly ReplicaContext _host = incarnation.Host;
     private readonly SortedDictionary<long, IActorRef> _requesters = [];
+    private readonly HashSet<long> _quorumChanges = [];
     private IActorRef? _shutdownRequester;
     private bool _awaitsSuccessor;
 
     public override void Register(ComponentRoutes routes) => routes.On<GetLog>(DescribeLog);
 
     /// <summary>Registers a requester for the next request to the core, and returns its correlation id.</summary>
-    public long Track(IActorRef requester)
+    public long Track(IActorRef requester, bool isQuorumChange = false)
     {
         var number = incarnation.NextNumber();
         _requesters.Add(number, requester);
+        if (isQuorumChange)
+            _quorumChanges.Add(number);
         return number;
     }
 
@@ -57,6 +60,7 @@ internal sealed class AdminRequests(IReplicaIncarnation incarnation) : ReplicaCo
     /// <param name="isCorrecting">Whether the leader's own change is in progress. It ends soon, so a refused change may be retried.</param>
     public void Answer(in Effect effect, bool isCorrecting)
     {
+        var isQuorumChange = _quorumChanges.Remove(effect.Waiter);
         if (!_requesters.Remove(effect.Waiter, out var requester))
             return;
         if (requester.Equals(_shutdownRequester))
@@ -74,7 +78,7 @@ internal sealed class AdminRequests(IReplicaIncarnation incarnation) : ReplicaCo
         var done = effect.Outcome switch
         {
             ChangeOutcome.Succeeded => new AdministrationDone(true, false, "", null),
-            ChangeOutcome.Refused => new AdministrationDone(false, false, $"{what} was refused: {WhyRefused(effect)}", leader)
+            ChangeOutcome.Refused => new(false, false, $"{what} was refused: {WhyRefused(effect, isQuorumChange)}", leader)
             {
                 IsRetryable = effect.Reason is RefusalReason.NotLeader or RefusalReason.TermNotCommitted
                     || (effect.Reason == RefusalReason.ChangeInProgress && isCorrecting),
@@ -122,7 +126,7 @@ internal sealed class AdminRequests(IReplicaIncarnation incarnation) : ReplicaCo
         _awaitsSuccessor = false;
     }
 
-    private string WhyRefused(in Effect effect) => effect.Reason switch
+    private string WhyRefused(in Effect effect, bool isQuorumChange) => effect.Reason switch
     {
         RefusalReason.NotLeader => "this replica is not the leader.",
         RefusalReason.Overloaded => "the leader is overloaded; try again.",
@@ -135,6 +139,13 @@ internal sealed class AdminRequests(IReplicaIncarnation incarnation) : ReplicaCo
             "a group must have one to seven voters, and its witnesses must number at most raft.max-witnesses and fewer than a quorum.",
         RefusalReason.StorageStalled => "the leader's storage is not responding; try again when another member is the leader.",
         RefusalReason.TimedOut => "it could not be confirmed in time; try again.",
+        RefusalReason.NoLiveMajority when effect.Kind == EffectKind.TransferDone =>
+            $"with this commit quorum, too few voters respond to elect another leader. Start or remove {UnresponsiveVoters()} first.",
+        RefusalReason.NoLiveMajority when isQuorumChange =>
+            $"too few voters respond to elect a leader with that commit quorum. Start or remove {UnresponsiveVoters()} first.",
+        RefusalReason.NoLiveMajority when incarnation.Core.Configuration is { HasCommitQuorum: true } =>
+            $"{AdministrationDone.NoLiveMajority} that is large enough for an election with this commit quorum. Voters that do not "
+            + $"respond: {UnresponsiveVoters()}. Start or remove them first, or set force to make the change anyway.",
         RefusalReason.NoLiveMajority =>
             $"{AdministrationDone.NoLiveMajority}, so the group would stop. Voters that do not respond: {UnresponsiveVoters()}. "
             + "Start or remove them first, or set force to make the change anyway.",

@@ -160,13 +160,21 @@ internal sealed class BootstrapProtocol
             return null;
         }
 
+        if (_settings.CommitQuorum != 0
+            && members.Find(static member => member.SupportedVersion < EntryCodec.StrictVersion || member.Self.IsWitness) is { } unable)
+        {
+            BlockingReason = $"commit-quorum is {_settings.CommitQuorum}, but {MemberNames.NameOf(unable.Self)} "
+                + $"{(unable.Self.IsWitness ? "is a witness" : "runs a version before 1.2.0")}. Replace that node, or remove the setting.";
+            return null;
+        }
+
         foreach (var member in members)
             founding.Introduce(member.Self);
 
         // Release 1.0.0 does not check states for serialization loss.
         var isChecked = members.TrueForAll(member => member.SupportedVersion >= EntryCodec.CheckedVersion);
         var isUpgraded = _settings.IsShard && members.TrueForAll(member => member.SupportedVersion >= EntryCodec.StrictVersion);
-        if (founding.Configuration is { } configuration)
+        if (founding.Configuration?.WithCommitQuorum(_settings.CommitQuorum) is { } configuration)
             return Restores
                 ? BootstrapFromBackup(newGuid, configuration, members)
                 : SnapshotMeta.Founding(new GroupId(GroupOrigin.Mark(newGuid(), isChecked, isUpgraded), 0), configuration);

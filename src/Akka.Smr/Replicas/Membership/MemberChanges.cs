@@ -37,6 +37,7 @@ internal sealed class MemberChanges(IReplicaIncarnation incarnation, AdminReques
         routes.OnLeader<ChangeMembership>(Start);
         routes.OnLeader<ChangeLease>(Start);
         routes.OnLeader<ChangeSessions>(Start);
+        routes.OnLeader<ChangeCommitQuorum>(Start);
         routes.On<PendingAddition>(RequestIdentity, when: _ => incarnation.Role == RoleKind.Leader);
         routes.On<BootstrapHello>(OnHello, when: hello => hello.GroupName == _host.Settings.Name && incarnation.Role == RoleKind.Leader);
     }
@@ -55,7 +56,10 @@ internal sealed class MemberChanges(IReplicaIncarnation incarnation, AdminReques
         var members = target.Members.ToArray();
         if (incarnation.Core is { Role: RoleKind.Leader, Configuration.Intended: var intended }
             && !intended.Members.Select(static member => member.Identity).ToHashSet().SetEquals(members.Select(static one => one.Identity)))
-            RequestChange(intended with { Members = members }, ActorRefs.Nobody);
+        {
+            var quorum = Array.Exists(members, static member => member.IsWitness) ? 0 : intended.CommitQuorum;
+            RequestChange(intended with { Members = members, CommitQuorum = quorum }, ActorRefs.Nobody);
+        }
     }
 
     /// <summary>
@@ -129,6 +133,22 @@ internal sealed class MemberChanges(IReplicaIncarnation incarnation, AdminReques
             Refuse(_host.Sender, $"The lease change was refused: {error}.");
         else if (incarnation.Core.Configuration is { } configuration)
             RequestChange(configuration.Intended with { Lease = change.Terms }, _host.Sender);
+    }
+
+    private void Start(ChangeCommitQuorum change)
+    {
+        if (incarnation.Core is not { Configuration: { } configuration } core)
+            return;
+        var voters = configuration.Intended.Members.Where(static member => member.IsVoter).ToList();
+        var isReadable = change.Size == 0 || configuration.HasCommitQuorum
+            || (core.CommonVersion >= EntryCodec.StrictVersion && _host.OtherSiteReads(EntryCodec.StrictVersion));
+        var error = CommitQuorumValidator.ErrorOf(
+            change.Size, voters.Count, voters.Exists(static voter => voter.IsWitness), _host.Settings.Region.Length > 0);
+        error ??= isReadable ? null : "not all members and standby nodes have answered with version 1.2.0 or later: start or upgrade them";
+        if (error is null)
+            RequestChange(configuration.Intended with { CommitQuorum = change.Size }, _host.Sender);
+        else
+            Refuse(_host.Sender, $"A commit quorum of {change.Size} was refused, because {error}.");
     }
 
     private void Start(ChangeSessions change)
@@ -277,7 +297,7 @@ internal sealed class MemberChanges(IReplicaIncarnation incarnation, AdminReques
 
     private long RequestChange(MembershipIntent intent, IActorRef requester, bool force = false)
     {
-        var number = adminRequests.Track(requester);
+        var number = adminRequests.Track(requester, intent.CommitQuorum != incarnation.Core.Configuration?.CommitQuorum);
         incarnation.Step(Input.ChangeRequested(number, intent, force));
         return number;
     }
@@ -296,7 +316,11 @@ internal sealed class MemberChanges(IReplicaIncarnation incarnation, AdminReques
                     + $"empty storage.";
         }
 
-        var isUpgraded = incarnation.Core.VersionSeen >= EntryCodec.StrictVersion || GroupOrigin.IsUpgraded(incarnation.Core.Group);
+        if (hello.Self.IsWitness && incarnation.Core.Configuration?.Intended.CommitQuorum is > 0 and var quorum)
+            return $"The group has a commit quorum of {quorum}, but a witness needs majorities. Change the commit quorum to 0 first.";
+
+        var isUpgraded = incarnation.Core.VersionSeen >= EntryCodec.StrictVersion || GroupOrigin.IsUpgraded(incarnation.Core.Group)
+            || incarnation.Core.Configuration is { HasCommitQuorum: true };
         if ((incarnation.Core.CommonVersion >= EntryCodec.CheckedVersion && hello.SupportedVersion < EntryCodec.CheckedVersion)
             || (isUpgraded && hello.SupportedVersion < EntryCodec.StrictVersion))
             return $"{name} runs a version of Akka.Smr that can't read this group's log: update it first.";

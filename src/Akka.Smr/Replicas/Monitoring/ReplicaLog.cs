@@ -120,9 +120,10 @@ internal sealed class ReplicaLog(IReplicaIncarnation incarnation, MembershipStat
         if (_host.Clock - _leaderlessSince < MajorityLostAfter)
             return;
         _isMajorityLost = true;
+        var needed = core.Configuration.HasCommitQuorum ? "an election quorum" : "a majority";
         _host.Announce(
             LogLevel.WarningLevel,
-            $"{_host.Settings.NodeName} has no leader, because it cannot reach a majority of the voters. Commands cannot be committed "
+            $"{_host.Settings.NodeName} has no leader, because it cannot reach {needed} of the voters. Commands cannot be committed "
             + "through this node until it can. Start the members that are down, or repair the network.",
             $"The members are {Describe(core.Configuration)}.");
     }
