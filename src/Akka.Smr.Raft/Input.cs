@@ -67,6 +67,9 @@ public readonly struct Input
     /// <summary>Commands have arrived. The host may reuse the memory after the step, but not the payloads.</summary>
     public static Input Proposed(ReadOnlyMemory<Proposal> proposals) => new(InputKind.Proposed, proposals: proposals);
 
+    /// <summary>Asks a leader to let a follower commit the current entries as soon as both have stored them.</summary>
+    public static Input AnnouncementWanted(Identity follower) => new(InputKind.AnnouncementWanted, body: follower);
+
     /// <summary>Reads have arrived. The replica owns the memory until they are answered.</summary>
     public static Input ReadRequested(ReadOnlyMemory<long> waiters, ReadMode mode) =>
         new(InputKind.ReadRequested, waiters: waiters, flag: (byte)mode);

@@ -104,4 +104,7 @@ public enum InputKind : byte
 
     /// <summary>The host forbids or allows campaigns.</summary>
     CampaignHeld,
+
+    /// <summary>A follower is to answer the callers of the latest entries.</summary>
+    AnnouncementWanted = 70,
 }

@@ -81,6 +81,9 @@ internal sealed class InputProcessor(RaftState state, ActiveRole role, Invariant
             case InputKind.Proposed:
                 role.Become(role.Current.OnProposed(input.Proposals));
                 break;
+            case InputKind.AnnouncementWanted:
+                (role.Current as Leader)?.Announcements.Request((Identity)input.Body!);
+                break;
             case InputKind.ReadRequested:
                 role.Become(role.Current.OnReadRequested(input.Waiters, (ReadMode)input.Flag));
                 break;

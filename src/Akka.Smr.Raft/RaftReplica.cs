@@ -79,6 +79,12 @@ public sealed class RaftReplica
     /// <summary>The highest index that is known to be committed.</summary>
     public LogIndex CommitIndex => _state.Commit;
 
+    /// <summary>
+    /// On the leader: the highest index that any replica may have applied. After <see cref="Input.AnnouncementWanted"/> it can exceed
+    /// <see cref="CommitIndex"/>, and a read then waits until it is committed. In other roles, the commit index.
+    /// </summary>
+    public LogIndex VisibleIndex => (CurrentRole as Leader)?.Announcements.Visible ?? CommitIndex;
+
     /// <summary>The last entry of the log.</summary>
     public EntryId LastEntry => _state.Log.Last;
 
@@ -199,6 +205,10 @@ public sealed class RaftReplica
     /// </summary>
     public bool IsLive(Identity member) =>
         (CurrentRole as Leader)?.Followers.Find(member) is { } follower && LiveMajorityRule.IsLive(_state, follower);
+
+    /// <summary>True if this replica leads, and <see cref="Input.AnnouncementWanted"/> can have an effect for the member.</summary>
+    public bool MayAnnounceTo(Identity member) =>
+        CurrentRole is Leader leader && leader.Followers.Find(member) is { } follower && leader.Announcements.MayAnnounceTo(follower);
 
     /// <summary>On the leader: the highest index that another member has acknowledged in this term. Zero in other roles.</summary>
     public LogIndex MatchOf(Identity member) => (CurrentRole as Leader)?.Followers.Find(member)?.Match ?? LogIndex.Zero;

@@ -11,6 +11,10 @@ public sealed class QuorumSimulationTests
     [Fact]
     public void Changes_of_the_commit_quorum_and_the_voters_under_faults_lose_nothing() => AssertPass(static run => run.WithCommitQuorum());
 
+    [Fact]
+    public void Reads_stay_linearizable_while_followers_commit_announced_entries() =>
+        AssertPass(static run => (run.InitialMembers == 3 ? run : run.WithCommitQuorum()) with { Announces = true });
+
     private static void AssertPass(Func<SimulationParameters, SimulationParameters> choose) =>
         Assert.All(Soak.Range(regular: 12, soak: 500), seed =>
         {

@@ -33,6 +33,9 @@ const grownTo = (voters, quorum) => steps(
 const onTwoOfFive = steps(grownTo('abcde', 2), append('a', id(4, 1)), store('ab', 1, 'a', [id(4, 1)]))
 
 const accepted = {
+  'an announcement outlasts its configuration': steps(
+    chosen, append('a', id(2, 1)), store('a', 1, 'a', [id(2, 1)]), event('announced', 'a', 1, 'b', 2),
+    append('a', id(3, 1), 'ade', 'abc'), store('b', 1, 'a', [id(2, 1)]), apply('b', id(2, 1))),
   'two of five commit, and four elect': steps(onTwoOfFive, apply('a', id(4, 1)), elect('b', 2, 'bcde', id(4, 1))),
   'a member without its log elects a log that reaches its floor': steps(repairing, elect('a', 2, 'ab', id(1, 1))),
   'a repaired member is elected': steps(repairing, store('b', 1, 'a', [id(1, 1)]), elect('b', 2, 'bc', id(1, 1))),
@@ -58,6 +61,25 @@ const accepted = {
 // The guard `by` refuses the last event. Without the guard `needs`, which defaults to `by`, the trace is accepted, and the further
 // events in `harm` then violate `safety`.
 const refused = {
+  'a leader announces before its flush': {
+    by: 'announced entries are stored by their leader', trace: steps(chosen, append('a', id(2, 1)), event('announced', 'a', 1, 'b', 2)),
+    harm: steps(store('b', 1, 'a', [id(2, 1)]), elect('a', 2, 'ac', id(1, 1))),
+  },
+  "a leader announces an old term's entry": {
+    by: 'an announcement follows a commit in its term',
+    trace: steps(oldEntryOnMajority, append('a', id(2, 3)), store('a', 3, 'a', [id(2, 3)]), event('announced', 'a', 3, 'b', 1)),
+  },
+  'a leader announces to one of five voters': {
+    by: 'the leader and the follower are a commit quorum',
+    trace: steps(grownTo('abcde', 0), append('a', id(4, 1)), store('ab', 1, 'a', [id(4, 1)]), event('announced', 'a', 1, 'b', 4)),
+    harm: elect('c', 2, 'cde', id(3, 1)),
+  },
+  'an announced entry reaches the follower after its term': {
+    by: 'applied entries are chosen',
+    trace: steps(
+      chosen, append('a', id(2, 1)), store('a', 1, 'a', [id(2, 1)]), event('announced', 'a', 1, 'b', 2),
+      store('b', 2, '', [id(2, 1)]), apply('b', id(2, 1))),
+  },
   'three of five elect although two commit': {
     by: 'a quorum has stored its votes', needs: 'the other voters cannot commit',
     trace: steps(onTwoOfFive, elect('c', 2, 'cde', id(3, 1))), harm: [],

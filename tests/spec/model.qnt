@@ -100,8 +100,14 @@ module model {
     if (roll == 1) any { discard(m), intactStep } else intactStep
   }
 
+  action announce(term: int): bool = {
+    nondet follower = Members.oneOf()
+    nondet index = logOf(term).indices().oneOf()
+    announced(s.leaders.get(term).member, term, follower, index)
+  }
+
   action flexibleStep = {
-    nondet roll = 1.to(6).oneOf()
-    if (roll == 1 and latestTerm > 0) any { changeQuorum(latestTerm), step } else step
+    nondet roll = 1.to(3).oneOf()
+    if (roll == 1 and latestTerm > 0) any { changeQuorum(latestTerm), announce(latestTerm), step } else step
   }
 }

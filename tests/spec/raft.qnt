@@ -25,7 +25,8 @@ module raft {
   type Vote = { voter: Member, term: int, candidate: Member, log: Log, floor: Log }
 
   /// `held` says how much of the log each member has had on disk during the term. `chosen` is the last index chosen in the term.
-  type Leader = { member: Member, log: Log, held: Member -> int, chosen: int }
+  /// `announced` is the index up to which a follower may commit what it holds.
+  type Leader = { member: Member, log: Log, held: Member -> int, announced: Member -> int, chosen: int }
 
   var s: {
     disks: Member -> Disk,
@@ -82,11 +83,13 @@ module raft {
     }),
   }
 
-  /// Advances `chosen` to the highest index that a quorum of the leader's last configuration has held.
+  /// Advances `chosen` to the highest index that a quorum of the leader's last configuration has held. An announcement counts too,
+  /// even if the configuration has changed since.
   pure def choose(leader: Leader): Leader =
     val ahead = leader.held.keys().filter(m => leader.held.get(m) > leader.chosen)
     def isOnQuorum(index) = leader.log.last().config.isQuorum(ahead.filter(m => leader.held.get(m) >= index), commits)
-    { ...leader, chosen: ahead.map(m => leader.held.get(m)).filter(isOnQuorum).fold(leader.chosen, max) }
+    val onPairs = ahead.intersect(leader.announced.keys()).map(m => min(leader.announced.get(m), leader.held.get(m)))
+    { ...leader, chosen: ahead.map(m => leader.held.get(m)).filter(isOnQuorum).union(onPairs).fold(leader.chosen, max) }
 
   val terms = s.leaders.keys()
   def logOf(term: int): Log = s.leaders.get(term).log
@@ -104,7 +107,7 @@ module raft {
     val log = [{ term: 0, hash: 0, config: { index: 0, voters: voters, outgoing: Set(), quorum: quorum, outgoingQuorum: 0 } }]
     s' = {
       disks: voters.mapBy(_ => { term: 0, vote: Nobody, log: log, floor: log }),
-      leaders: Map(0 -> { member: Nobody, log: log, held: Map(), chosen: 0 }),
+      leaders: Map(0 -> { member: Nobody, log: log, held: Map(), announced: Map(), chosen: 0 }),
       votes: [], applied: [], lastApplied: 0, reads: [],
     }
 
@@ -220,7 +223,7 @@ module raft {
       guard("one leader in a term", not(terms.contains(term))),
       guard("the candidate's log is an earlier leader's", logTerm < term and wasCreated(logIndex, logTerm)),
       guard("a quorum has stored its votes", log.last().config.isQuorum(voters, elects)),
-      s' = { ...s, leaders: s.leaders.put(term, { member: m, log: log, held: Map(), chosen: 0 }) },
+      s' = { ...s, leaders: s.leaders.put(term, { member: m, log: log, held: Map(), announced: Map(), chosen: 0 }) },
     }
 
   /// The voters stay, or become the old half of a joint configuration. A joint configuration leads to its new half (§4.3).
@@ -246,6 +249,17 @@ module raft {
       guard("the commit quorum changes only through a joint configuration", isConfig implies config.keepsQuorum(old)),
       // A new quorum may already hold entries that the old one does not.
       s' = { ...s, leaders: s.leaders.set(id.term, if (isConfig) longer.choose() else longer) },
+    }
+
+  /// A leader lets a follower commit the entries up to an index, as soon as that follower holds them.
+  action announced(m: Member, term: int, follower: Member, index: int): bool =
+    val leader = s.leaders.get(term)
+    val updated = { ...leader, announced: leader.announced.put(follower, index) }
+    all {
+      guard("announced entries are stored by their leader", leader.member == m and leader.heldWith(m, 0) >= index),
+      guard("an announcement follows a commit in its term", leader.chosen > 0),
+      guard("the leader and the follower are a commit quorum", leader.log.last().config.isQuorum(Set(m, follower), commits)),
+      s' = { ...s, leaders: s.leaders.set(term, updated.choose()) },
     }
 
   // State machines. None of these events names a leader.

@@ -46,4 +46,5 @@ for (const without of ['the term does not fall', "no voter's log is more recent"
 test('random simulation with corruption violates safety without the floor', () =>
   assert.ok(findsViolation(new Behavior(model, { without: "no voter's floor is more recent" }), 'step')))
 
-test('random simulation with flexible quorums is safe', () => assert.ok(!findsViolation(new Behavior(model), 'flexibleStep', 15)))
+test('random simulation with flexible quorums and announcements is safe', () =>
+  assert.ok(!findsViolation(new Behavior(model), 'flexibleStep', 15)))

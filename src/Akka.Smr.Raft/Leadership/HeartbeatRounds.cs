@@ -50,6 +50,13 @@ internal sealed class HeartbeatRounds(RaftState state, Followers followers, Clus
         }
     }
 
+    /// <summary>Sends a follower its <see cref="Progress.Announced"/> index. No response is expected.</summary>
+    public void SendAnnouncement(Progress follower)
+    {
+        var notification = new Heartbeat(follower.Session, 0, LogIndex.Min(follower.Match, state.Commit), clock.Read(state.Now));
+        state.Send(follower.Identity, notification with { Announced = follower.Announced });
+    }
+
     /// <summary>Announces quiescence: no more rounds follow until there is work to do. No response is expected.</summary>
     public void AnnounceQuiescence()
     {

@@ -83,6 +83,12 @@ internal sealed class Progress
     /// <summary>The commit index last sent to the member.</summary>
     public LogIndex CommitSent { get; set; }
 
+    /// <summary>The last index whose announcement to the member the host has requested; see <see cref="Announcements"/>.</summary>
+    public LogIndex AnnounceUpTo { get; set; }
+
+    /// <summary>The last index that was announced to the member.</summary>
+    public LogIndex Announced { get; set; }
+
     /// <summary>The time since which an acknowledgement has been outstanding without progress, or null if none is outstanding.</summary>
     public TimeSpan? StuckSince { get; set; }
 
@@ -95,7 +101,7 @@ internal sealed class Progress
     /// <summary>The moving average of the time in which the member acknowledges an append.</summary>
     public TimeSpan AckTime { get; private set; }
 
-    /// <summary>The time of the member's last request for a read index, or null.</summary>
+    /// <summary>The time of the last request for a read index or an announcement for the member, or null.</summary>
     public TimeSpan? ReadAt { get; set; }
 
     /// <summary>True if the quorum does not need the member, so that its appends are delayed; see <see cref="AppendPacing"/>.</summary>
@@ -259,6 +265,8 @@ internal sealed class Progress
         writer.Write(MarkedRound == 0 ? -1 : round - MarkedRound);
         writer.Write(MarkedNext.Value);
         writer.Write(CommitSent.Value);
+        writer.Write(AnnounceUpTo.Value);
+        writer.Write(Announced.Value);
         writer.Write(Window.Entries);
         writer.Write(Transfer?.Id.Index.Value ?? -1);
         writer.Write(_probed.Last.Value);

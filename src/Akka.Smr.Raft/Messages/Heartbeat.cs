@@ -24,6 +24,9 @@ public sealed record Heartbeat(long Session, long Round, LogIndex Commit, long C
     /// </summary>
     public bool Sleep { get; init; }
 
+    /// <summary>The index up to which the follower may commit the entries that it has verified and stored; zero for none.</summary>
+    public LogIndex Announced { get; init; }
+
     /// <inheritdoc />
     public override string ToString() => Sleep ? $"Sleep(s{Session}, commit {Commit})" : $"Heartbeat(s{Session} r{Round}, commit {Commit})";
 }

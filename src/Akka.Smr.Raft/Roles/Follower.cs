@@ -17,6 +17,9 @@ internal sealed class Follower : Role
     // The index verified against this term's leader, durable or not. Invariant: never decreases and never exceeds the last log index.
     private LogIndex _verified;
 
+    // The highest index that this term's leader has announced; see Announcements.
+    private LogIndex _announced;
+
     // The newest replication session of this term's leader, and the index acknowledged in it.
     private long _session;
     private LogIndex _acknowledged;
@@ -35,11 +38,8 @@ internal sealed class Follower : Role
         : base(state)
     {
         _reads = other._reads.Clone(state);
-        _deadline = other._deadline;
-        _verified = other._verified;
-        _session = other._session;
-        _acknowledged = other._acknowledged;
-        _quiescedSince = other._quiescedSince;
+        (_verified, _announced, _session, _acknowledged) = (other._verified, other._announced, other._session, other._acknowledged);
+        (_deadline, _quiescedSince) = (other._deadline, other._quiescedSince);
     }
 
     /// <summary>
@@ -147,6 +147,12 @@ internal sealed class Follower : Role
     /// </summary>
     public void OnStartedWithOthers() => CampaignIn(ElectionTimeout.AfterStart(State.Options, State.Order, State.Self.Member, State.Term));
 
+    public override Role OnStepEnd()
+    {
+        State.CommitTo(LogIndex.Min(_announced, Acknowledgeable));
+        return base.OnStepEnd();
+    }
+
     public override void OnExit()
     {
         AccountForQuiescence();
@@ -159,6 +165,7 @@ internal sealed class Follower : Role
     {
         writer.Write((_deadline <= State.Now.Monotonic ? 1 : 0) + (IsQuiesced ? 2 : 0));
         writer.Write(_verified.Value);
+        writer.Write(_announced.Value);
         writer.Write(_session);
         writer.Write(_acknowledged.Value);
         _reads.Encode(writer);
@@ -194,6 +201,7 @@ internal sealed class Follower : Role
         }
 
         State.CommitTo(LogIndex.Min(message.Commit, Verified));
+        _announced = LogIndex.Max(_announced, message.Announced);
 
         // Round zero is only a commit notification and needs no response.
         if (message.Round != 0)

@@ -34,7 +34,8 @@ internal sealed class Leader : Role
         _clock = new ClusterClock(state.ClusterTime, state.Now.Monotonic);
         _rounds = new HeartbeatRounds(state, _followers, _clock);
         _replication = new Replication(state, _followers);
-        _reads = new ReadIndex(state, _followers, _rounds);
+        Announcements = new Announcements(state, _followers, _rounds);
+        _reads = new ReadIndex(state, _followers, _rounds, Announcements);
         _transfer = new LeadershipTransfer(state, _followers);
         _change = new ChangeDriver(state, _followers, _rounds);
         _noop = new EntryId(state.Log.Last.Index.Next, state.Term);
@@ -50,7 +51,8 @@ internal sealed class Leader : Role
         _clock = other._clock;
         _rounds = other._rounds.Clone(state, _followers, _clock);
         _replication = new Replication(state, _followers);
-        _reads = other._reads.Clone(state, _followers, _rounds);
+        Announcements = other.Announcements.Clone(state, _followers, _rounds);
+        _reads = other._reads.Clone(state, _followers, _rounds, Announcements);
         _transfer = other._transfer.Clone(state, _followers);
         _change = other._change.Clone(state, _followers, _rounds);
         _log = other._log.Clone(state, _followers);
@@ -71,6 +73,8 @@ internal sealed class Leader : Role
 
     /// <summary>The followers' progress, for checkers.</summary>
     public Followers Followers => _followers;
+
+    public Announcements Announcements { get; }
 
     /// <summary>True if a lease read would be served now.</summary>
     public bool HoldsLease => HasCommittedInTerm && LeaseRule.IsValid(State, _followers, _transfer.HasSentTimeoutNowInTerm);
@@ -237,6 +241,7 @@ internal sealed class Leader : Role
         _transfer.Advance();
         _reads.Advance(HasCommittedInTerm);
         _replication.PushAll(mayHold: !_transfer.IsInProgress);
+        Announcements.Advance(HasCommittedInTerm);
         _heartbeats.ScheduleCommitNotification();
         return this;
     }

@@ -74,6 +74,15 @@ internal sealed class ProxyRouting
             : local;
     }
 
+    /// <summary>The follower on this node or in this zone that may answer the commands for a leader; null if there is none.</summary>
+    public string? ReplierFor(string leader, TimeSpan now)
+    {
+        if (!_settings.FollowerReplies)
+            return null;
+        var nearest = LocalAddress is null || _isWitness ? _nearby.Choose(Finder.Candidates, now) : LocalAddress;
+        return nearest == leader ? null : nearest;
+    }
+
     /// <summary>All addresses for a read that tries one replica after another: this node's, those in this zone, and the rest.</summary>
     public IReadOnlyList<string> NearestFirst(TimeSpan now)
     {

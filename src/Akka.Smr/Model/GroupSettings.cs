@@ -88,6 +88,12 @@ public sealed record GroupSettings
     /// <summary>The time for which <see cref="LeaderZone"/> does not undo <see cref="SmrClient.TransferLeadership"/>.</summary>
     public TimeSpan LeaderZonePause { get; init; } = TimeSpan.FromMinutes(5);
 
+    /// <summary>
+    /// Lets a follower on the caller's node or in its zone answer commands, which saves a round trip to a distant leader. The two must be a
+    /// commit quorum. Linearizable and lease reads may wait one round trip longer.
+    /// </summary>
+    public bool FollowerReplies { get; init; }
+
     /// <summary>The consistency level of queries that do not specify one.</summary>
     public ReadConsistency Read { get; init; } = ReadConsistency.Linearizable;
 

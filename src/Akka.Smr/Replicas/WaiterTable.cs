@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Akka.Actor;
+using Akka.Smr.Raft.Membership;
 
 namespace Akka.Smr.Replicas;
 
@@ -10,6 +11,9 @@ internal readonly record struct Waiter(IActorRef Proxy, long Request)
 {
     /// <summary>The command's span on this replica, which ends with the reply; null if it is not traced.</summary>
     public Activity? Span { get; init; }
+
+    /// <summary>The follower that answers too; null for none.</summary>
+    public Member? Replier { get; init; }
 }
 
 /// <summary>

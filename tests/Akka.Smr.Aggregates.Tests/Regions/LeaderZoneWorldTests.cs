@@ -112,6 +112,22 @@ public sealed class LeaderZoneWorldTests
     });
 
     [Fact]
+    public void Follower_answers_an_aggregates_command_in_one_round_trip() => SimulatedWorld.Run(7, world =>
+    {
+        var roundTrip = TimeSpan.FromMilliseconds(40);
+        var region = Start(world, "a b c", "shards = 1\nleader-zone = a\ngroup.follower-replies = on");
+        world.Network.All.Delay(Latency.Of(roundTrip / 2));
+        world.RunFor(TimeSpan.FromSeconds(20));
+        for (var i = 0; i < 3; i++)
+            region.Ask<int>("x", new Add(i), "n2");
+
+        var start = world.Now;
+        region.Ask<int>("x", new Add(7), "n2");
+
+        Assert.InRange((world.Now - start) / roundTrip, 1, 1.15);
+    });
+
+    [Fact]
     public void Shards_with_one_member_in_the_zone_count_towards_its_nodes_share()
     {
         var plan = new RegionPlan

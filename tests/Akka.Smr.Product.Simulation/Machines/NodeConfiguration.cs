@@ -40,6 +40,7 @@ internal static class NodeConfiguration
               members = {{ListOf(run.Fleet, members, marksWitnesses: true)}}
               {{(run.Plan.Layout.HasZones ? "leader-zone = zone0, leader-zone-delay = 3 s, leader-zone-pause = 10 s" : "")}}
               commit-quorum = {{(run.Plan.Layout.HasCommitQuorum && members.Count > 1 ? 2 : 0)}}
+              follower-replies = {{(run.Plan.Layout.HasFollowerReplies ? "on" : "off")}}
               bootstrap = {{(installed.Joins ? "join" : "new")}}
               restore-from = "{{installed.RestoreFrom}}"
               restore-at = "{{(installed.RestoreFrom.Length > 0 ? installed.RestoreAt : "0")}}"

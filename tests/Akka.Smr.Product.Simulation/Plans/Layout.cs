@@ -10,11 +10,13 @@ namespace Akka.Smr.Product.Simulation.Plans;
 /// <param name="HasZones">True if each site has three zones, and prefers one for its leaders.</param>
 internal sealed record Layout(int East, int West = 0, bool HasLease = false, bool HasWitness = false, bool HasZones = false)
 {
-    private static readonly string[] Options = ["lease", "witness", "zones", "quorum"];
+    private static readonly string[] Options = ["lease", "witness", "zones", "quorum", "replies"];
     private static readonly Layout[] TwoSites = [new(1, 1), new(1, 1), new(1, 3), new(3, 1), new(3, 1), new(3, 1), new(3, 3), new(4, 3)];
 
     /// <summary>True if the groups outside regions have a commit quorum of two.</summary>
     public bool HasCommitQuorum { get; init; }
+
+    public bool HasFollowerReplies { get; init; }
 
     public bool HasStandby => West > 0;
 
@@ -35,6 +37,7 @@ internal sealed record Layout(int East, int West = 0, bool HasLease = false, boo
         return new Layout(sizes[0], sizes.ElementAtOrDefault(1), has[0], has[1], has[2])
         {
             HasCommitQuorum = has[3],
+            HasFollowerReplies = has[4],
         };
     }
 
@@ -42,9 +45,10 @@ internal sealed record Layout(int East, int West = 0, bool HasLease = false, boo
     public Layout WithProtocolOptions(SeededRandom random) => this with
     {
         HasCommitQuorum = random.Chance(0.5) && East > 3 && !HasWitness,
+        HasFollowerReplies = random.Chance(0.25),
     };
 
     public override string ToString() =>
         $"{East}{(HasStandby ? $"+{West}" : "")}{(HasLease ? "+lease" : "")}{(HasWitness ? "+witness" : "")}{(HasZones ? "+zones" : "")}"
-        + (HasCommitQuorum ? "+quorum" : "");
+        + (HasCommitQuorum ? "+quorum" : "") + (HasFollowerReplies ? "+replies" : "");
 }

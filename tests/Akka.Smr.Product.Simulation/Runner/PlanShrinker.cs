@@ -25,6 +25,7 @@ internal static class PlanShrinker
             Try(failed.Plan with { Layout = failed.Plan.Layout with { HasWitness = false } });
             Try(failed.Plan with { Layout = failed.Plan.Layout with { HasZones = false } });
             Try(failed.Plan with { Layout = failed.Plan.Layout with { HasCommitQuorum = false } });
+            Try(failed.Plan with { Layout = failed.Plan.Layout with { HasFollowerReplies = false } });
         }
 
         return failed;

@@ -5,10 +5,12 @@ namespace Akka.Smr.Simulation.Checkers;
 
 /// <summary>
 /// Checks the commit rule. A leader commits an entry of its own term, and all entries before it, once it is durable on a quorum (§3.6.2,
-/// §4.3, §10.2.1). A follower never commits an entry that no leader has committed.
+/// §4.3, §10.2.1). A follower never commits an entry that no leader has committed or announced to it.
 /// </summary>
 internal sealed class CommitRule(LogMatching entries)
 {
+    private readonly Dictionary<(int Disk, long Term), List<(long Index, RaftConfiguration Configuration)>> _announced = [];
+
     /// <summary>The highest index that a leader has committed and that this checker has verified.</summary>
     public long Proven { get; private set; }
 
@@ -28,6 +30,17 @@ internal sealed class CommitRule(LogMatching entries)
                 $"the leader of term {term} commits {at}, which is durable on {entries.DurableOn(at):b} only, of {configuration}");
         Proven = at.Index.Value;
     }
+
+    /// <summary>A leader announces an index to a follower.</summary>
+    public void OnAnnounced(int disk, long term, long index, RaftConfiguration configuration)
+    {
+        _announced.TryAdd((disk, term), []);
+        _announced[(disk, term)].Add((index, configuration));
+    }
+
+    /// <summary>Returns the configuration in which an index was first announced to a follower; null if it was not.</summary>
+    public RaftConfiguration? AnnouncedIn(int disk, long term, long index) =>
+        _announced.GetValueOrDefault((disk, term))?.Find(one => one.Index >= index).Configuration;
 
     /// <summary>A member other than the leader acts on a commit index.</summary>
     public void OnFollowerCommit(int disk, long index)

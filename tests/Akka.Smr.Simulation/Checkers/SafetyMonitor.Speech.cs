@@ -39,6 +39,8 @@ internal sealed partial class SafetyMonitor
                 CheckIsElected(node, term);
                 _matches.Heartbeat(disk.Number, term, Majority.DiskOf(envelope.To), heartbeat.Session, heartbeat.Commit.Value);
                 _commitRule.OnFollowerCommit(disk.Number, heartbeat.Commit.Value);
+                if (heartbeat.Announced > LogIndex.Zero)
+                    _commitRule.OnAnnounced(Majority.DiskOf(envelope.To), term, heartbeat.Announced.Value, node.Configuration!);
                 break;
             case HeartbeatResponse when _elections.LeaderOf(term) == Majority.DiskOf(envelope.To):
                 VoteRule.OnResponseToLeader(disk.Number, term, disk.DurableHard);

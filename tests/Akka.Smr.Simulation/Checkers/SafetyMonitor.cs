@@ -127,14 +127,15 @@ internal sealed partial class SafetyMonitor
         if (index <= _commitRule.Proven)
             return;
         var disk = node.Disk;
-        if (node.Role != RoleKind.Leader)
+        var announcedIn = _commitRule.AnnouncedIn(disk.Number, node.Term.Value, index);
+        if (node.Role != RoleKind.Leader && announcedIn is null)
         {
             _commitRule.OnFollowerCommit(disk.Number, index);
             return;
         }
 
         var at = new EntryId(new LogIndex(index), new Term(TermAt(node, index)));
-        _commitRule.OnLeaderCommit(node.Term.Value, at, CommitConfiguration(node, at));
+        _commitRule.OnLeaderCommit(node.Term.Value, at, announcedIn ?? CommitConfiguration(node, at));
         _completeness.CommittedBy(node.Term.Value, at);
     }
 

@@ -189,6 +189,8 @@ internal static class Actions
                 world.Budget = budget with { Proposals = budget.Proposals - 1 };
                 HostSteps.Step(
                     world, slot, Input.Proposed(new[] { new Proposal(budget.Proposals, EntryKind.Command, Command(budget.Proposals)) }));
+                if (world.Rules.AnnouncesTo is { } follower)
+                    HostSteps.Step(world, slot, Input.AnnouncementWanted(world.Hosts[follower].Identity));
                 break;
             case ActionKind.Read:
                 world.Budget = budget with { Reads = budget.Reads - 1 };

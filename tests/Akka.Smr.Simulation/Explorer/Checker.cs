@@ -22,6 +22,8 @@ internal static class Checker
                 throw new SafetyViolation("votes are durable when sent", $"{envelope}, but the disk has {disk.Hard}");
             case RequestVote when disk.Hard.Term != envelope.Term || disk.Hard.Vote != envelope.From:
                 throw new SafetyViolation("votes are durable when sent", $"{envelope}, but the disk has {disk.Hard}");
+            case ReadIndexResponse { Confirmed: true } answer when answer.Index > ReplicaView.Commit(world.Hosts[slot].Replica):
+                throw new SafetyViolation("a read index is committed", $"{envelope}");
             case AppendResponse { Success: true } answer:
                 OnAcknowledgement(world, slot, envelope, answer.Index);
                 break;

@@ -66,6 +66,7 @@ internal sealed class Sent
                 writer.Write(heartbeat.Session);
                 writer.Write(heartbeat.Round);
                 writer.Write(heartbeat.Commit.Value);
+                writer.Write(heartbeat.Announced.Value);
                 break;
             case HeartbeatResponse answer:
                 writer.Write(12);

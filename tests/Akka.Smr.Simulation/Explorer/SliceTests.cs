@@ -49,6 +49,24 @@ public sealed class LeadershipSliceTests(ITestOutputHelper output) : SliceTests(
     public void Lease_read() => Exhaust();
 
     [Fact]
+    public void Announcement_under_slow_writes() => Exhaust();
+
+    [Fact]
+    public void Announcement_among_four() => Exhaust();
+
+    [Fact]
+    public void Announcement_against_old_tail() => Exhaust();
+
+    [Fact]
+    public void Announcement_in_a_new_term() => Exhaust();
+
+    [Fact]
+    public void Read_against_announcement() => Exhaust();
+
+    [Fact]
+    public void Lease_against_announcement() => Exhaust();
+
+    [Fact]
     public void Asleep() => Exhaust();
 
     [Fact, Hazard(32)]

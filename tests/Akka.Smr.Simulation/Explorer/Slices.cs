@@ -148,6 +148,36 @@ internal static class Slices
             Voters(5) with { Intents = [Intent([A, B, C, D, E]) with { CommitQuorum = 2 }], Peers = [[D, E]], MayTimeOut = [C] },
             new Budget { Messages = 8, Timeouts = 1 },
             start => start.Elect(A).Age().Do(ActionKind.Change, A).Exchange(A, B)),
+        new(
+            "announcement-under-slow-writes",
+            Voters(3) with { AnnouncesTo = B, SlowDisks = [A, B], MayFail = [A] },
+            new Budget { Messages = 8, Proposals = 2, Crashes = 1, Drops = 1 },
+            start => start.Elect(A)),
+        new(
+            "announcement-among-four",
+            Voters(4) with { AnnouncesTo = B, Peers = [[C, D]] },
+            new Budget { Proposals = 1 },
+            start => start.Elect(A)),
+        new(
+            "announcement-against-old-tail",
+            Voters(3) with { AnnouncesTo = A },
+            new Budget { Messages = 7, Proposals = 1, Heartbeats = 1 },
+            DivergedLogs),
+        new(
+            "announcement-in-a-new-term",
+            Voters(3) with { AnnouncesTo = B, Options = OneByOne, MayTimeOut = [C], MayFail = [B] },
+            new Budget { Messages = 6, Timeouts = 1, Crashes = 1, Drops = 1 },
+            OldTermEntryOnFollower),
+        new(
+            "read-against-announcement",
+            Voters(3) with { AnnouncesTo = B },
+            new Budget { Messages = 7, Reads = 1, Drops = 1 },
+            start => start.Elect(A).Do(ActionKind.Propose, A)),
+        new(
+            "lease-against-announcement",
+            Voters(3) with { AnnouncesTo = B, Lease = Lease, ReadMode = ReadMode.Lease, SharesClock = true },
+            new Budget { Messages = 7, Reads = 1 },
+            start => start.Elect(A).Do(ActionKind.Heartbeat, A).Settle().Do(ActionKind.Propose, A)),
     ];
 
     public static Slice Named(string name) => All.Single(slice => slice.Name == name);
@@ -183,6 +213,14 @@ internal static class Slices
         .Do(ActionKind.Deliver, A, C)
         .Expect(world => Preparation.Leads(world, A), "a leads again")
         .Exchange(A, B).Exchange(A, B);
+
+    /// <summary>The follower has verified the entry of the old term but lacks the no-op, and the leader gets a command.</summary>
+    private static Preparation OldTermEntryOnFollower(Preparation start) => OldTermEntry(start)
+        .SettleUntil(world => ReplicaView.Last(world.Hosts[B].Replica).Value == 2, A, B).Lose()
+        .Do(ActionKind.Heartbeat, A).Exchange(A, B).Exchange(A, C).Lose()
+        .Expect(world => ReplicaView.Last(world.Hosts[B].Replica).Value == 2, "b lacks the no-op")
+        .Expect(world => world.Hosts[A].Replica.MayAnnounceTo(world.Hosts[B].Identity), "a knows all versions")
+        .Do(ActionKind.Propose, A);
 
     /// <summary>A deposed leader has entries that no other member has, and another member leads.</summary>
     private static Preparation DivergedLogs(Preparation start) => start

@@ -18,6 +18,9 @@ internal sealed record WorldRules
     /// <summary>The initial commit quorum; zero for a majority.</summary>
     public int CommitQuorum { get; init; }
 
+    /// <summary>The member to which each command is announced; null for none.</summary>
+    public int? AnnouncesTo { get; init; }
+
     /// <summary>True if any message on a link may be delivered next. False if only the first may, as in Akka.</summary>
     public bool Reorders { get; init; }
 

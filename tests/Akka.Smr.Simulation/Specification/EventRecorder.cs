@@ -132,6 +132,11 @@ internal sealed class EventRecorder(TraceWriter trace)
             trace.Begin("voted"u8).Member(replica.Self).Number(envelope.Term.Value).Member(candidate).End();
             Seen |= isWitness ? Situations.WitnessVote : Situations.Vote;
         }
+        else if (envelope.Body is Heartbeat { Announced.Value: > 0 and var announced })
+        {
+            trace.Begin("announced"u8).Member(replica.Self).Number(envelope.Term.Value).Member(envelope.To).Number(announced).End();
+            Seen |= Situations.Announcement;
+        }
         else if (AcknowledgedBy(envelope.Body) is { } index)
         {
             trace.Begin("acknowledged"u8).Member(replica.Self).Number(envelope.Term.Value).Number(index.Value).End();

@@ -17,7 +17,7 @@ internal sealed record RecordedRun(Situations Seen, string? Error)
         var full = SimulationParameters.Of(seed);
         if (seed % 5 == 0)
             full = full.WithCommitQuorum();
-        return full with { Operations = 100, FaultDuration = full.FaultDuration / 2 };
+        return full with { Operations = 100, FaultDuration = full.FaultDuration / 2, Announces = seed % 3 == 0 };
     }
 
     /// <summary>Runs a simulation without its liveness phase, and writes its trace into a folder.</summary>

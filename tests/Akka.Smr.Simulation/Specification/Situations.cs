@@ -22,4 +22,5 @@ internal enum Situations
     FollowerRead = 1 << 14,
     DiscardedLog = 1 << 15,
     CommitQuorumChanged = 1 << 16,
+    Announcement = 1 << 17,
 }

@@ -25,6 +25,8 @@ internal sealed partial class SimulatedNode
 
         _one[0] = new Proposal(waiter, request.EntryKind, attempt.Payload);
         Step(Input.Proposed(_one));
+        if (_group.Parameters.Announces && Role == RoleKind.Leader && _replica is { Configuration: { } configuration })
+            Step(Input.AnnouncementWanted(configuration.Members[_random.Below(configuration.Members.Length)].Identity));
     }
 
     /// <summary>Requests a membership change.</summary>

@@ -79,6 +79,9 @@ internal sealed record SimulationParameters
     /// <summary>The initial commit quorum. Unless it is zero, membership changes also change the quorum.</summary>
     public int CommitQuorum { get; init; }
 
+    /// <summary>True if each command is announced to some member.</summary>
+    public bool Announces { get; init; }
+
     /// <summary>The replicas' limits; each gets a seed of its own.</summary>
     public required RaftOptions Options { get; init; }
 

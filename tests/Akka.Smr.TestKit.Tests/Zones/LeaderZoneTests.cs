@@ -317,9 +317,6 @@ public sealed class LeaderZoneTests
                 "akka.loglevel = ERROR\nakka.smr.group { leader-zone = n2, leader-zone-delay = 1 s, leader-zone-pause = 0 s }"),
         });
 
-    private static IActorRef ReplicaOn(SimulatedWorld world, string node) =>
-        ((ExtendedActorSystem)world[node].System).Provider.ResolveActorRef($"akka://sim/system/smr-replica-{Name}");
-
     /// <summary>Returns a group whose preferred leader has led for a while, and is now down.</summary>
     private static ZoneWorld WithoutZoneA(SimulatedWorld world)
     {

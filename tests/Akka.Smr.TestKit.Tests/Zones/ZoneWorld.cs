@@ -84,6 +84,9 @@ internal sealed class ZoneWorld
 
     public static TimeSpan Seconds(double count) => TimeSpan.FromSeconds(count);
 
+    public static IActorRef ReplicaOn(SimulatedWorld world, string node) =>
+        ((ExtendedActorSystem)world[node].System).Provider.ResolveActorRef($"akka://sim/system/smr-replica-{Name}");
+
     /// <summary>Starts or restarts a node. A step other than 1 is changed code, with which the replica diverges.</summary>
     public void Start(string node, int step = 1)
     {

@@ -54,6 +54,7 @@ internal static class GroupSettingsParser
         LeaderZone = reader.Text("leader-zone"),
         LeaderZoneDelay = reader.Time("leader-zone-delay"),
         LeaderZonePause = reader.Time("leader-zone-pause"),
+        FollowerReplies = reader.Switch("follower-replies"),
         Read = reader.Choice<ReadConsistency>("read"),
         Lease = ReadLease(reader.Section("lease")),
         CommitQuorum = reader.Count("commit-quorum"),

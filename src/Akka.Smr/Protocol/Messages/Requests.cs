@@ -38,6 +38,9 @@ internal sealed record CommandBatch(IReadOnlyList<Request> Requests) : ISmrMessa
     /// </summary>
     public IReadOnlyDictionary<long, string>? Spans { get; init; }
 
+    /// <summary>The address of a follower near the proxy that may answer too; null for none. See <see cref="ReplyDelegation"/>.</summary>
+    public string? Replier { get; init; }
+
     bool IReplicaRequest.NeedsState => true;
 
     void IReplicaRequest.Refuse(IRefusingReplica replica) => replica.RefuseAll(Requests);

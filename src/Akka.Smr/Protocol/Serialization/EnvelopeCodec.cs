@@ -98,6 +98,7 @@ internal static class EnvelopeCodec
                 Write(ref writer, m.Session, m.Round, m.Commit, m.ClusterTimeTicks);
                 writer.Bool(5, m.Sleep);
                 writer.Bool(6, m.MayWait);
+                writer.Int64(7, m.Announced.Value);
                 break;
             case HeartbeatResponse m:
                 Write(ref writer, m.Session, m.Round, m.Verified, m.LeasePromiseTicks);
@@ -226,7 +227,12 @@ internal static class EnvelopeCodec
         {
             BodyField.AppendEntries => new AppendEntries(first, position, Index(third), entries) { PreviousTermHash = termHash },
             BodyField.AppendResponse => new AppendResponse(first, second != 0, Index(third), position) { RepairIncarnation = repair },
-            BodyField.Heartbeat => new Heartbeat(first, second, Index(third), fourth) { Sleep = fifth != 0, MayWait = sixth != 0 },
+            BodyField.Heartbeat => new Heartbeat(first, second, Index(third), fourth)
+            {
+                Sleep = fifth != 0,
+                MayWait = sixth != 0,
+                Announced = Index(seventh),
+            },
             BodyField.HeartbeatResponse => new HeartbeatResponse(first, second, Index(third), fourth, SmallNumber(fifth))
             {
                 MaySleep = sixth != 0,

@@ -16,6 +16,7 @@ internal static class RequestCodec
         Requests(ref writer, 1, batch.Requests);
         if (batch.Spans is not null)
             Spans(ref writer, 2, batch);
+        writer.String(670, batch.Replier);
         return writer.ToArray();
     }
 
@@ -32,6 +33,7 @@ internal static class RequestCodec
     {
         var requests = new List<Request>();
         Dictionary<long, string>? spans = null;
+        string? replier = null;
         for (var reader = new ProtoReader(bytes); reader.Next();)
         {
             switch (reader.Field)
@@ -43,10 +45,13 @@ internal static class RequestCodec
                     var (id, span) = ReadSpan(reader.Message());
                     (spans ??= [])[id] = span;
                     break;
+                case 670:
+                    replier = reader.String();
+                    break;
             }
         }
 
-        return new CommandBatch(requests) { Spans = spans };
+        return new CommandBatch(requests) { Spans = spans, Replier = replier };
     }
 
     public static QueryBatch ReadQueries(ReadOnlyMemory<byte> bytes)

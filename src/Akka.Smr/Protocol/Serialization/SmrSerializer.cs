@@ -44,6 +44,7 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
         Row<CommandBatch>("C1", RequestCodec.Write, b => RequestCodec.ReadCommands(b)),
         Row<QueryBatch>("Q1", RequestCodec.Write, b => RequestCodec.ReadQueries(b)),
         Row<PastQuery>("QP1", HistoricalQueryCodec.Write, b => HistoricalQueryCodec.Read(b)),
+        Row<ReplyDelegation>("RD1", ReplyDelegationCodec.Write, b => ReplyDelegationCodec.Read(b)),
         Row<ReplyBatch>("R1", RequestCodec.Write, b => RequestCodec.ReadReplies(b)),
         Row<DescribeGroup>("DG1", DirectoryCodec.Write, b => DirectoryCodec.ReadDescribe(b)),
         Row<GroupDescription>("GD1", DirectoryCodec.Write, b => DirectoryCodec.ReadDescription(b)),

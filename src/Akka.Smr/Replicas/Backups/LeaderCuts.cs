@@ -7,8 +7,9 @@ namespace Akka.Smr.Replicas.Backups;
 
 /// <summary>
 /// The leader's part in a cut, for a backup or a standby. The caller asks for the position after all groups have paused. Every command up
-/// to the commit index was admitted before that moment. Every command that was acknowledged before it is included, unless a newer leader
-/// existed, which <see cref="Confirm"/> excludes.
+/// to that position was admitted before that moment. Every command that was acknowledged before it is included, unless a newer leader
+/// existed, which <see cref="Confirm"/> excludes. A follower may have acknowledged entries after the commit index, so the position
+/// includes those, and <see cref="Confirm"/> waits until they are committed.
 /// </summary>
 internal sealed class LeaderCuts(IReplicaIncarnation incarnation, CommandHandler requests, ConfirmationGate confirmations)
 {
@@ -28,7 +29,9 @@ internal sealed class LeaderCuts(IReplicaIncarnation incarnation, CommandHandler
     /// <summary>Ends a pause and returns the cut's last entry; null if the pause had ended. A cut without a pause passes zero.</summary>
     public EntryId? Fix(long caller, long pause)
     {
-        var last = IsReady && (pause == 0 || _pauses.IsInForce(caller, pause)) ? incarnation.Core.IdAt(incarnation.Core.CommitIndex) : null;
+        var last = IsReady && (pause == 0 || _pauses.IsInForce(caller, pause))
+            ? incarnation.Core.IdAt(incarnation.Core.VisibleIndex)
+            : null;
         _pauses.End(caller);
         return last;
     }

@@ -45,7 +45,7 @@ internal sealed class ReplicaComponents
         }
 
         Versions = new VersionNegotiator(incarnation, Machine);
-        Requests = new CommandHandler(incarnation, Machine, waiters, Versions);
+        Requests = new CommandHandler(incarnation, Machine, stateMachine, waiters, Versions);
         LeaderFailureDetector = new LeaderFailureDetector(incarnation);
         Membership = new MembershipStatus(incarnation, startup, duplicateGroups, LeaderFailureDetector);
         Log = new ReplicaLog(incarnation, Membership);

@@ -107,7 +107,7 @@ internal sealed class ReceiptWriter(IReplicaIncarnation incarnation, QueryHandle
     {
         if (incarnation.Role != RoleKind.Leader)
             return;
-        _awaitedUpTo = incarnation.Core.CommitIndex.Value;
+        _awaitedUpTo = incarnation.Core.VisibleIndex.Value;
         if (Unlogged > 0)
             HurryTimer.Post();
     }

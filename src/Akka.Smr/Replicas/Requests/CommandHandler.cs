@@ -23,9 +23,13 @@ internal sealed class CommandHandler : ReplicaComponent
     private readonly ReplicaContext _host;
     private readonly ReplySender _replies;
     private readonly WaiterTable _waiters;
+
+    // Both are null without follower-replies.
+    private readonly ReplyDelegator? _delegator;
+    private readonly FollowerReplier? _replier;
     private bool _isFlushing;
 
-    public CommandHandler(IReplicaIncarnation incarnation, IActorRef machine, WaiterTable waiters, VersionNegotiator versions)
+    public CommandHandler(IReplicaIncarnation incarnation, IActorRef machine, Props code, WaiterTable waiters, VersionNegotiator versions)
     {
         _incarnation = incarnation;
         _machine = machine;
@@ -37,6 +41,10 @@ internal sealed class CommandHandler : ReplicaComponent
         Decisions = new DecisionProposer(incarnation, this, machine, waiters);
         Switch = new DecisionSwitch(incarnation, this, Decisions);
         versions.HoldMayHaveEnded += Admission.ProposeAgain;
+        if (!_host.Settings.FollowerReplies || incarnation.IsWitness)
+            return;
+        var fingerprint = _host.Settings.Region.Length == 0 ? CodeFingerprint.Of(code) : 0;
+        (_delegator, _replier) = (new ReplyDelegator(incarnation, waiters, fingerprint), new FollowerReplier(incarnation, fingerprint));
     }
 
     /// <summary>The admission check through which commands reach the core.</summary>
@@ -54,6 +62,7 @@ internal sealed class CommandHandler : ReplicaComponent
 
     public override void Register(ComponentRoutes routes)
     {
+        routes.On<ReplyDelegation>(delegation => _replier?.OnDelegated(delegation));
         routes.On<CheckCommandSupport>(Admission.OnCheckRequest);
         routes.On<CommandSupportResponse>(Admission.OnCheckResponse);
         routes.On<DisassociatedEvent>(
@@ -76,6 +85,7 @@ internal sealed class CommandHandler : ReplicaComponent
 
         var lacksLease = _incarnation.Role == RoleKind.Leader && _replies.MustWithhold();
         var origin = _incarnation.Role == RoleKind.Leader ? Origin : 0;
+        var replier = _delegator?.ReplierOf(batch);
         foreach (var request in batch.Requests)
         {
             if (lacksLease && IsForUsers(request.Kind))
@@ -85,7 +95,7 @@ internal sealed class CommandHandler : ReplicaComponent
             else if (IsForUsers(request.Kind) || (request.Kind == EntryKind.EffectAnswer && _host.Sender.Equals(_host.EffectExecutor)))
                 Admission.Add(
                     new Proposal(
-                        _waiters.Add(new Waiter(_host.Sender, request.Id) { Span = SpanOf(batch, request.Id) }),
+                        _waiters.Add(new Waiter(_host.Sender, request.Id) { Span = SpanOf(batch, request.Id), Replier = replier }),
                         request.Kind,
                         request.Payload));
             else
@@ -113,7 +123,7 @@ internal sealed class CommandHandler : ReplicaComponent
         _replies.UpdateFormatVersion(entries.Span);
         _machine.Tell(
             new ApplyEntries(entries,
-                WantReplies: !waiters.IsEmpty)
+                WantReplies: !waiters.IsEmpty || _replier is { IsWaiting: true })
             { DecodedCommands = Admission.TakeDecoded(entries.Span), Waiters = waiters }, _host.Me);
         Queries.OnEntriesDispatched(entries.Span[^1].Index);
     }
@@ -124,6 +134,7 @@ internal sealed class CommandHandler : ReplicaComponent
         Switch.OnApplied(applied.Decisions, applied.HasStrictEntries);
         _replies.SetOrigin(Origin);
         _host.Metrics.IdempotencyKeys = applied.IdempotencyKeys;
+        _replier?.OnApplied(applied);
         var waiters = applied.Waiters.Span;
         for (var i = 0; i < waiters.Length; i++)
         {
@@ -153,6 +164,7 @@ internal sealed class CommandHandler : ReplicaComponent
                 {
                     _waiters.Admit(proposal.Waiter);
                     Admission.Admitted(proposal.Waiter, at);
+                    _delegator?.OnAdmitted(proposal, at.Index);
                     at = at with { Index = at.Index.Next };
                 }
 
