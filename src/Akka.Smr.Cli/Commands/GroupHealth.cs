@@ -70,7 +70,11 @@ internal static class GroupHealth
             printer.Line("Timers and effects are suspended until smr resume.");
         if (view.Items("members").Find(member => member.Text("name") == view.Text("leader"))?["said"] is { } leader
             && leader.Text("leader_zone") is { } leaderZone)
-            printer.Line(leader.Text("leader_zone_warning") ?? $"Leaders prefer the zone {leaderZone}.");
+        {
+            var zone = leaderZone == "auto" && leader.Text("zone") != leaderZone ? "that sends most commands" : leaderZone;
+            printer.Line(leader.Text("leader_zone_warning") ?? $"Leaders prefer the zone {zone}.");
+        }
+
         var newest = view.Items("members").Where(static member => member.Is("answers")).Select(static member => member["said"])
             .MaxBy(static said => said.Number("commit"));
         if (newest.Number("commit_quorum") is > 0 and var quorum)

@@ -33,7 +33,12 @@ internal sealed class BatchSender(ProxyContext proxy, ProxyQueues queues, Messag
                 replica,
                 queue.Consistency is { } consistency
                     ? new QueryBatch(consistency, requests) { AnswerImmediately = queue == queues.ImmediateQueries }
-                    : new CommandBatch(requests) { Spans = SpansOf(inflight), Replier = proxy.Routing.ReplierFor(target, now) },
+                    : new CommandBatch(requests)
+                    {
+                        Spans = SpansOf(inflight),
+                        Replier = proxy.Routing.ReplierFor(target, now),
+                        Zone = proxy.Settings.Zone,
+                    },
                 proxy.Self);
         }
     }

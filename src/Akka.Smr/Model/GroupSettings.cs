@@ -79,7 +79,10 @@ public sealed record GroupSettings
     /// <summary>The zone of this node in this group. If empty, the node's zone is used; see <see cref="SmrSettings.Zone"/>.</summary>
     public string Zone { get; init; } = "";
 
-    /// <summary>The zone to which leadership moves while a voter there is healthy and has caught up. Empty for none.</summary>
+    /// <summary>
+    /// The zone to which leadership moves while a voter there is healthy and has caught up. Empty for none. Outside regions, <c>auto</c>
+    /// chooses the zone that sends two thirds of the commands.
+    /// </summary>
     public string LeaderZone { get; init; } = "";
 
     /// <summary>The time for which a voter in <see cref="LeaderZone"/> must be healthy and caught up before it gets leadership.</summary>

@@ -39,6 +39,7 @@ internal static class NodeConfiguration
             akka.smr.group {
               members = {{ListOf(run.Fleet, members, marksWitnesses: true)}}
               {{(run.Plan.Layout.HasZones ? "leader-zone = zone0, leader-zone-delay = 3 s, leader-zone-pause = 10 s" : "")}}
+              {{(run.Plan.Layout.HasAutoZone ? "leader-zone = auto, leader-zone-delay = 1 s" : "")}}
               commit-quorum = {{(run.Plan.Layout.HasCommitQuorum && members.Count > 1 ? 2 : 0)}}
               follower-replies = {{(run.Plan.Layout.HasFollowerReplies ? "on" : "off")}}
               bootstrap = {{(installed.Joins ? "join" : "new")}}
@@ -55,6 +56,7 @@ internal static class NodeConfiguration
             akka.smr.region {
               members = {{ListOf(run.Fleet, members)}}
               shards = {{run.Choose("shards", 1, 2)}}
+              {{(run.Plan.Layout.HasAutoZone ? "leader-zone = zone0" : "")}}
               group.commit-quorum = 0
               beacon-interval = 1500 ms
               away-after = 4500 ms

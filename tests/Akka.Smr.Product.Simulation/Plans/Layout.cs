@@ -10,13 +10,16 @@ namespace Akka.Smr.Product.Simulation.Plans;
 /// <param name="HasZones">True if each site has three zones, and prefers one for its leaders.</param>
 internal sealed record Layout(int East, int West = 0, bool HasLease = false, bool HasWitness = false, bool HasZones = false)
 {
-    private static readonly string[] Options = ["lease", "witness", "zones", "quorum", "replies"];
+    private static readonly string[] Options = ["lease", "witness", "zones", "quorum", "replies", "auto"];
     private static readonly Layout[] TwoSites = [new(1, 1), new(1, 1), new(1, 3), new(3, 1), new(3, 1), new(3, 1), new(3, 3), new(4, 3)];
 
     /// <summary>True if the groups outside regions have a commit quorum of two.</summary>
     public bool HasCommitQuorum { get; init; }
 
     public bool HasFollowerReplies { get; init; }
+
+    /// <summary>True if the leaders of groups outside regions follow the callers. It needs zones.</summary>
+    public bool HasAutoZone { get; init; }
 
     public bool HasStandby => West > 0;
 
@@ -38,6 +41,7 @@ internal sealed record Layout(int East, int West = 0, bool HasLease = false, boo
         {
             HasCommitQuorum = has[3],
             HasFollowerReplies = has[4],
+            HasAutoZone = has[5],
         };
     }
 
@@ -46,9 +50,10 @@ internal sealed record Layout(int East, int West = 0, bool HasLease = false, boo
     {
         HasCommitQuorum = random.Chance(0.5) && East > 3 && !HasWitness,
         HasFollowerReplies = random.Chance(0.25),
+        HasAutoZone = random.Chance(0.4) && HasZones,
     };
 
     public override string ToString() =>
         $"{East}{(HasStandby ? $"+{West}" : "")}{(HasLease ? "+lease" : "")}{(HasWitness ? "+witness" : "")}{(HasZones ? "+zones" : "")}"
-        + (HasCommitQuorum ? "+quorum" : "") + (HasFollowerReplies ? "+replies" : "");
+        + (HasCommitQuorum ? "+quorum" : "") + (HasFollowerReplies ? "+replies" : "") + (HasAutoZone ? "+auto" : "");
 }

@@ -23,7 +23,7 @@ internal static class PlanShrinker
             Try(failed.Plan with { Layout = new Layout(3) });
             Try(failed.Plan with { Layout = failed.Plan.Layout with { HasLease = false } });
             Try(failed.Plan with { Layout = failed.Plan.Layout with { HasWitness = false } });
-            Try(failed.Plan with { Layout = failed.Plan.Layout with { HasZones = false } });
+            Try(failed.Plan with { Layout = failed.Plan.Layout with { HasZones = false, HasAutoZone = false } });
             Try(failed.Plan with { Layout = failed.Plan.Layout with { HasCommitQuorum = false } });
             Try(failed.Plan with { Layout = failed.Plan.Layout with { HasFollowerReplies = false } });
         }

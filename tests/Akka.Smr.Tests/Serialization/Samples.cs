@@ -269,7 +269,7 @@ internal static class Samples
         new ChangeMembership(MembershipStep.Remove, "n2", "") { Force = true },
         new ChangeLease(new LeaseTerms(TimeSpan.FromMilliseconds(900), TimeSpan.Zero)),
         new ChangeLease(null),
-        new CommandBatch([]) { Replier = "akka.tcp://store@b:1" },
+        new CommandBatch([]) { Replier = "akka.tcp://store@b:1", Zone = "east" },
         new ReplyDelegation(ulong.MaxValue, [new DelegatedReply(3, 17, 99), default]),
         new Envelope(default, Bob, Bob, new Term(2), new Heartbeat(1, 0, new LogIndex(4), 9) { Announced = new LogIndex(6) }),
         new ChangeCommitQuorum(2),

@@ -41,6 +41,9 @@ internal sealed record CommandBatch(IReadOnlyList<Request> Requests) : ISmrMessa
     /// <summary>The address of a follower near the proxy that may answer too; null for none. See <see cref="ReplyDelegation"/>.</summary>
     public string? Replier { get; init; }
 
+    /// <summary>The proxy's zone; empty for none, and before version 1.2.0.</summary>
+    public string Zone { get; init; } = "";
+
     bool IReplicaRequest.NeedsState => true;
 
     void IReplicaRequest.Refuse(IRefusingReplica replica) => replica.RefuseAll(Requests);

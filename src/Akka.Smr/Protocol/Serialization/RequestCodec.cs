@@ -17,6 +17,7 @@ internal static class RequestCodec
         if (batch.Spans is not null)
             Spans(ref writer, 2, batch);
         writer.String(670, batch.Replier);
+        writer.String(671, batch.Zone);
         return writer.ToArray();
     }
 
@@ -34,6 +35,7 @@ internal static class RequestCodec
         var requests = new List<Request>();
         Dictionary<long, string>? spans = null;
         string? replier = null;
+        var zone = "";
         for (var reader = new ProtoReader(bytes); reader.Next();)
         {
             switch (reader.Field)
@@ -48,10 +50,13 @@ internal static class RequestCodec
                 case 670:
                     replier = reader.String();
                     break;
+                case 671:
+                    zone = reader.String();
+                    break;
             }
         }
 
-        return new CommandBatch(requests) { Spans = spans, Replier = replier };
+        return new CommandBatch(requests) { Spans = spans, Replier = replier, Zone = zone };
     }
 
     public static QueryBatch ReadQueries(ReadOnlyMemory<byte> bytes)

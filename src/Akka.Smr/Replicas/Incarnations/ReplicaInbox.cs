@@ -40,6 +40,7 @@ internal sealed class ReplicaInbox(ReplicaIncarnation incarnation, ReplicaCompon
                 components.MachineReports.OnEntriesApplied(applied);
                 return true;
             case CommandBatch batch:
+                components.LeaderZone.OnCommands(batch);
                 components.Requests.OnBatch(batch);
                 return true;
             case CommandsDecided decided when IsFrom(components.Machine):

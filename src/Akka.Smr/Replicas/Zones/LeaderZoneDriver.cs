@@ -1,6 +1,7 @@
 using Akka.Event;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
+using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Runtime;
 
@@ -9,10 +10,11 @@ namespace Akka.Smr.Replicas.Zones;
 /// <summary>
 /// Moves leadership into <c>leader-zone</c>. The leader asks the other voters for their <see cref="ZoneReport"/>s in rounds, and transfers
 /// leadership to a member in the zone that has been fit for <c>leader-zone-delay</c>. Elections ignore zones, so a failed zone does not
-/// delay them, and safety does not depend on this class.
+/// delay them, and safety does not depend on this class. With <c>auto</c>, <see cref="ZoneDemand"/> chooses the zone.
 /// </summary>
 internal sealed class LeaderZoneDriver : ReplicaComponent
 {
+    private const string Auto = "auto";
     private const int MaxDoublings = 5;
 
     // A transfer has failed if this member leads again within this many delays.
@@ -36,6 +38,9 @@ internal sealed class LeaderZoneDriver : ReplicaComponent
     private TimeSpan? _pausedUntil;
     private string? _warning;
 
+    // Null unless leadership follows the callers. Before version 1.2.0 a zone could be called "auto", and such a zone keeps its meaning.
+    private ZoneDemand? _demand;
+
     // True if a member may have returned, or become wanted, since the last round.
     private bool _mayHaveNews;
 
@@ -47,13 +52,15 @@ internal sealed class LeaderZoneDriver : ReplicaComponent
         (_incarnation, _host, _settings) = (incarnation, incarnation.Host, incarnation.Host.Settings);
         (_mayTransfer, _transfer, _startedAt) = (mayTransfer, transfer, _host.Clock);
         _candidates = new ZoneCandidates(_settings.LeaderZone, maxSilence: (SlowRounds + 2) * Interval);
+        if (_settings is { LeaderZone: Auto, Zone: not Auto, Region.Length: 0 })
+            _demand = new ZoneDemand(_settings.LeaderZoneDelay);
     }
 
     private RaftReplica Core => _incarnation.Core;
 
     private bool IsActive => _settings.LeaderZone.Length > 0 && _incarnation is { Role: RoleKind.Leader, HasEnded: false };
 
-    private bool IsInZone => _settings.Zone == _settings.LeaderZone;
+    private bool IsInZone => _settings.Zone == _candidates.Zone;
 
     private TimeSpan Interval => _settings.Raft.ElectionTimeoutMin / 2;
 
@@ -97,6 +104,13 @@ internal sealed class LeaderZoneDriver : ReplicaComponent
             RunRound();
     }
 
+    /// <summary>Counts a batch for <c>auto</c>. The results of effects come from wherever the leader is, and are left out.</summary>
+    public void OnCommands(CommandBatch batch)
+    {
+        if (_demand is not null && IsActive && !_host.Sender.Equals(_host.EffectExecutor))
+            _demand.Record(batch.Zone, batch.Requests.Count, _host.Clock);
+    }
+
     /// <summary>Records an operator's request, so that the next leader does not undo it at once.</summary>
     public void OnOperatorsTransfer(string to)
     {
@@ -137,6 +151,9 @@ internal sealed class LeaderZoneDriver : ReplicaComponent
         if (!IsActive)
             return;
         BeginTermIfNew();
+        _candidates.Zone = _demand is null ? _settings.LeaderZone
+            : _demand.Busiest is { } busiest && Core.CommonVersion >= EntryCodec.StrictVersion ? busiest
+            : _settings.Zone;
         var (now, voters) = (_host.Clock, OtherDataVoters());
         UpdateWarning(voters);
         var wanted = voters.FindAll(member => IsWanted(member) && (_mayHaveNews || _candidates.IsPresent(member.Identity, now)));
@@ -159,6 +176,8 @@ internal sealed class LeaderZoneDriver : ReplicaComponent
         if (!IsActive || _term != Core.Term.Value || description.Fault is not null || Core.Configuration?.Find(from) is not { } member)
             return;
         var now = _host.Clock;
+        if (description.Zone?.Zone == Auto)
+            (_demand, _candidates.Zone) = (null, _settings.LeaderZone);
         _candidates.Record(from, description.Zone, _term, _commitAtRound.Previous, now);
         if (description.Zone is { TransferredTerm: > 0 } report && report.TransferredTerm == _term - 1)
             _pausedUntil ??= now + _settings.LeaderZonePause;
@@ -176,6 +195,7 @@ internal sealed class LeaderZoneDriver : ReplicaComponent
             return;
         (_term, _pausedUntil, _commitAtRound) = (Core.Term.Value, null, (Core.CommitIndex.Value, Core.CommitIndex.Value));
         _candidates.Clear();
+        _demand?.Clear();
         if (_host.Clock - _attemptedAt > DelaysUntilSettled * _settings.LeaderZoneDelay)
             _attempts = 0;
     }
@@ -197,7 +217,7 @@ internal sealed class LeaderZoneDriver : ReplicaComponent
     private void TransferTo(Member member, TimeSpan now)
     {
         (_attempts, _attemptedAt) = (_attempts + 1, now);
-        _host.Announce(LogLevel.InfoLevel, $"leadership moves to {MemberNames.NameOf(member)} in the zone \"{_settings.LeaderZone}\".");
+        _host.Announce(LogLevel.InfoLevel, $"leadership moves to {MemberNames.NameOf(member)} in the zone \"{_candidates.Zone}\".");
         _transfer(member.Id);
     }
 
@@ -230,11 +250,15 @@ internal sealed class LeaderZoneDriver : ReplicaComponent
             members.Add((MemberNames.NameOf(member), report?.Zone ?? "", report?.LeaderZone ?? ""));
         }
 
-        if (IsInZone)
+        // Callers may well be in a zone that has no voter.
+        var hasVoter = members.Exists(member => member.Zone == _candidates.Zone);
+        if (IsInZone || (_demand is not null && !hasVoter))
             return;
         var zone = _settings.LeaderZone;
-        var cause = members.Exists(member => member.Zone == zone)
+        var cause = hasVoter
             ? $"leader-zone = \"{zone}\" has no effect, because the voters in that zone have another leader-zone. Set it on all nodes."
+            : zone == Auto && _settings.Region.Length > 0
+            ? "leader-zone = auto has no effect in a region, which balances its leaders by load. Name a zone, or set it only for groups."
             : $"leader-zone = \"{zone}\" has no effect, because no voter with data reports that zone. Correct leader-zone or "
                 + "akka.smr.zone, or add a member in that zone.";
         var zones = members.OrderBy(static member => member.Name, StringComparer.Ordinal)

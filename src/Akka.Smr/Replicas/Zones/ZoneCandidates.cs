@@ -9,6 +9,19 @@ namespace Akka.Smr.Replicas.Zones;
 internal sealed class ZoneCandidates(string leaderZone, TimeSpan maxSilence)
 {
     private readonly Dictionary<Identity, Observation> _observed = [];
+    private readonly string _setting = leaderZone;
+
+    /// <summary>The zone in which a leader is sought. With <c>auto</c> it changes, which discards all reports.</summary>
+    public string Zone
+    {
+        get;
+        set
+        {
+            if (field != value)
+                Clear();
+            field = value;
+        }
+    } = leaderZone;
 
     public void Clear() => _observed.Clear();
 
@@ -51,7 +64,7 @@ internal sealed class ZoneCandidates(string leaderZone, TimeSpan maxSilence)
     /// Returns true if the member is in the zone and prefers it too. Such a member never passes leadership out of the zone, so members with
     /// different settings cannot pass it back and forth.
     /// </summary>
-    public bool Agrees(ZoneReport? report) => report?.Zone == leaderZone && report.LeaderZone == leaderZone;
+    public bool Agrees(ZoneReport? report) => report?.Zone == Zone && report.LeaderZone == _setting;
 
     private readonly record struct Observation(ZoneReport? Report, TimeSpan At, TimeSpan? FitSince);
 }
