@@ -7,6 +7,7 @@
     - href: concepts/sessions.md
     - href: concepts/reads.md
     - href: concepts/forks.md
+    - href: concepts/protocols.md
     - href: concepts/glossary.md
 - name: Replicated actors
   items:
@@ -51,6 +52,7 @@
     - href: operations/transport.md
     - href: operations/security.md
     - href: operations/zones.md
+    - href: operations/quorums.md
     - href: operations/monitoring.md
     - href: operations/membership.md
     - href: operations/backup-and-restore.md
