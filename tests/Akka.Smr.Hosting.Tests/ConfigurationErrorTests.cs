@@ -112,10 +112,15 @@ public sealed class ConfigurationErrorTests
     public async Task Data_folder_of_another_node_is_reported_by_the_readiness_check()
     {
         await using var hosts = new TestHosts(2);
-        await hosts.Start(0);
+        var first = await hosts.Start(0);
         var second = await hosts.Start(1, options => options.DataFolder = hosts.FolderOf(0));
+
+        // A journal opens in the background, so either node may get the folder.
+        var polls = 0;
         var health = await Polling.Until(
-            "a reason", () => second.Health("ready"), health => health.Description!.Contains("folder", StringComparison.Ordinal));
+            "a reason",
+            () => (polls++ % 2 == 0 ? second : first).Health("ready"),
+            health => health.Description!.Contains("folder", StringComparison.Ordinal));
         Assert.Equal(HealthStatus.Unhealthy, health.Status);
         Assert.Contains(hosts.FolderOf(0), health.Description, StringComparison.Ordinal);
     }
