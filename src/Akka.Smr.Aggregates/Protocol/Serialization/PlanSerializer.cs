@@ -66,6 +66,7 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
         ["confirm-transactions-1"] = typeof(ConfirmTransactions),
         ["forget-region-1"] = typeof(ForgetRegion),
         ["await-comparison-1"] = typeof(AwaitComparison),
+        ["resolve-lock-1"] = typeof(ResolveLock),
         ["audit-1"] = typeof(AuditRequest),
         ["audited-1"] = typeof(AuditReply),
         ["inspect-1"] = typeof(InspectAggregate),

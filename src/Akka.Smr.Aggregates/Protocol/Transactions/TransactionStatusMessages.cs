@@ -50,5 +50,8 @@ internal sealed record ConfirmTransactions(long Stamp) : IRegionMessage
 /// <param name="IgnoresOpen">True to forget the region even then.</param>
 internal sealed record ForgetRegion(string Region, bool IgnoresOpen) : IRegionMessage;
 
+/// <summary>Asks another node to resolve an overdue lock, whose home has not answered the sender. There is no reply.</summary>
+internal sealed record ResolveLock(string Region, OpenPart Lock) : IRegionMessage;
+
 /// <summary>A local message from a shard's leader to its region: these transactions have been open for too long.</summary>
 internal sealed record OverdueTransactions(IReadOnlyList<OpenPart> Parts) : INoSerializationVerificationNeeded;

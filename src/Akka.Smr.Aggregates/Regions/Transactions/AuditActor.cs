@@ -5,7 +5,7 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates.Regions.Transactions;
 
-/// <summary>Lets a node have a restored region compared by another node, which has started regions that the first one lacks.</summary>
+/// <summary>Does work for a node that lacks a region or cannot reach it: compares a restored region, or resolves a lock.</summary>
 internal sealed class AuditActor : TimerActor
 {
     private const string Name = "smr-audits";
@@ -14,6 +14,8 @@ internal sealed class AuditActor : TimerActor
     private long _lastNumber;
 
     public static IActorRef Start(ExtendedActorSystem system) => system.SystemActorOf(Props.Create<AuditActor>(), Name);
+
+    public static string PathAt(string address) => $"{address}/system/{Name}";
 
     protected override void OnReceive(object message)
     {
@@ -24,11 +26,14 @@ internal sealed class AuditActor : TimerActor
                 _lastNumber = Math.Max(_lastNumber + 1, Context.System.Scheduler.Now.UtcTicks);
                 _pending[_lastNumber] = ask;
                 Timers.StartSingleTimer(ask, new Overdue(_lastNumber), ask.Patience);
-                Context.ActorSelection($"{ask.Address}/system/{Name}")
+                Context.ActorSelection(PathAt(ask.Address))
                     .Tell(new AuditRequest(_lastNumber, ask.Region) { LostShards = ask.LostShards }, Self);
                 break;
             case AuditRequest request:
                 _ = Serve(Context.System, request, Sender);
+                break;
+            case ResolveLock overdue when RegionExtension.Of(Context.System) is var regions && regions.Find(overdue.Region) is not null:
+                regions.TransactionDriverFor(overdue.Region).Tell(overdue);
                 break;
             case AuditReply reply when _pending.Remove(reply.Number, out var answered):
                 Timers.Cancel(answered);

@@ -106,7 +106,10 @@ internal sealed class TransactionDriver(RegionExtension regions, string node) : 
                 break;
             case Resolve resolve:
                 foreach (var part in resolve.Parts)
-                    StartResolution(new AggregateAddress(resolve.Region, part.Id), part);
+                    StartResolution(new AggregateAddress(resolve.Region, part.Id), part, mayDelegate: true);
+                break;
+            case ResolveLock overdue:
+                StartResolution(new AggregateAddress(overdue.Region, overdue.Lock.Id), overdue.Lock, mayDelegate: false);
                 break;
             case Drain:
                 _shutdown = Sender;
@@ -255,7 +258,7 @@ internal sealed class TransactionDriver(RegionExtension regions, string node) : 
         static TimeSpan Min(TimeSpan one, TimeSpan other) => one < other ? one : other;
     }
 
-    private void StartResolution(AggregateAddress aggregate, OpenPart part)
+    private void StartResolution(AggregateAddress aggregate, OpenPart part, bool mayDelegate)
     {
         if (part.Outcome is { } committed)
             LockResolution.Complete(this, aggregate, committed, locks: []);
@@ -268,6 +271,8 @@ internal sealed class TransactionDriver(RegionExtension regions, string node) : 
             var reply = result.Value as TransactionReply;
             if (part.Home is not null)
                 _metrics.Resolved(reply?.Status);
+            if (reply is null && mayDelegate && part.Home is not null)
+                AskOtherMembers(aggregate, part);
             if (reply is { Status: not ReplyStatus.Unavailable } || Now < _nextWarningAt)
                 return;
             _nextWarningAt = Now + WarningInterval;
@@ -275,6 +280,16 @@ internal sealed class TransactionDriver(RegionExtension regions, string node) : 
                 "The transaction {0} stays open at the aggregate {1}, because its home {2} has not given the outcome: {3}",
                 part.Transaction, aggregate, home, reply?.Detail ?? result.Detail);
         });
+    }
+
+    /// <summary>If only the link between the two leaders is broken, both keep leading, and only a third node can end the lock.</summary>
+    private void AskOtherMembers(AggregateAddress aggregate, OpenPart part)
+    {
+        if (regions.Find(aggregate.Region)?.Metrics.Plan is not { IsFounded: true } plan)
+            return;
+        var members = plan.Groups[ShardOf(aggregate)].Members;
+        foreach (var other in plan.Nodes.Where(other => other.Name != node && !other.IsAddressWithheld && members.Contains(other.Name)))
+            _system.ActorSelection(AuditActor.PathAt(other.Address)).Tell(new ResolveLock(aggregate.Region, part), ActorRefs.NoSender);
     }
 
     private void SendForgotten((string Region, int Shard) shard)
