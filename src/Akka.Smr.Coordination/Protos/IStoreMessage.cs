@@ -18,7 +18,11 @@ internal partial class DeleteRangeRequest : IStoreMessage, IReserveUser;
 
 internal partial class DeleteRangeResponse : IStoreMessage;
 
-internal partial class TxnRequest : IStoreMessage;
+internal partial class TxnRequest : IStoreMessage, IReserveUser
+{
+    bool IReserveUser.MayUseReserve => Success.Concat(Failure)
+        .All(static step => step.RequestPut is null && step.RequestTxn is null or IReserveUser { MayUseReserve: true });
+}
 
 internal partial class TxnResponse : IStoreMessage;
 

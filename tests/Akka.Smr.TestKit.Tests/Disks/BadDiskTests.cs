@@ -1,5 +1,7 @@
 using System.Diagnostics.Metrics;
+using Akka.Actor;
 using Akka.Smr.Model.Health;
+using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Disks;
 using Akka.Smr.TestKit.Tests.Zones;
 using Xunit;
@@ -77,6 +79,27 @@ public sealed class BadDiskTests
         SmrResult<int> Send(long sequence) => group.Await(group["a1"].Execute<int>(new Increment(), "session", sequence));
     });
 
+    [Fact]
+    public void Full_group_accepts_a_deletion_and_all_members_release_its_space() => SimulatedWorld.Run(5, world =>
+    {
+        var group = new SimulatedGroup(world, "text", Props.Create<Text>(), Nodes);
+        group.Start();
+        group.Ask<int>("a1", new string('x', 50_000), Seconds(30));
+        var clients = Array.ConvertAll(Nodes, node => Smr.Get(world[node].System).Client("text"));
+        Array.ForEach(Nodes, node => SetFree(world, node, 50));
+        world.RunFor(Seconds(2));
+        Execute("x");
+        world.RunFor(Seconds(2));
+        Assert.Equal(SmrRejection.Overloaded, Execute("x").Rejection);
+
+        Assert.True(Execute(new Clear()).IsDone);
+
+        world.RunFor(Seconds(12));
+        Assert.All(clients, client => Assert.InRange(world.RunUntil(client.Status(), Seconds(30)).SnapshotBytes, 1, 5000));
+
+        SmrResult<int> Execute(object command) => world.RunUntil(clients[0].Execute<int>(command), Seconds(30));
+    });
+
     [Theory]
     [InlineData(40, 1, true)]
     [InlineData(40, 30, false)]
@@ -113,7 +136,7 @@ public sealed class BadDiskTests
         Assert.Equal($"{leader} has a failing disk.", Assert.Single(VerdictOf(group).Problems).Text);
     });
 
-    private static List<string> Measure(string gauge)
+    internal static List<string> Measure(string gauge)
     {
         List<string> measured = [];
         using var listener = new MeterListener();
@@ -141,6 +164,20 @@ public sealed class BadDiskTests
         {
             group.Write(group.Leader);
             world.RunFor(Seconds(1));
+        }
+    }
+
+    private sealed record Clear : ISmrDeletion;
+
+    private sealed class Text : StateMachineActor
+    {
+        private string _text = "";
+
+        public Text()
+        {
+            Command<string>(more => (_text += more).Length);
+            Command<Clear>(_ => (_text = "").Length);
+            Snapshot(() => _text, saved => _text = saved);
         }
     }
 }

@@ -25,6 +25,8 @@ internal sealed class DiskGuard(
     TransferGate gate) : ReplicaComponent
 {
     private const int MaxDoublings = 6;
+    private const int SnapshotBytesPerSecond = 8 << 20;
+    private static readonly TimeSpan SnapshotPause = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan HandoverPause = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan SnapshotDeletionTime = TimeSpan.FromSeconds(5);
@@ -49,6 +51,8 @@ internal sealed class DiskGuard(
     private Member[] Members => Core.Configuration?.Members.ToArray() ?? [];
 
     private ReplicaTimer Timer => field ??= new(incarnation, Check);
+
+    private ReplicaTimer SnapshotTimer => field ??= new(incarnation, FreeSpace);
 
     public override void OnStarted()
     {
@@ -78,6 +82,8 @@ internal sealed class DiskGuard(
         Refresh();
         if (_host.Health.Storage.Impairment is var impairment && impairment != _impairment)
             OnImpairmentChanged(impairment);
+        if (IsFull && !SnapshotTimer.IsActive)
+            FreeSpace();
         if ((IsFull || _fullMembers.Count > 0) && _host.Clock >= _reportAt)
             ExchangeReports();
         if (!IsLeader)
@@ -111,9 +117,16 @@ internal sealed class DiskGuard(
         _impairment = impairment;
         if (IsFull || _host.Clock > _handoverAt + Backoff.Doubled(HandoverPause, MaxDoublings))
             (_handovers, _handoverAt) = (0, TimeSpan.Zero);
+    }
 
-        // Trimming the journal is the only way in which the replica can free space itself.
-        if (IsFull && _disk.Space!.Free > _disk.SnapshotBytes)
+    /// <summary>Takes snapshots while the disk is full. They trim the journal, and release what commands have deleted.</summary>
+    private void FreeSpace()
+    {
+        Refresh();
+        if (!IsFull)
+            return;
+        SnapshotTimer.Start(SnapshotPause + TimeSpan.FromSeconds(_disk.SnapshotBytes / SnapshotBytesPerSecond));
+        if (_disk.Space!.Free > _disk.SnapshotBytes && snapshots.Latest?.Id.Index != Core.AppliedIndex)
             incarnation.Step(Input.OptionalSnapshotWanted());
     }
 

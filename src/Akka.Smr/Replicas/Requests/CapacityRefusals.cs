@@ -16,8 +16,9 @@ internal sealed class CapacityRefusals(GroupSettings settings)
     /// <summary>Returns the reason to reject a command, or null.</summary>
     public string? For(object? command, EntryKind kind) =>
         (ArchiveBacklog ?? FullDisk) is null || command is null || kind == EntryKind.EffectAnswer ? null
+        : command is ICommandEnvelope { Message: ISmrDeletion } ? ArchiveBacklog
         : command is ICommandEnvelope ? FullDisk ?? ArchiveBacklog
-        : MayUseReserve(command) ? null
+        : command is ISmrDeletion || MayUseReserve(command) ? null
         : FullDisk;
 
     // A region's own commands move replicas away from the full disk. Those of this assembly trim events and renew a site's lease.
