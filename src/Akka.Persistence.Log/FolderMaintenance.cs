@@ -30,6 +30,9 @@ internal sealed class FolderMaintenance(ExtendedActorSystem system, Config secti
         StoredPayload.Storable(id),
         first is null ? null : new StoredEvent(0, DateTime.UtcNow.Ticks, Guid.NewGuid().ToString(), "", StoredPayload.Of(system, first)));
 
+    /// <inheritdoc cref="Snapshots.SnapshotFolder.ListIds"/>
+    public Task<string[]?> ListSnapshotIds(string prefix) => _folder.Snapshots.ListIds(prefix);
+
     /// <summary>Takes the next step of a <see cref="FolderVerifier"/>, and reports the fields of each <see cref="Finding"/>.</summary>
     public async Task<(long Bytes, double Progress, bool IsComplete)> Verify(int maxBytes, Action<string, string, long, long, bool> found)
     {

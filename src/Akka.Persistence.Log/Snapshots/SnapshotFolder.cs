@@ -13,6 +13,7 @@ namespace Akka.Persistence.Log.Snapshots;
 internal sealed class SnapshotFolder
 {
     private const string Extension = ".snapshot";
+    private const int MaxReadableLength = 60;
 
     // What a verification counts for each file and folder besides its content, so that many small ones also end a step.
     private const int BytesPerAccess = 4096;
@@ -92,6 +93,15 @@ internal sealed class SnapshotFolder
         return true;
     });
 
+    /// <summary>Returns the persistence ids with a prefix; null if corruption hides the id of a folder that may be one of them.</summary>
+    public Task<string[]?> ListIds(string prefix) => Enqueue<string[]?>(() =>
+    {
+        var ids = _disk.Folders(_path)
+            .Where(folder => Path.GetFileName(folder).StartsWith(ReadablePartOf(prefix), StringComparison.Ordinal))
+            .Where(folder => _disk.Files(folder).Count > 0).Select(folder => IdOf(folder, prefix)).ToList();
+        return ids.Contains(null) ? null : [.. ids.OfType<string>().Where(id => id.StartsWith(prefix, StringComparison.Ordinal))];
+    });
+
     /// <summary>Returns a function that checks further whole files on the disk, until it has read the given number of bytes.</summary>
     public Func<int, Task<VerifiedStep>> StartVerification()
     {
@@ -121,6 +131,9 @@ internal sealed class SnapshotFolder
 
     private static string FileOf(string folder, long sequenceNr) =>
         Path.Combine(folder, string.Create(CultureInfo.InvariantCulture, $"{sequenceNr}{Extension}"));
+
+    private static string ReadablePartOf(string id) => string.Concat(
+        id.Take(MaxReadableLength).Select(static one => char.IsAsciiLetterOrDigit(one) ? char.ToLowerInvariant(one) : '-'));
 
     private static bool HasTimes(SnapshotSelectionCriteria criteria) =>
         criteria.MaxTimeStamp != DateTime.MaxValue || criteria.MinTimestamp is not (null or { Ticks: 0 });
@@ -152,12 +165,20 @@ internal sealed class SnapshotFolder
     /// </summary>
     private string FolderOf(string id)
     {
-        const int MaxReadableLength = 60;
-        var readable = string.Concat(
-            id.Take(MaxReadableLength).Select(
-                static character => char.IsAsciiLetterOrDigit(character) ? char.ToLowerInvariant(character) : '-'));
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes(id)).AsSpan(0, 16);
-        return Path.Combine(_path, $"{readable}-{Convert.ToHexStringLower(hash)}");
+        return Path.Combine(_path, $"{ReadablePartOf(id)}-{Convert.ToHexStringLower(hash)}");
+    }
+
+    /// <summary>Finds the id of a folder in its name, or else in an intact file.</summary>
+    private string? IdOf(string folder, string prefix)
+    {
+        var name = Path.GetFileName(folder);
+        var named = prefix + string.Concat(name.Take(name.LastIndexOf('-')).Skip(prefix.Length));
+        if (FolderOf(named) == folder)
+            return named;
+        foreach (var number in NumbersIn(folder, SnapshotSelectionCriteria.Latest).TakeWhile(_ => !_ids.ContainsKey(folder)))
+            Verify(folder, number, []);
+        return _ids.GetValueOrDefault(folder);
     }
 
     private List<long> NumbersIn(string folder, SnapshotSelectionCriteria criteria)

@@ -8,6 +8,7 @@ using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Runtime;
 using Akka.Smr.Sites.Leases;
 using Akka.Smr.Storage.Journal;
+using Akka.Smr.Storage.Scrubbing;
 using Akka.Smr.Storage.Snapshots;
 
 namespace Akka.Smr.Sites;
@@ -130,6 +131,12 @@ internal sealed class SiteActor : TimerActor, IDisposable
             case SurveyRequest survey:
                 var replicas = new ReplicaRefs(ReplicaRefs.In(Context.System, survey.Message.GroupName));
                 Context.ActorOnSameDispatcher(SurveyCall.Props(survey, _defaults, [], replicas));
+                break;
+            case RewriteRecord:
+                _store.Rewrite();
+                break;
+            case SiteHello hello when _state is null:
+                _store.OnEarlyHello(hello);
                 break;
             case SiteHello or SiteRequest:
                 break;

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Storage.Journal;
+using Akka.Smr.Storage.Scrubbing;
 using Akka.Smr.Storage.Snapshots;
 
 namespace Akka.Smr.Sites;
@@ -26,6 +27,8 @@ internal sealed class SiteStore(
     private SiteState? _wanted;
     private long _number;
     private bool _isWriting;
+    private bool _mustRewrite;
+    private RoleRepair? _repair;
 
     /// <summary>True if the last write has failed.</summary>
     public bool HasFailed { get; private set; }
@@ -35,11 +38,27 @@ internal sealed class SiteStore(
 
     public void OnAnswered(SnapshotStoreCall.Answered answer) => _store.OnAnswered(answer);
 
+    /// <summary>Handles a hello that arrives before the state has been read.</summary>
+    public void OnEarlyHello(SiteHello hello) => _repair?.OnHello(context.Sender.Path.Address.ToString(), hello);
+
+    /// <summary>Stores the state again, because it is corrupt in the store.</summary>
+    public void Rewrite()
+    {
+        _mustRewrite = true;
+        Retry();
+    }
+
     /// <summary>
     /// Reads the state, and calls back with it, or with null if the node has stored none. Fails if the node has stored it elsewhere.
     /// </summary>
     public void Load(Action<SiteState?> loaded) => _store.LoadHighest(_id, long.MaxValue, outcome =>
     {
+        if (outcome.IsCorrupt && settings.Repair)
+        {
+            Repair(outcome.Failure!, loaded);
+            return;
+        }
+
         if (outcome.Failure is not null || outcome.Found is not (null or SiteState))
         {
             onFailed($"The stored role of the site can't be read: {outcome.Failure ?? "its format is unknown."}");
@@ -54,6 +73,8 @@ internal sealed class SiteStore(
 
         // Writes of an earlier process that are still in flight have numbers below the current time.
         _number = Math.Max(outcome.Number, _store.Hundredths);
+        if (outcome.Found is not null)
+            RegisterForScrubs();
         loaded(_stored = _wanted = (SiteState?)outcome.Found);
     });
 
@@ -74,9 +95,9 @@ internal sealed class SiteStore(
 
     public void Retry()
     {
-        if (_isWriting || _wanted is not { } state || (state == _stored && _waiters.Count == 0))
+        if (_isWriting || _wanted is not { } state || (state == _stored && _waiters.Count == 0 && !_mustRewrite))
             return;
-        if (state == _stored)
+        if (state == _stored && !_mustRewrite)
         {
             Notify(TakeWaiters(), state);
             return;
@@ -95,11 +116,28 @@ internal sealed class SiteStore(
             }
 
             _store.DeleteUpTo(_id, number - 1, static _ => { });
+            _mustRewrite = false;
+            if (_stored is null)
+                RegisterForScrubs();
             onStored(_stored = state);
             Notify(waiters, state);
             Retry();
         });
     }
+
+    private void Repair(string cause, Action<SiteState?> loaded)
+    {
+        var address = ((ExtendedActorSystem)context.System).Provider.DefaultAddress.ToString();
+        _repair ??= new RoleRepair(SiteContext.Of(context.System).Settings, address);
+        _number = _store.Hundredths;
+        if (_repair.State is { } state)
+            loaded(state);
+        else
+            onFailed($"The stored role of the site is corrupt. {_repair.Obstacle} The cause: {cause}");
+    }
+
+    private void RegisterForScrubs() =>
+        NodeRecords.Of(context.System).Add(new NodeRecord("role of the site", _id, settings.SnapshotPluginId, context.Self));
 
     private string? FindAbandonedRole()
     {

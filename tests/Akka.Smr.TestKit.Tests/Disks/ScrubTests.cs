@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Tables;
 using Akka.Smr.TestKit.Tests.Recovery;
@@ -158,6 +159,39 @@ public sealed class ScrubTests
         "akka.smr.group { scrub-rate = 64 KiB, journal-restart-interval = 100 ms }");
 
     [Fact]
+    public void Scrub_continues_after_restarts_and_stays_overdue_until_it_is_complete() => SimulatedWorld.Run(13, world =>
+    {
+        var config = ConfigurationFactory.ParseString("akka.smr.group.scrub-rate = 64 KiB");
+        var group = new SimulatedGroup(world, "interrupted", Props.Create<Notebook>(), ["n1"], config);
+        group.Start();
+        for (var number = 1; number <= 16; number++)
+            group.Ask<int>("n1", new Note(number, new string('x', 60_000)), Long);
+        world.RunUntil(Client().TakeSnapshot(), Long);
+        _ = Client().Scrub();
+        world.RunFor(TimeSpan.FromSeconds(20));
+
+        // The journal, the snapshot and the events each take about 15 s.
+        for (var starts = 0; world.RunUntil(Client().Status(), Long).Storage!.Scrub is not { IsRunning: false }; starts++)
+        {
+            Assert.True(starts < 4, $"{world.RunUntil(Client().Status(), Long).Storage}");
+            Assert.Equal(starts > 0, IsOverdue());
+            world.RunUntil(world["n1"].System.Terminate(), Long);
+            world["n1"].Crash();
+            world.RunFor(TimeSpan.FromDays(3));
+            group.Start("n1");
+            world.RunFor(TimeSpan.FromSeconds(55));
+        }
+
+        Assert.False(IsOverdue());
+        Assert.Empty(world["n1"].Disk.Snapshots.Rows.Keys.Where(static id => id.EndsWith(":scrub", StringComparison.Ordinal))
+            .SelectMany(world["n1"].Disk.Snapshots.Rows.Of));
+
+        SmrClient Client() => Smr.Get(world["n1"].System).Client(group.Name);
+
+        static bool IsOverdue() => BadDiskTests.Measure("smr.storage.problem").Contains("interrupted n1 scrub_overdue 1");
+    });
+
+    [Fact]
     public void Outage_of_the_storage_fails_the_scrub_and_is_no_corruption() => Run(8, 1, group =>
     {
         group.Write("n1", 1, 1);
@@ -250,7 +284,7 @@ public sealed class ScrubTests
         rows.Set(key, number, removes ? null : [.. row[..^1], (byte)~row[^1]]);
     }
 
-    private static void AssertRepaired(SmrStorageStatus storage, string finding)
+    internal static void AssertRepaired(SmrStorageStatus storage, string finding)
     {
         Assert.True(storage is { Corruptions: 1, Repairs: 1, Repair: null, Corruption: null, Scrub.Failure: null }, $"{storage}");
         Assert.StartsWith(finding, storage.Scrub!.Findings[0], StringComparison.Ordinal);

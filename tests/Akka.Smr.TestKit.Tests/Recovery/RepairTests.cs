@@ -66,6 +66,58 @@ public sealed class RepairTests
         group.AwaitStatus(b, static status => status.Fault!.Contains("continues as", StringComparison.Ordinal));
     });
 
+    [Theory]
+    [InlineData(nameof(CorruptedPart.EarlierRecord))]
+    [InlineData(nameof(CorruptedPart.Snapshot))]
+    public void Corrupt_member_does_not_revive_the_old_group_after_a_recovery_and_a_restart(string part) => Run(12, 3, group =>
+    {
+        var (a, b, c) = Prepare(group);
+        group.Crash(c);
+        group.Write(a, 7, 1);
+        group.Crash(a);
+        Corrupt(group, b, Enum.Parse<CorruptedPart>(part));
+        group.Start(b, c);
+        group.AwaitStatus(b, static status => status.FaultKind == ReplicaFault.StorageDamaged);
+        var recovery = group[c].Recover(group.Inspect(c), Confirmed);
+        group.Until(() => Inspect(group, c), static report => report.Fence.IsSet || report.Group.Epoch > 0);
+        group.Crash(b);
+        group.Await(recovery);
+        group.Crash(c);
+
+        group.Start(a, b);
+        group.World.RunFor(ManyTimeouts);
+
+        Assert.False(group.Await(group[a].Execute<int>(new Note(8))).IsDone);
+        Assert.False(group.Await(group[b].Status()).IsHealthy);
+    });
+
+    [Fact]
+    public void Member_whose_high_water_mark_is_missing_is_repaired() => Run(13, 3, group =>
+    {
+        var (_, b, _) = Prepare(group);
+        group.Crash(b);
+        Remove(group.World[b].Disk.Snapshots.Rows, parts: 5);
+        group.Start(b);
+
+        AwaitRepair(group, b, notes: 6);
+    });
+
+    [Fact]
+    public void Member_without_its_records_and_its_mark_helps_to_elect_no_shorter_log() => Run(14, 3, group =>
+    {
+        var (a, b, c) = Prepare(group);
+        group.Crash(c);
+        group.Write(a, 7, 1);
+        group.Crash(a, b);
+        Remove(group.World[b].Disk.Snapshots.Rows, parts: 5);
+        Remove(group.World[b].Disk.Journal.Rows, parts: 4);
+        group.Start(b, c);
+        group.World.RunFor(ManyTimeouts);
+        group.Start(a);
+
+        Assert.Equal(7, group.Read(c).Length);
+    });
+
     [Fact]
     public void Member_that_loses_its_source_during_the_repair_elects_no_shorter_log() => Run(3, 3, group =>
     {
@@ -251,6 +303,13 @@ public sealed class RepairTests
         var intact = Rows(group, node);
         Assert.NotNull(DiskCorruption.Inject(group.World[node].Disk, new SeededRandom(group.World.Seed), part));
         return [.. Rows(group, node).Except(intact)];
+    }
+
+    /// <summary>Removes all rows of the persistence id that has this many parts.</summary>
+    private static void Remove(DiskRows rows, int parts)
+    {
+        var id = rows.Keys.Single(id => id.Split(':').Length == parts && rows.Of(id).Count > 0);
+        rows.Of(id).ToList().ForEach(row => rows.Set(id, row.Key, null));
     }
 
     private static HashSet<byte[]> Rows(RecoveryWorld group, string node) =>

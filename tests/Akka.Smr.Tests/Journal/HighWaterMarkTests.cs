@@ -27,13 +27,13 @@ public sealed class HighWaterMarkTests : JournalTest
     }
 
     [Fact]
-    public void Empty_journal_needs_no_high_water_mark()
+    public void Storage_id_without_records_and_without_a_mark_is_not_used_again()
     {
         var (journal, first) = StartAndRecover();
         StopJournal(journal);
         InjectFaults(new StoreFaults { Wipe = true });
 
-        Assert.Equal(first.Storage, StartAndRecover().Recovered.Storage);
+        Assert.NotEqual(first.Storage, StartAndRecover().Recovered.Storage);
     }
 
     [Fact]

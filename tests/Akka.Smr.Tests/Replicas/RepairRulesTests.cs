@@ -44,6 +44,18 @@ public sealed class RepairRulesTests
     }
 
     [Fact]
+    public void Silent_member_delays_the_repair_unless_the_group_is_known_to_be_upgraded()
+    {
+        var third = new SurvivorReport(MemberAt("n3", "three"), SurvivorStage.Unusable);
+        var leader = Leader with { Configuration = Raft.Membership.Configuration.Create([Own, Peer, third.Self], sessions: new()) };
+
+        Assert.IsType<RepairDecision.Wait>(Decide(Found, leader));
+        Assert.IsType<RepairDecision.Wait>(Decide(Found, leader, third));
+        Assert.IsType<RepairDecision.Discard>(Decide(Found, leader, third with { ReadsForks = true }));
+        Assert.IsType<RepairDecision.Discard>(Decide(Found, leader with { IsUpgraded = true }));
+    }
+
+    [Fact]
     public void Last_record_of_an_earlier_version_has_no_floor_and_needs_a_new_storage_id() =>
         Assert.IsType<RepairDecision.Replace>(Decide(Found with { Last = Last with { Promises = null } }, Leader));
 

@@ -104,6 +104,7 @@ internal sealed class GroupRecovery(SmrClient client, IProgress<string>? progres
     private async Task<SurvivorSet?> Fence(SurvivorSet survivors, RecoveryRequest fence)
     {
         progress?.Report($"{client.Group}: stopping {string.Join(", ", survivors.Participants.Select(SurvivorSet.NameOf))}.");
+        await FenceCorrupt(survivors, fence).ConfigureAwait(false);
         string[] addresses = [.. survivors.Participants.Select(SurvivorSet.AddressOf)];
         while (true)
         {
@@ -127,6 +128,17 @@ internal sealed class GroupRecovery(SmrClient client, IProgress<string>? progres
         // A replica with empty storage stores its fence if it finds the old group.
         bool IsFenced(SurvivorReport report) =>
             report.Stage == SurvivorStage.Bootstrapping || (IsKnown(report) && report.Fence.Epoch == fence.Successor.Epoch);
+    }
+
+    /// <summary>A corrupt replica could otherwise be repaired by a returning member, and form a majority of the old group.</summary>
+    private async Task FenceCorrupt(SurvivorSet survivors, RecoveryRequest fence)
+    {
+        string[] addresses = [.. survivors.All.Where(static one => one.Stage == SurvivorStage.Unusable).Select(SurvivorSet.AddressOf)];
+        if (addresses.Length == 0 || Cut is not null)
+            return;
+        var reports = await Survey(fence, addresses, IsKnown).ConfigureAwait(false);
+        if (reports.Find(static report => !IsKnown(report)) is { } unfenced)
+            throw Unavailable($"the corrupt storage of {SurvivorSet.NameOf(unfenced)} cannot record the recovery. Stop that node.");
     }
 
     /// <summary>Has the best survivor found the successor. Returns false if another caller has overtaken this one.</summary>

@@ -136,6 +136,9 @@ internal sealed record SurvivorReport(Member Self, SurvivorStage Stage) : ISmrMe
     /// <summary>True if the replica leads, and a member has last reported a version before 1.2.0.</summary>
     public bool HasOlderMember { get; init; }
 
+    /// <summary>True if the replica knows that all members run version 1.2.0 or later, including those that are down.</summary>
+    public bool IsUpgraded { get; init; }
+
     /// <summary>True if the replica holds any part of a group's log.</summary>
     public bool HasData => Configuration is not null || Last.Index > LogIndex.Zero;
 }

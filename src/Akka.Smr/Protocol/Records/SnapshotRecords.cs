@@ -17,7 +17,11 @@ internal readonly record struct PieceSummary(int Length, ulong Digest);
 /// The stored list of all snapshots, complete or not, that may have data in the store. It is needed because a snapshot store cannot be
 /// enumerated.
 /// </summary>
-internal sealed record SnapshotList(IReadOnlyList<KnownSnapshot> Snapshots) : ISmrMessage;
+internal sealed record SnapshotList(IReadOnlyList<KnownSnapshot> Snapshots) : ISmrMessage
+{
+    /// <summary>True if an earlier list was lost, so that the store may have further snapshots.</summary>
+    public bool IsIncomplete { get; init; }
+}
 
 /// <summary>An entry of the list: a snapshot and the number of the last attempt to store it.</summary>
 internal readonly record struct KnownSnapshot(SnapshotName Name, long Attempt);

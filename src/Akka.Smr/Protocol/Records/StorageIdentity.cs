@@ -9,8 +9,10 @@ internal sealed class StorageIdentity(ReadOnlyMemory<byte> bytes) : ChecksummedP
     private const int OwnerField = 350;
     private const int ReplacedInField = 570;
     private const int ReplacedField = 571;
+    private const int FenceField = 600;
 
-    public static StorageIdentity Of(string group, Identity self, string owner = "", StorageReplacement? replacement = null)
+    public static StorageIdentity Of(
+        string group, Identity self, string owner = "", StorageReplacement? replacement = null, long fenceEpoch = 0)
     {
         var writer = new ProtoWriter(128);
         var start = BeginBody(ref writer, 36 + group.Length + owner.Length);
@@ -23,6 +25,8 @@ internal sealed class StorageIdentity(ReadOnlyMemory<byte> bytes) : ChecksummedP
             writer.Group(ReplacedInField, replacement.Group);
         foreach (var replaced in replacement?.Replaced ?? [])
             writer.Fixed64(ReplacedField, replaced.Value);
+        if (fenceEpoch != 0)
+            writer.Fixed64(FenceField, fenceEpoch);
         return new StorageIdentity(Seal(ref writer, start));
     }
 
@@ -51,6 +55,18 @@ internal sealed class StorageIdentity(ReadOnlyMemory<byte> bytes) : ChecksummedP
         }
 
         return group == default ? null : new StorageReplacement(group, replaced);
+    }
+
+    /// <summary>Returns the epoch of a recovery that took place while the journal was corrupt; zero if there was none.</summary>
+    public long ReadFenceEpoch()
+    {
+        for (var reader = Open(); reader.Next();)
+        {
+            if (reader.Field == FenceField)
+                return (long)reader.Fixed64();
+        }
+
+        return 0;
     }
 
     public (string Group, Identity Self) Read()

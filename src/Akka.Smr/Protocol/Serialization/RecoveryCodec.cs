@@ -71,6 +71,7 @@ internal static class RecoveryCodec
             FloorTerm = report.VoteFloor.Term.Value,
             CanRepair = report.CanRepair,
             HasOlderMember = report.HasOlderMember,
+            IsUpgraded = report.IsUpgraded,
         };
         if (report.Fault is { } fault)
             message.Fault = fault;
@@ -99,6 +100,7 @@ internal static class RecoveryCodec
             VoteFloor = new EntryId(new LogIndex(Count(message.FloorIndex)), new Term(Count(message.FloorTerm))),
             CanRepair = message.CanRepair,
             HasOlderMember = message.HasOlderMember,
+            IsUpgraded = message.IsUpgraded,
         };
     }
 

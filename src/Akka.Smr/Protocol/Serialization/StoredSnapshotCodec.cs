@@ -66,10 +66,14 @@ internal static class StoredSnapshotCodec
             Index = (ulong)k.Name.Index.Value,
             Attempt = k.Attempt,
         });
-        return new Proto.SnapshotList { Snapshots = { snapshots } }.ToByteArray();
+        return new Proto.SnapshotList { Snapshots = { snapshots }, IsIncomplete = list.IsIncomplete }.ToByteArray();
     }
 
-    public static SnapshotList ReadList(ReadOnlyMemory<byte> bytes) =>
-        new([.. Proto.SnapshotList.Parser.Read(bytes).Snapshots.Select(k =>
-            new KnownSnapshot(new SnapshotName(new StorageId((long)k.Creator), new LogIndex(Count(k.Index))), k.Attempt))]);
+    public static SnapshotList ReadList(ReadOnlyMemory<byte> bytes)
+    {
+        var list = Proto.SnapshotList.Parser.Read(bytes);
+        var snapshots = list.Snapshots.Select(k =>
+            new KnownSnapshot(new SnapshotName(new StorageId((long)k.Creator), new LogIndex(Count(k.Index))), k.Attempt));
+        return new SnapshotList([.. snapshots]) { IsIncomplete = list.IsIncomplete };
+    }
 }

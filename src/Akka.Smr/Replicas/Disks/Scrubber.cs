@@ -29,6 +29,8 @@ internal sealed class Scrubber(IReplicaIncarnation incarnation, IRecordWriter re
 
     private ReplicaTimer Timer => field ??= new(incarnation, OnTimer);
 
+    private BookmarkKeeper Bookmark => field ??= new(incarnation);
+
     private bool IsScheduled => _host.Settings.ScrubInterval > TimeSpan.Zero;
 
     private bool NeedsRecheck => _suspected != StorageParts.None || (!_state.Defects.IsEmpty && _host.Settings.Repair);
@@ -39,6 +41,8 @@ internal sealed class Scrubber(IReplicaIncarnation incarnation, IRecordWriter re
         routes.From<ScrubProgress>(IsReader, OnProgress);
         routes.From<ScrubEnded>(IsReader, OnEnded);
         routes.From<Terminated>(IsReader, _ => OnEnded(new ScrubEnded(StorageParts.None, [], "An internal error occurred; see the log.")));
+        routes.On<ScrubBookmark>(Resume);
+        routes.On<ScrubBookmark.Missing>(static _ => { });
         routes.On<CorruptFilesFound>(OnCorruptFiles);
         routes.On<Storage.Snapshots.SnapshotListRebuilt>(rebuilt => OnReported([new(StorageParts.SnapshotList, rebuilt.Cause)]));
     }
@@ -47,6 +51,8 @@ internal sealed class Scrubber(IReplicaIncarnation incarnation, IRecordWriter re
     {
         if (_host.TableDamage is { } damage && _host.Settings.Repair && !_state.DefectiveParts.HasFlag(StorageParts.Tables))
             Record(StorageParts.None, [new StorageDefect(StorageParts.Tables, damage)]);
+        if (IsScheduled)
+            Bookmark.ReadSoon();
         ScheduleNext();
     }
 
@@ -76,8 +82,19 @@ internal sealed class Scrubber(IReplicaIncarnation incarnation, IRecordWriter re
             Read(_state.DefectiveParts | _suspected, sharesFolder: false);
     }
 
+    /// <summary>Continues a scrub that a restart has interrupted. The time without a complete scrub counts on.</summary>
+    private void Resume(ScrubBookmark bookmark)
+    {
+        if (_state.Last is { IsRunning: false, Failure: null })
+            return;
+        _state.CompletedAt = Bookmark.TimeOf(bookmark);
+        if (_reader is null && _host.Health.Storage.Repair is null)
+            Start((_state.Last?.Number ?? 0) + 1, StorageParts.All & ~bookmark.Intact, sharesFolder: true);
+    }
+
     private void Start(long number, StorageParts parts, bool sharesFolder)
     {
+        Bookmark.OnScrubStarted(skipped: StorageParts.All & ~parts);
         _state.Last = new SmrScrubStatus { Number = number, IsRunning = true };
         _state.DueAt = _host.Clock + _host.Settings.ScrubInterval;
         Read(parts, sharesFolder);
@@ -104,8 +121,10 @@ internal sealed class Scrubber(IReplicaIncarnation incarnation, IRecordWriter re
     private void OnProgress(ScrubProgress progress)
     {
         SmrMetrics.ScrubBytes.Add(progress.Bytes, _host.Metrics.GroupTag, _host.Metrics.NodeTag);
-        if (_state.Last is { IsRunning: true } scrub)
-            _state.Last = scrub with { Bytes = scrub.Bytes + progress.Bytes, Percent = progress.Percent };
+        if (_state.Last is not { IsRunning: true } scrub)
+            return;
+        _state.Last = scrub with { Bytes = scrub.Bytes + progress.Bytes, Percent = progress.Percent };
+        Bookmark.OnProgress(progress.Intact);
     }
 
     private void OnEnded(ScrubEnded ended)
@@ -117,6 +136,8 @@ internal sealed class Scrubber(IReplicaIncarnation incarnation, IRecordWriter re
             _state.Last = scrub with { Findings = [.. found.Select(static defect => defect.Text).Distinct().Take(MaxFindings)] };
             if (ended.Failure is not null)
                 _host.Announce(LogLevel.WarningLevel, $"the scrub of {_host.Settings.NodeName} is incomplete.", ended.Failure);
+            else
+                Bookmark.Delete();
             Finish(ended.Failure);
         }
 

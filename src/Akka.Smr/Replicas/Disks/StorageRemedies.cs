@@ -68,12 +68,7 @@ internal sealed class StorageRemedies(
     /// <summary>Stores the small records again that have no check of their own, because a start does not depend on them.</summary>
     public void RewriteUnchecked(CorruptFilesFound found)
     {
-        var (system, settings) = (_host.Context.System, _host.Settings);
-        if (!settings.Repair || incarnation.Core.Configuration is null)
-            return;
-        DurablePlugins.Of(system).SnapshotStore(settings.SnapshotPluginId)
-            .Tell(StorageOwnerRegistry.RegistrationRequest(settings, system), ActorRefs.Nobody);
-        if (feed.IsStarted)
+        if (_host.Settings.Repair && incarnation.Core.Configuration is not null && feed.IsStarted)
             feed.Actor.Tell(found, _host.Me);
     }
 
@@ -85,8 +80,21 @@ internal sealed class StorageRemedies(
         if (defects.SelectMany(static defect => defect.Files).ToList() is [_, ..] files)
             _host.Context.ActorSelection($"../{GroupPaths.Replica("")}*").Tell(new CorruptFilesFound(files), _host.Me);
         disk.Check();
+        if (_host.Settings.Repair && defects.Exists(MayBeInSharedRecord))
+            RewriteSharedRecords();
         foreach (var defect in defects.TakeWhile(_ => _host.Settings.Repair && !incarnation.HasEnded))
             Apply(defect);
+    }
+
+    private static bool MayBeInSharedRecord(StorageDefect defect) =>
+        defect.Part is StorageParts.Records or StorageParts.Marks || defect.Files.Any(static file => file.IsSnapshot);
+
+    private void RewriteSharedRecords()
+    {
+        var system = _host.Context.System;
+        var keepers = NodeRecords.Of(system).All.Select(static record => record.Keeper);
+        foreach (var keeper in keepers.Concat(SharedHighWaterMarkStores.All(system)))
+            keeper.Tell(new RewriteRecord(), _host.Me);
     }
 
     // The feed fetches events by itself, and the embedded journal replaces a file once no live event in it is corrupt.
@@ -101,6 +109,10 @@ internal sealed class StorageRemedies(
                 // New high-water marks follow every record.
                 writer.Rewrite();
                 break;
+            case { Part: StorageParts.Records } when incarnation.Core.Configuration is not null:
+                DurablePlugins.Of(_host.Context.System).SnapshotStore(_host.Settings.SnapshotPluginId)
+                    .Tell(StorageOwnerRegistry.RegistrationRequest(_host.Settings, _host.Context.System), ActorRefs.Nobody);
+                break;
             case { Part: StorageParts.SnapshotList }:
                 store.Tell(new RewriteSnapshotList(), _host.Me);
                 break;
@@ -113,7 +125,7 @@ internal sealed class StorageRemedies(
                 snapshots.DeleteOlder();
                 break;
             case { Part: StorageParts.Tables } when MayReplaceTables():
-                tables.Fail(defect.Text, isCorrupt: true);
+                tables.Fail(defect.Cause ?? defect.Text, isCorrupt: true);
                 break;
         }
     }

@@ -152,6 +152,8 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
         var report = Describe(isStopped) with { ReadsForks = true };
         if (report.Stage == SurvivorStage.Unusable && Host.Health.Fault == ReplicaFault.None)
             return;
+        if (request.Step == RecoveryStep.Fence && (replica.Phase as ReplicaPhase.Corrupt)?.Replica.Fence(request.Successor) == false)
+            report = report with { Stage = SurvivorStage.Starting };
         Host.Sender.Tell(report with { Fault = report.Fault ?? Host.Health.Detail, MissingEvents = Host.Health.MissingEvents }, Host.Me);
     }
 

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Runtime;
@@ -25,8 +26,8 @@ internal sealed class CorruptReplica
     // Until this time, a member that has not answered may still object.
     private TimeSpan _patientUntil;
 
-    // The report of the latest recovery. It is kept, or this replica could revive the earlier group while the successor is unreachable.
-    private SurvivorReport? _latestEpoch;
+    // The epoch of the latest recovery. It is stored, or this replica could revive the earlier group while the successor is unreachable.
+    private long _latestEpoch;
 
     /// <param name="host">The replica.</param>
     /// <param name="cause">The description of the corruption.</param>
@@ -42,11 +43,26 @@ internal sealed class CorruptReplica
         host.Timers.StartSingleTimer(Signal.Tick, core is null ? TimeSpan.Zero : host.Settings.JournalRestartInterval);
     }
 
+    // A replica whose storage id is corrupt never votes under it again, and that of a standby does not vote at all.
+    private bool MustStoreFence => _found is { IsIdentityIntact: true, Group: { } group } && !_host.Site.HasCopies
+        && _latestEpoch > Math.Max(group.Epoch, _found.FenceEpoch);
+
+    private GroupId? PromotedFrom => _host.Site is { Role: SiteRole.Primary, Record: { Change: SiteChange.Promotion, HaltedEpoch: null } }
+        ? SiteContext.Of(_host.Context.System).Stored?.Decision?.Cut?.Find(_host.Settings.Name)?.Group
+        : null;
+
     /// <summary>Returns the fault's description for as long as no obstacle is known.</summary>
     public static string Describe(string cause) => $"An automatic repair has started, so act only if this fault lasts. {cause}";
 
     /// <summary>Records a node that has sent a Raft message, which the member list may lack.</summary>
     public void OnContact(Address address) => _survey.AddContact(address.ToString());
+
+    /// <summary>Promises to take no further part in a group before a successor. Returns false until that promise is durable.</summary>
+    public bool Fence(GroupId successor)
+    {
+        Learn(successor);
+        return _found is not null && _worker is null;
+    }
 
     /// <summary>Handles a message of the repair. Returns false for any other message.</summary>
     public bool Receive(object message)
@@ -81,8 +97,6 @@ internal sealed class CorruptReplica
         }
     }
 
-    private static long EpochOf(SurvivorReport? report) => report is null ? 0 : Math.Max(report.Group.Epoch, report.Fence.Epoch);
-
     private void Ask()
     {
         _survey.Ask(new RecoveryRequest(_host.Settings.Name, RecoveryStep.Inspect));
@@ -92,9 +106,16 @@ internal sealed class CorruptReplica
     private void OnReport(SurvivorReport report)
     {
         _survey.OnReport(report);
-        if (report.Group.Id == _found?.Group?.Id && EpochOf(report) > EpochOf(_latestEpoch))
-            _latestEpoch = report with { CanRepair = false, ReadsForks = true, HasOlderMember = false };
+        Learn(report.Group with { Epoch = Math.Max(report.Group.Epoch, report.Fence.Epoch) });
         Decide();
+    }
+
+    private void Learn(GroupId latest)
+    {
+        if (latest.Id == _found?.Group?.Id)
+            _latestEpoch = Math.Max(_latestEpoch, latest.Epoch);
+        if (_worker is null && MustStoreFence)
+            _worker = _host.Context.ActorOnSameDispatcher(FenceWriter.Props(_host.Settings, _found! with { FenceEpoch = _latestEpoch }));
     }
 
     private void Decide()
@@ -102,13 +123,15 @@ internal sealed class CorruptReplica
         var isPatient = _host.Clock < _patientUntil;
         if (_found is null || _worker is not null || (isPatient && _survey.Silent.Any()))
             return;
-        var rules = new RepairRules(_found, _host.MemberEntryOf(new Identity(_host.Member, default)), _host.Site.Role == SiteRole.Standby)
+        var found = _found with { FenceEpoch = Math.Max(_found.FenceEpoch, _latestEpoch) };
+        var rules = new RepairRules(found, _host.MemberEntryOf(new Identity(_host.Member, default)), _host.Site.Role == SiteRole.Standby)
         {
             DiscardEpoch = _host.Site.Role == SiteRole.Standby ? _host.Site.Record.DiscardEpochOf(_host.SiteSettings.Name) : 0,
+            PromotedFrom = PromotedFrom,
         };
         var decision = _host.Site.Role is SiteRole.Halted or SiteRole.Promoting
             ? new RepairDecision.Refuse("Its site has halted, or is being promoted.")
-            : rules.Decide(_latestEpoch is null ? _survey.Reports : [.. _survey.Reports, _latestEpoch]);
+            : rules.Decide(_survey.Reports);
         switch (decision)
         {
             case RepairDecision.Refuse refusal:

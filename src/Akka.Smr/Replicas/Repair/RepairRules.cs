@@ -33,16 +33,21 @@ internal sealed class RepairRules(Salvage found, Member own, bool isStandby)
     /// <summary>The epoch up to which the operator has told this site to give up its logs for a successor's.</summary>
     public long DiscardEpoch { get; init; }
 
+    /// <summary>The group that this site followed until its promotion, which gave up all entries after the cut; or null.</summary>
+    public GroupId? PromotedFrom { get; init; }
+
     public RepairDecision Decide(IReadOnlyList<SurvivorReport> reports)
     {
         var peers = reports.Where(report => (found.Group ?? report.Group).Id == report.Group.Id && report.Group != default).ToList();
         var epoch = peers.Select(static peer => Math.Max(peer.Group.Epoch, peer.Fence.Epoch))
-            .Append(found.Group?.Epoch ?? 0).Append(found.Last?.Fence.Epoch ?? 0).Max();
+            .Append(found.Group?.Epoch ?? 0).Append(found.Last?.Fence.Epoch ?? 0).Append(found.FenceEpoch).Max();
         var source = peers
             .Where(peer => peer is { Stage: SurvivorStage.Running, CanRepair: true, Configuration: not null } && peer.Group.Epoch == epoch)
             .MaxBy(static peer => (peer.Last.Term, peer.IsLeader, peer.Last.Index));
         if ((FindForeignData(peers) ?? FindOlderVersion(peers)) is { } refusal)
             return new RepairDecision.Refuse(refusal);
+        if (source is null && found.FenceEpoch > found.Group?.Epoch)
+            return new RepairDecision.Refuse("A recovery has replaced its group, and no member of the successor has answered.");
         if (source is null)
             return new RepairDecision.Wait("No member with intact data of this group has answered.");
 
@@ -55,6 +60,9 @@ internal sealed class RepairRules(Salvage found, Member own, bool isStandby)
         var promises = found.Group == source.Group ? found.Last?.Promises : null;
         if (promises is { Floor: var floor } && !source.Last.IsAtLeastAsUpToDateAs(floor))
             return new RepairDecision.Wait($"No member that has answered has the log up to index {floor.Index} of term {floor.Term}.");
+
+        if (!isStandby && !peers.Exists(static peer => peer.IsUpgraded) && FindUnknownVersion(source, reports) is { } silent)
+            return new RepairDecision.Wait($"{MemberNames.NameOf(silent)} may run a version before 1.2.0.");
 
         // Session limits show that an entry has the configuration, which a member that is refilled from the log alone needs.
         if (found is { IsIdentityIntact: true, IsEndIntact: true } && promises is not null && source.Configuration.Sessions is not null
@@ -69,6 +77,10 @@ internal sealed class RepairRules(Salvage found, Member own, bool isStandby)
         peers.Find(static peer => !peer.ReadsForks || peer.HasOlderMember) is { } peer
             ? $"{(peer.ReadsForks ? "A member" : MemberNames.NameOf(peer.Self))} runs a version before 1.2.0. Upgrade it."
             : null;
+
+    private Member? FindUnknownVersion(SurvivorReport source, IReadOnlyList<SurvivorReport> reports) => Array.Find(
+        source.Configuration!.Members.ToArray(),
+        member => member.Id != own.Id && !reports.Any(report => report.Self.Id == member.Id && report.ReadsForks));
 
     /// <summary>Returns the storage ids that this node has had. If they are lost, the group's member of this name stands in.</summary>
     private List<StorageId> Replaced(Member[] namesakes)
@@ -94,7 +106,7 @@ internal sealed class RepairRules(Salvage found, Member own, bool isStandby)
     {
         if (found.Group is { } group && group != source.Group)
         {
-            return isMember || source.Group.Epoch <= DiscardEpoch
+            return isMember || source.Group.Epoch <= DiscardEpoch || group == PromotedFrom
                 ? null
                 : $"The group continues as {source.Group} without this replica, which may have commands that it lacks.";
         }

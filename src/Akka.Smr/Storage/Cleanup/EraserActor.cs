@@ -167,15 +167,25 @@ internal sealed class EraserActor(GroupSettings settings, SurvivorReport? leader
         foreach (var step in Corruption is null ? bounds.Select(upTo => DeleteEvents(id, upTo)) : ReplaceEvents(id, null))
             yield return step;
         yield return DeleteUpTo(JournalIds.Mark(Settings, storage));
+        if (StoredIdsSetup.MayContain(Context.System, JournalIds.Scrub(Settings, storage)))
+            yield return DeleteUpTo(JournalIds.Scrub(Settings, storage));
     }
 
     private IEnumerable<Action> Snapshots(SnapshotIds ids)
     {
         yield return LoadHighest(ids.List);
-        if (Stored.IsCorrupt)
-            Context.GetLogger().Warning("The list {0} is corrupt, so its snapshots remain in the store. No purge finds them.", ids.List);
-        foreach (var known in Stored.Found is { } list ? As<SnapshotList>(list).Snapshots : [])
-            yield return DeleteUpTo(ids.Of(known.Name));
+        var list = Stored.Found is { } found ? As<SnapshotList>(found) : null;
+        var isLost = Stored.IsCorrupt || list is { IsIncomplete: true };
+        yield return () => Store.ListIds(ids.SnapshotPrefix, OnStoreOutcome);
+        if (isLost && Stored.Found is null)
+        {
+            throw new IOException(
+                "its list of snapshots was corrupt, so they cannot be found. Delete all persistence ids that start with "
+                + $"{ids.SnapshotPrefix} from the snapshot store, and then {ids.List}");
+        }
+
+        foreach (var id in Stored.Found as string[] ?? (list?.Snapshots ?? []).Select(known => ids.Of(known.Name)))
+            yield return DeleteUpTo(id);
         yield return DeleteUpTo(ids.List);
     }
 

@@ -39,6 +39,9 @@ internal sealed class EmbeddedFolder : IDisposable
     public Task<long> StartAfresh(string persistenceId, byte[]? first) =>
         Bind<Func<string, object?, Task<long>>>(nameof(StartAfresh))(persistenceId, first);
 
+    /// <summary>Returns the ids with a prefix that have snapshots; null if corruption hides one.</summary>
+    public Task<string[]?> ListSnapshotIds(string prefix) => Bind<Func<string, Task<string[]?>>>(nameof(ListSnapshotIds))(prefix);
+
     /// <summary>Checks about this many further bytes on the disk. Calls must not overlap. A new pass follows a complete one.</summary>
     public async Task<FolderScrubStep> Verify(int maxBytes)
     {

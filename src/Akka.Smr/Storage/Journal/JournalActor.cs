@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Storage.Journal;
@@ -14,6 +15,7 @@ internal sealed class JournalActor(GroupSettings settings) : UntypedActor
     private IActorRef? _child;
     private StorageIdentified? _identified;
     private bool _hasEnded;
+    private bool _hasDeletedId;
 
     // The result of the first attempt to read, while a second one runs.
     private JournalCorrupt? _corruption;
@@ -37,21 +39,33 @@ internal sealed class JournalActor(GroupSettings settings) : UntypedActor
     {
         switch (message)
         {
-            case JournalCorrupt or JournalFailed when !Sender.Equals(_child):
+            case JournalCorrupt or JournalFailed or MarkMissing when !Sender.Equals(_child):
                 break;
             case RecoveryPermitted:
                 Read(IdentityProps, "identity");
                 break;
             case JournalRecovered recovered:
                 _permits.Release(Self);
-                Context.Parent.Tell(recovered with { HasOwner = _identified!.HasOwner, Replacement = _identified.Replacement });
+                if (_identified!.FenceEpoch > Math.Max(recovered.Group?.Epoch ?? long.MaxValue, recovered.Fence.Epoch))
+                    recovered = recovered with { Fence = new RecoveryFence(_identified.FenceEpoch, Round: 0) };
+                Context.Parent.Tell(recovered with { HasOwner = _identified.HasOwner, Replacement = _identified.Replacement });
                 break;
             case JournalGrown:
                 Context.Parent.Tell(message);
                 break;
             case StorageIdentified identified:
                 (_identified, _corruption) = (identified, null);
-                Read(RecordsActor.Props(settings, identified.Self, Context.Parent), "records");
+                Read(RecordsActor.Props(settings, identified, Context.Parent), _hasDeletedId ? null : "records");
+                break;
+            case MarkMissing missing when !settings.Repair:
+                ReportAndStop(RecoveryFailureClassifier.MissingHighWaterMark(missing.Storage, missing.Last));
+                break;
+            case MarkMissing missing:
+                Read(MissingMarkCheck.Props(settings, missing), name: null);
+                break;
+            case MissingMarkCheck.StorageIdDeleted:
+                (_identified, _hasDeletedId) = (null, true);
+                Read(IdentityProps, name: null);
                 break;
             case JournalCorrupt when _corruption is not null:
             case UnusedStreamReset.Done { WasUnused: false }:
@@ -62,12 +76,12 @@ internal sealed class JournalActor(GroupSettings settings) : UntypedActor
                 Read(UnusedStreamReset.Props(settings, _identified?.Self.Storage), name: null);
                 break;
             case UnusedStreamReset.Done:
-                Read(_identified is { Self: var self } ? RecordsActor.Props(settings, self, Context.Parent) : IdentityProps, name: null);
+                Read(_identified is null ? IdentityProps : RecordsActor.Props(settings, _identified, Context.Parent), name: null);
                 break;
             case JournalCorrupt { HasOtherWriter: false } corrupt when _identified is not null:
                 // Corrupt records stay until their repair is complete, and a crash may precede their deletion.
                 _corruption = corrupt;
-                Read(RecordsActor.Props(settings, _identified.Self, Context.Parent, skipsUnneeded: true), "needed-records");
+                Read(RecordsActor.Props(settings, _identified, Context.Parent, skipsUnneeded: true), "needed-records");
                 break;
             case JournalCorrupt or JournalFailed:
                 ReportAndStop((ILocalMessage)message);

@@ -17,6 +17,12 @@ internal static class JournalIds
     /// <summary>The persistence id of the high-water mark, in the snapshot store.</summary>
     public static string Mark(GroupSettings settings, StorageId storage) => $"{Records(settings, storage)}:mark";
 
+    /// <summary>The persistence id of the progress of an unfinished scrub, in the snapshot store.</summary>
+    public static string Scrub(GroupSettings settings, StorageId storage) => $"{Records(settings, storage)}:scrub";
+
+    /// <summary>The persistence id of the storage's owners, in the snapshot store. It cannot collide with a member name.</summary>
+    public static string Owners(GroupSettings settings) => $"smr:{settings.Name}:=names";
+
     /// <summary>The persistence id of the refusal of a copy, in the snapshot store.</summary>
     public static string Refusal(GroupSettings settings, StorageId storage) => $"{Records(settings, storage)}:copy";
 

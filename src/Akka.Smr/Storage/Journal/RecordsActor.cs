@@ -26,6 +26,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
     private readonly HighWaterMarkWriter _mark;
     private readonly RecordReader _reader;
     private readonly FlushingPlugin? _sqlite;
+    private readonly bool _expectsMark;
 
     // Null once the recovered state has been sent to the replica.
     private JournalReplay? _replay;
@@ -43,8 +44,10 @@ internal sealed class RecordsActor : UntypedPersistentActor
     private bool _seeksStart;
     private long _start = 1;
 
-    public RecordsActor(GroupSettings settings, Identity self, IActorRef replica, bool skipsUnneeded)
+    public RecordsActor(GroupSettings settings, StorageIdentified identified, IActorRef replica, bool skipsUnneeded)
     {
+        var self = identified.Self;
+        _expectsMark = settings.Repair && identified is { IsNew: false, Replacement: null };
         _seeksStart = skipsUnneeded;
         _settings = settings;
         _self = self;
@@ -67,8 +70,8 @@ internal sealed class RecordsActor : UntypedPersistentActor
     // Akka.NET's recovery only determines the highest sequence number, for the next write. The records are read separately.
     public override Recovery Recovery => Recovery.None;
 
-    public static Props Props(GroupSettings settings, Identity self, IActorRef replica, bool skipsUnneeded = false) =>
-        Actor.Props.Create(() => new RecordsActor(settings, self, replica, skipsUnneeded));
+    public static Props Props(GroupSettings settings, StorageIdentified identified, IActorRef replica, bool skipsUnneeded = false) =>
+        Actor.Props.Create(() => new RecordsActor(settings, identified, replica, skipsUnneeded));
 
     protected override void PostStop()
     {
@@ -248,9 +251,9 @@ internal sealed class RecordsActor : UntypedPersistentActor
             return;
         }
 
-        if (_mark.Saved < 0 && last > 0)
+        if (_mark.Saved < 0 && (last > 0 || _expectsMark))
         {
-            ReportAndStop(RecoveryFailureClassifier.MissingHighWaterMark(_self.Storage, last));
+            ReportAndStop(new MarkMissing(_self.Storage, last));
             return;
         }
 

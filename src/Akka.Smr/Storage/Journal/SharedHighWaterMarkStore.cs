@@ -5,6 +5,7 @@ using Akka.Persistence;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime;
+using Akka.Smr.Storage.Scrubbing;
 
 namespace Akka.Smr.Storage.Journal;
 
@@ -13,13 +14,18 @@ namespace Akka.Smr.Storage.Journal;
 /// <see cref="HighWaterMarkWriter"/> would save its own. So the store gets one write per second, however many groups are busy. The groups
 /// save their own marks less often, and a shared mark is removed once the group's own mark has caught up.
 /// </summary>
-internal sealed class SharedHighWaterMarkStore(string id, IActorRef store, TimeSpan timeout, bool repairs) : TimerActor
+/// <remarks>Given a <see cref="PreviousMarksReader"/>, it also keeps the previous list, which replaces a corrupt last one.</remarks>
+internal sealed class SharedHighWaterMarkStore(string id, IActorRef store, TimeSpan timeout, Props? previousReader) : TimerActor
 {
     // Each mark with the journal that reported it, while that journal runs.
     private readonly Dictionary<string, (long Number, IActorRef? Journal)> _marks = new(StringComparer.Ordinal);
     private readonly List<(string Id, IActorRef Journal)> _readers = [];
     private bool _isLoaded;
-    private bool _isDirty;
+    private int _dueSaves;
+    private IActorRef? _search;
+
+    // The sequence number of the last list that was read or saved.
+    private long _intactNr;
 
     // The sequence number of the last attempted save. A failed save may still land, so no number is reused.
     private long _sequenceNr;
@@ -27,8 +33,8 @@ internal sealed class SharedHighWaterMarkStore(string id, IActorRef store, TimeS
     private IEnumerable<KeyValuePair<string, (long Number, IActorRef? Journal)>> InOrder =>
         _marks.OrderBy(static mark => mark.Key, StringComparer.Ordinal);
 
-    public static Props Props(string id, IActorRef store, TimeSpan timeout, bool repairs = false) =>
-        Actor.Props.Create(() => new SharedHighWaterMarkStore(id, store, timeout, repairs));
+    public static Props Props(string id, IActorRef store, TimeSpan timeout, Props? previousReader = null) =>
+        Actor.Props.Create(() => new SharedHighWaterMarkStore(id, store, timeout, previousReader));
 
     protected override void OnReceive(object message)
     {
@@ -36,8 +42,11 @@ internal sealed class SharedHighWaterMarkStore(string id, IActorRef store, TimeS
         {
             case UpdateSharedMark note:
                 _marks[note.Id] = (note.Number, Sender);
-                _isDirty = true;
+                _dueSaves = Math.Max(_dueSaves, 1);
                 SaveIfDue();
+                break;
+            case RewriteRecord:
+                Rewrite();
                 break;
             case HighWaterMarkSaved own:
                 Forget(own.Id, own.Number);
@@ -49,18 +58,23 @@ internal sealed class SharedHighWaterMarkStore(string id, IActorRef store, TimeS
             case GetSharedMark request:
                 Read(request.Id);
                 break;
-            case LoadSnapshotResult result when !_isLoaded:
+            case LoadSnapshotResult result when !_isLoaded && _search is null:
                 Loaded(result.Snapshot);
                 break;
-            case LoadSnapshotFailed failed when !_isLoaded:
+            case LoadSnapshotFailed failed when !_isLoaded && _search is null:
                 OnUnreadable(failed.Cause);
                 break;
-            case DeleteSnapshotsSuccess when !_isLoaded:
-                Loaded(null);
+            case PreviousMarksReader.Found previous:
+                OnPreviousFound(previous);
+                break;
+            case JournalFailed failed:
+                _search = null;
+                AnswerReaders(failed);
                 break;
             case SaveSnapshotSuccess saved when saved.Metadata.SequenceNr == _sequenceNr:
-                if (_sequenceNr > 1)
-                    store.Tell(new DeleteSnapshots(id, new SnapshotSelectionCriteria(_sequenceNr - 1)), Self);
+                if ((previousReader is null ? _sequenceNr : _intactNr) is > 1 and var kept)
+                    store.Tell(new DeleteSnapshots(id, new SnapshotSelectionCriteria(kept - 1)), Self);
+                _intactNr = _sequenceNr;
                 WaitFor(Signal.IntervalElapsed, HighWaterMarkWriter.Interval);
                 break;
             case SaveSnapshotFailure failed when failed.Metadata.PersistenceId == id && failed.Metadata.SequenceNr == _sequenceNr:
@@ -123,21 +137,41 @@ internal sealed class SharedHighWaterMarkStore(string id, IActorRef store, TimeS
         }
 
         (_isLoaded, _sequenceNr) = (true, found?.Metadata.SequenceNr ?? 0);
+        _intactNr = _sequenceNr;
         AnswerReaders(failure: null);
     }
 
-    /// <summary>Deletes corrupt marks. They hold no data, and each group still has its own, older mark.</summary>
     private void OnUnreadable(Exception cause)
     {
         var failure = RecoveryFailureClassifier.Of(cause, id);
-        if (!repairs || failure is not JournalCorrupt)
+        if (previousReader is null || failure is not JournalCorrupt)
         {
             AnswerReaders(failure);
             return;
         }
 
-        Context.GetLogger().Warning("The high-water marks {0} are corrupt, and are written anew: {1}", id, cause.Message);
-        store.Tell(new DeleteSnapshots(id, SnapshotSelectionCriteria.Latest), Self);
+        Context.GetLogger().Warning("The high-water marks {0} are corrupt, so the previous ones are used: {1}", id, cause.Message);
+        Timers.CancelAll();
+        _search = Context.ActorOnSameDispatcher(previousReader);
+    }
+
+    private void OnPreviousFound(PreviousMarksReader.Found previous)
+    {
+        foreach (var (mark, number) in previous.List.Marks)
+            _marks[mark] = (number, null);
+
+        // The time exceeds the number of every corrupt list, because there is at most one save a second.
+        (_isLoaded, _intactNr) = (true, previous.Number);
+        _sequenceNr = Math.Max(previous.Number + 1, Context.System.Scheduler.Now.ToUnixTimeMilliseconds());
+        AnswerReaders(failure: null);
+        Rewrite();
+    }
+
+    /// <summary>Replaces both stored lists.</summary>
+    private void Rewrite()
+    {
+        _dueSaves = _isLoaded ? 2 : 0;
+        SaveIfDue();
     }
 
     /// <summary>Replies to the waiting readers. After a failure, the next reader triggers another load.</summary>
@@ -151,9 +185,9 @@ internal sealed class SharedHighWaterMarkStore(string id, IActorRef store, TimeS
 
     private void SaveIfDue()
     {
-        if (!_isDirty || Timers.IsTimerActive(typeof(Signal)))
+        if (_dueSaves == 0 || Timers.IsTimerActive(typeof(Signal)))
             return;
-        _isDirty = false;
+        _dueSaves--;
         var list = new MarkList([.. InOrder.Select(static mark => new ListedMark(mark.Key, mark.Value.Number))]);
         store.Tell(new SaveSnapshot(new SnapshotMetadata(id, ++_sequenceNr, DateTime.UnixEpoch), StorageEnvelope.Write(list)), Self);
         WaitFor(Signal.TimedOut, timeout);

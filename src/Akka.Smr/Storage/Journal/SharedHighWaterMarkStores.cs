@@ -19,11 +19,16 @@ internal sealed class SharedHighWaterMarkStores(ExtendedActorSystem system) : IE
             ? system.WithExtension<SharedHighWaterMarkStores, Provider>().Find(settings, store, dispatcher)
             : null;
 
+    public static IEnumerable<IActorRef> All(ActorSystem system) => system.WithExtension<SharedHighWaterMarkStores, Provider>()._actors
+        .ToArray().OrderBy(static actor => actor.Key, StringComparer.Ordinal).Select(static actor => actor.Value.Value);
+
     private IActorRef Find(GroupSettings settings, IActorRef store, string dispatcher) => _actors.GetOrAdd(
         JournalIds.SharedMarks(settings),
         id => new(() => system.SystemActorOf(
-            SharedHighWaterMarkStore.Props(id, store, settings.JournalWriteTimeout, settings.Repair).OnDispatcher(
-                HighThroughputDispatcher.On(system, dispatcher)), $"smr-marks-{Interlocked.Increment(ref _count)}"))).Value;
+            SharedHighWaterMarkStore
+                .Props(id, store, settings.JournalWriteTimeout, settings.Repair ? PreviousMarksReader.Props(settings) : null)
+                .OnDispatcher(HighThroughputDispatcher.On(system, dispatcher)),
+            $"smr-marks-{Interlocked.Increment(ref _count)}"))).Value;
 
     private sealed class Provider : ExtensionIdProvider<SharedHighWaterMarkStores>
     {

@@ -10,7 +10,14 @@ using Akka.Smr.Storage.Sqlite;
 namespace Akka.Smr.Storage.Journal;
 
 /// <summary>Tells the journal actor the durable storage id that its <see cref="StorageIdActor"/> has read or created.</summary>
-internal sealed record StorageIdentified(Identity Self, bool HasOwner, StorageReplacement? Replacement) : ILocalMessage;
+internal sealed record StorageIdentified(Identity Self, bool HasOwner, StorageReplacement? Replacement) : ILocalMessage
+{
+    /// <summary>See <see cref="StorageIdentity.ReadFenceEpoch"/>.</summary>
+    public long FenceEpoch { get; init; }
+
+    /// <summary>True if this start has stored the id.</summary>
+    public bool IsNew { get; init; }
+}
 
 /// <summary>
 /// Reads the storage id, or creates it as the first record of empty storage. It has its own persistence id, because the persistence id of
@@ -29,6 +36,8 @@ internal sealed class StorageIdActor : UntypedPersistentActor
     private string? _owner;
     private StorageReplacement? _replacement;
     private int _blankRecords;
+    private long _fenceEpoch;
+    private bool _isNew;
 
     public StorageIdActor(GroupSettings settings)
     {
@@ -132,13 +141,13 @@ internal sealed class StorageIdActor : UntypedPersistentActor
     /// <summary>Writes the storage id, and reads it back before anything relies on this journal.</summary>
     private void Store(Identity self)
     {
-        (_self, _owner) = (null, null);
+        (_self, _owner, _isNew) = (null, null, true);
         Persist(StorageEnvelope.Write(StorageIdentity.Of(_settings.Name, self, _settings.Owner)), _ => _reader.ReadOne(LastSequenceNr));
     }
 
     private void ReportResult(Exception? failure) => Context.Parent.Tell(
         _self is { } self && failure is null
-            ? new StorageIdentified(self, _owner is not null, _replacement)
+            ? new StorageIdentified(self, _owner is not null, _replacement) { FenceEpoch = _fenceEpoch, IsNew = _isNew }
             : new JournalFailed(
                 $"The journal acknowledged the write of the storage id, but does not return it: "
                 + $"{failure?.Message ?? "no record was found."}"));
@@ -155,6 +164,6 @@ internal sealed class StorageIdActor : UntypedPersistentActor
         if (_self is { } earlier && earlier != self && _replacement?.Replaced.Contains(earlier.Storage) != true)
             throw CorruptJournalException.OfOtherWriter(
                 $"The journal contains two storage identities, {_self} and {self}: it had two writers.");
-        (_self, _owner) = (self, identity.ReadOwner());
+        (_self, _owner, _fenceEpoch) = (self, identity.ReadOwner(), identity.ReadFenceEpoch());
     }
 }

@@ -13,7 +13,7 @@ namespace Akka.Smr.Storage.Journal;
 /// Runs a sequence of calls to a replica's journal and snapshot store, reports to its parent, and stops. Corrupt data is a result that the
 /// next step can examine. Any other failure ends the sequence.
 /// </summary>
-internal abstract class StorageProcedure(GroupSettings settings) : TimerActor
+internal abstract class StorageProcedure(GroupSettings settings, int loadAttempts = 3) : TimerActor
 {
     private readonly IActorRef _journal = DurablePlugins.Of(Context.System).Journal(settings.JournalPluginId);
     private IEnumerator<Action>? _steps;
@@ -21,7 +21,7 @@ internal abstract class StorageProcedure(GroupSettings settings) : TimerActor
 
     protected GroupSettings Settings => settings;
 
-    protected SnapshotStoreClient Store { get; } = new(Context, settings);
+    protected SnapshotStoreClient Store { get; } = new(Context, settings, loadAttempts);
 
     /// <summary>The result of the last call to the snapshot store.</summary>
     protected StoreOutcome Stored { get; private set; }
@@ -191,6 +191,7 @@ internal abstract class StorageProcedure(GroupSettings settings) : TimerActor
         WriteMessagesFailed failed => failed.Cause.Message,
         WriteMessageRejected failed => failed.Cause.Message,
         Status.Failure failed => failed.Cause.GetBaseException().Message,
+        SharedMarkFailed { Failure: JournalFailed failed } => failed.Detail,
         SharedMarkFailed => "the shared high-water marks cannot be read",
         Signal.TimedOut => $"the journal has not answered for {settings.JournalWriteTimeout.TotalSeconds} s",
         _ => null,

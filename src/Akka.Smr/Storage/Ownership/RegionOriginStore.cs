@@ -1,10 +1,14 @@
 using System.Runtime.Serialization;
+using System.Text;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Journal;
+using Akka.Smr.Storage.Scrubbing;
 using Akka.Smr.Storage.Sqlite;
 
 namespace Akka.Smr.Storage.Ownership;
@@ -48,15 +52,19 @@ internal sealed class RegionOriginStore : TimerActor
         switch (message)
         {
             case StoreOrigin store:
-                _wanted = store.Origin;
+                _wanted ??= store.Origin;
                 if (_isRead)
                     CallStore();
                 break;
             case LoadSnapshotResult { Snapshot: var found }:
-                OnRead(found?.Metadata.SequenceNr == _number ? StorageOwnerEntry.Read(found.Snapshot) : null);
+                OnRead(found?.Metadata.SequenceNr == _number ? Decode(found.Snapshot) : null);
+                break;
+            case RewriteRecord:
+                _isStored = false;
+                CallStore();
                 break;
             case LoadSnapshotFailed { Cause: InvalidDataException or SerializationException } corrupt:
-                _log.Warning("Group {0}: {1} is corrupt, and is replaced: {2}", _settings.Name, _id, corrupt.Cause.Message);
+                WarnOfCorruption(corrupt.Cause);
                 OnRead(null);
                 break;
             case LoadSnapshotFailed failed:
@@ -66,7 +74,7 @@ internal sealed class RegionOriginStore : TimerActor
                 OnFailed(failed.Cause.Message);
                 break;
             case SaveSnapshotSuccess:
-                _isStored = true;
+                OnStored();
                 Timers.CancelAll();
                 break;
             case Due { HasTimedOut: true }:
@@ -90,7 +98,7 @@ internal sealed class RegionOriginStore : TimerActor
         else if (!_isStored && _wanted is { } origin)
         {
             var metadata = new SnapshotMetadata(_id, _number, Context.System.Scheduler.Now.UtcDateTime);
-            _store.Tell(new SaveSnapshot(metadata, StorageOwnerEntry.Of(origin)), Self);
+            _store.Tell(new SaveSnapshot(metadata, StorageEnvelope.Write(new SnapshotPiece(Encoding.UTF8.GetBytes(origin)))), Self);
         }
         else
         {
@@ -100,11 +108,36 @@ internal sealed class RegionOriginStore : TimerActor
         Timers.StartSingleTimer(_id, new Due(HasTimedOut: true), _settings.JournalWriteTimeout);
     }
 
+    private string? Decode(object stored)
+    {
+        try
+        {
+            return StorageEnvelope.Read(stored) is SnapshotPiece piece ? Encoding.UTF8.GetString(piece.Bytes.Span) : null;
+        }
+        catch (SerializationException corrupt)
+        {
+            WarnOfCorruption(corrupt);
+            return null;
+        }
+    }
+
+    private void WarnOfCorruption(Exception cause) =>
+        _log.Warning("Group {0}: {1} is corrupt, and is replaced: {2}", _settings.Name, _id, cause.Message);
+
+    private void OnStored()
+    {
+        _isStored = true;
+        NodeRecords.Of(Context.System)
+            .Add(new("origin of the region", _id, _settings.SnapshotPluginId, Self) { Number = _number, Owner = _settings.Owner });
+    }
+
     private void OnRead(string? origin)
     {
         if (_isRead)
             return;
-        (_isRead, _isStored) = (true, origin is not null);
+        (_isRead, _wanted) = (true, origin ?? _wanted);
+        if (origin is not null)
+            OnStored();
         Timers.CancelAll();
         Context.Parent.Tell(new OriginRead(origin), Self);
         CallStore();

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence;
 using Akka.Smr.Runtime;
+using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Sqlite;
 
 namespace Akka.Smr.Storage.Ownership;
@@ -28,14 +29,14 @@ internal sealed class StorageOwnerRegistry : UntypedActor
     {
         _settings = settings;
         _store = DurablePlugins.Of(Context.System).SnapshotStore(settings.SnapshotPluginId);
-        _id = IdOf(settings);
+        _id = JournalIds.Owners(settings);
     }
 
     public static Props Props(GroupSettings settings) => Actor.Props.Create(() => new StorageOwnerRegistry(settings));
 
     /// <summary>Creates the request that adds this node's member to the registry.</summary>
     public static SaveSnapshot RegistrationRequest(GroupSettings settings, ActorSystem system) =>
-        new(new SnapshotMetadata(IdOf(settings), MemberNames.IdOf(settings.NodeName).Value, system.Scheduler.Now.UtcDateTime),
+        new(new SnapshotMetadata(JournalIds.Owners(settings), MemberNames.IdOf(settings.NodeName).Value, system.Scheduler.Now.UtcDateTime),
             StorageOwnerEntry.Of(settings.NodeName));
 
     protected override void OnReceive(object message)
@@ -85,9 +86,6 @@ internal sealed class StorageOwnerRegistry : UntypedActor
                 break;
         }
     }
-
-    // No member name can collide with this id.
-    private static string IdOf(GroupSettings settings) => $"smr:{settings.Name}:=names";
 
     /// <summary>Loads the highest entry below a number. A store returns only one entry at a time.</summary>
     private void FindBelow(long number)

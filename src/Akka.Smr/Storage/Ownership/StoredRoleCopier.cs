@@ -2,6 +2,7 @@ using Akka.Event;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Journal;
+using Akka.Smr.Storage.Scrubbing;
 using Akka.Smr.Storage.Snapshots;
 
 namespace Akka.Smr.Storage.Ownership;
@@ -37,6 +38,8 @@ internal sealed class StoredRoleCopier(GroupSettings settings) : TimerActor
 
     protected override void OnReceive(object message)
     {
+        if (message is RewriteRecord)
+            _copied = null;
         if (message is SnapshotStoreCall.Answered answer)
             _store.OnAnswered(answer);
         else if (message is Signal.RetryDue || !_isBusy)
@@ -66,6 +69,8 @@ internal sealed class StoredRoleCopier(GroupSettings settings) : TimerActor
         _store.Save(_id, number, state, Then(_ =>
         {
             _copied = state;
+            NodeRecords.Of(Context.System)
+                .Add(new("copy of the site's role", _id, settings.SnapshotPluginId, Self) { Owner = settings.Owner });
             _roles.Record(_id, isBinding);
             _store.DeleteUpTo(_id, number - 1, static _ => { });
         }));
@@ -74,6 +79,9 @@ internal sealed class StoredRoleCopier(GroupSettings settings) : TimerActor
     /// <summary>Returns the callback of a call to the store. It takes the next step, or repeats a failed one later.</summary>
     private Action<StoreOutcome> Then(Action<StoreOutcome> succeeded) => outcome =>
     {
+        // A corrupt copy is replaced by the next write.
+        if (outcome.IsCorrupt && _isNeeded && settings.Repair)
+            outcome = default;
         if (outcome.Failure is not null && _failure is null)
             _log.Warning("Group {0}: cannot store a copy of the site's role. This is retried: {1}", settings.Name, outcome.Failure);
         _failure = outcome.Failure;

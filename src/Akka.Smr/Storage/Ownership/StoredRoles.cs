@@ -9,6 +9,10 @@ namespace Akka.Smr.Storage.Ownership;
 /// <summary>Tells whether a simulated snapshot store has a persistence id. A call to the store would change the run of each seed.</summary>
 internal sealed class StoredIdsSetup(Func<string, bool> contains) : Setup
 {
+    /// <summary>Returns false only if the store is simulated, and lacks the id.</summary>
+    public static bool MayContain(ActorSystem system, string id) =>
+        system.Settings.Setup.Get<StoredIdsSetup>() is not { HasValue: true } ids || ids.Value.Contains(id);
+
     public bool Contains(string id) => contains(id);
 }
 

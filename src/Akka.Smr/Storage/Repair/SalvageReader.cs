@@ -44,7 +44,13 @@ internal sealed class SalvageReader(GroupSettings settings) : StorageProcedure(s
         if (identity.ReadOwner() is { } owner && owner != Settings.Owner)
             throw new IOException(StorageIdActor.DescribeOtherOwner(Settings, owner));
         var self = identity.Read().Self;
-        _found = new Salvage { Self = self, IsIdentityIntact = isIntact, Replacement = identity.ReadReplacement() };
+        _found = new Salvage
+        {
+            Self = self,
+            IsIdentityIntact = isIntact,
+            Replacement = identity.ReadReplacement(),
+            FenceEpoch = identity.ReadFenceEpoch(),
+        };
         foreach (var step in ReadLastRecord(self.Storage).Concat(CompareMarks(self.Storage)))
             yield return step;
     }

@@ -117,6 +117,9 @@ internal sealed class ScrubActor(GroupSettings settings, ScrubPlan plan) : Timer
         if (settings.StorageName.Length > 0)
             yield return Latest<MarkList>(StorageParts.Marks, "list of high-water marks", JournalIds.SharedMarks(settings), false);
         yield return Latest<SnapshotList>(StorageParts.SnapshotList, "list of snapshots", ids.List, plan.Snapshots.Count > 0);
+        yield return new SingleCheck(StorageParts.Records, store, ReadOwnerEntry, Self);
+        foreach (var record in NodeRecords.Of(Context.System).All.Where(record => (record.Owner ?? settings.Owner) == settings.Owner))
+            yield return CheckOf(record);
         foreach (var snapshot in plan.Snapshots)
             yield return new SnapshotCheck(snapshot, _store, ids, store, Self);
         if (plan.Feed is { } feed)
@@ -133,6 +136,25 @@ internal sealed class ScrubActor(GroupSettings settings, ScrubPlan plan) : Timer
                 : $"The {name} is missing.")),
             Self);
     }
+
+    private SingleCheck CheckOf(NodeRecord record)
+    {
+        return new SingleCheck(StorageParts.Records, new ConfirmedReads(Probe, Self), Read, Self);
+
+        void Probe(Action<string?> done) =>
+            _store.LoadHighest(SnapshotStoreCall.ProbeId, long.MaxValue, outcome => done(outcome.Failure), record.PluginId);
+
+        void Read(Action<string?> done) =>
+            _store.LoadHighest(record.Id, record.Number ?? long.MaxValue, outcome => done(DefectOf(outcome)), record.PluginId);
+
+        string? DefectOf(StoreOutcome outcome) => outcome.Failure is { } failure ? $"The {record.Name} is corrupt: {failure}"
+            : outcome.Found is null || outcome.Number < record.Number ? $"The {record.Name} is missing."
+            : null;
+    }
+
+    // The entry may be absent, because a failure to write it is tolerated until the next start.
+    private void ReadOwnerEntry(Action<string?> done) => _store.Load(JournalIds.Owners(settings), plan.Self.Member.Value, outcome => done(
+        outcome.Failure is null && settings.NodeName.Equals(outcome.Found ?? settings.NodeName) ? null : "The owner's name is corrupt."));
 
     private void ReadIdentity(Action<string?> done)
     {
@@ -153,7 +175,9 @@ internal sealed class ScrubActor(GroupSettings settings, ScrubPlan plan) : Timer
             (_failure, _checked) = (_failure ?? step.Failure, _checked & ~_checks[_current].Part);
         if (step.Progress is null)
             _current++;
-        Context.Parent.Tell(new ScrubProgress(step.Bytes, (int)(100 * (_current + Math.Clamp(step.Progress ?? 0, 0, 1)) / _checks.Count)));
+        var percent = (int)(100 * (_current + Math.Clamp(step.Progress ?? 0, 0, 1)) / _checks.Count);
+        var open = _checks.Skip(_current).Select(static check => check.Part).Concat(_defects.Select(static found => found.Part));
+        Context.Parent.Tell(new ScrubProgress(step.Bytes, percent, open.Aggregate(_checked, static (parts, part) => parts & ~part)));
         Pause(step.Bytes, Now - _readAt);
     }
 

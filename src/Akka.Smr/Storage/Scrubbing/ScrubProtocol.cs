@@ -21,7 +21,10 @@ internal enum StorageParts
 
     /// <summary>The files of an embedded folder, which other groups and persistent actors may share.</summary>
     Folder = 128,
-    InSnapshotStore = Marks | SnapshotList | Snapshots | Events,
+
+    /// <summary>The member's entry among the storage's owners, and the <see cref="NodeRecords"/>.</summary>
+    Records = 256,
+    InSnapshotStore = Records | Marks | SnapshotList | Snapshots | Events,
     Own = Identity | Journal | InSnapshotStore | Tables,
     All = Own | Folder,
 }
@@ -39,6 +42,9 @@ internal sealed record ScrubPlan(
 /// <summary>Corrupt or missing data.</summary>
 internal sealed record StorageDefect(StorageParts Part, string Text)
 {
+    /// <summary>For tables, the text without the name of the file.</summary>
+    public string? Cause { get; init; }
+
     /// <summary>The affected snapshot. Only the replica knows whether it has had that snapshot deleted meanwhile.</summary>
     public SnapshotMeta? Snapshot { get; init; }
 
@@ -63,8 +69,8 @@ internal sealed record ScrubStep(long Bytes, double? Progress = null) : ILocalMe
 /// <summary>To the actor of the events or of the tables: requests a <see cref="ScrubStep"/>.</summary>
 internal sealed record ScrubNext(bool IsFirst) : ILocalMessage;
 
-/// <summary>From <see cref="ScrubActor"/>, after each read.</summary>
-internal sealed record ScrubProgress(long Bytes, int Percent) : ILocalMessage;
+/// <summary>From <see cref="ScrubActor"/>, after each read, with the parts that it has found intact.</summary>
+internal sealed record ScrubProgress(long Bytes, int Percent, StorageParts Intact) : ILocalMessage;
 
 /// <summary>From <see cref="ScrubActor"/>, before it stops.</summary>
 /// <param name="Checked">The parts that it has read without a failure.</param>

@@ -4,13 +4,12 @@ namespace Akka.Smr.Storage.Scrubbing;
 
 /// <summary>
 /// Checks the rows of a table file, inside the actor of the tables. It reads through a new view, whose cache is empty, and releases that
-/// view after each step, so that it delays no checkpoint. The sum of all rows can be compared only if no checkpoint came in between.
+/// view after each step, so that it delays no checkpoint. The sum of the rows that it has read follows the changes of those checkpoints.
 /// </summary>
 internal sealed class TableCheck(TableFiles files)
 {
     private ITableFile? _file;
     private ITableView? _view;
-    private TableSummary? _summary;
     private KeySpace _space;
     private KeyRange _rest;
     private RowSum _sum;
@@ -27,7 +26,8 @@ internal sealed class TableCheck(TableFiles files)
         }
         catch (InvalidDataException corrupt)
         {
-            return new ScrubStep(0) { Defect = new(StorageParts.Tables, $"The table file {files.Name} is corrupt: {corrupt.Message}") };
+            var text = $"The table file {files.Name} is corrupt: {corrupt.Message}";
+            return new ScrubStep(0) { Defect = new(StorageParts.Tables, text) { Cause = corrupt.Message } };
         }
         catch (IOException failure)
         {
@@ -38,8 +38,15 @@ internal sealed class TableCheck(TableFiles files)
     private void Begin()
     {
         CloseView();
-        (_file, _summary, _space, _rest, _sum) = (files.File, files.Summary, KeySpace.Meta, KeyRange.All, default);
+        (_file, _space, _rest, _sum) = (files.File, KeySpace.Meta, KeyRange.All, default);
         _view = _file.OpenView();
+        files.Observer = OnRowChanged;
+    }
+
+    private void OnRowChanged(TableRow row, bool isAdded)
+    {
+        if (_space == KeySpace.Rows && KeyRange.Compare(row.Key, _rest.From) < 0)
+            _sum = isAdded ? _sum.With(row) : _sum.Without(row);
     }
 
     private ScrubStep ReadAndRelease(ITableView view)
@@ -59,7 +66,7 @@ internal sealed class TableCheck(TableFiles files)
                 }
             }
 
-            if (TableSummary.Of(view) != files.Summary || (files.Summary == _summary && _summary!.Sum != _sum))
+            if (TableSummary.Of(view) != files.Summary || files.Summary!.Sum != _sum)
                 throw new InvalidDataException("Its rows do not match their checkpoint.");
         }
         finally
@@ -75,7 +82,7 @@ internal sealed class TableCheck(TableFiles files)
     {
         // A file that was replaced has closed its views.
         var view = _file == files.File ? _view : null;
-        _view = null;
+        (_view, files.Observer) = (null, null);
         view?.Dispose();
     }
 }

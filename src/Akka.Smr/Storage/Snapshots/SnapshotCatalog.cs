@@ -17,8 +17,11 @@ internal sealed class SnapshotCatalog(SnapshotStoreClient store, string persiste
     /// <summary>The listed snapshots; empty until the list has been loaded.</summary>
     public IReadOnlyList<KnownSnapshot> Known => _known ?? [];
 
-    /// <summary>Supplies the entries if the stored list is corrupt, or null after a failure. Without it, the list stays unusable.</summary>
-    public Action<string, Action<List<KnownSnapshot>?>>? Rebuild { get; init; }
+    /// <inheritdoc cref="SnapshotList.IsIncomplete" />
+    public bool IsIncomplete { get; private set; }
+
+    /// <summary>Replaces the result of a load that has found a corrupt list, or none. Without it, a corrupt list stays unusable.</summary>
+    public Action<StoreOutcome, Action<StoreOutcome>>? Rebuild { get; init; }
 
     /// <summary>Stores the list again, unchanged.</summary>
     public void Rewrite() => Enqueue(new Change(default, false, static (_, _, _) => { }, IsRewrite: true));
@@ -64,8 +67,8 @@ internal sealed class SnapshotCatalog(SnapshotStoreClient store, string persiste
         _isBusy = true;
         store.LoadHighest(persistenceId, long.MaxValue, outcome =>
         {
-            if (outcome.IsCorrupt && Rebuild is { } rebuild)
-                rebuild(outcome.Failure!, known => OnRead(known is null ? outcome : new StoreOutcome(new SnapshotList(known), 0, null)));
+            if (outcome is { IsCorrupt: true } or { Found: null, Failure: null } && Rebuild is { } rebuild)
+                rebuild(outcome, OnRead);
             else
                 OnRead(outcome);
         });
@@ -78,6 +81,7 @@ internal sealed class SnapshotCatalog(SnapshotStoreClient store, string persiste
         if (outcome.Found is SnapshotList || isNew)
         {
             _known = [.. (outcome.Found as SnapshotList)?.Snapshots ?? []];
+            IsIncomplete = outcome.Found is SnapshotList { IsIncomplete: true };
 
             // Writes of an earlier incarnation that are still in flight have numbers below the current time.
             _number = Math.Max(outcome.Number, store.Hundredths);
@@ -98,7 +102,7 @@ internal sealed class SnapshotCatalog(SnapshotStoreClient store, string persiste
         List<KnownSnapshot> entries = [.. _known.Where(known => known.Name != change.Known.Name)];
         if (added is { } entry)
             entries.Add(entry);
-        store.Save(persistenceId, number, new SnapshotList(entries), outcome =>
+        store.Save(persistenceId, number, new SnapshotList(entries) { IsIncomplete = IsIncomplete }, outcome =>
         {
             _isBusy = false;
             if (outcome.Failure is null)

@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Persistence;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime;
+using Akka.Smr.Storage.Ownership;
 
 namespace Akka.Smr.Storage.Snapshots;
 
@@ -88,7 +89,8 @@ internal sealed class SnapshotStoreCall(IActorRef store, TimeSpan timeout, TimeS
     {
         try
         {
-            Finish(new StoreOutcome(StorageEnvelope.Read(selected.Snapshot), selected.Metadata.SequenceNr, null));
+            var record = (object?)StorageOwnerEntry.Read(selected.Snapshot) ?? StorageEnvelope.Read(selected.Snapshot);
+            Finish(new StoreOutcome(record, selected.Metadata.SequenceNr, null));
         }
         catch (SerializationException failure)
         {

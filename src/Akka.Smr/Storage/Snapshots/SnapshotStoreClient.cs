@@ -19,6 +19,7 @@ internal sealed class SnapshotStoreClient
 
     private readonly IActorContext _context;
     private readonly Props _call;
+    private readonly Func<string, Props> _callTo;
     private readonly string _pluginId;
     private readonly Dictionary<long, Action<StoreOutcome>> _waiting = [];
     private long _lastCall;
@@ -29,8 +30,10 @@ internal sealed class SnapshotStoreClient
     public SnapshotStoreClient(IActorContext context, GroupSettings settings, int loadAttempts = 3)
     {
         (_context, _pluginId) = (context, settings.SnapshotPluginId);
-        var store = DurablePlugins.Of(context.System).SnapshotStore(settings.SnapshotPluginId);
-        _call = Props.Create<SnapshotStoreCall>(store, settings.JournalWriteTimeout, settings.JournalRestartInterval, loadAttempts);
+        var plugins = DurablePlugins.Of(context.System);
+        _callTo = pluginId => Props.Create<SnapshotStoreCall>(
+            plugins.SnapshotStore(pluginId), settings.JournalWriteTimeout, settings.JournalRestartInterval, loadAttempts);
+        _call = _callTo(_pluginId);
     }
 
     /// <summary>The time since the start of 2020, in hundredths of a second.</summary>
@@ -46,10 +49,9 @@ internal sealed class SnapshotStoreClient
         new LoadSnapshot(persistenceId, new SnapshotSelectionCriteria(number, DateTime.MaxValue, number, DateTime.MinValue), long.MaxValue),
         outcome => done(outcome.Number == number ? outcome : outcome with { Found = null, Number = 0 }));
 
-    /// <summary>Loads the record with the highest sequence number up to this one.</summary>
-    public void LoadHighest(string persistenceId, long upTo, Action<StoreOutcome> done) => Call(
-        new LoadSnapshot(persistenceId, new SnapshotSelectionCriteria(upTo, DateTime.MaxValue), long.MaxValue),
-        done);
+    /// <summary>Loads the record with the highest sequence number up to this one, from this or another store.</summary>
+    public void LoadHighest(string persistenceId, long upTo, Action<StoreOutcome> done, string? pluginId = null) => Call(
+        new LoadSnapshot(persistenceId, new SnapshotSelectionCriteria(upTo, DateTime.MaxValue), long.MaxValue), done, pluginId);
 
     /// <summary>Deletes the record with this sequence number.</summary>
     public void Delete(string persistenceId, long number, Action<StoreOutcome> done) =>
@@ -69,6 +71,27 @@ internal sealed class SnapshotStoreClient
             done();
     }
 
+    /// <summary>Finds the array of all persistence ids with a prefix, or null. Only the embedded store can list them.</summary>
+    public void ListIds(string prefix, Action<StoreOutcome> done)
+    {
+        if (EmbeddedFolder.TryOpen((ExtendedActorSystem)_context.System, _pluginId) is not { } folder)
+        {
+            done(default);
+            return;
+        }
+
+        var (call, self) = (++_lastCall, _context.Self);
+        _waiting.Add(call, done);
+        folder.ListSnapshotIds(prefix).ContinueWith(
+            listed =>
+            {
+                var failure = listed.Exception?.GetBaseException().Message;
+                self.Tell(new SnapshotStoreCall.Answered(call, new StoreOutcome(failure is null ? listed.Result : null, 0, failure)), self);
+                folder.Dispose();
+            },
+            TaskScheduler.Default);
+    }
+
     /// <summary>Passes the result of a call to its callback.</summary>
     public void OnAnswered(SnapshotStoreCall.Answered answer)
     {
@@ -77,9 +100,10 @@ internal sealed class SnapshotStoreClient
     }
 
     /// <summary>Sends any request to the store.</summary>
-    public void Call(ISnapshotRequest request, Action<StoreOutcome> done)
+    public void Call(ISnapshotRequest request, Action<StoreOutcome> done, string? pluginId = null)
     {
         _waiting.Add(++_lastCall, done);
-        _context.ActorOnSameDispatcher(_call).Tell(new SnapshotStoreCall.Start(_lastCall, request), _context.Self);
+        _context.ActorOnSameDispatcher(pluginId is null ? _call : _callTo(pluginId))
+            .Tell(new SnapshotStoreCall.Start(_lastCall, request), _context.Self);
     }
 }

@@ -234,21 +234,22 @@ internal sealed class SnapshotsActor : TimerActor
         _deleter.Sweep();
     }
 
-    /// <summary>A store cannot be enumerated, so the new list has only the snapshot that the journal refers to.</summary>
-    private void RebuildList(string cause, Action<List<KnownSnapshot>?> done)
+    /// <summary>A new replica and a witness have no list either, so a list counts as missing only if a snapshot is stored.</summary>
+    private void RebuildList(StoreOutcome lost, Action<StoreOutcome> done)
     {
-        _replica.Tell(new SnapshotListRebuilt($"The list of snapshots is corrupt: {cause}"));
-        if (_deleter.Keep is not { } kept)
-        {
-            done([]);
-            return;
-        }
+        List<SnapshotName> inUse = _deleter.Keep is { Length: > 0 } kept ? [SnapshotName.Of(kept), .. _deleter.Spared] : [];
+        if (lost.IsCorrupt || inUse.Count > 0)
+            new SnapshotListBuilder(_store, _ids, OnBuilt).Start(inUse);
+        else
+            done(lost);
 
-        var name = SnapshotName.Of(kept);
-        _store.LoadHighest(_ids.Of(name), long.MaxValue, manifest => done(
-            manifest.Found is not null ? [new KnownSnapshot(name, SnapshotNumbers.AttemptOf(manifest.Number))]
-            : manifest.Failure is null || manifest.IsCorrupt ? []
-            : null));
+        void OnBuilt(StoreOutcome built)
+        {
+            var isLost = lost.IsCorrupt || built.Found is SnapshotList { Snapshots.Count: > 0 };
+            if (isLost)
+                _replica.Tell(new SnapshotListRebuilt($"The list of snapshots is corrupt: {lost.Failure ?? "it is missing."}"));
+            done(isLost || built.Failure is not null ? built : lost);
+        }
     }
 
     private bool IsInUse(SnapshotName name) =>

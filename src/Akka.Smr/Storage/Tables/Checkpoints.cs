@@ -14,11 +14,13 @@ internal static class Checkpoints
     /// <param name="at">The last entry that the new checkpoint covers.</param>
     /// <param name="root">The new root.</param>
     /// <param name="keptLists">The number of change lists to keep, including the new one.</param>
-    public static TableSummary Write(ITableWriter file, IEnumerable<TableChange> changes, EntryId at, byte[] root, int keptLists)
+    /// <param name="observer">Learns of the changed rows.</param>
+    public static TableSummary Write(
+        ITableWriter file, IEnumerable<TableChange> changes, EntryId at, byte[] root, int keptLists, RowObserver? observer = null)
     {
         var previous = TableSummary.Of(file);
         var list = previous is null || keptLists == 0 ? null : new ChangeListWriter(file, previous.Index, at.Index.Value);
-        var rows = new RowWriter(file, previous?.Sum ?? default);
+        var rows = new RowWriter(file, previous?.Sum ?? default, observer);
         foreach (var change in changes)
         {
             rows.Apply(change);

@@ -2,11 +2,14 @@ using System.Runtime.InteropServices;
 
 namespace Akka.Smr.Storage.Tables;
 
+/// <summary>Learns of each row that is stored, and of each that is removed or replaced.</summary>
+internal delegate void RowObserver(TableRow row, bool isAdded);
+
 /// <summary>
 /// Applies changes to the rows inside a transaction, and keeps their sum. Ascending new keys that have no stored key between them form a
 /// run, as appended rows do. The neighbours of a run are verified once, instead of for each row; see <see cref="KeySpaces"/>.
 /// </summary>
-internal sealed class RowWriter(ITableWriter file, RowSum sum)
+internal sealed class RowWriter(ITableWriter file, RowSum sum, RowObserver? observer = null)
 {
     private const int MaxUnwrittenBytes = 64 << 10;
 
@@ -31,7 +34,7 @@ internal sealed class RowWriter(ITableWriter file, RowSum sum)
         var range = change.Range ?? new KeyRange(change.Row.Key, KeyRange.After(change.Row.Key));
         var before = sum.Count;
         foreach (var row in file.Scan(KeySpace.Rows, range, expected: change.Range is null ? 1 : int.MaxValue))
-            sum = sum.Without(row);
+            Count(row, isAdded: false);
         if (sum.Count < before)
             file.Remove(KeySpace.Rows, range);
     }
@@ -46,13 +49,13 @@ internal sealed class RowWriter(ITableWriter file, RowSum sum)
     private void Put(in TableRow row)
     {
         byte[] key = [(byte)KeySpace.Rows, .. row.Key];
-        sum = sum.With(row);
+        Count(row, isAdded: true);
         if (_count == 0 || KeyRange.Compare(key, _last) <= 0 || KeyRange.Compare(key, _successor) >= 0)
         {
             EndRun();
             if (Seek(key) is { } replaced)
             {
-                sum = sum.Without(row with { Stored = replaced });
+                Count(row with { Stored = replaced }, isAdded: false);
                 file.Put(key, row.Stored);
                 return;
             }
@@ -62,6 +65,12 @@ internal sealed class RowWriter(ITableWriter file, RowSum sum)
         _count++;
         if ((_unwrittenBytes += key.Length + row.Stored.Length) >= MaxUnwrittenBytes)
             AddUnwritten();
+    }
+
+    private void Count(in TableRow row, bool isAdded)
+    {
+        sum = isAdded ? sum.With(row) : sum.Without(row);
+        observer?.Invoke(row, isAdded);
     }
 
     private void AddUnwritten()

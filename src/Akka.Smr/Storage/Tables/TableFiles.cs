@@ -29,6 +29,9 @@ internal sealed class TableFiles(ITableStorage storage, GroupSettings settings, 
     /// <summary>The state machine's view of the file.</summary>
     public ITableView View => _view ??= File.OpenView();
 
+    /// <summary>Follows the rows that checkpoints change while a scrub reads the file; otherwise null.</summary>
+    public RowObserver? Observer { get; set; }
+
     public string Name => _name;
 
     /// <inheritdoc cref="ITableFile.HasRemovedValues" />
@@ -105,7 +108,7 @@ internal sealed class TableFiles(ITableStorage storage, GroupSettings settings, 
             .Concat(checkpoint.Changes.Rows.Select(static row => new TableChange(row)));
         TableSummary? summary = null;
         File.Write(file => summary = Checkpoints.Write(
-            file, changes, checkpoint.At, checkpoint.Root, checkpoint.FoundsGroup ? 0 : settings.Tables.KeptCheckpoints));
+            file, changes, checkpoint.At, checkpoint.Root, checkpoint.FoundsGroup ? 0 : settings.Tables.KeptCheckpoints, Observer));
         Summary = summary;
     }
 

@@ -1,0 +1,21 @@
+using Akka.Actor;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Runtime;
+using Akka.Smr.Storage.Journal;
+
+namespace Akka.Smr.Storage.Repair;
+
+/// <summary>Stores a <see cref="Salvage.FenceEpoch"/> with the storage id, because a corrupt journal takes no record.</summary>
+internal sealed class FenceWriter(GroupSettings settings, Salvage fenced) : StorageProcedure(settings)
+{
+    public static Props Props(GroupSettings settings, Salvage fenced) => Actor.Props.Create(() => new FenceWriter(settings, fenced));
+
+    protected override ILocalMessage ResultOf(string? failure) => failure is null ? fenced : new RepairStepFailed(failure);
+
+    protected override IEnumerable<Action> Steps()
+    {
+        var identity = StorageIdentity.Of(Settings.Name, fenced.Self!.Value, Settings.Owner, fenced.Replacement, fenced.FenceEpoch);
+        return ReplaceEvents(JournalIds.Identity(Settings), StorageEnvelope.Write(identity));
+    }
+}
