@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Smr.Replicas;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Tables;
 using Akka.Smr.TestKit.Tests.Recovery;
@@ -175,7 +176,10 @@ public sealed class ScrubTests
         {
             Assert.True(starts < 4, $"{world.RunUntil(Client().Status(), Long).Storage}");
             Assert.Equal(starts > 0, IsOverdue());
-            world.RunUntil(world["n1"].System.Terminate(), Long);
+
+            // The gauges of a crashed node would remain in this process.
+            group.Replica("n1").Tell(DeactivateReplica.Instance);
+            world.RunFor(TimeSpan.FromMilliseconds(1));
             world["n1"].Crash();
             world.RunFor(TimeSpan.FromDays(3));
             group.Start("n1");

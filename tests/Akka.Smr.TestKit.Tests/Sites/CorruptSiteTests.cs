@@ -1,3 +1,4 @@
+using Akka.Smr.Protocol.Sites;
 using Xunit;
 using static Akka.Smr.TestKit.Tests.Disks.ScrubTests;
 using static Akka.Smr.TestKit.Tests.Sites.SiteWorld;
@@ -63,18 +64,20 @@ public sealed class CorruptSiteTests
     });
 
     [Theory]
-    [InlineData(0)]
-    [InlineData(2200)]
-    public void Promotion_during_a_repair_loses_nothing_and_the_replica_can_join(int afterMilliseconds) => Run(4, sites =>
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Promotion_during_a_repair_loses_nothing_and_the_replica_can_join(bool isAfterDecision) => Run(4, sites =>
     {
         sites.Write("e1", 1, 3);
         sites.AwaitNotes(West, [1, 2, 3]);
         sites.Crash(East);
+        var promotion = sites.Site("w1").Promote(Confirmed);
+        sites.World.RunUntil(() => !isAfterDecision || SiteContext.Of(sites.World["w3"].System).Stored?.Decision is not null, Long);
+
         CorruptAndRestart(sites, "w3", Records);
-        sites.World.RunFor(TimeSpan.FromMilliseconds(afterMilliseconds));
 
-        sites.Await(sites.Site("w1").Promote(Confirmed));
-
+        sites.World.RunUntil(() => promotion.IsCompleted, Long);
+        sites.Await(promotion.IsFaulted ? sites.Site("w1").Promote(Confirmed) : promotion);
         sites.Write("w1", 4, 1);
         var status = sites.Until(() => sites["w3"].Status(), static own => own.FaultKind != ReplicaFault.StorageDamaged);
         if (sites.Await(sites["w1"].Status()).Members.Count < West.Length)

@@ -1,6 +1,7 @@
 using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Persistence;
 using Akka.Persistence.Log;
 using Akka.Smr.StateMachines;
 using Xunit;
@@ -71,6 +72,22 @@ public sealed class SharedFolderCorruptionTests : IDisposable
         static void Copy(string from, string to) => Array.ForEach(
             new DirectoryInfo(from).GetFiles(), file => file.CopyTo(Path.Combine(Directory.CreateDirectory(to).FullName, file.Name)));
     }
+
+    [Fact]
+    public Task Many_loads_of_a_corrupt_file_fail_no_write() => Run(1, async groups =>
+    {
+        await Write(groups[0], "word");
+        var store = groups[0].System.ActorSelection("/system/akka.persistence.smr.shared.snapshot-store");
+        var save = new SaveSnapshot(new SnapshotMetadata("broken", 1, DateTime.UnixEpoch), new byte[1]);
+        await store.Ask<SaveSnapshotSuccess>(save);
+        var folder = Directory.GetDirectories(Path.Combine(_folder, "snapshots"), "broken-*").Single();
+        await File.WriteAllBytesAsync(Directory.GetFiles(folder).Single(), []);
+
+        for (var loads = 0; loads < 30; loads++)
+            await store.Ask<LoadSnapshotFailed>(new LoadSnapshot("broken", SnapshotSelectionCriteria.Latest, long.MaxValue));
+
+        await store.Ask<SaveSnapshotSuccess>(save);
+    });
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 

@@ -59,7 +59,11 @@ internal static class PluginInstances
         // Each fallback layer makes the configuration slower to read, and a thousand groups may share one instance.
         var sections = InstanceDefaults.ReplayFilter(config, journalId);
         if (!config.HasPath($"{journalId}.class") || !config.HasPath($"{snapshotsId}.class"))
-            sections = sections.SafeWithFallback(OnReplicaThreads(system, journalId, journal)).WithFallback(snapshots);
+        {
+            sections = sections.SafeWithFallback(OnReplicaThreads(system, journalId, journal))
+                .WithFallback(WithClosedBreaker(snapshotsId, snapshots));
+        }
+
         sections = sections.SafeWithFallback(InstanceDefaults.CircuitBreakers(config, journalId, snapshotsId));
         if (!sections.IsEmpty)
             system.Settings.InjectTopLevelFallback(sections);
@@ -90,6 +94,19 @@ internal static class PluginInstances
             ? ConfigurationFactory.ParseString(
                 $"{id}.plugin-dispatcher = \"{HighThroughputDispatcher.On(system, SmrDispatchers.Replicas)}\"").WithFallback(journal)
             : journal;
+    }
+
+    /// <summary>
+    /// The embedded store fails the load of a corrupt file. A few such loads must not fail the writes of all groups, which their repairs
+    /// need. A limit that the user has changed is kept.
+    /// </summary>
+    private static Config WithClosedBreaker(string id, Config store)
+    {
+        const string Shipped = "3";
+        var key = $"{id}.circuit-breaker.max-failures";
+        return store.GetString($"{id}.class") == EmbeddedSnapshotStore && store.GetString(key) == Shipped
+            ? ConfigurationFactory.ParseString($"{key} = 1000000").WithFallback(store)
+            : store;
     }
 
     private static string StorageNameOf(GroupSettings settings) => settings.StorageName.Length > 0 ? settings.StorageName : settings.Name;
