@@ -153,10 +153,19 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
             OnSaved(null);
         else if (number < _deletedBelow)
             End(null);
-        else if (number > _highest)
-            Save(attempt);
-        else
+        else if (number <= _highest)
             _records.LoadHighest(LastNumberOf(number), OnLoaded);
+        else if (_mayHaveHigher)
+            _records.LoadHighest(long.MaxValue, OnHighestLoaded);
+        else
+            Save(attempt);
+
+        // A corrupt copy of this chunk may exist. It must be replaced, or it could outrank the new one, and every scrub would report it.
+        void OnHighestLoaded(StoreOutcome highest)
+        {
+            _mayHaveHigher = highest.Failure is not null || ChunkOf(highest.Number) > _highest;
+            _records.LoadHighest(LastNumberOf(number), OnLoaded);
+        }
 
         // The stored copy differs after a fork, or if an operator has accepted changed results.
         void OnLoaded(StoreOutcome stored)
