@@ -9,7 +9,7 @@ internal static class ExitCode
     /// <summary>The command line or a configuration file is invalid. A restart will not help.</summary>
     public const int BadConfiguration = 2;
 
-    /// <summary>The node's storage is corrupt or incomplete. It must rejoin as a new member, with an empty folder.</summary>
+    /// <summary>The node's storage is corrupt beyond repair. It must rejoin as a new member, with an empty folder.</summary>
     public const int StorageDamaged = 3;
 
     /// <summary>The storage was not usable at start-up.</summary>

@@ -48,7 +48,6 @@ internal static class NodeConfiguration
             }
             akka.smr.node-name = {{Quoted(options.Node)}}
             akka.smr.groups.{{Group}} {
-              repair = off    # the process exits on corruption
               members = [{{string.Join(", ", members)}}]
               bootstrap = {{(options.Joins ? "join" : "new")}}
 

@@ -96,7 +96,10 @@ internal static class NodeHost
         try
         {
             var smr = Smr.Get(system);
-            smr.Start(NodeConfiguration.Group, options.TestHooks ? Props.Create<HookedMachine>() : Props.Create<KeyValueMachine>());
+            var machine = options.TestTables ? Props.Create<TableMachine>()
+                : options.TestHooks ? Props.Create<HookedMachine>()
+                : Props.Create<KeyValueMachine>();
+            smr.Start(NodeConfiguration.Group, machine);
             return smr.Client(NodeConfiguration.Group);
         }
         catch (ConfigurationException error)

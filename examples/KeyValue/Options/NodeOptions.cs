@@ -39,6 +39,9 @@ internal sealed record NodeOptions
     /// <summary>True if faults can be injected through HTTP.</summary>
     public bool TestHooks { get; init; }
 
+    /// <summary>True if the tests' state machine with tables and events replaces the store's.</summary>
+    public bool TestTables { get; init; }
+
     /// <summary>
     /// True if the node shuts down when its standard input closes, so that the launcher's nodes do not outlive the launcher.
     /// </summary>

@@ -17,7 +17,7 @@ internal static class NodeOptionsReader
     ];
 
     /// <summary>The switches that the launcher passes on to every node.</summary>
-    public static readonly string[] SharedSwitches = ["--test-hooks"];
+    public static readonly string[] SharedSwitches = ["--test-hooks", "--test-tables"];
 
     private static readonly string[] Names = [.. SharedNames, "--node", "--http", "--akka", "--data", "--peers", "--bootstrap"];
     private static readonly string[] Switches = [.. SharedSwitches, "--leave-with-input"];
@@ -42,6 +42,7 @@ internal static class NodeOptionsReader
             ConfigFile = ReadConfigFile(line.Optional("--config")),
             MaxCommandBytes = (int)(line.Number("--max-command-bytes", 1024, 64 << 20) ?? ((1 << 20) + (64 << 10))),
             TestHooks = line.Has("--test-hooks"),
+            TestTables = line.Has("--test-tables"),
             StopsAtEndOfInput = line.Has("--leave-with-input"),
         };
         return Validate(

@@ -12,6 +12,7 @@ public sealed class ExitCodeTests
 {
     private const int PageBytes = 4096;
     private const string Remedy = "Restart the node with an empty folder as a new member";
+    private const string WithoutRepair = "akka.smr.groups.store.repair = off";
     private const string LastRecord = "SELECT MAX(sequence_number) FROM journal";
     private const string HighWaterMark = "SELECT MAX(sequence_number) FROM snapshot WHERE persistence_id LIKE '%:mark'";
 
@@ -127,7 +128,8 @@ public sealed class ExitCodeTests
     [Hazard("44a")]
     public async Task Missing_or_corrupt_snapshot_chunk_or_page_exits_with_code_3_and_gives_the_remedy()
     {
-        await using var group = new StoreGroup();
+        using var config = new TemporaryFile(WithoutRepair);
+        await using var group = new StoreGroup("--config", config.Path);
         var node = await StartWithOneOnSqlite(group);
         await StoreGroup.Execute(node, new { op = "put", key = "k", value = "v" });
         Assert.Equal("v", await StoreGroup.Read(node, "k"));
@@ -159,7 +161,8 @@ public sealed class ExitCodeTests
     [Hazard("44a")]
     public async Task Journal_with_a_gap_a_lost_tail_or_a_corrupt_record_exits_with_code_3()
     {
-        await using var group = new StoreGroup();
+        using var config = new TemporaryFile(WithoutRepair);
+        await using var group = new StoreGroup("--config", config.Path);
         var node = await StartWithOneOnSqlite(group);
         var last = await Polling.Until(
             "the journal has 20 records",
