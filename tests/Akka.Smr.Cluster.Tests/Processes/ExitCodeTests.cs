@@ -113,7 +113,8 @@ public sealed class ExitCodeTests
     [InlineData("events.db")]
     public async Task File_that_is_not_a_database_is_reported_and_exits_with_code_3(string file)
     {
-        await using var group = new StoreGroup();
+        using var config = new TemporaryFile(WithoutRepair);
+        await using var group = new StoreGroup("--config", config.Path);
         Directory.CreateDirectory(group["n1"].Folder);
         await File.WriteAllTextAsync(Path.Combine(group["n1"].Folder, file), new string('?', 8192));
         group.StartNode(group["n1"]);

@@ -50,7 +50,10 @@ internal sealed record StoreResponse(HttpStatusCode Status, string Text)
 /// <summary>The response to <c>GET /v1/status</c>.</summary>
 internal sealed record Status(
     string Node, string Role, long Term, string? Leader, long Commit, long Applied, long LastLog, long FirstLog, long SnapshotIndex,
-    StatusMember[] Members, bool Healthy, string? Fault);
+    StatusMember[] Members, bool Healthy, string? Fault, StatusStorage? Storage);
+
+/// <summary>The storage in the status response, and the response to <c>POST /v1/admin/scrub</c>.</summary>
+internal sealed record StatusStorage(string? Repair, string? Corruption, long Corruptions, long Repairs, SmrScrubStatus? Scrub);
 
 /// <summary>A member in the status response.</summary>
 internal sealed record StatusMember(string Name, string Address, string Kind);
