@@ -75,7 +75,7 @@ internal static class FreshMemberBenchmark
                 $"  {elections} elections meanwhile{(now.Role == "Leader" ? "" : ", SO THAT THESE ARE NOT THE FIGURES OF A LEADER")}"));
     }
 
-    private static async Task Fill(NodeProcess node, int megabytes)
+    public static async Task Fill(NodeProcess node, int megabytes)
     {
         using var timeout = new CancellationTokenSource(FillingTime);
         using var timer = new PeriodicTimer(FillingPause);
@@ -93,7 +93,7 @@ internal static class FreshMemberBenchmark
         }
     }
 
-    private static async Task TakeSnapshot(NodeProcess node)
+    public static async Task TakeSnapshot(NodeProcess node)
     {
         var applied = (await node.Status()).Applied;
         await node.Ask<bool>(new NodeRequest(Verb.TakeSnapshot));

@@ -2,6 +2,7 @@ using Akka.Smr.Benchmarks;
 using Akka.Smr.Benchmarks.Journals;
 using Akka.Smr.Benchmarks.Micro;
 using Akka.Smr.Benchmarks.Nodes;
+using Akka.Smr.Benchmarks.Repairs;
 using Akka.Smr.Benchmarks.Reports;
 using Akka.Smr.Benchmarks.Standby;
 using Akka.Smr.Benchmarks.Transactions;
@@ -28,6 +29,7 @@ var verbs = new SortedDictionary<string, Func<string[], Task>>(StringComparer.Or
     ["remote"] = RemoteBenchmark.Run,
     ["raft"] = RaftCoreBenchmark.Run,
     ["recover"] = RecoveryBenchmark.Run,
+    ["repair"] = RepairBenchmark.Run,
     ["soak"] = SoakBenchmark.Run,
     ["spread"] = SpreadBenchmark.Run,
     ["standby"] = StandbyBenchmark.Run,

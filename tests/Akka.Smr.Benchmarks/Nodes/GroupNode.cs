@@ -39,6 +39,14 @@ internal sealed class GroupNode : PlainNode
                 return true;
             case Verb.AddMember:
                 return await Add(request);
+            case Verb.RemoveMember:
+                return (await _client.RemoveMember(request.Member)).IsDone;
+            case Verb.Scrub:
+                var runs = new TaskCompletionSource();
+                await await Task.WhenAny(runs.Task, _client.Scrub(progress: new Progress<SmrScrubStatus>(_ => runs.TrySetResult())));
+                return true;
+            case Verb.Storage:
+                return (await _client.Status()).Storage ?? new SmrStorageStatus();
             case Verb.Host:
                 return await Host(request.Groups);
             default:

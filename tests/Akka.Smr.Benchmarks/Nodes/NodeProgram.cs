@@ -19,12 +19,28 @@ internal static class NodeProgram
         // The .NET rivals get the same settings of the collector.
         SmrGarbageCollection.UseLowLatency();
 
-        await using var node = await Start(NodeOptions.Of(words));
-        while (await Console.In.ReadLineAsync() is { } line)
+        string? pending = null;
+        for (var options = NodeOptions.Of(words); await Serve(options, pending, answers); options = options with { Joins = true })
+        {
+            await answers.WriteLineAsync("true");
+            if ((pending = await Console.In.ReadLineAsync()) is null)
+                return;
+        }
+    }
+
+    /// <summary>Runs one node. Returns true after <see cref="Verb.Close"/>, and false at the end of the input.</summary>
+    private static async Task<bool> Serve(NodeOptions options, string? pending, TextWriter answers)
+    {
+        await using var node = await Start(options);
+        for (var line = pending ?? await Console.In.ReadLineAsync(); line is not null; line = await Console.In.ReadLineAsync())
         {
             var request = JsonSerializer.Deserialize<NodeRequest>(line) ?? throw new InvalidDataException("A request was null.");
+            if (request.Verb == Verb.Close)
+                return true;
             await answers.WriteLineAsync(JsonSerializer.Serialize(await node.Answer(request)));
         }
+
+        return false;
     }
 
     private static async Task<INode> Start(NodeOptions options) => options.Kind switch

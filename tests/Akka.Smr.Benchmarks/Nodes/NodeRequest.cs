@@ -76,6 +76,18 @@ internal enum Verb
 
     /// <summary>Answered by the totals of <see cref="Standby.NodeCounters"/>.</summary>
     Counters,
+
+    /// <summary>Start a scrub. Answered by true when it runs.</summary>
+    Scrub,
+
+    /// <summary>Answered by the replica's <see cref="SmrStorageStatus"/>.</summary>
+    Storage,
+
+    /// <summary>Remove <see cref="NodeRequest.Member"/> from the group. Answered by true on success.</summary>
+    RemoveMember,
+
+    /// <summary>Stop the actor system. Answered by true. The next request starts another one, which bootstraps no group.</summary>
+    Close,
 }
 
 /// <inheritdoc cref="Verb"/>
