@@ -24,6 +24,9 @@ public sealed record JournalImportSource(string JournalPluginId, string? Snapsho
     /// </summary>
     public required Func<IPersistentRepresentation, IEnumerable<string>> TagsOf { get; init; }
 
-    /// <summary>Returns true for an id that is to be imported although no snapshot covers its deleted events. By default none is.</summary>
+    /// <summary>
+    /// Returns true for an id that is to be imported although no snapshot covers its deleted events, or although its journal ends before
+    /// its latest snapshot. By default none is.
+    /// </summary>
     public Func<string, bool> MayLackEvents { get; init; } = static _ => false;
 }

@@ -100,6 +100,31 @@ public class PluginImportTests
         Task Encode(object value) => Task.Run(() => encoder.Encode("a", new Akka.Persistence.Persistent(value, 1, "a")));
     }
 
+    [Fact]
+    public async Task Snapshot_after_the_last_event_of_the_source_is_refused_unless_accepted()
+    {
+        await using var journals = await Start();
+        await journals.Run(Sql, "a", new Add(["a1", "a2"]), new Save(), new Add(["a3"]));
+        const string Empty = "akka.persistence.journal.inmem";
+        var source = SourceOf(journals) with { JournalPluginId = Empty, ReadJournal = null, UnlistedIds = ["a"] };
+
+        await Refused("journal ends at 0", JournalImport.FromPlugin(journals.System, source).Copy());
+        await Refused("journal ends at 0", JournalImport.FromPlugin(journals.System, source).Finish());
+
+        await JournalImport.FromPlugin(journals.System, source with { MayLackEvents = static _ => true }).Finish();
+        await journals.Run(Replicated, "a", new Add(["next"]));
+        Assert.Equal("3: saved a1 a2 next", await journals.Show(Replicated, "a"));
+    }
+
+    [Fact]
+    public async Task Import_refuses_a_target_without_the_adapter_that_tags_the_events()
+    {
+        await using var journals = await Start(hocon: AdaptersOf(Sql, typeof(Tagger)));
+        await journals.Run(Sql, "a", new Add(["a1"]));
+
+        await Refused("tags its System.String", JournalImport.FromPlugin(journals.System, SourceOf(journals)).Finish());
+    }
+
     internal static JournalImportSource SourceOf(TwoJournals journals) =>
         new("akka.persistence.journal.sql", "akka.persistence.snapshot-store.sql", ReadJournalOf(journals.System))
         {
@@ -109,10 +134,10 @@ public class PluginImportTests
 
     private static SqlReadJournal ReadJournalOf(ActorSystem system) => system.ReadJournalFor<SqlReadJournal>(SqlReadJournal.Identifier);
 
-    private static string AdaptersOf(string plugin) => $$"""
+    private static string AdaptersOf(string plugin, Type? adapter = null) => $$"""
         akka.persistence.journal.{{plugin}} {
-          event-adapters.splitter = "{{typeof(Splitter).FullName}}, Akka.Smr.Persistence.Tests"
-          event-adapter-bindings { "System.String" = splitter }
+          event-adapters.texts = "{{(adapter ?? typeof(Splitter)).FullName}}, Akka.Smr.Persistence.Tests"
+          event-adapter-bindings { "System.String" = texts }
         }
 
         """;
@@ -139,14 +164,17 @@ public class PluginImportTests
         }
     }
 
-    private sealed class Splitter : IEventAdapter
+    private class Tagger : IWriteEventAdapter
     {
         private static readonly string[] Tags = ["text"];
 
         public string Manifest(object evt) => "";
 
         public object ToJournal(object evt) => new Tagged(evt, Tags);
+    }
 
+    private sealed class Splitter : Tagger, IEventAdapter
+    {
         public IEventSequence FromJournal(object evt, string manifest) =>
             EventSequence.Create(((string)evt).Split('+', StringSplitOptions.RemoveEmptyEntries).Select(static object (one) => $"{one}!"));
     }

@@ -33,15 +33,14 @@ internal sealed class PluginEncoder
         var payload = Serialize(value, _serializers.Events, subject);
         var recovered = Recover(_adapters.Source);
         if (!IsUnchanged(recovered) && IsUnchanged(Recover(_adapters.Target)))
-        {
-            throw new JournalTransferException(
-                $"Cannot import {subject}: an event adapter of {_source.JournalPluginId} converts its {value.GetType()}, but none of "
-                + $"{_target.Journal} does. Give the replicated journal the same event adapters.");
-        }
+            throw MissingAdapter("converts");
 
-        // Few plugins replay tags, so the adapters assign them again.
-        var tags = recovered.Select(one => _adapters.Source.Get(one.GetType()).ToJournal(one)).Append(stored.Payload).OfType<Tagged>()
-            .SelectMany(static one => one.Tags).Union(_source.TagsOf(stored.WithPayload(value))).Order(StringComparer.Ordinal);
+        // Few plugins replay tags, so the adapters assign them again. Without them in the target, a query would miss all later events.
+        var assigned = TagsBy(_adapters.Source);
+        if (assigned.Count > 0 && TagsBy(_adapters.Target).Count == 0)
+            throw MissingAdapter("tags");
+        var tags = assigned.Concat(stored.Payload is Tagged replayed ? replayed.Tags : Enumerable.Empty<string>())
+            .Union(_source.TagsOf(stored.WithPayload(value))).Order(StringComparer.Ordinal);
         return new TransferredEvent(
             Offset: 0, id, stored.SequenceNr, stored.Timestamp, stored.WriterGuid ?? "", payload.Serializer, payload.Manifest,
             payload.Data.Memory, [.. tags])
@@ -52,6 +51,13 @@ internal sealed class PluginEncoder
         List<object> Recover(EventAdapters adapters) => [.. adapters.Get(value.GetType()).FromJournal(value, manifest).Events];
 
         bool IsUnchanged(List<object> events) => events is [var only] && Equals(only, value);
+
+        List<string> TagsBy(EventAdapters adapters) =>
+            [.. recovered.Select(one => adapters.Get(one.GetType()).ToJournal(one)).OfType<Tagged>().SelectMany(static one => one.Tags)];
+
+        JournalTransferException MissingAdapter(string verb) => new(
+            $"Cannot import {subject}: an event adapter of {_source.JournalPluginId} {verb} its {value.GetType()}, but none of "
+            + $"{_target.Journal} does. Give the replicated journal the same event adapters.");
     }
 
     public TransferredSnapshot Encode(SnapshotKey key, object snapshot)

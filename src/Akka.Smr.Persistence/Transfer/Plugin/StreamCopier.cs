@@ -42,6 +42,14 @@ internal sealed class StreamCopier(
                 + "SnapshotPluginId, or let the actor save a snapshot. If it does not need those events, accept it in MayLackEvents.");
         }
 
+        // The number is read again, because a running actor may have written events and a snapshot meanwhile.
+        if (covered > highest && !mayLackEvents(id) && await source.Highest(id).ConfigureAwait(false) is var end && covered > end)
+        {
+            throw new JournalTransferException(
+                $"Cannot import \"{id}\": it has snapshot {covered}, but its journal ends at {end}, so later events may be missing. Check "
+                + "the database of JournalPluginId. If the id's last events were deleted or rejected, accept it in MayLackEvents.");
+        }
+
         if (highest > Math.Max(copied, last))
             await target.RaiseHighestNumbers([new HighestNumber(id, highest)]).ConfigureAwait(false);
     }
