@@ -31,6 +31,18 @@ public sealed class ConnectionTests
     }
 
     [Fact]
+    public async Task Node_without_a_leader_is_used_only_if_no_node_has_one()
+    {
+        await using var isolated = await Serve(StatusCodes.Status409Conflict, static _ => { }, isHealthy: false);
+        await using var connected = await Serve(StatusCodes.Status200OK, static _ => { });
+        var first = isolated.Urls.First();
+
+        (await new Tool($"{first},{connected.Urls.First()}").Run(Change)).Expect(ExitCode.Success, $"Skipped {first}");
+        (await new Tool($"{first},{first}").Run(Change)).Expect(ExitCode.Refused);
+        Assert.Equal(2, _changes);
+    }
+
+    [Fact]
     public async Task Mutual_TLS_needs_the_right_authority_and_a_client_certificate()
     {
         using var files = new TestCertificateAuthority();
@@ -51,12 +63,13 @@ public sealed class ConnectionTests
         (await smr.Run(Change, ["--ca-file", files.Authority, .. identity])).Expect(ExitCode.Success);
     }
 
-    private async Task<WebApplication> Serve(int statusOfChanges, Action<ListenOptions> configure)
+    private async Task<WebApplication> Serve(int statusOfChanges, Action<ListenOptions> configure, bool isHealthy = true)
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.WebHost.ConfigureKestrel(server => server.Listen(IPAddress.Loopback, 0, configure));
         var app = builder.Build();
+        app.MapGet("/groups", () => new { Groups = new[] { new { Name = "accounts", Healthy = isHealthy } } });
         app.MapGet("/{**rest}", static () => new { Header = "Smr-Change", Token = "yes" });
         app.MapPost("/{**rest}", () => Results.Json(new { Number = Interlocked.Increment(ref _changes) }, statusCode: statusOfChanges));
         await app.StartAsync();

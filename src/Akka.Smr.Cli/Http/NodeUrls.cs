@@ -1,10 +1,12 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 
 namespace Akka.Smr.Cli.Http;
 
 /// <summary>
-/// Chooses the node for a command: the first of a list that answers. The command then stays with it, so that a change is never sent twice,
-/// nor to another node than the one whose plan the operator has confirmed.
+/// Chooses the node for a command: the first of a list that reaches a leader, or else the first that answers. The command then stays with
+/// it, so that a change is never sent twice, nor to another node than the one whose plan the operator has confirmed.
 /// </summary>
 internal sealed class NodeUrls
 {
@@ -31,18 +33,48 @@ internal sealed class NodeUrls
         if (Chosen is not null)
             return Chosen;
         List<string> failures = [];
+        Uri? fallback = null;
         foreach (var url in All)
         {
-            if (await WhyUnavailable(http, url, cancellation) is not { } reason)
+            if (await WhyUnavailable(http, url, cancellation) is { } reason)
             {
-                failures.ForEach(failure => _warn($"Skipped {failure}"));
-                return Chosen ??= url;
+                failures.Add($"{url}: {reason}");
+                continue;
             }
 
-            failures.Add($"{url}: {reason}");
+            if (!await IsIsolated(http, url, cancellation))
+                return Use(url);
+            failures.Add($"{url}: none of its groups is healthy and has a leader.");
+            fallback ??= url;
         }
 
-        throw new CommandException(ExitCode.Unavailable, $"No node answers. {string.Join(' ', failures)} Check the URLs.");
+        // The status and a recovery need no leader.
+        return Use(
+            fallback ?? throw new CommandException(ExitCode.Unavailable, $"No node answers. {string.Join(' ', failures)} Check the URLs."));
+
+        Uri Use(Uri chosen)
+        {
+            foreach (var failure in failures.Take(All.TakeWhile(url => url != chosen).Count()))
+                _warn($"Skipped {failure}");
+            return Chosen ??= chosen;
+        }
+    }
+
+    /// <summary>Returns true only if the node reports that it can serve none of its groups, as it does in a minority partition.</summary>
+    private static async Task<bool> IsIsolated(HttpClient http, Uri url, CancellationToken cancellation)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limit.CancelAfter(ProbeTimeout);
+        try
+        {
+            return JsonNode.Parse(await http.GetStringAsync(new Uri(url, "groups"), limit.Token)) is JsonObject view
+                && view["groups"] is JsonArray groups && !groups.Any(static group => group.Is("healthy"));
+        }
+        catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException or JsonException)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            return false;
+        }
     }
 
     private static Uri Parse(string text) =>
