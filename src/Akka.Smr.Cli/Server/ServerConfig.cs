@@ -33,12 +33,31 @@ internal static class ServerConfig
             section.Add(Key("--join-as", "smr.group.bootstrap"), "join");
         }
 
-        return section.ToConfig().WithFallback(file).WithFallback(Defaults(server, file));
+        var config = section.ToConfig().WithFallback(file).WithFallback(Defaults(server, file));
+        CheckNames(server, config);
+        return config;
 
         // The checks of the options hold only if the file cannot override them.
         string Key(string option, string key) => file.HasPath($"akka.{key}")
             ? throw new CommandException(ExitCode.Usage, $"{server.ConfigFile} sets akka.{key}. Remove it, and use only {option}.")
             : key;
+    }
+
+    /// <summary>Returns the names of the coordination store and the journals.</summary>
+    public static IEnumerable<string> GroupsOf(ServerSettings server, Config config) =>
+        server.Journals.Prepend(config.GetString("akka.smr.coordination.group", "coordination"));
+
+    /// <summary>Refuses unknown keys and groups. The backups of a misspelled group would otherwise never be taken.</summary>
+    private static void CheckNames(ServerSettings server, Config config)
+    {
+        var settings = SmrSettings.Create(config);
+        if (settings.Groups.Except([.. GroupsOf(server, config), settings.Site.Lease.Group]).FirstOrDefault() is { } unknown)
+        {
+            throw new CommandException(
+                ExitCode.Usage,
+                $"{server.ConfigFile} sets akka.smr.groups.{unknown}, but the server runs {string.Join(", ", GroupsOf(server, config))}. "
+                + "Correct the name, or add it to --journals.");
+        }
     }
 
     private static Config Defaults(ServerSettings server, Config file)
@@ -47,6 +66,9 @@ internal static class ServerConfig
         section.Add("actor.provider", "remote");
         section.Add("log-dead-letters", false);
         section.Add("smr.low-latency-gc", true);
+
+        // No persistent actor runs here, but each replicated journal warns if the default journal is in memory.
+        section.Add("persistence.journal.plugin", "akka.persistence.journal.log");
         if (server.Tls is { } tls)
         {
             section.Add($"{Etcd}.tls.certificate", tls.Certificate);
@@ -66,7 +88,9 @@ internal static class ServerConfig
         }
         catch (Exception invalid) when (invalid is not OutOfMemoryException)
         {
-            throw new CommandException(ExitCode.Usage, $"--config {path} is not a readable HOCON file: {invalid.Message}");
+            // Akka.NET's parser fails in this way at an include.
+            var cause = invalid is NullReferenceException ? "Check its syntax. It cannot include other files." : invalid.Message;
+            throw new CommandException(ExitCode.Usage, $"--config {path} is not a readable HOCON file: {cause}");
         }
     }
 }

@@ -25,13 +25,14 @@ internal static class ServerHost
     public static WebApplication Build(ServerSettings server, bool logsJson)
     {
         var config = ServerConfig.Of(server);
+        ProxyCheck.Run(server, config);
         var (peers, web) = server.Tls is { } tls ? (Load(tls), Load(tls with { ClientAuthorities = "" })) : (null, null);
 
         // The empty builder reads no appsettings.json or ASPNETCORE_ variable, which could open further ports.
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         AddLogging(builder.Logging, logsJson);
         builder.WebHost.UseKestrelCore()
-            .ConfigureKestrel(kestrel => kestrel.Listen(server.Bind, server.HttpPort, listener => web?.Secure(listener, "http")));
+            .ConfigureKestrel(kestrel => kestrel.Listen(server.Bind, server.HttpPort, listener => web?.Secure(listener)));
         builder.Services.AddSingleton<IHostLifetime, NoSignalHostLifetime>().AddRouting().AddHealthChecks();
         builder.Services.AddOpenTelemetry()
             .WithMetrics(static metrics => metrics.AddSmrInstrumentation().AddMeter("System.Runtime").AddPrometheusExporter());
@@ -45,6 +46,9 @@ internal static class ServerHost
         });
 
         var app = builder.Build();
+
+        // Unlike the listener's certificates, these include the authorities that its clients trust.
+        peers?.PublishExpiry(app.Services, "http");
         MapRoutes(app, server);
         return app;
     }

@@ -24,20 +24,24 @@ internal sealed class Certificates
     private readonly Lock _reading = new();
     private string? _fingerprint;
     private SslServerAuthenticationOptions _options;
+    private DateTimeOffset _expiry;
 
     /// <summary>Throws <see cref="ConfigurationException"/> if a file cannot be read.</summary>
     public Certificates(TlsSettings settings)
     {
         _settings = settings;
         _fingerprint = Fingerprint();
-        _options = Read();
+        (_options, _expiry) = Read();
     }
 
-    /// <summary>Makes a listener use these certificates, and publishes their expiry under its name while the application runs.</summary>
-    public void Secure(ListenOptions listener, string name)
-    {
+    /// <summary>Makes a listener use these certificates.</summary>
+    public void Secure(ListenOptions listener) =>
         listener.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = _ => ValueTask.FromResult(Current()) });
-        var lifetime = listener.ApplicationServices.GetRequiredService<IHostApplicationLifetime>();
+
+    /// <summary>Publishes <see cref="Expiry"/> under a listener's name while the application runs.</summary>
+    public void PublishExpiry(IServiceProvider application, string name)
+    {
+        var lifetime = application.GetRequiredService<IHostApplicationLifetime>();
         lifetime.ApplicationStarted.Register(() => lifetime.ApplicationStopping.Register(CertificateExpiry.Publish(name, Expiry).Dispose));
     }
 
@@ -50,7 +54,8 @@ internal sealed class Certificates
             {
                 try
                 {
-                    (_options, _fingerprint) = (Read(), fingerprint);
+                    (_options, _expiry) = Read();
+                    _fingerprint = fingerprint;
                 }
                 catch (ConfigurationException)
                 {
@@ -60,6 +65,14 @@ internal sealed class Certificates
 
             return _options;
         }
+    }
+
+    /// <summary>Returns the time at which the certificate, one of its issuers, or the last of the trusted roots expires.</summary>
+    public DateTimeOffset Expiry()
+    {
+        Current();
+        lock (_reading)
+            return _expiry;
     }
 
     /// <summary>
@@ -80,13 +93,7 @@ internal sealed class Certificates
         }
     }
 
-    private DateTimeOffset Expiry()
-    {
-        var chain = Current().ServerCertificateContext!;
-        return CertificateExpiry.Of(chain.TargetCertificate, chain);
-    }
-
-    private SslServerAuthenticationOptions Read()
+    private (SslServerAuthenticationOptions Options, DateTimeOffset Expiry) Read()
     {
         var authorities = new X509Certificate2Collection();
         if (_settings.RequiresClientCertificate)
@@ -94,13 +101,18 @@ internal sealed class Certificates
         var chain = new X509Certificate2Collection();
         X509Certificate2? own = null;
         Load("certificate", () => own = ReadServerCertificate(chain));
-        return new SslServerAuthenticationOptions
+        var options = new SslServerAuthenticationOptions
         {
             ServerCertificateContext = SslStreamCertificateContext.Create(own!, chain, offline: true),
             ClientCertificateRequired = _settings.RequiresClientCertificate,
             RemoteCertificateValidationCallback = (_, presented, sent, _) =>
                 !_settings.RequiresClientCertificate || IsIssuedByAuthority(presented, sent, authorities),
         };
+
+        // During a rotation, the file has the old root and the new one.
+        var roots = authorities.Where(static one => one.Subject == one.Issuer).Max(static root => (DateTimeOffset?)root.NotAfter);
+        var expiry = CertificateExpiry.Of(own!, options.ServerCertificateContext);
+        return (options, roots < expiry ? roots.Value : expiry);
     }
 
     private X509Certificate2 ReadServerCertificate(X509Certificate2Collection chain)

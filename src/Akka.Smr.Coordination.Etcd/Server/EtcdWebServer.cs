@@ -81,8 +81,9 @@ internal sealed class EtcdWebServer
             {
                 listen.Protocols = HttpProtocols.Http2;
                 listen.Use(next => connection => next(new GracefulConnection(connection)));
-                if (settings.Tls.IsOn)
-                    new Certificates(settings.Tls).Secure(listen, "etcd");
+                var certificates = settings.Tls.IsOn ? new Certificates(settings.Tls) : null;
+                certificates?.Secure(listen);
+                certificates?.PublishExpiry(listen.ApplicationServices, "etcd");
             });
         });
         var application = builder.Build();

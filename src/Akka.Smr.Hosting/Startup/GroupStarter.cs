@@ -64,10 +64,13 @@ internal sealed class GroupStarter(string group, ReplicatedActorProxyOptions opt
         if (settings.BootstrapExpect > 0)
             return settings.Role.Length == 0 || !BootstrapValidator.IsInCluster(system)
                 || Cluster.Cluster.Get(system).SelfRoles.Contains(settings.Role);
-        var own = system.Provider.DefaultAddress.ToString();
-        return settings.NodeName.Length > 0 || settings.Bootstrap == BootstrapMode.Join || settings.Members.Count == 0
-            || settings.Members.Any(member => NodeAddress.Normalize(member.Address) == own);
+        return IsMemberAt(system.Provider.DefaultAddress.ToString(), settings);
     }
+
+    /// <summary>Returns true if a node at an address should run a replica of a group with a member list.</summary>
+    public static bool IsMemberAt(string address, GroupSettings settings) =>
+        settings.NodeName.Length > 0 || settings.Bootstrap == BootstrapMode.Join || settings.Members.Count == 0
+        || settings.Members.Any(member => NodeAddress.Normalize(member.Address) == address);
 
     /// <summary>Explains why this node runs no replica, and what to change if it should.</summary>
     private string DescribeWhyProxy(ExtendedActorSystem system, GroupSettings settings) => settings.BootstrapExpect > 0

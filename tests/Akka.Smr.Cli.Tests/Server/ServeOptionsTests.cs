@@ -41,17 +41,21 @@ public sealed class ServeOptionsTests
         Assert.Equal(isRefused, Record.Exception(settings.Check) is CommandException);
     }
 
-    [Fact]
-    public void File_cannot_change_the_interface()
+    [Theory]
+    [InlineData("akka.remote.dot-netty.tcp.hostname = 127.0.0.2", "use only --bind")]
+    [InlineData("akka.smr.groups.jounal.backup.directory = backups", "add it to --journals")]
+    [InlineData("akka.smr.backup.directry = backups", "not a known setting")]
+    [InlineData("include \"other.conf\"", "cannot include")]
+    public void File_that_changes_the_interface_or_would_be_ignored_is_refused(string hocon, string words)
     {
         var file = Path.GetTempFileName();
-        File.WriteAllText(file, "akka.remote.dot-netty.tcp.hostname = 127.0.0.2");
+        File.WriteAllText(file, hocon);
         var settings = new ServerSettings { Bind = IPAddress.Loopback, Host = "localhost", DataFolder = "data", ConfigFile = file };
 
         var refused = Record.Exception(() => ServerConfig.Of(settings));
 
         File.Delete(file);
-        Assert.Contains("use only --bind", refused?.Message, StringComparison.Ordinal);
+        Assert.Contains(words, refused?.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -45,6 +45,13 @@ public sealed class ServerProcessTests : IDisposable
         Assert.Equal(HttpStatusCode.MisdirectedRequest, (await http.GetAsync($"http://127.0.0.1:{web[0]}/smr/backup")).StatusCode);
         await dev.Type("quit");
         await dev.ExpectExit(0);
+
+        // A member that is no longer listed does not start as a proxy.
+        using var unlisted = RunningProgram.Smr(
+            ["serve", "--data", Path.Combine(_folder.FullName, "n2"), .. NodeOptions(FreePorts.Take(3))[2..]],
+            ("SMR_MEMBERS", $"n1=127.0.0.1:{peer[0]}"));
+        await unlisted.Expect("belongs to the member n2");
+        await unlisted.ExpectExit((int)ExitCode.Usage);
     }
 
     [EtcdctlFact]

@@ -13,13 +13,13 @@ internal sealed class TestCertificateAuthority : IDisposable
     private readonly string _folder = Directory.CreateTempSubdirectory("smr-papers-").FullName;
     private readonly X509Certificate2 _authority;
 
-    public TestCertificateAuthority()
+    public TestCertificateAuthority(int days = 30)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest("CN=an authority", key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(certificateAuthority: true, false, 0, critical: true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, critical: true));
-        _authority = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(30));
+        _authority = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(days));
         File.WriteAllText(Authority, _authority.ExportCertificatePem());
         Write("server", ForServers);
         Write("client", ForClients);
