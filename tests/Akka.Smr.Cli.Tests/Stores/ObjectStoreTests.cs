@@ -166,7 +166,6 @@ public sealed class ObjectStoreTests(StoreServers servers) : IClassFixture<Store
     }
 
     [StoreTheory]
-<<<<<<< HEAD
     [MemberData(nameof(Schemes))]
     public async Task Group_and_region_are_restored_to_a_time_from_a_URL(string scheme)
     {
@@ -200,7 +199,9 @@ public sealed class ObjectStoreTests(StoreServers servers) : IClassFixture<Store
         static async Task<DateTimeOffset> CutAfter(string archive, DateTimeOffset time) => (await Polling.Until(
             "a later segment exists", () => Task.FromResult(ArchiveFolder.At(archive)!.Segments()),
             segments => segments.LastOrDefault()?.Time > time))[^1].Time;
-=======
+    }
+
+    [StoreTheory]
     [InlineData("valid", 1)]
     [InlineData("expired", -1)]
     public async Task Shared_access_signature_works_until_it_expires_and_is_not_shown(string container, int days)
@@ -212,7 +213,6 @@ public sealed class ObjectStoreTests(StoreServers servers) : IClassFixture<Store
 
         Assert.Matches(days > 0 ? "^$" : "Check the credentials", $"{failure}");
         Assert.DoesNotContain(signature, Uri.UnescapeDataString($"{failure}"), StringComparison.Ordinal);
->>>>>>> 3c18a611 (cli: keep a misplaced URL's secret out of usage errors)
     }
 
     [Theory]
