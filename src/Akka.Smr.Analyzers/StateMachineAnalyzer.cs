@@ -28,6 +28,7 @@ public sealed class StateMachineAnalyzer : DiagnosticAnalyzer
             if (start.Compilation.GetTypeByMetadataName(Report.Machine) is null)
                 return;
             DiscardedTransaction.Register(start);
+            StaticCompute.Register(start);
             start.RegisterCompilationEndAction(RuleLevel.Check);
             var options = start.Options.AnalyzerConfigOptionsProvider;
             var findings = new ProjectDiagnostics(start.Compilation, HasCultures(start.Compilation, options.GlobalOptions), options);

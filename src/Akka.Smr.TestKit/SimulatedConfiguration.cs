@@ -32,6 +32,7 @@ internal static class SimulatedConfiguration
           }
           smr.dispatchers {
             replicas.type = {{NameOf<LoopDispatcherConfigurator>()}}
+            compute.type = {{NameOf<LoopDispatcherConfigurator>()}}
             tables.type = {{NameOf<LoopDispatcherConfigurator>()}}
             state-machines.type = {{NameOf<LoopDispatcherConfigurator>()}}
           }

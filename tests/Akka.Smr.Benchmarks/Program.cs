@@ -14,6 +14,7 @@ var verbs = new SortedDictionary<string, Func<string[], Task>>(StringComparer.Or
     ["all"] = AllBenchmarks.Run,
     ["builds"] = BuildsBenchmark.Run,
     ["compression"] = CompressionBenchmark.Run,
+    ["compute"] = ComputeBenchmark.Run,
     ["failover"] = FailoverBenchmark.Run,
     ["formats"] = FormatsBenchmark.Run,
     ["goals"] = GoalsBenchmark.Run,

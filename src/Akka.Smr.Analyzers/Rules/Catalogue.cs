@@ -124,6 +124,6 @@ internal static class Catalogue
         EnvironmentDescriptor,
         StaticStateDescriptor, HashCodeDescriptor, OrderDescriptor, FormattingDescriptor, ComparisonDescriptor, TimeZoneDescriptor,
         CommandContextDescriptor, StateRules.LostContent, StateRules.Mutation, StateRules.CopiedState, StateRules.AggregateField,
-        DiscardedTransaction.Descriptor, RuleLevel.Invalid, StateRules.IgnoredAttribute,
+        DiscardedTransaction.Descriptor, RuleLevel.Invalid, StateRules.IgnoredAttribute, StaticCompute.Descriptor,
     ];
 }

@@ -299,6 +299,15 @@ public sealed record GroupSettings
     /// </summary>
     public int RollbackLogBytes { get; init; } = 4 << 20;
 
+    /// <summary>The number of workers that run the compute steps of handlers early. With zero, all steps run in place.</summary>
+    public int ComputeThreads { get; init; }
+
+    /// <summary>The size of the commands and rows at which a replica stops reading ahead for those workers.</summary>
+    public int ComputeBytes { get; init; } = 16 << 20;
+
+    /// <summary>The average duration below which a compute step is not worth a worker.</summary>
+    internal TimeSpan MinComputeTime { get; init; } = TimeSpan.FromMicroseconds(50);
+
     /// <summary>Determines whether a state that loses content in serialization is stored anyway.</summary>
     public LossyStateHandling LossyState { get; init; }
 

@@ -15,6 +15,9 @@ internal static class SmrDispatchers
     /// <summary>The dispatcher of user code, which is separate so that it cannot delay replicas.</summary>
     public const string StateMachines = "akka.smr.dispatchers.state-machines";
 
+    /// <summary>The dispatcher of the compute steps that run ahead of their state machines.</summary>
+    public const string Compute = "akka.smr.dispatchers.compute";
+
     /// <summary>Runs the state machine on the dispatcher named in its Props, or else on <see cref="StateMachines"/>.</summary>
     public static Props OnStateMachineDispatcher(this Props stateMachine) =>
         stateMachine.OnDispatcher(stateMachine.Deploy.Dispatcher.Length > 0 ? stateMachine.Deploy.Dispatcher : StateMachines);

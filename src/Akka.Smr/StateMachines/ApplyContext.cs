@@ -87,9 +87,16 @@ public sealed class ApplyContext
     /// <summary>The value of <see cref="Version"/>, also outside of handlers.</summary>
     internal int ActiveVersion { get; set; } = 1;
 
-    private ApplyContext Active => _phase != Phase.Outside
-        ? this
-        : throw new InvalidOperationException("Apply can be used only while a command or a query is handled.");
+    private ApplyContext Active
+    {
+        get
+        {
+            HandlerStep.RequireApply("use Apply");
+            return _phase != Phase.Outside
+                ? this
+                : throw new InvalidOperationException("Apply can be used only while a command or a query is handled.");
+        }
+    }
 
     /// <summary>
     /// Returns a version 4 GUID drawn from <see cref="Random"/>. Each call returns a new value, and every replica gets the same values.

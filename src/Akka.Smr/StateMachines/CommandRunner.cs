@@ -40,12 +40,13 @@ internal sealed class CommandRunner(
     /// <summary>Runs a command and serializes its reply. The reply's bytes are part of the replicated state.</summary>
     /// <param name="entry">The command's log entry.</param>
     /// <param name="payload">The serialized command.</param>
-    /// <param name="read">The deserialized command, if it is already available.</param>
+    /// <param name="read">The deserialized command or its <see cref="EarlyResult"/>, if one is already available.</param>
     public Outcome Command(Entry entry, ReadOnlyMemory<byte> payload, object? read)
     {
         ClearLastCommand();
         ScheduledWork.ClearLastCommand();
-        if (HandlerOf(entry, payload, read, out var command, out var invalid) is not { } handler)
+        var early = read as EarlyResult;
+        if (HandlerOf(entry, payload, early?.Command ?? read, out var command, out var invalid) is not { } handler)
             return TextOutcome(ReplyKind.Invalid, entry.Id, invalid);
 
         context.EnterCommand(entry);
@@ -58,7 +59,7 @@ internal sealed class CommandRunner(
         using var rows = EarlierFormatScope.ForWriting(!entry.Kind.IsStrict && definition.Decider is null);
         try
         {
-            var reply = handler.Run(command);
+            var reply = early is null ? handler.Run(command) : ((SplitHandler)handler).Apply(command, early.Value);
             definition.Rows?.ThrowIfFaulted();
             if (reply is CommandFailure refused)
                 return TextOutcome(ReplyKind.Failed, entry.Id, refused.Reason);
@@ -99,6 +100,10 @@ internal sealed class CommandRunner(
         _reader.ReadVetted(payload, out var command);
         return command;
     }
+
+    /// <summary>Deserializes a command as <see cref="Command"/> would, and returns its handler; null if there is none.</summary>
+    public Handler? ReadAhead(Entry entry, ReadOnlyMemory<byte> payload, out object command) =>
+        HandlerOf(entry, payload, read: null, out command, out _);
 
     /// <summary>Returns the redirect outcome for a command that belongs to another group, or null if it belongs to this group.</summary>
     public Outcome? Redirect(ReadOnlyMemory<byte> payload, EntryId at) =>

@@ -23,6 +23,8 @@ internal sealed class HandlerTable
     /// <summary>All declared message types.</summary>
     public IEnumerable<Type> MessageTypes => _declared.SelectMany(handler => handler.MessageTypes);
 
+    public IEnumerable<SplitHandler> SplitHandlers => _declared.OfType<SplitHandler>();
+
     /// <summary>Returns a copy of the table for lookups by another actor.</summary>
     public HandlerTable Copy() => new(_declared);
 

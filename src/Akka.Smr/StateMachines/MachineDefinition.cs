@@ -19,6 +19,16 @@ internal sealed class MachineDefinition
     /// <summary>The pending timers and effects.</summary>
     public ScheduledWork ScheduledWork { get; set; }
 
+    /// <summary>The <see cref="ScheduledWork"/>, for a call by the user's code.</summary>
+    public ScheduledWork WorkOfHandler
+    {
+        get
+        {
+            HandlerStep.RequireApply("use Timers, Effects or Publish");
+            return ScheduledWork;
+        }
+    }
+
     /// <summary>Records the running handler for the watchdog. All versions in one actor share it.</summary>
     public HandlerWatch Watch { get; set; } = new();
 

@@ -186,6 +186,9 @@ internal sealed record UpgradeTried(LogIndex At, string? Failure) : ILocalMessag
 /// <summary>The first message to the state machine. The reply is <see cref="MachineStarted"/>.</summary>
 internal sealed record StartMachine(GroupSettings Settings) : ILocalMessage
 {
+    /// <summary>True if computations may run on workers. Only a replica's own state machine has any.</summary>
+    public bool Speculates { get; init; }
+
     /// <summary>The group that the state machine belongs to.</summary>
     public GroupId Group { get; init; }
 

@@ -23,7 +23,7 @@ public sealed class ReplicatedEffects
     /// state machine receives <see cref="EffectGivenUp"/> instead, and must declare a handler for it.
     /// </remarks>
     /// <param name="message">The description of the effect. It is part of the state until a reply is applied.</param>
-    public void Run(object message) => _machine.ScheduledWork.StartEffect(message);
+    public void Run(object message) => _machine.WorkOfHandler.StartEffect(message);
 
     /// <summary>
     /// Sends a message to an actor without expecting a reply. The message may be lost if the leader fails at that moment, and it may be
@@ -34,7 +34,7 @@ public sealed class ReplicatedEffects
     public void Tell(IActorRef target, object message)
     {
         ArgumentNullException.ThrowIfNull(target);
-        _machine.ScheduledWork.Tell(new PendingTell(target, null, message));
+        _machine.WorkOfHandler.Tell(new PendingTell(target, null, message));
     }
 
     /// <inheritdoc cref="Tell(IActorRef, object)" />
@@ -43,6 +43,6 @@ public sealed class ReplicatedEffects
     public void Tell(string path, object message)
     {
         ArgumentException.ThrowIfNullOrEmpty(path);
-        _machine.ScheduledWork.Tell(new PendingTell(null, path, message));
+        _machine.WorkOfHandler.Tell(new PendingTell(null, path, message));
     }
 }

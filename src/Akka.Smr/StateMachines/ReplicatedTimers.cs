@@ -32,7 +32,7 @@ public sealed class ReplicatedTimers
     /// <param name="message">A command that the state machine declares.</param>
     /// <param name="timeout">The delay from now. Zero fires the timer right after the current command.</param>
     public void StartSingleTimer(string key, object message, TimeSpan timeout) =>
-        _machine.ScheduledWork.StartTimer(key, message, timeout, TimeSpan.Zero);
+        _machine.WorkOfHandler.StartTimer(key, message, timeout, TimeSpan.Zero);
 
     /// <summary>Runs a command periodically, starting after one interval. Replaces any timer with the same key.</summary>
     /// <inheritdoc cref="StartPeriodicTimer(string, object, TimeSpan, TimeSpan)" />
@@ -49,15 +49,15 @@ public sealed class ReplicatedTimers
     public void StartPeriodicTimer(string key, object message, TimeSpan initialDelay, TimeSpan interval)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(interval, MinInterval);
-        _machine.ScheduledWork.StartTimer(key, message, initialDelay, interval);
+        _machine.WorkOfHandler.StartTimer(key, message, initialDelay, interval);
     }
 
     /// <summary>Returns true if a timer with this key is pending. It can also be called in a query.</summary>
-    public bool IsTimerActive(string key) => _machine.ScheduledWork.IsTimerActive(key);
+    public bool IsTimerActive(string key) => _machine.WorkOfHandler.IsTimerActive(key);
 
     /// <summary>Cancels the timer with this key, if there is one.</summary>
-    public void Cancel(string key) => _machine.ScheduledWork.CancelTimer(key);
+    public void Cancel(string key) => _machine.WorkOfHandler.CancelTimer(key);
 
     /// <summary>Cancels all timers.</summary>
-    public void CancelAll() => _machine.ScheduledWork.CancelAllTimers();
+    public void CancelAll() => _machine.WorkOfHandler.CancelAllTimers();
 }

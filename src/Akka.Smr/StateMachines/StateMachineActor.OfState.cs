@@ -54,6 +54,20 @@ public abstract class StateMachineActor<TState> : StateMachineBase
         Definition.Add(new Handler<T>(command => _cell.Propose(handler(_cell.State, command)), isQuery: false));
     }
 
+    /// <summary>
+    /// Declares a command handler whose expensive part may run on another thread and before the commit; see
+    /// <see cref="GroupSettings.ComputeThreads"/>. The outcome is always that of running the steps in turn.
+    /// </summary>
+    /// <param name="compute">A static, pure function. It may run twice, or for a command that is never applied.</param>
+    /// <param name="apply">An ordinary command handler that also receives the result.</param>
+    /// <exception cref="ArgumentException"><paramref name="compute"/> captures a variable or an object.</exception>
+    protected void Command<T, TResult>(Func<T, TResult> compute, Func<TState, T, TResult, (TState Next, object? Reply)> apply)
+        where T : notnull
+    {
+        ArgumentNullException.ThrowIfNull(apply);
+        Definition.Add(SplitHandler.Of(compute, (command, result) => _cell.Propose(apply(_cell.State, command, result))));
+    }
+
     /// <summary>Declares the handler of a query type.</summary>
     protected void Query<T>(Func<TState, T, object?> handler)
         where T : notnull

@@ -67,6 +67,16 @@ public abstract class StateMachineActor : StateMachineBase
     }
 
     /// <summary>
+    /// Declares a command handler whose expensive part may run on another thread and before the commit; see
+    /// <see cref="GroupSettings.ComputeThreads"/>. The outcome is always that of running the steps in turn.
+    /// </summary>
+    /// <param name="compute">A static, pure function. It may run twice, or for a command that is never applied.</param>
+    /// <param name="apply">An ordinary command handler that also receives the result.</param>
+    /// <exception cref="ArgumentException"><paramref name="compute"/> captures a variable or an object.</exception>
+    protected void Command<T, TResult>(Func<T, TResult> compute, Func<T, TResult, object?> apply)
+        where T : notnull => Definition.Add(SplitHandler.Of(compute, apply));
+
+    /// <summary>
     /// Declares the handler of a query type. It must not change the state: a query runs on one replica only, at any time, and nothing is
     /// rolled back if it throws.
     /// </summary>

@@ -202,7 +202,7 @@ public abstract class StateMachineBase : ActorBase
     /// <see cref="SmrClient.ReadEvents"/>, and the <c>Akka.Smr.Events</c> package for event streams.
     /// </summary>
     /// <param name="happened">The event. Its serialized size must be less than 64 KiB and must fit in a remoting frame.</param>
-    protected void Publish(object happened) => Definition.ScheduledWork.Publish(happened);
+    protected void Publish(object happened) => Definition.WorkOfHandler.Publish(happened);
 
     /// <summary>Throws: keep the current mode in the state and check it in the handler.</summary>
     [Obsolete(NoBecome)]

@@ -100,6 +100,8 @@ public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
         { "encounter-interval", "61 m", "1 s" },
         { "rollback-checkpoint-bytes", "2047 MiB", "0" },
         { "rollback-log-bytes", "1 KiB", "64 KiB" },
+        { "compute-threads", "65", "64" },
+        { "compute-bytes", "1023", "1 KiB" },
     };
 
     // A size key and its largest value that fits in a frame of 128,000 bytes.

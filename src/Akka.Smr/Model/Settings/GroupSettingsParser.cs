@@ -94,6 +94,8 @@ internal static class GroupSettingsParser
         EncounterInterval = reader.Time("encounter-interval"),
         RollbackCheckpointBytes = reader.Bytes("rollback-checkpoint-bytes"),
         RollbackLogBytes = reader.Bytes("rollback-log-bytes"),
+        ComputeThreads = reader.Count("compute-threads"),
+        ComputeBytes = reader.Bytes("compute-bytes"),
         LossyState = reader.Choice<LossyStateHandling>("lossy-state"),
     };
 

@@ -257,5 +257,7 @@ internal static class GroupSettingsValidator
         errors.Between("encounter-interval", settings.EncounterInterval, Second, TimeSpan.FromHours(1));
         errors.Between("rollback-checkpoint-bytes", settings.RollbackCheckpointBytes, 0, GiB);
         errors.Between("rollback-log-bytes", settings.RollbackLogBytes, 64 * KiB, GiB);
+        errors.Between("compute-threads", settings.ComputeThreads, 0, 64);
+        errors.Between("compute-bytes", settings.ComputeBytes, KiB, GiB);
     }
 }

@@ -13,7 +13,7 @@ internal static class KnownKeys
     // Groups are checked individually, dispatcher keys are defined by Akka.NET, and user names are arbitrary.
     private static readonly string[] OpenSections =
     [
-        "akka.smr.groups", SmrDispatchers.Replicas, SmrDispatchers.StateMachines, "akka.smr.dispatchers.tables",
+        "akka.smr.groups", SmrDispatchers.Replicas, SmrDispatchers.StateMachines, SmrDispatchers.Compute, "akka.smr.dispatchers.tables",
         "akka.smr.coordination.etcd.users", "akka.smr.site.nodes",
     ];
 

@@ -41,7 +41,7 @@ internal sealed class ReplicaComponents
         {
             Machine = actor.Watch(actor.ActorOf(stateMachine.OnStateMachineDispatcher(), $"{ChildNames.Machine}-{number}"));
             var start = new StartMachine(host.Settings) { Group = incarnation.Core.Group, TrustsCheckpoints = host.TrustsCheckpoints };
-            Machine.Tell(start with { PendingAcceptance = host.Acceptance?.Id }, host.Me);
+            Machine.Tell(start with { PendingAcceptance = host.Acceptance?.Id, Speculates = host.Settings.ComputeThreads > 0 }, host.Me);
         }
 
         Versions = new VersionNegotiator(incarnation, Machine);
@@ -62,6 +62,7 @@ internal sealed class ReplicaComponents
         Feed = new ReplicaFeed(incarnation, $"{ChildNames.Feed}-{number}", Requests, Snapshots);
         Tables = new ReplicaTables(incarnation, $"{ChildNames.Tables}-{number}", Machine, store, Feed);
         ReceiptWriter = new ReceiptWriter(incarnation, Requests.Queries);
+        AppendedEntries = new AppendedEntryFeed(incarnation, Machine);
         ReceiptScanner = new ReceiptScanner(incarnation, Machine);
         Confirmations = new ConfirmationGate(incarnation, store, Feed, Snapshots, Tables, ReceiptWriter, Requests);
         Divergence = new DivergenceHandler(incarnation, Requests, Confirmations, Membership);
@@ -89,7 +90,7 @@ internal sealed class ReplicaComponents
             // Stopping the survey passes its transfers to the gate, and stopping the gate passes them to the admin requests.
             AdminRequests, Transfers, successors,
             new FinalSnapshot(incarnation, Snapshots, Confirmations, Requests.Queries),
-            Accepting, Divergence,
+            Accepting, Divergence, AppendedEntries,
             new HistoricalQueryHandler(incarnation, stateMachine, store, Snapshots, Requests.Queries, Tables, stuckHandlers),
             Requests, Requests.Queries.Progress, Requests.Switch, ScheduledWork, Versions, Restoring, Feed, Quiescence, Follower,
             Fetches, Writer, Tables, Confirmations, LeaderFailureDetector, LeaderZone, Describer, MachineReports, stuckHandlers,
@@ -147,6 +148,8 @@ internal sealed class ReplicaComponents
     public ReplicaTables Tables { get; }
 
     public ReceiptWriter ReceiptWriter { get; }
+
+    public AppendedEntryFeed AppendedEntries { get; }
 
     public ReceiptScanner ReceiptScanner { get; }
 

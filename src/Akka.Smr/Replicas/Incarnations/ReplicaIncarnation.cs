@@ -105,6 +105,7 @@ internal sealed class ReplicaIncarnation : IReplicaIncarnation
         SendAnswers();
         UpdateMetrics();
         _components.Fetches.Check();
+        _components.AppendedEntries.Check();
         _components.Follower.Report();
         if (_halted is not { } halted)
             return;

@@ -17,7 +17,7 @@ internal sealed class EntryApplier(MachineContext context, StateRollback rollbac
     private readonly GroupSettings _settings = context.Settings;
     private DecisionPipeline? _pipeline;
 
-    // The batch that waits for a rollback base to be read, or for a checkpoint to be written.
+    // The batch that waits for a rollback base to be read, for a checkpoint to be written, or for a worker.
     private EntryBatch? _interrupted;
 
     public void Apply(ApplyEntries request)
@@ -35,7 +35,32 @@ internal sealed class EntryApplier(MachineContext context, StateRollback rollbac
         Continue(batch);
     }
 
-    public void DropInterrupted() => _interrupted = null;
+    public void DropInterrupted()
+    {
+        _interrupted = null;
+        context.Speculator?.Clear();
+    }
+
+    /// <summary>Reports the applied part of a batch that waits for a worker, because a checkpoint may begin.</summary>
+    public void ReportInterrupted()
+    {
+        if (context.Mode is MachineMode.AwaitingWorker && _interrupted is { HasUnreported: true } batch)
+            reporter.Report(batch);
+    }
+
+    /// <summary>Handles a message for the speculator. Returns true if the interrupted batch can continue.</summary>
+    public bool OnSpeculationMessage(object message)
+    {
+        if (context.Speculator is not { } speculator || context.Mode is MachineMode.Diverged)
+            return false;
+        speculator.Receive(message);
+        if (context.Mode is MachineMode.Running or MachineMode.AwaitingWorker)
+            speculator.Advance(_entries.Position.At.Index);
+        if (context.Mode is not MachineMode.AwaitingWorker || speculator.IsWaiting)
+            return false;
+        context.Mode = new MachineMode.Running();
+        return true;
+    }
 
     public void OnPipelineMessage(IPipelineMessage message)
     {
@@ -69,7 +94,7 @@ internal sealed class EntryApplier(MachineContext context, StateRollback rollbac
         _pipeline = null;
     }
 
-    /// <summary>Applies the rest of a batch. A rollback that must read from the store interrupts it, as may a checkpoint.</summary>
+    /// <summary>Applies the rest of a batch. A rollback from the store, a checkpoint or a worker may interrupt it.</summary>
     private void Continue(EntryBatch batch)
     {
         var entries = batch.Entries.Span;
@@ -84,7 +109,16 @@ internal sealed class EntryApplier(MachineContext context, StateRollback rollbac
 
             if (tables.IsOverlayFull && WaitsForCheckpoint(batch))
                 return;
-            var outcome = _entries.Run(entry, entry.Kind == EntryKind.Decision ? _pipeline?.StagedFor(batch.Waiter) : batch.DecodedCommand);
+            object? read = null;
+            if (context is { Speculator: { } speculator, Mode: MachineMode.Running }
+                && !speculator.TryTake(entries[batch.Next..], out read))
+            {
+                (context.Mode, _interrupted) = (new MachineMode.AwaitingWorker(), batch);
+                return;
+            }
+
+            read ??= entry.Kind == EntryKind.Decision ? _pipeline?.StagedFor(batch.Waiter) : batch.DecodedCommand;
+            var outcome = _entries.Run(entry, read);
             _pipeline?.OnApplied(entry, batch.Waiter, outcome);
             var isOwnTimer = batch.Waiter < 0;
             batch.Complete(outcome);
@@ -139,6 +173,7 @@ internal sealed class EntryApplier(MachineContext context, StateRollback rollbac
     private void OnVersionChanged()
     {
         var at = _entries.Position.At;
+        context.Speculator?.Clear();
         rollback.Begin(rollback.TakeBase(at.Index));
         context.Log.Info(
             "Group {0} runs version {1} of its state machine since entry {2}.", _settings.Name, context.Versions.ActiveVersion, at);

@@ -5,6 +5,7 @@ using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines.Keys;
 using Akka.Smr.StateMachines.Snapshots;
+using Akka.Smr.StateMachines.Speculation;
 using Akka.Smr.Storage.Snapshots;
 
 namespace Akka.Smr.StateMachines.Hosting;
@@ -29,6 +30,9 @@ internal sealed class MachineContext(
     public IActorRef Self { get; } = actor.Self;
 
     public ILoggingAdapter Log => log;
+
+    /// <summary>Null if all handlers run in place.</summary>
+    public Speculator? Speculator { get; } = start.Speculates ? new(versions, start.Settings, actor, log) : null;
 
     public MachineMode Mode { get; set; } = new MachineMode.Running();
 

@@ -6,6 +6,8 @@ using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.StateMachines.Pipeline;
 using Akka.Smr.StateMachines.Scheduling;
+using Akka.Smr.StateMachines.Speculation;
+using Akka.Smr.StateMachines.Watchdog;
 using Akka.Smr.Storage.Snapshots;
 using Akka.Smr.Storage.Tables;
 
@@ -159,7 +161,12 @@ internal sealed class MachineHost
                 if (_loader.OnTablesOpened(opened))
                     RunWaiting();
                 return true;
+            case EntriesAppended or ComputationEnded or HandlerStuck or HandlerReturned:
+                if (_applier.OnSpeculationMessage(message))
+                    RunWaiting();
+                return true;
             case CheckpointWritten written:
+                _applier.ReportInterrupted();
                 if (_tables.OnWritten(written))
                     RunWaiting();
                 return true;

@@ -16,7 +16,7 @@ internal abstract record MachineMode
     }
 
     /// <summary>True if messages that need the state are queued.</summary>
-    public bool QueuesMessages => this is Restoring or OpeningTables or AwaitingCheckpoint;
+    public bool QueuesMessages => this is Restoring or OpeningTables or AwaitingCheckpoint or AwaitingWorker;
 
     /// <summary>The state is complete. Entries are applied and queries are answered.</summary>
     public sealed record Running : MachineMode;
@@ -31,6 +31,9 @@ internal abstract record MachineMode
 
     /// <summary>Two overlays are full. A batch is suspended, and messages that need the state are queued, until one is written.</summary>
     public sealed record AwaitingCheckpoint : MachineMode;
+
+    /// <summary>A batch is suspended, and messages that need the state are queued, until a worker has computed its result.</summary>
+    public sealed record AwaitingWorker : MachineMode;
 
     /// <summary>The state arrives through the log, in parts of a backup. Queries and snapshots are refused.</summary>
     /// <param name="Received">The parts so far.</param>

@@ -53,6 +53,7 @@ public sealed class Table<TKey, TValue> : IDeclaredTable
     {
         get
         {
+            HandlerStep.RequireTables();
             var rows = _definition.Rows!;
             if (_recordedIn != rows.Generation)
                 CheckKeyType(rows);
@@ -92,6 +93,7 @@ public sealed class Table<TKey, TValue> : IDeclaredTable
     /// <summary>Removes a row. Returns false if the table had no such key.</summary>
     public bool Remove(TKey key)
     {
+        HandlerStep.RequireApply("change a table");
         var (rows, bytes) = (Rows, Encode(key));
         if (rows.Find(bytes) is null && !rows.IsReadOnly)
             return false;
@@ -177,6 +179,7 @@ public sealed class Table<TKey, TValue> : IDeclaredTable
 
     private byte[] Encode(TKey key)
     {
+        HandlerStep.RequireTables();
         _scratch.ResetWrittenCount();
         _scratch.Write(_first);
         _keys.Write(key, _scratch);
@@ -224,9 +227,12 @@ public sealed class Table<TKey, TValue> : IDeclaredTable
     }
 
     /// <summary>Replicas with other code may read the row. So a query fails, but a command stops this replica.</summary>
-    private Exception Unreadable(string message) => _definition.Rows!.IsReadOnly
-        ? new InvalidOperationException(message)
-        : _definition.Rows.Stop(new UnknownCommandException(message));
+    private Exception Unreadable(string message)
+    {
+        var rows = _definition.Rows!;
+        rows.Reads?.HasUnreadableRow = true;
+        return rows.IsReadOnly ? new InvalidOperationException(message) : rows.Stop(new UnknownCommandException(message));
+    }
 }
 
 /// <summary>A table whose types the caller does not know.</summary>

@@ -43,19 +43,15 @@ internal sealed class TableRows
     /// <summary>False if rows record no index, because it would differ between replicas.</summary>
     public bool RecordsIndexes { get; set; } = true;
 
+    /// <summary>Receives every lookup and scan while it is set.</summary>
+    public ReadSet? Reads { get; set; }
+
     /// <summary>Returns the row with a key; null if there is none.</summary>
     public TableRow? Find(byte[] key)
     {
-        if ((_buffer.Find(key) ?? _overlay.Find(key) ?? _frozen.Find(key)) is { } changed)
-            return changed.IsRemoval ? null : changed;
-        try
-        {
-            return _file?.Find(KeySpace.Rows, key);
-        }
-        catch (Exception thrown) when (thrown is IOException or InvalidDataException)
-        {
-            throw Stop(new TableFileException(thrown));
-        }
+        var row = FindInLayers(key);
+        Reads?.Add(new RecordedRead(key, Scan: null, row is { } found ? [found] : []));
+        return row;
     }
 
     /// <summary>Returns true if the current command has changed a key.</summary>
@@ -70,6 +66,7 @@ internal sealed class TableRows
     public List<TableRow> Scan(byte[] from, byte[]? toExclusive, int limit, bool descending = false, long maxBytes = long.MaxValue)
     {
         var rows = new List<TableRow>();
+        var bytesLeft = maxBytes;
         if (limit <= 0)
             return rows;
         try
@@ -77,10 +74,11 @@ internal sealed class TableRows
             foreach (var row in _buffer.Scan(new KeyRange(from, toExclusive ?? KeyRange.End), descending, InOverlay))
             {
                 rows.Add(row);
-                if (rows.Count == limit || (maxBytes -= row.Key.Length + row.Value.Length) <= 0)
+                if (rows.Count == limit || (bytesLeft -= row.Key.Length + row.Value.Length) <= 0)
                     break;
             }
 
+            Reads?.Add(new RecordedRead(from, (toExclusive, limit, descending, maxBytes), [.. rows]));
             return rows;
         }
         catch (Exception thrown) when (thrown is IOException or InvalidDataException)
@@ -204,8 +202,23 @@ internal sealed class TableRows
     /// <summary>Ends the file's read transaction, which would otherwise keep its write-ahead log from being reset.</summary>
     public void Release() => _file?.Release();
 
+    private TableRow? FindInLayers(byte[] key)
+    {
+        if ((_buffer.Find(key) ?? _overlay.Find(key) ?? _frozen.Find(key)) is { } changed)
+            return changed.IsRemoval ? null : changed;
+        try
+        {
+            return _file?.Find(KeySpace.Rows, key);
+        }
+        catch (Exception thrown) when (thrown is IOException or InvalidDataException)
+        {
+            throw Stop(new TableFileException(thrown));
+        }
+    }
+
     private void ThrowIfReadOnly()
     {
+        HandlerStep.RequireApply("change a table");
         if (IsReadOnly)
             throw new InvalidOperationException("A table can be changed only by a command handler or an upgrade. Send a command instead.");
     }

@@ -73,6 +73,17 @@ public abstract class TableStateMachine : StateMachineBase
         Definition.Add(new Handler<T>(handler, isQuery: false));
     }
 
+    /// <summary>
+    /// Declares a command handler whose expensive part may run on another thread and before the commit; see
+    /// <see cref="GroupSettings.ComputeThreads"/>. The outcome is always that of running the steps in turn.
+    /// </summary>
+    /// <param name="read">Returns the input. It may use only the command and the tables, and may also run on earlier rows.</param>
+    /// <param name="compute">A static, pure function. It may run twice, or for a command that is never applied.</param>
+    /// <param name="apply">An ordinary command handler that also receives the result.</param>
+    /// <exception cref="ArgumentException"><paramref name="compute"/> captures a variable or an object.</exception>
+    protected void Command<T, TInput, TResult>(Func<T, TInput> read, Func<T, TInput, TResult> compute, Func<T, TResult, object?> apply)
+        where T : notnull => Definition.Add(SplitHandler.Of(read, compute, apply));
+
     /// <summary>Declares the handler of a query type. It can read the tables, but not change them.</summary>
     protected void Query<T>(Func<T, object?> handler)
         where T : notnull

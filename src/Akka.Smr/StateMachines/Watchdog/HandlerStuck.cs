@@ -22,6 +22,9 @@ internal enum HandlerKind
     Restore,
 
     Upgrade,
+
+    /// <summary>The read or compute step of a command that is not being applied yet.</summary>
+    Speculation,
 }
 
 /// <summary>
@@ -53,6 +56,7 @@ internal sealed record HandlerStuck(Type MessageType, TimeSpan Duration, object?
         {
             HandlerKind.Query when HasMessage => "The handler of the query",
             HandlerKind.Decision => "The handler of the command",
+            HandlerKind.Speculation => "An early read or compute step of",
             _ when HasMessage => "The handler of",
             HandlerKind.Query => "The deserialization of a query for",
             HandlerKind.Digest => "The Digest callback of",

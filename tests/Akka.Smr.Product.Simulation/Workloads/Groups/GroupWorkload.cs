@@ -42,6 +42,7 @@ internal sealed class GroupWorkload : ListWorkload
           {{_keys.Settings}}
           {{EffectWorker.Settings}}
           feed.max-events = {{(_trimsFeed ? 20 : 0)}}
+          compute-threads = {{(Run.Choose($"{_group} has workers", false, true, true) ? PerNode(host, "workers", 0, 2, 8) : 0)}}
           max-inflight-batches = {{PerNode(host, "batches", 1, 2, 16)}}
           snapshot-chunk-bytes = {{PerNode(host, "chunks", 1024, 1024, 65536)}}
           snapshot-window-chunks = {{PerNode(host, "window", 1, 1, 8)}}

@@ -9,7 +9,7 @@ internal class ListMachine : StateMachineActor
 {
     public ListMachine()
     {
-        Command<Append>(Handle);
+        Command(compute: static (Append append) => append with { }, apply: (_, copy) => Handle(copy));
         Command<EffectGivenUp>(givenUp => Handle(((Charge)givenUp.Message).Cause.FollowUp()));
         Query<ReadList>(read => Numbers.Of(Lists.GetValueOrDefault(read.List, [])));
         Snapshot<SavedList>(() => [.. Lists.Select(static list => new SavedList(list.Key, [.. list.Value]))], Lists.Clear, Take);

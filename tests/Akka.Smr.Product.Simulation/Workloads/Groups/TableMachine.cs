@@ -17,7 +17,7 @@ internal abstract class TableMachine<THead> : TableStateMachine
     protected TableMachine()
     {
         (Heads, _recent) = (Table<string, THead>("heads"), Table<(string, int), int>("recent"));
-        Command<Append>(Handle);
+        Command(read: (Append append) => Read(append.List), compute: static (_, values) => Numbers.Of(values), apply: Handle);
         Command<EffectGivenUp>(givenUp => Handle(((Charge)givenUp.Message).Cause.FollowUp()));
         Query<ReadList>(read => Numbers.Of(Read(read.List)));
     }
@@ -34,9 +34,12 @@ internal abstract class TableMachine<THead> : TableStateMachine
         .. _recent.Scan((list, 0), (list, int.MaxValue), limit: 100).Select(static row => row.Value),
     ];
 
-    private object Handle(Append append)
+    private object Handle(Append append) => Handle(append, Numbers.Of(Read(append.List)));
+
+    // A stale result would overwrite a row.
+    private object Handle(Append append, Numbers computed)
     {
-        var (list, before) = (append.List, Read(append.List));
+        var (list, before) = (append.List, computed.ToArray());
         var (length, isRefused) = (before.Length, append.IsRefusedOn(before.Length));
         foreach (var value in ListMachine.Schedule(append, Timers, Effects, Apply, isRefused))
         {
