@@ -10,7 +10,7 @@ namespace Akka.Smr.Node;
 /// Forms the Akka.Cluster when its first seed node is absent. Groups need no cluster, but other code on their nodes may. When a group has
 /// had a stable leader for a while and this node is in no cluster, the leader's node is used as the first seed node. That node asks the
 /// others for an existing cluster and creates one if there is none, and the others join through it. The actor stops once this node has
-/// joined.
+/// joined, or if Akka.Management's Cluster Bootstrap runs, which could choose another node to create a cluster.
 /// </summary>
 internal sealed class ClusterJoinFallback(string group, IActorRef replica, TimeSpan formAfter) : TimerActor
 {
@@ -20,6 +20,10 @@ internal sealed class ClusterJoinFallback(string group, IActorRef replica, TimeS
     private TimeSpan? _triedAt;
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
+
+    // The actor exists until it has decided which cluster to join. The extension would be no evidence: it can be loaded and never started.
+    private static bool RunsClusterBootstrap =>
+        !((ExtendedActorSystem)Context.System).SystemGuardian.GetChild(["bootstrapCoordinator"]).IsNobody();
 
     public static Props Props(string group, IActorRef replica, TimeSpan formAfter) =>
         Actor.Props.Create(() => new ClusterJoinFallback(group, replica, formAfter));
@@ -36,6 +40,9 @@ internal sealed class ClusterJoinFallback(string group, IActorRef replica, TimeS
     {
         switch (message)
         {
+            case Signal.CheckStatus when RunsClusterBootstrap:
+                Context.Stop(Self);
+                break;
             case Signal.CheckStatus:
                 ScheduleCheck();
                 replica.Tell(GetStatus.Instance);
