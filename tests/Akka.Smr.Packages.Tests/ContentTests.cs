@@ -29,7 +29,7 @@ public sealed class ContentTests(Feed feed)
 
     [Fact]
     public void Pack_produces_the_expected_packages() => Assert.Equal(
-        NamesOfLibraries.Concat(["Akka.Smr.Cli", "Akka.Smr.Templates"]).Order(StringComparer.Ordinal),
+        NamesOfLibraries.Concat(["Akka.Smr.Aspire", "Akka.Smr.Cli", "Akka.Smr.Templates"]).Order(StringComparer.Ordinal),
         Directory.GetFiles(feed.Packages).Select(file =>
             Path.GetFileName(file).Replace($".{feed.Version}.nupkg", "", StringComparison.Ordinal)).Order(StringComparer.Ordinal));
 
