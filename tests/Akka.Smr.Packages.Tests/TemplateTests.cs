@@ -21,6 +21,7 @@ public sealed class TemplateTests(Feed feed)
         var output = await Cli.Run(folder, "test", "-warnaserror");
 
         Assert.Contains("Passed:     1", output, StringComparison.Ordinal);
+        Assert.Contains($"ENTRYPOINT [\"dotnet\", \"{name}.dll\"]", await File.ReadAllLinesAsync(Path.Combine(folder, "Dockerfile")));
         Assert.Contains("akka_smr.rule_level = latest", await File.ReadAllLinesAsync(Path.Combine(folder, ".editorconfig")));
         Assert.Contains(
             $"namespace {name}.Tests;",

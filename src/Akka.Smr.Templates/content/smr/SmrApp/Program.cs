@@ -17,10 +17,15 @@ var builder = WebApplication.CreateBuilder(args);
 // appsettings.json lists the members and is the same for all nodes. Each launch profile selects one of them.
 var node = builder.Configuration.GetSection("Node");
 
+// Compose, Helm and Aspire replace that list with the variable Members, whose entries are separated by commas.
+var members = builder.Configuration["Members"]?.Split(',') ?? builder.Configuration.GetSection("Members").Get<string[]>();
+
 // app.conf has the HOCON settings of all nodes, and Node:Settings may name a file for this node alone. Both override the options below.
 var settings = ReadHocon("app.conf");
 if (node["Settings"] is { Length: > 0 } ownSettings)
     settings = ReadHocon(ownSettings).WithFallback(settings);
+if (node["Zone"] is { Length: > 0 } zone)
+    settings = settings.WithFallback(SmrConfig.Parse($"akka.smr.zone = \"{zone}\""));
 
 builder.Services.AddAkka("bank", akka => akka
     .ConfigureLoggers(loggers =>
@@ -28,7 +33,7 @@ builder.Services.AddAkka("bank", akka => akka
         loggers.ClearLoggers();
         loggers.AddLoggerFactory();
     })
-    .WithRemoting(node["Host"], node.GetValue<int>("Port"))
+    .WithRemoting(node["Host"], node.GetValue<int>("Port"), publicHostname: node["PublicHost"])
     .WithSocketTransport()
 #if (aggregates)
     .WithAggregates<Account>("accounts", configure: options =>
@@ -36,7 +41,7 @@ builder.Services.AddAkka("bank", akka => akka
     .WithReplicatedActor<Account>("account", options =>
 #endif
     {
-        options.Members = builder.Configuration.GetSection("Members").Get<string[]>();
+        options.Members = members;
         options.DataFolder = node["DataFolder"];
     })
     .AddHocon(settings, HoconAddMode.Prepend));
@@ -60,6 +65,8 @@ app.MapPost("/withdraw/{amount}", (decimal amount, IRequiredActor<Account> accou
     Ask(account, WithKey(new Withdraw(amount), http), http));
 #endif
 app.MapHealthChecks("/health");
+app.MapHealthChecks("/healthz/live", new() { Predicate = check => check.Tags.Contains("live") });
+app.MapHealthChecks("/healthz/ready", new() { Predicate = check => check.Tags.Contains("ready") });
 
 // With a standby site, a load balancer finds the primary at /healthz/primary.
 app.MapSmrPrimaryProbe();

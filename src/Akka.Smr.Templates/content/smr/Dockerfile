@@ -1,0 +1,8 @@
+# First run "dotnet publish SmrApp -o publish". That happens outside the image, so it uses your own package sources.
+FROM mcr.microsoft.com/dotnet/aspnet:10.0
+# A new volume takes its owner from this folder.
+RUN install -d -o $APP_UID /data
+WORKDIR /app
+COPY publish .
+USER $APP_UID
+ENTRYPOINT ["dotnet", "SmrApp.dll"]
