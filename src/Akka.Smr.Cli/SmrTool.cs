@@ -48,6 +48,7 @@ internal static class SmrTool
             ScrubCommand.Define(verbs),
             DivergedCommands.Define(verbs),
             RegionCommands.Define(verbs),
+            ScaleCommand.Define(verbs),
             DataCommands.Aggregate(verbs),
             DataCommands.Events(verbs),
             JournalCommand.Define(verbs),

@@ -37,6 +37,10 @@ internal static class RegionCommands
                 : [])
             .Concat(plan.Is("suspended") ? ["Timers and effects are suspended until smr resume."] : []));
 
+    /// <summary>Counts the replicas that a node has, is getting or is giving up.</summary>
+    public static long ReplicasOn(JsonNode plan, string node) => plan.Items("groups")
+        .Count(group => group.Texts("members").Contains(node) || group.Text("joining") == node || group.Text("leaving") == node);
+
     private static Option<bool> Wait() => Parameters.Flag("--wait", "Wait until the change is complete.");
 
     private static Argument<string> Node(string name, string description) => Parameters.Name(name, description);
@@ -75,8 +79,7 @@ internal static class RegionCommands
                 await DrainCheck.ThrowIfBlocked(call, target, name);
             Done(call, plan, left > 0 ? $"Draining {name}: {left} replicas remain." : $"{name} is empty. You can stop it.");
 
-            long Replicas(JsonNode current) => current.Items("groups")
-                .Count(group => group.Texts("members").Contains(name) || group.Text("joining") == name || group.Text("leaving") == name);
+            long Replicas(JsonNode current) => ReplicasOn(current, name);
         });
     }
 

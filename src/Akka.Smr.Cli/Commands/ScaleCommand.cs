@@ -1,0 +1,122 @@
+using System.CommandLine;
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Akka.Smr.Cli.Http;
+
+namespace Akka.Smr.Cli.Commands;
+
+/// <summary>The command <c>prepare-scale</c>, which the Helm chart runs before it changes a StatefulSet. It is idempotent.</summary>
+internal sealed class ScaleCommand(Invocation call, string statefulSet, int from, int to)
+{
+    public static Command Define(Verbs verbs)
+    {
+        var name = Parameters.Name("statefulset", "The StatefulSet's name. The names or hosts of its nodes are NAME-0, NAME-1 and so on.");
+        var (from, to) = (Pods("--from", "The current number of pods."), Pods("--to", "The new number of pods."));
+        const string Description = "Drain the pods that a StatefulSet will lose from all regions, or undrain those that it will regain.";
+        return verbs.Create("prepare-scale", Description, [name, from, to], async call =>
+        {
+            if (call.Get(from) != call.Get(to))
+                await new ScaleCommand(call, call.Get(name), call.Get(from), call.Get(to)).Run();
+            call.Printer.Done($"{call.Get(name)} can run with {call.Get(to)} pods.");
+        });
+    }
+
+    private static Option<int> Pods(string name, string description) =>
+        new Option<int>(name) { Description = description, HelpName = "pods", Required = true }.Within(1, int.MaxValue);
+
+    private async Task Run()
+    {
+        var targets = await Retry(async () => await Target.All(call.Api) is { Count: > 0 } all
+            ? all
+            : throw new CommandException(ExitCode.Unavailable, "The node has not started any group yet."));
+        foreach (var group in targets.Where(target => to < from && !target.IsRegion))
+            RefuseToLoseMember(group, await Retry(() => MembersOf(group)));
+        foreach (var region in targets.Where(static target => target.IsRegion))
+        {
+            await call.Await(
+                $"Preparing {region.Name} for {to} pods",
+                () => MarkNodes(region),
+                RemainingSteps,
+                $"Do not remove the pods yet. Check smr status {region.Name}, and repeat this command or run smr region undrain.");
+        }
+    }
+
+    private Task<T> Retry<T>(Func<Task<T>> read) => call.Poll(read, static _ => true);
+
+    private async Task<List<JsonNode>> MembersOf(Target group) =>
+        await GroupHealth.Read(call, group) is var view && view.Text("leader") is not null
+            ? view.Items("members")
+            : throw new CommandException(
+                ExitCode.Unavailable, $"{group.Name} has no leader, so its members are not known. Check: smr status {group.Name}");
+
+    private void RefuseToLoseMember(Target group, List<JsonNode> members)
+    {
+        RequirePods(group, members);
+        if (members.Find(IsRemoved).Text("name") is { } member)
+        {
+            throw new CommandException(
+                ExitCode.Refused,
+                $"With {to} pods, {group.Name} would lose its member {member}. First run: smr members remove {group.Name} {member}");
+        }
+    }
+
+    /// <summary>Runs at each poll, because a pod may register with the region while the others are being drained.</summary>
+    private async Task<JsonNode> MarkNodes(Target region)
+    {
+        var plan = await call.Api.Get(region.Route("plan"));
+        RequirePods(region, plan.Items("nodes"));
+        if (plan.Is("held") && ReplicasToMove(plan) > 0)
+        {
+            throw new CommandException(
+                ExitCode.Refused, $"Rebalancing is paused, so no pod can be drained. Run: smr region resume-rebalancing {region.Name}");
+        }
+
+        foreach (var node in plan.Items("nodes").Where(IsMarkedWrongly))
+        {
+            call.Printer.Note($"{(IsRemoved(node) ? "Draining" : "Undraining")} {node.Text("name")} in {region.Name}.");
+            try
+            {
+                plan = await call.Api.Post(region, IsRemoved(node) ? "admin/dismiss" : "admin/recall", new { Node = node.Text("name") });
+            }
+            catch (CommandException failure) when (failure.Code == ExitCode.Refused)
+            {
+                // A region forgets a drained node soon after it has stopped.
+                plan = await call.Api.Get(region.Route("plan"));
+                if (plan.Items("nodes").Exists(known => known.Text("name") == node.Text("name")))
+                    throw;
+            }
+        }
+
+        return plan;
+    }
+
+    private long RemainingSteps(JsonNode plan) => ReplicasToMove(plan) + plan.Items("nodes").Count(IsMarkedWrongly);
+
+    private long ReplicasToMove(JsonNode plan) =>
+        plan.Items("nodes").Where(IsRemoved).Sum(node => RegionCommands.ReplicasOn(plan, node.Text("name")!));
+
+    // An operator may have drained a pod that stays, so only the pods that return are undrained.
+    private bool IsMarkedWrongly(JsonNode node) =>
+        IsRemoved(node) ? !node.Is("dismissed") : OrdinalOf(node) >= from && node.Is("dismissed");
+
+    private bool IsRemoved(JsonNode node) => OrdinalOf(node) >= to;
+
+    private void RequirePods(Target target, List<JsonNode> nodes)
+    {
+        if (!nodes.Exists(node => OrdinalOf(node) is not null))
+        {
+            throw new CommandException(
+                ExitCode.Refused,
+                $"No node of {target} has a name or host such as {statefulSet}-0, so its pods cannot be identified. Its nodes are "
+                + $"[{string.Join(", ", nodes.Select(static node => node.Text("name")))}]. Check the name, or drain them yourself.");
+        }
+    }
+
+    private int? OrdinalOf(JsonNode node) => OrdinalIn(node.Text("address")?.Split('@')[^1]) ?? OrdinalIn(node.Text("name"));
+
+    private int? OrdinalIn(string? host) =>
+        host?.Split('.', ':')[0] is { } pod && pod.StartsWith($"{statefulSet}-", StringComparison.Ordinal)
+        && int.TryParse(pod.AsSpan(statefulSet.Length + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var ordinal)
+            ? ordinal
+            : null;
+}

@@ -1,0 +1,10 @@
+# The image of the smr tool and server. In the repository's root:
+#
+#   dotnet publish src/Akka.Smr.Cli -o artifacts/smr
+#   docker build -f src/Akka.Smr.Cli/Dockerfile -t smr artifacts/smr
+FROM mcr.microsoft.com/dotnet/aspnet:10.0
+RUN install -d -o $APP_UID /data
+WORKDIR /data
+COPY . /app
+USER $APP_UID
+ENTRYPOINT ["dotnet", "/app/Akka.Smr.Cli.dll"]

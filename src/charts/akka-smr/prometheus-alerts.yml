@@ -1,0 +1,1 @@
+../../../docs/operations/monitoring/prometheus-alerts.yml

@@ -1,0 +1,47 @@
+apiVersion: v1
+kind: Service
+metadata: {{- include "smr.metadata" . | nindent 2 }}
+spec:
+  selector: {{- include "smr.selector" . | nindent 4 }}
+  ports:
+    - { name: http, port: {{ .Values.ports.http }}, targetPort: http }
+    {{- if not .Values.application.image }}
+    - { name: etcd, port: {{ .Values.ports.etcd }}, targetPort: etcd }
+    {{- end }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ .Release.Name }}-pods
+  namespace: {{ .Release.Namespace | quote }}
+  labels: {{- include "smr.selector" . | nindent 4 }}
+spec:
+  clusterIP: None
+  # Members must find each other before any of them is ready.
+  publishNotReadyAddresses: true
+  selector: {{- include "smr.selector" . | nindent 4 }}
+  ports:
+    - { name: akka, port: {{ .Values.ports.akka }}, targetPort: akka }
+    - { name: metrics, port: {{ .Values.ports.http }}, targetPort: http }
+{{- if .Values.networkPolicy.enabled }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {{- include "smr.metadata" . | nindent 2 }}
+spec:
+  podSelector:
+    matchLabels: {{- include "smr.selector" . | nindent 6 }}
+  policyTypes: [Ingress]
+  ingress:
+    - from:
+        - podSelector:
+            matchLabels: {{- include "smr.selector" . | nindent 14 }}
+        {{- range .Values.networkPolicy.peers }}
+        - {{ toJson . }}
+        {{- end }}
+    - ports:
+        - port: {{ .Values.ports.http }}
+        {{- if not .Values.application.image }}
+        - port: {{ .Values.ports.etcd }}
+        {{- end }}
+{{- end }}

@@ -1,0 +1,42 @@
+# Drains the pods that an upgrade or a rollback will remove. If it fails, Helm changes nothing. If the number of pods stays the same, it
+# contacts no node, so a release that is down can still be updated.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: {{ .Release.Name }}-scale
+  namespace: {{ .Release.Namespace | quote }}
+  annotations:
+    helm.sh/hook: pre-upgrade,pre-rollback
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+spec:
+  backoffLimit: 2
+  activeDeadlineSeconds: {{ int .Values.scaling.timeoutSeconds }}
+  template:
+    spec:
+      {{- include "smr.podSettings" . | nindent 6 }}
+      automountServiceAccountToken: false
+      restartPolicy: Never
+      containers:
+        - name: scale
+          image: {{ .Values.toolImage | quote }}
+          args:
+            - prepare-scale
+            - {{ .Release.Name | quote }}
+            - --from=$(CURRENT_REPLICAS)
+            - --to={{ .Values.replicas }}
+            - --timeout={{ int .Values.scaling.timeoutSeconds }}
+          env:
+            - { name: CURRENT_REPLICAS, valueFrom: { configMapKeyRef: { name: {{ .Release.Name | quote }}, key: replicas } } }
+            - { name: SMR_URL, value: "{{ include "smr.scheme" . }}://{{ include "smr.serviceHost" . }}:{{ .Values.ports.http }}/smr" }
+            - { name: SMR_TOKEN, valueFrom: { secretKeyRef: {{ include "smr.token" . }} } }
+            {{- if .Values.tlsSecret }}
+            - { name: SSL_CERT_FILE, value: /etc/smr/tls/ca.crt }
+            {{- end }}
+          resources: { requests: { cpu: 100m, memory: 128Mi } }
+          securityContext: {{ toJson .Values.securityContext }}
+      {{- with .Values.tlsSecret }}
+          volumeMounts:
+            - { name: tls, mountPath: /etc/smr/tls, readOnly: true }
+      volumes:
+        - { name: tls, secret: { secretName: {{ quote . }}, items: [{ key: ca.crt, path: ca.crt }] } }
+      {{- end }}

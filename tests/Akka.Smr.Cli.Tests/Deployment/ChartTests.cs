@@ -1,0 +1,123 @@
+using System.Text.Json.Nodes;
+using Akka.Smr.Cli.Http;
+using Akka.Smr.Cluster.Tests;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Akka.Smr.Cli.Tests.Deployment;
+
+/// <summary>Tests the Helm chart's objects, also against a Kubernetes API server that has no controllers and no machines.</summary>
+[Trait("Category", "Slow")]
+public sealed class ChartTests(ITestOutputHelper output) : IDisposable
+{
+    private const string Replicas = "kubectl get statefulset bank -o jsonpath={.spec.replicas}";
+
+    private readonly Workbench _bench = new(output);
+
+    [NeedsFact("helm")]
+    public async Task Settings_restart_the_pods_but_scaling_does_not()
+    {
+        Assert.Equal(await Pod("replicas=3"), await Pod("replicas=5"));
+        Assert.NotEqual(await Pod("replicas=3"), await Pod("hocon=akka.loglevel=DEBUG"));
+
+        async Task<string> Pod(string values) => (await _bench.Render(values))["StatefulSet"].Single()["spec"]!["template"]!.ToString();
+    }
+
+    [NeedsFact("helm")]
+    public async Task Invalid_values_are_refused()
+    {
+        foreach (var value in "replicas=2 members=8 toolImage= tokenSecret= tlsSecret= antiAffinity=soft".Split(' '))
+        {
+            await _bench.Refuses(
+                $"{value.Split('=')[0]} is ", $"helm template bank {Workbench.RequiredValues} --set {value}", Workbench.Chart);
+        }
+    }
+
+    [NeedsFact("helm")]
+    public async Task Alerts_tell_releases_apart_and_each_pod_is_scraped_once()
+    {
+        var objects = await _bench.Render("monitoring.alerts=true,monitoring.serviceMonitor=true");
+
+        var rules = objects["PrometheusRule"].Single()["spec"].Items("groups").SelectMany(static group => group.Items("rules")).ToList();
+        Assert.Contains(rules, static rule => rule.Text("alert") == "SmrNoLeader");
+        Assert.All(rules, static rule => Assert.DoesNotMatch(@"\b(by|on) ?\((?!namespace, job)", rule.Text("expr")));
+        var port = objects["ServiceMonitor"].Single()["spec"].Items("endpoints").Single().Text("port");
+        Assert.Single(objects["Service"].SelectMany(static service => service["spec"].Items("ports")), each => each.Text("name") == port);
+    }
+
+    [NeedsFact("helm kubectl kube-apiserver etcd")]
+    public async Task API_server_accepts_the_chart_and_removes_no_pod_without_a_drain()
+    {
+        await StartApiServer();
+        await DryRun("tlsSecret=,server.allowUnauthenticated=true,networkPolicy.peers[0].podSelector.matchLabels.app=shop");
+        await DryRun("antiAffinity=preferred,storage.className=fast,serviceAccountName=backups,podLabels.team=a");
+        await DryRun("application.image=app,tlsSecret=");
+        await DryRun("application.image=app,env[0].name=A,env[0].value=b,args[0]=--c");
+
+        await _bench.Run($"helm install bank {Workbench.RequiredValues}", Workbench.Chart);
+        await _bench.Run("helm upgrade bank --reuse-values --no-hooks --set replicas=5", Workbench.Chart);
+        await Polling.Until(
+            "the policy has the new number",
+            () => _bench.Try("kubectl scale statefulset bank --replicas=3 --dry-run=server"),
+            static result => result.Error.Contains("must be drained", StringComparison.Ordinal));
+        await _bench.Refuses("must be drained", """kubectl patch statefulset bank -p {"spec":{"replicas":4}}""");
+        await _bench.Run("kubectl scale statefulset bank --replicas=0");
+        await _bench.Run("kubectl scale statefulset bank --replicas=5");
+        await _bench.Refuses("Forbidden", "helm upgrade bank --reuse-values --no-hooks --set members=5", Workbench.Chart);
+
+        // Nothing runs the job here, so it is a drain that never finishes.
+        await _bench.Refuses("pre-upgrade", "helm upgrade bank --reuse-values --timeout=1s --set replicas=3", Workbench.Chart);
+        await _bench.Refuses("Error", "helm rollback bank 1 --timeout=1s");
+        Assert.Equal("5", await _bench.Run(Replicas));
+        Assert.Equal("5", await _bench.Run("kubectl get configmap bank -o jsonpath={.data.replicas}"));
+
+        await _bench.Run("helm rollback bank 1 --no-hooks --force-conflicts");
+        Assert.Equal("3", await _bench.Run(Replicas));
+    }
+
+    public void Dispose() => _bench.Dispose();
+
+    private async Task DryRun(string values)
+    {
+        const string Apply = "kubectl apply --server-side --dry-run=server --warnings-as-errors -o json -f";
+        var accepted = JsonNode.Parse(await _bench.Run(Apply, _bench.Write("chart.yaml", await _bench.RenderText(values))));
+
+        // Some fields of a StatefulSet's template are validated only in a pod.
+        var pod = accepted.Items("items").Single(static item => item.Text("kind") == "StatefulSet")["spec"]!["template"]!;
+        (pod["apiVersion"], pod["kind"], pod["metadata"]!["name"]) = ("v1", "Pod", "bank-0");
+        pod["spec"]!["volumes"]!.AsArray().Add(JsonNode.Parse("""{"name":"data","persistentVolumeClaim":{"claimName":"data-bank-0"}}"""));
+        await _bench.Run(Apply, _bench.Write("pod.json", pod.ToString()));
+    }
+
+    private async Task StartApiServer()
+    {
+        var ports = FreePorts.Take(3);
+        var (etcd, peer, token) = ($"http://127.0.0.1:{ports[0]}", $"http://127.0.0.1:{ports[1]}", Guid.NewGuid());
+        foreach (var (name, text) in TlsSecret.For("127.0.0.1"))
+            _bench.Write(name, text);
+        _bench.Write("tokens.csv", $"{token},admin,1,system:masters");
+        _bench.Write("kubeconfig", $$"""
+            apiVersion: v1
+            kind: Config
+            clusters: [{ name: test, cluster: { server: "https://127.0.0.1:{{ports[2]}}", certificate-authority: ca.crt } }]
+            users: [{ name: test, user: { token: "{{token}}" } }]
+            contexts: [{ name: test, context: { cluster: test, user: test, namespace: shop } }]
+            current-context: test
+            """);
+        _bench.Start("etcd",
+        [
+            "etcd", $"--listen-client-urls={etcd}", $"--advertise-client-urls={etcd}", $"--listen-peer-urls={peer}",
+            $"--initial-advertise-peer-urls={peer}", $"--initial-cluster=default={peer}",
+        ]);
+        var server = _bench.Start("kube-apiserver",
+        [
+            "kube-apiserver", $"--etcd-servers={etcd}", "--bind-address=127.0.0.1", "--advertise-address=127.0.0.1",
+            $"--secure-port={ports[2]}", "--endpoint-reconciler-type=none", "--tls-cert-file=tls.crt", "--tls-private-key-file=tls.key",
+            "--token-auth-file=tokens.csv", "--service-account-key-file=tls.crt", "--service-account-signing-key-file=tls.key",
+            "--service-account-issuer=test", "--service-cluster-ip-range=10.0.0.0/24", "--disable-admission-plugins=ServiceAccount",
+        ]);
+        await Polling.Until("a ready API server", () => _bench.Try("kubectl get --raw /readyz"), run => run.Code == 0 || server.HasExited);
+        await _bench.Run("kubectl create namespace shop");
+        await _bench.Run("kubectl label namespace shop pod-security.kubernetes.io/warn=restricted");
+    }
+}
