@@ -57,6 +57,7 @@ public sealed class ClusterBootstrapTests : IDisposable
         await Polling.Until("the second node has a cluster", () => ClusterOf(control).State.Members.Count == 1);
 
         Assert.Empty(ClusterOf(host).State.Members);
+        Assert.False(ClusterOf(host).IsTerminated, "Cluster Bootstrap stops a node that it finds alone in a cluster.");
     }
 
     public void Dispose()

@@ -64,13 +64,12 @@ public sealed class ReleaseTests : IDisposable
         Assert.Equal(["zone-0", "zone-1", "zone-2"], (await Plan()).Items("nodes").Select(static node => node.Text("zone")).Order());
         await UnderLoad(ScaleUp());
 
-        var before = (await Plan())["groups"]!.ToString();
+        var before = await Placement();
         await UnderLoad(_release.Apply("podAnnotations.version=two"));
-        Assert.Equal(before, (await Plan())["groups"]!.ToString());
+        Assert.Equal(before, await Placement());
 
         await UnderLoad(_release.Apply("replicas=3"));
-        Assert.All(
-            (await Plan()).Items("groups"), static group => Assert.Equal(["bank-0", "bank-1", "bank-2"], group.Texts("members").Order()));
+        Assert.All(await Placement(), static members => Assert.Equal("bank-0 bank-1 bank-2", members));
 
         // The volumes of the two pods still have their shards, which lack these deposits.
         await UnderLoad(Task.CompletedTask);
@@ -88,6 +87,10 @@ public sealed class ReleaseTests : IDisposable
     private async Task<JsonNode> Get(string path) => JsonNode.Parse(await _release.Send(static () => 0, path))!;
 
     private Task<JsonNode> Plan() => Get("/smr/regions/accounts/plan");
+
+    // The order of a shard's members changes when leaders are balanced.
+    private async Task<List<string>> Placement() =>
+        (await Plan()).Items("groups").ConvertAll(static group => string.Join(' ', group.Texts("members").Order()));
 
     private async Task ScaleUp()
     {
