@@ -51,8 +51,9 @@ internal static class RecoveryFailureClassifier
 
     private static Exception? Find(Exception? reason, Predicate<Exception> matches)
     {
+        // The inner exception of an open circuit breaker is that of another call.
         while (reason is not null && !matches(reason))
-            reason = reason.InnerException;
+            reason = reason is Pattern.OpenCircuitException ? null : reason.InnerException;
         return reason;
     }
 }
