@@ -63,6 +63,9 @@ internal sealed class RefillTurns(Deployment deployment)
         var leader = await deployment.WaitForLeader();
         var folder = Path.Combine(member.Options.Folder, "log");
 
+        if ((await member.Status()).Snapshot == 0)
+            await FreshMemberBenchmark.TakeSnapshot(member);
+
         // A new storage id gets its first high-water mark up to a second after its first record.
         while (corruptFolders is not null && !Folders().SelectMany(Directory.GetFiles).Any())
             await Task.Delay(Poll);

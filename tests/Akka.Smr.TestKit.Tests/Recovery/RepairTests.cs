@@ -39,6 +39,20 @@ public sealed class RepairTests
     }, "akka.smr.group.raft.sleep-after = 1 s");
 
     [Theory]
+    [InlineData(nameof(CorruptedPart.Snapshot))]
+    [InlineData(nameof(CorruptedPart.HighWaterMark))]
+    public void Repair_does_not_wait_for_the_restart_interval(string part) => Run(1, 3, group =>
+    {
+        var (_, b, _) = Prepare(group);
+        Corrupt(group, b, Enum.Parse<CorruptedPart>(part));
+        group.Start(b);
+
+        group.World.RunFor(ManyTimeouts);
+
+        Assert.True(group.Await(group[b].Status()).Storage is { Repair: null, Repairs: 1 });
+    }, "akka.smr.group.journal-restart-interval = 10 m");
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public void Repair_waits_for_the_only_intact_copy_and_recovery_still_works(bool returns) => Run(2, 3, group =>

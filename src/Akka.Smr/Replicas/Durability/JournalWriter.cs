@@ -39,6 +39,8 @@ internal sealed class JournalWriter(
     /// </summary>
     public string? Failure { get; private set; }
 
+    public bool IsWriting => _stallDetector.InFlight != 0;
+
     private ReplicaTimer CommitTimer => field ??= new(incarnation, () => incarnation.Step(Input.CommitRecordWanted()));
 
     private ReplicaTimer StallTimer => field ??= new(incarnation, CheckForStall);
@@ -121,7 +123,7 @@ internal sealed class JournalWriter(
                 throw new InvalidOperationException("The journal stall detector returned an unknown result.");
         }
 
-        if (_stallDetector.InFlight != 0)
+        if (IsWriting)
             ScheduleStallCheck();
     }
 
@@ -133,7 +135,7 @@ internal sealed class JournalWriter(
     {
         Failure = detail;
         _host.Health.Storage.Disk.OnWriteFailed();
-        if (_stallDetector.InFlight != 0)
+        if (IsWriting)
             incarnation.Step(Input.StorageFailed(_stallDetector.InFlight));
         incarnation.End(ReplicaFault.DiskFault, detail);
         Failure = null;

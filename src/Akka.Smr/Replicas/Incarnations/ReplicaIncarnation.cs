@@ -73,6 +73,8 @@ internal sealed class ReplicaIncarnation : IReplicaIncarnation
 
     public bool IsCopy => _components.Follower.IsCopy;
 
+    public bool IsWriting => _components.Writer.IsWriting;
+
     public IActorRef? CopySource => _components.Follower.Source;
 
     /// <summary>The lowest index as of which this replica can provide the state.</summary>

@@ -96,7 +96,7 @@ internal sealed class ReplicaLifecycle
     /// </summary>
     public void End(ReplicaFault fault, string detail, bool isPermanent = false)
     {
-        var (core, isRepairable) = (Incarnation?.Core, Host.IsRepairable);
+        var (core, isWriting, isRepairable) = (Incarnation?.Core, Incarnation is { IsWriting: true }, Host.IsRepairable);
         var repairs = Host.Settings.Repair && fault == ReplicaFault.StorageDamaged && (isRepairable || core is { HasLostEntries: true });
         Host.IsRepairable = false;
         Host.Health.Report(fault, repairs ? CorruptReplica.Describe(detail) : detail);
@@ -106,7 +106,7 @@ internal sealed class ReplicaLifecycle
             || fault is ReplicaFault.DiskFault or ReplicaFault.MachineFailed or ReplicaFault.HandlerStuck or ReplicaFault.RestoreFailed;
         Host.RestartsOnRequest = false;
         if (repairs)
-            Phase = new ReplicaPhase.Corrupt(new CorruptReplica(Host, detail, core, StartRepair));
+            Phase = new ReplicaPhase.Corrupt(new CorruptReplica(Host, detail, core, isWriting, StartRepair));
         else if (restarts && !isPermanent)
             BackOff(NextRestartDelay());
     }

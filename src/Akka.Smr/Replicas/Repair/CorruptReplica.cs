@@ -32,15 +32,16 @@ internal sealed class CorruptReplica
     /// <param name="host">The replica.</param>
     /// <param name="cause">The description of the corruption.</param>
     /// <param name="core">The core that has run on the storage, or null.</param>
+    /// <param name="isWriting">True if a write of that core was in flight.</param>
     /// <param name="restart">Starts the next incarnation.</param>
-    public CorruptReplica(ReplicaContext host, string cause, RaftReplica? core, Action restart)
+    public CorruptReplica(ReplicaContext host, string cause, RaftReplica? core, bool isWriting, Action restart)
     {
         (_host, _survey, _cause, _restart) = (host, new PeerSurvey(host), cause, restart);
         _hasLostEntries = core is { HasLostEntries: true };
         host.Health.Storage.BeginRepair("It looks for a member with intact data.");
 
         // The delay lets a write that the core has started reach the journal.
-        host.Timers.StartSingleTimer(Signal.Tick, core is null ? TimeSpan.Zero : host.Settings.JournalRestartInterval);
+        host.Timers.StartSingleTimer(Signal.Tick, isWriting ? host.Settings.JournalRestartInterval : TimeSpan.Zero);
     }
 
     // A replica whose storage id is corrupt never votes under it again, and that of a standby does not vote at all.

@@ -23,6 +23,9 @@ internal sealed class SnapshotStoreCall(IActorRef store, TimeSpan timeout, TimeS
     /// <summary>A persistence id without data. Loading it shows that the store works.</summary>
     public const string ProbeId = "smr:=probe";
 
+    // A second read rules out a fault of the transfer. The store is working, so a longer wait would only delay the repair.
+    private static readonly TimeSpan RereadDelay = TimeSpan.FromMilliseconds(10);
+
     private Start? _start;
     private int _attempts;
 
@@ -82,7 +85,7 @@ internal sealed class SnapshotStoreCall(IActorRef store, TimeSpan timeout, TimeS
             return;
         }
 
-        Timers.StartSingleTimer(nameof(SnapshotStoreCall), Signal.RetryDue, retryDelay);
+        Timers.StartSingleTimer(nameof(SnapshotStoreCall), Signal.RetryDue, isCorrupt ? RereadDelay : retryDelay);
     }
 
     private void OnLoaded(SelectedSnapshot selected)
