@@ -9,6 +9,8 @@ namespace Akka.Smr.Packages.Tests;
 [Collection("Packages")]
 public sealed class ContentTests(Feed feed)
 {
+    private const string Verifier = "Akka.Smr.Ledger.Verification";
+
     private static readonly string[] DependentPackageNames =
     [
         "Akka.Smr.Aggregates.History", "Akka.Smr.Backups.Azure", "Akka.Smr.Backups.S3",
@@ -25,7 +27,7 @@ public sealed class ContentTests(Feed feed)
     public static TheoryData<string> Libraries => [.. NamesOfLibraries];
 
     private static string[] NamesOfLibraries =>
-        ["Akka.Persistence.Log", "Akka.Remote.Sockets", "Akka.Remote.Sockets.Hosting", "Akka.Smr", .. DependentPackageNames];
+        ["Akka.Persistence.Log", "Akka.Remote.Sockets", "Akka.Remote.Sockets.Hosting", "Akka.Smr", Verifier, .. DependentPackageNames];
 
     [Fact]
     public void Pack_produces_the_expected_packages() => Assert.Equal(
@@ -62,7 +64,7 @@ public sealed class ContentTests(Feed feed)
     public void Dependencies_pin_own_packages_exactly_and_Akka_below_its_next_minor_version(string package)
     {
         var dependencies = DependenciesOf(package);
-        Assert.Contains("Akka", dependencies.Keys);
+        Assert.Equal(package != Verifier, dependencies.ContainsKey("Akka"));
         Assert.DoesNotContain("Akka.Smr.Raft", dependencies.Keys);
         foreach (var (name, dependency) in dependencies)
         {

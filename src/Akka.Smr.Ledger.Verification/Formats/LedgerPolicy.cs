@@ -1,0 +1,102 @@
+using Akka.Smr.Ledger.Verification.Formats;
+
+namespace Akka.Smr.Ledger.Verification;
+
+/// <summary>
+/// The public keys of a ledger, and how many of them must sign. It has one setting on each line:
+/// <code>
+/// origin example.com/audit
+/// version 1
+/// quorum 2
+/// signer n1+…
+/// signer n2+…
+/// signer n3+…
+/// endorsers 2 n1 n2
+/// client till+…
+/// </code>
+/// A line <c>after SIZE</c> starts a later version, which applies to larger checkpoints. A verifier adds it when it learns of a change.
+/// </summary>
+public sealed class LedgerPolicy
+{
+    internal LedgerPolicy()
+    {
+    }
+
+    /// <summary>The ledger's name, with which the origin of each checkpoint starts.</summary>
+    public string Origin { get; internal init; } = "";
+
+    /// <summary>The version, from 1. Each change raises it by one.</summary>
+    public long Version { get; internal init; }
+
+    /// <summary>The number of signers that must sign a checkpoint.</summary>
+    public int Quorum { get; internal init; }
+
+    /// <summary>The keys of the members.</summary>
+    public IReadOnlyList<VerifyingKey> Signers { get; internal init; } = [];
+
+    /// <summary>The number of endorsers that must sign a transaction; by default the <see cref="Quorum"/>.</summary>
+    public int EndorsementQuorum { get; internal init; }
+
+    /// <summary>The signers that endorse transactions; by default all.</summary>
+    public IReadOnlyList<VerifyingKey> Endorsers { get; internal init; } = [];
+
+    /// <summary>The keys that may propose transactions. If there are none, proposals are anonymous.</summary>
+    public IReadOnlyList<VerifyingKey> Clients { get; internal init; } = [];
+
+    /// <summary>The earlier versions, oldest first, each with the size of the last checkpoint to which it applies.</summary>
+    internal IReadOnlyList<(LedgerPolicy Policy, long UpTo)> Earlier { get; private set; } = [];
+
+    /// <summary>The canonical text of this version alone.</summary>
+    internal string Text => field ??= $"origin {Origin}\nversion {Version}\nquorum {Quorum}\n"
+        + string.Concat(Signers.Select(static key => $"signer {key}\n"))
+        + $"endorsers {EndorsementQuorum} {string.Join(' ', Endorsers.Select(static key => key.Name))}\n"
+        + string.Concat(Clients.Select(static key => $"client {key}\n"));
+
+    /// <summary>Creates a policy with the default endorsers and no clients.</summary>
+    /// <exception cref="LedgerVerificationException">The policy is invalid.</exception>
+    public static LedgerPolicy Create(string origin, int quorum, IEnumerable<VerifyingKey> signers, long version = 1) => Parse(
+        $"origin {PolicyParser.Format.Name(origin, "the origin")}\nversion {version}\nquorum {quorum}\n"
+        + string.Concat(signers.Select(static key => $"signer {key}\n")));
+
+    /// <summary>Parses a policy. Empty lines, and those that start with '#', are ignored.</summary>
+    /// <exception cref="LedgerVerificationException">The policy is invalid.</exception>
+    public static LedgerPolicy Parse(string text) => PolicyParser.Parse(text);
+
+    /// <summary>Reads a policy from a file.</summary>
+    /// <exception cref="LedgerVerificationException">The policy is invalid.</exception>
+    public static LedgerPolicy Load(string file) => Parse(PolicyParser.Format.ReadFile(file));
+
+    /// <summary>Returns the text of the policy, with its earlier versions.</summary>
+    public override string ToString() => string.Concat(Earlier.Select(static one => $"{one.Policy.Text}\nafter {one.UpTo}\n")) + Text;
+
+    internal VerifyingKey? SignerNamed(string name) => Signers.FirstOrDefault(key => key.Name == name);
+
+    /// <summary>Returns the policy in which another version applies to the checkpoints above a size.</summary>
+    internal LedgerPolicy FollowedBy(LedgerPolicy next, long after)
+    {
+        if (next.Origin != Origin || next.Version <= Version || (Earlier is [.., var last] && after <= last.UpTo))
+            throw PolicyParser.Format.Error($"the successor of version {Version} must have its origin, a higher version and a larger size");
+        var joined = (LedgerPolicy)next.MemberwiseClone();
+        joined.Earlier = [.. Earlier, (this, after)];
+        return joined;
+    }
+
+    /// <summary>Throws unless a checkpoint is of this ledger, and has the signatures of the version for its size.</summary>
+    internal void Check(LedgerCheckpoint checkpoint)
+    {
+        if (checkpoint.Origin != $"{Origin}/{checkpoint.OriginId}" || !LedgerPaths.IsOriginId(checkpoint.OriginId))
+        {
+            throw new LedgerVerificationException(
+                LedgerFailure.Untrusted, $"The checkpoint has the origin {checkpoint.Origin}, but the policy is that of {Origin}.");
+        }
+
+        var policy = Earlier.FirstOrDefault(one => checkpoint.Size <= one.UpTo).Policy ?? this;
+        if (policy.Signers.Count(key => key.HasSigned(checkpoint)) is var count && count < policy.Quorum)
+        {
+            throw new LedgerVerificationException(
+                LedgerFailure.Untrusted,
+                $"The checkpoint of size {checkpoint.Size} has valid signatures of {count} signers, but version {policy.Version} of the "
+                + $"policy requires {policy.Quorum}. It was altered, or is signed under another version of the policy.");
+        }
+    }
+}
