@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Shared.Listeners;
 using Akka.Smr.Coordination.Etcd.Members;
 using Akka.Smr.Coordination.Etcd.Server;
 
@@ -15,7 +16,7 @@ public sealed class EtcdServer : IExtension
     {
         var listener = EtcdWebServer.Start(system);
         Address = listener.Address;
-        ClientUrlAdvertiser.Start(system, Address);
+        ClientUrlAdvertiser.Start(system, GroupMembers.Advertiser, Address);
         CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseServiceUnbind, "smr-etcd-stop", listener.Stop);
 
         // An actor system may terminate without a coordinated shutdown.

@@ -1,5 +1,5 @@
 using System.Net;
-using Akka.Smr.Coordination.Etcd.Settings;
+using Akka.Shared.Listeners;
 
 namespace Akka.Smr.Cli.Server;
 

@@ -2,6 +2,7 @@ using System.Buffers.Text;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
+using Akka.Shared.Listeners;
 using Akka.Smr.Coordination.Etcd.Errors;
 using Akka.Smr.Coordination.Etcd.Settings;
 using Grpc.Core;
@@ -15,10 +16,7 @@ namespace Akka.Smr.Coordination.Etcd.Authentication;
 /// </summary>
 internal sealed class Users : IDisposable
 {
-    // The PBKDF2 iteration count. It makes password guessing expensive, including offline guessing from a captured token.
-    private const int Pbkdf2Iterations = 100_000;
-
-    private readonly Dictionary<string, byte[]> _keys;
+    private readonly Passwords _passwords;
     private readonly TimeSpan _timeToLive;
     private readonly Func<DateTimeOffset> _now;
 
@@ -26,12 +24,9 @@ internal sealed class Users : IDisposable
     private readonly Dictionary<string, DateTimeOffset> _renewed = new(StringComparer.Ordinal);
     private DateTimeOffset _nextSweep;
 
-    // Limits password checks to one core.
-    private readonly SemaphoreSlim _passwordCheck = new(1);
-
     private Users(EtcdSettings settings, Func<DateTimeOffset> now)
     {
-        _keys = settings.Users.ToDictionary(static user => user.Key, static user => KeyOf(user.Key, user.Value), StringComparer.Ordinal);
+        _passwords = new Passwords(settings);
         (_timeToLive, _now) = (settings.TokenTimeToLive, now);
     }
 
@@ -43,19 +38,9 @@ internal sealed class Users : IDisposable
     {
         if (name.Length == 0)
             throw new RpcException(EtcdError.UserEmpty);
-        await _passwordCheck.WaitAsync(cancellationToken).ConfigureAwait(false);
-        try
-        {
-            // Derive the key first, so that an unknown user takes as long as a known one.
-            var given = KeyOf(name, password);
-            if (!_keys.TryGetValue(name, out var key) || !CryptographicOperations.FixedTimeEquals(given, key))
-                throw new RpcException(EtcdError.AuthenticationFailed);
-            return TokenOf(name, _now() + _timeToLive, key);
-        }
-        finally
-        {
-            _passwordCheck.Release();
-        }
+        return await _passwords.IsCorrect(name, password, cancellationToken).ConfigureAwait(false)
+            ? TokenOf(name, _now() + _timeToLive, _passwords.Keys[name])
+            : throw new RpcException(EtcdError.AuthenticationFailed);
     }
 
     /// <summary>Throws <see cref="RpcException"/> unless the token is valid for a user and has not expired.</summary>
@@ -69,7 +54,7 @@ internal sealed class Users : IDisposable
             || expiry > DateTimeOffset.MaxValue.ToUnixTimeSeconds())
             throw new RpcException(EtcdError.InvalidToken);
         var name = Encoding.UTF8.GetString(Base64Url.DecodeFromChars(parts[0]));
-        if (!_keys.TryGetValue(name, out var key)
+        if (!_passwords.Keys.TryGetValue(name, out var key)
             || !CryptographicOperations.FixedTimeEquals(
                 Encoding.UTF8.GetBytes(token), Encoding.UTF8.GetBytes(TokenOf(name, DateTimeOffset.FromUnixTimeSeconds(expiry), key))))
             throw new RpcException(EtcdError.InvalidToken);
@@ -77,7 +62,7 @@ internal sealed class Users : IDisposable
             throw new RpcException(EtcdError.InvalidToken);
     }
 
-    public void Dispose() => _passwordCheck.Dispose();
+    public void Dispose() => _passwords.Dispose();
 
     private bool TryRenew(string token, long signedExpiry)
     {
@@ -106,8 +91,4 @@ internal sealed class Users : IDisposable
             CultureInfo.InvariantCulture, $"{Base64Url.EncodeToString(Encoding.UTF8.GetBytes(name))}.{expiry.ToUnixTimeSeconds()}");
         return $"{claim}.{Base64Url.EncodeToString(HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(claim)))}";
     }
-
-    private static byte[] KeyOf(string name, string password) =>
-        Rfc2898DeriveBytes.Pbkdf2(
-            password, Encoding.UTF8.GetBytes($"{EtcdSettings.Path}.users.{name}"), Pbkdf2Iterations, HashAlgorithmName.SHA256, 32);
 }

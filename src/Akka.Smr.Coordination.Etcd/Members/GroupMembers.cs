@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
+using Akka.Shared.Listeners;
 using Akka.Smr.Coordination.Etcd.Errors;
 using Akka.Smr.Coordination.Protos;
 using Grpc.Core;
@@ -12,6 +13,8 @@ namespace Akka.Smr.Coordination.Etcd.Members;
 /// <param name="cluster">A name that distinguishes the group from all others that a client may know.</param>
 internal sealed class GroupMembers(SmrClient group, string cluster)
 {
+    public const string Advertiser = "smr-etcd";
+
     /// <summary>
     /// The interval at which the cached status is refreshed. Every response carries the term, which is not read each time.
     /// </summary>
@@ -59,7 +62,7 @@ internal sealed class GroupMembers(SmrClient group, string cluster)
 
     /// <summary>Returns a member's etcd client URL; null if it has no server or does not reply.</summary>
     public Task<string?> ClientUrlOf(GroupMember member, CancellationToken cancellationToken) =>
-        ClientUrlAdvertiser.Read(group.System, member.Address, cancellationToken);
+        ClientUrlAdvertiser.Read(group.System, Advertiser, member.Address, cancellationToken);
 
     /// <summary>
     /// Throws once this node has known no leader for a few seconds, so that a client that requires a leader switches to another node.

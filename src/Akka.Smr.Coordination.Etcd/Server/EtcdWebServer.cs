@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
+using Akka.Shared.Listeners;
 using Akka.Smr.Coordination.Etcd.Settings;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -81,7 +82,7 @@ internal sealed class EtcdWebServer
             {
                 listen.Protocols = HttpProtocols.Http2;
                 listen.Use(next => connection => next(new GracefulConnection(connection)));
-                var certificates = settings.Tls.IsOn ? new Certificates(settings.Tls) : null;
+                var certificates = settings.Tls.IsOn ? new Certificates(settings.Tls, $"{EtcdSettings.Path}.tls") : null;
                 certificates?.Secure(listen);
                 certificates?.PublishExpiry(listen.ApplicationServices, "etcd");
             });

@@ -1,11 +1,12 @@
 using Akka.Configuration;
+using Akka.Shared.Listeners;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Model.Settings;
 
 namespace Akka.Smr.Coordination.Etcd.Settings;
 
 /// <summary>The settings of <c>akka.smr.coordination.etcd</c> on one node.</summary>
-internal sealed record EtcdSettings
+internal sealed record EtcdSettings : IListenerSettings
 {
     public const string Path = "akka.smr.coordination.etcd";
 
@@ -13,6 +14,8 @@ internal sealed record EtcdSettings
     public static Config Reference { get; } = ConfigurationFactory.FromResource<EtcdSettings>("Akka.Smr.Coordination.Etcd.reference.conf");
 
     public static PackageSection Section => new(Path, Reference);
+
+    public string SectionPath => Path;
 
     public required string Hostname { get; init; }
 

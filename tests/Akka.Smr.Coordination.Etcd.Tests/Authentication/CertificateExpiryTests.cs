@@ -1,4 +1,4 @@
-using Akka.Smr.Coordination.Etcd.Server;
+using Akka.Shared.Listeners;
 using Xunit;
 
 namespace Akka.Smr.Coordination.Etcd.Tests.Authentication;

@@ -1,8 +1,7 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Remote.Sockets.Tests.Support;
-using Akka.Smr.Coordination.Etcd.Server;
-using Akka.Smr.Coordination.Etcd.Settings;
+using Akka.Shared.Listeners;
 using Xunit;
 
 namespace Akka.Smr.Coordination.Etcd.Tests.Authentication;

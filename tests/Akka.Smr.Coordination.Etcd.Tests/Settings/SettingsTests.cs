@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using Akka.Shared.Listeners;
 using Akka.Smr.Coordination.Etcd.Settings;
 using Xunit;
 

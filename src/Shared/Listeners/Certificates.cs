@@ -2,15 +2,13 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Configuration;
-using Akka.Shared;
-using Akka.Smr.Coordination.Etcd.Settings;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
-namespace Akka.Smr.Coordination.Etcd.Server;
+namespace Akka.Shared.Listeners;
 
 /// <summary>
 /// Loads the server certificate and the authorities for client certificates. Changed files are reloaded, so certificates can be renewed
@@ -21,15 +19,16 @@ internal sealed class Certificates
     private const string ClientAuthenticationOid = "1.3.6.1.5.5.7.3.2";
 
     private readonly TlsSettings _settings;
+    private readonly string _section;
     private readonly Lock _reading = new();
     private string? _fingerprint;
     private SslServerAuthenticationOptions _options;
     private DateTimeOffset _expiry;
 
     /// <summary>Throws <see cref="ConfigurationException"/> if a file cannot be read.</summary>
-    public Certificates(TlsSettings settings)
+    public Certificates(TlsSettings settings, string section = "tls")
     {
-        _settings = settings;
+        (_settings, _section) = (settings, section);
         _fingerprint = Fingerprint();
         (_options, _expiry) = Read();
     }
@@ -134,7 +133,7 @@ internal sealed class Certificates
         return X509CertificateLoader.LoadPkcs12(read.Export(X509ContentType.Pkcs12), null);
     }
 
-    private static void Load(string key, Action read)
+    private void Load(string key, Action read)
     {
         try
         {
@@ -143,7 +142,7 @@ internal sealed class Certificates
         catch (Exception unreadable)
             when (unreadable is CryptographicException or IOException or UnauthorizedAccessException or ArgumentException)
         {
-            throw new ConfigurationException($"{EtcdSettings.Path}.tls.{key} cannot be read: {unreadable.Message}", unreadable);
+            throw new ConfigurationException($"{_section}.{key} cannot be read: {unreadable.Message}", unreadable);
         }
     }
 

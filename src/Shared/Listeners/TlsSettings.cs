@@ -1,6 +1,6 @@
 using Akka.Smr.Model.Settings;
 
-namespace Akka.Smr.Coordination.Etcd.Settings;
+namespace Akka.Shared.Listeners;
 
 /// <summary>The TLS file paths and the key's password. An empty value means "not set".</summary>
 internal sealed record TlsSettings(string Certificate, string Key, string Password, string ClientAuthorities)

@@ -1,7 +1,7 @@
 using System.Net;
 using Akka.Configuration;
 
-namespace Akka.Smr.Coordination.Etcd.Settings;
+namespace Akka.Shared.Listeners;
 
 /// <summary>Resolves the server's listen address and checks that it is safe.</summary>
 internal static class ListenEndpoint
@@ -10,7 +10,7 @@ internal static class ListenEndpoint
     /// Returns the address to listen on. Throws <see cref="ConfigurationException"/> if other machines can reach it, unless both TLS and
     /// client authentication are configured, or the user has waived them.
     /// </summary>
-    public static IPAddress AddressOf(EtcdSettings settings)
+    public static IPAddress AddressOf(IListenerSettings settings)
     {
         if (settings.Hostname.Equals("localhost", StringComparison.OrdinalIgnoreCase))
             return IPAddress.Loopback;
@@ -20,15 +20,15 @@ internal static class ListenEndpoint
             return address;
         if (!settings.Tls.IsOn)
             throw Refuse(
-                settings, $"other machines can reach this address, so {EtcdSettings.Path}.tls.certificate must name a certificate.");
+                settings, $"other machines can reach this address, so {settings.SectionPath}.tls.certificate must name a certificate.");
         if (!settings.Tls.RequiresClientCertificate && settings.Users.Count == 0)
             throw Refuse(
                 settings,
-                $"other machines can reach this address, so {EtcdSettings.Path}.users or {EtcdSettings.Path}.tls.client-authorities must "
-                + $"be set to authenticate clients.");
+                $"other machines can reach this address, so {settings.SectionPath}.users or {settings.SectionPath}.tls.client-authorities "
+                + "must be set to authenticate clients.");
         return address;
     }
 
-    private static ConfigurationException Refuse(EtcdSettings settings, string rule) =>
-        new($"{EtcdSettings.Path}.hostname = \"{settings.Hostname}\": {rule}");
+    private static ConfigurationException Refuse(IListenerSettings settings, string rule) =>
+        new($"{settings.SectionPath}.hostname = \"{settings.Hostname}\": {rule}");
 }
