@@ -75,7 +75,7 @@ internal sealed class ZoneWorld
     /// <summary>The members that have become the leader, in order.</summary>
     public List<string> Leaders { get; } = [];
 
-    /// <summary>The logged warnings that mention <c>leader-zone</c>.</summary>
+    /// <summary>The logged warnings that mention <c>leader-zone</c> or <c>commit-quorum</c>.</summary>
     public List<string> Warnings { get; } = [];
 
     public string Leader => Leaders[^1];
@@ -158,7 +158,7 @@ internal sealed class ZoneWorld
             if (message is SmrRoleChanged { Role: "Leader" })
                 world.Leaders.Add(node);
             else if (message is Warning warning && $"{warning.Message}" is var text
-                && text.Contains("leader-zone", StringComparison.Ordinal))
+                && (text.Contains("leader-zone", StringComparison.Ordinal) || text.Contains("commit-quorum", StringComparison.Ordinal)))
                 world.Warnings.Add(text);
         }
     }

@@ -22,6 +22,7 @@ internal sealed class ReplicaLog(IReplicaIncarnation incarnation, MembershipStat
     private (Identity Member, long Term) _leader;
     private TimeSpan? _leaderlessSince;
     private bool _isMajorityLost;
+    private int? _commitQuorum;
     private Raft.Membership.Configuration? _configuration;
 
     /// <summary>An election normally ends well within this time, even after a split vote.</summary>
@@ -162,9 +163,24 @@ internal sealed class ReplicaLog(IReplicaIncarnation incarnation, MembershipStat
                     _host.RoutineLevel, "Group {0}: the members are now {1}. They were {2}.", _host.Settings.Name, after, before);
         }
 
+        CheckCommitQuorum(next);
         _configuration = next;
         var health = _host.Health;
         _host.Metrics.Warnings = () => WarningsOf(health);
         _host.Metrics.Voters = next.Members.ToArray().Count(static member => member.IsVoter);
+    }
+
+    /// <summary>An operator who has only edited the setting would otherwise misjudge which failures the group survives.</summary>
+    private void CheckCommitQuorum(Raft.Membership.Configuration configuration)
+    {
+        if (configuration.CommitQuorum == _commitQuorum || configuration.Find(incarnation.Self) is null)
+            return;
+        _commitQuorum = configuration.CommitQuorum;
+        if (_commitQuorum == _host.Settings.CommitQuorum)
+            return;
+        _host.Announce(
+            LogLevel.WarningLevel,
+            $"its commit quorum is {_commitQuorum}, but commit-quorum is {_host.Settings.CommitQuorum} on this node; 0 means a majority. "
+            + "The setting applies only to a bootstrap or restore. Adjust it, or call SmrClient.ChangeCommitQuorum.");
     }
 }

@@ -141,7 +141,7 @@ internal sealed class CommandAdmission
             var isReady = _supportTable.Evaluate(signature, _incarnation.Core, _host.Clock, _host.Peers.NameOf, _toAsk);
             if (_toAsk.Count > 0)
                 Ask(signature, messages[i].Payload);
-            isReady &= signature.Objection is not null || (HasWaitedForFirstReplies && signature.IsConfirmedByMajority(_incarnation.Core));
+            isReady &= signature.Objection is not null || (HasWaitedForFirstReplies && signature.IsConfirmedByQuorum(_incarnation.Core));
             if (!isReady)
             {
                 ScheduleRetry();

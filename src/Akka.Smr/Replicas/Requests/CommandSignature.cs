@@ -39,17 +39,9 @@ internal sealed class CommandSignature(long number, byte[] head)
         return answer;
     }
 
-    /// <summary>Returns true if a majority of the voters can run these commands. Witnesses run nothing, and count as able.</summary>
-    public bool IsConfirmedByMajority(RaftReplica leader)
-    {
-        var members = leader.Configuration?.Members.ToArray() ?? [];
-        return HasMajority(static member => member.IsIncomingVoter) && HasMajority(static member => member.IsOutgoingVoter);
-
-        bool HasMajority(Predicate<Member> votes) => Array.FindAll(members, votes) is var voters
-            && (voters.Length == 0 || 2 * voters.Count(CanRun) > voters.Length);
-
-        bool CanRun(Member member) => member.Identity == leader.Self || member.IsWitness || AnswerOf(member.Identity).Objection is "";
-    }
+    /// <summary>Returns true if a commit quorum can run these commands. Witnesses run nothing, and count as able.</summary>
+    public bool IsConfirmedByQuorum(RaftReplica leader) => leader.Configuration?.CanCommit(
+        member => member.Identity == leader.Self || member.IsWitness || AnswerOf(member.Identity).Objection is "") ?? true;
 
     /// <summary>One member's answer, and when to ask again.</summary>
     internal sealed class MemberAnswer
