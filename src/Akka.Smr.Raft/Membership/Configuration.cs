@@ -89,6 +89,12 @@ public sealed class Configuration
     /// <summary>Returns true if the members that meet a condition can commit an entry.</summary>
     public bool CanCommit(Func<Member, bool> counts) => new Quorum(this).Commits(MaskOf(counts));
 
+    /// <summary>
+    /// Like <see cref="CanCommit"/>, but one half of a joint configuration is enough. The members may have completed or discarded the
+    /// change without the replica that has this configuration.
+    /// </summary>
+    public bool MayHaveCommitted(Func<Member, bool> counts) => new Quorum(this).CommitsInEitherHalf(MaskOf(counts));
+
     /// <summary>The slot of an identity in <see cref="Members"/>, or -1.</summary>
     public int SlotOf(Identity identity)
     {

@@ -24,6 +24,9 @@ internal sealed class Quorum
     /// <summary>True if these members, given as a bit mask of slots, can commit an entry.</summary>
     public bool Commits(ulong members) => _incoming.Commits(members) && (_outgoing is null || _outgoing.Commits(members));
 
+    /// <summary>True if these members, given as a bit mask of slots, are a commit quorum of at least one half.</summary>
+    public bool CommitsInEitherHalf(ulong members) => _incoming.Commits(members) || _outgoing?.Commits(members) == true;
+
     /// <summary>The greatest value that a commit quorum has reached, given the value of each slot.</summary>
     public long Reached(ReadOnlySpan<long> bySlot)
     {

@@ -81,6 +81,19 @@ public sealed class CommitQuorumRules
         Assert.Same(group[1], group.Leader);
     }
 
+    [Theory]
+    [InlineData(0, 2, true)]
+    [InlineData(2, 0, true)]
+    [InlineData(0, 3, false)]
+    public void Quorum_of_either_half_may_have_committed_outside_the_joint_configuration(int before, int after, bool expected)
+    {
+        var current = TestGroup.Voters(5).WithCommitQuorum(before);
+        var joint = MembershipChange.FirstConfiguration(current, current.Intended with { CommitQuorum = after });
+
+        Assert.False(joint.CanCommit(static member => member.Id.Value <= 2));
+        Assert.Equal(expected, joint.MayHaveCommitted(static member => member.Id.Value <= 2));
+    }
+
     private static RefusalReason Change(TestGroup group, int size)
     {
         group.ClearRecorded();

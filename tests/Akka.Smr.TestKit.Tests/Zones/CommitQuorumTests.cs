@@ -66,6 +66,38 @@ public sealed class CommitQuorumTests(ITestOutputHelper output)
     });
 
     [Fact]
+    public void Plan_reports_possible_loss_if_the_survivors_have_missed_the_end_of_a_change() => SimulatedWorld.Run(6, world =>
+    {
+        var group = Start(world, quorum: 0);
+        group.Write("a1");
+        Assert.True(group.Await(group["a1"].ChangeCommitQuorum(2)).IsDone);
+        world.Network.Across(["a1", "a2"], ["b1", "b2", "c1"]).Partition();
+        var acknowledged = group.Write("a1");
+
+        Array.ForEach(["a1", "a2"], node => world[node].Crash());
+
+        var plan = group.Await(group["b1"].InspectSurvivors());
+        Assert.True(group.StatusOf("b1") is { CommitQuorum: 0, IncomingCommitQuorum: 2 } && plan.LastIndex < acknowledged);
+        Assert.True(plan is { NeedsRecovery: true, MayLoseCommands: true });
+    });
+
+    [Fact]
+    public void Node_warns_if_its_setting_is_not_the_groups_commit_quorum() => SimulatedWorld.Run(7, world =>
+    {
+        var group = Start(world, quorum: 2);
+        group.Write("a1");
+        Assert.Empty(group.Warnings);
+        Assert.True(group.Await(group["a1"].ChangeCommitQuorum(3)).IsDone);
+        world.RunFor(Seconds(1));
+        group.Warnings.Clear();
+
+        group.Start("c1");
+        world.RunFor(Seconds(3));
+
+        Assert.Contains("commit quorum is 3, but commit-quorum is 2", Assert.Single(group.Warnings), StringComparison.Ordinal);
+    });
+
+    [Fact]
     public void Commit_quorum_survives_a_switch_over_and_a_promotion() => SiteWorld.Run(4, static sites =>
     {
         sites.Write("e1", 1, 1);

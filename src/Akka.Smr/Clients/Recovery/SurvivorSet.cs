@@ -97,7 +97,7 @@ internal sealed class SurvivorSet
         && configuration.CanCommit(voter => Find(voter) is { Stage: SurvivorStage.Running }));
 
     private bool MayLoseCommands => Source is not { } source || _members.Length == 0
-        || source.Configuration!.CanCommit(voter => Find(voter) is not { HasData: true } report || Outranks(report, source));
+        || source.Configuration!.MayHaveCommitted(voter => Find(voter) is not { HasData: true } report || Outranks(report, source));
 
     public static string NameOf(SurvivorReport report) => MemberNames.NameOf(report.Self);
 
@@ -224,8 +224,8 @@ internal sealed class SurvivorSet
                 + $"there are any. The missing members may have acknowledged them without {name}.";
         }
 
-        if (MayLoseCommands && source.Configuration is { CommitQuorum: > 0 and var quorum })
-            yield return $"The commit quorum is {quorum}, so that many missing members may still be taking commands. Stop them first.";
+        if (MayLoseCommands && source.Configuration is { HasCommitQuorum: true })
+            yield return "The group has a commit quorum, so even a minority may still be taking commands. Stop the missing members first.";
 
         if (source.Last.Index.Value > source.CommitIndex)
         {
