@@ -29,6 +29,9 @@ public class AggregatesProxyOptions
     /// </summary>
     public TimeSpan? RequestTimeout { get; set; }
 
+    /// <inheritdoc cref="GroupSettings.FollowerReplies"/>
+    public bool? FollowerReplies { get; set; }
+
     /// <summary>The name of the replicated journal into which the region's events are archived. Use the same name on all nodes.</summary>
     public string? History { get; set; }
 
@@ -60,6 +63,7 @@ public class AggregatesProxyOptions
         section.Add("role", Role);
         section.Add("history", History);
         section.Add("group.request-timeout", RequestTimeout);
+        section.Add("group.follower-replies", FollowerReplies);
         section.Add("group.backup.directory", BackupDirectory);
         section.Add("group.backup.interval", BackupInterval);
         section.Add("group.backup.keep", BackupsToKeep);

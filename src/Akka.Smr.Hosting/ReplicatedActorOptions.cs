@@ -40,9 +40,15 @@ public sealed class ReplicatedActorOptions : ReplicatedActorProxyOptions
 
     /// <summary>
     /// The zone to which leadership moves while a member there is healthy. Use the same value on all members, and give each node its zone
-    /// with <see cref="AkkaSmrHostingExtensions.WithSmrZone"/>.
+    /// with <see cref="AkkaSmrHostingExtensions.WithSmrZone"/>. With <c>auto</c>, it is the zone that sends most commands.
     /// </summary>
     public string? LeaderZone { get; set; }
+
+    /// <inheritdoc cref="GroupSettings.CommitQuorum"/>
+    public int? CommitQuorum { get; set; }
+
+    /// <inheritdoc cref="GroupSettings.ComputeThreads"/>
+    public int? ComputeThreads { get; set; }
 
     /// <summary>The journal plugin, instead of <see cref="DataFolder"/>, as in <c>akka.persistence.journal.sql</c>.</summary>
     public string? JournalPluginId { get; set; }
@@ -102,6 +108,8 @@ public sealed class ReplicatedActorOptions : ReplicatedActorProxyOptions
         section.Add("restore-from", RestoreFrom);
         section.Add("restore-at", RestoreAtTime);
         section.Add("leader-zone", LeaderZone);
+        section.Add("commit-quorum", CommitQuorum);
+        section.Add("compute-threads", ComputeThreads);
         var (journal, snapshots) = (InMemory, DataFolder) switch
         {
             (true, _) => ("akka.persistence.journal.inmem", "akka.persistence.snapshot-store.inmem"),

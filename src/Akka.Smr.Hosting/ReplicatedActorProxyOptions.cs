@@ -44,6 +44,9 @@ public class ReplicatedActorProxyOptions
     /// </summary>
     public TimeSpan? RequestTimeout { get; set; }
 
+    /// <inheritdoc cref="GroupSettings.FollowerReplies"/>
+    public bool? FollowerReplies { get; set; }
+
     /// <summary>The directory to which this node writes scheduled backups. Nodes that share the directory take each backup once.</summary>
     public string? BackupDirectory { get; set; }
 
@@ -81,6 +84,7 @@ public class ReplicatedActorProxyOptions
         section.Add("bootstrap-expect", BootstrapExpect);
         section.Add("role", Role);
         section.Add("request-timeout", RequestTimeout);
+        section.Add("follower-replies", FollowerReplies);
         section.Add("backup.directory", BackupDirectory);
         section.Add("backup.interval", BackupInterval);
         section.Add("backup.keep", BackupsToKeep);

@@ -27,6 +27,12 @@ public sealed class ReplicatedJournalOptions
     /// <inheritdoc cref="ReplicatedActorOptions.LeaderZone"/>
     public string? LeaderZone { get; set; }
 
+    /// <inheritdoc cref="GroupSettings.FollowerReplies"/>
+    public bool? FollowerReplies { get; set; }
+
+    /// <inheritdoc cref="GroupSettings.CommitQuorum"/>
+    public int? CommitQuorum { get; set; }
+
     /// <inheritdoc cref="ReplicatedActorOptions.Bootstrap"/>
     public BootstrapMode? Bootstrap { get; set; }
 
@@ -107,6 +113,8 @@ public sealed class ReplicatedJournalOptions
         DataFolder = DataFolder,
         NodeName = NodeName,
         LeaderZone = LeaderZone,
+        FollowerReplies = FollowerReplies,
+        CommitQuorum = CommitQuorum,
         Bootstrap = Bootstrap,
         RestoreFrom = RestoreFrom,
         RestoreAtTime = RestoreAtTime,

@@ -117,6 +117,21 @@ public sealed class RunningNodeTests(ThreeNodes nodes) : IClassFixture<ThreeNode
     }
 
     [Fact]
+    public async Task Commit_quorum_is_changed_after_confirmation_and_shown_in_the_status()
+    {
+        (await _smr.Run("members commit-quorum accounts 2")).Expect(ExitCode.NotConfirmed, "can lose acknowledged writes");
+        (await _smr.Run("members commit-quorum accounts 1 --yes")).Expect(ExitCode.Refused, "at least 2");
+
+        await Polling.Until(
+            "it is changed", () => _smr.Run("members commit-quorum accounts 2 --yes"), static run => run.Code == ExitCode.Success);
+
+        await Polling.Until(
+            "the status shows it", () => _smr.Run("status accounts"),
+            static run => run.Out.Contains("A write needs 2 voters, and an election 2.", StringComparison.Ordinal));
+        (await _smr.Run("members commit-quorum accounts 0 --yes")).Expect(ExitCode.Success, "needs a majority");
+    }
+
+    [Fact]
     public async Task Region_commands_wait_until_a_move_split_merge_or_drain_is_complete()
     {
         var from = Shard(await _smr.Json("region plan orders"), 1).Texts("members").Single();

@@ -6,9 +6,11 @@ using Akka.Smr.Cli.Commands;
 using Akka.Smr.Cli.Output;
 using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Hosting;
+using Akka.Smr.Persistence.Hosting;
 using Depot;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Xunit;
 
@@ -49,10 +51,27 @@ public sealed class ZoneStatusTests
     }
 
     [Fact]
+    public void Options_for_faster_writes_become_settings()
+    {
+        var akka = new AkkaConfigurationBuilder(new ServiceCollection(), "zones")
+            .WithReplicatedActor<WarningTests.Notebook>(
+                "notes", static options => (options.FollowerReplies, options.CommitQuorum, options.ComputeThreads) = (true, 2, 4))
+            .WithAggregates<WarningTests.Diary>("diaries", configure: static options => options.FollowerReplies = true)
+            .WithReplicatedJournal(static options => (options.FollowerReplies, options.CommitQuorum) = (true, 3));
+        string[] keys =
+        [
+            "groups.notes.follower-replies", "groups.notes.commit-quorum", "groups.notes.compute-threads",
+            "regions.diaries.group.follower-replies", "groups.journal.follower-replies", "groups.journal.commit-quorum",
+        ];
+
+        Assert.Equal(["on", "2", "4", "on", "on", "3"], keys.Select(key => akka.Configuration.Value.GetString($"akka.smr.{key}")));
+    }
+
+    [Fact]
     public void Status_shows_both_quorums_even_without_a_leader()
     {
         using var text = new StringWriter();
-        var view = JsonNode.Parse("""{"members":[{"name":"n1","answers":true,"said":{"commit_quorum":2,"election_quorum":4}}]}""")!;
+        var view = JsonNode.Parse("""{"commit_quorum":2,"election_quorum":4,"members":[{"name":"n1"}]}""")!;
 
         GroupHealth.Print(new Printer(new Terminal(TextReader.Null, text, text, static _ => null), isJson: false), view);
 

@@ -75,10 +75,8 @@ internal static class GroupHealth
             printer.Line(leader.Text("leader_zone_warning") ?? $"Leaders prefer the zone {zone}.");
         }
 
-        var newest = view.Items("members").Where(static member => member.Is("answers")).Select(static member => member["said"])
-            .MaxBy(static said => said.Number("commit"));
-        if (newest.Number("commit_quorum") is > 0 and var quorum)
-            printer.Line($"A write needs {quorum} voters, and an election {newest.Number("election_quorum")}.");
+        if (view.Number("commit_quorum") is > 0 and var quorum)
+            printer.Line($"A write needs {quorum} voters, and an election {view.Number("election_quorum")}.");
         var hasZones = view.Items("members").Exists(static member => member["said"].Text("zone") is not null);
         printer.Table(
             ["Member", "Address", .. Zone("Zone"), "Kind", "Role", "Applied", "Behind", "Log", "Snapshot", "State"],

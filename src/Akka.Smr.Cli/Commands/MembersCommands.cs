@@ -13,8 +13,10 @@ internal static class MembersCommands
     // Akka.Remote waits some seconds before it connects to a node that was down, and the node must then find its group.
     private static readonly TimeSpan StartupGrace = TimeSpan.FromSeconds(20);
 
-    public static Command Define(Verbs verbs) =>
-        new("members", "List or change the members of a group.") { List(verbs), Add(verbs), Promote(verbs), Remove(verbs), Replace(verbs) };
+    public static Command Define(Verbs verbs) => new("members", "List or change the members of a group.")
+    {
+        List(verbs), Add(verbs), Promote(verbs), Remove(verbs), Replace(verbs), CommitQuorum(verbs),
+    };
 
     /// <summary>Returns a member from a response of the route <c>members</c>, or throws an error that lists the members.</summary>
     public static JsonNode Require(JsonNode view, string name, string advice = "")
@@ -118,6 +120,22 @@ internal static class MembersCommands
             }
 
             call.Printer.Done($"Replaced {name}. It has the state and the events of {target.Name}.");
+        });
+    }
+
+    private static Command CommitQuorum(Verbs verbs)
+    {
+        var group = Parameters.Group();
+        var voters = new Argument<int>("size") { Description = "From 2 to a majority of the voters, or 0 for a majority." };
+        const string Description = "Change the number of voters that must store a write. Needs confirmation.";
+        return verbs.Create("commit-quorum", Description, [group, voters], async call =>
+        {
+            var (target, size) = (Target.Group(call.Get(group)), call.Get(voters));
+            await call.Confirm(size == 0
+                ? $"This makes writes and elections in {target.Name} need a majority."
+                : $"After this, the loss of {size} voters of {target.Name} stops elections, and can lose acknowledged writes.");
+            await call.Api.Post(target, "admin/commit-quorum", new { Size = size });
+            call.Printer.Done($"A write to {target.Name} needs {(size == 0 ? "a majority" : $"{size} voters")}.");
         });
     }
 

@@ -160,6 +160,12 @@ internal sealed record GroupView(
     /// <summary>The reasons why the group is not healthy.</summary>
     public required IReadOnlyList<ProblemView> Problems { get; init; }
 
+    /// <inheritdoc cref="ReplicaView.CommitQuorum"/>
+    public int? CommitQuorum { get; init; }
+
+    /// <inheritdoc cref="ReplicaView.ElectionQuorum"/>
+    public int? ElectionQuorum { get; init; }
+
     /// <summary>While no member is known, the nodes of the member list; otherwise empty.</summary>
     public IReadOnlyList<MemberReport> Listed { get; init; } = [];
 

@@ -45,6 +45,26 @@ public sealed class BrowserTests(GroupOfThree group) : IClassFixture<GroupOfThre
     }
 
     [BrowserFact]
+    public async Task Commit_quorum_is_shown_and_changed()
+    {
+        await using var tab = await Tab.Open();
+        await tab.Page.GotoAsync($"{_site.Url}smr#store");
+        await tab.Shows("Writes and elections need a majority.");
+
+        await Change("2", "A write needs 2 voters, and an election 2.");
+        await Change("0", "Writes and elections need a majority.");
+
+        async Task Change(string size, string shown)
+        {
+            await tab.Press("Change the commit quorum");
+            await tab.Page.GetByLabel("Voters that must store a write").FillAsync(size);
+            await tab.Press("Continue");
+            await tab.Press("Apply");
+            await tab.Shows(shown);
+        }
+    }
+
+    [BrowserFact]
     public async Task Open_menu_of_a_member_follows_its_promotion()
     {
         var view = await _site.Get("smr/store/members");

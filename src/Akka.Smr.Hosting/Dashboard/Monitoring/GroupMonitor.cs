@@ -101,6 +101,8 @@ internal sealed class GroupMonitor(StartedGroup group, SmrClient client, GroupSt
             Summary = verdict.Summary,
             Advice = verdict.Advice,
             Problems = ProblemView.Of(verdict),
+            CommitQuorum = known?.CommitQuorum > 0 ? known.CommitQuorum : null,
+            ElectionQuorum = known?.ElectionQuorum > 0 ? known.ElectionQuorum : null,
             Listed = ReportsOf(seen.Listed),
             Detail = seen.Members.Count == 0 && verdict.Problems.Any(static problem => problem.Member is not null) ? verdict.Advice : null,
             Site = site,

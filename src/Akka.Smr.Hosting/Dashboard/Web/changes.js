@@ -158,6 +158,19 @@ function addMember() {
   }));
 }
 
+function changeCommitQuorum() {
+  openForm("Commit quorum", "The fewer voters a write needs, the more an election needs. Regions and groups with witnesses use majorities.", [
+    ["size", "Voters that must store a write", "From 2 to a majority, or 0 for a majority.", { type: "number", min: 0, value: page.view.commit_quorum ?? 0 }],
+  ], form => {
+    const size = Number(form.size);
+    return {
+      title: size ? `Commit with ${count(size, "voter")}?` : "Return to majorities?",
+      consequence: size ? `The loss of ${count(size, "voter")} then stops elections, and can lose acknowledged writes.` : "Writes and elections then need a majority.",
+      verb: "Apply", grave: size > 0, path: "commit-quorum", body: { size }, doing: "Changing the commit quorum", done: "Done: the commit quorum is active.",
+    };
+  });
+}
+
 function changeLease() {
   const { lease } = page.view;
   const drop = () => confirm({

@@ -56,7 +56,10 @@ function showRest(view) {
   }));
 
   const { lease, sessions } = view;
-  setText(byId("lease"), lease ? `${milliseconds(lease.duration_ms)}, for clocks that drift by ${milliseconds(lease.max_drift_ms)} at most.` : "Disabled: each read contacts a majority.");
+  setText(byId("quorums"), view.commit_quorum
+    ? `A write needs ${count(view.commit_quorum, "voter")}, and an election ${view.election_quorum}.`
+    : "Writes and elections need a majority.");
+  setText(byId("lease"), lease ? `${milliseconds(lease.duration_ms)}, for clocks that drift by ${milliseconds(lease.max_drift_ms)} at most.` : "Disabled: each read contacts a quorum.");
   setText(byId("sessions"), sessions
     ? `Kept for ${duration(sessions.expire_after_ms)}; ${whole.format(sessions.max_sessions)} at most, with a window of ${count(sessions.window_commands, "command")}.`
     : "Each member uses its own limits.");

@@ -84,7 +84,7 @@ function setHeadline(name, summary, margin, mood, changing) {
 
 function showGroup(view) {
   document.title = `${view.group} · ${view.site?.detail ? roleName(view.site.role) : view.leader ? `${view.leader} leads` : "no leader"}`;
-  for (const id of ["add", "change-lease", "change-sessions"]) byId(id).hidden = Boolean(view.site?.detail);
+  for (const id of ["add", "change-quorum", "change-lease", "change-sessions"]) byId(id).hidden = Boolean(view.site?.detail);
   page.view = view;
   showHeadline(view);
   showFigures(view);
@@ -101,6 +101,7 @@ function live(state, text) {
 byId("add").addEventListener("click", addMember);
 byId("hand-over").addEventListener("click", () => transferLeadership());
 byId("back-up").addEventListener("click", () => confirmBackup(page.view.group, `${page.view.group}/backup`));
+byId("change-quorum").addEventListener("click", changeCommitQuorum);
 byId("change-lease").addEventListener("click", changeLease);
 byId("change-sessions").addEventListener("click", changeSessions);
 document.addEventListener("visibilitychange", poll);
