@@ -74,6 +74,37 @@ public sealed class RuleLevelTests
         Assert.All(await UserProject.DiagnosticsOf(project.Compilation), found => Assert.Equal(severity, found.Severity));
     }
 
+    [Fact]
+    public Task Compute_step_must_be_static_and_all_steps_deterministic() => new UserProject(("Pricing.cs", """
+        using Akka.Smr.StateMachines;
+        class Pricing : TableStateMachine
+        {
+            public Pricing()
+            {
+                var books = Table<int, long>("books");
+                Command((int c) => books.Get(c), static (c, book) => book + c, (c, price) => books[c] = price);
+                Command((short c) => books.Get(c), Pure, (c, price) => price);
+                Command((byte c) => 1, (c, _) => books.Get(c), (c, price) => price); // SMR0022
+                Command((long c) => 1L, OfInstance, (c, price) => price); // SMR0022
+                Command((char c) => DateTime.UtcNow, static (_, at) => at, (_, at) => at); // SMR0001
+                Command((bool c) => 1, static (_, _) => DateTime.UtcNow, (_, at) => at); // SMR0001
+                Command((uint c) => 1, static (_, _) => 1, (_, _) => DateTime.UtcNow); // SMR0001
+            }
+
+            static long Pure(short c, long book) => book + c;
+
+            long OfInstance(long c, long book) => book + c;
+        }
+        class Total : StateMachineActor<long>
+        {
+            public Total() : base(0)
+            {
+                Command((int c) => c * 2, (total, _, twice) => (total + twice, null)); // SMR0022
+                Command(static (long _) => DateTime.UtcNow.Ticks, (_, _, ticks) => (ticks, null)); // SMR0001
+            }
+        }
+        """)).AssertExpectedDiagnostics();
+
     /// <summary>A further rule needs the default severity of a suggestion, and a level from which it is a warning.</summary>
     [Fact]
     public void Only_the_rules_of_1_1_0_and_the_check_of_the_level_are_warnings_by_default() => Assert.Equal(

@@ -31,6 +31,15 @@ public sealed class ProductSimulationTests(ITestOutputHelper output)
         File.ReadLines(Path.Combine(AppContext.BaseDirectory, "Regressions.txt")).Where(static line => line is [not '#', ..])
             .Select(Plan.Parse));
 
+    /// <summary>A commit quorum needs a large layout, which few of the regular seeds draw.</summary>
+    [Fact]
+    public void Options_for_faster_writes_pass_a_repair_a_recovery_and_a_switch_over() => AssertPass(
+    [
+        Plan.Parse("701/5+zones+quorum+replies+auto/table/isolate:701,crash:701,corrupt-minority:701"),
+        Plan.Parse("703/5+zones+quorum+replies+auto/table/isolate:703,crash:703,recover:703"),
+        Plan.Parse("708/4+3+quorum+replies/table/slow-network:708,switch-over:708"),
+    ]);
+
     /// <summary>String hash codes differ between processes, and so does everything that depends on the order of a hash table.</summary>
     [Fact]
     public async Task Plan_has_the_same_trace_in_another_process()
