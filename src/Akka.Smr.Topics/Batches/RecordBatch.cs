@@ -1,0 +1,153 @@
+using System.Numerics;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using System.Text.Unicode;
+using static System.Buffers.Binary.BinaryPrimitives;
+
+namespace Akka.Smr.Topics.Batches;
+
+/// <summary>
+/// A view of one record batch in Kafka's format, version 2. The properties read only the header, so a handler may use them.
+/// <see cref="Validate"/> and <see cref="Records"/> run the batch's codec.
+/// </summary>
+internal readonly ref struct RecordBatch
+{
+    public const int HeaderBytes = 61;
+
+    /// <summary>The most that the records of one batch may take after decompression.</summary>
+    public const int MaxDecompressedBytes = 16 << 20;
+
+    public const byte Version = 2;
+
+    // The positions of the header's fields. The length counts from the leader epoch, and the checksum from the attributes.
+    internal const int LengthAt = 8, LeaderEpochAt = 12, VersionAt = 16, ChecksumAt = 17, AttributesAt = 21, LastOffsetDeltaAt = 23,
+        BaseTimestampAt = 27, MaxTimestampAt = 35, ProducerIdAt = 43, ProducerEpochAt = 51, BaseSequenceAt = 53, CountAt = 57;
+
+    private const int CodecMask = 7;
+
+    /// <summary>Views the batch at the start of <paramref name="bytes"/>. The next batch starts after <see cref="Bytes"/>.</summary>
+    public RecordBatch(ReadOnlySpan<byte> bytes)
+    {
+        if (bytes.Length > VersionAt && bytes[VersionAt] != Version)
+        {
+            throw new InvalidBatchException(BatchFault.UnsupportedFormat,
+                $"The record batch has format {bytes[VersionAt]}, but only {Version} is supported. Use a client for Kafka 0.11 or later.");
+        }
+
+        var length = bytes.Length < HeaderBytes ? HeaderBytes : ReadInt32BigEndian(bytes[LengthAt..]) + (long)LeaderEpochAt;
+        if (length < HeaderBytes || length > bytes.Length)
+            throw new InvalidBatchException(BatchFault.Corrupt, $"The record batch should have {length} bytes, but has {bytes.Length}.");
+        Bytes = bytes[..(int)length];
+    }
+
+    public ReadOnlySpan<byte> Bytes { get; }
+
+    public long BaseOffset => ReadInt64BigEndian(Bytes);
+
+    /// <summary>The last offset that the batch covers. Compaction may have removed its record.</summary>
+    public long LastOffset => BaseOffset + ReadInt32BigEndian(Bytes[LastOffsetDeltaAt..]);
+
+    public int Count => ReadInt32BigEndian(Bytes[CountAt..]);
+
+    public long MaxTimestamp => ReadInt64BigEndian(Bytes[MaxTimestampAt..]);
+
+    public BatchCodec Codec => (BatchCodec)(Attributes & CodecMask);
+
+    public BatchProducer Producer => new(
+        ReadInt64BigEndian(Bytes[ProducerIdAt..]), ReadInt16BigEndian(Bytes[ProducerEpochAt..]),
+        ReadInt32BigEndian(Bytes[BaseSequenceAt..]));
+
+    private short Attributes => ReadInt16BigEndian(Bytes[AttributesAt..]);
+
+    private long BaseTimestamp => ReadInt64BigEndian(Bytes[BaseTimestampAt..]);
+
+    /// <summary>Assigns the batch's offsets. The checksum does not cover this field.</summary>
+    public static void SetBaseOffset(Span<byte> batch, long offset) => WriteInt64BigEndian(batch, offset);
+
+    /// <summary>
+    /// Checks that a producer's bytes are exactly one batch that every consumer can read. Corrects the greatest timestamp in the header,
+    /// which some clients leave unset, and on which a seek by time relies.
+    /// </summary>
+    public static RecordBatch Validate(Span<byte> bytes, int maxDecompressedBytes = MaxDecompressedBytes)
+    {
+        var batch = new RecordBatch(bytes);
+        batch.VerifyChecksum();
+        if (batch.Bytes.Length != bytes.Length)
+            throw Invalid($"is followed by {bytes.Length - batch.Bytes.Length} more bytes. Send one batch for each partition");
+        if ((batch.Attributes & ~CodecMask) != 0)
+            throw Invalid($"has the attributes {batch.Attributes:x4}. Transactions, control records and log append time are not supported");
+        if (batch.Count < 1 || batch.LastOffset - batch.BaseOffset != batch.Count - 1)
+            throw Invalid($"has {batch.Count} records, but covers {batch.LastOffset - batch.BaseOffset + 1} offsets");
+        if (batch.Producer is { Id: >= 0 } and ({ Epoch: < 0 } or { BaseSequence: < 0 }))
+            throw Invalid("has a producer id, but a negative epoch or sequence number");
+
+        var greatest = batch.CheckRecords(maxDecompressedBytes);
+        WriteInt32BigEndian(bytes[LeaderEpochAt..], -1);
+        if (greatest != batch.MaxTimestamp)
+        {
+            WriteInt64BigEndian(bytes[MaxTimestampAt..], greatest);
+            SetChecksum(bytes);
+        }
+
+        return batch;
+    }
+
+    /// <summary>Verifies the checksum, and returns copies of the records with absolute offsets and timestamps.</summary>
+    public List<BatchRecord> Records(int maxDecompressedBytes = MaxDecompressedBytes)
+    {
+        VerifyChecksum();
+        using var buffer = new BoundedBuffer(maxDecompressedBytes);
+        var reader = new RecordReader(BatchCompression.Decompress(Codec, Bytes[HeaderBytes..], buffer));
+        var records = new List<BatchRecord>(Math.Clamp(Count, 0, 1024));
+        while (reader.MoveNext())
+            records.Add(reader.Copy(BaseOffset, BaseTimestamp));
+        return records.Count == Count ? records : throw Invalid($"declares {Count} records, but has {records.Count}");
+    }
+
+    internal static void SetChecksum(Span<byte> batch) => WriteUInt32BigEndian(batch[ChecksumAt..], Crc32C(batch[AttributesAt..]));
+
+    internal static InvalidBatchException Invalid(string what) => new(BatchFault.InvalidRecord, $"The record batch {what}.");
+
+    /// <summary>Returns the greatest timestamp.</summary>
+    private long CheckRecords(int maxDecompressedBytes)
+    {
+        using var buffer = new BoundedBuffer(maxDecompressedBytes);
+        var reader = new RecordReader(BatchCompression.Decompress(Codec, Bytes[HeaderBytes..], buffer));
+        var (count, greatest, baseTimestamp) = (0, long.MinValue, BaseTimestamp);
+        for (; reader.MoveNext(); count++)
+        {
+            if (reader.OffsetDelta != count)
+                throw Invalid($"has the relative offset {reader.OffsetDelta} in record {count}");
+            var timestamp = baseTimestamp + reader.TimestampDelta;
+            if (timestamp < -1)
+                throw Invalid($"has the negative timestamp {timestamp} in record {count}");
+            greatest = Math.Max(greatest, timestamp);
+            while (reader.NextHeader(out var name, out _))
+            {
+                if (!Utf8.IsValid(name))
+                    throw Invalid($"has a header name that is not UTF-8 in record {count}");
+            }
+        }
+
+        return count == Count ? greatest : throw Invalid($"declares {Count} records, but has {count}");
+    }
+
+    private void VerifyChecksum()
+    {
+        var (stored, actual) = (ReadUInt32BigEndian(Bytes[ChecksumAt..]), Crc32C(Bytes[AttributesAt..]));
+        if (stored != actual)
+            throw new InvalidBatchException(BatchFault.Corrupt, $"The record batch has checksum {actual:x8}, but declares {stored:x8}.");
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private static uint Crc32C(ReadOnlySpan<byte> bytes)
+    {
+        var crc = uint.MaxValue;
+        var words = MemoryMarshal.Cast<byte, ulong>(bytes);
+        foreach (var word in words)
+            crc = BitOperations.Crc32C(crc, word);
+        foreach (var rest in bytes[(words.Length * sizeof(ulong))..])
+            crc = BitOperations.Crc32C(crc, rest);
+        return ~crc;
+    }
+}
