@@ -16,6 +16,11 @@ internal sealed class PurgeFindings
         $"The rows in {classes} are deleted, but that database may keep their bytes in its free space, its log and its backups. Remove "
         + "them with the database's own tools.");
 
+    /// <summary>Adds a store into which the region's events are exported.</summary>
+    public void AddCopy(string store) => _outOfReach.Add(
+        $"The {store} has received the region's events, and may keep those of erased aggregates. Remove them there, from its backups, "
+        + "and from its readers.");
+
     /// <summary>Adds the shards that only a lost history had. No plan lists them, so no node erases them.</summary>
     public void AddRejoinedSite(string site) => _outOfReach.Add(
         $"The site {site} has rejoined after a fork. If that fork has lost a split or a move to disk, its nodes keep the new shard or "

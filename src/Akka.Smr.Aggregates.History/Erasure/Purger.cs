@@ -30,7 +30,12 @@ internal sealed class Purger(RegionArchive archive, CancellationToken cancellati
         await TrimFeeds(shards).ConfigureAwait(false);
         await FindErased().ConfigureAwait(false);
         var upload = (await archive.State(cancellation).ConfigureAwait(false)).UploadExpiresAt;
-        foreach (var home in await HomeRegions(shards.Values).ConfigureAwait(false))
+        var holdings = await Task.WhenAll(shards.Values.Select(shard =>
+            RegionArchive.ValueOf(shard.Query<Holdings>(new GetHoldings(), cancellationToken: cancellation), cancellation)))
+            .ConfigureAwait(false);
+        foreach (var store in holdings.SelectMany(static shard => shard.Copies ?? []))
+            _findings.AddCopy(store);
+        foreach (var home in HomeRegions(holdings))
             plans[home] = await PlanOf(home).ConfigureAwait(false);
 
         var standby = await StandbyReplicas.Find(archive, _findings, cancellation).ConfigureAwait(false);
@@ -87,11 +92,8 @@ internal sealed class Purger(RegionArchive archive, CancellationToken cancellati
         RegionArchive.ValueOf(shard.Execute<long>(new PurgeFeed(upTo), cancellation), cancellation);
 
     /// <summary>Returns the other regions at which transactions with this one have committed. They keep the replies of all steps.</summary>
-    private async Task<List<RegionArchive>> HomeRegions(IEnumerable<SmrClient> shards)
+    private List<RegionArchive> HomeRegions(Holdings[] holdings)
     {
-        var holdings = await Task.WhenAll(shards.Select(shard =>
-            RegionArchive.ValueOf(shard.Query<Holdings>(new GetHoldings(), cancellationToken: cancellation), cancellation)))
-            .ConfigureAwait(false);
         var names = holdings.SelectMany(static shard => shard.Transactions?.Dependencies.Keys ?? []).Select(TransactionClock.RegionOf)
             .Where(name => string.CompareOrdinal(name, archive.Settings.Name) > 0).Distinct().Order(StringComparer.Ordinal).ToList();
         var started = RegionExtension.Of(archive.Smr.System).Names;

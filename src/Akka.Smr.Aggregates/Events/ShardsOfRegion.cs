@@ -78,7 +78,7 @@ internal sealed class ShardsOfRegion
     }
 
     // The group of an unused shard may never be bootstrapped.
-    private static IEnumerable<int> Used(RegionPlan plan) =>
+    public static IEnumerable<int> Used(RegionPlan plan) =>
         plan.Groups.Skip(1).Where(static group => !group.IsUnused).Select(static group => group.Number).Except(plan.AbandonedShards);
 }
 

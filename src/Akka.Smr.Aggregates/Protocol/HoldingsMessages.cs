@@ -45,6 +45,10 @@ internal sealed record Holdings(
     /// <summary>The region's history on the node that has answered the query; null for none. It is never in a command's reply.</summary>
     [OmittedWhileEmpty]
     public string? History { get; init; }
+
+    /// <summary>The stores that have a <see cref="CopySubscription"/>; null for none. They are never in a command's reply.</summary>
+    [OmittedWhileEmpty]
+    public IReadOnlyList<string>? Copies { get; init; }
 }
 
 /// <summary>A node with a replica of a shard. It must have started every region with which the shard has shared a transaction.</summary>

@@ -33,6 +33,7 @@ internal sealed class TransactionHandlers(ShardContext shard, StepRunner steps, 
                     ? shard.Options.DescribeHost(system)
                     : null,
                 History = shard.Options.History,
+                Copies = CopySubscription.StoresIn(shard.Api.Subscriptions),
             },
             isQuery: true));
         shard.DeclareCommand<ForgetRegion>(forget => Forget(forget));

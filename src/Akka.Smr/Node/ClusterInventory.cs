@@ -13,15 +13,18 @@ namespace Akka.Smr.Node;
 internal static class ClusterInventory
 {
     private const string Journals = "akka.smr.persistence.journals";
+    private const string Topics = "akka.smr.topics.groups";
 
-    // The setting names this journal by default, also where it does not exist. If it does, its section or its members name it.
+    // The settings name these groups by default, also where they do not exist. If one does, its section or its members name it.
     private const string DefaultJournal = "journal";
+    private const string DefaultTopics = "topics";
 
     /// <summary>Returns the sorted names from the node's configuration, from the nodes of its site, and from a survey.</summary>
     public static IEnumerable<string> NotStarted(Smr smr, IReadOnlyList<NodeInventory> surveyed)
     {
         var (config, site) = (smr.System.Settings.Config, SiteContext.Of(smr.System));
         var groups = smr.Settings.Groups.Concat(config.GetStringList(Journals, []).Except([DefaultJournal]))
+            .Concat(config.GetStringList(Topics, []).Except([DefaultTopics]))
             .Concat(site.Peers.Values.SelectMany(static hello => hello.Groups))
             .Concat(surveyed.SelectMany(static node => node.Groups).Select(static group => group.Name))
             .Where(group => !site.Settings.Lease.IsEnabled || group != site.Settings.Lease.Group);

@@ -53,6 +53,9 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     /// <summary>The sequence number of the last published event.</summary>
     public long LastEvent => ScheduledWork.Feed.State.LastPublished;
 
+    /// <summary>The names of the feed's subscriptions, in order.</summary>
+    public IEnumerable<string> Subscriptions => ScheduledWork.Feed.State.Subscriptions.Keys;
+
     /// <summary>The pending timers with their serialized commands, ordered by due time.</summary>
     public IEnumerable<(string Key, long DueTicks, long IntervalTicks, ReadOnlyMemory<byte> Command)> Timers =>
         ScheduledWork.Timers.Select(static timer => (timer.Key, timer.DueTicks, timer.IntervalTicks, timer.Command));

@@ -14,14 +14,14 @@ internal static class KnownKeys
     private static readonly string[] OpenSections =
     [
         "akka.smr.groups", SmrDispatchers.Replicas, SmrDispatchers.StateMachines, SmrDispatchers.Compute, "akka.smr.dispatchers.tables",
-        "akka.smr.coordination.etcd.users", "akka.smr.site.nodes",
+        "akka.smr.coordination.etcd.users", "akka.smr.site.nodes", "akka.smr.topics.kafka.users",
     ];
 
     // Dependent packages check their own sections, with the overload that takes a reference configuration.
     private static readonly string[] SectionsOfOtherPackages =
     [
         "akka.smr.aggregates", "akka.smr.coordination", "akka.smr.coordination.etcd", "akka.smr.persistence", "akka.smr.region",
-        "akka.smr.regions",
+        "akka.smr.regions", "akka.smr.topics", "akka.smr.topics.kafka",
     ];
 
     /// <summary>

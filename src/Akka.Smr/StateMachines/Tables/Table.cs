@@ -163,10 +163,14 @@ public sealed class Table<TKey, TValue> : IDeclaredTable
         }
     }
 
-    private KeyValuePair<TKey, TValue>[] Read(byte[] from, byte[] to, int limit, bool descending)
+    /// <summary>Returns the first rows of a range. The row that reaches <paramref name="maxBytes"/> is the last.</summary>
+    internal KeyValuePair<TKey, TValue>[] ScanBytes(TKey fromInclusive, TKey toExclusive, int limit, long maxBytes) =>
+        Read(Encode(fromInclusive), Encode(toExclusive), limit, descending: false, maxBytes);
+
+    private KeyValuePair<TKey, TValue>[] Read(byte[] from, byte[] to, int limit, bool descending, long maxBytes = long.MaxValue)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(limit);
-        var rows = Rows.Scan(from, to, limit, descending);
+        var rows = Rows.Scan(from, to, limit, descending, maxBytes);
         var pairs = new KeyValuePair<TKey, TValue>[rows.Count];
         for (var i = 0; i < pairs.Length; i++)
         {

@@ -1,0 +1,128 @@
+using Akka.Event;
+using Akka.Smr.Clients;
+using Akka.Smr.Retries;
+using Akka.Smr.Runtime;
+using Akka.Streams;
+using Akka.Streams.Dsl;
+
+namespace Akka.Smr.Aggregates.Events;
+
+/// <summary>
+/// Copies each event of a group or region into a sink exactly once. Any number of nodes may run the same export, because the sink stores
+/// the position with the events. A subscription on each feed retains the events that the sink lacks.
+/// </summary>
+/// <param name="source">The events.</param>
+/// <param name="subscription">The subscription's name. A purge reports those that <c>CopySubscription</c> has named.</param>
+/// <param name="sink">The store.</param>
+internal sealed class EventExport(ExportSource source, string subscription, IExportSink sink)
+{
+    private const int BatchEvents = 512;
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    private readonly TaskClock _clock = new(source.Smr.System);
+    private readonly ILoggingAdapter _log = Logging.GetLogger(source.Smr.System, typeof(EventExport));
+    private volatile ExportState _state = new([]);
+
+    /// <summary>True to continue at the nearest event, with a warning, if the position was lost or the next events were trimmed.</summary>
+    public bool AcceptsLoss { get; init; }
+
+    private RetryLoop Retries => new(source.Smr.System, Interval) { AlsoAfter = static failure => failure is SmrUnknownOutcomeException };
+
+    /// <summary>Runs until it is cancelled, or fails with the exception of the source's stream or of the sink.</summary>
+    public async Task Run(CancellationToken cancellation)
+    {
+        while (true)
+        {
+            _state = await sink.Load(cancellation).ConfigureAwait(false);
+            var marks = AcceptsLoss
+                ? await Retries.Run(() => NearestMarks(cancellation), cancellation).ConfigureAwait(false)
+                : _state.Marks;
+            using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+            var subscriptions = new ExportSubscriptions(source, subscription);
+            Task[] parts = [Copy(marks, subscriptions, ended.Token), Watch(subscriptions, ended.Token)];
+            try
+            {
+                await Task.WhenAny(parts).Unwrap().ConfigureAwait(false);
+            }
+            catch (Exception lost) when (AcceptsLoss && lost is SmrEventsGoneException or SmrInvalidPositionException)
+            {
+                _log.Warning("The export \"{0}\" restarts at the nearest event: {1}", subscription, lost.Message);
+            }
+            finally
+            {
+                await _clock.Cancel(ended).ConfigureAwait(false);
+                await Task.WhenAll(parts).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+
+            await _clock.Delay(Interval, cancellation).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Removes the subscriptions of an export that has ended for good.</summary>
+    public static async Task Unsubscribe(ExportSource source, string subscription, CancellationToken cancellation)
+    {
+        foreach (var feed in (await source.Feeds(cancellation).ConfigureAwait(false)).Values)
+            (await feed.Unsubscribe(subscription, cancellation).ConfigureAwait(false)).ValueOrThrow();
+    }
+
+    private async Task<IReadOnlyList<ExportMark>> NearestMarks(CancellationToken cancellation)
+    {
+        var marks = new List<ExportMark>();
+        foreach (var (number, feed) in await source.Feeds(cancellation).ConfigureAwait(false))
+        {
+            var mark = _state.Marks.FirstOrDefault(one => one.Feed == number, new ExportMark(number, 0, 0));
+            var nearest = await feed.NearestPosition(mark.Sequence, mark.Timestamp, cancellation).ConfigureAwait(false);
+            marks.Add(nearest == mark.Sequence ? mark : new ExportMark(number, nearest, 0));
+            if (nearest != mark.Sequence)
+                _log.Warning(
+                    "The export \"{0}\" continues after event {1} of {2}, not {3}.", subscription, nearest, feed.Group, mark.Sequence);
+        }
+
+        return marks;
+    }
+
+    /// <summary>Ends when another copy of the export has appended first.</summary>
+    private async Task Copy(IReadOnlyList<ExportMark> marks, ExportSubscriptions subscriptions, CancellationToken cancellation)
+    {
+        var (system, materializer) = (source.Smr.System, source.Smr.System.Materializer());
+        var copied = new TaskCompletionSource(Continuations.In(system));
+
+        // A purge finds the copy by its subscription, so that must exist before the first append.
+        while (!await subscriptions.Advance([], cancellation).ConfigureAwait(false))
+            await _clock.Delay(Interval, cancellation).ConfigureAwait(false);
+        var state = _state;
+        source.After(marks)
+            .Via(cancellation.AsFlow<ExportedEvent>())
+            .Batch(BatchEvents, static first => new List<ExportedEvent> { first }, static (batch, next) =>
+            {
+                batch.Add(next);
+                return batch;
+            })
+            .SelectAsync(1, async batch =>
+            {
+                // After a refused or failed append, no later batch may follow.
+                (var expected, state) = (state, null);
+                state = expected is null ? null : await sink.Append(expected, batch, cancellation).ConfigureAwait(false);
+                _state = state ?? _state;
+                return state is not null;
+            })
+            .TakeWhile(static isStored => isStored)
+            .RunWith(Sink.OnComplete<bool>(() => copied.TrySetResult(), failure => copied.TrySetException(failure)), materializer);
+        await copied.Task.WaitAsync(cancellation).ConfigureAwait(false);
+    }
+
+    /// <summary>Releases the stored events. Ends when the sink has lost some, which no append notices while the source is idle.</summary>
+    private async Task Watch(ExportSubscriptions subscriptions, CancellationToken cancellation)
+    {
+        while (true)
+        {
+            await _clock.Delay(Interval, cancellation).ConfigureAwait(false);
+            var known = _state.Marks;
+            var stored = (await sink.Load(cancellation).ConfigureAwait(false)).Marks;
+            var sequences = stored.ToDictionary(static mark => mark.Feed, static mark => mark.Sequence);
+            if (known.Any(mark => mark.Sequence > sequences.GetValueOrDefault(mark.Feed)))
+                return;
+            await subscriptions.Advance(stored, cancellation).ConfigureAwait(false);
+        }
+    }
+}

@@ -1,0 +1,41 @@
+using Akka.Persistence.Query;
+using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Events;
+using Akka.Smr.Retries;
+using Akka.Streams.Dsl;
+
+namespace Akka.Smr.Aggregates.Events;
+
+/// <summary>The events of a group or of a region, as an <see cref="EventExport"/> reads them.</summary>
+internal sealed record ExportSource(Smr Smr, string Name, bool IsRegion)
+{
+    public EventStreamOptions Options { get; init; } = EventStreamOptions.Default;
+
+    /// <summary>Returns the group of each feed.</summary>
+    public async Task<Dictionary<int, SmrClient>> Feeds(CancellationToken cancellation)
+    {
+        if (!IsRegion)
+            return new() { [0] = Smr.Client(Name) };
+        var groups = RegionExtension.Of(Smr.System).GroupsOf(Name);
+        var plan = (await Smr.Region(Name).Plan(cancellation).ConfigureAwait(false)).ValueOrThrow()!;
+        return plan.IsFounded
+            ? ShardsOfRegion.Used(plan).ToDictionary(static number => number, number => groups.ClientOf(number, plan))
+            : throw new SmrRejectedException(SmrRejection.Unavailable, $"The region \"{Name}\" has not started yet. Try again later.");
+    }
+
+    public Source<ExportedEvent, NotUsed> After(IReadOnlyList<ExportMark> marks)
+    {
+        var positions = marks.ToDictionary(static mark => mark.Feed, static mark => mark.Sequence);
+        var timestamps = marks.Where(static mark => mark.Timestamp != 0)
+            .ToDictionary(static mark => mark.Feed, static mark => mark.Timestamp);
+        if (IsRegion)
+        {
+            return Smr.AggregateEvents(Name, positions, Options, timestamps).Select(static read => new ExportedEvent(
+                read, read.Places.Select(at => new ExportMark(at.Key, at.Value, read.PlaceTimestamps.GetValueOrDefault(at.Key)))));
+        }
+
+        var after = marks.Count > 0 ? Offset.Sequence(positions[0]) : null;
+        return Smr.Events(Name, after, Options, timestamps.Count > 0 ? timestamps[0] : null)
+            .Select(static read => new ExportedEvent(read, [new ExportMark(0, read.SequenceNr, read.Timestamp)]));
+    }
+}

@@ -1,0 +1,40 @@
+using System.Collections.Concurrent;
+using Akka.Smr.Retries;
+
+namespace Akka.Smr.Aggregates.Events;
+
+/// <summary>Keeps the subscription of an export on each feed of its source, including shards that are added later. Thread-safe.</summary>
+internal sealed class ExportSubscriptions(ExportSource source, string name)
+{
+    private readonly ConcurrentDictionary<int, long> _committed = [];
+
+    /// <summary>Creates the missing subscriptions, and commits the marks. Returns false if no feed is available.</summary>
+    public async Task<bool> Advance(IReadOnlyList<ExportMark> marks, CancellationToken cancellation)
+    {
+        try
+        {
+            var feeds = await source.Feeds(cancellation).ConfigureAwait(false);
+            var byFeed = marks.ToDictionary(static mark => mark.Feed);
+            await Task.WhenAll(feeds.Select(feed => Advance(feed.Key, feed.Value, byFeed.GetValueOrDefault(feed.Key), cancellation)))
+                .ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is SmrRejectedException or SmrUnknownOutcomeException)
+        {
+            // The next call tries again.
+        }
+
+        return !_committed.IsEmpty;
+    }
+
+    private async Task Advance(int number, SmrClient feed, ExportMark mark, CancellationToken cancellation)
+    {
+        if (!_committed.TryGetValue(number, out var committed))
+            _committed[number] = committed = (await feed.Subscribe(name, cancellation).ConfigureAwait(false)).ValueOrThrow();
+
+        // The mark may belong to a lost history, or to an earlier source of the same name.
+        if (mark.Sequence > committed
+            && await feed.NearestPosition(mark.Sequence, mark.Timestamp, cancellation).ConfigureAwait(false) == mark.Sequence
+            && await feed.CommitEvents(name, mark.Sequence, cancellation).ConfigureAwait(false) is { IsDone: true } done)
+            _committed[number] = done.Value;
+    }
+}

@@ -1,0 +1,22 @@
+namespace Akka.Smr.Aggregates.Events;
+
+/// <summary>The last exported event of a feed, with its timestamp or zero. The feed of a plain group has the number zero.</summary>
+internal readonly record struct ExportMark(int Feed, long Sequence, long Timestamp);
+
+/// <summary>What a sink has stored about a source. A sink may derive from it to add what its appends compare.</summary>
+internal record ExportState(IReadOnlyList<ExportMark> Marks);
+
+/// <summary>An event with the marks of all feeds after it, which are computed on demand.</summary>
+/// <param name="Envelope">The <c>EventEnvelope</c> of a group's event, or a <see cref="RegionEvent"/>.</param>
+/// <param name="Marks">The marks to store with this event.</param>
+internal readonly record struct ExportedEvent(object Envelope, IEnumerable<ExportMark> Marks);
+
+/// <summary>A store that takes events together with their position. Both calls retry while the store is unavailable.</summary>
+internal interface IExportSink
+{
+    /// <summary>Reads the stored state linearizably. It may run during an append.</summary>
+    Task<ExportState> Load(CancellationToken cancellation);
+
+    /// <summary>Stores events with their marks, and returns the new state. Returns null if the state is not the expected one.</summary>
+    Task<ExportState?> Append(ExportState expected, IReadOnlyList<ExportedEvent> events, CancellationToken cancellation);
+}

@@ -1,0 +1,15 @@
+namespace Akka.Smr.Aggregates.Protocol;
+
+/// <summary>Names the feed subscription of a store that keeps the content of events, so that a purge on any node can report it.</summary>
+internal static class CopySubscription
+{
+    private const string Prefix = "copy to ";
+
+    /// <summary>Returns the subscription's name for a store, such as "topic topics/orders".</summary>
+    public static string NameOf(string store) => Prefix + store;
+
+    /// <summary>Returns the stores among a feed's subscriptions; null for none.</summary>
+    public static IReadOnlyList<string>? StoresIn(IEnumerable<string> subscriptions) => subscriptions
+        .Where(static name => name.StartsWith(Prefix, StringComparison.Ordinal)).Select(static name => name[Prefix.Length..]).ToList()
+        is { Count: > 0 } stores ? stores : null;
+}
