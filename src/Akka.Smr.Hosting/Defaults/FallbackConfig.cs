@@ -15,8 +15,11 @@ internal static class FallbackConfig
     private static readonly Config Values = SmrDefaults.Config.WithFallback(LogPersistence.DefaultConfig);
 
     /// <summary>Adds the defaults with a lower priority than all present and future configuration of the builder.</summary>
-    public static void AddTo(AkkaConfigurationBuilder builder) =>
-        builder.AddHocon(new Config(new HoconRoot(MakeOverridable(builder, Values.Root, []))), HoconAddMode.Append);
+    public static void AddTo(AkkaConfigurationBuilder builder) => AddTo(builder, Values);
+
+    /// <summary>Adds the defaults of a package, which any value of the application overrides.</summary>
+    public static void AddTo(AkkaConfigurationBuilder builder, Config defaults) =>
+        builder.AddHocon(new Config(new HoconRoot(MakeOverridable(builder, defaults.Root, []))), HoconAddMode.Append);
 
     private static HoconValue MakeOverridable(AkkaConfigurationBuilder builder, HoconValue value, string[] path)
     {

@@ -1,0 +1,102 @@
+using Akka.Smr.Topics.Model;
+using Akka.Smr.Topics.Protos;
+using Google.Protobuf;
+
+namespace Akka.Smr.Topics.Clients;
+
+/// <summary>The requests about consumer groups that take several messages: those that wait, and those that have pages.</summary>
+internal sealed class ConsumerGroupGateway(TopicsGateway gateway)
+{
+    // Any command ends a wait for news, so this limits the queries of a waiting member in a busy group.
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>Joins a group, and waits until its next generation starts.</summary>
+    public async Task<Joined> Join(JoinGroup command, CancellationToken cancellation = default)
+    {
+        command.MaxBytes = gateway.MaxBatchBytes;
+        var joined = await gateway.Execute<Joined>(command, cancellation).ConfigureAwait(false);
+        var query = new GetJoined { Group = command.Group, Member = joined.Member };
+        return joined.IsPending ? await Poll<Joined>(query, static reply => reply.IsPending, cancellation).ConfigureAwait(false) : joined;
+    }
+
+    /// <summary>Waits for a member's assignment, which the group's leader sends in the same way.</summary>
+    public async Task<Synced> Sync(SyncGroup command, CancellationToken cancellation = default)
+    {
+        var synced = await gateway.Execute<Synced>(command, cancellation).ConfigureAwait(false);
+        var query = new GetSynced { Group = command.Group, Member = command.Member, Generation = command.Generation };
+        return synced.IsPending ? await Poll<Synced>(query, static reply => reply.IsPending, cancellation).ConfigureAwait(false) : synced;
+    }
+
+    /// <summary>Commits any number of offsets, and returns the error of each.</summary>
+    public async Task<ErrorCode[]> Commit(CommitOffsets command, CancellationToken cancellation = default)
+    {
+        var errors = new List<ErrorCode>();
+        while (errors.Count < command.Offsets.Count)
+        {
+            var part = new CommitOffsets { Group = command.Group, Member = command.Member, Generation = command.Generation };
+            for (var (i, bytes) = (errors.Count, 0); i < command.Offsets.Count && bytes < Limits.PageBytes / 2; i++)
+            {
+                part.Offsets.Add(command.Offsets[i]);
+                bytes += CodedOutputStream.ComputeMessageSize(command.Offsets[i]);
+            }
+
+            errors.AddRange((await gateway.Execute<Committed>(part, cancellation).ConfigureAwait(false)).Errors);
+        }
+
+        return [.. errors];
+    }
+
+    public async Task<List<GroupOffset>> Offsets(string group, CancellationToken cancellation = default)
+    {
+        for (var (all, query) = (new List<GroupOffset>(), new ListOffsets { Group = group }); ;)
+        {
+            var page = await gateway.Query<OffsetPage>(query, cancellation).ConfigureAwait(false);
+            all.AddRange(page.Offsets);
+            if (!page.HasMore)
+                return all;
+            query = new ListOffsets { Group = group, AfterTopic = all[^1].Topic, AfterPartition = all[^1].Partition };
+        }
+    }
+
+    /// <summary>Returns all groups, without their members.</summary>
+    public async Task<List<GroupDetails>> List(CancellationToken cancellation = default)
+    {
+        var (all, query) = (new List<GroupDetails>(), new ListGroups());
+        while ((await gateway.Query<GroupPage>(query, cancellation).ConfigureAwait(false)).Groups is [.., var last] page)
+        {
+            all.AddRange(page);
+            query = new ListGroups { After = last.Group };
+        }
+
+        return all;
+    }
+
+    public async Task<GroupDetails> Describe(string group, CancellationToken cancellation = default)
+    {
+        var details = await Page(0).ConfigureAwait(false);
+        while (details.Members.Count < details.MemberCount)
+        {
+            var page = await Page(details.Members.Count).ConfigureAwait(false);
+            details.Members.AddRange(page.Members);
+            if ((page.Generation, page.Phase, page.MemberCount) != (details.Generation, details.Phase, details.MemberCount))
+                details = await Page(0).ConfigureAwait(false);
+        }
+
+        return details;
+
+        Task<GroupDetails> Page(int skip) =>
+            gateway.Query<GroupDetails>(new DescribeGroup { Group = group, SkipMembers = skip }, cancellation);
+    }
+
+    private async Task<T> Poll<T>(IMessage query, Predicate<T> isPending, CancellationToken cancellation)
+    {
+        while (true)
+        {
+            var (reply, index) = await gateway.QueryAt<T>(query, 0, cancellation).ConfigureAwait(false);
+            if (!isPending(reply))
+                return reply;
+            await Task.WhenAll(gateway.Group.WaitForIndexAfter(index, cancellation), gateway.Clock.Delay(PollInterval, cancellation))
+                .ConfigureAwait(false);
+        }
+    }
+}

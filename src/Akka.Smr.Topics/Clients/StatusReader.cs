@@ -1,0 +1,71 @@
+using Akka.Smr.Topics.Protos;
+
+namespace Akka.Smr.Topics.Clients;
+
+/// <summary>Collects a <see cref="TopicsStatus"/>.</summary>
+internal sealed class StatusReader(TopicsGateway gateway, CancellationToken cancellation)
+{
+    private readonly SortedDictionary<string, TopicDetails> _topics = new(StringComparer.Ordinal);
+
+    public static TopicStatus StatusOf(TopicDetails details) => new(
+        details.Topic.Name,
+        TopicOptions.From(details.Topic.Config),
+        [.. details.Partitions.Select(static (one, i) => new TopicPartitionStatus(i, one.Start, one.End, one.Bytes, one.LastGap?.From))]);
+
+    public async Task<TopicsStatus> Read()
+    {
+        foreach (var topic in await gateway.Topics(cancellation).ConfigureAwait(false))
+        {
+            var query = new DescribeTopic { Name = topic.Name, WithPartitions = true };
+            if (await gateway.Query<TopicDetails>(query, cancellation).ConfigureAwait(false) is { Topic: not null } details)
+                _topics[topic.Name] = details;
+        }
+
+        var groups = new List<ConsumerGroupStatus>();
+        foreach (var group in await gateway.Consumers.List(cancellation).ConfigureAwait(false))
+            groups.Add(new(group.Group, group.Phase.ToString(), group.MemberCount, await OffsetsOf(group).ConfigureAwait(false)));
+        var forkedAt = (await gateway.Query<TopicDetails>(new DescribeTopic(), cancellation).ConfigureAwait(false)).ForkedAtMs;
+        var (leader, members, inSync) = await gateway.Replicas(cancellation).ConfigureAwait(false);
+        return new TopicsStatus(leader?.Name, NamesOf(members), NamesOf(inSync), [.. _topics.Values.Select(StatusOf)], groups)
+        {
+            Losses = [.. Losses(forkedAt, groups)],
+        };
+    }
+
+    private static string[] NamesOf(IEnumerable<GroupMember> members) => [.. members.Select(static member => member.Name)];
+
+    private static IEnumerable<string> Losses(long forkedAt, List<ConsumerGroupStatus> groups)
+    {
+        if (forkedAt > 0)
+        {
+            yield return $"The restore, recovery or promotion at {DateTimeOffset.FromUnixTimeMilliseconds(forkedAt):u} may have lost "
+                + "acknowledged records. Kafka clients that had read them continue without an error. Check what they have derived.";
+        }
+
+        foreach (var group in groups)
+        {
+            foreach (var topic in group.Offsets.Where(static offset => offset.Missed > 0).GroupBy(static offset => offset.Topic))
+            {
+                yield return $"{topic.Sum(static offset => offset.Missed)} records of \"{topic.Key}\" were deleted before the consumer "
+                    + $"group \"{group.Name}\" read them. Move its offsets, or delete the group.";
+            }
+        }
+    }
+
+    /// <summary>A consumer that is stuck at its first record has no offset, so the whole partition counts as its lag.</summary>
+    private async Task<List<ConsumerOffsetStatus>> OffsetsOf(GroupDetails group)
+    {
+        var committed = (await gateway.Consumers.Offsets(group.Group, cancellation).ConfigureAwait(false))
+            .ConvertAll(static one => new ConsumerOffsetStatus(one.Topic, one.Partition, one.Offset, one.Lag, one.Missed));
+        if (group is { MemberCount: > 0, ProtocolType: ConsumerProtocol.Type })
+            group = await gateway.Consumers.Describe(group.Group, cancellation).ConfigureAwait(false);
+        var whole = group.Members.SelectMany(static member => ConsumerProtocol.ReadSubscription(member.Metadata))
+            .Union(committed.Select(static one => one.Topic)).Where(_topics.ContainsKey)
+            .SelectMany(topic => _topics[topic].Partitions.Select((one, i) => new ConsumerOffsetStatus(topic, i, -1, one.Count, 0)));
+        return
+        [
+            .. committed.UnionBy(whole, static one => (one.Topic, one.Partition))
+                .OrderBy(static one => one.Topic, StringComparer.Ordinal).ThenBy(static one => one.Partition),
+        ];
+    }
+}

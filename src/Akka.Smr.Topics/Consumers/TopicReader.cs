@@ -1,0 +1,53 @@
+using System.Runtime.CompilerServices;
+using Akka.Smr.Topics.Clients;
+using Akka.Smr.Topics.Protos;
+
+namespace Akka.Smr.Topics.Consumers;
+
+/// <summary>Produces the pages of the client's sources.</summary>
+internal sealed class TopicReader(TopicsGateway gateway, string topic)
+{
+    private static readonly TimeSpan DescribeInterval = TimeSpan.FromSeconds(5);
+
+    /// <summary>Reads all partitions. A live reader also reads those that are added later.</summary>
+    public async IAsyncEnumerable<List<ConsumedRecord>> Read(
+        Dictionary<int, long> from, bool isLive, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        var details = await Describe(withPartitions: !isLive, cancellation).ConfigureAwait(false);
+        var cursor = new TopicCursor(gateway, details.Topic);
+        foreach (var number in Enumerable.Range(0, details.Topic.Partitions).Union(from.Keys))
+        {
+            var end = details.Partitions.ElementAtOrDefault(number)?.End ?? long.MaxValue;
+            cursor.Add(number, from.TryGetValue(number, out var offset) ? offset : null, end);
+        }
+
+        for (var describedAt = gateway.Clock.Now; cursor.Count > 0;)
+        {
+            yield return await cursor.Next(cancellation).ConfigureAwait(false);
+            if (!isLive || gateway.Clock.Now < describedAt + DescribeInterval)
+                continue;
+            (details, describedAt) = (await Describe(withPartitions: false, cancellation).ConfigureAwait(false), gateway.Clock.Now);
+            while (cursor.Count < details.Topic.Partitions)
+                cursor.Add(cursor.Count, 0);
+        }
+    }
+
+    /// <summary>Reads the partitions that a group assigns, from the group's offsets.</summary>
+    public async IAsyncEnumerable<IEnumerable<CommittableRecord>> Consume(
+        string group, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        var member = new GroupSession(gateway, topic, group, cancellation);
+        for (TopicCursor? cursor = null; ;)
+        {
+            // A fork also moves the group's offsets back, which would hide that this reader has seen lost records.
+            var assignment = await member.Assigned().ConfigureAwait(false);
+            await (cursor?.CheckNothingLost(cancellation) ?? Task.CompletedTask).ConfigureAwait(false);
+            (cursor, _) = await assignment.Open(cancellation).ConfigureAwait(false);
+            while (await assignment.Next(cursor).ConfigureAwait(false) is { } records)
+                yield return records.TakeWhile(_ => !assignment.IsRevoked).Select(record => new CommittableRecord(record, assignment));
+        }
+    }
+
+    private Task<TopicDetails> Describe(bool withPartitions, CancellationToken cancellation) =>
+        gateway.Retry(() => gateway.Describe(topic, withPartitions, cancellation), cancellation);
+}

@@ -1,0 +1,18 @@
+using System.Text;
+
+namespace Akka.Smr.Topics;
+
+/// <summary>A record that was read from a topic.</summary>
+/// <param name="Topic">The topic.</param>
+/// <param name="Partition">The partition.</param>
+/// <param name="Offset">The offset. Offsets ascend, and have gaps after compaction, a restore, a recovery or a promotion.</param>
+/// <param name="Timestamp">The producer's timestamp.</param>
+/// <param name="Key">The key, or null.</param>
+/// <param name="Value">The value; null for a tombstone.</param>
+/// <param name="Headers">The headers.</param>
+public sealed record ConsumedRecord(
+    string Topic, int Partition, long Offset, DateTimeOffset Timestamp, byte[]? Key, byte[]? Value, IReadOnlyList<TopicHeader> Headers)
+{
+    /// <summary>The key, decoded as UTF-8.</summary>
+    public string? KeyText => Key is null ? null : Encoding.UTF8.GetString(Key);
+}

@@ -1,0 +1,71 @@
+using Akka.Smr.Topics.Batches;
+using Akka.Smr.Topics.Protos;
+
+namespace Akka.Smr.Topics.Store;
+
+/// <summary>Assigns offsets to batches and stores them. It reads only their headers, so each batch costs a few rows.</summary>
+internal sealed class BatchAppender(TopicTables tables, ProducerTable producers, Cleaner cleaner)
+{
+    /// <summary>The size of the batches that one entry of the time index covers.</summary>
+    public const int SpanBytes = 256 << 10;
+
+    public Produced Produce(Produce command)
+    {
+        var reply = new Produced();
+        foreach (var batch in command.Batches)
+        {
+            if (IsCompressed(batch) && !reply.CompactedTopics.Contains(batch.Topic)
+                && tables.FindTopic(batch.Topic) is { Config.Compact: true })
+                reply.CompactedTopics.Add(batch.Topic);
+        }
+
+        if (reply.CompactedTopics.Count == 0)
+            reply.Results.AddRange(command.Batches.Select(Append));
+        return reply;
+    }
+
+    /// <summary>Appends all batches, which have no producer, or none. Returns the refusal, or null.</summary>
+    public Ack? AppendAll(IReadOnlyList<PartitionBatch> batches)
+    {
+        foreach (var batch in batches)
+        {
+            if (Check(batch, tables.FindPartition(batch.Topic, batch.Partition)) is not ErrorCode.None and var error)
+                return new Ack { Error = error, Detail = $"Cannot append to the topic \"{batch.Topic}\"." };
+        }
+
+        foreach (var batch in batches)
+            Append(batch);
+        return null;
+    }
+
+    private static bool IsCompressed(PartitionBatch batch) => new RecordBatch(batch.Data.Span).Codec != BatchCodec.None;
+
+    private static ErrorCode Check(PartitionBatch batch, Partition? partition) => partition is null ? ErrorCode.UnknownTopicOrPartition
+        : partition.Config.Compact && (batch.HasNullKey || IsCompressed(batch)) ? ErrorCode.InvalidRecord
+        : ErrorCode.None;
+
+    private OffsetResult Append(PartitionBatch batch)
+    {
+        var partition = tables.FindPartition(batch.Topic, batch.Partition);
+        if (Check(batch, partition) is not ErrorCode.None and var error)
+            return new OffsetResult { Error = error, Offset = -1 };
+        var header = new RecordBatch(batch.Data.Span);
+        if (producers.Admit(partition!, header.Producer, header.Count) is { } decided)
+            return decided;
+
+        var row = partition!.Row;
+        var result = new OffsetResult { Offset = row.End, Start = row.Start };
+        tables.Add(partition, StoredBatch.Create(header.Bytes, row.End, tables.Now));
+        row.End += header.Count;
+        (row.SpanBytes, row.SpanMaxTimestamp) = (row.SpanBytes + batch.Data.Length, Math.Max(row.SpanMaxTimestamp, header.MaxTimestamp));
+        if (row.SpanBytes >= SpanBytes)
+        {
+            tables.Spans[partition.At(row.End - 1)] = row.SpanMaxTimestamp;
+            (row.SpanBytes, row.SpanMaxTimestamp) = (0, 0);
+        }
+
+        cleaner.OnAppended(partition);
+        tables.Save(partition);
+        return result;
+    }
+}

@@ -1,0 +1,45 @@
+using Akka.Smr.StateMachines;
+using Akka.Smr.Topics.Protos;
+using Akka.Smr.Topics.Store.Groups;
+using Google.Protobuf;
+
+namespace Akka.Smr.Topics.Store;
+
+/// <summary>
+/// Appends records together with the position of the input that they came from, if the stored position is still the one that the sender
+/// has read. A retry or a stale copy of the sender therefore appends nothing.
+/// </summary>
+internal sealed class ConditionalAppender(TopicTables tables, ApplyContext apply, BatchAppender appender, OffsetTable offsets)
+{
+    public Ack AppendProcessed(AppendProcessed command)
+    {
+        var input = tables.FindPartition(command.Next.Topic, command.Next.Partition);
+        if (OffsetTable.Check(command.Next, input) is not ErrorCode.None and var error)
+            return new Ack { Error = error };
+        if (offsets.OffsetOf(command.Group, input!) != command.Expected)
+            return new Ack { Error = ErrorCode.PositionMoved };
+        if (appender.AppendAll(command.Batches) is { } refusal)
+            return refusal;
+        offsets.Move(command.Group, input!, command.Next);
+        return new Ack();
+    }
+
+    public OffsetResult AppendEvents(AppendEvents command)
+    {
+        var (stored, change) = (StateOf(command.Source), command.Change);
+        if (stored.TopicId != change.TopicId || stored.Revision != change.Revision)
+            return new OffsetResult { Error = ErrorCode.PositionMoved };
+        if (appender.AppendAll(command.Batches) is { } refusal)
+            return new OffsetResult { Error = refusal.Error, Detail = refusal.Detail };
+        var marks = change.Marks.UnionBy(stored.Marks, static mark => mark.Feed).OrderBy(static mark => mark.Feed);
+        tables.Sources[(stored.TopicId, command.Source.Source)] =
+            new SourceState { TopicId = stored.TopicId, Revision = apply.Index, Marks = { marks } }.ToByteArray();
+        return new OffsetResult { Offset = apply.Index };
+    }
+
+    public SourceState StateOf(GetSource query)
+    {
+        var id = tables.FindTopic(query.Topic)?.Id ?? 0;
+        return tables.Sources.Get((id, query.Source)) is { } row ? SourceState.Parser.ParseFrom(row) : new SourceState { TopicId = id };
+    }
+}

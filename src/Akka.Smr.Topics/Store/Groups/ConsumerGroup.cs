@@ -1,0 +1,109 @@
+using Akka.Smr.Topics.Protos;
+using Akka.Smr.Topics.Protos.Rows;
+using Google.Protobuf;
+
+namespace Akka.Smr.Topics.Store.Groups;
+
+/// <summary>
+/// A consumer group as one command or query sees it, with the phases of Kafka's classic protocol. A rebalance first waits for all members
+/// to join, and then for the assignment from the member that it has made the group's leader.
+/// </summary>
+internal sealed class ConsumerGroup(TopicTables tables, string name, GroupRow row)
+{
+    public string Name => name;
+
+    public GroupRow Row => row;
+
+    public bool IsRebalancing => row.Phase is GroupPhase.PreparingRebalance or GroupPhase.CompletingRebalance;
+
+    public bool IsUnused => row.Members.Count + row.Invited.Count + row.Topics.Count == 0;
+
+    /// <summary>The time of the next timeout; zero for none.</summary>
+    public long NextTimeout => row.Members.Concat(row.Invited).Where(static member => !member.IsWaiting)
+        .Select(static member => member.ExpiresAt).Concat(IsRebalancing ? [row.Deadline] : []).DefaultIfEmpty().Min();
+
+    public MemberState? Find(string id) => row.Members.FirstOrDefault(member => member.Id == id);
+
+    public MemberRow DataOf(string id) => MemberRow.Parser.ParseFrom(tables.Members.Get((name, id)) ?? []);
+
+    public void Store(string id, MemberRow data) => tables.Members[(name, id)] = data.ToByteArray();
+
+    public ByteString? MetadataOf(MemberRow data) => data.Protocols.FirstOrDefault(protocol => protocol.Name == row.Protocol)?.Data;
+
+    public ErrorCode Check(string id, int generation) =>
+        Find(id) is null ? ErrorCode.UnknownMemberId : generation != row.Generation ? ErrorCode.IllegalGeneration : ErrorCode.None;
+
+    public void Renew(MemberState member) => member.ExpiresAt = tables.Now + member.SessionTimeoutMs;
+
+    public void RestartDeadline() =>
+        row.Deadline = tables.Now + row.Members.Select(static member => member.RebalanceTimeoutMs).DefaultIfEmpty().Max();
+
+    /// <summary>Enters a phase, which answers the members that have waited in the previous one.</summary>
+    public void Enter(GroupPhase phase)
+    {
+        if (row.Phase == phase)
+            return;
+        row.Phase = phase;
+        RestartDeadline();
+        foreach (var member in row.Members.Where(static member => member.IsWaiting))
+        {
+            member.IsWaiting = false;
+            Renew(member);
+        }
+    }
+
+    /// <summary>Removes members, and starts a rebalance if there were any.</summary>
+    public void Remove(Func<MemberState, bool> isGone)
+    {
+        var gone = row.Members.Where(isGone).ToList();
+        if (gone.Count == 0)
+            return;
+        foreach (var member in gone)
+        {
+            row.Members.Remove(member);
+            tables.Members.Remove((name, member.Id));
+        }
+
+        Enter(GroupPhase.PreparingRebalance);
+        StartGenerationIfAllJoined();
+    }
+
+    public void StartGenerationIfAllJoined()
+    {
+        if (!row.Members.All(static member => member.IsWaiting))
+            return;
+
+        // Each member votes for its first protocol that all support.
+        var common = row.Members.Take(1).SelectMany(static first => first.Protocols)
+            .Where(protocol => row.Members.All(member => member.Protocols.Contains(protocol))).ToList();
+        row.Protocol = common.MaxBy(protocol => row.Members.Count(member => member.Protocols.First(common.Contains) == protocol)) ?? "";
+        row.Leader = row.Members.FirstOrDefault()?.Id ?? "";
+        row.Generation++;
+        Enter(row.Members.Count == 0 ? GroupPhase.Empty : GroupPhase.CompletingRebalance);
+    }
+
+    /// <summary>Answers a join. If the next rebalance has begun meanwhile, the member learns that from its sync.</summary>
+    public Joined JoinReply(string id)
+    {
+        if (Find(id) is not { } member)
+            return new Joined { Error = ErrorCode.UnknownMemberId, Generation = -1 };
+        if (row.Phase == GroupPhase.PreparingRebalance && member.IsWaiting)
+            return new Joined { Member = id, IsPending = true };
+        var joined = new Joined { Member = id, Generation = row.Generation, Protocol = row.Protocol, Leader = row.Leader };
+        foreach (var other in id == row.Leader ? row.Members : [])
+        {
+            if (MetadataOf(DataOf(other.Id)) is { } metadata)
+                joined.Members.Add(new NamedBytes { Name = other.Id, Data = metadata });
+        }
+
+        return joined;
+    }
+
+    public Synced SyncReply(string id, int generation) => (Check(id, generation), row.Phase) switch
+    {
+        (not ErrorCode.None and var error, _) => new Synced { Error = error },
+        (_, GroupPhase.CompletingRebalance) => new Synced { IsPending = true },
+        (_, GroupPhase.Stable) => new Synced { Assignment = DataOf(id).Assignment },
+        _ => new Synced { Error = ErrorCode.RebalanceInProgress },
+    };
+}

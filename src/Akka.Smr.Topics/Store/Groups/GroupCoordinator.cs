@@ -1,0 +1,152 @@
+using Akka.Smr.StateMachines;
+using Akka.Smr.Topics.Model;
+using Akka.Smr.Topics.Protos;
+using Akka.Smr.Topics.Protos.Rows;
+using Google.Protobuf;
+
+namespace Akka.Smr.Topics.Store.Groups;
+
+/// <summary>Handles the commands with which members join a consumer group, stay in it and leave it.</summary>
+internal sealed class GroupCoordinator(TopicTables tables, GroupTable groups, ApplyContext apply)
+{
+    private const int MaxProtocols = 16;
+    private const int IdPrefixLength = 64;
+
+    // A member's id and framing in the reply to the group's leader.
+    private const int BytesPerMember = 112;
+
+    public Joined Join(JoinGroup command)
+    {
+        var group = groups.Load(command.Group);
+        if (CheckJoin(group, command) is not ErrorCode.None and var error)
+            return new Joined { Error = error, Generation = -1, Member = command.Member };
+        var (row, isNew) = (group.Row, command.Member.Length == 0);
+        var member = group.Find(command.Member) ?? new MemberState { Id = isNew ? NewId(command.ClientId) : command.Member };
+        member.SessionTimeoutMs = command.SessionTimeoutMs;
+        member.RebalanceTimeoutMs = command.RebalanceTimeoutMs > 0 ? command.RebalanceTimeoutMs : command.SessionTimeoutMs;
+        group.Renew(member);
+        if (isNew && command.RequiresMemberId)
+        {
+            row.Invited.Add(member);
+            groups.Save(group);
+            return new Joined { Error = ErrorCode.MemberIdRequired, Generation = -1, Member = member.Id };
+        }
+
+        // An unchanged member has only missed its reply. The leader of a stable group joins in order to assign new partitions.
+        if (row.Phase == GroupPhase.PreparingRebalance || (row.Phase == GroupPhase.Stable && row.Leader == member.Id)
+            || !group.DataOf(member.Id).Protocols.Equals(command.Protocols))
+            Rebalance(group, member, command);
+        groups.Save(group);
+        return group.JoinReply(member.Id);
+    }
+
+    public Synced Sync(SyncGroup command)
+    {
+        var group = groups.Load(command.Group);
+        if (group.Check(command.Member, command.Generation) == ErrorCode.None)
+        {
+            var member = group.Find(command.Member)!;
+            group.Renew(member);
+            if (group.Row.Phase == GroupPhase.CompletingRebalance)
+            {
+                member.IsWaiting = true;
+                if (member.Id == group.Row.Leader)
+                    Assign(group, command);
+            }
+
+            groups.Save(group);
+        }
+
+        return group.SyncReply(command.Member, command.Generation);
+    }
+
+    public Ack Heartbeat(Heartbeat command)
+    {
+        var group = groups.Load(command.Group);
+        if (group.Check(command.Member, command.Generation) is not ErrorCode.None and var error)
+            return new Ack { Error = error };
+        group.Renew(group.Find(command.Member)!);
+        groups.Save(group);
+        return new Ack { Error = group.Row.Phase == GroupPhase.PreparingRebalance ? ErrorCode.RebalanceInProgress : ErrorCode.None };
+    }
+
+    public Ack Leave(LeaveGroup command)
+    {
+        var group = groups.Load(command.Group);
+        if (!IsKnown(group, command.Member))
+            return new Ack { Error = ErrorCode.UnknownMemberId };
+        RemoveInvited(group, member => member.Id == command.Member);
+        group.Remove(member => member.Id == command.Member);
+        groups.Save(group);
+        return new Ack();
+    }
+
+    /// <summary>Removes the members whose sessions have expired, and those that have held up a rebalance for too long.</summary>
+    public Ack Check(CheckGroup command)
+    {
+        var (group, now) = (groups.Load(command.Group), tables.Now);
+        var isOverdue = group.IsRebalancing && group.Row.Deadline <= now;
+        RemoveInvited(group, member => member.ExpiresAt <= now);
+        group.Remove(member => !member.IsWaiting && (isOverdue || member.ExpiresAt <= now));
+        groups.Save(group, hasTimerFired: true);
+        return new Ack();
+    }
+
+    private static bool IsKnown(ConsumerGroup group, string id) => group.Row.Members.Concat(group.Row.Invited).Any(one => one.Id == id);
+
+    private static int SizeOf(JoinGroup command) => BytesPerMember + command.Protocols.Max(static protocol => protocol.Data.Length);
+
+    private static void RemoveInvited(ConsumerGroup group, Func<MemberState, bool> isGone) =>
+        group.Row.Invited.Where(isGone).ToList().ForEach(member => group.Row.Invited.Remove(member));
+
+    private static void Rebalance(ConsumerGroup group, MemberState member, JoinGroup command)
+    {
+        RemoveInvited(group, invited => invited.Id == member.Id);
+        if (group.Find(member.Id) is null)
+            group.Row.Members.Add(member);
+        member.Protocols.Clear();
+        member.Protocols.AddRange(command.Protocols.Select(static protocol => protocol.Name));
+        (member.Bytes, group.Row.ProtocolType) = (SizeOf(command), command.ProtocolType);
+        group.Store(
+            member.Id, new MemberRow { ClientId = command.ClientId, ClientHost = command.ClientHost, Protocols = { command.Protocols } });
+        group.Enter(GroupPhase.PreparingRebalance);
+        member.IsWaiting = true;
+        group.StartGenerationIfAllJoined();
+    }
+
+    private static void Assign(ConsumerGroup group, SyncGroup command)
+    {
+        var assignments = command.Assignments.ToLookup(static one => one.Name, static one => one.Data, StringComparer.Ordinal);
+        foreach (var member in group.Row.Members)
+        {
+            var data = group.DataOf(member.Id);
+            data.Assignment = assignments[member.Id].FirstOrDefault(ByteString.Empty);
+            group.Store(member.Id, data);
+        }
+
+        group.Enter(GroupPhase.Stable);
+    }
+
+    private string NewId(string clientId) =>
+        $"{string.Concat(clientId.Where(static one => one is > ' ' and <= '~').Take(IdPrefixLength))}-{apply.NewGuid()}";
+
+    private ErrorCode CheckJoin(ConsumerGroup group, JoinGroup command)
+    {
+        var (row, isNew) = (group.Row, command.Member.Length == 0);
+        var others = row.Members.Where(member => member.Id != command.Member).ToList();
+        if (!GroupTable.IsValidName(command.Group))
+            return ErrorCode.InvalidGroupId;
+        if (command.SessionTimeoutMs is < Limits.MinSessionMs or > Limits.MaxSessionMs)
+            return ErrorCode.InvalidSessionTimeout;
+        if (!isNew && !IsKnown(group, command.Member))
+            return ErrorCode.UnknownMemberId;
+        if (command.Protocols.Count > MaxProtocols || (others.Count > 0 && command.ProtocolType != row.ProtocolType)
+            || !command.Protocols.Select(static protocol => protocol.Name).Append(command.ProtocolType).All(GroupTable.IsValidName)
+            || !command.Protocols.Any(protocol => others.TrueForAll(member => member.Protocols.Contains(protocol.Name))))
+            return ErrorCode.InconsistentGroupProtocol;
+        var isFull = (isNew && row.Members.Count + row.Invited.Count >= Limits.Members)
+            || (row.CheckAt == 0 && tables.Head.ActiveGroups >= Limits.ActiveGroups)
+            || others.Sum(static member => member.Bytes) + SizeOf(command) > Math.Max(command.MaxBytes, Limits.PageBytes);
+        return isFull ? ErrorCode.GroupMaxSizeReached : ErrorCode.None;
+    }
+}

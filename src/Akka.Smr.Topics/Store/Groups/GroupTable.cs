@@ -1,0 +1,95 @@
+using System.Text;
+using Akka.Smr.StateMachines;
+using Akka.Smr.Topics.Model;
+using Akka.Smr.Topics.Protos;
+using Akka.Smr.Topics.Protos.Rows;
+using Google.Protobuf;
+
+namespace Akka.Smr.Topics.Store.Groups;
+
+/// <summary>Loads, saves and describes consumer groups, and keeps one timer for each group that has members.</summary>
+internal sealed class GroupTable(TopicTables tables, ApplyContext apply, ReplicatedTimers timers)
+{
+    private const int PageGroups = 64;
+
+    public static bool IsValidName(string name) => name.Length > 0 && Encoding.UTF8.GetByteCount(name) <= Limits.GroupNameBytes;
+
+    /// <summary>Loads a group. An unknown one is empty.</summary>
+    public ConsumerGroup Load(string name)
+    {
+        var row = GroupRow.Parser.ParseFrom(tables.Groups.Get(name) ?? []);
+        var group = new ConsumerGroup(tables, name, row);
+
+        // Member ids are random, so no member from before a fork is accepted again, whatever its generation.
+        if (tables.Head.ForkOffset is var fork && row.ForkOffset != fork)
+        {
+            (row.ForkOffset, row.Phase, row.Protocol) = (fork, GroupPhase.Empty, "");
+            row.Members.Clear();
+            row.Invited.Clear();
+        }
+
+        // Members need time to find a new leader, so a failover restarts all timeouts.
+        if (row.Term != apply.Term)
+        {
+            row.Term = apply.Term;
+            group.RestartDeadline();
+            foreach (var member in row.Members)
+                group.Renew(member);
+        }
+
+        return group;
+    }
+
+    /// <summary>Saves a group. A heartbeat leaves the timer alone, which then fires early and is started again.</summary>
+    public void Save(ConsumerGroup group, bool hasTimerFired = false)
+    {
+        var (row, next, timer) = (group.Row, group.NextTimeout, $"group/{group.Name}");
+        if ((next == 0) != (row.CheckAt == 0))
+            tables.ChangeHead(head => head.ActiveGroups += next == 0 ? -1 : 1);
+        if (hasTimerFired || next < row.CheckAt || (next > 0 && row.CheckAt == 0))
+        {
+            row.CheckAt = next;
+            var delay = TimeSpan.FromMilliseconds(Math.Max(next - tables.Now, 1));
+            if (next == 0)
+                timers.Cancel(timer);
+            else
+                timers.StartSingleTimer(timer, new CheckGroup { Group = group.Name }, delay);
+        }
+
+        if (group.IsUnused)
+            tables.Groups.Remove(group.Name);
+        else
+            tables.Groups[group.Name] = row.ToByteArray();
+    }
+
+    public GroupPage List(ListGroups query) =>
+        new() { Groups = { tables.Groups.Range(query.After, PageGroups).Select(row => Summarize(Load(row.Key))) } };
+
+    public GroupDetails Describe(DescribeGroup query)
+    {
+        var group = Load(query.Group);
+        var (details, bytes, isStable) = (Summarize(group), 0, group.Row.Phase == GroupPhase.Stable);
+        foreach (var state in group.Row.Members.Skip(query.SkipMembers))
+        {
+            var data = group.DataOf(state.Id);
+            var member = new MemberDetails { Member = state.Id, ClientId = data.ClientId, ClientHost = data.ClientHost };
+            if (isStable)
+                (member.Metadata, member.Assignment) = (group.MetadataOf(data), data.Assignment);
+            if ((bytes += member.CalculateSize()) > Limits.PageBytes && details.Members.Count > 0)
+                break;
+            details.Members.Add(member);
+        }
+
+        return details;
+    }
+
+    private static GroupDetails Summarize(ConsumerGroup group) => new()
+    {
+        Group = group.Name,
+        Phase = group.IsUnused ? GroupPhase.Dead : group.Row.Phase,
+        ProtocolType = group.Row.ProtocolType,
+        Protocol = group.Row.Protocol,
+        Generation = group.Row.Generation,
+        MemberCount = group.Row.Members.Count,
+    };
+}

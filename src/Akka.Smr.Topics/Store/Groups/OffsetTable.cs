@@ -1,0 +1,103 @@
+using System.Text;
+using Akka.Smr.Topics.Model;
+using Akka.Smr.Topics.Protos;
+using Google.Protobuf;
+
+namespace Akka.Smr.Topics.Store.Groups;
+
+/// <summary>Stores the offsets of consumer groups. They never expire, because a consumer would then skip or repeat records.</summary>
+internal sealed class OffsetTable(TopicTables tables, GroupTable groups)
+{
+    public static ErrorCode Check(GroupOffset offset, Partition? partition) => partition is null ? ErrorCode.UnknownTopicOrPartition
+        : offset.TopicId != 0 && partition.LostFrom(offset.TopicId, offset.Offset) is not null ? ErrorCode.RecordsLost
+        : offset.TopicId != 0 && offset.Offset > partition.Row.End ? ErrorCode.OffsetOutOfRange
+        : Encoding.UTF8.GetByteCount(offset.Metadata) > Limits.OffsetMetadataBytes ? ErrorCode.OffsetMetadataTooLarge
+        : ErrorCode.None;
+
+    /// <summary>Returns a group's offset; -1 for none.</summary>
+    public long OffsetOf(string group, Partition partition) =>
+        tables.Offsets.Get((partition.Topic.Id, group, partition.Number)) is { } row ? GroupOffset.Parser.ParseFrom(row).Offset : -1;
+
+    /// <summary>A member may still commit while the others join a rebalance, because it keeps its partitions until it joins too.</summary>
+    public Committed Commit(CommitOffsets command)
+    {
+        var (group, reply) = (groups.Load(command.Group), new Committed());
+        var refusal = !GroupTable.IsValidName(command.Group) ? ErrorCode.InvalidGroupId
+            : command is { Generation: < 0, Member: "" } && group.Row.Members.Count == 0 ? ErrorCode.None
+            : group.Check(command.Member, command.Generation);
+        if (refusal == ErrorCode.None && group.Row.Phase == GroupPhase.CompletingRebalance)
+            refusal = ErrorCode.RebalanceInProgress;
+        if (refusal != ErrorCode.None)
+            return new Committed { Errors = { Enumerable.Repeat(refusal, command.Offsets.Count) } };
+
+        foreach (var offset in command.Offsets)
+        {
+            var partition = tables.FindPartition(offset.Topic, offset.Partition);
+            reply.Errors.Add(Check(offset, partition));
+            if (reply.Errors[^1] == ErrorCode.None)
+                Store(group, partition!, offset);
+        }
+
+        if (group.Find(command.Member) is { } member)
+            group.Renew(member);
+        groups.Save(group);
+        return reply;
+    }
+
+    /// <summary>Stores an offset that the caller has checked, whichever member has the partition.</summary>
+    public void Move(string name, Partition partition, GroupOffset offset)
+    {
+        var group = groups.Load(name);
+        Store(group, partition, offset);
+        groups.Save(group);
+    }
+
+    public Ack DeleteGroup(DeleteGroup command)
+    {
+        var (name, group) = (command.Group, groups.Load(command.Group));
+        if (group.IsUnused)
+            return new Ack { Error = ErrorCode.GroupIdNotFound, Detail = $"The consumer group \"{name}\" does not exist." };
+        if (group.Row.Members.Count > 0)
+            return new Ack { Error = ErrorCode.NonEmptyGroup, Detail = $"The consumer group \"{name}\" has members. Stop them first." };
+        foreach (var topic in group.Row.Topics.Select(tables.FindTopic).OfType<TopicEntry>())
+            tables.Offsets.RemoveRange((topic.Id, name, 0), (topic.Id, name, int.MaxValue));
+        group.Row.Topics.Clear();
+        group.Row.Invited.Clear();
+        groups.Save(group);
+        return new Ack();
+    }
+
+    public OffsetPage List(ListOffsets query)
+    {
+        var (page, bytes) = (new OffsetPage(), 0);
+        var names = groups.Load(query.Group).Row.Topics.Where(name => string.CompareOrdinal(name, query.AfterTopic) >= 0);
+        foreach (var topic in names.Select(tables.FindTopic).OfType<TopicEntry>())
+        {
+            var first = (topic.Id, query.Group, topic.Name == query.AfterTopic ? query.AfterPartition + 1 : 0);
+            foreach (var (key, row) in tables.Offsets.Scan(first, (topic.Id, query.Group, int.MaxValue), topic.Partitions))
+            {
+                var (offset, partition) = (GroupOffset.Parser.ParseFrom(row), tables.FindPartition(topic, key.Partition)!);
+                (offset.Topic, offset.TopicId, offset.Partition) = (topic.Name, topic.Id, key.Partition);
+                offset.Lag = partition.Count(Math.Max(offset.Offset, partition.Row.Start), partition.Row.End);
+                offset.Missed = offset.Offset < 0 ? 0 : partition.Count(offset.Offset, partition.Row.Start);
+                page.Offsets.Add(offset);
+                page.HasMore = (bytes += offset.CalculateSize()) > Limits.PageBytes;
+                if (page.HasMore)
+                    return page;
+            }
+        }
+
+        return page;
+    }
+
+    private void Store(ConsumerGroup group, Partition partition, GroupOffset offset)
+    {
+        tables.Offsets[(partition.Topic.Id, group.Name, partition.Number)] =
+            new GroupOffset { Offset = offset.Offset, Metadata = offset.Metadata }.ToByteArray();
+        if (group.Row.Topics.Contains(offset.Topic))
+            return;
+        var topics = group.Row.Topics.Where(tables.Topics.Contains).Append(offset.Topic).Order(StringComparer.Ordinal).ToList();
+        group.Row.Topics.Clear();
+        group.Row.Topics.AddRange(topics);
+    }
+}

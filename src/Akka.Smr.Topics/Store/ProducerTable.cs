@@ -1,0 +1,82 @@
+using Akka.Smr.StateMachines;
+using Akka.Smr.Topics.Batches;
+using Akka.Smr.Topics.Model;
+using Akka.Smr.Topics.Protos;
+using Akka.Smr.Topics.Protos.Rows;
+using Google.Protobuf;
+
+namespace Akka.Smr.Topics.Store;
+
+/// <summary>Issues producer ids, and detects repeated and missing batches by their sequence numbers.</summary>
+internal sealed class ProducerTable(TopicTables tables, ApplyContext apply)
+{
+    /// <summary>The idle time after which a partition may forget a producer. It does within twice that time.</summary>
+    public const long ExpiryMs = TimeSpan.MillisecondsPerDay;
+
+    // An idempotent Kafka client has at most five requests in flight.
+    private const int KeptBatches = 5;
+
+    /// <summary>The first id follows the clock, so that it exceeds the ids of an earlier group of this name.</summary>
+    public ProducerId Issue() => new()
+    {
+        Id = tables.ChangeHead(head =>
+        {
+            var clock = (apply.UtcNow - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
+            if (head.LastProducer == 0)
+                head.ForgottenProducer = head.LastProducer = Math.Max(0, clock);
+            head.LastProducer++;
+        }).LastProducer,
+    };
+
+    /// <summary>Records a batch that must now be appended, and returns null. Otherwise returns its error, or its first offset.</summary>
+    public OffsetResult? Admit(Partition partition, BatchProducer producer, int count)
+    {
+        if (producer.Id < 0)
+            return null;
+        var (head, row) = (tables.Head, ProducerRow.Parser.ParseFrom(tables.Producers.Get(partition.At(producer.Id)) ?? []));
+        if (producer.Epoch < row.Epoch)
+            return new OffsetResult { Error = ErrorCode.InvalidProducerEpoch, Offset = -1 };
+
+        // A producer that cannot have been forgotten must start at zero. Otherwise its second batch could overtake a rejected first one.
+        var mayHaveGap = row.Batches.Count > 0
+            ? row.ForkOffset != head.ForkOffset
+            : producer.Id <= Math.Max(head.ForgottenProducer, partition.Row.ForgottenProducer) || producer.Id > head.LastProducer;
+        if (producer.Epoch > row.Epoch)
+            row.Batches.Clear();
+        if (row.Batches.FirstOrDefault(batch => batch.First == producer.BaseSequence && batch.Count == count) is { } repeated)
+            return new OffsetResult { Offset = repeated.Offset, Start = partition.Row.Start };
+        var expected = row.Batches is [.., var last] ? unchecked(last.First + last.Count) & int.MaxValue : 0;
+        if (producer.BaseSequence != expected && !mayHaveGap)
+            return new OffsetResult { Error = ErrorCode.OutOfOrderSequenceNumber, Offset = -1 };
+
+        if (row.Batches.Count == KeptBatches)
+            row.Batches.RemoveAt(0);
+        row.Batches.Add(new SequenceRange { First = producer.BaseSequence, Count = count, Offset = partition.Row.End });
+        (row.Epoch, row.WrittenAt, row.ForkOffset) = (producer.Epoch, tables.Now, head.ForkOffset);
+        tables.Producers[partition.At(producer.Id)] = row.ToByteArray();
+        if (partition.Row.CheckProducersAt == 0)
+            partition.Row.CheckProducersAt = tables.Now + ExpiryMs;
+        return null;
+    }
+
+    /// <summary>Removes some expired producers. Returns the time of the next check.</summary>
+    public long Expire(Partition partition)
+    {
+        var (row, end) = (partition.Row, partition.At(long.MaxValue));
+        if (row.CheckProducersAt > 0 && row.CheckProducersAt <= tables.Now)
+        {
+            var page = tables.Producers.Scan(partition.At(row.CheckProducersFrom), end, Limits.StepRows);
+            foreach (var (key, _) in page.Where(one => ProducerRow.Parser.ParseFrom(one.Value).WrittenAt + ExpiryMs <= tables.Now))
+            {
+                tables.Producers.Remove(key);
+                row.ForgottenProducer = Math.Max(row.ForgottenProducer, key.Id);
+            }
+
+            row.CheckProducersFrom = page.Count == Limits.StepRows ? page[^1].Key.Id + 1 : 0;
+            if (row.CheckProducersFrom == 0)
+                row.CheckProducersAt = tables.Producers.Scan(partition.At(0), end, 1).Count > 0 ? tables.Now + ExpiryMs : 0;
+        }
+
+        return row.CheckProducersAt > 0 ? row.CheckProducersAt : Cleaner.Never;
+    }
+}

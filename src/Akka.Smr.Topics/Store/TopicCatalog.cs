@@ -1,0 +1,154 @@
+using Akka.Smr.StateMachines;
+using Akka.Smr.Topics.Model;
+using Akka.Smr.Topics.Protos;
+using Akka.Smr.Topics.Protos.Rows;
+using Google.Protobuf;
+
+namespace Akka.Smr.Topics.Store;
+
+/// <summary>Creates, changes, deletes and describes topics.</summary>
+internal sealed class TopicCatalog(TopicTables tables, ApplyContext apply, Cleaner cleaner)
+{
+    private const int PageTopics = 128;
+
+    public Ack Create(CreateTopic command)
+    {
+        var (name, config) = (command.Name, command.Config ?? TopicDefaults.Config);
+        if (!Limits.IsTopicName(name))
+        {
+            return Refuse(
+                ErrorCode.InvalidTopic,
+                $"The name of a topic must have 1 to {Limits.TopicNameLength} ASCII letters, digits, dots, hyphens and underscores.");
+        }
+
+        if (tables.Topics.Contains(name))
+            return Refuse(ErrorCode.TopicAlreadyExists, $"The topic \"{name}\" already exists.");
+        var refusal = CheckPartitions(0, command.Partitions) ?? CheckConfig(config);
+        if (refusal is null && !command.ValidateOnly)
+            Store(new TopicEntry { Name = name, Id = apply.Random.NextInt64(long.MaxValue - 1) + 1, Config = config }, command.Partitions);
+        return refusal ?? new Ack();
+    }
+
+    public Ack Alter(AlterTopic command)
+    {
+        if (tables.FindTopic(command.Name) is not { } topic)
+            return Unknown(command.Name);
+        var config = command.Config ?? topic.Config;
+        var refusal = (command.HasPartitions ? CheckPartitions(topic.Partitions, command.Partitions) : null) ?? CheckConfig(config);
+
+        // Stored batches may be compressed or lack keys, and no codec may run in a handler.
+        var filled = tables.PartitionsOf(topic).Where(static partition => partition.Row.Bytes > 0).ToList();
+        if (config.Compact && !topic.Config.Compact && filled.Count > 0)
+            refusal ??= Refuse(ErrorCode.InvalidConfig, "Cannot enable compaction for a topic that has records. Copy them to a new topic.");
+        if (refusal is not null || command.ValidateOnly)
+            return refusal ?? new Ack();
+
+        topic.Config = config;
+        foreach (var partition in filled)
+        {
+            cleaner.Schedule(partition, tables.Now);
+            tables.Save(partition);
+        }
+
+        Store(topic, Math.Max(topic.Partitions, command.Partitions));
+        return new Ack();
+    }
+
+    public Ack Delete(DeleteTopic command)
+    {
+        if (tables.FindTopic(command.Name) is not { } topic)
+            return Unknown(command.Name);
+        var partitions = tables.PartitionsOf(topic).ToList();
+        partitions.ForEach(cleaner.Unschedule);
+        tables.ChangeHead(head =>
+        {
+            (head.Partitions, head.ForgottenProducer) = (head.Partitions - topic.Partitions, head.LastProducer);
+            head.DeletedEnd = Math.Max(head.DeletedEnd, partitions.Max(static partition => partition.Row.End));
+        });
+
+        var (id, next) = (topic.Id, topic.Id + 1);
+        tables.Topics.Remove(topic.Name);
+        tables.Partitions.RemoveRange((id, 0), (next, 0));
+        tables.Batches.RemoveRange((id, 0, 0), (next, 0, 0));
+        tables.Spans.RemoveRange((id, 0, 0), (next, 0, 0));
+        tables.Keys.RemoveRange((id, 0, []), (next, 0, []));
+        tables.Tombstones.RemoveRange((id, 0, 0), (next, 0, 0));
+        tables.Producers.RemoveRange((id, 0, 0), (next, 0, 0));
+        tables.Offsets.RemoveRange((id, "", 0), (next, "", 0));
+        tables.Sources.RemoveRange((id, ""), (next, ""));
+        return new Ack();
+    }
+
+    /// <summary>Moves the start of a partition. The cleaner then removes the rows.</summary>
+    public OffsetResult DeleteRecords(DeleteRecords command)
+    {
+        if (tables.FindPartition(command.Topic, command.Partition) is not { Row: var row } partition)
+            return new OffsetResult { Error = ErrorCode.UnknownTopicOrPartition, Offset = -1 };
+        if (command.Before < -1 || command.Before > row.End)
+        {
+            var detail = FormattableString.Invariant($"Cannot delete before offset {command.Before}: the partition ends at {row.End}.");
+            return new OffsetResult { Error = ErrorCode.OffsetOutOfRange, Offset = -1, Detail = detail };
+        }
+
+        row.Start = Math.Max(row.Start, command.Before == -1 ? row.End : command.Before);
+        cleaner.Schedule(partition, tables.Now);
+        tables.Save(partition);
+        return new OffsetResult { Offset = row.Start, Start = row.Start };
+    }
+
+    public TopicPage List(ListTopics query) =>
+        new() { Topics = { tables.Topics.Range(query.After, PageTopics).Select(static row => TopicEntry.Parser.ParseFrom(row.Value)) } };
+
+    public TopicDetails Describe(DescribeTopic query)
+    {
+        var details = new TopicDetails { Topic = tables.FindTopic(query.Name), ForkedAtMs = tables.Head.ForkedAtMs };
+        foreach (var partition in details.Topic is { } topic && query.WithPartitions ? tables.PartitionsOf(topic) : [])
+        {
+            var row = partition.Row;
+            details.Partitions.Add(new PartitionDetails
+            {
+                Start = row.Start,
+                End = row.End,
+                Bytes = row.Bytes,
+                LastGap = row.Gaps.LastOrDefault(),
+                Count = partition.Count(row.Start, row.End),
+            });
+        }
+
+        return details;
+    }
+
+    private static Ack Refuse(ErrorCode error, string detail) => new() { Error = error, Detail = detail };
+
+    private static Ack Unknown(string name) => Refuse(ErrorCode.UnknownTopicOrPartition, $"The topic \"{name}\" does not exist.");
+
+    private static Ack? CheckConfig(TopicConfig config) =>
+        config is { RetentionMs: >= -1, RetentionBytes: >= -1, CompactionLagMs: >= 0, TombstoneRetentionMs: >= 0 }
+            ? null
+            : Refuse(ErrorCode.InvalidConfig, "A topic's times and sizes must not be negative, except for -1 as an unlimited retention.");
+
+    private Ack? CheckPartitions(int current, int wanted)
+    {
+        if (wanted <= current || wanted > Limits.PartitionsOfTopic)
+        {
+            return Refuse(ErrorCode.InvalidPartitions, FormattableString.Invariant(
+                $"The number of partitions must be above {current} and at most {Limits.PartitionsOfTopic}, but was {wanted}."));
+        }
+
+        var total = tables.Head.Partitions + wanted - current;
+        return total <= Limits.Partitions ? null : Refuse(
+            ErrorCode.PolicyViolation,
+            $"The group would have {total} partitions, and the limit is {Limits.Partitions}. Delete topics, or start another group.");
+    }
+
+    /// <summary>Stores a topic and its new partitions. After a fork, a lost partition of the same name may have used low offsets.</summary>
+    private void Store(TopicEntry topic, int partitions)
+    {
+        var row = new PartitionRow { End = tables.ChangeHead(head => head.Partitions += partitions - topic.Partitions).ForkOffset };
+        if (row.End > 0)
+            row.Gaps.Add(new OffsetGap { To = row.End });
+        while (topic.Partitions < partitions)
+            tables.Save(new Partition(topic, topic.Partitions++, row));
+        tables.Topics[topic.Name] = topic.ToByteArray();
+    }
+}

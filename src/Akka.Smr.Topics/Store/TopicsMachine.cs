@@ -1,0 +1,79 @@
+using Akka.Actor;
+using Akka.Smr.StateMachines;
+using Akka.Smr.Topics.Model;
+using Akka.Smr.Topics.Protos;
+using Akka.Smr.Topics.Store.Groups;
+
+namespace Akka.Smr.Topics.Store;
+
+/// <summary>
+/// All topics, producers and consumer groups of one group, as a replicated actor. It passes the messages of topics.proto to the classes
+/// that store and read the rows.
+/// </summary>
+internal sealed class TopicsMachine : TableStateMachine
+{
+    /// <summary>Called by the actor system.</summary>
+    public TopicsMachine()
+    {
+        // The log cannot be read without this package's serializer, and the extension may not have been started on this node.
+        if (!ActorBase.Context.System.Settings.Config.HasPath("akka.actor.serializers.smr-topics"))
+            ActorBase.Context.System.Settings.InjectTopLevelFallback(TopicsSettings.Reference);
+
+        var tables = DeclareTables();
+        var producers = new ProducerTable(tables, Apply);
+        var cleaner = new Cleaner(tables, Timers, new Compactor(tables), producers);
+        var catalog = new TopicCatalog(tables, Apply, cleaner);
+        Command<CreateTopic>(catalog.Create);
+        Command<AlterTopic>(catalog.Alter);
+        Command<DeleteTopic>(catalog.Delete);
+        Command<DeleteRecords>(catalog.DeleteRecords);
+        Query<ListTopics>(catalog.List);
+        Query<DescribeTopic>(catalog.Describe);
+
+        var (appender, reader) = (new BatchAppender(tables, producers, cleaner), new BatchReader(tables));
+        Command<InitProducer>(_ => producers.Issue());
+        Command<Produce>(appender.Produce);
+        Command<Clean>(_ => cleaner.Step());
+        Query<Fetch>(reader.Fetch);
+        Query<FindTime>(reader.FindTime);
+
+        var groups = new GroupTable(tables, Apply, Timers);
+        var (coordinator, offsets) = (new GroupCoordinator(tables, groups, Apply), new OffsetTable(tables, groups));
+        Command<JoinGroup>(coordinator.Join);
+        Command<SyncGroup>(coordinator.Sync);
+        Command<Heartbeat>(coordinator.Heartbeat);
+        Command<LeaveGroup>(coordinator.Leave);
+        Command<CheckGroup>(coordinator.Check);
+        Command<CommitOffsets>(offsets.Commit);
+        Command<DeleteGroup>(offsets.DeleteGroup);
+        Query<GetJoined>(query => groups.Load(query.Group).JoinReply(query.Member));
+        Query<GetSynced>(query => groups.Load(query.Group).SyncReply(query.Member, query.Generation));
+        Query<ListOffsets>(offsets.List);
+        Query<ListGroups>(groups.List);
+        Query<DescribeGroup>(groups.Describe);
+
+        var conditional = new ConditionalAppender(tables, Apply, appender, offsets);
+        Command<AppendProcessed>(conditional.AppendProcessed);
+        Command<AppendEvents>(conditional.AppendEvents);
+        Query<GetSource>(conditional.StateOf);
+
+        new StateMachineApi(this).DeclareSuccession(succession => TopicsSuccession.Adjust(tables, succession));
+    }
+
+    private TopicTables DeclareTables() => new(Apply)
+    {
+        Meta = Table<string, byte[]>("meta"),
+        Topics = Table<string, byte[]>("topics"),
+        Partitions = Table<(long, int), byte[]>("partitions"),
+        Batches = Table<(long, int, long), byte[]>("batches"),
+        Spans = Table<(long, int, long), long>("spans"),
+        Keys = Table<(long, int, byte[]), byte[]>("keys"),
+        Tombstones = Table<(long, int, long), long>("tombstones"),
+        Producers = Table<(long, int, long), byte[]>("producers"),
+        Due = Table<(long, string, int), byte[]>("due"),
+        Groups = Table<string, byte[]>("groups"),
+        Members = Table<(string, string), byte[]>("members"),
+        Offsets = Table<(long, string, int), byte[]>("offsets"),
+        Sources = Table<(long, string), byte[]>("sources"),
+    };
+}
