@@ -1,0 +1,139 @@
+using Akka.Actor;
+using Akka.Cluster.Sharding;
+using Akka.Smr.Aggregates;
+using Akka.Smr.Aggregates.History;
+using Akka.Smr.Runtime;
+using Akka.Smr.StateMachines;
+using Akka.Smr.Topics.Tests.Support;
+using Xunit;
+
+namespace Akka.Smr.Topics.Tests;
+
+public sealed class ExportTests
+{
+    [Fact]
+    public void Competing_exports_append_each_event_once_also_after_the_topics_are_restored() => RunWithSource(static topics =>
+    {
+        topics.Create();
+        StartSource(topics);
+        Smr.Get(topics.World["p1"].System).StartProxy("source");
+        Task[] exports = [Export(topics, "p1"), Export(topics, "p2")];
+        Publish(topics, Numbers(10));
+        topics.Lose(Fork.Restore, () =>
+        {
+            topics.World[topics.Status.Leader!].Kill();
+            Publish(topics, ["omitted", .. Numbers(30)[10..]]);
+            topics.Eventually(() => topics.Values().Count >= 30);
+        });
+
+        topics.Eventually(() => topics.Values().Count >= 30);
+        topics.RunFor(3);
+        Assert.Equal(Numbers(30), topics.Records().Select(static record => record.KeyText));
+        Assert.DoesNotContain(exports, static export => export.IsCompleted);
+    });
+
+    [Fact]
+    public void Export_fails_after_its_source_was_replaced_unless_the_loss_is_accepted() => RunWithSource(static topics =>
+    {
+        topics.Create();
+        StartSource(topics);
+        _ = Export(topics, "p2");
+        Publish(topics, ["old"]);
+        topics.Eventually(() => topics.Values().Count == 1);
+        topics.World["p2"].Kill();
+        topics.World["p2"].Restart(wiped: true);
+        StartSource(topics);
+        Publish(topics, Numbers(2));
+
+        Assert.Throws<SmrInvalidPositionException>(() => topics.Await(Export(topics, "p2")));
+        _ = Export(topics, "p2", acceptLoss: true);
+        topics.Eventually(() => topics.Records().ConvertAll(static record => record.KeyText) is ["old", "0", "1"]);
+    });
+
+    [Fact]
+    public void Aggregate_events_stay_in_order_across_a_split_and_a_purge_waits_for_the_topic_and_names_it() => Run(
+        static topics =>
+        {
+            topics.Create(partitions: 2);
+            topics.Materializer("n1");
+            var smr = Smr.Get(topics.World["n1"].System);
+            var people = smr.StartAggregates("people", Props.Create<Person>());
+            var (region, history) = (smr.Region("people"), smr.History("people"));
+            using var stop = new CancellationTokenSource();
+            var export = Start(stop.Token);
+            Write("a");
+            Assert.True(topics.Await(region.Split(1)).IsDone);
+            topics.RunFor(10);
+            Write("b");
+            topics.Eventually(() => topics.Values().Count == 16);
+            stop.Cancel();
+            Assert.ThrowsAny<OperationCanceledException>(() => topics.Await(export));
+
+            Write("c");
+            topics.Await(history.Erase("0"));
+            Assert.Equal(2, topics.Await(history.Purge()).Remaining.Count);
+            _ = Start(default);
+            topics.Eventually(() => topics.Await(history.Purge()).IsComplete);
+            Assert.Equal(
+                ["abc-0", .. Enumerable.Repeat("abc", 7)],
+                topics.Records().OrderBy(static one => one.KeyText).GroupBy(static one => one.KeyText, Text)
+                    .Select(static own => string.Concat(own)));
+            Assert.Single(topics.Await(history.Purge()).OutOfReach, NamesTopic);
+            topics.Await(topics.Client.RetireExport("people", "t"));
+            Assert.DoesNotContain(topics.Await(history.Purge()).OutOfReach, NamesTopic);
+
+            static bool NamesTopic(string sentence) => sentence.StartsWith("The topic topics/t ", StringComparison.Ordinal);
+
+            void Write(string text) => Assert.All(Numbers(8), id =>
+                topics.Await(people.AskWithoutTimeout<int>(smr.System, new ShardingEnvelope(id, text))));
+
+            Task Start(CancellationToken cancellation) => topics.Client.ExportAggregateEvents(
+                "people", "t", static one => new TopicRecord("t", one.AggregateId, one.Event is string text ? Bytes(text) : null),
+                cancellationToken: cancellation);
+        },
+        more: """
+            akka.smr.regions.people { members = ["n1=akka.tcp://sim@n1:2552"], shards = 1, replicas = 1, history = journal }
+            akka.smr.groups.journal.members = ["n1=akka.tcp://sim@n1:2552"]
+            """);
+
+    private static void RunWithSource(Action<TopicsWorld> script) =>
+        Run(script, members: 3, "akka.smr.groups.source.members = [\"p2=akka.tcp://sim@p2:2552\"]");
+
+    private static void StartSource(TopicsWorld topics) => Smr.Get(topics.World["p2"].System).Start("source", Props.Create<Publisher>());
+
+    private static void Publish(TopicsWorld topics, string[] events) => Assert.All(
+        events, text => Assert.True(topics.Await(Smr.Get(topics.World["p2"].System).Client("source").Execute<int>(text)).IsDone));
+
+    /// <summary>The values are so large that a few events need several commands.</summary>
+    private static Task Export(TopicsWorld topics, string node, bool acceptLoss = false)
+    {
+        topics.Materializer(node);
+        return topics.On(node).ExportEvents(
+            "source", "t", static read =>
+                read.Event is "omitted" ? null : new TopicRecord("t", (string)read.Event, new byte[20_000]), acceptLoss);
+    }
+
+    public sealed class Publisher : StateMachineActor
+    {
+        public Publisher()
+        {
+            Command<string>(text =>
+            {
+                Publish(text);
+                return 0;
+            });
+            Snapshot(static () => 0, static _ => { });
+        }
+    }
+
+    public sealed record Tally(int Events);
+
+    public sealed class Person : Aggregate<Tally>
+    {
+        public Person()
+        {
+            Command<string>((_, text) => Persist(text).Reply(static state => state.Events));
+            Event<string>(static (state, _) => new Tally(state.Events + 1));
+        }
+    }
+}

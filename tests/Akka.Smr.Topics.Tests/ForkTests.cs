@@ -1,0 +1,78 @@
+using Akka.Smr.TestKit;
+using Akka.Smr.TestKit.Tests.Sites.Leases;
+using Akka.Smr.Topics.Batches;
+using Akka.Smr.Topics.Protos;
+using Akka.Smr.Topics.Tests.Support;
+using Xunit;
+
+namespace Akka.Smr.Topics.Tests;
+
+/// <summary>Topics after a restore, a recovery and a promotion.</summary>
+public sealed class ForkTests
+{
+    [Theory]
+    [InlineData(Fork.Restore)]
+    [InlineData(Fork.Recovery)]
+    public void Fork_reuses_no_offset_and_fails_only_native_readers_of_lost_records(Fork fork) => Run(members: 3, script: topics =>
+    {
+        topics.Create();
+        topics.Create(topic: "out");
+        var (producer, lostProducer) = (topics.Execute<ProducerId>(new InitProducer()).Id, 0L);
+        topics.Produce(Batch("kept", new(producer, 0, 0)));
+        var reader = topics.Follow("p2", static client => client.Read("t"));
+        var consumer = topics.Follow("p2", static client => client.Consume("t", "g"));
+        _ = topics.On("p2").Process("t", "copy", static record => [new TopicRecord("out", record.Key, record.Value)]);
+        topics.Lose(fork, () =>
+        {
+            topics.Produce(Batch("lost", new(producer, 0, 1)));
+            lostProducer = topics.Execute<ProducerId>(new InitProducer()).Id;
+            topics.Eventually(() => reader.Elements.Count + consumer.Elements.Count + topics.Values("out").Count == 6);
+        });
+
+        Assert.True(topics.Fetch(2).SkipsToEnd);
+        Assert.Equal(0, topics.Produce(Batch("kept", new(producer, 0, 0))).Offset);
+        var next = topics.Produce(Batch("new", new(producer, 0, 2))).Offset;
+        Assert.True(next > int.MaxValue && topics.Execute<ProducerId>(new InitProducer()).Id > lostProducer);
+        Assert.Equal(next, new RecordBatch(topics.Fetch(2).Batches[0].Span).BaseOffset);
+        Assert.Equal(["new"], topics.Values(from: 1));
+        Assert.Equal(
+            [TopicError.RecordsLost, TopicError.RecordsLost], [topics.ErrorOf(reader.Completion), topics.ErrorOf(consumer.Completion)]);
+        Assert.False(topics.Await(consumer.Elements[1].Commit()));
+        topics.Eventually(() => topics.Values("out") is ["kept", "new"]);
+        Assert.True(topics.Status is { Losses.Count: 1, Topics: [_, { Partitions: [{ LostFrom: 1 }] }] });
+
+        // The lost history may have had this topic too. Its retention shows that timers run.
+        topics.Create(topic: "later", options: new TopicOptions { Retention = TimeSpan.FromSeconds(1) });
+        Assert.Equal(next, topics.Send([new TopicRecord("later", null, [])])[0].Offset);
+        topics.Eventually(() => topics.Values("later").Count == 0);
+    });
+
+    [Fact]
+    public void Promoted_standby_gives_every_consumer_all_new_records() => SimulatedWorld.Run(1, static world =>
+    {
+        var sites = new SimulatedSites(world, "topics", static node => ReplicatedTopics.Get(node.System), more: static _ => $$"""
+            akka.smr.site.snapshot-plugin-id = "akka.persistence.snapshot-store.simulated"
+            akka.smr.groups.topics { {{Plugins}} }
+            """);
+        var (east, west) = (new TopicsWorld(world, [], "e1"), new TopicsWorld(world, [], "w1"));
+        east.Create();
+        east.Send("kept");
+        east.RunFor(2);
+        var read = west.Follow("w2", static client => client.Read("t")).Elements;
+        var consumed = west.Follow("w3", static client => client.Consume("t", "g")).Elements;
+        west.Until(() => read.Count == 1);
+        Assert.Equal(1, west.Status.Topics[0].Partitions[0].End);
+        Assert.Equal(SmrRejection.NotPrimary, Assert.Throws<SmrRejectedException>(() => west.Send("refused")).Reason);
+        world.Network.Across(SimulatedSites.East, SimulatedSites.West).Partition();
+        east.Send("lost", "lost too");
+        Assert.Equal(ErrorCode.None, west.Fetch(3).Error);
+
+        sites.Promote();
+        west.Send(Numbers(4));
+        west.Until(() => read.Count == 5 && consumed.Count == 5);
+        Assert.Equal(["kept", .. Numbers(4)], read.Select(Text));
+        Assert.Equal(read.Select(Text), consumed.Select(static one => Text(one.Record)));
+        Assert.Equal(4, west.Fetch(3).Batches.Sum(static batch => new RecordBatch(batch.Span).Count));
+        Assert.Equal(TopicError.RecordsLost, Assert.Throws<TopicException>(() => west.Values(from: 3)).Error);
+    });
+}

@@ -1,0 +1,86 @@
+using System.Diagnostics;
+using System.Globalization;
+using Akka.Actor;
+using Akka.Persistence.Log.Tests;
+using Akka.Streams;
+using Akka.Streams.Dsl;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Akka.Smr.Topics.Tests;
+
+[Trait("Category", "Slow")]
+public sealed class LargeTopicTests(ITestOutputHelper output)
+{
+    private const int HeapBytes = 64 << 20;
+
+    [Fact]
+    public async Task Topic_of_ten_times_the_heap_limit_is_written_compacted_and_read()
+    {
+        using var folder = new TemporaryFolder();
+        var start = new ProcessStartInfo("dotnet", [typeof(LargeTopicTests).Assembly.Location, folder.Path, "16384"])
+        {
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            Environment = { ["DOTNET_GCHeapHardLimit"] = $"{HeapBytes:x}" },
+        };
+        using var process = Process.Start(start)!;
+        try
+        {
+            var printed = Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
+            output.WriteLine(string.Concat(await printed.WaitAsync(TimeSpan.FromMinutes(8))));
+            await process.WaitForExitAsync();
+            Assert.Equal(0, process.ExitCode);
+        }
+        finally
+        {
+            process.Kill();
+        }
+    }
+
+    /// <summary>Writes each key twice, and compacts only then. The arguments are a folder and the size of a value.</summary>
+    internal static async Task Main(string[] arguments)
+    {
+        var (valueBytes, clock) = (int.Parse(arguments[1], CultureInfo.InvariantCulture), Stopwatch.StartNew());
+        var (keys, options) = (5 * HeapBytes / valueBytes, new TopicOptions { Compact = true, CompactionLag = TimeSpan.FromDays(1) });
+        using var system = ActorSystem.Create("large", $"""
+            akka.loglevel = WARNING
+            akka.extensions = ["Akka.Smr.Topics.ReplicatedTopicsProvider, Akka.Smr.Topics"]
+            akka.persistence.log.folder = "{arguments[0].Replace('\\', '/')}"
+            akka.smr.groups.topics.request-timeout = 1 m
+            akka.smr.groups.topics.max-command-bytes = 256 KiB
+            """);
+        var client = ReplicatedTopics.Get(system).Client();
+        await client.Create("t", partitions: 4, options);
+        for (var version = 0; version < 2; version++)
+        {
+            var value = new byte[valueBytes];
+            new Random(version).NextBytes(value);
+            value[0] = (byte)version;
+            await Source.From(Enumerable.Range(0, keys)).Select(key => new TopicRecord("t", BitConverter.GetBytes(key), value))
+                .RunWith(client.Sink(), system.Materializer());
+            await Report("written");
+        }
+
+        Assert.True(await Size() >= 10 * GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+        await client.Alter("t", options: options with { CompactionLag = TimeSpan.Zero });
+        foreach (var partition in (await client.Describe("t")).Partitions)
+        {
+            Protos.PartitionPosition[] end = [new() { Topic = "t", Partition = partition.Partition, Offset = partition.End }];
+            while ((await client.Gateway.Records.Fetch(end, 1, 1, TimeSpan.Zero))[0].CompactedTo < partition.End)
+                await Task.Delay(200);
+        }
+
+        await Report("compacted");
+        var read = await client.ReadCurrent("t").RunAggregate(
+            (Records: 0, Latest: 0), static (sum, record) => (sum.Records + 1, sum.Latest + record.Value![0]), system.Materializer());
+        Assert.Equal((keys, keys), read);
+        await Report("read");
+
+        async Task<long> Size() => (await client.Describe("t")).Partitions.Sum(static partition => partition.Bytes);
+
+        async Task Report(string phase) => Console.WriteLine(
+            $"{clock.Elapsed.TotalSeconds:0.0} s, {phase}: topic {await Size() >> 20} MiB, heap {GC.GetTotalMemory(true) >> 20} MiB, "
+            + $"resident {Environment.WorkingSet >> 20} MiB");
+    }
+}
