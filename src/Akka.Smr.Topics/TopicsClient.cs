@@ -107,6 +107,7 @@ public sealed class TopicsClient
                 return batch;
             })
         .SelectAsync(1, async batch => await Task.WhenAll(_producer.SendAll(CollectionsMarshal.AsSpan(batch))).ConfigureAwait(false))
+        .SelectError(static failure => (failure as AggregateException)?.InnerException ?? failure)
         .ToMaterialized(Streams.Dsl.Sink.Ignore<TopicOffset[]>(), Keep.Right);
 
     /// <summary>Streams a topic's records without end, each partition in order. The stream fails instead of skipping records.</summary>

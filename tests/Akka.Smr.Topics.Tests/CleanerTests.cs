@@ -4,6 +4,7 @@ using Akka.Smr.Topics.Consumers;
 using Akka.Smr.Topics.Model;
 using Akka.Smr.Topics.Protos;
 using Akka.Smr.Topics.Tests.Support;
+using Akka.Streams.Dsl;
 using Google.Protobuf;
 using Xunit;
 
@@ -83,6 +84,28 @@ public sealed class CleanerTests
             cursor.Add(0, null, end: 3);
             Assert.Single(topics.Await(cursor.Next(default)));
             return cursor;
+        }
+    });
+
+    [Fact]
+    public void Group_that_resumes_after_a_tombstone_has_expired_fails_unless_it_began_later() => Run(static topics =>
+    {
+        topics.Create(options: Compacted);
+        topics.Send("a", "b", "c");
+        Assert.Equal("a", ConsumeOne("early"));
+        topics.Send([new TopicRecord("t", "a", null)]);
+        topics.RunFor(15);
+
+        Assert.Equal(["b", "c"], [ConsumeOne("late"), ConsumeOne("late")]);
+        Assert.Equal(TopicError.TombstonesExpired, Assert.Throws<TopicException>(() => ConsumeOne("early")).Error);
+        Assert.Contains("\"early\"", Assert.Single(topics.Status.Losses), StringComparison.Ordinal);
+
+        string ConsumeOne(string group)
+        {
+            var (read, completion) = topics.Follow("n1", client => client.Consume("t", group).Take(1));
+            topics.Await(completion);
+            Assert.True(topics.Await(read[0].Commit()));
+            return Text(read[0].Record);
         }
     });
 

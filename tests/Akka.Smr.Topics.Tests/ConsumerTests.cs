@@ -1,4 +1,3 @@
-using Akka.Smr.Topics.Tests.Support;
 using Akka.Streams.Dsl;
 using Xunit;
 

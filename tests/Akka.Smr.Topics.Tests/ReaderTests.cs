@@ -1,5 +1,4 @@
 using Akka.Smr.Topics.Protos;
-using Akka.Smr.Topics.Tests.Support;
 using Xunit;
 
 namespace Akka.Smr.Topics.Tests;

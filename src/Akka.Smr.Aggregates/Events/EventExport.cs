@@ -106,6 +106,7 @@ internal sealed class EventExport(ExportSource source, string subscription, IExp
                 _state = state ?? _state;
                 return state is not null;
             })
+            .SelectError(static failure => (failure as AggregateException)?.InnerException ?? failure)
             .TakeWhile(static isStored => isStored)
             .RunWith(Sink.OnComplete<bool>(() => copied.TrySetResult(), failure => copied.TrySetException(failure)), materializer);
         await copied.Task.WaitAsync(cancellation).ConfigureAwait(false);

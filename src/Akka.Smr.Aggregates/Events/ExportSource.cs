@@ -1,5 +1,8 @@
 using Akka.Persistence.Query;
+using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Clients;
 using Akka.Smr.Events;
 using Akka.Smr.Retries;
 using Akka.Streams.Dsl;
@@ -17,7 +20,8 @@ internal sealed record ExportSource(Smr Smr, string Name, bool IsRegion)
         if (!IsRegion)
             return new() { [0] = Smr.Client(Name) };
         var groups = RegionExtension.Of(Smr.System).GroupsOf(Name);
-        var plan = (await Smr.Region(Name).Plan(cancellation).ConfigureAwait(false)).ValueOrThrow()!;
+        var request = PlanRequest.Ask<RegionPlan>(Smr.Client(groups.NameOf(0)), new ShowPlan(), MessageKind.Query, cancellation);
+        var plan = (await request.ConfigureAwait(false)).ValueOrThrow()!;
         return plan.IsFounded
             ? ShardsOfRegion.Used(plan).ToDictionary(static number => number, number => groups.ClientOf(number, plan))
             : throw new SmrRejectedException(SmrRejection.Unavailable, $"The region \"{Name}\" has not started yet. Try again later.");
@@ -30,7 +34,8 @@ internal sealed record ExportSource(Smr Smr, string Name, bool IsRegion)
             .ToDictionary(static mark => mark.Feed, static mark => mark.Timestamp);
         if (IsRegion)
         {
-            return Smr.AggregateEvents(Name, positions, Options, timestamps).Select(static read => new ExportedEvent(
+            var events = new RegionReader(Smr, Name, positions, Options, timestamps).Read(static _ => true);
+            return events.Select(static read => new ExportedEvent(
                 read, read.Places.Select(at => new ExportMark(at.Key, at.Value, read.PlaceTimestamps.GetValueOrDefault(at.Key)))));
         }
 

@@ -6,6 +6,7 @@ namespace Akka.Smr.Topics.Clients;
 internal sealed class StatusReader(TopicsGateway gateway, CancellationToken cancellation)
 {
     private readonly SortedDictionary<string, TopicDetails> _topics = new(StringComparer.Ordinal);
+    private readonly List<string> _missedTombstones = [];
 
     public static TopicStatus StatusOf(TopicDetails details) => new(
         details.Topic.Name,
@@ -28,7 +29,7 @@ internal sealed class StatusReader(TopicsGateway gateway, CancellationToken canc
         var (leader, members, inSync) = await gateway.Replicas(cancellation).ConfigureAwait(false);
         return new TopicsStatus(leader?.Name, NamesOf(members), NamesOf(inSync), [.. _topics.Values.Select(StatusOf)], groups)
         {
-            Losses = [.. Losses(forkedAt, groups)],
+            Losses = [.. Losses(forkedAt, groups), .. _missedTombstones.Distinct()],
         };
     }
 
@@ -55,8 +56,11 @@ internal sealed class StatusReader(TopicsGateway gateway, CancellationToken canc
     /// <summary>A consumer that is stuck at its first record has no offset, so the whole partition counts as its lag.</summary>
     private async Task<List<ConsumerOffsetStatus>> OffsetsOf(GroupDetails group)
     {
-        var committed = (await gateway.Consumers.Offsets(group.Group, cancellation).ConfigureAwait(false))
-            .ConvertAll(static one => new ConsumerOffsetStatus(one.Topic, one.Partition, one.Offset, one.Lag, one.Missed));
+        var offsets = await gateway.Consumers.Offsets(group.Group, cancellation).ConfigureAwait(false);
+        _missedTombstones.AddRange(offsets.Where(static one => one.HasMissedTombstones).Select(one =>
+            $"Tombstones of \"{one.Topic}\" expired before the consumer group \"{group.Group}\" read them. Rebuild what it has derived."));
+        var committed =
+            offsets.ConvertAll(static one => new ConsumerOffsetStatus(one.Topic, one.Partition, one.Offset, one.Lag, one.Missed));
         if (group is { MemberCount: > 0, ProtocolType: ConsumerProtocol.Type })
             group = await gateway.Consumers.Describe(group.Group, cancellation).ConfigureAwait(false);
         var whole = group.Members.SelectMany(static member => ConsumerProtocol.ReadSubscription(member.Metadata))

@@ -27,11 +27,15 @@ internal sealed class Assignment(TopicsGateway gateway, TopicEntry topic, Heartb
     public async Task<(TopicCursor, Dictionary<int, long>)> Open(CancellationToken cancellation)
     {
         var stored = await gateway.Retry(() => gateway.Consumers.Offsets(member.Group, cancellation), cancellation).ConfigureAwait(false);
-        var offsets = stored.Where(one => one.TopicId == topic.Id).ToDictionary(static one => one.Partition, static one => one.Offset);
+        var offsets = stored.Where(one => one.TopicId == topic.Id).ToDictionary(static one => one.Partition);
         var cursor = new TopicCursor(gateway, topic);
         foreach (var partition in partitions)
-            cursor.Add(partition, offsets.GetValueOrDefault(partition, -1) is >= 0 and var offset ? offset : null);
-        return (cursor, offsets);
+        {
+            var own = offsets.GetValueOrDefault(partition);
+            cursor.Add(partition, own?.Offset >= 0 ? own.Offset : null, compactedAtStart: own?.Offset > 0 ? own.CompactedAtStart : null);
+        }
+
+        return (cursor, offsets.ToDictionary(static one => one.Key, static one => one.Value.Offset));
     }
 
     /// <summary>Returns a cursor's next records; null once the partitions are revoked.</summary>

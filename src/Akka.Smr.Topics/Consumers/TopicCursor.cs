@@ -19,8 +19,8 @@ internal sealed class TopicCursor(TopicsGateway gateway, TopicEntry topic)
     public int Count => _places.Count;
 
     /// <summary>Adds a partition. Without an offset, it is read from its oldest record.</summary>
-    public void Add(int partition, long? offset, long end = long.MaxValue) =>
-        _places.Add(new Place(partition, end) { Offset = offset ?? 0, IsFixed = offset is not null });
+    public void Add(int partition, long? offset, long end = long.MaxValue, long? compactedAtStart = null) =>
+        _places.Add(new Place(partition, end) { Offset = offset ?? 0, IsFixed = offset is not null, CompactedAtStart = compactedAtStart });
 
     /// <summary>Returns the next records, or none after a short wait.</summary>
     public async Task<List<ConsumedRecord>> Next(CancellationToken cancellation)
@@ -105,7 +105,7 @@ internal sealed class TopicCursor(TopicsGateway gateway, TopicEntry topic)
             // A tombstone that was compacted before the first fetch has removed only records that this cursor never saw.
             ErrorCode.None when fetched.TombstonesRemovedTo > Math.Max(place.Offset, place.CompactedAtStart ?? long.MaxValue) => Failure(
                 TopicError.TombstonesExpired,
-                "tombstones have expired before they were read. Read the topic again from its start, and raise TombstoneRetention"),
+                "tombstones have expired unread. Read from the start, with SetOffsets for a group, and raise TombstoneRetention"),
             ErrorCode.None => null,
             ErrorCode.OffsetOutOfRange => Failure(
                 TopicError.OffsetOutOfRange,

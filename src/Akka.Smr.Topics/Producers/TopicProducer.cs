@@ -1,5 +1,4 @@
 using Akka.Smr.Clients;
-using Akka.Smr.Retries;
 using Akka.Smr.Runtime;
 using Akka.Smr.Topics.Batches;
 using Akka.Smr.Topics.Clients;

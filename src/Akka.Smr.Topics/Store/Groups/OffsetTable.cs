@@ -15,8 +15,7 @@ internal sealed class OffsetTable(TopicTables tables, GroupTable groups)
         : ErrorCode.None;
 
     /// <summary>Returns a group's offset; -1 for none.</summary>
-    public long OffsetOf(string group, Partition partition) =>
-        tables.Offsets.Get((partition.Topic.Id, group, partition.Number)) is { } row ? GroupOffset.Parser.ParseFrom(row).Offset : -1;
+    public long OffsetOf(string group, Partition partition) => Find(group, partition)?.Offset ?? -1;
 
     /// <summary>A member may still commit while the others join a rebalance, because it keeps its partitions until it joins too.</summary>
     public Committed Commit(CommitOffsets command)
@@ -35,7 +34,7 @@ internal sealed class OffsetTable(TopicTables tables, GroupTable groups)
             var partition = tables.FindPartition(offset.Topic, offset.Partition);
             reply.Errors.Add(Check(offset, partition));
             if (reply.Errors[^1] == ErrorCode.None)
-                Store(group, partition!, offset);
+                Store(group, partition!, offset, isSeek: command.Generation < 0);
         }
 
         if (group.Find(command.Member) is { } member)
@@ -48,7 +47,7 @@ internal sealed class OffsetTable(TopicTables tables, GroupTable groups)
     public void Move(string name, Partition partition, GroupOffset offset)
     {
         var group = groups.Load(name);
-        Store(group, partition, offset);
+        Store(group, partition, offset, isSeek: false);
         groups.Save(group);
     }
 
@@ -80,6 +79,8 @@ internal sealed class OffsetTable(TopicTables tables, GroupTable groups)
                 (offset.Topic, offset.TopicId, offset.Partition) = (topic.Name, topic.Id, key.Partition);
                 offset.Lag = partition.Count(Math.Max(offset.Offset, partition.Row.Start), partition.Row.End);
                 offset.Missed = offset.Offset < 0 ? 0 : partition.Count(offset.Offset, partition.Row.Start);
+                offset.HasMissedTombstones =
+                    offset.Offset > 0 && partition.Row.TombstonesRemovedTo > Math.Max(offset.Offset, offset.CompactedAtStart);
                 page.Offsets.Add(offset);
                 page.HasMore = (bytes += offset.CalculateSize()) > Limits.PageBytes;
                 if (page.HasMore)
@@ -90,10 +91,16 @@ internal sealed class OffsetTable(TopicTables tables, GroupTable groups)
         return page;
     }
 
-    private void Store(ConsumerGroup group, Partition partition, GroupOffset offset)
+    private GroupOffset? Find(string group, Partition partition) =>
+        tables.Offsets.Get((partition.Topic.Id, group, partition.Number)) is { } row ? GroupOffset.Parser.ParseFrom(row) : null;
+
+    private void Store(ConsumerGroup group, Partition partition, GroupOffset offset, bool isSeek)
     {
+        var compacted = !isSeek && Find(group.Name, partition) is { } earlier && earlier.Offset <= offset.Offset
+            ? earlier.CompactedAtStart
+            : partition.Row.CompactedTo;
         tables.Offsets[(partition.Topic.Id, group.Name, partition.Number)] =
-            new GroupOffset { Offset = offset.Offset, Metadata = offset.Metadata }.ToByteArray();
+            new GroupOffset { Offset = offset.Offset, Metadata = offset.Metadata, CompactedAtStart = compacted }.ToByteArray();
         if (group.Row.Topics.Contains(offset.Topic))
             return;
         var topics = group.Row.Topics.Where(tables.Topics.Contains).Append(offset.Topic).Order(StringComparer.Ordinal).ToList();
