@@ -34,6 +34,9 @@
   items:
     - href: guides/replicated-journal.md
     - href: operations/journal-import-export.md
+- name: Topics
+  items:
+    - href: guides/topics.md
 - name: Coordination
   items:
     - href: guides/coordination/overview.md
