@@ -5,7 +5,7 @@ namespace Akka.Smr.Cluster.Tests.Corruption;
 /// <summary>Chooses the cells of the table in <c>docs/operations/storage.md</c>.</summary>
 internal static class Cells
 {
-    private const string Regular = "^(tables, event chunk|etcd, log), flipped bit, killed";
+    private const string Regular = "^((tables, event chunk|etcd, log), flipped bit|embedded-sqlite, events.db, truncation), killed";
 
     private static readonly string Pattern =
         Environment.GetEnvironmentVariable("SMR_CORRUPT") ?? (Soak.Seeds(regular: 0, soak: 1) == 0 ? Regular : "");

@@ -78,7 +78,7 @@ internal sealed class ReplicaStartup
         switch (message)
         {
             case JournalCorrupt damaged when _host.Sender.Equals(_journal):
-                _host.IsRepairable = !damaged.HasOtherWriter;
+                _host.IsRepairable = damaged.IsRepairable;
                 _fail(ReplicaFault.StorageDamaged, damaged.Detail);
                 return true;
             case JournalFailed failed when _host.Sender.Equals(_journal):

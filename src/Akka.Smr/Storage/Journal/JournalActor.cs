@@ -78,7 +78,7 @@ internal sealed class JournalActor(GroupSettings settings) : UntypedActor
             case UnusedStreamReset.Done:
                 Read(_identified is null ? IdentityProps : RecordsActor.Props(settings, _identified, Context.Parent), name: null);
                 break;
-            case JournalCorrupt { HasOtherWriter: false } corrupt when _identified is not null:
+            case JournalCorrupt { IsRepairable: true } corrupt when _identified is not null:
                 // Corrupt records stay until their repair is complete, and a crash may precede their deletion.
                 _corruption = corrupt;
                 Read(RecordsActor.Props(settings, _identified, Context.Parent, skipsUnneeded: true), "needed-records");

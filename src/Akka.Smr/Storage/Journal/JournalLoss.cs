@@ -8,6 +8,7 @@ internal static class JournalLoss
     public const string EndUncertainKey = "Akka.Persistence.Log.EndUncertain";
     public const string CorruptEventKey = "Akka.Persistence.Log.CorruptEvent";
     public const string DiskFullKey = "Akka.Persistence.Log.DiskFull";
+    private const string MalformedKey = "Akka.Persistence.Log.Malformed";
 
     /// <summary>True if unknown events are lost. The persistence id is unusable until <see cref="EmbeddedFolder.StartAfresh"/>.</summary>
     public static bool IsEndUncertain(Exception failure) => Find(failure, EndUncertainKey) is true;
@@ -17,6 +18,9 @@ internal static class JournalLoss
 
     /// <summary>True if a write was refused, without any effect, because the disk is full.</summary>
     public static bool IsDiskFull(Exception failure) => Find(failure, DiskFullKey) is true;
+
+    /// <summary>True if the structure of a journal in the SQLite format is corrupt, so that it cannot store a repair.</summary>
+    public static bool IsMalformed(Exception failure) => Find(failure, MalformedKey) is true;
 
     // An open circuit breaker wraps the failure of an earlier request, which may have been for another persistence id.
     private static object? Find(Exception? failure, string key) =>

@@ -46,6 +46,11 @@ internal sealed record JournalCorrupt(string Detail) : ILocalMessage
 
     /// <inheritdoc cref="JournalLoss.IsEndUncertain" />
     public bool IsEndUncertain { get; init; }
+
+    /// <inheritdoc cref="JournalLoss.IsMalformed" />
+    public bool IsMalformed { get; init; }
+
+    public bool IsRepairable => !HasOtherWriter && !IsMalformed;
 }
 
 /// <summary>

@@ -24,6 +24,7 @@ internal static class RecoveryFailureClassifier
             {
                 HasOtherWriter = damage is CorruptJournalException { HasOtherWriter: true } or Pattern.IllegalStateException,
                 IsEndUncertain = JournalLoss.IsEndUncertain(reason),
+                IsMalformed = JournalLoss.IsMalformed(reason),
             };
         }
 
