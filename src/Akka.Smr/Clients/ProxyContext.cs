@@ -19,7 +19,7 @@ internal sealed class ProxyContext
         Lease = SiteContext.Of(actor.System).LeaseFor(settings.Owner);
         Metrics = SmrMetrics.ForProxy(settings.Name, settings.NodeName);
         Encoder = new RequestEncoder(settings, actor);
-        SiteGate = new SiteGate(actor.System, settings.Owner);
+        SiteGate = new SiteGate(actor.System, settings);
         _random = random ?? RandomSource.For(actor.System, $"proxy of {settings.Name}").Next;
         Routing = new ProxyRouting(settings, actor, localReplica, resolve ?? ReplicaRefs.In(actor.System, settings.Name));
         Budget = RetryBudget.Of(actor.System);

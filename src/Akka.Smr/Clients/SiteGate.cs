@@ -5,13 +5,18 @@ using Akka.Smr.Protocol.Sites;
 namespace Akka.Smr.Clients;
 
 /// <summary>Rejects the requests that only the primary site can serve, so that callers at a standby need not wait for a timeout.</summary>
-internal sealed class SiteGate(ActorSystem system, string owner)
+internal sealed class SiteGate(ActorSystem system, GroupSettings group)
 {
-    private readonly SiteContext? _site = SiteContext.Of(system) is var site && site.Covers(owner) ? site : null;
+    private const string OnValidator = "This node is a validator. Its own replica serves only event streams, backups without a leader, and "
+        + "queries with ReadConsistency.Local or ReadBound.AtLeast. Send other requests through a ByzantineClient.";
+
+    private readonly SiteContext? _site = SiteContext.Of(system) is var site && site.Covers(group.Owner) ? site : null;
 
     /// <summary>Returns the reason to reject a request, or null. A request of unknown kind is checked again once that is known.</summary>
     public string? RefusalOf(PendingRequest request, MessageKind kind)
     {
+        if (group.ExternalOrder is not null)
+            return kind == MessageKind.None || (kind == MessageKind.Query && request.MayBeStale) ? null : OnValidator;
         if (_site?.View is not { Role: SiteRole.Standby or SiteRole.Promoting or SiteRole.HandingOver or SiteRole.Halted } view)
             return null;
         if (view.Role != SiteRole.Halted
@@ -21,12 +26,17 @@ internal sealed class SiteGate(ActorSystem system, string owner)
     }
 
     /// <summary>Returns the reason to reject an admin request that needs a leader, or null. A standby can back up its own log.</summary>
-    public string? RefusalOf(AdministrationRequest request) =>
-        _site?.View is { Role: SiteRole.Standby or SiteRole.Halted } view
-        && (request.IsForLeader || request.Message is ReadBackup { Step: BackupStep.Read or BackupStep.Prepare, Cursor.IsEmpty: true }
-            || (request.Message is ReadBackup && view.Role == SiteRole.Halted))
-            ? Describe(view)
-            : null;
+    public string? RefusalOf(AdministrationRequest request)
+    {
+        var needsLeader = request.IsForLeader
+            || request.Message is ReadBackup { Step: BackupStep.Read or BackupStep.Prepare, Cursor.IsEmpty: true };
+        if (needsLeader && group.ExternalOrder is not null)
+            return OnValidator;
+        return _site?.View is { Role: SiteRole.Standby or SiteRole.Halted } view
+            && (needsLeader || (request.Message is ReadBackup && view.Role == SiteRole.Halted))
+                ? Describe(view)
+                : null;
+    }
 
     private string Describe(SiteView view)
     {

@@ -129,6 +129,9 @@ public sealed record GroupSettings
     /// <summary>True if a shard's replica takes no part in a bootstrap until its region has checked that the shard is new.</summary>
     internal bool AwaitsPlan { get; init; }
 
+    /// <summary>Set for the replica of a validator.</summary>
+    internal ExternalOrder? ExternalOrder { get; init; }
+
     /// <summary>The time for which a proxy waits for any response from a replica before it tries another replica.</summary>
     public TimeSpan RetryInterval { get; init; } = TimeSpan.FromMilliseconds(500);
 

@@ -38,7 +38,7 @@ internal interface IReplicaIncarnation
     /// <summary>The group's forks. The state machine reports them before any result that comes from a snapshot.</summary>
     ForkHistory Forks { get; }
 
-    /// <summary>Whether this replica is at a standby site, and copies the log of the other site's group.</summary>
+    /// <summary>Whether this replica copies a log that is ordered elsewhere: at the primary site, or by validators.</summary>
     bool IsCopy { get; }
 
     /// <summary>The replica from which it copies; null for none.</summary>

@@ -15,6 +15,7 @@ public sealed class ApplyContext
     private long _utcTicks;
     private ulong _hash;
     private ulong _seed;
+    private string? _caller;
     private ReplicatedRandom? _random;
 
     internal ApplyContext()
@@ -57,6 +58,12 @@ public sealed class ApplyContext
     /// checks this property where their behaviour differs.
     /// </summary>
     public int Version => Active.ActiveVersion;
+
+    /// <summary>
+    /// In a Byzantine group, the name of the client whose key signed the command or query. Null for a timer's command, for a local query,
+    /// and in a Raft group.
+    /// </summary>
+    public string? Caller => Active._caller;
 
     /// <summary>Random numbers seeded from the command's log entry. Throws <see cref="InvalidOperationException"/> in a query.</summary>
     public ReplicatedRandom Random
@@ -118,6 +125,8 @@ public sealed class ApplyContext
         _utcTicks = entry.UtcTicks;
         _hash = entry.Hash;
         _random = null;
+        if (entry.Term == ExternalOrder.Term)
+            _caller = ExternalOrder.CallerOf(entry);
         CommandEntered?.Invoke(entry, Version);
     }
 
@@ -140,8 +149,9 @@ public sealed class ApplyContext
     /// <summary>Gives the event handlers of a decision their own random numbers, because other replicas run no command handler.</summary>
     internal void BeginEvents() => (_hash, _random) = (~_hash, null);
 
-    internal void EnterQuery(in Position position)
+    internal void EnterQuery(in Position position, string? caller = null)
     {
+        _caller = caller;
         _phase = Phase.Query;
         _at = position.At;
         _clusterTimeTicks = position.ClusterTimeTicks;
@@ -149,5 +159,5 @@ public sealed class ApplyContext
         QueryEntered?.Invoke(position);
     }
 
-    internal void Leave() => (_phase, Shift) = (Phase.Outside, default);
+    internal void Leave() => (_phase, Shift, _caller) = (Phase.Outside, default, null);
 }

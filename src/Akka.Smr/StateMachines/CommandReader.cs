@@ -12,6 +12,8 @@ internal sealed class CommandReader(
 {
     private readonly AllowedTypes? _allowed = UserJson.Of(serialization).AllowedTypesFor(handlers.MessageTypes);
 
+    public IEnumerable<Type> MessageTypes => handlers.MessageTypes;
+
     /// <summary>
     /// Like <see cref="Read"/>, for a request that is not in the log yet: it may name only <see cref="AllowedTypes"/>. Committed entries
     /// are never restricted, because their results must not depend on a node's settings.

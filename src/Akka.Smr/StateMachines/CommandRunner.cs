@@ -114,7 +114,7 @@ internal sealed class CommandRunner(
     {
         var handler = HandlerOf(entry, done.Body, read: null, out var command, out var invalid) ?? throw new InvalidDataException(invalid);
         context.EnterCommand(entry);
-        ScheduledWork.EnterReplay(done.TimerAnswers);
+        ScheduledWork.EnterReplay(entry.Term, done.TimerAnswers);
         definition.Watch.Enter(command);
         try
         {
@@ -135,12 +135,12 @@ internal sealed class CommandRunner(
             : (command is ICommandEnvelope envelope ? envelope.Message : command).GetType().ToString();
 
     /// <summary>Runs a query against the current state.</summary>
-    public Outcome Query(ReadOnlyMemory<byte> payload, in Position position)
+    public Outcome Query(ReadOnlyMemory<byte> payload, in Position position, string? caller = null)
     {
         if (_reader.ReadFromClient(payload, isQuery: true, out var query, out var invalid, out _) is not { } handler)
             return TextOutcome(ReplyKind.Invalid, position.At, invalid);
 
-        context.EnterQuery(position);
+        context.EnterQuery(position, caller);
         ScheduledWork.EnterQuery();
         definition.Watch.EnterAs(HandlerKind.Query, query);
         definition.Rows?.IsReadOnly = true;

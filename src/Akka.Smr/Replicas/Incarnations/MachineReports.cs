@@ -33,6 +33,7 @@ internal sealed class MachineReports(ReplicaIncarnation incarnation, ReplicaComp
         if (!incarnation.HasEnded)
             OnResults(applied);
         components.Follower.Report();
+        components.External?.OnApplied(applied);
         SharePackedEntries();
     }
 
@@ -72,6 +73,7 @@ internal sealed class MachineReports(ReplicaIncarnation incarnation, ReplicaComp
             || started.Forks.LastGap != incarnation.Forks.LastGap;
         components.Describer.Handled = started.Handled;
         components.Requests.Switch.CanDecide = started.CanDecide;
+        components.External?.Machine = started;
         incarnation.Forks = started.Forks;
         if (!started.AwaitsBackup)
             components.Restoring.Finish();

@@ -78,6 +78,7 @@ internal sealed class ReplicaComponents
         var scrubber = new Scrubber(incarnation, recorder, new StorageRemedies(incarnation, Writer, store, Snapshots, Feed, Tables, disk));
         var cuts = new LeaderCuts(incarnation, Requests, Confirmations);
         Follower = new StandbyFollower(incarnation, () => Tables.StateAt);
+        External = host.Settings.ExternalOrder is { } order ? new ExternalLog(incarnation, Machine, order.Source) : null;
         var retention = new LogRetention(incarnation);
         Fetches = new FetchServer(incarnation, Follower, Snapshots, store, Requests.Queries, retention);
         Describer = new GroupDescriber(incarnation, Versions, Tables, LeaderZone);
@@ -104,6 +105,8 @@ internal sealed class ReplicaComponents
             disk, scrubber,
             new StatusResponder(incarnation, AddStatus, scrubber),
         ];
+        if (External is not null)
+            All = [.. All, External];
         Routes = new ComponentRoutes(incarnation);
         foreach (var component in All)
             component.Register(Routes);
@@ -166,6 +169,8 @@ internal sealed class ReplicaComponents
     public LeaderZoneDriver LeaderZone { get; }
 
     public StandbyFollower Follower { get; }
+
+    public ExternalLog? External { get; }
 
     public FetchServer Fetches { get; }
 

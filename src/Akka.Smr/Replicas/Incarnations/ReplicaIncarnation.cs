@@ -71,7 +71,7 @@ internal sealed class ReplicaIncarnation : IReplicaIncarnation
 
     public ForkHistory Forks { get; set; } = ForkHistory.None;
 
-    public bool IsCopy => _components.Follower.IsCopy;
+    public bool IsCopy => _components.Follower.IsCopy || _components.External is not null;
 
     public bool IsWriting => _components.Writer.IsWriting;
 

@@ -128,6 +128,13 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
 
     private void OnRecoveryRequest(RecoveryRequest request, bool isStopped)
     {
+        if (Host.Settings.ExternalOrder is not null)
+        {
+            const string Why = "It belongs to a validator. Back it up without a leader, and restore that backup as a Raft group.";
+            Host.Sender.Tell(Describe(isStopped) with { Stage = SurvivorStage.Unusable, Fault = Why }, Host.Me);
+            return;
+        }
+
         if (request.Step == RecoveryStep.Fence && !Host.Site.TakesCommands && Host.Site.Role != SiteRole.Promoting)
         {
             const string Why = "Its site is not the primary. A standby is recovered as a whole, with SiteClient.Promote.";

@@ -225,7 +225,9 @@ internal sealed class ReplicaStartup
         _awaitsSite = _host.SiteObstacle is not null && _host.Settings.Bootstrap == BootstrapMode.New;
         if (_awaitsSite)
             _host.ReportWaiting();
-        if (_host.Site.TakesCommands)
+        if (_host.Settings.ExternalOrder is { Group: var group })
+            Complete(_bootstrap, group, RecoveredState.Founded(ExternalLog.Founding(_host, group)));
+        else if (_host.Site.TakesCommands)
             SendHello(_bootstrap);
         else
             AskPrimary();

@@ -222,7 +222,7 @@ internal sealed class MembershipStatus(
 
     private void Report(string detail)
     {
-        if (_host.Site.TakesCommands)
+        if (_host.Site.TakesCommands && _host.Settings.ExternalOrder is null)
             _host.Health.Report(ReplicaFault.NotAMember, detail, isRunning: true);
     }
 

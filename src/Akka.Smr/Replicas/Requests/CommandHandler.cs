@@ -123,7 +123,7 @@ internal sealed class CommandHandler : ReplicaComponent
         _replies.UpdateFormatVersion(entries.Span);
         _machine.Tell(
             new ApplyEntries(entries,
-                WantReplies: !waiters.IsEmpty || _replier is { IsWaiting: true })
+                WantReplies: !waiters.IsEmpty || _replier is { IsWaiting: true } || _host.Settings.ExternalOrder is not null)
             { DecodedCommands = Admission.TakeDecoded(entries.Span), Waiters = waiters }, _host.Me);
         Queries.OnEntriesDispatched(entries.Span[^1].Index);
     }

@@ -102,7 +102,7 @@ internal sealed class MachineHost
     {
         switch (message)
         {
-            case ApplyEntries or RunQueries or TakeSnapshot or ComputeDigest or DescribeScheduledWork or TryUpgrade
+            case ApplyEntries or RunQueries or TakeSnapshot or ComputeDigest or DescribeScheduledWork or TryUpgrade or ReadState
                 when _context.Mode.QueuesMessages:
                 // The replica limits its outstanding requests, which also bounds this queue.
                 _waiting.Enqueue(message);
@@ -126,8 +126,10 @@ internal sealed class MachineHost
                 _queries.Answer(digest);
                 return true;
             case TryUpgrade trial:
-                var failure = _context.Versions.TryConversion(trial.Version, _context.Settings.LossyState, CreateVersions!);
-                _context.Report(new UpgradeTried(_context.Entries.Position.At.Index, failure));
+                _context.Report(new UpgradeTried(_context.Entries.Position.At.Index, TryConversion(trial.Version)));
+                return true;
+            case ReadState reading:
+                _queries.Answer(reading, TryConversion(reading.TryVersion));
                 return true;
             case DescribeScheduledWork:
                 _context.Report(_context.Entries.ScheduledWork.Describe());
@@ -174,6 +176,8 @@ internal sealed class MachineHost
                 return false;
         }
     }
+
+    private string? TryConversion(int version) => _context.Versions.TryConversion(version, _context.Settings.LossyState, CreateVersions!);
 
     private Outcome ApplyBackupPart(Entry entry) => _restore.ApplyPart(entry);
 

@@ -1,5 +1,6 @@
 using Akka.Event;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
 
 namespace Akka.Smr.StateMachines.Hosting;
@@ -22,6 +23,21 @@ internal sealed class QueryRunner(MachineContext context)
         var chain = Convert.ToHexStringLower(_entries.Chain.Digest());
         request.ReplyTo.Tell(
             new DigestAnswer(new StateDigest(_entries.Position.At.Index.Value, chain, DigestOfState(), DigestOfSessions())), context.Self);
+    }
+
+    public void Answer(ReadState request, string? upgradeFailure)
+    {
+        var (at, due) = (_entries.Position, _entries.ScheduledWork.Describe().Due);
+        CanonicalOrder.IsEnabled = true;
+        try
+        {
+            var answers = request.Queries.Select(query => context.Versions.Current.Commands.Query(query.Payload, at, query.Caller));
+            context.Report(new StateRead(at.At.Index.Value, _entries.Chain.Digest(), due, [.. answers], upgradeFailure));
+        }
+        finally
+        {
+            CanonicalOrder.IsEnabled = false;
+        }
     }
 
     // A group that awaits a backup has no state yet.

@@ -23,6 +23,7 @@ internal sealed class ScheduledWork
     private readonly WorkUpdates _updates;
     private readonly WorkChanges _changes;
     private EntryKind _kind;
+    private Term _term;
     private Phase _phase;
     private long _index;
     private long _nowTicks;
@@ -102,15 +103,15 @@ internal sealed class ScheduledWork
     {
         _phase = Phase.Command;
         Encoder.Enter(entry.Kind, formatVersion, serialization, checker);
-        (_index, _nowTicks, _ordinal, _kind) = (entry.Index.Value, entry.ClusterTimeTicks, 0, entry.Kind);
+        (_index, _nowTicks, _ordinal, _kind, _term) = (entry.Index.Value, entry.ClusterTimeTicks, 0, entry.Kind, entry.Term);
         _answers = null;
         Feed.Enter(entry);
     }
 
     /// <summary>Begins the replay of a command that succeeded earlier.</summary>
-    public void EnterReplay(IReadOnlyList<bool>? answers)
+    public void EnterReplay(Term term, IReadOnlyList<bool>? answers)
     {
-        _phase = Phase.Replay;
+        (_phase, _term) = (Phase.Replay, term);
         _answers = answers is null ? null : [.. answers];
         _nextAnswer = 0;
     }
@@ -207,6 +208,7 @@ internal sealed class ScheduledWork
     public void StartEffect(object message)
     {
         ArgumentNullException.ThrowIfNull(message);
+        ThrowIfOnValidators();
         if (Handlers.Find(typeof(EffectGivenUp)) is not { IsQuery: false })
             throw new InvalidOperationException(
                 $"Cannot run effect {message.GetType()}: the state machine has no handler for effects that get no reply. "
@@ -243,6 +245,7 @@ internal sealed class ScheduledWork
     public void Tell(PendingTell message)
     {
         ArgumentNullException.ThrowIfNull(message.Message);
+        ThrowIfOnValidators();
         if (!ShouldSkipChange("sent"))
             _changes.AddTell(message);
     }
@@ -294,6 +297,13 @@ internal sealed class ScheduledWork
     {
         if (_kind.IsStrict && _phase == Phase.Command)
             Identifiers.ThrowIfMalformed(key, kind);
+    }
+
+    private void ThrowIfOnValidators()
+    {
+        if (_term == ExternalOrder.Term)
+            throw new InvalidOperationException(
+                "A Byzantine group cannot use Effects, because no single validator is trusted to run them. Publish an event instead.");
     }
 
     private WorkId NextId() => new(_index, ++_ordinal);
