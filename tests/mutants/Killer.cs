@@ -29,6 +29,9 @@ public enum Suite
 
     /// <summary>The simulation of the whole product.</summary>
     Product,
+
+    /// <summary>The tests of Byzantine groups.</summary>
+    Byzantine,
 }
 
 /// <summary>A test that is expected to kill a mutant.</summary>

@@ -11,6 +11,7 @@ public static class SuiteProjects
         Suite.Coordination => "Akka.Smr.Coordination.Tests",
         Suite.Aggregates => "Akka.Smr.Aggregates.Tests",
         Suite.Product => "Akka.Smr.Product.Simulation",
+        Suite.Byzantine => "Akka.Smr.Byzantine.Tests",
         _ => "Akka.Smr.Simulation",
     };
 }

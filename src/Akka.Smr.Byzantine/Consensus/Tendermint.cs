@@ -233,7 +233,11 @@ internal sealed class Tendermint
     private void Precommit(Hash value)
     {
         var vote = Sign(Phase.Precommit, value);
-        _state = _state with { Proposal = null, Precommit = vote, Lock = value == Hash.Nil ? _state.Lock : vote };
+        _state = _state with { Precommit = vote, Lock = value == Hash.Nil ? _state.Lock : vote };
+
+        // The record has this block as its valid value, and need not store it twice.
+        if (value != Hash.Nil)
+            _state = _state with { Proposal = null };
     }
 
     private Vote Sign(Phase phase, Hash value)

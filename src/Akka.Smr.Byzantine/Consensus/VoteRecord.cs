@@ -5,7 +5,7 @@ internal sealed record VoteRecord(long Height)
 {
     public int Round { get; init; }
 
-    /// <summary>This validator's proposal in the round, until it precommits.</summary>
+    /// <summary>This validator's proposal in the round, until it precommits that value.</summary>
     public Proposal? Proposal { get; init; }
 
     public Vote? Prevote { get; init; }

@@ -131,6 +131,20 @@ public sealed class VotingRules
     }
 
     [Fact]
+    public void Validator_from_which_a_lock_was_hidden_prevotes_its_value_in_the_next_round()
+    {
+        _core.Propose(0, B);
+        _core.Votes(0, Phase.Prevote, null, 0);
+        _core.Votes(0, Phase.Prevote, A, 1, 2);
+        _core.TimeOut(0, Phase.Prevote);
+        _core.Votes(0, Phase.Precommit, A, 1, 2);
+        _core.TimeOut(0, Phase.Precommit);
+        _core.Propose(1, A, ScriptedCore.Quorum(0, Phase.Prevote, A));
+        Assert.Equal(A.Id, _core.Voted(1, Phase.Prevote));
+        Assert.Single(_core.Effects.OfType<CoreEffect.Accuse>());
+    }
+
+    [Fact]
     public void Restarted_validator_repeats_the_quorums_behind_its_round_and_lock()
     {
         _core.Enter(1);

@@ -1,0 +1,16 @@
+using Google.Protobuf;
+
+namespace Akka.Smr.Byzantine.Chain;
+
+/// <summary>What the rules for a block need to know about the local state machine after the block's parent.</summary>
+/// <param name="Digest">Its digest chain.</param>
+/// <param name="Due">The times of its first timers.</param>
+/// <param name="Version">Its active version.</param>
+/// <param name="RefusalOf">Returns why it cannot run a serialized command, or null.</param>
+internal sealed record MachineState(ByteString Digest, IReadOnlyList<long> Due, int Version, Func<ByteString, string?> RefusalOf)
+{
+    /// <summary>A later version to which a copy of exactly this state was converted; zero for none.</summary>
+    public int TriedVersion { get; init; }
+
+    public bool CanRun(int version) => version == Version || version == TriedVersion;
+}

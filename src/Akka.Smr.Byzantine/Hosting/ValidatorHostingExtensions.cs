@@ -1,0 +1,39 @@
+using Akka.Actor;
+using Akka.DependencyInjection;
+using Akka.Hosting;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+
+namespace Akka.Smr.Byzantine;
+
+/// <summary>Starts validators with Akka.Hosting.</summary>
+public static class ValidatorHostingExtensions
+{
+    /// <summary>
+    /// Runs a validator, with the health check <c>akka.smr.GROUP.validator</c> under the tag <c>ready</c>. The check is degraded while a
+    /// validator is missing or accused, and unhealthy while this one cannot serve requests.
+    /// </summary>
+    /// <typeparam name="TMachine">The state machine. Its constructor can take services.</typeparam>
+    public static AkkaConfigurationBuilder WithValidator<TMachine>(
+        this AkkaConfigurationBuilder builder, Action<ValidatorOptions> configure)
+        where TMachine : ActorBase
+    {
+        var options = new ValidatorOptions();
+        configure(options);
+        Validator? validator = null;
+        return builder.AddHocon(Validator.Config, HoconAddMode.Prepend)
+            .WithActors(async (system, _) => validator =
+                await Validator.Start(system, DependencyResolver.For(system).Props<TMachine>(), options).ConfigureAwait(false))
+            .WithHealthCheck(
+                $"akka.smr.{options.Genesis?.Name}.validator", (_, _, _) => Task.FromResult(HealthOf(validator?.Status)),
+                tags: ["akka", "smr", "ready"]);
+    }
+
+    internal static HealthCheckResult HealthOf(ValidatorStatus? status) => status switch
+    {
+        null => HealthCheckResult.Unhealthy("It is starting."),
+        { Problem: { } problem } => HealthCheckResult.Unhealthy(problem),
+        { Accused.Count: > 0 } => HealthCheckResult.Degraded($"These have signed conflicting votes: {string.Join(", ", status.Accused)}."),
+        { Missing.Count: > 0 } => HealthCheckResult.Degraded($"These validators are missing: {string.Join(", ", status.Missing)}."),
+        _ => HealthCheckResult.Healthy($"It has {status.Height} blocks."),
+    };
+}

@@ -1,0 +1,34 @@
+using Akka.Actor;
+using Akka.Persistence;
+using Akka.Smr.Runtime;
+using Google.Protobuf;
+
+namespace Akka.Smr.Byzantine.Storage;
+
+/// <summary>Numbered records under one persistence id. Operations complete in order, and call back in the owning actor.</summary>
+internal sealed class RecordStream(IActorContext owner, IActorRef journal, string id)
+{
+    private readonly IActorRef _actor = owner.ActorOnSameDispatcher(Props.Create<StreamActor>(journal));
+
+    /// <summary>The number of the last record, which may not be durable yet.</summary>
+    public long Last { get; private set; }
+
+    public void Open(Action then) => Run(new ReplayMessages(1, 0, 0, id, _actor), (_, highest) =>
+    {
+        Last = highest;
+        then();
+    });
+
+    public void Read(long number, Action<byte[]> then) => Run(
+        new ReplayMessages(number, number, 1, id, _actor),
+        (record, _) => then(record ?? throw new IOException($"Its storage has lost record {number} of {id}. Replace the validator.")));
+
+    public void Append(IMessage record, Action then) => Run(
+        new WriteMessages([new AtomicWrite(new Persistent(record.ToByteArray(), ++Last, id, writerGuid: id))], _actor, 0), (_, _) =>
+            then());
+
+    /// <summary>Deletes without waiting. After a failure, the next call deletes these records too.</summary>
+    public void DeleteBefore(long number) => journal.Tell(new DeleteMessagesTo(id, number - 1, _actor), _actor);
+
+    private void Run(IJournalRequest request, Action<byte[]?, long> then) => _actor.Tell(new StreamActor.Operation(request, then));
+}

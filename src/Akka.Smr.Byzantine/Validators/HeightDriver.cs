@@ -1,0 +1,137 @@
+using Akka.Event;
+using Akka.Smr.Byzantine.Chain;
+using Akka.Smr.Byzantine.Consensus;
+using Akka.Smr.Byzantine.Storage;
+using Akka.Smr.Ledger.Verification;
+
+namespace Akka.Smr.Byzantine.Validators;
+
+/// <summary>Runs the core of one height and executes its effects, until the height has a decision from any source.</summary>
+internal sealed class HeightDriver : IValueSource
+{
+    private readonly ValidatorContext _context;
+    private readonly RequestPool _pool;
+    private readonly Action<Certified> _decided;
+
+    // Null if this node does not vote at this height, and after the decision.
+    private Tendermint? _core;
+    private TimeSpan? _activeSince;
+
+    public HeightDriver(ValidatorContext context, RequestPool pool, MachineState machine, Action<Certified> decided)
+    {
+        (_context, _pool, _decided) = (context, pool, decided);
+        Committee = new Committee(context.Blocks.Head, context.Membership, context.Genesis.Signatures, context.Key);
+        Rules = new BlockRules(Committee, context.Genesis.Signatures, machine);
+        if (Committee.Self >= 0 && context.Votes.Recovered.Height <= Committee.Height)
+            _core = new Tendermint(Committee, this, context.Votes.Recovered);
+    }
+
+    public Committee Committee { get; }
+
+    public BlockRules Rules { get; }
+
+    public bool IsDecided { get; private set; }
+
+    public int Round => _core?.Round ?? 0;
+
+    /// <summary>The time since this height had something to order.</summary>
+    public TimeSpan Elapsed => _context.Clock - _activeSince ?? TimeSpan.Zero;
+
+    public string? LastObjection { get; private set; }
+
+    /// <summary>Starts voting if a request or a timer needs a block. Otherwise waits for the first timer.</summary>
+    public void CheckForWork()
+    {
+        if (_core is not { IsActive: false })
+            return;
+        var wait = Rules.DueAt - Rules.TimeAt(_context.UtcTicks);
+        if (_pool.Count > 0 || wait <= 0)
+            Step(new CoreInput.WorkArrived());
+        else if (wait < ValidatorActor.TickInterval.Ticks)
+            _context.Timers.StartSingleTimer(nameof(CheckForWork), new Continuation(CheckForWork), new TimeSpan(wait.Value));
+    }
+
+    public void Receive(VerifyingKey sender, Message message)
+    {
+        if (Committee.Membership.Validators.IndexOf(sender) is >= 0 and var position)
+            Step(new CoreInput.Received(position, message));
+    }
+
+    public void Tick()
+    {
+        CheckForWork();
+        if (_activeSince is null || Elapsed >= ValidatorActor.TickInterval)
+            Step(new CoreInput.RepeatDue());
+    }
+
+    /// <summary>Takes a verified decision from a peer. The core sees it first, because its votes may contradict others.</summary>
+    public void Adopt(Certified decision)
+    {
+        if (_core is { IsActive: true })
+            Step(new CoreInput.Received(Committee.Self, decision));
+        else
+            Decide(decision);
+    }
+
+    Value IValueSource.Create(int round)
+    {
+        var block = Rules.Build(_pool.InTurns, round, _context.UtcTicks);
+
+        // If the others lack the version, this proposal fails. It is repeated only when the operator's client retries.
+        if (Rules.Machine.TriedVersion > 0)
+            _pool.RemoveAll(request => request.Amendment?.Roster.Version == Rules.Machine.TriedVersion);
+        return new Value(block);
+    }
+
+    bool IValueSource.IsValid(Value value, int round)
+    {
+        if (Rules.ObjectionTo(value.Bytes.Span, round, _context.UtcTicks, _pool.Contains) is not { } objection)
+            return true;
+        var text = $"The block of {Committee.Membership.Validators[Committee.ProposerOf(round)].Name} was refused: {objection}";
+        if (round < Committee.Count)
+            _context.Log.Warning("Group {0}, height {1}: {2}", _context.Genesis.Name, Committee.Height, PeerText.Of(text));
+        LastObjection = text;
+        return false;
+    }
+
+    private void Step(CoreInput input)
+    {
+        var effects = _core?.Step(input) ?? [];
+        if (_core is { IsActive: true })
+            _activeSince ??= _context.Clock;
+        foreach (var effect in effects)
+            Execute(effect);
+    }
+
+    private void Execute(CoreEffect effect)
+    {
+        switch (effect)
+        {
+            case CoreEffect.Store(var record):
+                _context.Votes.Save(record, () => Step(new CoreInput.Stored()));
+                break;
+            case CoreEffect.Broadcast(var message):
+                _context.Broadcast(message.ToFrame());
+                break;
+            case CoreEffect.Schedule(var timeout):
+                var delay = timeout.Delay(Committee.Membership.Roster.RoundTimeout);
+                _context.Timers.StartSingleTimer(timeout.Phase, new Continuation(() => Step(timeout)), delay);
+                break;
+            case CoreEffect.Decide(var decision):
+                Decide(decision);
+                break;
+            case CoreEffect.Accuse(var first, var second):
+                var evidence = new ValidatorEvidence(Committee.Membership.Validators[first.Signer], first, second);
+                if (_context.Evidence.TryAdd(evidence))
+                    _context.Log.Error("Group {0}: {1} Amend the roster to replace that validator.", _context.Genesis.Name, evidence);
+                break;
+        }
+    }
+
+    private void Decide(Certified decision)
+    {
+        (_core, IsDecided) = (null, true);
+        _activeSince ??= _context.Clock;
+        _decided(decision);
+    }
+}

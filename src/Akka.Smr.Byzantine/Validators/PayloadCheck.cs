@@ -1,0 +1,40 @@
+using System.Buffers.Binary;
+using Akka.Serialization;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.StateMachines;
+using Google.Protobuf;
+
+namespace Akka.Smr.Byzantine.Validators;
+
+/// <summary>
+/// Decides whether a client's payload may reach the state machine. The restriction of types covers only JSON, and some of Akka's own
+/// serializers read nested objects of any type. So a payload must be JSON, or use the serializer of a handled type.
+/// </summary>
+internal sealed class PayloadCheck(CommandReader reader, Akka.Serialization.Serialization serialization)
+{
+    private readonly HashSet<int> _serializers =
+    [
+        .. reader.MessageTypes.Select(type => serialization.FindSerializerForType(type))
+            .Where(static serializer => serializer.GetType() != typeof(NewtonSoftJsonSerializer)).Select(static own => own.Identifier),
+    ];
+
+    public CommandReader Reader => reader;
+
+    /// <summary>Returns why the payload cannot run, or null.</summary>
+    public string? RefusalOf(ByteString payload, bool isQuery)
+    {
+        if (!UserPayload.HasAllMembers(payload.Span)
+            && !(UserPayload.HeadOf(payload.Span) is { Length: > sizeof(int) } head
+                && _serializers.Contains(BinaryPrimitives.ReadInt32LittleEndian(head[1..]))))
+            return "No handled type is bound to the request's serializer. Use the same bindings on clients and validators.";
+        try
+        {
+            return reader.ReadFromClient(payload.Memory, isQuery, out _, out var reason, out _) is null ? reason : null;
+        }
+        catch (Exception thrown)
+        {
+            // A Raft replica stops if the cause may be local. Here that would let one client stop all validators.
+            return $"The request can't be read: {thrown.Message}";
+        }
+    }
+}

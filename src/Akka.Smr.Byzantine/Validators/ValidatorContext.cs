@@ -1,0 +1,69 @@
+using Akka.Actor;
+using Akka.Event;
+using Akka.Smr.Byzantine.Chain;
+using Akka.Smr.Byzantine.Storage;
+using Akka.Smr.Byzantine.Transport;
+using Akka.Smr.Ledger.Verification;
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Byzantine.Validators;
+
+/// <summary>What a validator is started with. The folder is null in a simulation.</summary>
+internal sealed record ValidatorSetup(Genesis Genesis, SigningKey Key, INetwork Network, ValidatorFolder? Folder);
+
+/// <summary>The storage, clocks and network that the parts of a validator share. All parts run in its actor.</summary>
+internal sealed class ValidatorContext
+{
+    public ValidatorContext(ValidatorSetup setup, IActorRef journal, IActorContext actor, ActorTimers timers)
+    {
+        (Genesis, Key, Network, _) = setup;
+        (System, Timers, Log) = (actor.System, timers, actor.GetLogger());
+        Blocks = new BlockStore(Stream("blocks"), Stream("blocks"), Genesis);
+        Votes = new VoteStore(Stream("votes"), Genesis);
+        Evidence = new EvidenceStore(Stream("evidence"));
+
+        RecordStream Stream(string name) => new(actor, journal, $"validator-{name}");
+    }
+
+    public ActorSystem System { get; }
+
+    public Genesis Genesis { get; }
+
+    public SigningKey Key { get; }
+
+    public INetwork Network { get; }
+
+    public ActorTimers Timers { get; }
+
+    public ILoggingAdapter Log { get; }
+
+    public BlockStore Blocks { get; }
+
+    public VoteStore Votes { get; }
+
+    public EvidenceStore Evidence { get; }
+
+    public Membership Membership => Blocks.Membership;
+
+    /// <summary>The other validators. They include those of a later roster in the genesis file, from which a new one catches up.</summary>
+    public IReadOnlyList<VerifyingKey> Peers { get; private set; } = [];
+
+    public long UtcTicks => System.Scheduler.Now.UtcTicks;
+
+    public TimeSpan Clock => System.Scheduler.MonotonicClock;
+
+    public void Connect(IActorRef receiver)
+    {
+        var (roster, latest) = (Membership.Roster, Genesis.Memberships[^1]);
+        var validators = (latest.Number > Membership.Number ? latest.Roster.Validators : []).Concat(roster.Validators)
+            .DistinctBy(static one => one.Key).Where(one => !one.Key.Equals(Key.PublicKey)).ToList();
+        Peers = [.. validators.Select(static one => one.Key)];
+        Network.Connect(receiver, validators, roster.Clients.Concat(roster.Operators));
+    }
+
+    public void Broadcast(Wire.Frame frame)
+    {
+        foreach (var peer in Peers)
+            Network.Send(peer, frame);
+    }
+}

@@ -1,0 +1,54 @@
+using Akka.Actor;
+using Akka.Smr.Byzantine.Chain;
+using Akka.Smr.Byzantine.Transport;
+using Akka.Smr.Ledger.Verification;
+using Akka.Smr.TestKit;
+using Google.Protobuf;
+using Xunit;
+
+namespace Akka.Smr.Byzantine.Tests.Support;
+
+/// <summary>Carries serialized frames in virtual time. A filter loses frames, or makes their sender a faulty validator.</summary>
+internal sealed class VirtualNetwork(SimulatedWorld world)
+{
+    private readonly Dictionary<string, Port> _ports = [];
+
+    public Func<TimeSpan> Delay { get; set; } = static () => TimeSpan.FromMilliseconds(5);
+
+    /// <summary>Takes the sender, the receiver and a copy of the frame. Returns the frame to deliver, or null.</summary>
+    public Func<string, string, Wire.Frame, Wire.Frame?> Filter { get; set; } = static (_, _, frame) => frame;
+
+    public INetwork Attach(VerifyingKey key) => _ports[key.Name] = new Port(this, key);
+
+    public void Inject(string from, string to, Wire.Frame frame) => world.After(Delay(), "frame", () =>
+    {
+        if (_ports.TryGetValue(to, out var port) && _ports[from].Key is var sender && port.Admitted.Contains(sender))
+            port.Receiver.Tell(new ReceivedFrame(new Link(port, sender), frame, static () => { }), ActorRefs.NoSender);
+    });
+
+    private sealed class Port(VirtualNetwork network, VerifyingKey key) : INetwork
+    {
+        public VerifyingKey Key => key;
+
+        public IActorRef Receiver { get; private set; } = null!;
+
+        public HashSet<VerifyingKey> Admitted { get; private set; } = [];
+
+        public void Connect(IActorRef receiver, IReadOnlyList<ValidatorEndpoint> validators, IEnumerable<VerifyingKey> clients) =>
+            (Receiver, Admitted) = (receiver, [.. validators.Select(static one => one.Key), .. clients]);
+
+        public void Send(VerifyingKey validator, Wire.Frame frame)
+        {
+            Assert.InRange(frame.CalculateSize(), 0, Limits.FrameBytes);
+            if (network.Filter(key.Name, validator.Name, Wire.Frame.Parser.ParseFrom(frame.ToByteArray())) is { } passed)
+                network.Inject(key.Name, validator.Name, passed);
+        }
+
+        public string? ProblemOf(VerifyingKey validator) => null;
+    }
+
+    private sealed record Link(Port Own, VerifyingKey Peer) : ILink
+    {
+        public void Send(Wire.Frame frame) => Own.Send(Peer, frame);
+    }
+}

@@ -1,0 +1,124 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Akka.Actor;
+using Akka.Smr.Byzantine.Chain;
+using Akka.Smr.Byzantine.Tests.Support;
+using Akka.Smr.Byzantine.Transport;
+using Akka.Smr.Cluster.Tests;
+using Google.Protobuf;
+using Xunit;
+
+namespace Akka.Smr.Byzantine.Tests.Transport;
+
+[Trait("Category", "Slow")]
+public sealed class GrpcNetworkTests : IAsyncLifetime
+{
+    private static readonly Signatures Signatures = new(default);
+    private static readonly Ledger.Verification.VerifyingKey Server = Parties.Key("v0").PublicKey;
+
+    private readonly IPEndPoint _endpoint = new(IPAddress.Loopback, FreePorts.Take(1)[0]);
+    private readonly List<GrpcNetwork> _networks = [new(Parties.Key("v0"), Signatures)];
+    private readonly Mailbox _mailbox = new();
+    private IAsyncDisposable _listener = null!;
+
+    public async Task InitializeAsync()
+    {
+        _networks[0].Connect(_mailbox, [], Parties.Roster().Clients);
+        _listener = await GrpcListener.Start(_endpoint, _networks[0]);
+    }
+
+    public async Task DisposeAsync()
+    {
+        _networks.ForEach(static network => network.Connect(ActorRefs.Nobody, [], []));
+        await _listener.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task Flood_on_several_connections_of_one_key_does_not_keep_another_out_of_the_mailbox()
+    {
+        GrpcNetwork[] flooders = [Dial("ann"), Dial("ann")];
+        await Polling.Until("the flood", () =>
+        {
+            for (var i = 0; i < 1000; i++)
+                flooders[i % 2].Send(Server, new Wire.Frame { Height = i });
+            return _mailbox.From("ann") >= RemotePeer.MaxDeliveries;
+        });
+        await Deliver(Dial("bob"), "bob");
+        Assert.Equal(RemotePeer.MaxDeliveries, _mailbox.From("ann"));
+    }
+
+    [Theory]
+    [InlineData("eve", "v0")]
+    [InlineData("ann", "v1")]
+    public async Task Unlisted_client_or_unexpected_server_gets_no_connection(string client, string expected)
+    {
+        var (network, key) = (Dial(client, expected), Parties.Key(expected).PublicKey);
+        network.Send(key, new Wire.Frame { Height = 1 });
+        await Polling.Until("a refusal", () => network.ProblemOf(key) is not null);
+        Assert.Empty(_mailbox.Deliveries);
+    }
+
+    [Fact]
+    public async Task Oversized_frame_is_not_delivered_and_a_removed_key_is_disconnected()
+    {
+        var network = Dial("ann");
+        network.Send(Server, new Wire.Frame { Request = new Wire.Signed { Content = ByteString.CopyFrom(new byte[Limits.FrameBytes]) } });
+        await Deliver(network, "ann");
+        Assert.All(_mailbox.Deliveries, static delivery => Assert.Null(delivery.Frame.Request));
+        await Polling.Until("a connection", () => network.ProblemOf(Server) is null);
+        _networks[0].Connect(_mailbox, [], []);
+        await Polling.Until("its end", () => network.ProblemOf(Server) is not null);
+    }
+
+    [Fact]
+    public void Proof_that_is_copied_to_another_TLS_key_names_no_owner()
+    {
+        using var genuine = PeerCertificates.Create(Parties.Key("v0"), Signatures);
+        using var other = ECDsa.Create();
+        var request = new CertificateRequest("CN=copy", other, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(genuine.Extensions[0]);
+        using var copy = request.CreateSelfSigned(genuine.NotBefore, genuine.NotAfter);
+        Assert.Equal([Server, null], new[] { genuine, copy }.Select(static one => PeerCertificates.OwnerOf(one, [Server], Signatures)));
+    }
+
+    [Fact]
+    public void Queue_for_a_slow_peer_is_bounded_and_holds_a_repeated_block_once()
+    {
+        var (link, block) = (new GrpcLink(new RemotePeer(Server, null)), ByteString.CopyFrom(new byte[Limits.BlockBytes]));
+        for (var i = 0; i < 3; i++)
+            link.Send(new Wire.Frame { Proposal = new Wire.Proposal { Block = block } });
+        Assert.InRange(link.QueuedBytes, Limits.BlockBytes, Limits.FrameBytes);
+        for (var i = 0; i < 100_000; i++)
+            link.Send(new Wire.Frame { Height = i });
+        Assert.InRange(link.QueuedBytes, 3 * Limits.FrameBytes, 4 * Limits.FrameBytes);
+    }
+
+    private Task Deliver(GrpcNetwork network, string name) => Polling.Until("a delivery", () =>
+    {
+        network.Send(Server, new Wire.Frame { Height = 1 });
+        return _mailbox.From(name) > 0;
+    });
+
+    private GrpcNetwork Dial(string name, string server = "v0")
+    {
+        _networks.Add(new GrpcNetwork(Parties.Key(name), Signatures));
+        _networks[^1].Connect(ActorRefs.Nobody, [new(Parties.Key(server).PublicKey, new Uri($"https://{_endpoint}"))], []);
+        return _networks[^1];
+    }
+
+    /// <summary>A receiver that never finishes a delivery.</summary>
+    private sealed class Mailbox : MinimalActorRef
+    {
+        public ConcurrentQueue<ReceivedFrame> Deliveries { get; } = [];
+
+        public override ActorPath Path { get; } = new RootActorPath(Address.AllSystems);
+
+        public override IActorRefProvider Provider => throw new NotSupportedException();
+
+        public int From(string name) => Deliveries.Count(delivery => delivery.Link.Peer.Name == name);
+
+        protected override void TellInternal(object message, IActorRef sender) => Deliveries.Enqueue((ReceivedFrame)message);
+    }
+}
