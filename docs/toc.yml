@@ -18,6 +18,7 @@
     - href: guides/idempotency-keys.md
     - href: guides/state-on-disk.md
     - href: guides/testing.md
+    - href: guides/byzantine.md
     - href: guides/changing-your-application.md
     - href: guides/versioning.md
     - href: guides/serialization.md
@@ -81,6 +82,7 @@
     - href: internals/raft.md
     - href: internals/specification.md
     - href: internals/site-lease.md
+    - href: internals/byzantine.md
     - href: internals/formats.md
     - href: internals/testing.md
     - href: internals/contributing.md

@@ -59,6 +59,7 @@ internal static class SmrTool
             RestoredCommand.Define(verbs),
             RecoveryCommands.Resume(verbs),
             SiteCommands.Define(verbs),
+            ValidatorCommands.Define(verbs),
             StorageCommands.Inspect(verbs),
             StorageCommands.Entries(verbs),
             StorageCommands.Verify(verbs),

@@ -13,6 +13,7 @@ var verbs = new SortedDictionary<string, Func<string[], Task>>(StringComparer.Or
     ["aggregates"] = AggregatesBenchmark.Run,
     ["all"] = AllBenchmarks.Run,
     ["builds"] = BuildsBenchmark.Run,
+    ["byzantine"] = ByzantineBenchmark.Run,
     ["compression"] = CompressionBenchmark.Run,
     ["compute"] = ComputeBenchmark.Run,
     ["failover"] = FailoverBenchmark.Run,

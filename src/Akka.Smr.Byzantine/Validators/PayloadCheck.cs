@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Akka.Serialization;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.StateMachines;
 using Google.Protobuf;
@@ -14,7 +15,7 @@ internal sealed class PayloadCheck(CommandReader reader, Akka.Serialization.Seri
 {
     private readonly HashSet<int> _serializers =
     [
-        .. reader.MessageTypes.Select(type => serialization.FindSerializerForType(type))
+        .. reader.MessageTypes.Except([typeof(FeedCommand)]).Select(type => serialization.FindSerializerForType(type))
             .Where(static serializer => serializer.GetType() != typeof(NewtonSoftJsonSerializer)).Select(static own => own.Identifier),
     ];
 
@@ -29,7 +30,10 @@ internal sealed class PayloadCheck(CommandReader reader, Akka.Serialization.Seri
             return "No handled type is bound to the request's serializer. Use the same bindings on clients and validators.";
         try
         {
-            return reader.ReadFromClient(payload.Memory, isQuery, out _, out var reason, out _) is null ? reason : null;
+            // A subscription that is never committed would block all events, and no handler could check its caller.
+            return reader.ReadFromClient(payload.Memory, isQuery, out var message, out var reason, out _) is null ? reason
+                : message is FeedCommand ? "A Byzantine group has no named subscriptions."
+                : null;
         }
         catch (Exception thrown)
         {

@@ -28,7 +28,7 @@ internal sealed class Invocation(ParseResult parsed, GlobalOptions options, Term
     public string Token =>
         (Get(options.Token) ?? (Get(options.TokenFile) is { } file ? File.ReadAllText(file) : Variable("SMR_TOKEN")))?.Trim() ?? "";
 
-    private TimeSpan Timeout => TimeSpan.FromSeconds(parsed.GetValue(options.Timeout));
+    public TimeSpan Timeout => TimeSpan.FromSeconds(parsed.GetValue(options.Timeout));
 
     public T Get<T>(Argument<T> argument) => parsed.GetValue(argument)!;
 
