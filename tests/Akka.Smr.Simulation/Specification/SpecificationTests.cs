@@ -42,6 +42,9 @@ public sealed class SpecificationTests(ITestOutputHelper output) : IDisposable
     public Task Examples_get_their_verdicts_and_every_guard_is_needed() => AssertSucceeds("raft.test.js");
 
     [SpecFact]
+    public Task Order_of_a_sender_is_safe_and_needs_every_guard() => AssertSucceeds("order.test.js");
+
+    [SpecFact]
     public Task Incomplete_or_malformed_traces_fail_the_check() => AssertSucceeds("follow.test.js");
 
     // The default backend would download a program.
