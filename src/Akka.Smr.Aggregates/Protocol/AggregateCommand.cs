@@ -9,4 +9,10 @@ internal sealed record AggregateCommand(string Id, object Message) : AggregateEn
 {
     /// <summary>The idempotency key; null for none. With a key, the reply is a <see cref="Transactions.TransactionReply"/>.</summary>
     public RequestKey? Key { get; init; }
+
+    /// <summary>
+    /// An index that the shard had reached when the sender chose it for the slice; null for none. The shard redirects the command if the
+    /// slice has returned since: an earlier command may have been redirected, or a later one may have run elsewhere.
+    /// </summary>
+    public long? RouteIndex { get; init; }
 }

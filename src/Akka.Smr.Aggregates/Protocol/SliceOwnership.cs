@@ -45,6 +45,10 @@ internal sealed record SliceOwnership : IShardPart, IRegionMessage
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsUnconfirmed { get; init; }
 
+    /// <summary>The index at which a recovery has last put slices back into service; zero for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long ConfirmedAt { get; init; }
+
     /// <summary>A recovery has stopped the handovers up to this number. The shard refuses their requests.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long Stopped { get; init; }
@@ -77,4 +81,8 @@ internal sealed record SliceOffsets(
     /// <summary>Identifies the last restore, recovery or promotion of a shard that had the slice at the time; zero for none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long Fork { get; init; }
+
+    /// <summary>The index at which the slice came back to this shard; zero if it is here for the first time.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long ReturnedAt { get; init; }
 }

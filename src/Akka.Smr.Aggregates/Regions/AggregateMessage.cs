@@ -13,7 +13,13 @@ internal sealed record AggregateMessage(string Id, object Message) : IEntityMess
     /// <summary>The idempotency key of a command; null for none.</summary>
     public RequestKey? Key { get; init; }
 
+    /// <inheritdoc cref="AggregateCommand.RouteIndex" />
+    public long? RouteIndex { get; set; }
+
+    string IEntityMessage.OrderedEntity => Id;
+
     /// <inheritdoc />
-    public object For(MessageKind kind) =>
-        kind == MessageKind.Query ? new AggregateQuery(Id, Message) : new AggregateCommand(Id, Message) { Key = Key };
+    public object For(MessageKind kind) => kind == MessageKind.Query
+        ? new AggregateQuery(Id, Message)
+        : new AggregateCommand(Id, Message) { Key = Key, RouteIndex = RouteIndex };
 }

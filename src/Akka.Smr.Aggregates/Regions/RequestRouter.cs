@@ -85,7 +85,7 @@ internal sealed class RequestRouter(
             Deadline = now + settings.Group.RequestTimeout,
             Span = Span
         };
-        if (routes.TrySend(request, now))
+        if (routes.TrySendNew(request, now))
             return;
         if (NeedsPrimary(request))
         {

@@ -17,6 +17,7 @@ internal sealed class RoutedRequest(IActorRef region, RequestCompletion? complet
     // A command in a caller's session may have been executed by the redirecting shard, if its reply was lost and the session has moved
     // since.
     private bool _mayHaveRun;
+    private OpenRequests? _countedIn;
 
     /// <summary>The request's arrival number in this node's region actor.</summary>
     public required long Number { get; init; }
@@ -49,14 +50,33 @@ internal sealed class RoutedRequest(IActorRef region, RequestCompletion? complet
 
     public override Type? Expected => completion?.Expected;
 
+    /// <summary>Binds the request to the route on which it is about to be sent, if it may be a command that has an order.</summary>
+    public void EnterRoute(long routeIndex, OpenRequests open)
+    {
+        if (((Message as SmrCommand)?.Message ?? Message) is not AggregateMessage message)
+            return;
+        (message.RouteIndex, _countedIn) = (routeIndex, open);
+        open.Add(Slice);
+    }
+
+    /// <summary>Records that the request has its result, or is back in the region.</summary>
+    public void LeaveRoute()
+    {
+        _countedIn?.Remove(Slice);
+        _countedIn = null;
+    }
+
     public override void Answer(in SmrResult<object?> result)
     {
         if (result.Value is WrongShard)
         {
             _mayHaveRun = Message is SmrCommand;
             region.Tell(new RequestCompleted(this, result), ActorRefs.NoSender);
+            return;
         }
-        else if (IsQueryAfterLock && result is { Outcome: SmrOutcome.Unknown, Unknown: UnknownReason.TimedOut })
+
+        LeaveRoute();
+        if (IsQueryAfterLock && result is { Outcome: SmrOutcome.Unknown, Unknown: UnknownReason.TimedOut })
         {
             completion?.Answer(
                 Results.Rejected(

@@ -15,8 +15,8 @@ namespace Akka.Smr.Aggregates.Regions;
 /// </summary>
 /// <remarks>
 /// A route never changes while requests may be in flight, because later requests would overtake redirected ones. Instead, the slice's
-/// requests are buffered and the old shard is sent <see cref="GetSliceOwner"/>. When it replies, all earlier requests have been executed or
-/// redirected.
+/// requests are buffered and the old shard is sent <see cref="GetSliceOwner"/>. The route changes once the shard has replied and all
+/// earlier requests are completed or redirected. <c>tests/spec/routes.qnt</c> specifies this.
 /// </remarks>
 internal sealed class RoutingTable(
     IActorRef region, ActorTimers timers, RegionGroups groups, PlanWatch watch, PendingRequestBuffer waiting, BootstrapRecorder recorder)
@@ -29,6 +29,10 @@ internal sealed class RoutingTable(
 
     private readonly Route[] _routes = new Route[Slices.Count];
     private readonly Dictionary<int, IActorRef> _shards = [];
+    private readonly OpenRequests _open = new();
+
+    // The index of each shard's last reply to a lookup.
+    private readonly Dictionary<int, long> _lookedUpAt = [];
     private readonly GroupSettings _settings = groups.Settings.Group;
 
     /// <summary>This node's copy of the plan.</summary>
@@ -41,8 +45,17 @@ internal sealed class RoutingTable(
         return shard;
     }
 
+    /// <summary>Like <see cref="TrySend"/>, but first sends the slice's waiting requests if their obstacle has just ended.</summary>
+    public bool TrySendNew(RoutedRequest request, TimeSpan now)
+    {
+        if (waiting.HasAnyFor(request.Slice) && _routes[request.Slice] is { Shard: > 0, IsResolving: false } route && watch.MayRoute
+            && recorder.IsRecorded(route.Shard))
+            SendWaiting(now);
+        return TrySend(request, now);
+    }
+
     /// <summary>Sends a request to its shard. Returns false if the request must wait.</summary>
-    public bool TrySend(RoutedRequest request, TimeSpan now)
+    private bool TrySend(RoutedRequest request, TimeSpan now)
     {
         ref var route = ref _routes[request.Slice];
         if (route.Shard == 0 || (route.IsResolving && !request.IsUnordered) || !watch.MayRoute)
@@ -54,6 +67,9 @@ internal sealed class RoutingTable(
         }
 
         route.UsedUntil = now + _settings.RequestTimeout;
+        if (!_open.HasAnyFor(request.Slice))
+            route.Index = _lookedUpAt.GetValueOrDefault(route.Shard);
+        request.EnterRoute(route.Index, _open);
         ShardOf(route.Shard).Submit(request.Message, MessageKind.None, request, request.Span);
         return true;
     }
@@ -76,7 +92,7 @@ internal sealed class RoutingTable(
             ref var route = ref _routes[slice];
             if (route.Shard == plan.Slices[slice] || route.IsResolving || IsAheadOfPlan(slice))
                 continue;
-            if (now < route.UsedUntil)
+            if (now < route.UsedUntil || _open.HasAnyFor(slice))
                 LookUpOwner(new OwnerLookup(slice, 0));
             else
                 route.Shard = plan.Slices[slice];
@@ -92,7 +108,7 @@ internal sealed class RoutingTable(
         if (completed.About is RoutedRequest request)
             OnRedirect(request, redirect!, now);
         else if (completed.About is OwnerLookup lookup)
-            OnReply(lookup, redirect?.Shard ?? Plan.Slices[lookup.Slice], now);
+            OnReply(lookup, redirect?.Shard ?? Plan.Slices[lookup.Slice], completed.Result.Index, now);
         else if (completed.About is BootstrapRecorder.Step step && recorder.OnReply(step, completed.Result, now))
             SendWaiting(now);
         return completed.About is RoutedRequest or OwnerLookup or BootstrapRecorder.Step;
@@ -134,6 +150,7 @@ internal sealed class RoutingTable(
     private void OnRedirect(RoutedRequest request, WrongShard redirect, TimeSpan now)
     {
         request.IsUnordered = false;
+        request.LeaveRoute();
         if (redirect.IsLocked)
         {
             LockedQuery.Rewrite(request, _settings.Read);
@@ -156,11 +173,13 @@ internal sealed class RoutingTable(
             LookUpOwner(new OwnerLookup(request.Slice, 0));
     }
 
-    private void OnReply(OwnerLookup lookup, int shard, TimeSpan now)
+    private void OnReply(OwnerLookup lookup, int shard, long index, TimeSpan now)
     {
         ref var route = ref _routes[lookup.Slice];
+        if (index > 0)
+            _lookedUpAt[route.Shard] = index;
         var isFound = shard > 0 && Plan.Find(shard) is not null;
-        if (isFound || !waiting.HasAnyFor(lookup.Slice))
+        if ((isFound || !waiting.HasAnyFor(lookup.Slice)) && !_open.HasAnyFor(lookup.Slice))
         {
             (route.Shard, route.IsResolving) = (isFound ? shard : Plan.Slices[lookup.Slice], false);
             SendWaiting(now);
@@ -168,7 +187,7 @@ internal sealed class RoutingTable(
         }
 
         // The shard is newer than this node's plan.
-        if (shard > 0)
+        if (shard > 0 && !isFound)
             watch.Refresh(Plan);
         var next = lookup with { Attempts = lookup.Attempts + 1 };
         if (next.Attempts < ImmediateLookups)
@@ -213,7 +232,8 @@ internal sealed class RoutingTable(
     /// True while the slice's requests are buffered. Invariant: exactly one <see cref="OwnerLookup"/> is then in progress.
     /// </param>
     /// <param name="UsedUntil">The time by which all requests sent on this route are complete.</param>
-    private record struct Route(int Shard, bool IsResolving, TimeSpan UsedUntil);
+    /// <param name="Index">The <see cref="AggregateCommand.RouteIndex"/>. Invariant: all open requests have the same.</param>
+    private record struct Route(int Shard, bool IsResolving, TimeSpan UsedUntil, long Index);
 
     /// <summary>A query, and the shard to ask next.</summary>
     internal sealed record RedirectedQuery(RoutedRequest Request, int Shard) : INoSerializationVerificationNeeded;

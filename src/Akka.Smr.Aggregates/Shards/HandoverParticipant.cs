@@ -38,6 +38,12 @@ internal sealed class HandoverParticipant(
     public bool HasForkedSlices =>
         Ownership.Received.Values.Concat(Ownership.OutgoingBatch?.Slices.Values ?? []).Any(static offsets => offsets.Fork != 0);
 
+    /// <summary>The index of the running command, or zero while a replica may ignore <see cref="AggregateCommand.RouteIndex"/>.</summary>
+    public long RouteFence => shard.IsStrictCommand ? apply.Index : 0;
+
+    /// <summary>Returns the lowest <see cref="AggregateCommand.RouteIndex"/> that a command for a served slice may have.</summary>
+    public long MinRouteIndexOf(int slice) => Math.Max(OffsetsOf(slice).ReturnedAt, Ownership.ConfirmedAt);
+
     public void Restore(SliceOwnership ownership)
     {
         Ownership = ownership;
@@ -74,12 +80,14 @@ internal sealed class HandoverParticipant(
             shard.ImportEffect(effect);
         Ownership = Ownership with
         {
-            Received = Ownership.Received.SetItems(batch.Slices.Select(slice => KeyValuePair.Create(slice.Key, FromNow(slice.Value)))),
+            Received = Ownership.Received.SetItems(
+                batch.Slices.Select(slice => KeyValuePair.Create(slice.Key, FromNow(slice.Key, slice.Value)))),
             MovedOut = Ownership.MovedOut.RemoveRange(batch.Slices.Keys),
         };
 
-        SliceOffsets FromNow(SliceOffsets offsets) => offsets with
+        SliceOffsets FromNow(int slice, SliceOffsets offsets) => offsets with
         {
+            ReturnedAt = Ownership.MovedOut.ContainsKey(slice) ? RouteFence : 0,
             Index = offsets.Index - apply.Index,
             Ticks = offsets.Ticks - apply.ClusterTime.Ticks,
             PreviousFeedOffsets = [.. offsets.PreviousFeedOffsets.Where(feed => feed.Shard != options.Number && feed.Offset > 0)],

@@ -10,7 +10,7 @@ internal sealed class SliceHandlers(ShardContext shard)
 {
     public void Declare()
     {
-        shard.Api.DeclareRedirect(payload => AggregateEnvelopeCodec.SliceOf(payload) is { } slice ? shard.Redirect(slice) : null);
+        shard.Api.DeclareRedirect(payload => AggregateEnvelopeCodec.SliceOf(payload) is { } slice ? Redirect(slice, payload) : null);
         DeclareStep<AdvanceHandover>(static step => step.Handover.Number, shard.Handovers.Source.Advance);
         DeclareStep<TransferChunk>(static step => step.Batch.Handover, shard.Handovers.Target.Receive);
         DeclareStep<TransferPage>(static step => step.Chunk.Batch.Handover, step => shard.Handovers.Target.Receive(step.Chunk));
@@ -29,6 +29,11 @@ internal sealed class SliceHandlers(ShardContext shard)
         shard.Api.DeclareSuccession(shard.Handovers.Recovery.MarkForked);
         shard.Api.Declare(new Handler<ReadTransferChunk>(shard.Handovers.Source.Read, isQuery: true));
     }
+
+    private WrongShard? Redirect(int slice, ReadOnlyMemory<byte> payload) => shard.Redirect(slice)
+        ?? (shard.Handovers.MinRouteIndexOf(slice) is > 0 and var min && AggregateEnvelopeCodec.RouteIndexOf(payload) < min
+            ? new WrongShard(shard.Handovers.ShardOf(slice))
+            : null);
 
     private void DeclareStep<T>(Func<T, long> handoverOf, Func<T, object> run) => shard.DeclareCommand<T>(
         step => shard.Handovers.Recovery.IsStopped(handoverOf(step))

@@ -105,6 +105,7 @@ internal sealed class SliceRecovery(HandoverParticipant owner, StateMachineApi s
             MovedOut = Ownership.MovedOut.RemoveRange(missing)
                 .SetItems(misdirected.Select(slice => KeyValuePair.Create(slice, owners[slice]))),
             IsUnconfirmed = false,
+            ConfirmedAt = Ownership.IsUnconfirmed || missing.Count > 0 ? owner.RouteFence : Ownership.ConfirmedAt,
         };
         return true;
 

@@ -13,8 +13,28 @@ internal static class SessionCodec
 {
     private const byte Version = 3;
 
+    // The senders, followed by a table of version 3. It is written only after a stamped command, which no older reader can pass.
+    private const byte VersionWithSenders = 4;
+
     // The largest window that a group can be configured with. A session needs a byte for each number up to an evicted reply's.
     private const int MaxWindowCommands = 65_536;
+
+    public static void WriteSenders(SenderTable senders, IBufferWriter<byte> destination)
+    {
+        if (!senders.WasUsed)
+            return;
+        destination.Write([VersionWithSenders]);
+        senders.Write(destination);
+    }
+
+    /// <summary>Reads the senders, if there are any, and returns the remaining bytes.</summary>
+    public static ReadOnlySpan<byte> ReadSenders(ReadOnlySpan<byte> source, SenderTable senders)
+    {
+        if (source is not [VersionWithSenders, .. var rest])
+            return source;
+        senders.Read(ref rest);
+        return rest;
+    }
 
     public static void Write(
         IReadOnlyCollection<Session> sessions,
@@ -116,7 +136,7 @@ internal static class SessionCodec
             ? (CommandOutcome)value
             : throw new InvalidDataException("The session table contains an invalid command outcome.");
 
-    private static void WriteLong(IBufferWriter<byte> destination, long value)
+    public static void WriteLong(IBufferWriter<byte> destination, long value)
     {
         BinaryPrimitives.WriteInt64LittleEndian(destination.GetSpan(sizeof(long)), value);
         destination.Advance(sizeof(long));
@@ -128,7 +148,7 @@ internal static class SessionCodec
         destination.Write(bytes);
     }
 
-    private static long ReadLong(ref ReadOnlySpan<byte> rest)
+    public static long ReadLong(ref ReadOnlySpan<byte> rest)
     {
         if (rest.Length < sizeof(long))
             throw new InvalidDataException("The session table ends too early.");

@@ -44,6 +44,9 @@ public sealed class SessionTable
         _expiredNames = new ExpiredNames(options.MaxExpiredNames);
     }
 
+    /// <summary>The order of each sender's commands. It expires and is saved with the sessions, but is not exported.</summary>
+    public SenderTable Senders { get; } = new();
+
     /// <summary>Number of live sessions.</summary>
     public int Count => _byActivity.Count;
 
@@ -80,6 +83,7 @@ public sealed class SessionTable
     {
         while (_byActivity.First is { } oldest && clusterTimeTicks - oldest.Value.ActiveAtTicks >= _options.ExpireAfter.Ticks)
             Remove(oldest);
+        Senders.ExpireAt(clusterTimeTicks, _options);
     }
 
     /// <summary>Opens a session whose id is the index of the requesting entry. Never evicts another session to make room.</summary>
@@ -188,18 +192,25 @@ public sealed class SessionTable
     }
 
     /// <summary>Writes the table for a snapshot. Equal tables produce equal bytes on every replica.</summary>
-    public void Save(IBufferWriter<byte> destination) => SessionCodec.Write(_byActivity, _replies.ByAge, _expiredNames.ByAge, destination);
+    public void Save(IBufferWriter<byte> destination)
+    {
+        SessionCodec.WriteSenders(Senders, destination);
+        SessionCodec.Write(_byActivity, _replies.ByAge, _expiredNames.ByAge, destination);
+    }
 
     /// <summary>Writes the table like <see cref="Save"/>, with each reply converted, for example for a digest.</summary>
-    public void SaveConverted(IBufferWriter<byte> destination, Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> convert) =>
+    public void SaveConverted(IBufferWriter<byte> destination, Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> convert)
+    {
+        SessionCodec.WriteSenders(Senders, destination);
         SessionCodec.Write(
             _byActivity, [.. _replies.ByAge.Select(one => one with { Bytes = convert(one.Bytes) })], _expiredNames.ByAge, destination);
+    }
 
     /// <summary>Reads a table from a snapshot. Throws <see cref="InvalidDataException"/> if the bytes are not a valid table.</summary>
     public static SessionTable Load(ReadOnlySpan<byte> source, SessionOptions options)
     {
         var table = new SessionTable(options);
-        foreach (var session in SessionCodec.Read(source, table._replies, table._expiredNames))
+        foreach (var session in SessionCodec.Read(SessionCodec.ReadSenders(source, table.Senders), table._replies, table._expiredNames))
             table.Add(session);
         return table;
     }

@@ -7,7 +7,7 @@ using Akka.Smr.Transport.Batching;
 namespace Akka.Smr.Clients;
 
 /// <summary>Sends a proxy's queued requests to the replicas, in batches.</summary>
-internal sealed class BatchSender(ProxyContext proxy, ProxyQueues queues, MessageBatcher batcher)
+internal sealed class BatchSender(ProxyContext proxy, ProxyQueues queues, PendingTable pending, MessageBatcher batcher)
 {
     public void Send(RequestQueue queue, TimeSpan now)
     {
@@ -23,10 +23,11 @@ internal sealed class BatchSender(ProxyContext proxy, ProxyQueues queues, Messag
 
             var batch = queue.TakeBatch(proxy.Settings.MaxBatchRequests, proxy.Settings.MaxBatchBytes);
             var inflight = proxy.Inflight.Send(queue, target, batch, now + queues.ReplyTimeoutOf(queue));
-            var requests = inflight.Attempts.ConvertAll(static sent => new Request(sent.Id, KindOf(sent.Request), sent.Request.Payload)
+            var requests = inflight.Attempts.ConvertAll(sent => new Request(sent.Id, KindOf(sent.Request), sent.Request.Payload)
             {
                 Bound = sent.Request.Bound,
                 SessionOrigin = sent.Request.SessionOrigin,
+                Order = proxy.Order.StampOf(sent.Request, pending.First!),
             });
             proxy.Metrics.BatchSent();
             batcher.Tell(

@@ -6,11 +6,16 @@ namespace Akka.Smr.Clients;
 /// The queue of commands. A command in the proxy's own session gets its sequence number when it is first sent, so that all numbers in
 /// flight lie within the session's window and none is wasted. Until then it waits in a separate queue.
 /// </summary>
+/// <remarks>
+/// A command that would reach the log before its predecessor is held. That only saves useless entries: the group enforces the order.
+/// </remarks>
 internal sealed class CommandQueue(Backoff backoff, ProxySession session) : RequestQueue(backoff, consistency: null)
 {
     private readonly PriorityQueue<PendingRequest, long> _unnumbered = new();
+    private int _held;
+    private long _sent;
 
-    public override int Count => base.Count + _unnumbered.Count;
+    public override int Count => base.Count + _unnumbered.Count + _held;
 
     /// <summary>The command that has waited longest to be sent, even if the session's window has no room for it.</summary>
     public PendingRequest? Oldest => Older(base.Peek(), Head(_unnumbered));
@@ -32,7 +37,7 @@ internal sealed class CommandQueue(Backoff backoff, ProxySession session) : Requ
 
     public override void Enqueue(PendingRequest request)
     {
-        if (request.Kind == RequestKind.OwnSession && request.Sequence == 0)
+        if (IsUnnumbered(request))
         {
             request.IsQueued = true;
             _unnumbered.Enqueue(request, request.Arrival);
@@ -45,22 +50,31 @@ internal sealed class CommandQueue(Backoff backoff, ProxySession session) : Requ
 
     public override PendingRequest? Peek()
     {
-        var ready = base.Peek();
-        while (ready is not null && IsOfAnotherSession(ready))
+        var next = PeekAny();
+        for (; next is not null && WouldBeEarly(next); next = PeekAny())
         {
-            base.TakeNext().DetachFromSession();
-            Enqueue(ready);
-            ready = base.Peek();
+            _ = IsUnnumbered(next) ? Dequeue(_unnumbered) : base.TakeNext();
+            (next.IsQueued, next.IsHeld) = (true, true);
+            _held++;
         }
 
-        return Older(ready, session.HasRoom ? Head(_unnumbered) : null);
+        return next;
+    }
+
+    /// <summary>Stops holding a request that is about to leave its lane, and its successor.</summary>
+    public void OnLeavingLane(PendingRequest request)
+    {
+        Release(request);
+        Release(request.Next);
     }
 
     public override PendingRequest TakeNext()
     {
-        if (Peek() is not { Kind: RequestKind.OwnSession, Sequence: 0 })
-            return base.TakeNext();
-        var request = Dequeue(_unnumbered);
+        var request = IsUnnumbered(Peek()!) ? Dequeue(_unnumbered) : base.TakeNext();
+        (request.SentAs, request.WasEarly) = (++_sent, false);
+        Release(request.Next);
+        if (!IsUnnumbered(request))
+            return request;
         var sequence = session.Next();
         request.Wrap(session.Id, sequence, session.LowWater);
         request.SessionOrigin = session.Origin;
@@ -75,6 +89,33 @@ internal sealed class CommandQueue(Backoff backoff, ProxySession session) : Requ
             all.Add(Dequeue(_unnumbered));
         return all;
     }
+
+    private PendingRequest? PeekAny()
+    {
+        var ready = base.Peek();
+        while (ready is not null && IsOfAnotherSession(ready))
+        {
+            base.TakeNext().DetachFromSession();
+            Enqueue(ready);
+            ready = base.Peek();
+        }
+
+        return Older(ready, session.HasRoom ? Head(_unnumbered) : null);
+    }
+
+    private void Release(PendingRequest? request)
+    {
+        if (request is not { IsHeld: true })
+            return;
+        request.IsHeld = false;
+        _held--;
+        Enqueue(request);
+    }
+
+    private static bool WouldBeEarly(PendingRequest request) => request.Previous is { } previous
+        && (previous.IsQueued || previous.SentAs == 0 || (request.WasEarly && previous.SentAs < request.SentAs));
+
+    private static bool IsUnnumbered(PendingRequest request) => request is { Kind: RequestKind.OwnSession, Sequence: 0 };
 
     private static PendingRequest? Older(PendingRequest? one, PendingRequest? other) =>
         one is null || other?.Arrival < one.Arrival ? other : one;

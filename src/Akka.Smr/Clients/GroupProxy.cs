@@ -43,7 +43,7 @@ internal sealed class GroupProxy : TimerActor
         _queues = new ProxyQueues(_proxy);
         _tracker = new RequestTracker(_proxy, _queues.Commands);
         _intake = new RequestIntake(_proxy, _tracker, _queues);
-        _batches = new BatchSender(_proxy, _queues, batcher);
+        _batches = new BatchSender(_proxy, _queues, _tracker.Pending, batcher);
         _retries = new BatchRetries(_proxy, _queues);
         _replies = new ReplyHandler(_proxy, _tracker, _queues, _retries);
     }

@@ -12,6 +12,9 @@ internal interface IEntityMessage
     /// <summary>The message for the entity.</summary>
     object Message { get; }
 
+    /// <summary>The entity among whose commands this one keeps its order; null if it has no order.</summary>
+    string? OrderedEntity => null;
+
     /// <summary>True if its sender holds locks, for which earlier commands of the same proxy may be waiting.</summary>
     bool HoldsLocks => false;
 

@@ -81,6 +81,24 @@ internal sealed class PendingRequest(long arrival, TimeSpan deadline, object? me
 
     public long Sequence { get; set; }
 
+    /// <summary>The command's lane in the <see cref="CommandOrder"/>; null if it has no order.</summary>
+    public uint? Lane { get; set; }
+
+    /// <summary>The pending command before this one in its lane.</summary>
+    public PendingRequest? Previous { get; set; }
+
+    /// <summary>The pending command after this one in its lane.</summary>
+    public PendingRequest? Next { get; set; }
+
+    /// <summary>The position of the command's last attempt among all that have left its queue; zero before the first.</summary>
+    public long SentAs { get; set; }
+
+    /// <summary>True if the command was answered as out of order, and has not been sent since.</summary>
+    public bool WasEarly { get; set; }
+
+    /// <summary>True while the command is queued, but set aside until <see cref="Previous"/> is sent or completed.</summary>
+    public bool IsHeld { get; set; }
+
     /// <summary>The size of the session header that precedes the body.</summary>
     public int SessionHeaderBytes =>
         Kind is RequestKind.Query or RequestKind.Idempotent ? 0 : SessionCommand.BytesBeforeBody(SessionName.Length);

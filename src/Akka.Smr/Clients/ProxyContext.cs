@@ -27,6 +27,7 @@ internal sealed class ProxyContext
         Shutdown = new ProxyShutdown(settings, Self);
         ShardName = new ShardNameCheck(settings, Routing, actor.System.Log);
         Session = new ProxySession(settings.Sessions.WindowCommands);
+        Order = new CommandOrder(RandomSource.For(actor.System, $"sender of {settings.Name}").NextLong());
         Shedder = new LoadShedder(settings);
     }
 
@@ -52,6 +53,8 @@ internal sealed class ProxyContext
     public ShardNameCheck ShardName { get; }
 
     public ProxySession Session { get; }
+
+    public CommandOrder Order { get; }
 
     public LoadShedder Shedder { get; }
 

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Sites;
@@ -39,7 +40,7 @@ internal sealed class ReplyHandler(ProxyContext proxy, RequestTracker tracker, P
             var inflight = attempt.Batch;
             var isWithheld = proxy.Lease is { IsHeld: false } && Withhold(attempt.Request, ref reply);
             OnReply(attempt.Request, reply, isWithheld ? batch with { Fault = SiteLease.Missing } : batch);
-            if (inflight.Queue == queues.Commands && reply.Kind is not (ReplyKind.Refused or ReplyKind.Unknown))
+            if (inflight.Queue == queues.Commands && reply.Kind is not (ReplyKind.Refused or ReplyKind.Unknown or ReplyKind.OutOfOrder))
                 servedCommands++;
             if (inflight.IsAbandoned)
                 continue;
@@ -84,6 +85,8 @@ internal sealed class ReplyHandler(ProxyContext proxy, RequestTracker tracker, P
     {
         if (reply.Kind == ReplyKind.OutsideWindow)
             proxy.Description.RefreshIfDue(proxy.Now);
+        if (reply.Kind == ReplyKind.OutOfOrder && BinaryPrimitives.TryReadInt64LittleEndian(reply.Payload.Span, out var epoch))
+            proxy.Order.Epoch = epoch;
         switch (RetryDecision.Decide(request, reply, batch, _decode, out var result))
         {
             case NextStep.Finish:

@@ -59,9 +59,10 @@ internal sealed class RequestIntake(ProxyContext proxy, RequestTracker tracker, 
             return;
         }
 
-        while (_undescribed.TryDequeue(out var request))
+        // A request of an unknown type may return to the queue.
+        for (var count = _undescribed.Count; count > 0; count--)
         {
-            if (!request.IsAnswered)
+            if (_undescribed.Dequeue() is { IsAnswered: false } request)
                 Prepare(request);
         }
     }
@@ -114,6 +115,12 @@ internal sealed class RequestIntake(ProxyContext proxy, RequestTracker tracker, 
         var entityMessage = message as IEntityMessage;
         var type = (entityMessage?.Message ?? message).GetType();
         var kind = proxy.Description.Classifier!.Classify(type);
+
+        // A request of an unknown type keeps its place until the group has described it.
+        if (kind == MessageKind.Query)
+            tracker.LeaveLane(request);
+        else if (request.Lane is null && LaneOf(request) is { } lane)
+            proxy.Order.Add(request, lane);
         if (kind == MessageKind.None)
         {
             // The state machine may have been upgraded, so refresh its description. The refresh is rate-limited.
@@ -149,6 +156,13 @@ internal sealed class RequestIntake(ProxyContext proxy, RequestTracker tracker, 
             WrapInCallersSession(request);
         queues.Enqueue(request);
     }
+
+    /// <summary>Returns a command's lane. A region's own messages have none, because one may end a lock for which others wait.</summary>
+    private uint? LaneOf(PendingRequest request) =>
+        request.Kind == RequestKind.Idempotent || request.Intent == MessageKind.Query ? null
+        : (request.Message as IEntityMessage)?.OrderedEntity is { } entity ? CommandOrder.LaneOf(entity)
+        : _settings.Region.Length == 0 && request.Message is not IEntityMessage ? 0
+        : null;
 
     private bool TryEncode(PendingRequest request, object message, Type type)
     {

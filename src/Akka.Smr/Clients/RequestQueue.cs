@@ -9,6 +9,7 @@ internal class RequestQueue(Backoff backoff, ReadConsistency? consistency)
 {
     // The overhead of a request in a batch, in addition to its body.
     private const int OverheadBytes = 64;
+    private const int StampBytes = 32;
 
     private readonly PriorityQueue<PendingRequest, long> _ready = new();
 
@@ -66,7 +67,7 @@ internal class RequestQueue(Backoff backoff, ReadConsistency? consistency)
         var bytes = 0;
         while (batch.Count < maxRequests && Peek() is { } next)
         {
-            var size = next.Body.Length + next.SessionName.Length + OverheadBytes;
+            var size = next.Body.Length + next.SessionName.Length + OverheadBytes + (next.Lane is null ? 0 : StampBytes);
             if (batch.Count > 0 && bytes + size > maxBytes)
                 break;
             bytes += size;

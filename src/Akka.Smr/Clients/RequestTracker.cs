@@ -46,11 +46,19 @@ internal sealed class RequestTracker(ProxyContext proxy, CommandQueue commands)
         proxy.Inflight.RemoveAttemptsOf(request);
         if (request.Kind == RequestKind.OwnSession)
             proxy.Session.Settle(request.SessionId, request.Sequence);
+        LeaveLane(request);
         request.MarkAnswered();
         if (request == Opening)
             OnOpeningEnded(result);
         else
             request.Caller?.Answer(proxy.ShardName.Explain(result));
+    }
+
+    /// <summary>Ends a request's part in the order of commands, if it has one.</summary>
+    public void LeaveLane(PendingRequest request)
+    {
+        commands.OnLeavingLane(request);
+        proxy.Order.Remove(request);
     }
 
     public void Reject(PendingRequest request, SmrRejection reason, string detail) =>
@@ -70,7 +78,7 @@ internal sealed class RequestTracker(ProxyContext proxy, CommandQueue commands)
             // Commands that wait for a session have their own deadlines. Another attempt to open it follows while any remain.
             if (request == Opening)
                 Opening = null;
-            else if (request is { Kind: RequestKind.OwnSession, WasSent: false })
+            else if (request is { Kind: RequestKind.OwnSession or RequestKind.CallersSession, WasSent: false })
                 request.Fault = Opening?.Fault ?? request.Fault;
             if (request.Kind != RequestKind.Query)
                 proxy.Shedder.OnLimitReached(now);

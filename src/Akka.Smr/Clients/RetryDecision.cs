@@ -53,6 +53,9 @@ internal static class RetryDecision
                     $"Index {bound.Index} lies beyond the end of the log, which is at {reply.At.Index}. "
                     + $"The index cannot come from a result of this group.", batch.LeaderName);
                 return NextStep.Finish;
+            case ReplyKind.OutOfOrder:
+                request.WasEarly = true;
+                return NextStep.Retry;
             case ReplyKind.TooOld:
                 return NextStep.Retry;
             case ReplyKind.Done:
@@ -154,6 +157,9 @@ internal static class RetryDecision
             _ when request is { Bound: { } bound, WasSent: true } =>
                 Results.Rejected(
                     SmrRejection.StateTooOld, $"No replica answered in time with a state that {bound}. {request.Fault}".TrimEnd(), leader),
+            _ when hasLeader && request.WasEarly =>
+                Results.Rejected(
+                    SmrRejection.Overloaded, "The command timed out while it waited for an earlier one of this node.", leader, retryAfter),
             _ when hasLeader && !request.WasSent =>
                 Results.Rejected(
                     SmrRejection.Overloaded,

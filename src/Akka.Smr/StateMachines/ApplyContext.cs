@@ -117,6 +117,8 @@ public sealed class ApplyContext
         return new Guid(bytes, bigEndian: true);
     }
 
+    internal bool IsStrictEntry { get; private set; }
+
     internal void EnterCommand(Entry entry)
     {
         _phase = Phase.Command;
@@ -124,6 +126,7 @@ public sealed class ApplyContext
         _clusterTimeTicks = entry.ClusterTimeTicks;
         _utcTicks = entry.UtcTicks;
         _hash = entry.Hash;
+        IsStrictEntry = entry.Kind.IsStrict;
         _random = null;
         if (entry.Term == ExternalOrder.Term)
             _caller = ExternalOrder.CallerOf(entry);

@@ -65,6 +65,15 @@ internal sealed class DecisionEntries(StateMachineVersions versions)
             return Void(entry);
 
         var isInSession = SessionCommand.TryDecode(origin.Session, out var command);
+
+        // A failure has no effect to order. That of a stuck handler is logged without its predecessors, and its session must record it.
+        var order = sessions.Senders.Judge(command.Order);
+        if (!decision.HasFailed && SessionEntries.RefusalOfOrder(sessions, command, order, entry.Id) is { } outOfOrder)
+        {
+            Decisions.Invalidate(entry.Index);
+            return outOfOrder;
+        }
+
         if (isInSession
             && sessions.Judge(command, entry.Index, entry.ClusterTimeTicks, out var recorded) is var verdict and not SessionVerdict.Execute)
         {
@@ -83,6 +92,8 @@ internal sealed class DecisionEntries(StateMachineVersions versions)
         var outcome = decision.Outcome;
         if (isInSession)
             sessions.Record(command, RecordedOutcome.Encode(outcome), decision.HasFailed);
+        if (order == OrderVerdict.InOrder)
+            sessions.Senders.Advance(command.Order, entry.ClusterTimeTicks);
         return outcome;
     }
 }

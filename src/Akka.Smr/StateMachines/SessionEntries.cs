@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
@@ -29,6 +30,26 @@ internal static class SessionEntries
         };
 
         Outcome EmptyOutcome(ReplyKind kind) => new(kind, at, ReadOnlyMemory<byte>.Empty);
+    }
+
+    /// <summary>
+    /// Returns the outcome of a command that must not run because of its order. Returns null if it is in order, or if its session answers
+    /// it without running it.
+    /// </summary>
+    public static Outcome? RefusalOfOrder(SessionTable sessions, in SessionCommand command, OrderVerdict order, EntryId at)
+    {
+        if (order == OrderVerdict.InOrder)
+            return null;
+
+        // An unknown name would count as expired, although the missing predecessor may be the command that opens it.
+        var isUnopened = command.SessionId == 0 && !sessions.Remembers(SessionTable.HashOf(command.Name.Span));
+        if (!sessions.WouldExecute(command) && !(isUnopened && command.Sequence > 1))
+            return null;
+        if (order == OrderVerdict.Passed)
+            return new Outcome(ReplyKind.StaleSequence, at, default);
+        var epoch = new byte[sizeof(long)];
+        BinaryPrimitives.WriteInt64LittleEndian(epoch, sessions.Senders.EpochOf(command.Order.Sender));
+        return new Outcome(ReplyKind.OutOfOrder, at, epoch);
     }
 
     public static Outcome Open(SessionTable sessions, Entry entry) => sessions.Open(entry.Index, entry.ClusterTimeTicks) switch

@@ -35,6 +35,9 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     /// <summary>True until the log has shown that all replicas run 1.2.0 or later. False without a log, as in a test.</summary>
     public bool MayHaveEarlierReplicas => _definition.Runner is { HasStrictEntries: false };
 
+    /// <summary>True if no replica before 1.2.0 can apply the running command. A replay of the command gets the same value.</summary>
+    public bool IsStrictCommand => machine.Apply.IsStrictEntry;
+
     /// <summary>The oldest version that the class implements.</summary>
     public int OldestVersion => _definition.Since;
 

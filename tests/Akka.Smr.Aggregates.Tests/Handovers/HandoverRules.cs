@@ -5,6 +5,8 @@ using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Tests.Examples;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Raft.Tests;
 using Xunit;
 
@@ -41,6 +43,40 @@ public sealed class HandoverRules
         Assert.Equal(new WrongShard(2), _one.Run("a", new Deposit(1)));
         Assert.Equal(6, _two.Run("a", new Deposit(1)));
         Assert.Equal((1, 1), (_one.Inner.Machine.Count.All, _two.Inner.Machine.Count.All));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Command_routed_before_its_slice_returned_is_redirected_once_all_replicas_are_upgraded(bool isUpgraded)
+    {
+        _one.IsUpgraded = _two.IsUpgraded = isUpgraded;
+        var session = _one.OpenSession();
+        Finish(StartHandover("a"));
+        _two.Run("a", new Deposit(5));
+        Finish(StartHandover("a", from: 2));
+        _one.Restart();
+
+        Assert.Equal(6, Run(1, "a", routeIndex: _one.Index));
+        Assert.Equal(7, Run(2, "a", routeIndex: null));
+        Assert.Equal(1, Run(3, "stays", routeIndex: 0));
+        Assert.Equal(isUpgraded ? new WrongShard(1) : (object)8, Run(4, "a", routeIndex: 0));
+
+        object? Run(long sequence, string id, long? routeIndex)
+        {
+            var body = _one.Inner.Encode(new AggregateCommand(id, new Deposit(1)) { RouteIndex = routeIndex });
+            return _one.Apply(EntryKind.VettedSessionCommand, new SessionCommand(session, default, sequence, 0, body).Encode());
+        }
+    }
+
+    [Fact]
+    public void Decision_that_is_out_of_order_when_it_is_applied_has_no_effect()
+    {
+        _one.Apply(EntryKind.AllUpgraded, []);
+        var early = new SessionCommand(_one.OpenSession(), default, 2, 0, default) { Order = new(7, 0, Number: 2, After: 1, 0, 0) };
+
+        Assert.Equal(ReplyKind.OutOfOrder, _one.Apply(_one.Decide("a", new Deposit(5)) with { Origin = new(early.Encode()) }));
+        Assert.Equal(1, _one.Apply(_one.Decide("a", new Deposit(1))));
     }
 
     [Fact]
@@ -336,7 +372,7 @@ public sealed class HandoverRules
         for (var i = 0; i < 100; i++)
             _one.Run("a", new Deposit(1), $"{i}", 1);
 
-        var whenFull = ((ShardStats)_one.Tell(new GetShardStats())!).Bytes / 100 * new Raft.Sessions.SessionOptions().MaxSessions;
+        var whenFull = ((ShardStats)_one.Tell(new GetShardStats())!).Bytes / 100 * new SessionOptions().MaxSessions;
 
         Assert.InRange(whenFull, new GrowthSettings().SplitAboveBytes, long.MaxValue);
     }

@@ -42,6 +42,11 @@ internal sealed class LoggedShard
 
     public TimeSpan Time { get; set; }
 
+    /// <summary>True if <see cref="Tell"/> logs strict entries.</summary>
+    public bool IsUpgraded { get; set; }
+
+    public long Index => _runner.Position.At.Index.Value;
+
     public SessionTable Sessions => _runner.Sessions;
 
     /// <summary>The pending effects, each with the idempotency key that the effect handler receives.</summary>
@@ -63,7 +68,7 @@ internal sealed class LoggedShard
     /// </summary>
     public object? Tell(object message) => IsQuery(message)
         ? Read(Inner.Copy.Commands.Query(Inner.Encode(message), _runner.Position))
-        : Apply(EntryKind.VettedCommand, Inner.Encode(message));
+        : Apply(IsUpgraded ? EntryKind.VettedCommand.Strict : EntryKind.VettedCommand, Inner.Encode(message));
 
     public object? Run(string id, object command) => Tell(new AggregateCommand(id, command));
 

@@ -260,6 +260,8 @@ internal sealed class CodecSamples(ActorSystem system)
             """;
         yield return Sent(
             "AggregateEnvelope", new AggregateCommand("a", Body) { Key = key }, $"'id': 'a', 'message': {_body}, 'request_key': {json}");
+        yield return Sent(
+            "AggregateEnvelope", new AggregateCommand("a", Body) { RouteIndex = 7 }, $"'id': 'a', 'message': {_body}, 'route_index': 7");
         yield return OfTransaction(new ClaimKey("a", Home) { Key = key }, $"'home': {HomeJson}, 'key': {json}");
         yield return CodecSample.Of(
             "KeyChange", new KeyChange([Row], 2, 3, Body) { HasOnlyNewKeys = true },

@@ -36,6 +36,9 @@ internal sealed class Attempt(Operation operation, string node, TimeSpan sentAt)
 {
     public Operation Operation => operation;
 
+    /// <summary>The node, and the number of its starts.</summary>
+    public (string Node, int Starts) Sender { get; init; }
+
     public TimeSpan SentAt => sentAt;
 
     /// <summary>The number of frames that the network had delivered twice when the attempt was sent.</summary>

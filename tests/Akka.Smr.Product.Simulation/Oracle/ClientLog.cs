@@ -39,11 +39,11 @@ internal sealed class ClientLog(IRun run, IReadOnlyList<Part> parts)
     /// <summary>Returns the histories as far as they are known now.</summary>
     public Histories Histories() => new(run.Forks, parts);
 
-    public Attempt Sent(Operation operation, string node)
+    public Attempt Sent(Operation operation, string node, int starts = 0)
     {
         if (operation.Attempts.Count == 0)
             Operations.Add(operation);
-        operation.Attempts.Add(new Attempt(operation, node, run.World.Now) { EarlierDuplicates = Duplicates });
+        operation.Attempts.Add(new Attempt(operation, node, run.World.Now) { EarlierDuplicates = Duplicates, Sender = (node, starts) });
         return operation.Attempts[^1];
     }
 

@@ -21,6 +21,7 @@ internal sealed class HistoryChecker(IRun run, ClientLog log)
         {
             CheckNothingIsLost(history);
             CheckSerializable(history);
+            CheckOrder(history);
         }
 
         CheckFollowUps();
@@ -118,6 +119,23 @@ internal sealed class HistoryChecker(IRun run, ClientLog log)
         bool HadNoEffect(Attempt attempt) => log.IsRejectedForGood(attempt)
             || (attempt.Answer.Outcome == SmrOutcome.Failed
                 && _histories.EarliestAt(attempt.SentAt) == _histories.LatestAt(attempt.AnsweredAt));
+    }
+
+    /// <summary>Checks the order of each sender, whatever the answers were. A caller's retry has a new place, so it is left out.</summary>
+    private void CheckOrder(int history)
+    {
+        var lists = LongestIn(history);
+        var lanes =
+            from command in log.Operations
+            where command is { IsOrdered: true, Attempts.Count: 1 }
+            let position = Array.IndexOf(lists.GetValueOrDefault(command.Steps[0].List, []), command.Steps[0].Values[0])
+            where position >= 0
+            group (command, position) by (command.Attempts[0].Sender, command.Steps[0].List);
+        foreach (var (earlier, later) in lanes.SelectMany(static lane => lane.Zip(lane.Skip(1))))
+        {
+            if (later.position < earlier.position)
+                run.Fail(Violations.Order, $"In {Describe(history)}, {later.command} has overtaken {earlier.command}.");
+        }
     }
 
     private void CheckFollowUps()

@@ -18,6 +18,9 @@ internal sealed class Operation(string name, IReadOnlyList<Step> steps)
 
     public List<Attempt> Attempts { get; } = [];
 
+    /// <summary>True for a command to a group or an aggregate, which keeps its order among those of its node.</summary>
+    public bool IsOrdered { get; init; }
+
     public bool IsWrite => steps.Any(static step => step.Values.Length > 0);
 
     /// <summary>The latest attempt that was done or refused.</summary>

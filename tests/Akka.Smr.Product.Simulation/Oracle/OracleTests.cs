@@ -21,6 +21,17 @@ public sealed class OracleTests
         Assert.Null(Verdict());
     }
 
+    [Theory]
+    [InlineData(true, Violations.Order)]
+    [InlineData(false, null)]
+    public void Timed_out_command_must_not_take_effect_after_a_later_one_of_its_node(bool isOrdered, string? expected)
+    {
+        Send(new Operation("late", [new Step(A, 1)]) { IsOrdered = isOrdered }, SmrOutcome.Unknown);
+        Send(new Operation("next", [new Step(A, 2)]) { IsOrdered = true }, SmrOutcome.Done, [2]);
+        Read(A, 2, 1);
+        Assert.Equal(expected, Verdict());
+    }
+
     [Fact]
     public void History_without_an_acknowledged_write_fails()
     {

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Clients;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
@@ -31,6 +32,27 @@ public sealed class OwnSessionTests : ProxyTest
         }
 
         Assert.Equal(1, _n1.Openings);
+    }
+
+    [Fact]
+    public void Early_command_is_held_and_then_stamped_with_its_remaining_predecessor_and_the_new_epoch()
+    {
+        var proxy = Proxy(Group with { MaxInflightBatches = 8 }, _n1);
+        object[] commands = [new Add(1), new SmrCommand(new Add(2), "s", 1), new Add(3)];
+        Array.ForEach(commands, command => proxy.Tell(command, ActorRefs.NoSender));
+        List<Request> sent = [];
+        while (sent.Count < 3)
+            sent.AddRange(_n1.Commands());
+        Assert.Equal([1, 2, 3], sent.Select(_n1.AmountOf));
+        Assert.Equal([0, sent[0].Order.Number, sent[1].Order.Number], sent.Select(static request => request.Order.After));
+
+        _n1.Reply([sent[2]], ReplyKind.OutOfOrder, "\u0005\0\0\0\0\0\0\0");
+        _n1.Reply([sent[1]], ReplyKind.Invalid);
+        _n1.Reply([sent[0]], ReplyKind.OutOfOrder);
+
+        var again = _n1.Commands();
+        Assert.Equal([1, 3], again.Select(_n1.AmountOf));
+        Assert.Equal(sent[2].Order with { After = sent[0].Order.Number, Epoch = 5 }, again[1].Order);
     }
 
     [Fact]
@@ -137,9 +159,9 @@ public sealed class OwnSessionTests : ProxyTest
         SendOneByOne(proxy, 1, 2);
         var (one, two) = (_n1.Commands(), _n1.Commands());
 
-        // A command in a caller's session needs no opening, so it shows what the proxy sends first.
+        // An idempotent command needs no opening and has no order, so it shows what the proxy sends first.
         _n1.Reply(two, ReplyKind.SessionExpired);
-        proxy.Tell(new SmrCommand(new Add(3), "caller", 1), TestActor);
+        proxy.Tell(new ClientRequest(ProxyApi.Idempotent(new Add(3)), MessageKind.Command, new ActorRequestCompletion(TestActor, proxy)));
         _n1.Complete(_n1.Commands());
         Assert.Equal(1, _n1.Openings);
         _n1.Reply(one, ReplyKind.SessionExpired);

@@ -4,6 +4,7 @@ using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Sessions;
+using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Tests.Clients;
 
@@ -46,7 +47,7 @@ internal sealed class UnreliableGroup(int seed, string[] addresses)
 
     private Reply Apply(Request request, Akka.Serialization.Serialization serialization)
     {
-        if (!FaultsDisabled && _random.Next(10) == 0)
+        if (!FaultsDisabled && _random.Next(30) == 0)
             return Refused(request, RefusalReason.Overloaded);
         var at = new EntryId(new LogIndex(++_index), new Term(1));
         if (request.Kind == EntryKind.OpenSession)
@@ -56,6 +57,9 @@ internal sealed class UnreliableGroup(int seed, string[] addresses)
         }
 
         SessionCommand.TryDecode(request.Payload, out var command);
+        var order = _sessions.Senders.Judge(request.Order);
+        if (SessionEntries.RefusalOfOrder(_sessions, command with { Order = request.Order }, order, at) is { } refusal)
+            return new Reply(request.Id, refusal.Kind, at, RefusalReason.None, refusal.Payload);
         var verdict = _sessions.Judge(command, at.Index, 0, out var reply);
         if (verdict == SessionVerdict.Execute)
         {
@@ -63,11 +67,17 @@ internal sealed class UnreliableGroup(int seed, string[] addresses)
             Run.Add(amount);
             reply = UserPayload.Encode(serialization, new Total(2 * amount));
             _sessions.Record(command, reply);
+            _sessions.Senders.Advance(request.Order, 0);
         }
 
-        // A session may also disappear, as if it had expired.
+        // The session and the sender may also expire. A sender does so only among many others.
         if (!FaultsDisabled && _random.Next(300) == 0)
-            _sessions.Close(command.SessionId);
+        {
+            for (var other = 0; other < 32; other++)
+                _sessions.Senders.Advance(new OrderStamp(other, 0, _index, 0, 0, 0), 0);
+            _sessions.ExpireAt(long.MaxValue);
+        }
+
         var kind = verdict switch
         {
             SessionVerdict.Execute or SessionVerdict.Replay => ReplyKind.Done,

@@ -45,7 +45,7 @@ public sealed class UnreliableGroupTests : ProxyTest
         var last = Client(proxy).Execute<Total>(new Add(Requests));
         Assert.True(Within(last).IsDone);
 
-        Assert.Equal(group.Run.Count, group.Run.Distinct().Count());
+        Assert.Equal(group.Run.Distinct().Order(), group.Run);
         var run = group.Run.ToHashSet();
         for (var i = 0; i < Requests; i++)
         {

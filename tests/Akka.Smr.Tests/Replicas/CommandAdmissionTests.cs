@@ -36,6 +36,21 @@ public sealed class CommandAdmissionTests : PeeredTest
         Assert.Equal(EntryKind.VettedCommand, Appended(3).Entries.Span[^1].Kind);
     }
 
+    [Theory]
+    [InlineData(EntryCodec.DecisionVersion, 1)]
+    [InlineData(EntryCodec.StrictVersion, 2)]
+    public void Order_stamp_is_logged_only_if_all_members_can_read_it(int version, byte format)
+    {
+        var (replica, _) = StartLeaderWithPeerVersions(n2: EntryCodec.StrictVersion, n3: version);
+        var command = new SessionCommand(0, "s"u8.ToArray(), 1, 0, Command(new Pay(1)).Payload).Encode();
+        replica.Tell(new CommandBatch([new Request(1, EntryKind.SessionCommand, command) { Order = new(7, 0, 1, 0, 0, 0) }]), TestActor);
+        Answer(ExpectSupportCheck(N2), N2);
+        Answer(ExpectSupportCheck(N3), N3);
+
+        var appended = N2.FishBody<AppendEntries>(static append => append.Entries.ToArray().Any(static entry => entry.Kind.IsVetted));
+        Assert.Equal(format, appended.Entries.ToArray().Single(static entry => entry.Kind.IsVetted).Payload.Span[0]);
+    }
+
     [Fact]
     public void Command_unsupported_by_a_member_is_refused_with_its_name_until_it_is_supported()
     {

@@ -195,6 +195,7 @@ internal static class Samples
         new SurvivorReport(Snapshot.Configuration.Members[0], SurvivorStage.Fenced) { ReadsForks = true },
         new EventsPage(5, EventsAnswer.Events, 12, default) { Origin = ulong.MaxValue },
         new CommandBatch([new Request(1, EntryKind.SessionCommand, new byte[] { 1 }) { SessionOrigin = ulong.MaxValue }]),
+        new CommandBatch([new Request(1, EntryKind.SessionCommand, new byte[] { 1 }) { Order = new(-2, 5, 300, 299, 290, 3) }]),
         new ReplyBatch([], null, null, TimeSpan.Zero) { Origin = ulong.MaxValue },
         new GetIdentity("bank"),
         new GetIdentity("bank") { IsAddressCheck = true },

@@ -41,6 +41,9 @@ internal readonly struct AggregateEnvelopeCodec
                 case 330:
                     RequestKey = RequestKey.Read(reader.Message());
                     break;
+                case 650:
+                    RouteIndex = reader.Count();
+                    break;
             }
         }
 
@@ -58,6 +61,8 @@ internal readonly struct AggregateEnvelopeCodec
     public string Key { get; } = "";
 
     public RequestKey? RequestKey { get; }
+
+    public long? RouteIndex { get; }
 
     public bool IsPeriodic { get; }
 
@@ -78,6 +83,8 @@ internal readonly struct AggregateEnvelopeCodec
         (envelope as AggregateCommand)?.Key?.Write(ref writer, 330);
         writer.String(3, (envelope as AggregateEffect)?.Key);
         writer.Int64(5, (envelope as AggregateEffect)?.CreatedAtIndex ?? (envelope as AggregateEffectResult)?.CreatedAtIndex ?? 0);
+        if (envelope is AggregateCommand { RouteIndex: { } routeIndex })
+            writer.Present(650, (ulong)routeIndex);
         return writer.ToArray();
     }
 
@@ -86,6 +93,25 @@ internal readonly struct AggregateEnvelopeCodec
     /// payload is not an envelope.
     /// </summary>
     public static int? SliceOf(ReadOnlyMemory<byte> payload) => Find(payload, 1) is { IsEmpty: false } id ? Slices.Of(id.Span) : null;
+
+    /// <summary>Returns the <see cref="AggregateCommand.RouteIndex"/> of a payload that has a slice.</summary>
+    public static long? RouteIndexOf(ReadOnlyMemory<byte> payload)
+    {
+        try
+        {
+            for (var reader = new ProtoReader(payload[UserPayload.HeadOf(payload.Span).Length..]); reader.Next();)
+            {
+                if (reader.Field == 650)
+                    return reader.Count();
+            }
+        }
+        catch (SerializationException)
+        {
+            // The error is reported when the whole payload is deserialized.
+        }
+
+        return null;
+    }
 
     /// <summary>Returns the aggregate that has started an effect, without deserializing the effect's message.</summary>
     public static (string Id, long CreatedAtIndex) OwnerOf(ReadOnlyMemory<byte> effect)

@@ -134,8 +134,8 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
     {
         AggregateEnvelope envelope = manifest switch
         {
-            Command => new AggregateCommand(read.Id, read.Message),
-            KeyedCommand => new AggregateCommand(read.Id, read.Message) { Key = read.RequestKey },
+            Command => new AggregateCommand(read.Id, read.Message) { RouteIndex = read.RouteIndex },
+            KeyedCommand => new AggregateCommand(read.Id, read.Message) { Key = read.RequestKey, RouteIndex = read.RouteIndex },
             Query => new AggregateQuery(read.Id, read.Message),
             Timer => new AggregateTimer(read.Id, read.Message, read.Key, read.IsPeriodic),
             Sample => new EventSample(read.Id, read.Message),

@@ -61,6 +61,11 @@ internal enum ReplyKind : byte
     /// <see cref="Keys.KeyReply"/>, or empty if the key has no record.
     /// </summary>
     KeyRecord = 14,
+
+    /// <summary>
+    /// This attempt had no effect, because its <see cref="Request.Order"/> was early. The payload is the sender's epoch (int64).
+    /// </summary>
+    OutOfOrder = 15,
 }
 
 /// <summary>The answer to one <see cref="Request"/>.</summary>

@@ -1,12 +1,13 @@
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Sessions;
 
 namespace Akka.Smr.Protocol.Messages;
 
 /// <summary>
 /// A command or query sent by a proxy. The proxy serializes the payload once, and it is never serialized again. For a command it is the
-/// payload of the log entry (see <see cref="Raft.Sessions.SessionCommand"/>), whose body is an encoded
+/// payload of the log entry (see <see cref="SessionCommand"/>), whose body is an encoded
 /// <see cref="Serialization.UserPayload"/>. For a query it is the encoded <see cref="Serialization.UserPayload"/> itself.
 /// </summary>
 /// <param name="Id">The proxy's correlation id, which the reply carries.</param>
@@ -25,6 +26,11 @@ internal readonly record struct Request(long Id, EntryKind Kind, ReadOnlyMemory<
     /// group that was bootstrapped again gives the same session ids to other proxies.
     /// </summary>
     public ulong SessionOrigin { get; init; }
+
+    /// <summary>
+    /// The stamp of a command in a session. It is not in the payload, because only the leader knows whether all replicas can read it there.
+    /// </summary>
+    public OrderStamp Order { get; init; }
 }
 
 /// <summary>

@@ -1,6 +1,7 @@
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Sessions;
 
 namespace Akka.Smr.Protocol.Serialization;
 
@@ -180,6 +181,7 @@ internal static class RequestCodec
 
     private static void Requests(ref ProtoWriter writer, int field, IReadOnlyList<Request> requests)
     {
+        Span<byte> stamp = stackalloc byte[OrderStamp.MaxBytes];
         foreach (var request in requests)
         {
             var start = writer.Begin(field, request.Payload.Length);
@@ -193,6 +195,13 @@ internal static class RequestCodec
             }
 
             writer.Fixed64(100, request.SessionOrigin);
+            if (!request.Order.IsNone)
+            {
+                var length = 0;
+                request.Order.Write(stamp, ref length);
+                stamp[..length].CopyTo(writer.Bytes(650, length));
+            }
+
             writer.End(start);
         }
     }
@@ -256,6 +265,12 @@ internal static class RequestCodec
                 case 100:
                     request = request with { SessionOrigin = reader.Fixed64() };
                     break;
+                case 650:
+                    var offset = 0;
+                    if (!OrderStamp.TryRead(reader.Bytes().Span, ref offset, out var order))
+                        throw ProtoReader.Malformed("a command has an invalid order stamp");
+                    request = request with { Order = order };
+                    break;
             }
         }
 
@@ -273,7 +288,7 @@ internal static class RequestCodec
                     reply = reply with { Id = reader.Int64() };
                     break;
                 case 2:
-                    reply = reply with { Kind = (ReplyKind)reader.Small((int)ReplyKind.KeyRecord) };
+                    reply = reply with { Kind = (ReplyKind)reader.Small((int)ReplyKind.OutOfOrder) };
                     break;
                 case 3:
                     reply = reply with { At = reply.At with { Index = new LogIndex(reader.Count()) } };

@@ -222,6 +222,7 @@ internal sealed class CommandAdmission
         var isVetted = _incarnation.Core.CommonVersion >= EntryCodec.VettedVersion;
         var isChecked = _incarnation.Core.CommonVersion >= EntryCodec.CheckedVersion;
         var toDecide = _requests.Decisions.IsActive ? new List<(Proposal, object?)>(_candidates.Count) : null;
+        var keepsStamps = _isStrict && (toDecide is null || _requests.Switch.IsUpgradeLogged);
         _proposals.Clear();
         foreach (var candidate in _candidates)
         {
@@ -248,7 +249,8 @@ internal sealed class CommandAdmission
 
             if (candidate.Signature is { } signature)
                 signature.IsSettled |= isVetted;
-            var proposal = isVetted ? Vetted(candidate.Proposal) : candidate.Proposal;
+            var proposal = keepsStamps ? candidate.Proposal : CommandKinds.WithoutStamp(candidate.Proposal);
+            proposal = isVetted ? Vetted(proposal) : proposal;
             if (isChecked)
                 proposal = proposal with { Kind = _isStrict ? CommandKinds.StrictOf(proposal.Kind, _incarnation) : proposal.Kind.Checked };
 

@@ -97,7 +97,7 @@ internal sealed class CommandHandler : ReplicaComponent
                     new Proposal(
                         _waiters.Add(new Waiter(_host.Sender, request.Id) { Span = SpanOf(batch, request.Id), Replier = replier }),
                         request.Kind,
-                        request.Payload));
+                        CommandKinds.WithStamp(request)));
             else
                 _replies.Add(_host.Sender, new Reply(request.Id, ReplyKind.Invalid, EntryId.Zero, RefusalReason.None, default));
         }

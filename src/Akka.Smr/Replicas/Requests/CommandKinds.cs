@@ -1,6 +1,9 @@
 using Akka.Smr.Protocol.Keys;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Sessions;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Decisions;
 
@@ -41,6 +44,18 @@ internal static class CommandKinds
         hasKey ? ObjectionToKeys(leader)
         : command is IVersionedCommand { NeedsUpgradedReplicas: true } && !AreStrict(leader) ? KeyedPayload.NeedsUpgrade
         : null;
+
+    /// <summary>Returns a request's payload with its stamp, if it has one.</summary>
+    public static ReadOnlyMemory<byte> WithStamp(in Request request) =>
+        !request.Order.IsNone && request.Kind == EntryKind.SessionCommand && SessionCommand.TryDecode(request.Payload, out var command)
+            ? (command with { Order = request.Order }).Encode()
+            : request.Payload;
+
+    /// <summary>Removes the stamp, for a log that replicas before 1.2.0 may read.</summary>
+    public static Proposal WithoutStamp(in Proposal proposal) =>
+        proposal.Kind == EntryKind.SessionCommand && SessionCommand.TryDecode(proposal.Payload, out var command) && !command.Order.IsNone
+            ? proposal with { Payload = (command with { Order = default }).Encode() }
+            : proposal;
 
     public static EntryKind NewestOf(EntryKind kind, IReplicaIncarnation leader) =>
         AreStrict(leader) ? StrictOf(kind, leader) : leader.Core.CommonVersion >= EntryCodec.CheckedVersion ? kind.Checked : kind;

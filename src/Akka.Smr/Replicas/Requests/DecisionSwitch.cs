@@ -38,6 +38,9 @@ internal sealed class DecisionSwitch(IReplicaIncarnation incarnation, CommandHan
 
     public bool IsOn => SwitchedAt > LogIndex.Zero;
 
+    /// <summary>True if the log has an entry that no replica before 1.2.0 can pass.</summary>
+    public bool IsUpgradeLogged => _isUpgradeApplied || _isUpgradeProposed;
+
     /// <summary>True if the leader must hold back commands. A requested switch waits briefly for the members' first responses.</summary>
     public bool IsUndetermined => CanDecide && !proposer.IsActive
         && (!_isReady || _isProposed || IsOn
@@ -53,7 +56,7 @@ internal sealed class DecisionSwitch(IReplicaIncarnation incarnation, CommandHan
 
     private bool NeedsSnapshot => IsOn && incarnation.Core.SnapshotId.Index < _progress.LastCommandAt;
 
-    private bool AwaitsUpgrade => _isReady && IsOn && !_isUpgradeApplied && !_isUpgradeProposed;
+    private bool AwaitsUpgrade => _isReady && IsOn && !IsUpgradeLogged;
 
     private TimeSpan ElectionTimeout => _host.Settings.Raft.ElectionTimeoutMin;
 

@@ -150,6 +150,7 @@ internal sealed class DecisionPipeline
             if (!SessionCommand.TryDecode(payload, out var session))
                 return false;
             (command.Body, command.Origin) = (session.Body, new DecisionOrigin(payload[..^session.Body.Length]));
+            command.Order = session.Order;
         }
         else if (kind == EntryKind.Command || kind == EntryKind.VettedCommand)
         {

@@ -69,6 +69,7 @@ internal sealed class EntityQueues : ISpeculations
         if (--queue.InFlight > 0)
             return;
         queue.Speculation = null;
+        queue.HasRetryInFlight = false;
         _runnable.Enqueue(queue);
     }
 

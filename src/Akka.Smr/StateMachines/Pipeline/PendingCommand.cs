@@ -1,4 +1,5 @@
 using Akka.Smr.Raft;
+using Akka.Smr.Raft.Sessions;
 using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.StateMachines.Scheduling;
 
@@ -21,6 +22,8 @@ internal sealed class PendingCommand(long number, Proposal proposal, TimeSpan ar
     public object? Command { get; set; }
 
     public DecisionOrigin Origin { get; set; }
+
+    public OrderStamp Order { get; set; }
 
     /// <summary>False for the command of a timer, and for the result of an effect.</summary>
     public bool IsFromClient => Origin is { Timer: null, Effect: null };
@@ -82,6 +85,9 @@ internal sealed class EntityQueue(string entity, int partition)
 
     /// <summary>The number of commands with a result that is not applied yet.</summary>
     public int InFlight { get; set; }
+
+    /// <summary>True if one of them may be a retry, which moves its sender's lane without a decision.</summary>
+    public bool HasRetryInFlight { get; set; }
 
     /// <summary>The number of those commands that belong to another entity's queue.</summary>
     public int Joined { get; set; }

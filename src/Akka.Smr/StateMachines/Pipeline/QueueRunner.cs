@@ -27,8 +27,17 @@ internal sealed class QueueRunner(
         if (command.Handler is { Decision.IsCurrent: false })
             command.Handler = null;
 
+        // The log answers an early command. It need not wait for the results in flight, because it is void if it could run after all.
+        var order = results.OrderOf(command);
+        if (order == OrderVerdict.Early && queue is { Parked: null, HasRetryInFlight: false }
+            && !results.WouldOvertakeRetry(queue, command))
+        {
+            results.SendUndecided(command);
+            return true;
+        }
+
         // Timers, effects and sessions have no speculative state. Their applied state is exact once the entity has nothing in flight.
-        var isPredictable = IsCertainlyNew(command, out var sessionKey);
+        var isPredictable = IsCertainlyNew(command, out var sessionKey) && order == OrderVerdict.InOrder;
         if (!isPredictable && queue.InFlight > 0)
             return false;
         if (command.Timer is { } timer ? !context.Entries.ScheduledWork.IsPending(timer) : results.WouldOvertakeRetry(queue, command))
@@ -38,9 +47,10 @@ internal sealed class QueueRunner(
         }
 
         // The verdict of a session may depend on a parked command, such as the one that opens the session.
-        var willRun = command.Timer is not null || WillRun(command, isPredictable);
+        var willRun = command.Timer is not null || (order == OrderVerdict.InOrder && WillRun(command, isPredictable));
         if (!willRun && queue.Parked is null)
         {
+            queue.HasRetryInFlight |= !isPredictable && order == OrderVerdict.InOrder;
             results.SendUndecided(command);
             return true;
         }

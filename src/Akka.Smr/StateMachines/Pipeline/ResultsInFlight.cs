@@ -1,5 +1,6 @@
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Sessions;
 using Akka.Smr.StateMachines.Decisions;
 
 namespace Akka.Smr.StateMachines.Pipeline;
@@ -16,6 +17,9 @@ internal sealed class ResultsInFlight(
     // The commands whose results were sent to the replica, in log order.
     private readonly Queue<PendingCommand> _inFlight = new();
     private readonly HashSet<(long Session, long Sequence)> _inFlightSessions = [];
+
+    // The command that each lane is expected to reach when the decisions in flight are applied.
+    private readonly Dictionary<(long Sender, uint Lane), PendingCommand> _expected = [];
 
     // The commands to decide again after the drain.
     private readonly List<PendingCommand> _voided = [];
@@ -45,6 +49,10 @@ internal sealed class ResultsInFlight(
         if (_inFlightSessions.Add(key))
             command.SessionKey = key;
     }
+
+    /// <summary>Predicts the verdict on a command's order at the next position. Every replica checks it again there.</summary>
+    public OrderVerdict OrderOf(PendingCommand command) =>
+        context.Entries.Sessions.Senders.Judge(command.Order, _expected.GetValueOrDefault(LaneOf(command))?.Order.Number ?? 0);
 
     public bool WouldOvertakeRetry(EntityQueue queue, PendingCommand command) =>
         _refusedFrom.Count > 0 && command.IsFromClient && command.Number > _refusedFrom.GetValueOrDefault(queue.Entity, long.MaxValue);
@@ -115,6 +123,8 @@ internal sealed class ResultsInFlight(
 
     public void Send(PendingCommand command, byte[][]? parts, IReadOnlyList<RequiredMessage> required)
     {
+        if (parts is not null && !command.Order.IsNone && OrderOf(command) == OrderVerdict.InOrder)
+            _expected[LaneOf(command)] = command;
         command.Ticket = ++_lastTicket;
         _results.Add(new DecidedCommand(command.Ticket, command.Proposal, Next.Index, parts, required));
         Next = Next with { Index = new LogIndex(Next.Index.Value + (parts?.Length ?? 1)) };
@@ -148,6 +158,8 @@ internal sealed class ResultsInFlight(
         }
     }
 
+    private static (long Sender, uint Lane) LaneOf(PendingCommand command) => (command.Order.Sender, command.Order.Lane);
+
     private void Void(PendingCommand command)
     {
         IsDraining = true;
@@ -167,6 +179,8 @@ internal sealed class ResultsInFlight(
 
     private void EndFlight(PendingCommand command)
     {
+        if (_expected.GetValueOrDefault(LaneOf(command)) == command)
+            _expected.Remove(LaneOf(command));
         if (command.SessionKey is { } key)
             _inFlightSessions.Remove(key);
         (command.SessionKey, command.Staged) = (null, null);

@@ -37,6 +37,8 @@ internal sealed class GroupWorkload : ListWorkload
     public static GroupWorkload InTables(IRun run) =>
         new(run, "table", Props.Create<FirstTableMachine>(), Props.Create<SecondTableMachine>());
 
+    protected override bool AppendsWithOneCommand => true;
+
     public override string Settings(Host host) => $$"""
         akka.smr.groups.{{_group}} {
           {{_keys.Settings}}
@@ -88,7 +90,7 @@ internal sealed class GroupWorkload : ListWorkload
     private Task WriteWithKey(Host host, ListId list)
     {
         var append = NextAppend(list);
-        return _keys.Send(host, new Operation("keyed command", [ClientPool.StepOf(list, append)]), (through, key) =>
+        return _keys.Send(host, ClientPool.CommandOf("keyed command", list, append), (through, key) =>
             SendWithKey(through, append, key));
     }
 
@@ -98,7 +100,7 @@ internal sealed class GroupWorkload : ListWorkload
     private Task WriteInSession(ListId list)
     {
         var (append, number, sequence) = (NextAppend(list), _session.Number, ++_session.Sequence);
-        var operation = new Operation($"command {sequence} of session {number}", [ClientPool.StepOf(list, append)]);
+        var operation = ClientPool.CommandOf($"command {sequence} of session {number}", list, append);
         return Clients.SendWithRetries(operation, async host =>
         {
             var answer = await AnswerOf(host.Smr.Client(_group).Execute<Numbers>(append, $"session-{number}", sequence));

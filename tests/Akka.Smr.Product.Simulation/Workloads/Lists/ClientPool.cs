@@ -40,6 +40,8 @@ internal sealed class ClientPool
     public static Step StepOf(ListId list, Append append) =>
         new(list, append.Values) { HasFollowUp = append.Kind is AppendKind.StartsTimer or AppendKind.StartsEffect };
 
+    public static Operation CommandOf(string name, ListId list, Append append) => new(name, [StepOf(list, append)]) { IsOrdered = true };
+
     /// <summary>Returns true if a fork has begun, or was unfinished, at or after a time.</summary>
     public bool HasForkedSince(TimeSpan time) => Run.Forks.Any(fork => !(fork.EndedAt <= time));
 
@@ -85,7 +87,7 @@ internal sealed class ClientPool
     /// <summary>Makes one attempt. The task never completes if the node dies.</summary>
     public async Task<Attempt> Send(Host host, Operation operation, Func<Host, Task<Answer>> send)
     {
-        var attempt = Log.Sent(operation, host.Name);
+        var attempt = Log.Sent(operation, host.Name, host.Starts);
         var process = (host, host.Starts);
         _unanswered.Add(process);
         Log.Answered(attempt, await send(host));

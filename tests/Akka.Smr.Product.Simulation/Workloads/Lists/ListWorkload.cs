@@ -40,6 +40,8 @@ internal abstract class ListWorkload : IWorkload
     /// <summary>The lists that clients use now.</summary>
     protected IReadOnlyList<ListId> Lists { get; private set; } = [];
 
+    protected virtual bool AppendsWithOneCommand => false;
+
     protected List<Projection> Projections { get; } = [];
 
     /// <summary>A running node of the primary, once the faults have ended.</summary>
@@ -166,8 +168,10 @@ internal abstract class ListWorkload : IWorkload
         await Clients.RetryLast();
     }
 
-    protected Task<Attempt> Write(Host host, ListId list, Append append) =>
-        Clients.Send(host, new Operation("command", [ClientPool.StepOf(list, append)]), through => SendAppend(through, list, append));
+    protected Task<Attempt> Write(Host host, ListId list, Append append) => Clients.Send(
+        host,
+        new Operation("command", [ClientPool.StepOf(list, append)]) { IsOrdered = AppendsWithOneCommand },
+        through => SendAppend(through, list, append));
 
     protected Task<Attempt> Read(Host host, ListId list) =>
         Clients.Send(host, new Operation("query", [new Step(list)]), through => SendRead(through, list, ReadConsistency.Linearizable));

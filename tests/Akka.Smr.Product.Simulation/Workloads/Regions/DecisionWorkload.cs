@@ -1,6 +1,4 @@
-using Akka.Actor;
 using Akka.Smr.Aggregates;
-using Akka.Smr.Observability;
 using Akka.Smr.Product.Simulation.Oracle;
 using Akka.Smr.Product.Simulation.Workloads.Lists;
 
@@ -14,21 +12,10 @@ internal sealed class DecisionWorkload : RegionWorkload
 {
     private const string Region = "stock";
 
-    // Commands that are all answered within this time were not retried.
-    private static readonly TimeSpan Undisturbed = TimeSpan.FromMilliseconds(100);
-
-    private TimeSpan _roleChangedAt;
-
     public DecisionWorkload(IRun run)
         : base(run, listsPerPart: 4, new Part(Region, IsRegion: true)) => Project(Region);
 
     protected override bool BootstrapsWithCommands => Run.Choose("stock starts with commands", false, false, true);
-
-    public override void Start(Host host)
-    {
-        host.System.EventStream.Subscribe(host.System.ActorOf(Props.Create<RoleListener>(this)), typeof(SmrRoleChanged));
-        base.Start(host);
-    }
 
     protected override string GroupSettings(Host host) => $"""
         max-command-bytes = {PerNode(host, "command bytes", 4000, 8000)}
@@ -47,22 +34,17 @@ internal sealed class DecisionWorkload : RegionWorkload
 
     private async Task Pipeline(Host host, ListId list)
     {
-        var (start, starts, sent) = (Clients.Now, host.Starts, new List<Task<Attempt>>());
+        var starts = host.Starts;
         for (var count = 3 + Random.Next(5); count > 0 && host.IsRunning && host.Starts == starts; count--)
         {
             var append = Clients.NextAppend(list) with { Padding = NextPadding() };
             object command = Random.Chance(0.15) ? new AppendSlowly(append, Random.Next(60)) : append;
-            var operation = new Operation("pipelined command", [ClientPool.StepOf(list, append)]);
-            sent.Add(Clients.Send(host, operation, _ => Ask(host, list, command)));
+            var operation = ClientPool.CommandOf("pipelined command", list, append);
+            Clients.Watch(Clients.Send(host, operation, _ => Ask(host, list, command)));
             if (Random.Chance(0.2))
                 Clients.Watch(SendTwice(host, list));
             await Clients.Stagger();
         }
-
-        var done = Array.FindAll(await Task.WhenAll(sent), static attempt => attempt.Answer.IsDone);
-        var lengths = Array.ConvertAll(done, static attempt => attempt.Answer.Lists[0]!.Length);
-        if (Clients.Now - start < Undisturbed && _roleChangedAt < start - Undisturbed && !lengths.SequenceEqual(lengths.Order()))
-            Run.Fail(Violations.Order, string.Join('\n', done.Select(static attempt => attempt.Operation)));
     }
 
     /// <summary>Runs clients that write again when they are answered, while the others' decisions are not applied yet.</summary>
@@ -93,7 +75,7 @@ internal sealed class DecisionWorkload : RegionWorkload
         Task<Attempt> Send(int sequence)
         {
             var append = new Append(list.Name, [Clients.NextValue()]);
-            var operation = new Operation($"command {sequence} of {session}", [ClientPool.StepOf(list, append)]);
+            var operation = ClientPool.CommandOf($"command {sequence} of {session}", list, append);
             return Clients.Send(host, operation, _ => Ask(host, list, new SmrCommand(append, session, sequence)));
         }
     }
@@ -103,13 +85,8 @@ internal sealed class DecisionWorkload : RegionWorkload
     {
         var append = Clients.NextAppend(list);
         var command = new SmrCommand(append, $"twice-{append.Values[0]}", 1 + Random.Next(2));
-        var operation = new Operation($"duplicated command {command.Sequence}", [ClientPool.StepOf(list, append)]);
+        var operation = ClientPool.CommandOf($"duplicated command {command.Sequence}", list, append);
         return Task.WhenAll(new[] { host, Run.Pick(Random) }.OfType<Host>()
             .Select(node => Clients.Send(node, operation, async through => Answers.InSession(await Ask(through, list, command)))));
-    }
-
-    private sealed class RoleListener(DecisionWorkload workload) : UntypedActor
-    {
-        protected override void OnReceive(object message) => workload._roleChangedAt = workload.Clients.Now;
     }
 }

@@ -27,6 +27,8 @@ internal abstract class RegionWorkload : ListWorkload
     /// <summary>True for a region as version 1.0.0 has created it, which runs command handlers on every replica.</summary>
     protected virtual bool BootstrapsWithCommands => false;
 
+    protected override bool AppendsWithOneCommand => true;
+
     public override string Settings(Host host) => string.Concat(Regions.Select(region => $$"""
         akka.smr.regions.{{region}} {
           state = {{(BootstrapsWithCommands ? "memory" : Run.Choose($"{region} state", "memory", "disk"))}}
@@ -106,7 +108,7 @@ internal abstract class RegionWorkload : ListWorkload
 
     private Task WriteWithKey(Host host, ListId list, Append append) => Keys.Send(
         host,
-        new Operation("keyed command", [ClientPool.StepOf(list, append)]),
+        ClientPool.CommandOf("keyed command", list, append),
         (through, key) => Ask(through, list, new SmrKeyedCommand(append, key)));
 
     private Task WriteInSession(ListId list)
@@ -114,7 +116,7 @@ internal abstract class RegionWorkload : ListWorkload
         var append = Clients.NextAppend(list);
         var (number, sequence) = _sessions.GetValueOrDefault(list);
         _sessions[list] = (number, ++sequence);
-        var operation = new Operation($"command {sequence} of session {number}", [ClientPool.StepOf(list, append)]);
+        var operation = ClientPool.CommandOf($"command {sequence} of session {number}", list, append);
         return Clients.SendWithRetries(operation, async host =>
         {
             var answer = await Ask(host, list, new SmrCommand(append, $"{list.Name}-{number}", sequence));
