@@ -215,4 +215,4 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The {{ $labels.listener }} certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}."
-          description: Renew it. If the alert stays, restart the node, which reads a single PKCS 12 file for remoting only at its start.
+          description: Renew it, or its authority. If the alert stays, restart the node, which reads a single PKCS 12 file only once.

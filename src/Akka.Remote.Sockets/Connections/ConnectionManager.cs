@@ -8,7 +8,6 @@ using Akka.Remote.Sockets.Loops;
 using Akka.Remote.Sockets.Settings;
 using Akka.Remote.Sockets.Tls;
 using Akka.Remote.Transport;
-using Akka.Remote.Transport.DotNetty;
 
 namespace Akka.Remote.Sockets.Connections;
 
@@ -43,14 +42,9 @@ internal sealed class ConnectionManager
     public static async Task<ConnectionManager> Start(
         ActorSystem system, TransportSettings settings, Task<IAssociationEventListener> listener, ILoggingAdapter log)
     {
-        TlsAuthenticator? tls = null;
-        if (settings.UsesTls)
-        {
-            var given = system.Settings.Setup.Get<DotNettySslSetup>();
-            var (setup, issuers) = given.HasValue ? (given.Value, null) : TlsSettings.Read(settings.Section);
-            tls = await TlsAuthenticator.Start(setup, issuers, log).ConfigureAwait(false);
-        }
-
+        var (setup, issuers) = settings.UsesTls ? TlsSettings.Read(system, settings.Section) : default;
+        var authorities = TrustedAuthorities.Read(settings.Section, validatesPeers: setup is { SuppressValidation: false }, log);
+        var tls = setup is null ? null : await TlsAuthenticator.Start(setup, issuers, authorities, log).ConfigureAwait(false);
         var manager = new ConnectionManager(system.Name, settings, tls, log);
         try
         {

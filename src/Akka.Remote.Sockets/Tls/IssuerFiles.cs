@@ -23,16 +23,10 @@ internal sealed class IssuerFiles(string path, bool isFolder, string? password)
     private volatile Found? _last;
 
     /// <summary>Returns a certificate with its chain, or null if no file has its issuer. It reads the files once for each one.</summary>
-    public SslStreamCertificateContext? ChainOf(X509Certificate2 certificate)
-    {
-        if (_last is { } last && ReferenceEquals(last.Certificate, certificate))
-            return last.Chain;
-        var others = ReadAll();
-        var hasIssuer = certificate.Issuer != certificate.Subject && others.Any(other => other.Subject == certificate.Issuer);
-        var chain = hasIssuer ? SslStreamCertificateContext.Create(certificate, others, offline: true) : null;
-        _last = new Found(certificate, chain);
-        return chain;
-    }
+    public SslStreamCertificateContext? ChainOf(X509Certificate2 certificate) => Find(certificate).Chain;
+
+    /// <summary>Returns all certificates that the files had when a certificate came into use, including any root.</summary>
+    public X509Certificate2Collection StoredWith(X509Certificate2 certificate) => Find(certificate).Others;
 
     /// <summary>Makes the next call read a folder again if it lacked the issuer, whose file may arrive after the certificate's.</summary>
     public void ForgetMissingIssuer()
@@ -51,6 +45,16 @@ internal sealed class IssuerFiles(string path, bool isFolder, string? password)
         catch (Exception unreadable) when (unreadable is CryptographicException or IOException or UnauthorizedAccessException)
         {
         }
+    }
+
+    private Found Find(X509Certificate2 certificate)
+    {
+        if (_last is { } last && ReferenceEquals(last.Certificate, certificate))
+            return last;
+        var others = ReadAll();
+        var hasIssuer = certificate.Issuer != certificate.Subject && others.Any(other => other.Subject == certificate.Issuer);
+        var chain = hasIssuer ? SslStreamCertificateContext.Create(certificate, others, offline: true) : null;
+        return _last = new Found(certificate, chain, others);
     }
 
     private X509Certificate2Collection ReadAll()
@@ -76,5 +80,5 @@ internal sealed class IssuerFiles(string path, bool isFolder, string? password)
             found.AddRange(X509CertificateLoader.LoadPkcs12Collection(bytes, password, loaderLimits: WithoutKeys));
     }
 
-    private sealed record Found(X509Certificate2 Certificate, SslStreamCertificateContext? Chain);
+    private sealed record Found(X509Certificate2 Certificate, SslStreamCertificateContext? Chain, X509Certificate2Collection Others);
 }

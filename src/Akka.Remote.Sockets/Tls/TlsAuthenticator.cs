@@ -17,15 +17,17 @@ internal sealed class TlsAuthenticator : IDisposable
 
     private readonly DotNettySslSetup _setup;
     private readonly IssuerFiles? _issuers;
+    private readonly TrustedAuthorities? _authorities;
     private readonly CertificateValidationCallback _validate;
     private readonly ILoggingAdapter _log;
     private readonly Timer _renewalCheck;
     private readonly IDisposable _expiryGauge;
     private string _thumbprint;
 
-    private TlsAuthenticator(DotNettySslSetup setup, IssuerFiles? issuers, X509Certificate2 first, ILoggingAdapter log)
+    private TlsAuthenticator(
+        DotNettySslSetup setup, IssuerFiles? issuers, TrustedAuthorities? authorities, X509Certificate2 first, ILoggingAdapter log)
     {
-        (_setup, _issuers, _thumbprint, _log) = (setup, issuers, first.Thumbprint, log);
+        (_setup, _issuers, _authorities, _thumbprint, _log) = (setup, issuers, authorities, first.Thumbprint, log);
         _validate = setup.CustomValidator ?? (setup.SuppressValidation, setup.ValidateCertificateHostname) switch
         {
             (true, false) => static (_, _, _, _, _) => true,
@@ -33,6 +35,8 @@ internal sealed class TlsAuthenticator : IDisposable
             (false, false) => CertificateValidation.ValidateChain(),
             (false, true) => CertificateValidation.Combine(CertificateValidation.ValidateChain(), CertificateValidation.ValidateHostname()),
         };
+        if (authorities is not null && setup.CustomValidator is not null)
+            _validate = CertificateValidation.Combine(CertificateValidation.ValidateChain(), _validate);
 
         // A folder or store is read only after it is asked. Without the timer, a node that rarely connects would miss a renewal.
         _renewalCheck = new Timer(_ => CheckForRenewal(), null, RenewalCheckInterval, RenewalCheckInterval);
@@ -40,7 +44,8 @@ internal sealed class TlsAuthenticator : IDisposable
     }
 
     /// <summary>Waits for the first certificate. Throws a <see cref="ConfigurationException"/> if there is no usable one.</summary>
-    public static async Task<TlsAuthenticator> Start(DotNettySslSetup setup, IssuerFiles? issuers, ILoggingAdapter log)
+    public static async Task<TlsAuthenticator> Start(
+        DotNettySslSetup setup, IssuerFiles? issuers, TrustedAuthorities? authorities, ILoggingAdapter log)
     {
         var certificate = await FirstCertificate(setup).ConfigureAwait(false)
             ?? throw new ConfigurationException("The DotNettySslSetup has no certificate. Pass one with a private key.");
@@ -58,7 +63,7 @@ internal sealed class TlsAuthenticator : IDisposable
 
         // A single file is read only now, because a renewal may replace it with another chain.
         _ = issuers?.ChainOf(certificate);
-        return new TlsAuthenticator(setup, issuers, certificate, log);
+        return new TlsAuthenticator(setup, issuers, authorities, certificate, log);
     }
 
     // Resumption is off so that every connection presents the current certificate. Renegotiation is off because it would block writers.
@@ -72,6 +77,7 @@ internal sealed class TlsAuthenticator : IDisposable
             ClientCertificateContext = withIssuers,
             LocalCertificateSelectionCallback = certificate is null || withIssuers is not null ? null : (_, _, _, _, _) => certificate,
             RemoteCertificateValidationCallback = (_, presented, chain, errors) => IsValid(presented, chain, server.ToString(), errors),
+            CertificateChainPolicy = _authorities?.NewPolicy(),
             AllowRenegotiation = false,
             AllowTlsResume = false,
         });
@@ -89,6 +95,7 @@ internal sealed class TlsAuthenticator : IDisposable
             RemoteCertificateValidationCallback = _setup.RequireMutualAuthentication
                 ? (_, presented, chain, errors) => IsValid(presented, chain, client, errors)
                 : null,
+            CertificateChainPolicy = _authorities?.NewPolicy(),
             AllowRenegotiation = false,
             AllowTlsResume = false,
         });
@@ -143,7 +150,7 @@ internal sealed class TlsAuthenticator : IDisposable
     private DateTimeOffset Expiry()
     {
         var certificate = CurrentCertificate();
-        return CertificateExpiry.Of(certificate, _issuers?.ChainOf(certificate));
+        return CertificateExpiry.Of(certificate, _issuers?.StoredWith(certificate) ?? [], _authorities?.Current() ?? []);
     }
 
     private void CheckForRenewal()

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Akka.Actor;
 using Akka.IO;
 using Akka.Remote.Sockets.Settings;
 using Akka.Remote.Transport.DotNetty;
@@ -21,9 +22,12 @@ internal static class TlsSettings
         ["user-protected"] = X509KeyStorageFlags.UserProtected,
     };
 
-    /// <summary>Returns the setup, and the files with the certificate's issuers unless the certificate is in a store.</summary>
-    public static (DotNettySslSetup Setup, IssuerFiles? Issuers) Read(SettingsReader tcp)
+    /// <summary>Returns the setup, and the files with the certificate's issuers unless the certificate is from a store or from code.</summary>
+    public static (DotNettySslSetup Setup, IssuerFiles? Issuers) Read(ActorSystem system, SettingsReader tcp)
     {
+        if (system.Settings.Setup.Get<DotNettySslSetup>() is { HasValue: true } inCode)
+            return (inCode.Value, null);
+
         var suppresses = tcp.Switch("ssl.suppress-validation");
         var isMutual = tcp.Switch("ssl.require-mutual-authentication", otherwise: true);
         var checksHost = tcp.Switch("ssl.validate-certificate-hostname");

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
+using Akka.Remote.Sockets.Tls;
 using Akka.Smr.Clients;
 using Akka.Smr.Clients.Backups;
 using Akka.Smr.Model.Settings;
@@ -42,6 +43,7 @@ public sealed class Smr : IExtension
         Settings = SmrSettings.Create(system.Settings.Config);
         SmrSettingsValidator.Check(Settings);
         SettingsWarnings.Log(system);
+        DotNettyTls.Monitor(system);
         if (Settings.LowLatencyGc && system.Scheduler is not ISimulatedScheduler && !SmrGarbageCollection.UseLowLatency())
             system.Log.Warning("akka.smr.low-latency-gc has no effect without concurrent collection. Set System.GC.Concurrent to true.");
         UnreachableNodeLogLimiter.Install(system, Settings.UnreachableLogInterval);

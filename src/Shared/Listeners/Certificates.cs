@@ -107,11 +107,7 @@ internal sealed class Certificates
             RemoteCertificateValidationCallback = (_, presented, sent, _) =>
                 !_settings.RequiresClientCertificate || IsIssuedByAuthority(presented, sent, authorities),
         };
-
-        // During a rotation, the file has the old root and the new one.
-        var roots = authorities.Where(static one => one.Subject == one.Issuer).Max(static root => (DateTimeOffset?)root.NotAfter);
-        var expiry = CertificateExpiry.Of(own!, options.ServerCertificateContext);
-        return (options, roots < expiry ? roots.Value : expiry);
+        return (options, CertificateExpiry.Of(own!, chain, authorities));
     }
 
     private X509Certificate2 ReadServerCertificate(X509Certificate2Collection chain)

@@ -39,6 +39,16 @@ internal sealed class IssuedCertificates : IDisposable
         File.WriteAllText($"{Folder}/ca.crt", Root.ExportCertificatePem());
     }
 
+    /// <summary>Returns the root in PEM format, issued again with the same key and another lifetime.</summary>
+    public string RootValidFor(int hours)
+    {
+        using var key = Root.GetECDsaPrivateKey()!;
+        var request = new CertificateRequest(Root.SubjectName, key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority());
+        using var root = request.CreateSelfSigned(Root.NotBefore, DateTimeOffset.UtcNow.AddHours(hours));
+        return root.ExportCertificatePem();
+    }
+
     public void Dispose()
     {
         Leaf.Dispose();
