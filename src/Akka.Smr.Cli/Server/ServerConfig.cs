@@ -14,7 +14,7 @@ internal static class ServerConfig
     {
         var file = server.ConfigFile is { } path ? Parse(path) : Config.Empty;
         var section = new HoconSection("akka");
-        var members = server.Members.DefaultIfEmpty($"n1={server.Host}:{server.PeerPort}").Select(static member => member.Split('='));
+        var members = server.Members.DefaultIfEmpty($"n1={server.Host}:{server.PeerPort}").Select(static member => member.Split('=', 2));
         section.Add(Key("--members", "smr.group.members"), [.. members.Select(member => $"{member[0]}={server.AddressOf(member[1])}")]);
         section.Add(Key("--data", "persistence.log.folder"), server.DataFolder);
         section.Add(Key("--bind", $"{Tcp}.hostname"), server.Bind.ToString());
@@ -22,6 +22,8 @@ internal static class ServerConfig
         section.Add(Key("--peer-port", $"{Tcp}.port"), server.PeerPort);
         section.Add(Key("--tls", $"{Tcp}.enable-ssl"), server.Tls is not null);
         section.Add(Key("--tls", $"{Tcp}.ssl.certificate.path"), server.TlsFolder);
+        section.Add(Key("--tls", $"{Tcp}.ssl.require-mutual-authentication"), true);
+        section.Add(Key("--tls", $"{Tcp}.sockets.trusted-authorities"), server.Tls?.ClientAuthorities);
         section.Add(Key("--bind", $"{Etcd}.hostname"), server.Bind.ToString());
         section.Add(Key("--etcd-port", $"{Etcd}.port"), server.EtcdPort);
         section.Add(Key("--allow-unauthenticated", $"{Etcd}.allow-unauthenticated"), server.AllowsUnauthenticated);

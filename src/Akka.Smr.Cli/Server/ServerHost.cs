@@ -1,9 +1,6 @@
 using System.Net;
-using System.Security.Cryptography.X509Certificates;
 using Akka.Configuration;
 using Akka.Hosting;
-using Akka.IO;
-using Akka.Remote.Transport.DotNetty;
 using Akka.Shared.Listeners;
 using Akka.Smr.Coordination.Etcd;
 using Akka.Smr.Coordination.Etcd.Server;
@@ -39,8 +36,6 @@ internal static class ServerHost
         builder.Services.AddAkka(ServerSettings.SystemName, akka =>
         {
             akka.ConfigureLoggers(static loggers => loggers.ClearLoggers().AddLoggerFactory()).WithSocketTransport();
-            if (peers is not null)
-                akka.AddSetup(MutualTls(server.TlsFolder!, peers));
             AddServices(akka, server);
             akka.AddHocon(config, HoconAddMode.Prepend);
         });
@@ -97,14 +92,6 @@ internal static class ServerHost
         else
             logging.AddSimpleConsole(static log => (log.TimestampFormat, log.UseUtcTimestamp, log.SingleLine) = (Time + " ", true, true));
     }
-
-    /// <summary>Admits only the peers of the folder's own authorities. Akka.Remote would admit all that the machine trusts.</summary>
-    private static DotNettySslSetup MutualTls(string folder, Certificates peers) => DotNettySslSetup.FromSource(
-        TlsCertificateSource.FromFolder(folder, null, X509KeyStorageFlags.DefaultKeySet),
-        suppressValidation: false,
-        requireMutualAuthentication: true,
-        validateCertificateHostname: false,
-        (presented, chain, peer, errors, _) => peers.Current().RemoteCertificateValidationCallback!(peer, presented, chain, errors));
 
     private static Certificates Load(TlsSettings tls)
     {

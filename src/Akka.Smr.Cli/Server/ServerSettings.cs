@@ -66,9 +66,9 @@ internal sealed class ServerSettings
         foreach (var member in Members)
         {
             Require(
-                member.Split('=') is [[_, ..], var address] && !address.Contains('/', StringComparison.Ordinal)
-                    && Uri.TryCreate(AddressOf(address), UriKind.Absolute, out var uri) && uri.Port > 0,
-                $"Each of --members must have the form n1=host:4051, but one is [{member}].");
+                member.Split('=', 2) is [[_, ..], var address] && !address.Contains('/', StringComparison.Ordinal)
+                    && Uri.TryCreate(AddressOf(address.Split(' ')[0]), UriKind.Absolute, out var uri) && uri.Port > 0,
+                $"Each of --members must have the form n1=host:4051 or \"n1=host:4051 witness\", but one is [{member}].");
         }
     }
 

@@ -45,6 +45,7 @@ public sealed class ServeOptionsTests
     [InlineData("akka.remote.dot-netty.tcp.hostname = 127.0.0.2", "use only --bind")]
     [InlineData("akka.smr.groups.jounal.backup.directory = backups", "add it to --journals")]
     [InlineData("akka.smr.backup.directry = backups", "not a known setting")]
+    [InlineData("akka.remote.dot-netty.tcp.ssl.require-mutual-authentication = off", "use only --tls")]
     [InlineData("include \"other.conf\"", "cannot include")]
     public void File_that_changes_the_interface_or_would_be_ignored_is_refused(string hocon, string words)
     {
@@ -56,6 +57,19 @@ public sealed class ServeOptionsTests
 
         File.Delete(file);
         Assert.Contains(words, refused?.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Member_can_be_a_witness_or_have_a_priority()
+    {
+        string[] list = ["n1=localhost:1 priority=3", "n2=localhost:2", "w=localhost:3 witness"];
+        var settings = new ServerSettings { Bind = IPAddress.Loopback, Host = "localhost", DataFolder = "data", Members = list };
+
+        settings.Check();
+        var members = GroupSettings.Create("journal", ServerConfig.Of(settings)).Members;
+
+        Assert.Equal([false, false, true], members.Select(static member => member.IsWitness));
+        Assert.Equal((byte)3, members[0].Priority);
     }
 
     [Fact]

@@ -99,6 +99,20 @@ public sealed class ServerProcessTests : IDisposable
         await node.ExpectExit((int)ExitCode.Usage);
     }
 
+    [Fact]
+    public async Task Transport_that_would_ignore_the_authorities_ends_the_process()
+    {
+        using var files = new TestCertificateAuthority();
+        var file = files.PathOf("node.conf");
+        await File.WriteAllTextAsync(
+            file, "akka.remote.dot-netty.tcp.transport-class = \"Akka.Remote.Transport.DotNetty.TcpTransport, Akka.Remote\"");
+
+        using var node = RunningProgram.Smr(["serve", "--config", file, "--tls", files.WriteNodeFolder(), .. NodeOptions(ThreePorts())]);
+
+        await node.Expect("has no effect with DotNetty");
+        await node.ExpectExit((int)ExitCode.Usage);
+    }
+
     public void Dispose() => _folder.Delete(recursive: true);
 
     private static int[] ThreePorts() => FreePorts.Take(3) is var ports && ports[2] == ports[0] + 2 ? ports : ThreePorts();
