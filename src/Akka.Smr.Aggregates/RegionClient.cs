@@ -100,6 +100,10 @@ public sealed class RegionClient
     public Task<SmrResult<RegionPlan>> Merge(int shard, int into, CancellationToken cancellationToken = default) =>
         Execute(new MergeShard(shard, into), cancellationToken);
 
+    /// <summary>Drains or undrains the nodes of some pods, including those that register later.</summary>
+    internal Task<SmrResult<RegionPlan>> DrainPods(string[] pods, bool isLeaving, CancellationToken cancellationToken = default) =>
+        Execute(new DismissPods(pods, isLeaving), cancellationToken);
+
     private Task<SmrResult<RegionPlan>> Execute(object command, CancellationToken cancellationToken) =>
         PlanRequest.Ask<RegionPlan>(_coordinator, command, MessageKind.Command, cancellationToken);
 

@@ -19,7 +19,7 @@ namespace Akka.Smr.Aggregates.Hosting.Endpoints;
 internal sealed partial class RegionJson : JsonSerializerContext;
 
 /// <summary>The request body of all admin endpoints. Each endpoint reads the fields that it needs.</summary>
-internal sealed record RegionAdminRequest(string? Node, long? Group, string? From, string? To, long? Shard, long? Into);
+internal sealed record RegionAdminRequest(string? Node, long? Group, string? From, string? To, long? Shard, long? Into, string[]? Pods);
 
 /// <summary>The request body of <c>admin/retire</c>.</summary>
 internal sealed record RetireRequest(bool? AcceptOpenTransactions);

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Hosting;
 using Akka.Smr.Hosting.Dashboard;
@@ -44,6 +45,8 @@ internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, st
                 region.Merge(Number(request.Shard, "shard"), Number(request.Into, "into"), aborted)));
 
         var added = routes.YieldingToTheApplication();
+        added.MapPost("/admin/drain-pods", WithBody(DrainPods(isLeaving: true)));
+        added.MapPost("/admin/undrain-pods", WithBody(DrainPods(isLeaving: false)));
         added.MapGet("/shards", responder.Handle(Shards));
         added.MapGet("/decisions", responder.Handle(async http =>
             Results.Json(await Region(http).GetDecisions(http.RequestAborted).ConfigureAwait(false), RegionJson.Default)));
@@ -68,6 +71,11 @@ internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, st
         var result = await call.ConfigureAwait(false);
         return result.IsDone ? Results.Json(view(result.Value!), RegionJson.Default) : Json.NotDone(result);
     }
+
+    private static Change DrainPods(bool isLeaving) => (region, request, aborted) =>
+        request.Pods is { Length: > 0 and <= Pods.MaxDrained } pods && pods.All(Pods.IsName)
+            ? region.DrainPods(pods, isLeaving, aborted)
+            : throw new BadRequestException($"pods must list 1 to {Pods.MaxDrained} names without a domain, such as bank-3");
 
     private static string Node(string? node, string field) =>
         string.IsNullOrEmpty(node) ? throw new BadRequestException($"{field} must be the name of a node in the plan") : node;

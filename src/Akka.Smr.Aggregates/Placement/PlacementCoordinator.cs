@@ -42,6 +42,7 @@ internal sealed class PlacementCoordinator : StateMachineActor<PlanState>
             return (next, next.Plan.RecordsBootstraps);
         });
         Command<DismissNode>(Dismiss);
+        Command<DismissPods>(Dismiss);
         Command<MoveMember>(MoveManually);
         DeclareGrowth();
         DeclareRecovery();
@@ -139,7 +140,20 @@ internal sealed class PlacementCoordinator : StateMachineActor<PlanState>
                 $"The region has no node {command.Node}; it has "
                 + $"{string.Join(", ", state.Plan.Nodes.Select(static known => known.Name))}."));
         var nodes = state.Plan.Nodes.Select(known => known == node ? node with { IsLeaving = command.IsLeaving } : known);
+        if (!command.IsLeaving)
+            state = state with { DrainedPods = [.. state.DrainedPods.Except(Pods.NamesOf(node))] };
         return AdvanceAndReply(state.WithNextPlan(state.Plan with { Nodes = [.. nodes] }));
+    }
+
+    private (PlanState Next, object? Reply) Dismiss(PlanState state, DismissPods command)
+    {
+        var next = Pods.Dismiss(state, command);
+        var reason = !command.IsLeaving ? null
+            : !state.Plan.IsFounded || state.Plan.IsRecovering ? "the region is being bootstrapped or recovered. Retry afterwards"
+            : !state.Plan.RecordsBootstraps ? "group 0 may have a member that is older than 1.2.0. Upgrade and start all its members"
+            : next.DrainedPods.Count > Pods.MaxDrained ? $"{next.DrainedPods.Count} exceed the limit of {Pods.MaxDrained}. Undrain some"
+            : null;
+        return reason is null ? AdvanceAndReply(next) : (state, Fail($"The pods cannot be drained: {reason}."));
     }
 
     private (PlanState Next, object? Reply) MoveManually(PlanState state, MoveMember command)

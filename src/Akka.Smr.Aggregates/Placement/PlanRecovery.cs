@@ -43,7 +43,13 @@ internal sealed class PlanRecovery(StateMachineApi api, ApplyContext apply, Move
             IsRecovering = true,
             Groups = [.. state.Plan.Groups.Select(static group => group with { HasMoved = group.HasMoved || !group.IsUnused })],
         };
-        return state.WithNextPlan(plan) with { Recovery = recovery with { LastHandover = state.Growth?.LastHandover ?? 0 } };
+        return state.WithNextPlan(plan) with
+        {
+            Recovery = recovery with { LastHandover = state.Growth?.LastHandover ?? 0 },
+
+            // The replacement nodes, or those of the other site, may be pods with the same names.
+            DrainedPods = [],
+        };
     }
 
     public static PlanState Place(PlanState state, PlaceShards command)

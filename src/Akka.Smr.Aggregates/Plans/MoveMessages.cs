@@ -33,5 +33,8 @@ internal sealed record PauseMoves(bool IsHeld) : IRegionMessage;
 /// <summary>An operator's command to drain a node, or to allow it replicas again. The reply is the plan.</summary>
 internal sealed record DismissNode(string Node, bool IsLeaving) : IRegionMessage;
 
+/// <summary>Like <see cref="DismissNode"/> for the nodes of some pods, including those that register later.</summary>
+internal sealed record DismissPods(IReadOnlyList<string> Pods, bool IsLeaving) : IRegionMessage;
+
 /// <summary>An operator's command to move a replica from one node to another. The reply is the plan.</summary>
 internal sealed record MoveMember(int Group, string From, string To) : IRegionMessage;

@@ -19,6 +19,13 @@ internal sealed record PlanState(RegionPlan Plan, [property: JsonPropertyName("T
     [OmittedWhileEmpty]
     public RecoveryState? Recovery { get; init; }
 
+    /// <summary>
+    /// The pods whose nodes are drained from the moment that they register. A pod that is still starting, or that was forgotten while it
+    /// was down, could otherwise get replicas just before it is removed.
+    /// </summary>
+    [OmittedWhileEmpty]
+    public IReadOnlyList<string> DrainedPods { get; init; } = [];
+
     /// <summary>Replaces the plan, and gives it the next version.</summary>
     public PlanState WithNextPlan(RegionPlan plan) => this with { Plan = plan with { Version = Plan.Version + 1 } };
 
@@ -33,6 +40,8 @@ internal sealed record PlanState(RegionPlan Plan, [property: JsonPropertyName("T
             HeardAt = now,
             ArrivedAt = hasMoved || (known is null && Plan.HasMovedNodes) ? Plan.Version + 1 : known?.ArrivedAt,
         };
+        if (known?.Address != node.Address && Pods.NamesOf(updated).Any(DrainedPods.Contains))
+            updated = updated with { IsLeaving = true };
         if (!Plan.IsFounded)
             updated = updated with { Backup = node.Backup?.Id };
         var hasChanged = known is null || updated with { HeardAt = known.HeardAt } != known;

@@ -8,6 +8,10 @@ namespace Akka.Smr.Cli.Commands;
 /// <summary>The command <c>prepare-scale</c>, which the Helm chart runs before it changes a StatefulSet. It is idempotent.</summary>
 internal sealed class ScaleCommand(Invocation call, string statefulSet, int from, int to)
 {
+    private const int MaxPods = 1000;
+
+    private readonly HashSet<string> _markedRegions = [];
+
     public static Command Define(Verbs verbs)
     {
         var name = Parameters.Name("statefulset", "The StatefulSet's name. The names or hosts of its nodes are NAME-0, NAME-1 and so on.");
@@ -22,7 +26,7 @@ internal sealed class ScaleCommand(Invocation call, string statefulSet, int from
     }
 
     private static Option<int> Pods(string name, string description) =>
-        new Option<int>(name) { Description = description, HelpName = "pods", Required = true }.Within(1, int.MaxValue);
+        new Option<int>(name) { Description = description, HelpName = "pods", Required = true }.Within(1, MaxPods);
 
     private async Task Run()
     {
@@ -60,7 +64,7 @@ internal sealed class ScaleCommand(Invocation call, string statefulSet, int from
         }
     }
 
-    /// <summary>Runs at each poll, because a pod may register with the region while the others are being drained.</summary>
+    /// <summary>Runs at each poll, because an operator or a recovery may remove a mark.</summary>
     private async Task<JsonNode> MarkNodes(Target region)
     {
         var plan = await call.Api.Get(region.Route("plan"));
@@ -71,23 +75,23 @@ internal sealed class ScaleCommand(Invocation call, string statefulSet, int from
                 ExitCode.Refused, $"Rebalancing is paused, so no pod can be drained. Run: smr region resume-rebalancing {region.Name}");
         }
 
-        foreach (var node in plan.Items("nodes").Where(IsMarkedWrongly))
-        {
-            call.Printer.Note($"{(IsRemoved(node) ? "Draining" : "Undraining")} {node.Text("name")} in {region.Name}.");
-            try
-            {
-                plan = await call.Api.Post(region, IsRemoved(node) ? "admin/dismiss" : "admin/recall", new { Node = node.Text("name") });
-            }
-            catch (CommandException failure) when (failure.Code == ExitCode.Refused)
-            {
-                // A region forgets a drained node soon after it has stopped.
-                plan = await call.Api.Get(region.Route("plan"));
-                if (plan.Items("nodes").Exists(known => known.Text("name") == node.Text("name")))
-                    throw;
-            }
-        }
+        if (_markedRegions.Contains(region.Name) && !plan.Items("nodes").Exists(IsMarkedWrongly))
+            return plan;
 
+        // The region may not know a pod that is starting or down, so the pods are named by their ordinals.
+        var registered = plan.Items("nodes").Where(IsRemoved).Select(OrdinalOf).OfType<int>();
+        await Mark("Draining", "admin/drain-pods", Enumerable.Range(0, from).Skip(to).Union(registered));
+        await Mark("Undraining", "admin/undrain-pods", Enumerable.Range(0, to).Skip(from));
+        _markedRegions.Add(region.Name);
         return plan;
+
+        async Task Mark(string activity, string route, IEnumerable<int> ordinals)
+        {
+            if (ordinals.Select(ordinal => $"{statefulSet}-{ordinal}").ToList() is not [_, ..] pods)
+                return;
+            call.Printer.Note($"{activity} {string.Join(", ", pods)} in {region.Name}.");
+            plan = await call.Api.Post(region, route, new { Pods = pods });
+        }
     }
 
     private long RemainingSteps(JsonNode plan) => ReplicasToMove(plan) + plan.Items("nodes").Count(IsMarkedWrongly);

@@ -77,6 +77,10 @@ public sealed class StoredPlanRules
             new NodeHeartbeat("n1", "a", "z", Parameters, 6) { Origin = "" }),
         ("carry-1", $$"""{"What":{{HandoverJson}},"FromAt":[],"ToAt":[],"NeedsRecord":true}""",
             new RunHandover(Handover, [], []) { NeedsRecord = true }),
+        ("dismiss-pods-1", """{"Pods":["a-3"],"IsLeaving":true}""", new DismissPods(["a-3"], IsLeaving: true)),
+        ("state-1",
+            """{"Plan":{"Version":0,"Replicas":0,"IsHeld":false,"Nodes":[],"Groups":[],"Slices":[]},"Terms":null,"DrainedPods":["a-3"]}""",
+            new PlanState(new RegionPlan(), null) { DrainedPods = ["a-3"] }),
         ("dismiss-1", """{"Node":"n1","IsLeaving":true}""", new DismissNode("n1", IsLeaving: true)),
         ("move-1", """{"Group":3,"From":"n1","To":"n4"}""", new MoveMember(3, "n1", "n4")),
         ("enlist-1", $$"""{"Name":"n1","Address":"a","Zone":"z","Terms":{{ParametersJson}},"Known":6,"IsKeeper":true}""", new NodeHeartbeat(

@@ -132,6 +132,40 @@ public sealed class CoordinatorWorldTests
     });
 
     [Fact]
+    public void Drained_pod_that_starts_late_or_returns_gets_no_replica_until_it_is_undrained() => SimulatedWorld.Run(9, world =>
+    {
+        var region = new SimulatedRegion(world, nodes: 5);
+        foreach (var node in region.Nodes.Take(4))
+            region.Start(node);
+        region.Until(plan => Hosts(plan, "n4"), Long);
+        region.RunAdmin(region => region.DrainPods(["n4", "n5"], isLeaving: true));
+        region.Until(plan => !plan.IsMoving && !Hosts(plan, "n4"), Long);
+
+        RegisterAgain("n4");
+        region.Start("n5");
+        var joined = region.Until(plan => plan.Nodes.Count == 5, Long);
+
+        Assert.Equal(["n4", "n5"], joined.Nodes.Where(node => node.IsLeaving && !Hosts(joined, node.Name)).Select(node => node.Name));
+        region.RunAdmin(region => region.DrainPods(["n4"], isLeaving: false));
+        Assert.False(Hosts(region.Until(plan => Hosts(plan, "n4"), Long), "n5"));
+
+        // Undraining the node also clears the record of its pod.
+        region.RunAdmin(region => region.Undrain("n5"));
+        Dismiss(region, "n5");
+        RegisterAgain("n5");
+        region.Until(plan => Hosts(plan, "n5"), Long);
+
+        static bool Hosts(RegionPlan plan, string node) => plan.Groups.Any(group => group.Needs(node));
+
+        void RegisterAgain(string node)
+        {
+            region.Kill(node);
+            region.Until(plan => plan.Find(node) is null, Long);
+            region.Start(node);
+        }
+    });
+
+    [Fact]
     public void Moves_of_lost_shards_do_not_block_other_moves() => SimulatedWorld.Run(7, world =>
     {
         var region = StartRegion(world, nodes: 4, "shards = 8, replicas = 1");

@@ -12,6 +12,7 @@ public sealed class PrepareScaleTests
     private readonly List<string> _nodes = ["bank-0", "bank-1", "bank-2", "bank-3.pods:4051", "bank-10.pods:4051", "bank-west-4"];
     private readonly SortedSet<string> _drained = new(StringComparer.Ordinal);
     private readonly List<string> _emptied = [];
+    private readonly List<string> _requests = [];
     private string _memberHost = "bank-2";
     private bool _isPaused;
     private bool _isStuck;
@@ -34,6 +35,14 @@ public sealed class PrepareScaleTests
         _drained.UnionWith(["bank-1", "bank-3.pods:4051", "bank-10.pods:4051"]);
         (await Run("bank --from 3 --to 5")).Expect(ExitCode.Success);
         Assert.Equal(["bank-1", "bank-10.pods:4051"], _drained);
+    }
+
+    [Fact]
+    public async Task Pod_that_has_not_registered_is_drained_and_undrained_too()
+    {
+        (await Run("bank --from 12 --to 11")).Expect(ExitCode.Success);
+        (await Run("bank --from 11 --to 12")).Expect(ExitCode.Success);
+        Assert.Equal(["drain-pods bank-11", "undrain-pods bank-11"], _requests);
     }
 
     [Fact]
@@ -81,7 +90,13 @@ public sealed class PrepareScaleTests
         });
         node.MapPost("/regions/orders/admin/{change}", (string change, JsonObject body) =>
         {
-            _ = change == "dismiss" ? _drained.Add((string)body["node"]!) : _drained.Remove((string)body["node"]!);
+            foreach (var pod in body["pods"]!.AsArray().GetValues<string>())
+            {
+                _requests.Add($"{change} {pod}");
+                if (_nodes.Find(name => name.Split('.')[0] == pod) is { } registered)
+                    _ = change == "drain-pods" ? _drained.Add(registered) : _drained.Remove(registered);
+            }
+
             return Plan();
         });
         await node.StartAsync();

@@ -33,6 +33,7 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
         ["decisions-1"] = typeof(EnableDecisions),
         ["bootstrapped-1"] = typeof(RecordBootstraps),
         ["dismiss-1"] = typeof(DismissNode),
+        ["dismiss-pods-1"] = typeof(DismissPods),
         ["move-1"] = typeof(MoveMember),
         ["enlist-1"] = typeof(NodeHeartbeat),
         ["get-1"] = typeof(GetPlan),
