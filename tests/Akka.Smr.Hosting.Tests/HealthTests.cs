@@ -33,6 +33,22 @@ public sealed class HealthTests
     }
 
     [Fact]
+    public async Task Witness_is_ready_without_the_entries_that_it_does_not_need()
+    {
+        await using var hosts = new TestHosts(3);
+        string[] members = [hosts.Members[0], hosts.Members[1], $"{hosts.Members[2]} witness"];
+        var (first, second, witness) = (await hosts.Start(0, Join), await hosts.Start(1, Join), await hosts.Start(2, Join));
+        await Task.WhenAll(first.UntilReady(), second.UntilReady());
+
+        await first.Accounts().Ask<Balance>(new Deposit(10), Polling.DefaultTimeout);
+
+        await witness.UntilReady();
+
+        void Join(AkkaConfigurationBuilder akka) =>
+            akka.WithReplicatedActor<Account>("accounts", options => (options.Members, options.InMemory) = (members, true));
+    }
+
+    [Fact]
     [Hazard(78)]
     public async Task Member_is_live_but_not_ready_without_a_majority()
     {

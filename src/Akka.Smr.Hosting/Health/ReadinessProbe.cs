@@ -98,6 +98,10 @@ internal sealed class ReadinessProbe(ActorSystem system, CancellationToken cance
         if (await answer.ConfigureAwait(false) is not { } leaderStatus)
             return $"{leader}, the leader of {group}, does not answer.";
 
+        // A voting witness gets entries only when a commit needs them.
+        if (status.Members.Any(member => member.Name == status.Node && member.IsWitness() && member.Votes()))
+            return status.Storage?.Repair;
+
         // Under load a follower always lags slightly, so it only has to reach the commit index that the leader reported.
         return await FindLag(status, leaderStatus.CommitIndex, $"{leader}, the leader of {group}").ConfigureAwait(false);
     }
