@@ -45,7 +45,7 @@ storage:
 
 # An existing Secret with tls.crt, tls.key and ca.crt, as from cert-manager. It turns on HTTPS, and mutual TLS between the pods. The
 # certificate must allow server and client authentication, and name RELEASE.NAMESPACE.svc and *.RELEASE-pods.NAMESPACE.svc.cluster.local.
-# An application also accepts peers from the public authorities in its image, so keep the network policy or pass a validator.
+# Only peers from the root authorities in ca.crt are accepted. Put intermediate authorities into tls.crt.
 # Pods with and without TLS cannot reach each other, so scale to zero before you switch.
 tlsSecret: ""
 
@@ -60,6 +60,9 @@ scaling:
   timeoutSeconds: 1500
   # Refuses "kubectl scale" and autoscalers, which would not drain. It is a ValidatingAdmissionPolicy, so it needs cluster-wide rights.
   guard: true
+  # For the job's pod. A service mesh's sidecar that keeps running would block every upgrade, so turn it off here.
+  podLabels: {}
+  podAnnotations: {}
 
 # required: each pod needs a machine of its own. preferred: pods may share one, as on a development cluster.
 antiAffinity: required
@@ -71,7 +74,7 @@ zones:
 
 # These need the Prometheus Operator.
 monitoring:
-  # Scrapes /metrics, which an application must map itself.
+  # Scrapes /metrics. An application from "dotnet new smr" then serves that path, without a token.
   serviceMonitor: false
   # The rules cover all releases that a Prometheus scrapes, so turn them on in only one.
   alerts: false

@@ -24,6 +24,15 @@ public sealed class ChartTests(ITestOutputHelper output) : IDisposable
     }
 
     [NeedsFact("helm")]
+    public async Task Pod_of_the_scaling_job_can_opt_out_of_a_service_mesh()
+    {
+        var job = (await _bench.Render("scaling.podLabels.inject=never,scaling.podAnnotations.inject=disabled"))["Job"].Single();
+
+        var pod = job["spec"]!["template"]!["metadata"]!;
+        Assert.Equal(("never", "disabled"), (pod["labels"].Text("inject"), pod["annotations"].Text("inject")));
+    }
+
+    [NeedsFact("helm")]
     public async Task Invalid_values_are_refused()
     {
         foreach (var value in "replicas=2 members=8 toolImage= tokenSecret= tlsSecret= antiAffinity=soft".Split(' '))

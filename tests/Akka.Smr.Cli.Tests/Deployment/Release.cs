@@ -85,6 +85,18 @@ internal sealed class Release : IDisposable
         await Task.WhenAll(Running.Select(Start));
     }
 
+    /// <summary>Gives a running pod the files of another authority, and waits until its HTTPS port uses them.</summary>
+    public async Task Renew(int pod)
+    {
+        foreach (var (name, text) in TlsSecret.For(Service, _containers.AddressOf(HostOf(pod))))
+            _bench.Write($"{HostOf(pod)}/etc/smr/tls/..data/{name}", text);
+        var tool = new Tool($"https://{_containers.AddressOf(HostOf(pod))}:{_ports[1]}/smr");
+        await Polling.Until(
+            "the renewed certificate is served",
+            () => tool.Run("status --ca-file", Path.Join(_bench.Folder, HostOf(pod), "etc/smr/tls/ca.crt")),
+            static outcome => outcome.Code == ExitCode.Success);
+    }
+
     /// <summary>Sends a request with the token until it succeeds. With an idempotency key, it is a POST.</summary>
     public async Task<string> Send(Func<int> pod, string path, string? key = null) => (await Polling.Until(
         path,

@@ -20,17 +20,19 @@ public sealed class ReleaseTests : IDisposable
     public ReleaseTests(ITestOutputHelper output) => _release = new Release(_bench = new Workbench(output));
 
     [NeedsFact("helm unshare")]
-    public async Task Application_pod_beyond_the_member_list_serves_requests_over_TLS()
+    public async Task Application_pod_beyond_the_member_list_serves_over_TLS_and_a_renewal_needs_no_restart()
     {
-        await _release.Apply("application.image=TemplateActor,members=1,replicas=2");
+        await _release.Apply("application.image=TemplateActor,members=1,replicas=2,monitoring.serviceMonitor=true");
         Assert.Equal("""{"value":7}""", await _release.Send(static () => 1, "/deposit/7", "key"));
+        Assert.Contains("akka_certificate_remaining_seconds", await _release.Send(static () => 1, "/metrics"), StringComparison.Ordinal);
+        await _release.Renew(0);
     }
 
     [NeedsFact("helm unshare etcdctl")]
     public async Task Server_passes_its_probes_and_serves_the_etcd_API_over_TLS()
     {
-        await _release.Apply("members=1,replicas=1");
-        Assert.Equal("OK\n", await _release.Etcdctl(0, "put key value"));
+        await _release.Apply("members=1,replicas=2");
+        Assert.Equal("OK\n", await _release.Etcdctl(1, "put key value"));
         Assert.Contains("smr_replica_role", await _release.Send(static () => 0, "/metrics"), StringComparison.Ordinal);
     }
 

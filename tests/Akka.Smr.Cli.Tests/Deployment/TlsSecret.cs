@@ -4,16 +4,17 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Akka.Smr.Cli.Tests.Deployment;
 
-/// <summary>Creates the files of a cert-manager secret.</summary>
+/// <summary>Creates the files of a cert-manager secret, with an intermediate authority.</summary>
 internal static class TlsSecret
 {
     public static Dictionary<string, string> For(params string[] hosts)
     {
         var (from, to) = (DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(90));
         using ECDsa authorityKey = ECDsa.Create(ECCurve.NamedCurves.nistP256), key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest("CN=authority", authorityKey, HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority());
-        using var authority = request.CreateSelfSigned(from, to);
+        using var rootKey = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using var root = AuthorityRequest("CN=root", rootKey).CreateSelfSigned(from, to);
+        using var issued = AuthorityRequest("CN=authority", authorityKey).Create(root, from, to, [2]);
+        using var authority = issued.CopyWithPrivateKey(authorityKey);
 
         var names = new SubjectAlternativeNameBuilder();
         foreach (var host in hosts)
@@ -24,14 +25,19 @@ internal static class TlsSecret
                 names.AddDnsName(host);
         }
 
-        request = new CertificateRequest("CN=node", key, HashAlgorithmName.SHA256);
+        var request = new CertificateRequest("CN=node", key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(names.Build());
         using var certificate = request.Create(authority, from, to, [1]);
         return new()
         {
-            ["ca.crt"] = authority.ExportCertificatePem(),
-            ["tls.crt"] = certificate.ExportCertificatePem(),
+            ["ca.crt"] = root.ExportCertificatePem(),
+            ["tls.crt"] = $"{certificate.ExportCertificatePem()}\n{authority.ExportCertificatePem()}",
             ["tls.key"] = key.ExportPkcs8PrivateKeyPem(),
         };
     }
+
+    private static CertificateRequest AuthorityRequest(string name, ECDsa key) => new(name, key, HashAlgorithmName.SHA256)
+    {
+        CertificateExtensions = { X509BasicConstraintsExtension.CreateForCertificateAuthority() },
+    };
 }

@@ -41,6 +41,8 @@ labels: {{- include "smr.selector" . | nindent 2 }}
 {{- define "smr.hocon" -}}
 {{- if and .Values.tlsSecret .Values.application.image -}}
 akka.remote.dot-netty.tcp {
+  transport-class = "Akka.Remote.Sockets.SocketTransport, Akka.Remote.Sockets"
+  sockets.trusted-authorities = "/etc/smr/tls/ca.crt"
   enable-ssl = true
   ssl.require-mutual-authentication = true
   ssl.certificate.path = "/etc/smr/tls"

@@ -1,6 +1,7 @@
 {{/* The variables of an application: those that "dotnet new smr" reads. */}}
 {{- define "smr.applicationEnv" -}}
-- { name: ASPNETCORE_URLS, value: "{{ include "smr.scheme" . }}://0.0.0.0:{{ .Values.ports.http }}" }
+{{- /* Kestrel uses a renewed certificate only for endpoints in its own section, and not for those in ASPNETCORE_URLS. */ -}}
+- { name: Kestrel__Endpoints__Web__Url, value: "{{ include "smr.scheme" . }}://0.0.0.0:{{ .Values.ports.http }}" }
 - { name: Members, value: {{ include "smr.members" . | quote }} }
 - { name: Node__Host, value: 0.0.0.0 }
 - { name: Node__PublicHost, value: "$(POD_NAME).{{ include "smr.podDomain" . }}" }
@@ -10,9 +11,11 @@
 - { name: Node__Settings, value: /etc/smr/settings/node.conf }
 - { name: Smr__Token, valueFrom: { secretKeyRef: {{ include "smr.token" . }} } }
 {{- if .Values.tlsSecret }}
-- { name: Kestrel__Certificates__Default__Path, value: /etc/smr/tls/tls.crt }
-- { name: Kestrel__Certificates__Default__KeyPath, value: /etc/smr/tls/tls.key }
-- { name: SSL_CERT_FILE, value: /etc/smr/tls/ca.crt }
+- { name: Kestrel__Endpoints__Web__Certificate__Path, value: /etc/smr/tls/tls.crt }
+- { name: Kestrel__Endpoints__Web__Certificate__KeyPath, value: /etc/smr/tls/tls.key }
+{{- end }}
+{{- if .Values.monitoring.serviceMonitor }}
+- { name: Smr__Prometheus, value: "true" }
 {{- end }}
 {{- end }}
 

@@ -1,5 +1,6 @@
 # Drains the pods that an upgrade or a rollback will remove. If it fails, Helm changes nothing. If the number of pods stays the same, it
-# contacts no node, so a release that is down can still be updated.
+# contacts no node, so a release that is down can still be updated. It needs the ConfigMap, so with a tool that also runs this hook before
+# the installation, such as Argo CD, create the ConfigMap first.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -12,6 +13,9 @@ spec:
   backoffLimit: 2
   activeDeadlineSeconds: {{ int .Values.scaling.timeoutSeconds }}
   template:
+    metadata:
+      labels: {{ .Values.scaling.podLabels | default dict | toJson }}
+      annotations: {{ .Values.scaling.podAnnotations | default dict | toJson }}
     spec:
       {{- include "smr.podSettings" . | nindent 6 }}
       automountServiceAccountToken: false
@@ -30,7 +34,7 @@ spec:
             - { name: SMR_URL, value: "{{ include "smr.scheme" . }}://{{ include "smr.serviceHost" . }}:{{ .Values.ports.http }}/smr" }
             - { name: SMR_TOKEN, valueFrom: { secretKeyRef: {{ include "smr.token" . }} } }
             {{- if .Values.tlsSecret }}
-            - { name: SSL_CERT_FILE, value: /etc/smr/tls/ca.crt }
+            - { name: SMR_CA_FILE, value: /etc/smr/tls/ca.crt }
             {{- end }}
           resources: { requests: { cpu: 100m, memory: 128Mi } }
           securityContext: {{ toJson .Values.securityContext }}

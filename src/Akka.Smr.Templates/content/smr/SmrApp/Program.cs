@@ -10,6 +10,8 @@ using Akka.Smr;
 using Akka.Smr.Aggregates.Hosting;
 #endif
 using Akka.Smr.Hosting;
+using OpenTelemetry;
+using OpenTelemetry.Metrics;
 using SmrApp;
 
 var builder = WebApplication.CreateBuilder(args);
@@ -48,6 +50,19 @@ builder.Services.AddAkka("bank", akka => akka
 
 builder.Services.AddHealthChecks();
 
+// The Helm chart sets Smr:Prometheus for its service monitor, and Aspire sets the address of its dashboard.
+var servesMetrics = builder.Configuration.GetValue<bool>("Smr:Prometheus");
+if (servesMetrics)
+    builder.Services.AddOpenTelemetry().WithMetrics(metrics => metrics.AddSmrInstrumentation().AddPrometheusExporter());
+if (builder.Configuration["OTEL_EXPORTER_OTLP_ENDPOINT"] is { Length: > 0 })
+{
+    builder.Services.AddOpenTelemetry()
+        .WithLogging(configureBuilder: null, logs => logs.IncludeFormattedMessage = true)
+        .WithMetrics(metrics => metrics.AddSmrInstrumentation())
+        .WithTracing(tracing => tracing.AddSource("Microsoft.AspNetCore").AddSmrInstrumentation())
+        .UseOtlpExporter();
+}
+
 var app = builder.Build();
 
 #if (aggregates)
@@ -67,6 +82,8 @@ app.MapPost("/withdraw/{amount}", (decimal amount, IRequiredActor<Account> accou
 app.MapHealthChecks("/health");
 app.MapHealthChecks("/healthz/live", new() { Predicate = check => check.Tags.Contains("live") });
 app.MapHealthChecks("/healthz/ready", new() { Predicate = check => check.Tags.Contains("ready") });
+if (servesMetrics)
+    app.MapPrometheusScrapingEndpoint();
 
 // With a standby site, a load balancer finds the primary at /healthz/primary.
 app.MapSmrPrimaryProbe();
