@@ -22,7 +22,7 @@ internal static class TlsSettings
         ["user-protected"] = X509KeyStorageFlags.UserProtected,
     };
 
-    /// <summary>Returns the setup, and the files with the certificate's issuers unless the certificate is from a store or from code.</summary>
+    /// <summary>Returns the setup, and the files with the certificate's issuers unless it is from a store or from code.</summary>
     public static (DotNettySslSetup Setup, IssuerFiles? Issuers) Read(ActorSystem system, SettingsReader tcp)
     {
         if (system.Settings.Setup.Get<DotNettySslSetup>() is { HasValue: true } inCode)
