@@ -18,7 +18,7 @@ public sealed class ContentTests(Feed feed)
         "Akka.Smr.Byzantine", "Akka.Smr.Coordination.Etcd",
         "Akka.Smr.Events", "Akka.Smr.Hosting", "Akka.Smr.Sqlite", "Akka.Smr.TestKit",
         "Akka.Smr.Persistence", "Akka.Smr.Persistence.Hosting",
-        "Akka.Smr.Topics", "Akka.Smr.Topics.Hosting",
+        "Akka.Smr.Topics", "Akka.Smr.Topics.Hosting", "Akka.Smr.Topics.Kafka",
     ];
 
     /// <summary>The packages that depend on the plugin.</summary>

@@ -68,7 +68,7 @@ internal readonly ref struct RecordBatch
     /// Checks that a producer's bytes are exactly one batch that every consumer can read. Corrects the greatest timestamp in the header,
     /// which some clients leave unset, and on which a seek by time relies.
     /// </summary>
-    public static RecordBatch Validate(Span<byte> bytes, int maxDecompressedBytes = MaxDecompressedBytes)
+    public static RecordBatch Validate(Span<byte> bytes, out bool hasNullKey, int maxDecompressedBytes = MaxDecompressedBytes)
     {
         var batch = new RecordBatch(bytes);
         batch.VerifyChecksum();
@@ -81,7 +81,7 @@ internal readonly ref struct RecordBatch
         if (batch.Producer is { Id: >= 0 } and ({ Epoch: < 0 } or { BaseSequence: < 0 }))
             throw Invalid("has a producer id, but a negative epoch or sequence number");
 
-        var greatest = batch.CheckRecords(maxDecompressedBytes);
+        var greatest = batch.CheckRecords(maxDecompressedBytes, out hasNullKey);
         WriteInt32BigEndian(bytes[LeaderEpochAt..], -1);
         if (greatest != batch.MaxTimestamp)
         {
@@ -109,8 +109,9 @@ internal readonly ref struct RecordBatch
     internal static InvalidBatchException Invalid(string what) => new(BatchFault.InvalidRecord, $"The record batch {what}.");
 
     /// <summary>Returns the greatest timestamp.</summary>
-    private long CheckRecords(int maxDecompressedBytes)
+    private long CheckRecords(int maxDecompressedBytes, out bool hasNullKey)
     {
+        hasNullKey = false;
         using var buffer = new BoundedBuffer(maxDecompressedBytes);
         var reader = new RecordReader(BatchCompression.Decompress(Codec, Bytes[HeaderBytes..], buffer));
         var (count, greatest, baseTimestamp) = (0, long.MinValue, BaseTimestamp);
@@ -122,6 +123,7 @@ internal readonly ref struct RecordBatch
             if (timestamp < -1)
                 throw Invalid($"has the negative timestamp {timestamp} in record {count}");
             greatest = Math.Max(greatest, timestamp);
+            hasNullKey |= !reader.HasKey;
             while (reader.NextHeader(out var name, out _))
             {
                 if (!Utf8.IsValid(name))

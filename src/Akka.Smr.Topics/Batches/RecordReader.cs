@@ -16,6 +16,8 @@ internal ref struct RecordReader(ReadOnlySpan<byte> records)
 
     public int OffsetDelta { get; private set; }
 
+    public readonly bool HasKey => _key.IsPresent;
+
     public bool MoveNext()
     {
         if (_following.IsEmpty)

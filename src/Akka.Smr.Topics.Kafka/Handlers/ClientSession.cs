@@ -1,0 +1,41 @@
+using Akka.Shared.Listeners;
+using Akka.Smr.Topics.Kafka.Wire;
+
+namespace Akka.Smr.Topics.Kafka.Handlers;
+
+/// <summary>The protocol state of one connection. It turns requests into responses, and does no I/O.</summary>
+internal sealed class ClientSession(ListenerContext listener, Passwords passwords, string host, CancellationToken disconnected)
+{
+    public SaslHandler Sasl { get; } = new(passwords, disconnected);
+
+    public ProduceHandler Producer { get; } = new(listener);
+
+    public FetchHandler Reader { get; } = new(listener, disconnected);
+
+    public GroupHandler Groups { get; } = new(listener.Topics, host, disconnected);
+
+    public MetadataHandler Metadata { get; } = new(listener);
+
+    public AdminHandler Admin { get; } = new(listener);
+
+    /// <summary>The reason to close the connection after the responses so far; null to continue.</summary>
+    public string? CloseReason => Sasl.Failure ?? Producer.Failure;
+
+    /// <summary>Serves one request, or consecutive produce requests. Throws if the connection must close without a response.</summary>
+    public async Task Serve(List<byte[]> requests, WireWriter to)
+    {
+        if (Sasl.ExpectsBareToken)
+        {
+            await Sasl.AuthenticateBare(requests[0], to).ConfigureAwait(false);
+            return;
+        }
+
+        var request = new WireReader(requests[0]);
+        if (!Sasl.IsAuthenticated && request.Key is not (ApiKey.ApiVersions or ApiKey.SaslHandshake or ApiKey.SaslAuthenticate))
+            throw new InvalidDataException($"The client sent {request.Key} before it authenticated. Configure it for SASL PLAIN.");
+        await Api.Parse(request)(this, to).ConfigureAwait(false);
+        foreach (var next in requests.Skip(1))
+            await Api.Parse(new WireReader(next))(this, to).ConfigureAwait(false);
+        await Producer.Flush(to).ConfigureAwait(false);
+    }
+}

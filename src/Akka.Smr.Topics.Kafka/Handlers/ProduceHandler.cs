@@ -1,0 +1,98 @@
+using Akka.Smr.Topics.Batches;
+using Akka.Smr.Topics.Kafka.Requests;
+using Akka.Smr.Topics.Kafka.Wire;
+using Akka.Smr.Topics.Protos;
+using Google.Protobuf;
+
+namespace Akka.Smr.Topics.Kafka.Handlers;
+
+/// <summary>Validates the batches of a connection's waiting produce requests, and appends them together.</summary>
+internal sealed class ProduceHandler(ListenerContext listener)
+{
+    // A result is null while its batch is in _batches.
+    private readonly List<(WireReader Header, ProduceRequest Request, OffsetResult?[] Results)> _waiting = [];
+    private readonly List<PartitionBatch> _batches = [];
+    private int _results;
+
+    /// <summary>The reason why the connection must not serve further requests; null for none.</summary>
+    public string? Failure { get; private set; }
+
+    public async Task InitProducerId(InitProducerIdRequest request, WireWriter to)
+    {
+        if (request.IsTransactional)
+        {
+            to.Throttle().Error(KafkaError.TransactionalIdAuthorizationFailed).Int64(-1).Int16(-1);
+            return;
+        }
+
+        var producer = await listener.Topics.Execute<ProducerId>(new InitProducer()).ConfigureAwait(false);
+        to.Throttle().Error(KafkaError.None).Int64(producer.Id).Int16(0);
+    }
+
+    /// <summary>Takes a request, which <see cref="Flush"/> answers at the latest.</summary>
+    public Task Add(WireReader header, ProduceRequest request, WireWriter to)
+    {
+        if (Failure is not null)
+            return Task.CompletedTask;
+        _waiting.Add((header, request, [.. request.Batches.Select(batch => Admit(request, batch.Topic, batch.Partition, batch.Data))]));
+        return (_results += request.Batches.Count) >= WireReader.MaxElements ? Flush(to) : Task.CompletedTask;
+    }
+
+    public async Task Flush(WireWriter to)
+    {
+        if (_waiting.Count == 0)
+            return;
+        var appended = new Queue<OffsetResult>(await listener.Topics.Records.Produce(_batches).ConfigureAwait(false));
+
+        // The client will send such a batch again. Its later requests, which are already on their way, must not overtake it.
+        if (appended.FirstOrDefault(static one => one.Error is ErrorCode.NotLeaderOrFollower or ErrorCode.RequestTimedOut) is { } failed)
+            Failure = $"Cannot append its records. {failed.Detail}";
+        foreach (var (header, request, refusals) in _waiting)
+        {
+            var results = Array.ConvertAll(refusals, refusal => refusal ?? appended.Dequeue());
+            if (request.Acks != 0)
+                Respond(header, request, results, to);
+            else if (Array.Find(results, static result => result.Error != ErrorCode.None) is { } unreported)
+                Failure ??= $"A batch with acks = 0 was refused with error {unreported.Error}. {unreported.Detail}";
+        }
+
+        _waiting.Clear();
+        _batches.Clear();
+        _results = 0;
+    }
+
+    private static void Respond(WireReader header, ProduceRequest request, OffsetResult[] results, WireWriter to)
+    {
+        to.Begin(header);
+        to.Partitions(
+            request.Batches.Select(static batch => (batch.Topic, batch.Partition)),
+            i => to.Error(results[i].Error).Int64(results[i].Offset).Since(2)?.Int64(-1).Since(5)?.Int64(results[i].Start));
+        to.Throttle(since: 1).End();
+    }
+
+    private static OffsetResult Refuse(KafkaError error, string why = "") => new() { Error = (ErrorCode)error, Offset = -1, Detail = why };
+
+    /// <summary>Queues a valid batch and returns null, or returns its refusal.</summary>
+    private OffsetResult? Admit(ProduceRequest request, string topic, int partition, Memory<byte> data)
+    {
+        if (request.IsTransactional)
+            return Refuse(KafkaError.TransactionalIdAuthorizationFailed);
+        if (request.Acks is < -1 or > 1)
+            return Refuse(KafkaError.InvalidRequiredAcks);
+        if (data.Length > listener.Settings.MaxMessageBytes)
+            return Refuse(KafkaError.MessageTooLarge);
+        try
+        {
+            RecordBatch.Validate(data.Span, out var hasNullKey);
+            var bytes = UnsafeByteOperations.UnsafeWrap(data);
+            _batches.Add(new PartitionBatch { Topic = topic, Partition = partition, Data = bytes, HasNullKey = hasNullKey });
+            return null;
+        }
+        catch (InvalidBatchException invalid)
+        {
+            // These versions of the response have no place for the text.
+            listener.Warn($"Refused a batch for the topic {topic}. {invalid.Message}");
+            return Refuse((KafkaError)invalid.Fault, invalid.Message);
+        }
+    }
+}

@@ -1,0 +1,60 @@
+using System.Text;
+using Akka.Shared.Listeners;
+using Akka.Smr.Topics.Kafka.Settings;
+using Akka.Smr.Topics.Kafka.Wire;
+
+namespace Akka.Smr.Topics.Kafka.Handlers;
+
+/// <summary>Authenticates a connection with SASL PLAIN (RFC 4616). A connection has one attempt.</summary>
+internal sealed class SaslHandler(Passwords passwords, CancellationToken disconnected)
+{
+    private const string Plain = "PLAIN";
+
+    private volatile bool _isAuthenticated = passwords.Keys.Count == 0;
+    private short? _handshakeVersion;
+
+    public bool IsAuthenticated => _isAuthenticated;
+
+    /// <summary>After version 0 of the handshake, the token and its response have no header.</summary>
+    public bool ExpectsBareToken => _handshakeVersion == 0;
+
+    public string? Failure { get; private set; }
+
+    public Task Handshake(string mechanism, WireWriter to)
+    {
+        (var error, Failure) = IsAuthenticated
+            ? (KafkaError.IllegalSaslState, $"The client uses SASL, but has authenticated already or {KafkaSettings.Path}.users is empty.")
+            : mechanism == Plain ? (KafkaError.None, null)
+            : (KafkaError.UnsupportedSaslMechanism, "The client's SASL mechanism is not supported. Configure it for PLAIN.");
+        _handshakeVersion = to.Version;
+        to.Error(error).Array<string>(IsAuthenticated ? [] : [Plain], name => to.String(name));
+        return Task.CompletedTask;
+    }
+
+    public async Task Authenticate(Memory<byte> token, WireWriter to)
+    {
+        var error = KafkaError.IllegalSaslState;
+        if (_handshakeVersion is null)
+            Failure = "The client must send SaslHandshake before SaslAuthenticate.";
+        else
+            error = await Check(token).ConfigureAwait(false) ? KafkaError.None : KafkaError.SaslAuthenticationFailed;
+
+        // A session lifetime of zero never expires.
+        to.Error(error).Message(Failure).Bytes([]).Since(1)?.Int64(0);
+    }
+
+    public async Task AuthenticateBare(Memory<byte> token, WireWriter to)
+    {
+        if (await Check(token).ConfigureAwait(false))
+            to.Bytes([]);
+    }
+
+    private async Task<bool> Check(Memory<byte> token)
+    {
+        _handshakeVersion = null;
+        _isAuthenticated = Encoding.UTF8.GetString(token.Span).Split('\0', 3) is [var actsAs, var name, var password]
+            && (actsAs.Length == 0 || actsAs == name) && await passwords.IsCorrect(name, password, disconnected).ConfigureAwait(false);
+        Failure = _isAuthenticated ? null : "Authentication failed: the user name or the password is wrong.";
+        return _isAuthenticated;
+    }
+}

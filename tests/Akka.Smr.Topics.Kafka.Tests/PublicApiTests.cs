@@ -1,0 +1,24 @@
+using System.Runtime.CompilerServices;
+using Akka.Smr.Tests;
+using Xunit;
+
+namespace Akka.Smr.Topics.Kafka.Tests;
+
+/// <summary>
+/// PublicApi.txt lists the public API. After a deliberate change, run with SMR_REWRITE=1 and review the diff: a removed or changed line is
+/// a breaking change.
+/// </summary>
+public class PublicApiTests
+{
+    [Fact]
+    public void Public_API_matches_the_approved_file()
+    {
+        var file = Path.Combine(Path.GetDirectoryName(SourceFile())!, "PublicApi.txt");
+        string[] actual = [.. PublicApi.Print(typeof(KafkaListener).Assembly.GetExportedTypes())];
+        if (Environment.GetEnvironmentVariable("SMR_REWRITE") == "1")
+            File.WriteAllLines(file, actual);
+        Assert.Equal(File.ReadAllLines(file), actual);
+    }
+
+    private static string SourceFile([CallerFilePath] string path = "") => path;
+}
