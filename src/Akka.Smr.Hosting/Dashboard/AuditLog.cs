@@ -13,7 +13,7 @@ internal sealed class AuditLog(ILogger log)
 
     private const int MaxBodyBytes = 2048;
 
-    private static readonly object LateStatus = new();
+    private static readonly object LateStatus = new(), BodyIsData = new();
 
     private static readonly Action<ILogger, string, string, Exception?> Requested =
         LoggerMessage.Define<string, string>(LogLevel.Information, new(1, nameof(Requested)), "{Caller} requests {Action}");
@@ -27,6 +27,13 @@ internal sealed class AuditLog(ILogger log)
 
     /// <summary>Records the outcome of a change whose response began before the outcome was known.</summary>
     public static void SetStatus(HttpContext http, int status) => http.Items[LateStatus] = status;
+
+    /// <summary>Keeps a request's body out of the log, because it is the application's data.</summary>
+    public static HttpContext OmitBody(HttpContext http)
+    {
+        http.Items[BodyIsData] = true;
+        return http;
+    }
 
     public void Deny(HttpContext http) => Denied(log, CallerOf(http), ActionOf(http.Request), null);
 
@@ -45,7 +52,8 @@ internal sealed class AuditLog(ILogger log)
         }
         finally
         {
-            Ended(log, caller, action, status, await ConsumedPartOf(http.Request.Body).ConfigureAwait(false), null);
+            var body = http.Items.ContainsKey(BodyIsData) ? "" : await ConsumedPartOf(http.Request.Body).ConfigureAwait(false);
+            Ended(log, caller, action, status, body, null);
         }
     }
 

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Akka.Actor;
 using Akka.Smr.Hosting.Dashboard.Api;
+using Akka.Smr.Hosting.Dashboard.Monitoring;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Membership;
 using Microsoft.AspNetCore.Builder;
@@ -22,8 +23,7 @@ internal static class GroupRoutes
     public static void Map(IEndpointRouteBuilder routes, JsonResponder responder, Func<HttpContext, string> groupOf)
     {
         routes.MapGet("/token", responder.Handle(responder.Token));
-        routes.MapGet(
-            "/members", responder.Handle(async http => Json.Of(await responder.Node.Group(groupOf(http)).Poll().ConfigureAwait(false))));
+        routes.MapGet("/members", responder.Handle(http => Members(responder.Node.Group(groupOf(http)))));
         routes.MapGet("/status", With(Status));
         routes.MapGet("/digest", With(Digest));
         routes.MapGet("/log", With(Log));
@@ -45,11 +45,18 @@ internal static class GroupRoutes
         added.MapPost("/admin/accept-results", Protected(static (client, http) => OnMember(client, http, client.AcceptChangedResults)));
         added.MapPost("/admin/resume", Protected(ResumeRoute.Serve));
         added.MapPost("/admin/scrub", responder.Handle(http => ScrubRoute.Serve(responder.Node.Group(groupOf(http)), http)));
+        ITopicsEndpoints.Installed?.Map(added, responder, groupOf);
 
         RequestDelegate With(RouteHandler handler) => responder.Handle(http => handler(responder.Node.Group(groupOf(http)).Client, http));
 
         RequestDelegate Protected(RouteHandler handler) =>
             responder.HandleProtected(http => handler(responder.Node.Group(groupOf(http)).Client, http));
+    }
+
+    private static async Task<IResult> Members(GroupMonitor group)
+    {
+        var view = await group.Poll().ConfigureAwait(false);
+        return Json.Of(view with { HasTopics = ITopicsEndpoints.Installed?.HasTopics(group.Client.System, view.Group) == true });
     }
 
     private static Task<IResult> Backup(SmrClient client, HttpContext http) => BackupDownload.Serve(http, client.Group, client.Backup);

@@ -166,6 +166,9 @@ internal sealed record GroupView(
     /// <inheritdoc cref="ReplicaView.ElectionQuorum"/>
     public int? ElectionQuorum { get; init; }
 
+    /// <summary>True if the group serves the route <c>topics</c>.</summary>
+    public bool HasTopics { get; init; }
+
     /// <summary>While no member is known, the nodes of the member list; otherwise empty.</summary>
     public IReadOnlyList<MemberReport> Listed { get; init; } = [];
 

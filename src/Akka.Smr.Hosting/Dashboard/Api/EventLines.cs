@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 using Akka.Smr.Protocol.Serialization;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
@@ -8,11 +9,14 @@ using Microsoft.Extensions.Hosting;
 namespace Akka.Smr.Hosting.Dashboard.Api;
 
 /// <summary>
-/// A response with one JSON object per event and line. The status is sent before the first event, so a later failure becomes the last line.
+/// A response with one JSON object per line. The status is sent before the first line, so a later failure becomes the last line.
 /// </summary>
-internal sealed class EventLines(Func<CancellationToken, IAsyncEnumerable<EventLine>> read) : IResult
+internal class JsonLines<T>(Func<CancellationToken, IAsyncEnumerable<T>> read, JsonTypeInfo<T> type) : IResult
 {
     private static readonly byte[] NewLine = [(byte)'\n'];
+
+    /// <summary>Selects the exceptions of another package that are reported to the reader.</summary>
+    public Predicate<Exception>? IsRefusal { get; init; }
 
     public async Task ExecuteAsync(HttpContext httpContext)
     {
@@ -26,7 +30,7 @@ internal sealed class EventLines(Func<CancellationToken, IAsyncEnumerable<EventL
         {
             await response.Body.FlushAsync(ended.Token).ConfigureAwait(false);
             await foreach (var line in read(ended.Token).ConfigureAwait(false))
-                await Write(JsonSerializer.SerializeToUtf8Bytes(line, ApiJson.Default.EventLine)).ConfigureAwait(false);
+                await Write(JsonSerializer.SerializeToUtf8Bytes(line, type)).ConfigureAwait(false);
             ended.Token.ThrowIfCancellationRequested();
         }
         catch (Exception failure) when (Describe(failure) is { } error)
@@ -46,16 +50,20 @@ internal sealed class EventLines(Func<CancellationToken, IAsyncEnumerable<EventL
         }
     }
 
-    private static Failure? Describe(Exception failure) => failure switch
+    private Failure? Describe(Exception failure) => failure switch
     {
         SmrEventsGoneException => new("events_gone", null, failure.Message),
         SmrInvalidPositionException => new("invalid_position", null, failure.Message),
         SmrUnreadableEventException => new("unreadable_event", null, failure.Message),
         SmrRejectedException => new("unavailable", null, failure.Message),
         OperationCanceledException => new("unavailable", null, "The node is shutting down. Resume on another node."),
-        _ => null,
+        _ => IsRefusal?.Invoke(failure) == true ? new("refused", null, failure.Message) : null,
     };
 }
+
+/// <summary>A response with one event per line.</summary>
+internal sealed class EventLines(Func<CancellationToken, IAsyncEnumerable<EventLine>> read)
+    : JsonLines<EventLine>(read, ApiJson.Default.EventLine);
 
 /// <summary>An event of a group or region.</summary>
 /// <param name="Position">The event's position in the feed of its group or shard.</param>

@@ -89,6 +89,7 @@ function showGroup(view) {
   showHeadline(view);
   showFigures(view);
   showMembers(view);
+  showTopics(view);
   showRest(view);
   byId("scripts").replaceChildren(...["members", "status", "digest", "log"].flatMap((name, i) => [i ? ", " : "", element("a", { href: `${page.base}/${encodeURIComponent(view.group)}/${name}` }, name)]));
 }
