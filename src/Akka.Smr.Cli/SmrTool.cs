@@ -51,6 +51,7 @@ internal static class SmrTool
             ScaleCommand.Define(verbs),
             DataCommands.Aggregate(verbs),
             DataCommands.Events(verbs),
+            new TopicsCommands(verbs).Define(),
             JournalCommand.Define(verbs),
             BackupCommand.Define(verbs),
             ArchiveCommand.Define(verbs),

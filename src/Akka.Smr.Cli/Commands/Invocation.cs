@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Diagnostics;
 using System.Text.Json.Nodes;
+using System.Threading.Channels;
 using Akka.Smr.Cli.Http;
 using Akka.Smr.Cli.Output;
 
@@ -44,6 +45,20 @@ internal sealed class Invocation(ParseResult parsed, GlobalOptions options, Term
     public Task<string?> ReadLine() => Task.Factory
         .StartNew(terminal.In.ReadLine, cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default)
         .WaitAsync(cancellationToken);
+
+    /// <summary>Reads the lines of the input in the background, a bounded number ahead.</summary>
+    public ChannelReader<string> ReadLines()
+    {
+        var lines = Channel.CreateBounded<string>(1024);
+        _ = Task.Run(Copy).ContinueWith(copy => lines.Writer.Complete(copy.Exception?.InnerException), TaskScheduler.Default);
+        return lines.Reader;
+
+        async Task Copy()
+        {
+            while (await terminal.In.ReadLineAsync() is { } line)
+                await lines.Writer.WriteAsync(line);
+        }
+    }
 
     /// <summary>Returns if <c>--yes</c> was given or the operator confirms at the prompt, and throws otherwise.</summary>
     /// <param name="consequence">Describes what the command is about to do.</param>

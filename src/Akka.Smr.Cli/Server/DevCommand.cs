@@ -10,7 +10,7 @@ internal sealed class DevCommand(Invocation call, DevNode[] nodes, string? confi
     private const int Count = 3;
     private const string Help = "Type kill NODE, stop NODE, start NODE, status or quit. As NODE, a group's name means its leader.";
 
-    private static readonly string[] Groups = ["coordination", "journal"];
+    private static readonly string[] Groups = ["coordination", "journal", "topics"];
 
     public static Command Define(Verbs verbs)
     {
@@ -19,11 +19,13 @@ internal sealed class DevCommand(Invocation call, DevNode[] nodes, string? confi
         var peer = FirstPort("--peer-port", ServeOptions.DefaultPeerPort);
         var http = FirstPort("--http-port", ServeOptions.DefaultHttpPort);
         var etcd = FirstPort("--etcd-port", ServeOptions.DefaultEtcdPort);
-        return verbs.Create("dev", "Runs three servers on this machine, to kill and restart.", [data, config, peer, http, etcd], call =>
+        var kafka = FirstPort("--kafka-port", ServeOptions.DevKafkaPort);
+        Option[] options = [data, config, peer, http, etcd, kafka];
+        return verbs.Create("dev", "Runs three servers on this machine, to kill and restart.", options, call =>
         {
             var folder = Path.GetFullPath(call.Get(data) ?? "smr-dev");
-            var nodes = Enumerable.Range(0, Count).Select(index =>
-                new DevNode($"n{index + 1}", folder, call.Get(peer) + index, call.Get(http) + index, call.Get(etcd) + index));
+            var nodes = Enumerable.Range(0, Count).Select(index => new DevNode(
+                $"n{index + 1}", folder, call.Get(peer) + index, call.Get(http) + index, call.Get(etcd) + index, call.Get(kafka) + index));
             call.Printer.Note($"Starting three nodes. Their data and logs are in {folder}.");
             return new DevCommand(call, [.. nodes], call.Get(config)).Run();
         });
@@ -119,6 +121,7 @@ internal sealed class DevCommand(Invocation call, DevNode[] nodes, string? confi
             Leads = Groups.Where((_, index) => leaders[index] == node),
             node.Dashboard,
             node.Etcd,
+            node.Kafka,
             node.Peer,
         });
         if (call.Printer.IsJson)
@@ -128,8 +131,8 @@ internal sealed class DevCommand(Invocation call, DevNode[] nodes, string? confi
         }
 
         call.Printer.Table(
-            ["Node", "State", "Leads", "Dashboard", "etcd", "Peer"],
+            ["Node", "State", "Leads", "Dashboard", "etcd", "Kafka", "Peer"],
             rows.Select(static row =>
-                new object?[] { row.Name, row.State, string.Join(", ", row.Leads), row.Dashboard, row.Etcd, row.Peer }));
+                new object?[] { row.Name, row.State, string.Join(", ", row.Leads), row.Dashboard, row.Etcd, row.Kafka, row.Peer }));
     }
 }

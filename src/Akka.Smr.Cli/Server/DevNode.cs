@@ -3,7 +3,7 @@ using System.Diagnostics;
 namespace Akka.Smr.Cli.Server;
 
 /// <summary>One server of <c>smr dev</c>, in a process of its own, so that it can be killed.</summary>
-internal sealed class DevNode(string name, string folder, long peerPort, long httpPort, long etcdPort)
+internal sealed class DevNode(string name, string folder, long peerPort, long httpPort, long etcdPort, long kafkaPort)
 {
     private Process? _process;
     private Task _running = Task.CompletedTask;
@@ -13,6 +13,8 @@ internal sealed class DevNode(string name, string folder, long peerPort, long ht
     public string Peer => $"127.0.0.1:{peerPort}";
 
     public string Etcd => $"127.0.0.1:{etcdPort}";
+
+    public string Kafka => $"127.0.0.1:{kafkaPort}";
 
     public string Dashboard => $"http://127.0.0.1:{httpPort}/smr";
 
@@ -79,7 +81,7 @@ internal sealed class DevNode(string name, string folder, long peerPort, long ht
         // An installed tool has an executable of its own, whereas the dotnet host needs the assembly.
         var program = Environment.ProcessPath ?? "dotnet";
         string[] assembly = Path.GetFileNameWithoutExtension(program) == "dotnet" ? [typeof(DevNode).Assembly.Location] : [];
-        string[] ports = ["--peer-port", $"{peerPort}", "--http-port", $"{httpPort}", "--etcd-port", $"{etcdPort}"];
+        string[] ports = [$"--peer-port={peerPort}", $"--http-port={httpPort}", $"--etcd-port={etcdPort}", $"--kafka-port={kafkaPort}"];
         var data = Path.Combine(folder, name);
         var start = new ProcessStartInfo(program, [.. assembly, "serve", "--data", data, .. ports, .. commonArguments])
         {

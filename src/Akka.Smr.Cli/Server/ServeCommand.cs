@@ -23,7 +23,7 @@ internal static class ServeCommand
         var options = new ServeOptions();
         return verbs.Create(
             "serve",
-            "Runs a node with the coordination store, its etcd API and replicated journals. Each option has a variable, such as SMR_DATA.",
+            "Runs a node with the coordination store, its etcd API, journals and topics. Each option has a variable, such as SMR_DATA.",
             options.All,
             call => Run(call, options.Read(call)));
     }
@@ -35,6 +35,7 @@ internal static class ServeCommand
         await using var app = await Start(server, call.Printer.IsJson);
         call.Printer.Note(
             $"{Listening} Dashboard: {server.UrlOf(server.HttpPort)}/smr, etcd: {server.UrlOf(server.EtcdPort)}, "
+            + (server.KafkaPort is { } kafka ? $"Kafka: {server.Host}:{kafka}, " : "")
             + $"peers: {server.AddressOf($"{server.Host}:{server.PeerPort}")}");
 
         var requested = call.Variable(StopWithInput) is null ? Task.Delay(Timeout.Infinite, call.Cancellation) : call.ReadLine();

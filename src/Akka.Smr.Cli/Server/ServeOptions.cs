@@ -11,6 +11,7 @@ internal sealed class ServeOptions
     public const int DefaultPeerPort = 4051;
     public const int DefaultHttpPort = 8080;
     public const int DefaultEtcdPort = 2379;
+    public const int DevKafkaPort = 9092;
 
     private const string ReadOnlyToken = "SMR_READ_ONLY_TOKEN";
 
@@ -21,6 +22,7 @@ internal sealed class ServeOptions
     private readonly Option<string?> _peerPort = Text("--peer-port", $"The Akka.Remote port. Default: {DefaultPeerPort}.");
     private readonly Option<string?> _httpPort = Text("--http-port", $"The port of the dashboard and probes. Default: {DefaultHttpPort}.");
     private readonly Option<string?> _etcdPort = Text("--etcd-port", $"The port of the etcd API. Default: {DefaultEtcdPort}.");
+    private readonly Option<string?> _kafkaPort = Text("--kafka-port", "Hosts topics, and serves Kafka's clients on this port.");
     private readonly Option<string?> _data = Text("--data", "This node's data folder. Required.");
     private readonly Option<string?> _zone = Text("--zone", "This node's availability zone.");
     private readonly Option<string?> _journals = Text("--journals", "The names of the journals, separated by commas. Default: journal.");
@@ -31,7 +33,10 @@ internal sealed class ServeOptions
         new("--allow-unauthenticated") { Description = "Serve other machines without TLS or without a token." };
 
     public IEnumerable<Option> All =>
-        [_data, _members, _join, _host, _bind, _peerPort, _httpPort, _etcdPort, _zone, _journals, _config, _tls, _unauthenticated];
+    [
+        _data, _members, _join, _host, _bind, _peerPort, _httpPort, _etcdPort, _kafkaPort, _zone, _journals, _config, _tls,
+        _unauthenticated,
+    ];
 
     public IEnumerable<string> Variables => [.. All.Select(VariableOf), "SMR_TOKEN", ReadOnlyToken];
 
@@ -47,6 +52,7 @@ internal sealed class ServeOptions
             PeerPort = Port(_peerPort) ?? DefaultPeerPort,
             HttpPort = Port(_httpPort) ?? DefaultHttpPort,
             EtcdPort = Port(_etcdPort) ?? DefaultEtcdPort,
+            KafkaPort = Port(_kafkaPort),
 
             // With a default, a start from another working folder would silently begin with empty storage.
             DataFolder = Path.GetFullPath(Get(_data) ?? throw Invalid(_data, "", "a folder on a persistent disk")),

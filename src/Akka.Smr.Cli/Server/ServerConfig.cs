@@ -1,6 +1,7 @@
 using Akka.Configuration;
-using Akka.Smr.Coordination.Etcd.Settings;
 using Akka.Smr.Hosting;
+using Akka.Smr.Model.Settings;
+using Akka.Smr.Topics;
 
 namespace Akka.Smr.Cli.Server;
 
@@ -9,6 +10,7 @@ internal static class ServerConfig
 {
     private const string Tcp = "remote.dot-netty.tcp";
     private const string Etcd = "smr.coordination.etcd";
+    private const string Kafka = "smr.topics.kafka";
 
     public static Config Of(ServerSettings server)
     {
@@ -24,9 +26,15 @@ internal static class ServerConfig
         section.Add(Key("--tls", $"{Tcp}.ssl.certificate.path"), server.TlsFolder);
         section.Add(Key("--tls", $"{Tcp}.ssl.require-mutual-authentication"), true);
         section.Add(Key("--tls", $"{Tcp}.sockets.trusted-authorities"), server.Tls?.ClientAuthorities);
-        section.Add(Key("--bind", $"{Etcd}.hostname"), server.Bind.ToString());
         section.Add(Key("--etcd-port", $"{Etcd}.port"), server.EtcdPort);
-        section.Add(Key("--allow-unauthenticated", $"{Etcd}.allow-unauthenticated"), server.AllowsUnauthenticated);
+        section.Add(Key("--kafka-port", $"{Kafka}.port"), server.KafkaPort);
+        section.Add(Key("--kafka-port", $"{Kafka}.group"), ReplicatedTopics.DefaultName);
+        foreach (var listener in new[] { Etcd, Kafka })
+        {
+            section.Add(Key("--bind", $"{listener}.hostname"), server.Bind.ToString());
+            section.Add(Key("--allow-unauthenticated", $"{listener}.allow-unauthenticated"), server.AllowsUnauthenticated);
+        }
+
         if (server.Zone is not null)
             section.Add(Key("--zone", "smr.zone"), server.Zone);
         if (server.JoinAs is not null)
@@ -45,9 +53,10 @@ internal static class ServerConfig
             : key;
     }
 
-    /// <summary>Returns the names of the coordination store and the journals.</summary>
+    /// <summary>Returns the names of the coordination store, the journals and the group of topics.</summary>
     public static IEnumerable<string> GroupsOf(ServerSettings server, Config config) =>
-        server.Journals.Prepend(config.GetString("akka.smr.coordination.group", "coordination"));
+        server.Journals.Prepend(config.GetString("akka.smr.coordination.group", "coordination"))
+            .Concat(server.KafkaPort is null ? [] : [ReplicatedTopics.DefaultName]);
 
     /// <summary>Refuses unknown keys and groups. The backups of a misspelled group would otherwise never be taken.</summary>
     private static void CheckNames(ServerSettings server, Config config)
@@ -58,7 +67,7 @@ internal static class ServerConfig
             throw new CommandException(
                 ExitCode.Usage,
                 $"{server.ConfigFile} sets akka.smr.groups.{unknown}, but the server runs {string.Join(", ", GroupsOf(server, config))}. "
-                + "Correct the name, or add it to --journals.");
+                + (unknown == ReplicatedTopics.DefaultName ? "Pass --kafka-port." : "Correct the name, or add it to --journals."));
         }
     }
 
@@ -73,13 +82,34 @@ internal static class ServerConfig
         section.Add("persistence.journal.plugin", "akka.persistence.journal.log");
         if (server.Tls is { } tls)
         {
-            section.Add($"{Etcd}.tls.certificate", tls.Certificate);
-            section.Add($"{Etcd}.tls.key", tls.Key);
-            if (!file.HasPath($"{EtcdSettings.Path}.users"))
-                section.Add($"{Etcd}.tls.client-authorities", tls.ClientAuthorities);
+            foreach (var listener in new[] { Etcd, Kafka })
+            {
+                section.Add($"{listener}.tls.certificate", tls.Certificate);
+                section.Add($"{listener}.tls.key", tls.Key);
+                if (!file.HasPath($"akka.{listener}.users"))
+                    section.Add($"{listener}.tls.client-authorities", tls.ClientAuthorities);
+            }
+        }
+
+        if (server.KafkaPort is { } port)
+        {
+            section.Add($"{Kafka}.advertised-address", $"{server.Host}:{port}");
+            KeepCommandSizes(server, file, section);
         }
 
         return section.ToConfig();
+    }
+
+    /// <summary>
+    /// Topics raise the frame size. The other groups must still fit the default frames of the applications that use them.
+    /// </summary>
+    private static void KeepCommandSizes(ServerSettings server, Config file, HoconSection section)
+    {
+        if (file.HasPath(FrameBudget.Key) || file.HasPath("akka.smr.group.max-command-bytes"))
+            return;
+        var frame = new FrameBudget(FrameBudget.MaxMessageBytes(Config.Empty));
+        foreach (var group in GroupsOf(server, file).Except([ReplicatedTopics.DefaultName]))
+            section.Add($"smr.groups.\"{group}\".max-command-bytes", frame.LargestCommand(GroupSettings.Create(group, file).Sessions));
     }
 
     private static Config Parse(string path)

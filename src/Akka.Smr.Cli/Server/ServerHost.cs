@@ -6,6 +6,8 @@ using Akka.Smr.Coordination.Etcd;
 using Akka.Smr.Coordination.Etcd.Server;
 using Akka.Smr.Hosting;
 using Akka.Smr.Persistence.Hosting;
+using Akka.Smr.Topics.Hosting;
+using Akka.Smr.Topics.Kafka;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -54,6 +56,8 @@ internal static class ServerHost
         foreach (var name in server.Journals)
             akka.WithReplicatedJournal(name, journal => (journal.DataFolder, journal.IsDefault) = (server.DataFolder, false));
         akka.StartActors(static (system, _) => { EtcdServer.Get(system); });
+        if (server.KafkaPort is not null)
+            akka.WithReplicatedTopics(topics => topics.DataFolder = server.DataFolder).WithKafkaListener();
     }
 
     private static void MapRoutes(WebApplication app, ServerSettings server)

@@ -18,6 +18,9 @@ internal sealed class ServerSettings
 
     public int EtcdPort { get; init; } = ServeOptions.DefaultEtcdPort;
 
+    /// <summary>Null if the server hosts no topics.</summary>
+    public int? KafkaPort { get; init; }
+
     public required string DataFolder { get; init; }
 
     public IReadOnlyList<string> Members { get; init; } = [];
@@ -43,7 +46,8 @@ internal sealed class ServerSettings
         : null;
 
     public IEnumerable<(string Option, int Number)> Ports =>
-        [("--peer-port", PeerPort), ("--http-port", HttpPort), ("--etcd-port", EtcdPort)];
+        new[] { ("--peer-port", PeerPort), ("--http-port", HttpPort), ("--etcd-port", EtcdPort) }
+            .Concat(KafkaPort is { } port ? [("--kafka-port", port)] : []);
 
     public string UrlOf(int port) => $"{(TlsFolder is null ? "http" : "https")}://{Host}:{port}";
 
@@ -58,7 +62,10 @@ internal sealed class ServerSettings
             $"Other machines can reach {Bind}. Pass --tls and set SMR_TOKEN, or pass --allow-unauthenticated if you trust the network.");
         Require(Host is not ("0.0.0.0" or "[::]"), $"Other nodes cannot connect to {Host}. Pass this machine's name with --host.");
         Require(Uri.CheckHostName(Host) != UriHostNameType.Unknown, $"--host must be a host name or an IP address, but is [{Host}].");
-        Require(Ports.DistinctBy(static port => port.Number).Count() == 3, "--peer-port, --http-port and --etcd-port must differ.");
+        Require(
+            Ports.DistinctBy(static port => port.Number).Count() == Ports.Count(),
+            $"The ports must differ, but are {string.Join(", ", Ports.Select(static port => $"{port.Option} {port.Number}"))}.");
+        Require(KafkaPort is null || !Journals.Contains("topics"), "--journals must not contain topics, which names the group of topics.");
         Require(
             Members.Count > 0 || (isLocal && JoinAs is null),
             "Pass --members with the same list on all nodes. Without it, each node would have data of its own.");

@@ -73,6 +73,17 @@ public sealed class ServeOptionsTests
     }
 
     [Fact]
+    public void Topics_get_the_certificates_and_host_name_and_leave_the_command_size_of_other_groups()
+    {
+        var config = ServerConfig.Of(
+            new() { Bind = IPAddress.Loopback, Host = "localhost", DataFolder = "d", Journals = ["a"], TlsFolder = "t", KafkaPort = 1 });
+
+        Assert.Equal(Path.Combine("t", "ca.crt"), config.GetString("akka.smr.topics.kafka.tls.client-authorities"));
+        Assert.Equal("localhost:1", config.GetString("akka.smr.topics.kafka.advertised-address"));
+        Assert.All(["a", "coordination"], group => Assert.InRange(GroupSettings.Create(group, config).MaxCommandBytes, 120_000, 128_000));
+    }
+
+    [Fact]
     public async Task Used_port_is_named()
     {
         using var other = new TcpListener(IPAddress.Loopback, 0);

@@ -20,9 +20,12 @@ public sealed class ServerProcessTests : IDisposable
     [EtcdctlFact]
     public async Task Etcdctl_and_wallets_keep_their_data_through_the_loss_of_each_leader()
     {
-        var (peer, web, etcd) = (ThreePorts(), ThreePorts(), ThreePorts());
+        var (peer, web, etcd, kafka) = (ThreePorts(), ThreePorts(), ThreePorts(), ThreePorts());
         using var dev = RunningProgram.Smr(
-            ["dev", "--json", "--data", _folder.FullName, $"--peer-port={peer[0]}", $"--http-port={web[0]}", $"--etcd-port={etcd[0]}"]);
+        [
+            "dev", "--json", "--data", _folder.FullName, $"--peer-port={peer[0]}", $"--http-port={web[0]}", $"--etcd-port={etcd[0]}",
+            $"--kafka-port={kafka[0]}",
+        ]);
         await dev.Expect("\"leads\"");
         using var wallets = new RunningProgram(
             "dotnet", [Tool.Built("examples", "Wallets"), "server"], ("PORTS", string.Join(' ', FreePorts.Take(1).Concat(peer))));
