@@ -5,6 +5,7 @@ using Akka.Smr.Benchmarks.Nodes;
 using Akka.Smr.Benchmarks.Repairs;
 using Akka.Smr.Benchmarks.Reports;
 using Akka.Smr.Benchmarks.Standby;
+using Akka.Smr.Benchmarks.Topics;
 using Akka.Smr.Benchmarks.Transactions;
 
 // Each verb runs one benchmark, which prints a table and is documented in its own file. Findings collects the results that have a target.
@@ -37,6 +38,7 @@ var verbs = new SortedDictionary<string, Func<string[], Task>>(StringComparer.Or
     ["standby"] = StandbyBenchmark.Run,
     ["table"] = words => Findings.PrintTable(words.Single()),
     ["tables"] = TablesBenchmark.Run,
+    ["topics"] = TopicsBenchmark.Run,
     ["transactions"] = TransactionsBenchmark.Run,
     ["transports"] = TransportsBenchmark.Run,
 };

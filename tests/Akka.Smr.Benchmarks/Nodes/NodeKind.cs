@@ -18,6 +18,9 @@ internal enum NodeKind
     /// <summary>A node of Akka.Cluster.Sharding that also reads its journal.</summary>
     Journal,
 
+    /// <summary>A member of a group of topics.</summary>
+    Topics,
+
     /// <summary>A node of Kommander's log.</summary>
     Kommander,
 

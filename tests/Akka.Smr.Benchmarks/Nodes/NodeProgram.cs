@@ -49,6 +49,7 @@ internal static class NodeProgram
         NodeKind.Plain => new PlainNode(options),
         NodeKind.Region => new RegionNode(options),
         NodeKind.ClusterSharding => new ClusterShardingNode(options),
+        NodeKind.Topics => new Topics.TopicsNode(options),
         NodeKind.Bank => new BankNode(options),
         NodeKind.Orders => new Standby.OrdersNode(options),
         NodeKind.Journal => new Journals.JournalNode(options),

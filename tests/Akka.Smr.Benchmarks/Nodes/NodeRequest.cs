@@ -88,12 +88,17 @@ internal enum Verb
 
     /// <summary>Stop the actor system. Answered by true. The next request starts another one, which bootstraps no group.</summary>
     Close,
+
+    /// <summary>Do the work in <see cref="NodeRequest.Topics"/>.</summary>
+    Topics,
 }
 
 /// <inheritdoc cref="Verb"/>
 internal sealed record NodeRequest(Verb Verb, Workload? Workload = null, string Member = "", string Address = "", int Groups = 0)
 {
     public Journals.JournalWork? Journal { get; init; }
+
+    public Topics.TopicsWork? Topics { get; init; }
 
     public BankLoad? Bank { get; init; }
 

@@ -54,7 +54,7 @@ internal sealed class Processes : IDisposable
                 return;
             _isDisposed = true;
             foreach (var process in _all)
-                process.Kill();
+                process.Kill(entireProcessTree: true);
 
             // A process that is still running could write into the folder while it is being deleted.
             foreach (var process in _all)

@@ -1,0 +1,53 @@
+using System.Diagnostics;
+using Akka.Smr.Benchmarks.Nodes;
+
+namespace Akka.Smr.Benchmarks.Topics;
+
+/// <summary>Three processes of another message broker on loopback, and their client in this process.</summary>
+internal abstract class BrokerCluster(string parentFolder) : IAsyncDisposable
+{
+    protected const int Nodes = 3;
+
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(2);
+
+    private readonly Processes _processes = new(parentFolder);
+    private string? _lastOutput;
+
+    protected string Folder => _processes.Folder;
+
+    /// <summary>Starts the processes, and waits until a queue with three replicas exists.</summary>
+    public abstract Task Start(int clients);
+
+    /// <summary>Completes when the broker has acknowledged the record.</summary>
+    public abstract Task Send(int client, byte[] value);
+
+    public virtual ValueTask DisposeAsync()
+    {
+        _processes.Dispose();
+        return ValueTask.CompletedTask;
+    }
+
+    protected void Run(ProcessStartInfo start)
+    {
+        start.RedirectStandardOutput = true;
+        var process = _processes.Start(start);
+        process.OutputDataReceived += (_, line) => _lastOutput = string.IsNullOrWhiteSpace(line.Data) ? _lastOutput : line.Data;
+        process.BeginOutputReadLine();
+    }
+
+    protected async Task<T> WhenStarted<T>(Func<Task<T>> attempt)
+    {
+        for (var clock = Stopwatch.StartNew(); ; await Task.Delay(250))
+        {
+            try
+            {
+                return await attempt();
+            }
+            catch (Exception failure)
+            {
+                if (clock.Elapsed > StartTimeout)
+                    throw new TimeoutException($"{GetType().Name} has not started. Its last output: {_lastOutput}", failure);
+            }
+        }
+    }
+}

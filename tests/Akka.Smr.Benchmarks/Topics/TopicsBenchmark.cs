@@ -1,0 +1,60 @@
+using Akka.Smr.Benchmarks.Nodes;
+using Akka.Smr.Benchmarks.Reports;
+
+namespace Akka.Smr.Benchmarks.Topics;
+
+/// <summary>
+/// Compares topics with groups that do less, with RabbitMQ's quorum queues and with NATS JetStream, each on three nodes. The rows take
+/// turns. Native clients run in the leader's process, and those of Kafka, RabbitMQ and NATS in this one.
+/// </summary>
+internal static class TopicsBenchmark
+{
+    private const string KafkaWrite = "KafkaWrite", KafkaRead = "KafkaRead", KafkaSingle = "KafkaSingle";
+    private const string Rabbit = "rabbitmq", Nats = "nats";
+
+    private static readonly (string Row, string Baseline, double Aim)[] Ratios =
+    [
+        (nameof(NodeRow.NativeWrite), nameof(NodeRow.TableWrite), 0.7), (KafkaWrite, nameof(NodeRow.TableWrite), 0.7),
+        (nameof(NodeRow.NativeSingle), nameof(NodeRow.PlainSingle), 0.5), (KafkaSingle, nameof(NodeRow.PlainSingle), 0.5),
+        (nameof(NodeRow.NativeRead), nameof(NodeRow.NativeWrite), 2), (KafkaRead, KafkaWrite, 2), (KafkaWrite, Rabbit, 3),
+    ];
+
+    public static async Task Run(string[] words)
+    {
+        var options = new Options(words, "clients", "compile", "seconds", "runs", "rivals", "rows", "folder");
+        var clients = options.Number("clients", 16);
+        using var nodes = await Deployment.Start(NodeKind.Topics, options.Folder, 3, TopicsNode.Settings);
+        var leader = await nodes.WaitForLeader();
+        var server = await leader.Ask<string>(new NodeRequest(Verb.Topics) { Topics = new TopicsWork(null, clients) });
+        using var batched = new KafkaLoad(server, TopicsNode.KafkaTopic, clients, Rates.BatchRecords);
+        using var single = new KafkaLoad(server, TopicsNode.SingleTopic, 1, 1);
+        var rows = Enum.GetValues<NodeRow>().ToDictionary<NodeRow, string, Func<TimeSpan, Task<double>>>(
+            static row => $"{row}",
+            row => time => leader.Ask<double>(new NodeRequest(Verb.Topics) { Topics = new TopicsWork(row, clients, time) }));
+        (rows[KafkaWrite], rows[KafkaRead], rows[KafkaSingle]) = (batched.Write, time => Task.Run(() => batched.Read(time)), single.Write);
+
+        await using BrokerCluster rabbit = new RabbitCluster(options.Folder), nats = new NatsCluster(options.Folder);
+        foreach (var name in options.Choices("rivals", [Rabbit, Nats]))
+        {
+            var rival = name == Rabbit ? rabbit : nats;
+            await rival.Start(clients);
+            rows[name] = time => Rates.OfRecords(clients, Rates.BatchRecords, time, rival.Send);
+        }
+
+        var rates = options.Choices("rows", [.. rows.Keys]).ToDictionary(static name => name, static _ => new List<double>());
+        foreach (var name in rates.Keys)
+            await rows[name](options.Seconds("compile", 10));
+        for (var run = 0; run < options.Number("runs", 5); run++)
+        {
+            foreach (var (name, measured) in rates)
+                measured.Add(await rows[name](options.Seconds("seconds", 3)));
+        }
+
+        foreach (var (name, measured) in rates)
+            Console.WriteLine($"{name,-14}{Median(measured),12:N0} records/s, from {measured.Min():N0} to {measured.Max():N0}");
+        foreach (var (row, baseline, aim) in Ratios.Where(ratio => rates.ContainsKey(ratio.Row) && rates.ContainsKey(ratio.Baseline)))
+            Findings.AtLeast($"topics: {row} to {baseline}", Median(rates[row]) / Median(rates[baseline]), aim);
+    }
+
+    private static double Median(List<double> values) => values.Order().ElementAt(values.Count / 2);
+}
