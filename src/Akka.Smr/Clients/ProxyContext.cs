@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Observability;
+using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Runtime;
@@ -24,7 +25,7 @@ internal sealed class ProxyContext
         Routing = new ProxyRouting(settings, actor, localReplica, resolve ?? ReplicaRefs.In(actor.System, settings.Name));
         Budget = RetryBudget.Of(actor.System);
         Description = new GroupDescriptionCache(settings, Routing, NewBackoff(), Budget, UserJson.Of(Serialization).BoundNameOf);
-        Shutdown = new ProxyShutdown(settings, Self);
+        Shutdown = new ProxyShutdown(settings, Self, ArchiveContext.Of(actor.System));
         ShardName = new ShardNameCheck(settings, Routing, actor.System.Log);
         Session = new ProxySession(settings.Sessions.WindowCommands);
         Order = new CommandOrder(RandomSource.For(actor.System, $"sender of {settings.Name}").NextLong());

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
 
 namespace Akka.Smr.Clients;
@@ -7,12 +8,13 @@ namespace Akka.Smr.Clients;
 /// The part of a <see cref="GroupProxy"/> in the shutdown of its node: it rejects new requests, and delays the shutdown until all pending
 /// requests are answered.
 /// </summary>
-internal sealed class ProxyShutdown(GroupSettings settings, IActorRef proxy)
+internal sealed class ProxyShutdown(GroupSettings settings, IActorRef proxy, ArchiveContext archives)
 {
     private IActorRef? _requester;
+    private bool _hasStarted;
 
-    /// <summary>Whether the shutdown has started, so that new requests must be rejected.</summary>
-    public bool HasStarted { get; private set; }
+    /// <summary>Returns true if a new request must be rejected.</summary>
+    public bool Rejects(MessageKind intent) => _hasStarted && !(intent == MessageKind.Query && archives.IsStopping);
 
     /// <summary>Handles <see cref="PrepareToLeave"/>. Returns false if the proxy keeps serving and has confirmed at once.</summary>
     public bool Start(IActorRef requester)
@@ -23,7 +25,7 @@ internal sealed class ProxyShutdown(GroupSettings settings, IActorRef proxy)
             return false;
         }
 
-        (HasStarted, _requester) = (true, requester);
+        (_hasStarted, _requester) = (true, requester);
         return true;
     }
 

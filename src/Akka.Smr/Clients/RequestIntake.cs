@@ -78,7 +78,7 @@ internal sealed class RequestIntake(ProxyContext proxy, RequestTracker tracker, 
     {
         if (request.Message is null)
             return (SmrRejection.NotHandled, "The request contains no message.");
-        if (proxy.Shutdown.HasStarted)
+        if (proxy.Shutdown.Rejects(request.Intent))
         {
             return (SmrRejection.NodeLeaving,
                 "This node is leaving and takes no new requests; send it again through another node, or when this one is back.");

@@ -204,7 +204,7 @@ public sealed record GroupStatus
     /// <summary>The reason why a restore setting on this node has no effect on the group or its region; null if there is none.</summary>
     public string? RestoreWarning { get; init; }
 
-    /// <summary>The reason why an archive of the group is overdue, as this node sees it; null if none is.</summary>
+    /// <summary>The reason why an archive of the group is overdue or unusable, as this node sees it; null if none is.</summary>
     public string? ArchiveWarning { get; init; }
 
     /// <summary>The condition of its stored data and its disk; null for a version before 1.2.0.</summary>

@@ -42,11 +42,21 @@ internal sealed record ArchiveSubject(
         };
     }
 
-    /// <summary>Returns the current <see cref="ArchiveSegment.History"/>, which is never zero.</summary>
-    public async Task<uint> Identify(CancellationToken cancellationToken)
+    /// <summary>Asks the leaders of the roots, optionally about a segment.</summary>
+    public async Task<ArchiveIdentity> Identify(ArchiveSegment? segment, CancellationToken cancellationToken)
     {
         var groups = Roots().OrderBy(static group => group.Group, StringComparer.Ordinal);
-        var ids = await Task.WhenAll(groups.Select(group => BackupSource.Identify(group, cancellationToken))).ConfigureAwait(false);
-        return BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes($"{Kind} {string.Join(' ', ids)}"))) | 1;
+        var replies = await Task.WhenAll(groups.Select(group => BackupSource.Identify(group, segment, cancellationToken)))
+            .ConfigureAwait(false);
+        var ids = Encoding.UTF8.GetBytes($"{Kind} {string.Join(' ', replies.Select(static reply => reply.Group))}");
+        return new ArchiveIdentity(
+            BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(ids)) | 1, string.Join(' ', replies.Select(static reply => reply.Token)),
+            Array.Exists(replies, static reply => reply.HasServed));
     }
 }
+
+/// <summary>What the leaders of an archive's roots have answered.</summary>
+/// <param name="History">The current <see cref="ArchiveSegment.History"/>, which is never zero.</param>
+/// <param name="Terms">Their terms, for comparison.</param>
+/// <param name="HasServed">True if one of them remembers the cut of the segment in question.</param>
+internal sealed record ArchiveIdentity(uint History, string Terms, bool HasServed);

@@ -88,7 +88,8 @@ internal sealed class BackupScheduler : TimerActor, IDisposable
         {
             case Signal.CheckDue:
                 var isPrimary = SiteContext.Of(Context.System).ViewFor(_settings.Owner).TakesCommands;
-                _ = Check(Self, Context.System.Scheduler.Now, mayBackUp: isPrimary, _stopped.Token);
+                var isForeign = ArchiveContext.Of(Context.System).IsForeign(RestoreTarget.Of(_settings));
+                _ = Check(Self, Context.System.Scheduler.Now, mayBackUp: isPrimary && !isForeign, _stopped.Token);
                 break;
             case Checked result:
                 OnChecked(result);

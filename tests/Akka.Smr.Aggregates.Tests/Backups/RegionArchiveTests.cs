@@ -59,6 +59,20 @@ public sealed class RegionArchiveTests : IDisposable
     });
 
     [Fact]
+    public void Clean_stop_archives_the_last_transaction() => SimulatedWorld.Run(3, world =>
+    {
+        var application = new Application(world, Schedule);
+        application.Fill(Orders, "ann", 10);
+        Assert.True(application.Transfer(3).IsDone);
+        world.RunUntil(world["n1"].Leave(), TimeSpan.FromMinutes(1));
+
+        var end = ArchiveFolder.At(Archive)!.Segments()[^1].Time;
+        application.Restart($"akka.smr.region {{ restore-from = \"{Archive}\", restore-at = \"{end:O}\" }}", "n1", "n2");
+        Assert.All([Orders, Vault], name => Assert.True(application.Await(application.On().Region(name).ResumeAfterRestore()).IsDone));
+        Assert.Equal((7, 3), (application.Balance(Orders, "ann"), application.Balance(Vault, "bob")));
+    });
+
+    [Fact]
     public void Time_long_after_the_last_cut_before_it_is_refused() => SimulatedWorld.Run(2, world =>
     {
         var application = new Application(world, Schedule);

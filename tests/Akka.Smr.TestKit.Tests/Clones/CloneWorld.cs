@@ -24,13 +24,13 @@ internal sealed class CloneWorld(SimulatedWorld world)
     public SmrClient this[string machine] => Smr.Get(world[machine].System).Client(Name);
 
     /// <summary>Runs a script once production has the notes 1 to 3.</summary>
-    public static void Run(ulong seed, Action<CloneWorld> script) => SimulatedWorld.Run(seed, world =>
+    public static void Run(ulong seed, Action<CloneWorld> script, string config = "") => SimulatedWorld.Run(seed, world =>
     {
         var clones = new CloneWorld(world);
         foreach (var machine in Production.Concat(Staging).Concat(["p4", "t3", "t5"]))
         {
             var own = ConfigurationFactory.ParseString($$"""akka.smr { node-name = n{{machine[1]}}, random-seed = "{{seed}}" }""");
-            world.AddNode(machine, own.WithFallback(SimulatedGroup.NodeSettings));
+            world.AddNode(machine, own.WithFallback(ConfigurationFactory.ParseString(config)).WithFallback(SimulatedGroup.NodeSettings));
         }
 
         clones.Start(Production, Production);

@@ -65,6 +65,31 @@ public sealed class ArchiveTests : IDisposable
         Assert.Equal(Enumerable.Range(1, 30), Restored(time));
     });
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Clean_stop_archives_the_last_commands(bool isSimultaneous) => Run(() =>
+    {
+        if (!isSimultaneous)
+            Stop("n3");
+        var time = Write(1, 3);
+        Stop(isSimultaneous ? Nodes : ["n2"]);
+        Assert.Equal([1, 2, 3], Restored(time));
+
+        void Stop(params string[] nodes) =>
+            _group.World.RunUntil(Task.WhenAll(nodes.Select(node => _group.World[node].Leave())), RecoveryWorld.Long);
+    });
+
+    [Fact]
+    public void Archive_that_was_deleted_during_an_upload_starts_anew_with_the_next_segment() => Run(() =>
+    {
+        Folder.Segments()[..^1].ForEach(segment => File.Delete(Folder.LocationOf(segment)));
+        Wait(3);
+        var time = Write(1, 1);
+        Wait(3);
+        Assert.Equal([1], Restored(time));
+    });
+
     [Fact]
     public void Outage_of_the_storage_is_a_warning_and_the_trimmed_part_of_the_log_is_a_gap() => Run(() =>
     {

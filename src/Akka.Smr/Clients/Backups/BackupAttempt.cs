@@ -33,8 +33,10 @@ internal sealed class BackupAttempt : IDisposable
         _isSegment = segment is not null;
         _sources =
         [
-            .. groups.Select(group =>
-                new BackupSource(group, id, !options.WithoutEvents, cancellationToken) { Archived = segment?.PositionOf(group.Group) }),
+            .. groups.Select(group => new BackupSource(group, id, !options.WithoutEvents, cancellationToken)
+            {
+                Archived = segment?.PositionOf(group.Group, _id),
+            }),
         ];
     }
 

@@ -2,7 +2,6 @@ using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Sites;
-using Akka.Smr.Raft.Membership;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Clients.Backups;
@@ -31,6 +30,9 @@ internal sealed class BackupSource(SmrClient client, long id, bool withEvents, C
     /// <inheritdoc cref="BackupPart.IsIncrement" />
     public bool IsIncrement => _first!.IsIncrement;
 
+    /// <inheritdoc cref="BackupPart.ContradictsArchive" />
+    public bool ContradictsArchive => _first!.ContradictsArchive;
+
     public BackupHeader Header => BackupHeader.Read(_first!.Bytes, out _);
 
     /// <summary>The sizes of the pinned data; null from version 1.0.0, which neither pins data nor delivers events.</summary>
@@ -40,12 +42,13 @@ internal sealed class BackupSource(SmrClient client, long id, bool withEvents, C
 
     private long SnapshotBytes => Header.Snapshot.Length;
 
-    /// <summary>Asks the leader for the group's id.</summary>
-    public static async Task<GroupId> Identify(SmrClient client, CancellationToken cancellationToken)
+    /// <summary>Asks the leader for the group's id, its term, and whether it remembers the cut of a segment.</summary>
+    public static async Task<BackupPart> Identify(SmrClient client, ArchiveSegment? segment, CancellationToken cancellationToken)
     {
-        var source = new BackupSource(client, id: 0, withEvents: false, cancellationToken) { Archived = new ArchivePosition(0) };
+        var position = new ArchivePosition(segment?.History ?? 0, Segment: Convert.ToUInt32(segment?.Id, 16));
+        var source = new BackupSource(client, id: 0, withEvents: false, cancellationToken) { Archived = position };
         await source.Take(CutStep.Prepare).ConfigureAwait(false);
-        return source._last!.Group;
+        return source._last!;
     }
 
     /// <summary>Pins the data of any replica: up to a confirmed index, or its whole log.</summary>

@@ -14,13 +14,17 @@ internal sealed class SegmentWriter(
     ArchiveFolder folder, uint history, ArchiveSegment? head, TimeSpan interval, CancellationToken cancellationToken)
 {
     // The search for deleted files lists the whole history.
-    private const int SegmentsPerCheck = 32;
+    private const int MaxSegmentsPerCheck = 32;
+    private const int MaxSecondsPerCheck = 600;
 
     /// <summary>The groups of the segment that is continued. Null if there is none or it is unusable, so that all are copied.</summary>
     public Dictionary<string, ManifestGroup>? Parent { get; } =
-        head is null || (head.Number % SegmentsPerCheck == 0 && ArchiveHistory.IsBroken(folder, history))
+        head is null || (IsCheckDue(folder, head, interval) && ArchiveHistory.IsBroken(folder, history))
             ? null
             : folder.ManifestOf(head)?.Groups.ToDictionary(static group => group.Name);
+
+    /// <inheritdoc cref="ArchiveSegment.IsFinal" />
+    public bool IsFinal { get; init; }
 
     /// <summary>The new segment, once it is stored.</summary>
     public ArchiveSegment? Written { get; private set; }
@@ -28,32 +32,48 @@ internal sealed class SegmentWriter(
     /// <summary>The reason why the times since the previous segment cannot be restored; null if they can.</summary>
     public string? Gap { get; private set; }
 
-    public ArchivePosition PositionOf(string name) => Parent?.GetValueOrDefault(name) is { } group && group.ReadHeader() is var header
-        ? new ArchivePosition(history, header.Snapshot.Group, new EntryId(header.Last, new Term(group.Term)), header.ClusterTimeTicks)
-        : new ArchivePosition(history);
+    public ArchivePosition PositionOf(string name, Guid attempt)
+    {
+        var id = Convert.ToUInt32(IdOf(attempt), 16);
+        return Parent?.GetValueOrDefault(name) is { } group && group.ReadHeader() is var header
+            ? new(history, header.Snapshot.Group, new EntryId(header.Last, new Term(group.Term)), header.ClusterTimeTicks, id)
+            : new(history, Segment: id);
+    }
 
-    /// <summary>Stores the data of an attempt that has fixed its cut.</summary>
+    /// <summary>Stores the data of an attempt that has fixed its cut, or throws <see cref="ForeignArchiveException"/>.</summary>
     public async Task<BackupInfo> Write(BackupAttempt attempt, BackupManifest contents)
     {
+        if (attempt.Sources.Any(static source => source.ContradictsArchive))
+            throw new ForeignArchiveException();
         foreach (var source in attempt.Sources)
             source.RetainOnFollowers();
         var ticks = attempt.Sources.Max(static source => source.Header.UtcTicks) + TimeSpan.TicksPerMillisecond - 1;
         var time = new DateTimeOffset(ticks - (ticks % TimeSpan.TicksPerMillisecond), TimeSpan.Zero);
         Gap = head is null ? null : FindGap(attempt.Sources, contents, time);
         var segment = new ArchiveSegment(
-            history, (head?.Number ?? 0) + 1, time, attempt.Id.ToString("N")[..ArchiveSegment.IdDigits],
-            Parent is null ? ArchiveSegment.NoParent : head!.Id, FollowsGap: Gap is not null);
+            history, (head?.Number ?? 0) + 1, time, IdOf(attempt.Id), Parent is null ? ArchiveSegment.NoParent : head!.Id,
+            FollowsGap: Gap is not null)
+        {
+            IsFinal = IsFinal,
+        };
         var info = await folder.Write(segment, stream => attempt.Write(stream, contents), cancellationToken).ConfigureAwait(false);
         Written = segment;
         return info;
     }
+
+    private static string IdOf(Guid attempt) => attempt.ToString("N")[..ArchiveSegment.IdDigits];
+
+    /// <summary>A folder that is deleted during an upload keeps one segment, without its parent.</summary>
+    private static bool IsCheckDue(ArchiveFolder folder, ArchiveSegment head, TimeSpan interval) =>
+        head.Number % Math.Clamp((int)(MaxSecondsPerCheck / interval.TotalSeconds), 1, MaxSegmentsPerCheck) == 0
+        || !folder.Segments(ArchiveSegment.PrefixOf(head.History, head.Number - 1)).Exists(head.Continues);
 
     /// <summary>A single group needs every entry. Several groups are restored to the earlier cut, which must be recent.</summary>
     private string? FindGap(IReadOnlyList<BackupSource> sources, BackupManifest contents, DateTimeOffset time)
     {
         if (Parent is null)
             return "an earlier file is missing or corrupt, which may affect earlier times too";
-        if (sources.Any(source => Parent.ContainsKey(source.Group) && PositionOf(source.Group).Group != source.Header.Snapshot.Group))
+        if (sources.Any(source => Parent.ContainsKey(source.Group) && source.Archived!.Group != source.Header.Snapshot.Group))
             return "a group was recovered or restored";
         if (contents.Region is null)
             return sources[0].IsIncrement ? null : "the leader has trimmed that part of its log, or changed results were accepted";
@@ -62,3 +82,6 @@ internal sealed class SegmentWriter(
             : null;
     }
 }
+
+/// <summary>The archive ends with an entry that this cluster's log contradicts.</summary>
+internal sealed class ForeignArchiveException : Exception;

@@ -8,11 +8,25 @@ internal sealed class ArchiveContext : IExtension
 {
     private readonly ConcurrentDictionary<RestoreTarget, Func<RestoreTarget, string?>> _schedules = new();
     private readonly WeakReference<ArchiveChain?> _chain = new(null);
+    private readonly ConcurrentDictionary<RestoreTarget, bool> _foreign = new();
+    private volatile bool _isStopping;
+
+    /// <summary>True once a stopping node takes its final cuts. Its proxies then accept the queries that a region's cut needs.</summary>
+    public bool IsStopping
+    {
+        get => _isStopping;
+        set => _isStopping = value;
+    }
 
     public static ArchiveContext Of(ActorSystem system) => system.WithExtension<ArchiveContext, Provider>();
 
     /// <summary>Sets the source of a schedule's warning for a group or region.</summary>
     public void Register(RestoreTarget schedule, Func<RestoreTarget, string?> warning) => _schedules[schedule] = warning;
+
+    /// <summary>Returns true if a schedule's files are another cluster's, so that this node must neither add nor delete one.</summary>
+    public bool IsForeign(RestoreTarget schedule) => _foreign.GetValueOrDefault(schedule);
+
+    public void SetForeign(RestoreTarget schedule, bool isForeign) => _foreign[schedule] = isForeign;
 
     /// <summary>Returns <see cref="GroupStatus.ArchiveWarning"/>.</summary>
     public string? WarningOf(RestoreTarget target) =>

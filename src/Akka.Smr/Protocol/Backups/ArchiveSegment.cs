@@ -19,18 +19,22 @@ internal sealed record ArchiveSegment(uint History, long Number, DateTimeOffset 
 
     private const string TimeFormat = "yyyyMMdd'T'HHmmssfff'Z'";
 
+    /// <summary>True if its writer was stopping, so that another node must write the next.</summary>
+    public bool IsFinal { get; init; }
+
     public string Name => $"{PrefixOf(History, Number)}{Time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)}-{Id}-{Parent}"
-        + $"{(FollowsGap ? "-gap" : "")}.segment";
+        + $"{(FollowsGap ? "-gap" : "")}{(IsFinal ? "-stop" : "")}.segment";
 
     public static string PrefixOf(uint history, long? number = null) => number is null ? $"{history:x8}-" : $"{history:x8}-{number:d10}-";
 
     /// <summary>Returns null for the name of any other file.</summary>
     public static ArchiveSegment? Parse(string name) =>
-        name.Split('-', '.') is [var hash, var digits, var stamp, var id, var parent, var flag, ..]
+        name.Split('-', '.') is [var hash, var digits, var stamp, var id, var parent, .. var flags]
         && uint.TryParse(hash, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var history)
         && long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
         && DateTimeOffset.TryParseExact(stamp, TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
-        && new ArchiveSegment(history, number, time, id, parent, flag == "gap") is var segment && segment.Name == name
+        && new ArchiveSegment(history, number, time, id, parent, flags.Contains("gap")) { IsFinal = flags.Contains("stop") } is var segment
+        && segment.Name == name
             ? segment
             : null;
 

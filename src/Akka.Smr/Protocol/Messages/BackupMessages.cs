@@ -80,6 +80,12 @@ internal sealed record BackupPart(ReadOnlyMemory<byte> Bytes, ReadOnlyMemory<byt
 
     /// <summary>In the first part, true if the data is only the log after <see cref="ReadBackup.Archived"/>.</summary>
     public bool IsIncrement { get; init; }
+
+    /// <summary>After <see cref="BackupStep.Prepare"/>, true if the leader remembers <see cref="ArchivePosition.Segment"/>.</summary>
+    public bool HasServed { get; init; }
+
+    /// <summary>In the first part, true if the archive ends with an entry that has this group's id, but was never in its log.</summary>
+    public bool ContradictsArchive { get; init; }
 }
 
 /// <summary>The data that a replica has pinned for a backup, beyond what the header states.</summary>
@@ -96,4 +102,6 @@ internal sealed record BackupContents(long Term, long LogBytes, long EventBytes,
 /// <param name="Group">The group that wrote the log.</param>
 /// <param name="Last">The last entry.</param>
 /// <param name="ClusterTimeTicks">Its cluster time, because a group that has lost entries may have reused the index and term.</param>
-internal sealed record ArchivePosition(uint Archive, GroupId Group = default, EntryId Last = default, long ClusterTimeTicks = 0);
+/// <param name="Segment">The id of the segment that the caller writes, or about which it asks.</param>
+internal sealed record ArchivePosition(
+    uint Archive, GroupId Group = default, EntryId Last = default, long ClusterTimeTicks = 0, uint Segment = 0);

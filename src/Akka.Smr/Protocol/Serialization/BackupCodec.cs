@@ -23,6 +23,7 @@ internal static class BackupCodec
             Index = end.Last.Index.Value,
             Term = end.Last.Term.Value,
             ClusterTime = end.ClusterTimeTicks,
+            Segment = end.Segment,
         },
     }.ToByteArray();
 
@@ -37,7 +38,7 @@ internal static class BackupCodec
             WithEvents = message.WithEvents,
             WithTables = message.WithTables,
             Archived = message.Archived is not { } end ? null : new ArchivePosition(
-                end.Archive, end.Group.ToCore(), new EntryId(new LogIndex(end.Index), new Term(end.Term)), end.ClusterTime),
+                end.Archive, end.Group.ToCore(), new EntryId(new LogIndex(end.Index), new Term(end.Term)), end.ClusterTime, end.Segment),
         };
     }
 
@@ -50,6 +51,8 @@ internal static class BackupCodec
         Token = part.Token,
         Group = part.Group == default ? null : part.Group.ToProto(),
         IsIncrement = part.IsIncrement,
+        HasServed = part.HasServed,
+        ContradictsArchive = part.ContradictsArchive,
         Receipts = UnsafeByteOperations.UnsafeWrap(part.Receipts),
         Contents = part.Contents is not { } contents ? null : new Proto.BackupContents
         {
@@ -71,6 +74,8 @@ internal static class BackupCodec
             Receipts = message.Receipts.Memory,
             Group = message.Group.ToCore(),
             IsIncrement = message.IsIncrement,
+            HasServed = message.HasServed,
+            ContradictsArchive = message.ContradictsArchive,
             Contents = message.Contents is not { } contents ? null : new BackupContents(
                 contents.Term, contents.LogBytes, contents.EventBytes, contents.FirstChunk, contents.Chunks, contents.LastEvent),
         };

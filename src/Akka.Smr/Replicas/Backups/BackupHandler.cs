@@ -31,6 +31,7 @@ internal sealed class BackupHandler(
 
     private readonly ReplicaContext _host = incarnation.Host;
     private readonly BackupPins _pins = new(incarnation, snapshots, feed, tables);
+    private readonly ServedSegments _served = new();
 
     private BackupPart EmptyPart => new(default, default, _host.Address, 0);
 
@@ -54,7 +55,7 @@ internal sealed class BackupHandler(
                 if (_pins.OfCaller(request.Id) is { } renewed)
                     _pins.Renew(renewed);
                 if (request.Archived is { } end && end.Group == incarnation.Core.Group)
-                    retention.KeepForArchive(end.Archive, end.Last.Index);
+                    OnArchiveCut(end, end.Last.Index);
                 requester.Tell(EmptyPart, _host.Me);
                 break;
             case BackupStep.Release:
@@ -147,7 +148,8 @@ internal sealed class BackupHandler(
             index is null || !cuts.IsReadyIn(term) ? Redirect()
             : _pins.Obstacle(request.WithEvents) is { } obstacle ? Deferral(obstacle)
             : _pins.IsCopiedByOther(request) ? Refusal("Another node is copying its state to the archive.")
-            : EmptyPart with { Token = term, Group = request.Archived is null ? default : incarnation.Core.Group },
+            : request.Archived is not { } end ? EmptyPart with { Token = term }
+            : EmptyPart with { Token = term, Group = incarnation.Core.Group, HasServed = _served.Contains(end) },
             _host.Me));
 
         AdministrationDone Redirect() => new(
@@ -190,8 +192,14 @@ internal sealed class BackupHandler(
             return _pins.Add(request, last);
         var pin = _pins.AddForArchive(request, end, last);
         if (pin is not null)
-            retention.KeepForArchive(end.Archive, pin.IsIncrement ? end.Last.Index : last);
+            OnArchiveCut(end, pin.IsIncrement ? end.Last.Index : last);
         return pin;
+    }
+
+    private void OnArchiveCut(ArchivePosition end, LogIndex keepAfter)
+    {
+        _served.Add(end);
+        retention.KeepForArchive(end.Archive, keepAfter);
     }
 
     private void Continue(ReadBackup request, IActorRef requester)

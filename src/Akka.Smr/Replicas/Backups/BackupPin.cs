@@ -36,6 +36,9 @@ internal sealed class BackupPin(long number, BackupHeader header, Entry[] entrie
     /// <inheritdoc cref="BackupPart.IsIncrement" />
     public bool IsIncrement { get; init; }
 
+    /// <inheritdoc cref="BackupPart.ContradictsArchive" />
+    public bool ContradictsArchive { get; init; }
+
     public BackupHeader Header => header;
 
     public IReadOnlyList<FeedChunk> Chunks => chunks;
@@ -43,6 +46,7 @@ internal sealed class BackupPin(long number, BackupHeader header, Entry[] entrie
     public BackupPart FirstPart(string address) => Part(header.Encode(), new BackupCursor(number, BackupStage.Snapshot), address) with
     {
         IsIncrement = IsIncrement,
+        ContradictsArchive = ContradictsArchive,
         Contents = new BackupContents(
             (entries is [.., var last] ? last.Term : header.Snapshot.Id.Term).Value,
             entries.Sum(static entry => (long)entry.Size),

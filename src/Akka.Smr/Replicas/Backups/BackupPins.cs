@@ -39,7 +39,8 @@ internal sealed class BackupPins(IReplicaIncarnation incarnation, ReplicaSnapsho
 
     /// <summary>Returns true if another caller is copying the whole state to the same archive.</summary>
     public bool IsCopiedByOther(ReadBackup request) =>
-        request.Archived is { } end && _pins.Exists(pin => pin.Archive == end.Archive && !pin.IsIncrement && pin.Caller != request.Id);
+        request is { Archived: { } end, Id: not 0 }
+        && _pins.Exists(pin => pin.Archive == end.Archive && !pin.IsIncrement && pin.Caller != request.Id);
 
     /// <summary>
     /// Pins the entries that an archive lacks, or the whole state if this log does not continue the archive's. No replay can pass an
@@ -48,8 +49,7 @@ internal sealed class BackupPins(IReplicaIncarnation incarnation, ReplicaSnapsho
     public BackupPin? AddForArchive(ReadBackup request, ArchivePosition end, LogIndex last)
     {
         var (core, after) = (incarnation.Core, end.Last.Index);
-        var continues = end.Group == core.Group && after <= last && core.IdAt(after) == end.Last
-            && core.ClusterTimeTicksAt(after) == end.ClusterTimeTicks;
+        var continues = end.Group == core.Group && after >= core.LogBase.Index && !Contradicts(end, last);
         if (!continues || Replayable(after) is not { } entries)
             return Replayable(Start.Index) is null ? null : Add(request, last);
 
@@ -90,6 +90,7 @@ internal sealed class BackupPins(IReplicaIncarnation incarnation, ReplicaSnapsho
         {
             Caller = request.Id,
             Archive = request.Archived?.Archive,
+            ContradictsArchive = request.Archived is { } archived && Contradicts(archived, last),
             PinnedIn = incarnation.Core.Term,
             LastEvent = feed.State.LastPublished,
         };
@@ -117,6 +118,15 @@ internal sealed class BackupPins(IReplicaIncarnation incarnation, ReplicaSnapsho
         if (pin.Header.Snapshot != snapshots.Latest)
             snapshots.DeleteOlder();
         ProtectChunks(pin);
+    }
+
+    /// <summary>Of a trimmed entry, the log only shows upper limits for its term and its cluster time.</summary>
+    private bool Contradicts(ArchivePosition end, LogIndex last)
+    {
+        var (core, index) = (incarnation.Core, end.Last.Index);
+        return end.Group == core.Group && (index < core.LogBase.Index
+            ? end.Last.Term > core.LogBase.Term || end.ClusterTimeTicks > core.ClusterTimeTicksAt(core.LogBase.Index)
+            : index > last || core.IdAt(index) != end.Last || core.ClusterTimeTicksAt(index) != end.ClusterTimeTicks);
     }
 
     private SnapshotMeta InitialSnapshotFor(Entry[] entries)
