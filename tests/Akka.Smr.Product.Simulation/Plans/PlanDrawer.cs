@@ -10,11 +10,17 @@ internal sealed class PlanDrawer(ulong seed, IReadOnlyList<string>? only)
 {
     private const int LayoutAttempts = 200;
 
-    private static readonly string[] Workloads = [.. WorkloadCatalog.All.Select(static workload => workload.Name)];
+    // A new workload does not change the plans of the regular run. It joins that run through Regressions.txt.
+    private const int FixedSeeds = 30;
+    private const int WorkloadsOfFixedSeeds = 7;
+
     private static readonly string[] WorkloadsWithRegions = ["decisions", "erasure", "transactions"];
 
     private readonly SeededRandom _random = new(seed, "plan");
     private readonly List<ActionKind> _allowed = [.. ActionCatalog.All.Where(kind => only?.Contains(kind.Name) != false)];
+
+    private string[] Workloads { get; } =
+        [.. WorkloadCatalog.All.Take(seed <= FixedSeeds ? WorkloadsOfFixedSeeds : int.MaxValue).Select(static workload => workload.Name)];
 
     public Plan Draw()
     {

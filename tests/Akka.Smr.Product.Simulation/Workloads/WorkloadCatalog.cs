@@ -2,6 +2,7 @@ using Akka.Smr.Product.Simulation.Workloads.Groups;
 using Akka.Smr.Product.Simulation.Workloads.Journals;
 using Akka.Smr.Product.Simulation.Workloads.Locks;
 using Akka.Smr.Product.Simulation.Workloads.Regions;
+using Akka.Smr.Product.Simulation.Workloads.Topics;
 
 namespace Akka.Smr.Product.Simulation.Workloads;
 
@@ -18,5 +19,6 @@ internal static class WorkloadCatalog
         ("erasure", static run => new ErasureWorkload(run)),
         ("journal", static run => new JournalWorkload(run)),
         ("locks", static run => new LockWorkload(run)),
+        ("topics", static run => new TopicWorkload(run)),
     ];
 }

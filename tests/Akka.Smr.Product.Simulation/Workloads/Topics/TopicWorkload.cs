@@ -1,0 +1,153 @@
+using System.Collections.Immutable;
+using System.Text;
+using Akka.Actor;
+using Akka.Smr.Product.Simulation.Oracle;
+using Akka.Smr.Product.Simulation.Workloads.Lists;
+using Akka.Smr.Topics;
+using Akka.Smr.Topics.Batches;
+using Akka.Smr.Topics.Protos;
+using Akka.Streams.Dsl;
+
+namespace Akka.Smr.Product.Simulation.Workloads.Topics;
+
+/// <summary>
+/// Stores each list as the records of a key. Several nodes process those records into a copy, which a projection reads, and into a
+/// compacted topic, which must end with the last value of each list.
+/// </summary>
+internal sealed class TopicWorkload : ListWorkload
+{
+    private const string Input = "lists", Copy = "copy", Latest = "latest";
+    private const int Partitions = 3;
+
+    private readonly Dictionary<Host, (int Starts, Task Run)> _processors = [];
+
+    public TopicWorkload(IRun run)
+        : base(run, listsPerPart: 4, new Part(ReplicatedTopics.DefaultName)) =>
+        Projections.Add(new Projection(Clients, "the copy", Records));
+
+    public override string Settings(Host host) => $$"""
+        akka.smr.topics { delivery-timeout = 4 s, session-timeout = 4 s }
+        akka.smr.groups.topics.tables.overlay-bytes = {{PerNode(host, "overlay", 4096, 1 << 20)}}
+        """;
+
+    public override void Start(Host host) => ClientOf(host);
+
+    protected override Task Operate(Host host, ListId list)
+    {
+        if (Random.Chance(0.1))
+            Process(host);
+        return Random.Next(10) switch
+        {
+            < 3 => Read(host, list),
+            3 => ReadLocally(host, list),
+            _ => Task.WhenAll(
+                Enumerable.Range(0, 1 + Random.Next(3)).Select(_ => Write(host, list, new(list.Name, [Clients.NextValue()])))),
+        };
+    }
+
+    protected override async Task<Answer> SendAppend(Host host, ListId list, Append append)
+    {
+        var client = ClientOf(host);
+        try
+        {
+            await client.Send(new TopicRecord(Input, list.Name, BitConverter.GetBytes(append.Values[0])) { Partition = PartitionOf(list) });
+            return new Answer(SmrOutcome.Done);
+        }
+        catch (TopicException unknown) when (unknown.Error == TopicError.UnknownTopicOrPartition)
+        {
+            // A fork can lose the topics themselves.
+            return await TryCreate(client) ? await SendAppend(host, list, append) : Answers.Of(Unavailable(unknown));
+        }
+        catch (AkkaException failure)
+        {
+            return Answers.Of(failure);
+        }
+    }
+
+    protected override Task<Answer> SendRead(Host host, ListId list, ReadConsistency consistency) => Fetch(host, Input, list, consistency);
+
+    protected override (string Check, string Detail)? Unsettled(IReadOnlyDictionary<ListId, int[]> final)
+    {
+        Process(Server);
+        return base.Unsettled(final) ?? Problem(
+            Violations.Reader,
+            from list in final
+            let kept = Await(Fetch(Server, Latest, list.Key, ReadConsistency.Linearizable))
+            where !kept.IsDone || !kept.Lists[0]!.SequenceEqual(list.Value.TakeLast(1))
+            select $"The compacted topic has {kept} for {list.Key}, whose last value is {list.Value.LastOrDefault()}.");
+    }
+
+    private static TopicsClient ClientOf(Host host) => ReplicatedTopics.Get(host.System).Client();
+
+    private static int PartitionOf(ListId list) => list.Name[^1] % Partitions;
+
+    private static SmrRejectedException Unavailable(Exception cause) => new(SmrRejection.Unavailable, cause.Message);
+
+    private static async Task<bool> TryCreate(TopicsClient client)
+    {
+        try
+        {
+            await client.Create(Latest, Partitions, new TopicOptions { Compact = true, CompactionLag = TimeSpan.Zero });
+            await client.Create(Copy, Partitions);
+            await client.Create(Input, Partitions);
+            return true;
+        }
+        catch (AkkaException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Reads a whole partition in one query, because the oracle needs atomic reads.</summary>
+    private static async Task<Answer> Fetch(Host host, string topic, ListId list, ReadConsistency consistency)
+    {
+        var client = ClientOf(host);
+        var query = new Fetch { MaxBytes = client.Gateway.MaxBatchBytes };
+        query.Partitions.Add(new PartitionPosition { Topic = topic, Partition = PartitionOf(list) });
+        var result = await client.Group.Query<Fetched>(query, consistency);
+        if (!result.IsDone)
+            return new Answer(result.Outcome) { Rejection = result.Rejection, Unknown = result.Unknown, Detail = result.Detail };
+        var values = result.Value!.Partitions[0].Batches.SelectMany(static batch => new RecordBatch(batch.Span).Records())
+            .Where(record => Encoding.UTF8.GetString(record.Key!) == list.Name).Select(static record => BitConverter.ToInt32(record.Value));
+        return new Answer(SmrOutcome.Done, values.ToArray());
+    }
+
+    private void Process(Host host)
+    {
+        if (_processors.TryGetValue(host, out var running) && running.Starts == host.Starts && !running.Run.IsCompleted)
+            return;
+        Clients.Watch((_processors[host] = (host.Starts, RunProcessor())).Run);
+
+        async Task RunProcessor()
+        {
+            try
+            {
+                await ClientOf(host).Process(Input, "copier", static record =>
+                {
+                    var output = new TopicRecord(Copy, record.Key, record.Value) { Partition = record.Partition };
+                    return [output, output with { Topic = Latest }];
+                });
+            }
+            catch (AkkaException failure) when (failure is TopicException { Error: TopicError.UnknownTopicOrPartition }
+                or SmrRejectedException { Reason: SmrRejection.NodeLeaving } or SmrUnknownOutcomeException)
+            {
+                Run.Count($"processor got {failure.GetType().Name}");
+            }
+        }
+    }
+
+    private Source<ReadEvent, NotUsed> Records(Host host, object? last, bool acceptsTrimmed)
+    {
+        var offsets = (ImmutableSortedDictionary<int, long>?)last ?? ImmutableSortedDictionary<int, long>.Empty;
+        return ClientOf(host).Read(Copy, offsets)
+            .Select(record => new ReadEvent(
+                ListOf(record.KeyText!), BitConverter.ToInt32(record.Value), $"{record.Partition}/{record.Offset}",
+                offsets = offsets.SetItem(record.Partition, record.Offset + 1)))
+            .SelectError(static failure => (failure as TopicException)?.Error switch
+            {
+                TopicError.UnknownTopicOrPartition => Unavailable(failure),
+                TopicError.RecordsLost => new SmrCommandFailedException(failure.Message, 0),
+                _ => failure,
+            });
+    }
+}
