@@ -118,7 +118,7 @@ public sealed class CleanerTests
         machine.Send<Ack>(new CreateTopic { Name = "t", Partitions = 1, Config = Compacted.ToConfig() });
         for (var round = 0; round < 12; round++)
         {
-            var records = Enumerable.Range(written.Count, round % 4 == 0 ? 1500 : 1 + random.Next(40))
+            var records = Enumerable.Range(written.Count, (round % 4) switch { 0 => 1500, 3 => 1, _ => 1 + random.Next(40) })
                 .Select(offset => new BatchRecord(offset, 0, Bytes($"{random.Next(900)}"), random.Chance(0.3) ? null : [1], [])).ToList();
             written.AddRange(records);
             machine.Produce(new PartitionBatch { Topic = "t", Data = ByteString.CopyFrom(BatchWriter.Write(records)) });

@@ -39,9 +39,10 @@ internal sealed class Compactor(TopicTables tables)
 
             // The new row of the last record replaces the batch's row. A long batch is split, so that it is decoded only twice.
             var parts = batch.Header.Records().Chunk(Limits.StepRows).ToList();
-            row.Bytes -= batch.Data.Length;
+            var keepsRow = batch.Header.Count == 1;
+            row.Bytes -= keepsRow ? 0 : batch.Data.Length;
             foreach (var record in parts[0])
-                Supersede(partition, record, Store(partition, [record], batch.AppendedAt));
+                Supersede(partition, record, keepsRow ? batch.Data.Length : Store(partition, [record], batch.AppendedAt));
             foreach (var part in parts.Skip(1))
                 Store(partition, part, batch.AppendedAt);
             (row.CompactedTo, rows, bytes) = (parts[0][^1].Offset + 1, rows + parts[0].Length, bytes + batch.Data.Length);
