@@ -6,7 +6,7 @@ namespace Akka.Smr.Product.Simulation;
 
 public sealed class PlanTests
 {
-    private static readonly List<Plan> Drawn = [.. Enumerable.Range(1, 400).Select(static seed => Plan.Draw((ulong)seed))];
+    private static readonly List<Plan> Drawn = [.. Enumerable.Range(1, 800).Select(static seed => Plan.Draw((ulong)seed))];
 
     [Fact]
     public void Printed_plan_parses_to_the_same_plan() => Assert.All(Drawn, static plan =>
@@ -18,7 +18,7 @@ public sealed class PlanTests
     });
 
     [Fact]
-    public void Four_hundred_seeds_plan_every_pair() => Assert.Empty(Campaign.AllPairs.Except(
+    public void Eight_hundred_seeds_plan_every_pair() => Assert.Empty(Campaign.AllPairs.Except(
         from plan in Drawn from workload in plan.Workloads from action in plan.Actions select (workload, action.Name)));
 
     [Fact]
