@@ -27,6 +27,9 @@ public sealed record GroupStatus
     /// </summary>
     public string? CopyWarning { get; init; }
 
+    /// <summary>Says why a package's work for the group fails on this node, such as signing a ledger; otherwise null.</summary>
+    public string? PackageWarning { get; init; }
+
     /// <summary>
     /// For a shard: describes the parts of transactions that it has lost in a restore or a recovery, until that is accepted; null for none.
     /// </summary>

@@ -8,6 +8,7 @@ namespace Akka.Smr.Replicas;
 internal sealed class ReplicaHealth(ReplicaContext host)
 {
     private readonly PartialTransactionReports _losses = PartialTransactionReports.Of(host.Context.System);
+    private readonly PackageWarnings _packages = PackageWarnings.Of(host.Context.System);
 
     public StorageHealth Storage { get; } = new(host);
 
@@ -33,6 +34,9 @@ internal sealed class ReplicaHealth(ReplicaContext host)
 
     /// <summary>True while there is a <see cref="CopyWarning"/>. Thread-safe.</summary>
     public bool HasCopyWarning => host.Copies.HasWarning;
+
+    /// <summary>See <see cref="GroupStatus.PackageWarning"/>. Thread-safe.</summary>
+    public string? PackageWarning => _packages.About(host.Settings.Name);
 
     /// <summary>See <see cref="GroupStatus.PartialTransactions"/>. Thread-safe.</summary>
     public string? PartialTransactions => _losses[host.Settings.Name];

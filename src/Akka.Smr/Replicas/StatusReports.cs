@@ -76,6 +76,7 @@ internal static class StatusReports
             Fault = health.Detail ?? health.StuckHandler,
             FaultKind = health is { Fault: ReplicaFault.None, StuckHandler: not null } ? ReplicaFault.HandlerStuck : health.Fault,
             CopyWarning = health.CopyWarning,
+            PackageWarning = health.PackageWarning,
             PartialTransactions = health.PartialTransactions,
             UpgradeWarning = health.UpgradeWarning,
             SnapshotFault = health.SnapshotFault,

@@ -29,7 +29,7 @@ internal static class ReplicaConditions
         status.PartialTransactions ?? (status.SnapshotFault is { } reason ? $"The snapshot failed: {reason}" : null)
         ?? status.Storage?.Repair ?? status.Storage?.Corruption ?? status.Storage?.DiskWarning
         ?? status.CopyWarning ?? status.UpgradeWarning ?? status.ScheduledWorkFault ?? status.SerializationLoss ?? status.RestoreWarning
-        ?? status.ArchiveWarning;
+        ?? status.ArchiveWarning ?? status.PackageWarning;
 
     /// <summary>Returns true if the replica counts towards a commit. A follower does so even if its state machine has stopped.</summary>
     public static bool Replicates(this GroupStatus status) =>

@@ -20,6 +20,7 @@ internal static class KnownKeys
     // Dependent packages check their own sections, with the overload that takes a reference configuration.
     private static readonly string[] SectionsOfOtherPackages =
     [
+        "akka.smr.ledger", "akka.smr.ledgers",
         "akka.smr.aggregates", "akka.smr.coordination", "akka.smr.coordination.etcd", "akka.smr.persistence", "akka.smr.region",
         "akka.smr.regions", "akka.smr.topics", "akka.smr.topics.kafka",
     ];

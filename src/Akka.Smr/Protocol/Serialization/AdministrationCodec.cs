@@ -72,6 +72,8 @@ internal static class AdministrationCodec
             message.LeaderZoneWarning = zoneWarning;
         if (status.CopyWarning is { } copyWarning)
             message.CopyWarning = copyWarning;
+        if (status.PackageWarning is { } packageWarning)
+            message.PackageWarning = packageWarning;
         if (status.Fault is { } fault)
             message.Fault = fault;
         if (status.SnapshotFault is { } snapshotFault)
@@ -101,6 +103,7 @@ internal static class AdministrationCodec
             LeaderZone = message.LeaderZone,
             LeaderZoneWarning = message.HasLeaderZoneWarning ? message.LeaderZoneWarning : null,
             CopyWarning = message.HasCopyWarning ? message.CopyWarning : null,
+            PackageWarning = message.HasPackageWarning ? message.PackageWarning : null,
             Role = message.Role,
             Term = message.Term,
             Leader = message.HasLeader ? message.Leader : null,

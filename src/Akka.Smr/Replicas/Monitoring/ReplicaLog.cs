@@ -142,6 +142,8 @@ internal sealed class ReplicaLog(IReplicaIncarnation incarnation, MembershipStat
             yield return "upgrade";
         if (health.HasCopyWarning)
             yield return "copy";
+        if (health.PackageWarning is not null)
+            yield return "package";
         if (health.PartialTransactions is not null)
             yield return "partial_transactions";
         if (_audit.WarningOf(RestoreTarget.Of(_host.Settings)) is not null)
