@@ -37,6 +37,9 @@ internal sealed class EventExport(ExportSource source, string subscription, IExp
             var marks = AcceptsLoss
                 ? await Retries.Run(() => NearestMarks(cancellation), cancellation).ConfigureAwait(false)
                 : _state.Marks;
+            if (await sink.Skip(_state, marks, cancellation).ConfigureAwait(false) is not { } skipped)
+                continue;
+            _state = skipped;
             using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
             var subscriptions = new ExportSubscriptions(source, subscription);
             Task[] parts = [Copy(marks, subscriptions, ended.Token), Watch(subscriptions, ended.Token)];

@@ -11,7 +11,7 @@ internal record ExportState(IReadOnlyList<ExportMark> Marks);
 /// <param name="Marks">The marks to store with this event.</param>
 internal readonly record struct ExportedEvent(object Envelope, IEnumerable<ExportMark> Marks);
 
-/// <summary>A store that takes events together with their position. Both calls retry while the store is unavailable.</summary>
+/// <summary>A store that takes events together with their position. Its calls retry while the store is unavailable.</summary>
 internal interface IExportSink
 {
     /// <summary>Reads the stored state linearizably. It may run during an append.</summary>
@@ -19,4 +19,8 @@ internal interface IExportSink
 
     /// <summary>Stores events with their marks, and returns the new state. Returns null if the state is not the expected one.</summary>
     Task<ExportState?> Append(ExportState expected, IReadOnlyList<ExportedEvent> events, CancellationToken cancellation);
+
+    /// <summary>Like <see cref="Append"/>, for a sink that records where an export continues after a loss, if there was one.</summary>
+    Task<ExportState?> Skip(ExportState expected, IReadOnlyList<ExportMark> nearest, CancellationToken cancellation) =>
+        Task.FromResult<ExportState?>(expected);
 }
