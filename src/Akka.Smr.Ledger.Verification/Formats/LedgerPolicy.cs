@@ -81,7 +81,7 @@ public sealed class LedgerPolicy
         return joined;
     }
 
-    /// <summary>Throws unless a checkpoint is of this ledger, and has the signatures of the version for its size.</summary>
+    /// <summary>Throws unless a checkpoint is of this ledger, and is signed under a version that was not retired before its size.</summary>
     internal void Check(LedgerCheckpoint checkpoint)
     {
         if (checkpoint.Origin != $"{Origin}/{checkpoint.OriginId}" || !LedgerPaths.IsOriginId(checkpoint.OriginId))
@@ -90,13 +90,17 @@ public sealed class LedgerPolicy
                 LedgerFailure.Untrusted, $"The checkpoint has the origin {checkpoint.Origin}, but the policy is that of {Origin}.");
         }
 
-        var policy = Earlier.FirstOrDefault(one => checkpoint.Size <= one.UpTo).Policy ?? this;
-        if (policy.Signers.Count(key => key.HasSigned(checkpoint)) is var count && count < policy.Quorum)
+        // Later keys sign a smaller tree after a loss.
+        List<LedgerPolicy> valid = [.. Earlier.Where(one => checkpoint.Size <= one.UpTo).Select(static one => one.Policy), this];
+        if (!valid.Exists(version => CountSigners(version) >= version.Quorum))
         {
+            var (policy, count) = (valid[0], CountSigners(valid[0]));
             throw new LedgerVerificationException(
                 LedgerFailure.Untrusted,
                 $"The checkpoint of size {checkpoint.Size} has valid signatures of {count} signers, but version {policy.Version} of the "
                 + $"policy requires {policy.Quorum}. It was altered, or is signed under another version of the policy.");
         }
+
+        int CountSigners(LedgerPolicy version) => version.Signers.Count(key => key.HasSigned(checkpoint));
     }
 }

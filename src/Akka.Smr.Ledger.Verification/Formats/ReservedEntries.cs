@@ -20,8 +20,8 @@ internal static class ReservedEntries
     public static byte[] Policy(LedgerPolicy policy) => Join(PolicyHeader, policy.Text);
 
     /// <summary>Returns the record of an interruption in the events of a followed feed.</summary>
-    public static byte[] Gap(string feed, string cause, long after, long next) =>
-        Join(GapHeader, $"{feed}\ncause {cause}\nafter {after}\nnext {next}\n");
+    public static byte[] Gap(string source, int feed, long recorded, long resumesAfter) =>
+        Join(GapHeader, FormattableString.Invariant($"{source}\nfeed {feed}\nrecorded {recorded}\nresumes-after {resumesAfter}\n"));
 
     public static (string Origin, LedgerPolicy Policy) ParseOrigin(ReadOnlySpan<byte> entry) =>
         Format.Decode(entry[OriginHeader.Length..]).Split("\n\n", 2) is [var head, var policy]

@@ -1,0 +1,72 @@
+using Akka.Smr.Ledger.Protos;
+using Akka.Smr.Ledger.Verification;
+using Akka.Smr.Runtime;
+using Google.Protobuf;
+
+namespace Akka.Smr.Ledger.Clients;
+
+/// <summary>
+/// Combines the entries that arrive while a command is in flight. A full batch is sent at once, so at most one waits here, and the proxy's
+/// limits apply to the rest. Thread-safe.
+/// </summary>
+internal sealed class AppendBatcher(LedgerCalls calls)
+{
+    private const int MaxEntries = 512;
+
+    private readonly Lock _lock = new();
+    private Batch? _waiting;
+    private int _inFlight;
+
+    /// <summary>Returns the index of an entry once it is committed.</summary>
+    public async Task<long> Append(ByteString entry)
+    {
+        var (batch, position) = Add(entry);
+        return await batch.FirstIndex.Task.ConfigureAwait(false) + position;
+    }
+
+    private (Batch Batch, int Position) Add(ByteString entry)
+    {
+        lock (_lock)
+        {
+            if (_waiting?.Bytes + entry.Length > LedgerEntry.MaxBytes)
+                SendWaiting();
+            var batch = _waiting ??= new Batch(new TaskCompletionSource<long>(Continuations.In(calls.System)));
+            batch.Command.Entries.Add(entry);
+            batch.Bytes += entry.Length;
+            if (_inFlight == 0 || batch.Command.Entries.Count == MaxEntries)
+                SendWaiting();
+            return (batch, batch.Command.Entries.Count - 1);
+        }
+    }
+
+    private void SendWaiting()
+    {
+        if (_waiting is not { } batch)
+            return;
+        (_waiting, _inFlight) = (null, _inFlight + 1);
+        _ = Send(batch);
+    }
+
+    private async Task Send(Batch batch)
+    {
+        var executed = Execute(batch.Command);
+        await ((Task)executed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        lock (_lock)
+        {
+            _inFlight--;
+            SendWaiting();
+        }
+
+        batch.FirstIndex.SetFromTask(executed);
+    }
+
+    private async Task<long> Execute(AppendEntries command) =>
+        ((EntryIndex)(await calls.Execute(command, CancellationToken.None).ConfigureAwait(false)).Reply).Index;
+
+    private sealed record Batch(TaskCompletionSource<long> FirstIndex)
+    {
+        public AppendEntries Command { get; } = new();
+
+        public int Bytes { get; set; }
+    }
+}

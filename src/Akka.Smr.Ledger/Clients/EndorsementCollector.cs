@@ -1,0 +1,145 @@
+using Akka.Smr.Ledger.Contracts;
+using Akka.Smr.Ledger.Protos;
+using Akka.Smr.Ledger.Verification;
+using Akka.Smr.Ledger.Verification.Transactions;
+using Akka.Smr.Runtime;
+using Google.Protobuf;
+
+namespace Akka.Smr.Ledger.Clients;
+
+/// <summary>
+/// Collects matching endorsements. It first asks only as many endorsers as the policy needs, and then all of them. Answers from different
+/// states are retried on a later one. Thread-safe.
+/// </summary>
+internal sealed class EndorsementCollector(LedgerCalls calls)
+{
+    private static readonly TimeSpan FirstTimeout = TimeSpan.FromSeconds(1);
+
+    private readonly RandomSource _random = RandomSource.For(calls.System, "ledger proposals");
+
+    public async Task<EndorsedTransaction> Endorse(object transaction, SigningKey? client, CancellationToken cancellation)
+    {
+        var (proposal, deadline) = (Propose(transaction, client), calls.Deadline);
+        for (var attempt = 0; ; attempt++)
+        {
+            // The index makes each endorser see all transactions that were completed before this call.
+            var (head, index) = await calls.WaitForOrigin(deadline, cancellation).ConfigureAwait(false);
+            var policy = (await calls.PoliciesOf(head, index, cancellation).ConfigureAwait(false)).Latest;
+            proposal.Origin = head.Origin;
+            var envelope = new Envelope { Proposal = proposal.ToByteString() };
+            if (client is not null)
+                envelope.ClientSignature = ByteString.CopyFrom(client.Sign(SignedTransaction.ProposalMessage(envelope.Proposal)));
+
+            var request = new EndorseRequest { Envelope = envelope.ToByteString(), AtLeast = index };
+            var answers = await Ask(head, policy, request, asksAll: attempt > 0, cancellation).ConfigureAwait(false);
+            cancellation.ThrowIfCancellationRequested();
+            if (Matching(answers, policy) is { } matching)
+                return Assemble(envelope, matching);
+            if (attempt == 0)
+                continue;
+            if (FindDisagreement(answers, policy) is { } disagreement)
+                throw new SmrCommandFailedException(disagreement, 0);
+            if (calls.Clock.Now >= deadline)
+                throw new SmrRejectedException(SmrRejection.Unavailable, DescribeShortfall(answers, policy));
+            await calls.Clock.Delay(LedgerCalls.RetryDelay, cancellation).ConfigureAwait(false);
+        }
+    }
+
+    private static List<Answer>? Matching(List<Answer> answers, LedgerPolicy policy) => answers
+        .Where(static answer => answer.Result is not null).GroupBy(static answer => (answer.Result!.Execution, answer.Result.Refusal))
+        .Select(static same => same.DistinctBy(static answer => answer.Key).ToList())
+        .FirstOrDefault(same => same.Count >= policy.EndorsementQuorum);
+
+    private static EndorsedTransaction Assemble(Envelope envelope, List<Answer> matching)
+    {
+        if (matching[0].Execution is null)
+            throw new SmrCommandFailedException(matching[0].Result!.Refusal, 0);
+        envelope.Execution = matching[0].Result!.Execution;
+        envelope.Endorsements.Add(matching.Select(static one => new Endorsement { Endorser = one.Key, Signature = one.Reply.Signature }));
+        return envelope.CalculateSize() is var size && size <= SignedTransaction.MaxBytes
+            ? new EndorsedTransaction(envelope.ToByteArray())
+            : throw TooLarge(size);
+    }
+
+    private static SmrRejectedException TooLarge(int size) => new(
+        SmrRejection.TooLarge, $"The transaction has {size} bytes, and the limit is {SignedTransaction.MaxBytes}. Split it.");
+
+    /// <summary>Describes answers that differ although one contract has read the same; null if a retry may help.</summary>
+    private static string? FindDisagreement(List<Answer> answers, LedgerPolicy policy)
+    {
+        var given = answers.Where(static answer => answer.Result is not null).DistinctBy(static answer => answer.Key).ToList();
+        var versions = given.Select(static one => one.Execution).OfType<Execution>().DistinctBy(static e => (e.Contract, e.PolicyVersion));
+        return given.Count >= policy.EndorsementQuorum && versions.Count() <= 1
+            && (given.TrueForAll(answer => answer.Result!.StateVersion == given[0].Result!.StateVersion)
+                || given.TrueForAll(answer => answer.Execution?.Reads.Equals(given[0].Execution?.Reads) == true))
+            ? $"The endorsements of {string.Join(", ", given.Select(static answer => answer.Key).Order(StringComparer.Ordinal))} differ "
+                + "for the same state, so nothing was submitted. The contract is not deterministic, or differs between members. Pass "
+                + "times and random values in the transaction."
+            : null;
+    }
+
+    private static string DescribeShortfall(List<Answer> answers, LedgerPolicy policy) =>
+        $"The transaction needs {policy.EndorsementQuorum} matching endorsements, and was not submitted. " + string.Join(
+            ' ', policy.Endorsers.Select(key => $"{key.Name}: " + answers.Find(answer => answer.Key == key.Name) switch
+            {
+                null => "No running member has this key.",
+                { Result: null } answer => answer.Reply.Failure,
+                { Execution: null } answer => answer.Result.Refusal,
+                var answer => $"It ran {answer.Execution.Contract} on the state after entry {answer.Result.StateVersion}.",
+            }));
+
+    private Proposal Propose(object transaction, SigningKey? client)
+    {
+        var proposal =
+            new Proposal { Client = client?.Name ?? "", Type = transaction.GetType().Name, Arguments = ContractJson.Write(transaction) };
+        lock (_random)
+            proposal.Nonce = ByteString.CopyFrom(_random.NextGuid().ToByteArray());
+        return proposal.Arguments.Length <= SignedTransaction.MaxBytes ? proposal : throw TooLarge(proposal.Arguments.Length);
+    }
+
+    private async Task<List<Answer>> Ask(Head head, LedgerPolicy policy, EndorseRequest request, bool asksAll, CancellationToken token)
+    {
+        using var timeout = calls.Clock.Timeout(asksAll ? calls.Transport.RequestTimeout : FirstTimeout, token);
+
+        // The members that have voted last are the likeliest to be running.
+        var pending = head.Votes.Where(static vote => !vote.Root.IsEmpty).OrderByDescending(static vote => vote.Round)
+            .Join(policy.Endorsers, static vote => vote.Key, static key => key.Name, static (vote, key) => (vote.Address, Key: key))
+            .Take(asksAll ? int.MaxValue : policy.EndorsementQuorum)
+            .Select(endorser => AskOne(endorser.Address, endorser.Key, request, timeout.Token)).ToList();
+        List<Answer> answers = [];
+        while (pending.Count > 0 && Matching(answers, policy) is null)
+        {
+            var answered = await Task.WhenAny(pending).ConfigureAwait(false);
+            pending.Remove(answered);
+            answers.Add(await answered.ConfigureAwait(false));
+        }
+
+        await calls.Clock.Cancel(timeout).ConfigureAwait(false);
+        return answers;
+    }
+
+    private async Task<Answer> AskOne(string address, VerifyingKey key, EndorseRequest request, CancellationToken cancellation)
+    {
+        try
+        {
+            var own = new EndorseRequest(request) { Key = key.Name };
+            var reply = (EndorseReply)await calls.Transport.AskMember(address, own, cancellation).ConfigureAwait(false);
+            if (reply.Result is not { Execution: { IsEmpty: false } execution })
+                return new Answer(key.Name, reply, null);
+            return key.Verify(SignedTransaction.EndorsementMessage(execution), reply.Signature.Span)
+                ? new Answer(key.Name, reply, Execution.Parser.ParseFrom(execution))
+                : Failed("Its signature is invalid.");
+        }
+        catch (Exception failure) when (failure is not OutOfMemoryException)
+        {
+            return Failed(failure is OperationCanceledException ? $"{address} does not answer." : failure.Message);
+        }
+
+        Answer Failed(string reason) => new(key.Name, new EndorseReply { Failure = reason }, null);
+    }
+
+    private sealed record Answer(string Key, EndorseReply Reply, Execution? Execution)
+    {
+        public ContractResult? Result => Reply.Result;
+    }
+}

@@ -1,0 +1,116 @@
+using System.Buffers;
+using System.Text;
+using Akka.Smr.Ledger.Protos;
+using Akka.Smr.Ledger.Store;
+using Akka.Smr.Ledger.Verification;
+using Akka.Smr.Ledger.Verification.Formats;
+using Akka.Smr.Ledger.Verification.Trees;
+using Google.Protobuf;
+
+namespace Akka.Smr.Ledger.Clients;
+
+/// <summary>Reads the published checkpoints, hashes and entries of a ledger.</summary>
+internal sealed class TreeReader(LedgerCalls calls, CancellationToken cancellation)
+{
+    /// <summary>Returns the last checkpoint of an origin, or of the ledger if the id is empty; null if there is none.</summary>
+    public async Task<LedgerCheckpoint?> Checkpoint(string originId = "") =>
+        await Latest<Published>(new GetCheckpoint { OriginId = originId }).ConfigureAwait(false) is { } published
+            ? LedgerCheckpoint.Parse(published.Note)
+            : null;
+
+    public async Task<List<byte[]>> Hashes(string originId, IEnumerable<LeafRange> nodes)
+    {
+        List<byte[]> hashes = [];
+        foreach (var page in nodes.Chunk(PublishedTrees.MaxNodes))
+        {
+            var query = new ReadNodes
+            {
+                OriginId = originId,
+                Starts = { page.Select(static node => node.Start) },
+                Ends = { page.Select(static node => node.End) },
+            };
+            var chunk = await Immutable<Chunk>(query).ConfigureAwait(false) ?? throw Lost();
+            hashes.AddRange(chunk.Data.ToByteArray().Chunk(Merkle.HashBytes));
+        }
+
+        return hashes;
+    }
+
+    public async Task<(byte[] Entry, LedgerProof Proof)> Prove(long index, LedgerCheckpoint checkpoint)
+    {
+        var entry = (await Bundle(checkpoint.OriginId, index, index + 1).ConfigureAwait(false))[sizeof(ushort)..];
+        var path = await Hashes(checkpoint.OriginId, Merkle.InclusionPath(index, checkpoint.Size)).ConfigureAwait(false);
+        var proof = new LedgerProof(index, path, checkpoint);
+        return proof.Includes(Merkle.Leaf(entry)) ? (entry, proof) : throw new LedgerVerificationException(
+            LedgerFailure.Mismatch,
+            $"Entry {index} does not match the signed checkpoint. The answering replica was altered. Audit each member to find it.");
+    }
+
+    /// <summary>Returns a resource of c2sp.org/tlog-tiles, with or without an origin's id, or a change of the policy.</summary>
+    public async Task<byte[]?> Resource(string path)
+    {
+        var (originId, rest) =
+            path.Split('/', 2) is [var first, var second] && LedgerPaths.IsOriginId(first) ? (first, second) : ("", path);
+        if (rest == LedgerPaths.Checkpoint)
+            return Encode(await Checkpoint(originId).ConfigureAwait(false));
+        if (path.Split('/') is [LedgerPaths.Policy, var number] && int.TryParse(number, out var version))
+            return Encode(await PolicyChange(version).ConfigureAwait(false));
+        if (Tile.Parse(rest, long.MaxValue) is not { } tile)
+            return null;
+
+        var (start, end) = (tile.NodeAt(0).Start, tile.NodeAt(tile.Width - 1).End);
+        if (await Immutable<Published>(new GetCheckpoint { OriginId = originId, MinSize = end }).ConfigureAwait(false) is not { } covering)
+            return null;
+        originId = LedgerCheckpoint.Parse(covering.Note).OriginId;
+        if (tile.IsBundle)
+            return await Bundle(originId, start, end).ConfigureAwait(false);
+        var hashes = await Hashes(originId, Enumerable.Range(0, tile.Width).Select(tile.NodeAt)).ConfigureAwait(false);
+        return [.. hashes.SelectMany(static hash => hash)];
+    }
+
+    /// <summary>Reads linearizably, or from the copy at a standby.</summary>
+    public async Task<T?> Latest<T>(IMessage query)
+        where T : class
+    {
+        try
+        {
+            return (await calls.Query<T>(query, null, cancellation).ConfigureAwait(false)).Reply;
+        }
+        catch (SmrRejectedException rejected) when (rejected.Reason == SmrRejection.NotPrimary)
+        {
+            return (await calls.Query<T>(query, 0, cancellation).ConfigureAwait(false)).Reply;
+        }
+    }
+
+    private static byte[]? Encode(object? text) => text is null ? null : Encoding.UTF8.GetBytes($"{text}");
+
+    private static SmrRejectedException Lost() => new(
+        SmrRejection.StateGone, "The ledger does not have the tree of this checkpoint. It may have been restored. Use a newer checkpoint.");
+
+    private async Task<LedgerProof?> PolicyChange(long version)
+    {
+        if (await Latest<PolicyChange>(new GetPolicyChange { Version = version }).ConfigureAwait(false) is not { } change)
+            return null;
+        var (entry, proof) = await Prove(change.Index, LedgerCheckpoint.Parse(change.Note)).ConfigureAwait(false);
+        return new LedgerProof(proof.Index, proof.Path, proof.Checkpoint, entry);
+    }
+
+    private async Task<byte[]> Bundle(string originId, long start, long end)
+    {
+        var bundle = new ArrayBufferWriter<byte>();
+        while (start < end)
+        {
+            var query = new ReadEntries { OriginId = originId, Start = start, End = end };
+            var chunk = await Immutable<Chunk>(query).ConfigureAwait(false) ?? throw Lost();
+            bundle.Write(chunk.Data.Span);
+            start += chunk.Count;
+        }
+
+        return bundle.WrittenSpan.ToArray();
+    }
+
+    /// <summary>Reads data that never changes once it exists, so that the nearest replica can answer if it has it.</summary>
+    private async Task<T?> Immutable<T>(IMessage query)
+        where T : class =>
+        (await calls.Query<T>(query, 0, cancellation).ConfigureAwait(false)).Reply ?? await Latest<T>(query).ConfigureAwait(false);
+}
