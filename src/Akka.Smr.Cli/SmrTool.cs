@@ -61,6 +61,7 @@ internal static class SmrTool
             RecoveryCommands.Resume(verbs),
             SiteCommands.Define(verbs),
             ValidatorCommands.Define(verbs),
+            LedgerCommands.Define(verbs),
             StorageCommands.Inspect(verbs),
             StorageCommands.Entries(verbs),
             StorageCommands.Verify(verbs),

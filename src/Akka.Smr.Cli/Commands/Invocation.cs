@@ -1,5 +1,7 @@
 using System.CommandLine;
 using System.Diagnostics;
+using System.Net;
+using System.Net.Security;
 using System.Text.Json.Nodes;
 using System.Threading.Channels;
 using Akka.Smr.Cli.Http;
@@ -153,6 +155,10 @@ internal sealed class Invocation(ParseResult parsed, GlobalOptions options, Term
             throw new CommandException(ExitCode.Unknown, $"{activity} is not complete after {Timeout.TotalSeconds} s. {remedy}");
         });
 
+    /// <summary>Creates a client for a public URL. It sends no token.</summary>
+    public HttpClient CreateAnonymousClient() =>
+        new(new SocketsHttpHandler { SslOptions = ReadTls(), AutomaticDecompression = DecompressionMethods.All }) { Timeout = Timeout };
+
     public void Dispose() => _api?.Dispose();
 
     private async Task Prompt(bool mayAsk, string statement, string flag)
@@ -176,8 +182,9 @@ internal sealed class Invocation(ParseResult parsed, GlobalOptions options, Term
             throw new CommandException(ExitCode.Usage, "The token must consist of visible ASCII characters.");
         if (token.Length > 0 && urls.All.FirstOrDefault(static url => url is { Scheme: "http", IsLoopback: false }) is { } plain)
             Printer.Warn($"The token is sent to {plain.Host} without encryption. Use https unless you trust the network.");
-        var tls = ClientTls.Read(
-            Get(options.CaFile, "SMR_CA_FILE"), Get(options.CertFile, "SMR_CERT_FILE"), Get(options.KeyFile, "SMR_KEY_FILE"));
-        return new NodeApi(urls, token, tls, Timeout, cancellationToken);
+        return new NodeApi(urls, token, ReadTls(), Timeout, cancellationToken);
     }
+
+    private SslClientAuthenticationOptions ReadTls() =>
+        ClientTls.Read(Get(options.CaFile, "SMR_CA_FILE"), Get(options.CertFile, "SMR_CERT_FILE"), Get(options.KeyFile, "SMR_KEY_FILE"));
 }

@@ -36,6 +36,19 @@ internal sealed class NodeApi : IDisposable
         return response is null ? null : await Read(response);
     }
 
+    /// <summary>Returns a body of a limited size, or null if the node does not have it.</summary>
+    public async Task<byte[]?> GetBytesIfServed(string route, int maxBytes)
+    {
+        using var response = await Send(new HttpRequestMessage(HttpMethod.Get, route), HttpCompletionOption.ResponseHeadersRead);
+        if (response is null)
+            return null;
+        var (body, buffer) = (await response.Content.ReadAsStreamAsync(_cancellation), new byte[1 << 16]);
+        using var read = new MemoryStream();
+        while (read.Length <= maxBytes && await ReadBlock(body, buffer) is > 0 and var count)
+            read.Write(buffer, 0, count);
+        return read.Length <= maxBytes ? read.ToArray() : throw new InvalidDataException($"{route} has more than {maxBytes} bytes.");
+    }
+
     /// <summary>Requests a change.</summary>
     public async Task<JsonNode> Post(Target target, string path, object? body = null)
     {

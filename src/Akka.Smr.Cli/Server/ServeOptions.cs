@@ -28,6 +28,9 @@ internal sealed class ServeOptions
     private readonly Option<string?> _journals = Text("--journals", "The names of the journals, separated by commas. Default: journal.");
     private readonly Option<string?> _config = Text("--config", "A HOCON file with further settings.");
     private readonly Option<string?> _tls = Text("--tls", "A folder with tls.crt, tls.key and ca.crt, which secure all ports.");
+    private readonly Option<string?> _ledgerPolicy = Text("--ledger-policy", "The policy file of a ledger. Default: no ledger.");
+    private readonly Option<string?> _ledgerKeys = Text("--ledger-keys", "The files of this node's ledger keys, separated by commas.");
+    private readonly Option<bool> _publicLedger = new("--public-ledger") { Description = "Let any client read all entries at /ledger." };
 
     private readonly Option<bool> _unauthenticated =
         new("--allow-unauthenticated") { Description = "Serve other machines without TLS or without a token." };
@@ -35,7 +38,7 @@ internal sealed class ServeOptions
     public IEnumerable<Option> All =>
     [
         _data, _members, _join, _host, _bind, _peerPort, _httpPort, _etcdPort, _kafkaPort, _zone, _journals, _config, _tls,
-        _unauthenticated,
+        _unauthenticated, _ledgerPolicy, _ledgerKeys, _publicLedger,
     ];
 
     public IEnumerable<string> Variables => [.. All.Select(VariableOf), "SMR_TOKEN", ReadOnlyToken];
@@ -64,17 +67,22 @@ internal sealed class ServeOptions
             TlsFolder = Get(_tls) is { } folder ? Path.GetFullPath(folder) : null,
             Token = call.Token is { Length: > 0 } token ? token : null,
             ReadOnlyToken = call.Variable(ReadOnlyToken),
-            AllowsUnauthenticated = call.Get(_unauthenticated) || call.Variable(VariableOf(_unauthenticated)) switch
-            {
-                null or "false" => false,
-                "true" => true,
-                var other => throw Invalid(_unauthenticated, other, "true or false"),
-            },
+            AllowsUnauthenticated = Flag(_unauthenticated),
+            LedgerPolicy = Get(_ledgerPolicy),
+            LedgerKeys = List(_ledgerKeys),
+            IsLedgerPublic = Flag(_publicLedger),
         };
         settings.Check();
         return settings;
 
         string? Get(Option<string?> option) => call.Get(option, VariableOf(option));
+
+        bool Flag(Option<bool> option) => call.Get(option) || call.Variable(VariableOf(option)) switch
+        {
+            null or "false" => false,
+            "true" => true,
+            var other => throw Invalid(option, other, "true or false"),
+        };
 
         string[] List(Option<string?> option) =>
             Get(option)?.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? [];

@@ -43,6 +43,12 @@ internal static class ServerConfig
             section.Add(Key("--join-as", "smr.group.bootstrap"), "join");
         }
 
+        if (server.LedgerPolicy is not null)
+        {
+            section.Add(Key("--ledger-policy", $"smr.ledgers.{ServerSettings.LedgerName}.policy"), server.LedgerPolicy);
+            section.Add(Key("--ledger-keys", $"smr.ledgers.{ServerSettings.LedgerName}.keys"), [.. server.LedgerKeys]);
+        }
+
         var config = section.ToConfig().WithFallback(file).WithFallback(Defaults(server, file));
         CheckNames(server, config);
         return config;
@@ -53,10 +59,11 @@ internal static class ServerConfig
             : key;
     }
 
-    /// <summary>Returns the names of the coordination store, the journals and the group of topics.</summary>
+    /// <summary>Returns the names of the groups that the server runs.</summary>
     public static IEnumerable<string> GroupsOf(ServerSettings server, Config config) =>
         server.Journals.Prepend(config.GetString("akka.smr.coordination.group", "coordination"))
-            .Concat(server.KafkaPort is null ? [] : [ReplicatedTopics.DefaultName]);
+            .Concat(server.KafkaPort is null ? [] : [ReplicatedTopics.DefaultName])
+            .Concat(server.LedgerPolicy is null ? [] : [ServerSettings.LedgerName]);
 
     /// <summary>Refuses unknown keys and groups. The backups of a misspelled group would otherwise never be taken.</summary>
     private static void CheckNames(ServerSettings server, Config config)

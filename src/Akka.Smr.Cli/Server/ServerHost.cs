@@ -5,6 +5,7 @@ using Akka.Shared.Listeners;
 using Akka.Smr.Coordination.Etcd;
 using Akka.Smr.Coordination.Etcd.Server;
 using Akka.Smr.Hosting;
+using Akka.Smr.Ledger.Hosting;
 using Akka.Smr.Persistence.Hosting;
 using Akka.Smr.Topics.Hosting;
 using Akka.Smr.Topics.Kafka;
@@ -53,6 +54,8 @@ internal static class ServerHost
     private static void AddServices(AkkaConfigurationBuilder akka, ServerSettings server)
     {
         akka.WithSmrLease(store => store.DataFolder = server.DataFolder);
+        if (server.LedgerPolicy is not null)
+            akka.WithLedger(ServerSettings.LedgerName, ledger => ledger.Group.DataFolder = server.DataFolder);
         foreach (var name in server.Journals)
             akka.WithReplicatedJournal(name, journal => (journal.DataFolder, journal.IsDefault) = (server.DataFolder, false));
         akka.StartActors(static (system, _) => { EtcdServer.Get(system); });
@@ -65,6 +68,8 @@ internal static class ServerHost
         app.MapHealthChecks("/healthz/live", new() { Predicate = static check => check.Tags.Contains("live") });
         app.MapHealthChecks("/healthz/ready", new() { Predicate = static check => check.Tags.Contains("ready") });
         app.MapSmrPrimaryProbe();
+        if (server.IsLedgerPublic)
+            app.MapLedger("/ledger", ServerSettings.LedgerName);
         app.MapPrometheusScrapingEndpoint();
         app.MapGet("/", static () => Results.Redirect("smr"));
         if ((server.Token ?? server.ReadOnlyToken) is not null)

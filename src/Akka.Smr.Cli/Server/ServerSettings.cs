@@ -7,6 +7,7 @@ namespace Akka.Smr.Cli.Server;
 internal sealed class ServerSettings
 {
     public const string SystemName = "smr";
+    public const string LedgerName = "ledger";
 
     public required IPAddress Bind { get; init; }
 
@@ -32,6 +33,12 @@ internal sealed class ServerSettings
     public IReadOnlyList<string> Journals { get; init; } = [];
 
     public string? ConfigFile { get; init; }
+
+    public string? LedgerPolicy { get; init; }
+
+    public IReadOnlyList<string> LedgerKeys { get; init; } = [];
+
+    public bool IsLedgerPublic { get; init; }
 
     public string? TlsFolder { get; init; }
 
@@ -70,6 +77,10 @@ internal sealed class ServerSettings
             Members.Count > 0 || (isLocal && JoinAs is null),
             "Pass --members with the same list on all nodes. Without it, each node would have data of its own.");
         Require(!Journals.Contains("coordination"), "--journals must not contain coordination, which names the coordination store.");
+        Require(LedgerPolicy is null || !Journals.Contains(LedgerName), $"--journals must not contain {LedgerName}, the ledger's name.");
+        Require(
+            LedgerPolicy is not null || (LedgerKeys.Count == 0 && !IsLedgerPublic),
+            "--ledger-keys and --public-ledger have no effect without --ledger-policy. Pass it too.");
         foreach (var member in Members)
         {
             Require(

@@ -15,6 +15,7 @@ public sealed class ServeOptionsTests
     [InlineData("--data d --bind localhost", "must be an IP address")]
     [InlineData("--data d --members n1=127.0.0.1", "n1=host:4051")]
     [InlineData("--data d --join-as n4", "Pass --members")]
+    [InlineData("--data d --ledger-keys k", "without --ledger-policy")]
     [InlineData("--data d --journals coordination", "must not contain")]
     public async Task Bad_option_is_named(string options, string words) =>
         (await new Tool().Run($"serve {options}")).Expect(ExitCode.Usage, words);
