@@ -1,0 +1,27 @@
+using System.Runtime.CompilerServices;
+using Akka.Smr.Ledger.Hosting;
+using Akka.Smr.Ledger.Verification;
+using Akka.Smr.Tests;
+using Xunit;
+
+namespace Akka.Smr.Ledger.Tests;
+
+/// <summary>
+/// PublicApi.txt lists the public API. After a deliberate change, run with SMR_REWRITE=1 and review the diff: a removed or changed line is
+/// a breaking change.
+/// </summary>
+public sealed class PublicApiTests
+{
+    [Fact]
+    public void Public_API_matches_the_approved_file()
+    {
+        var file = Path.Combine(Path.GetDirectoryName(SourceFile())!, "PublicApi.txt");
+        Type[] packages = [typeof(LedgerVerifier), typeof(LedgerClient), typeof(LedgerOptions)];
+        string[] actual = [.. packages.SelectMany(type => PublicApi.Print(type.Assembly.GetExportedTypes()))];
+        if (Environment.GetEnvironmentVariable("SMR_REWRITE") == "1")
+            File.WriteAllLines(file, actual);
+        Assert.Equal(File.ReadAllLines(file), actual);
+    }
+
+    private static string SourceFile([CallerFilePath] string path = "") => path;
+}

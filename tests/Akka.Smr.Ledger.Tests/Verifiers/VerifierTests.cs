@@ -1,0 +1,114 @@
+using Akka.Smr.Ledger.Verification;
+using Akka.Smr.Ledger.Verification.Formats;
+using Akka.Smr.Ledger.Verification.Trees;
+using Xunit;
+
+namespace Akka.Smr.Ledger.Tests.Verifiers;
+
+/// <summary>Tests the light client against a source that lies.</summary>
+public sealed class VerifierTests
+{
+    private static readonly LedgerPolicy Policy = PolicyOf("n1 n2 n3");
+
+    private readonly MemoryLedger _ledger = MemoryLedger.Of(600);
+    private readonly LedgerVerifier _verifier = new(Policy);
+
+    [Fact]
+    public void Path_to_an_unsigned_root_or_for_another_size_is_refused()
+    {
+        var (genuine, forged) = (_ledger.Proof(3, 10), MemoryLedger.Of(10, changed: 3).Proof(3, 10, Key("outsider")));
+        _verifier.Verify(Bytes("entry 3"), LedgerProof.Parse($"{genuine}"));
+
+        Fails(LedgerFailure.Untrusted, () => _verifier.Verify(Bytes("other"), forged));
+        Fails(LedgerFailure.Mismatch, () => _verifier.Verify(Bytes("other"), new LedgerProof(3, forged.Path, genuine.Checkpoint)));
+        Fails(LedgerFailure.Mismatch, () => _verifier.Verify(Bytes("entry 3"), new LedgerProof(3, genuine.Path, _ledger.Checkpoint(11))));
+        Fails(LedgerFailure.Untrusted, () => _verifier.Advance(MemoryLedger.Of(1, originId: "staging/1").Checkpoint(1), []), "origin");
+    }
+
+    [Fact]
+    public void Growth_from_size_zero_needs_an_empty_proof_and_the_empty_root()
+    {
+        var (next, wrong) = (_ledger.Checkpoint(5), LedgerCheckpoint.Unsigned($"{Origin}/1", 0, _ledger.Root(1)));
+        Fails(LedgerFailure.Mismatch, () => new LedgerVerifier(Policy, wrong).Advance(next, []));
+        _verifier.Advance(_ledger.Checkpoint(0), []);
+        Fails(LedgerFailure.Mismatch, () => _verifier.Advance(next, [_ledger.Root(1)]));
+        _verifier.Advance(next, []);
+        Fails(LedgerFailure.Mismatch, () => _verifier.Advance(_ledger.Checkpoint(9), []));
+        _verifier.Advance(_ledger.Checkpoint(9), Merkle.ConsistencyPath(5, 9).ConvertAll(_ledger.HashOf));
+    }
+
+    [Fact]
+    public void Key_counts_once_whatever_its_names_lines_and_signature_types()
+    {
+        var (hybrid, alias) =
+            (SigningKey.Generate("pq", postQuantum: true), VerifyingKey.FromBytes("alias", Key("n1").PublicKey.Bytes.Span));
+        var verifier = new LedgerVerifier(LedgerPolicy.Create(Origin, 2, [hybrid.PublicKey, Key("n1").PublicKey]));
+        var complete = _ledger.Checkpoint(1, Key("n1"), hybrid);
+
+        Fails(LedgerFailure.Malformed, () => LedgerPolicy.Create(Origin, 2, [Key("n1").PublicKey, alias]), "same name or key");
+        Fails(LedgerFailure.Untrusted, () => verifier.Advance(_ledger.Checkpoint(1, Key("n1"), Key("n1")), []));
+        Fails(LedgerFailure.Untrusted, () => verifier.Advance(_ledger.Checkpoint(1, hybrid), []));
+        var stripped = LedgerCheckpoint.Parse($"{complete}"[..$"{complete}".LastIndexOf('—')]);
+        var ofOtherTree = $"{_ledger.Checkpoint(2, hybrid)}".Split('\n')[^2];
+        Fails(LedgerFailure.Untrusted, () => verifier.Advance(stripped, []));
+        Fails(LedgerFailure.Untrusted, () => verifier.Advance(stripped.With([ofOtherTree, "\n"]), []));
+        verifier.Advance(complete, []);
+    }
+
+    [Fact]
+    public void Retired_key_counts_only_up_to_the_size_of_its_retirement()
+    {
+        var verifier = new LedgerVerifier(LedgerPolicy.Parse($"{Policy.FollowedBy(PolicyOf("n2 n3 n4", version: 2), after: 10)}"));
+        verifier.Verify(Bytes("entry 0"), _ledger.Proof(0, 10));
+        verifier.Verify(Bytes("entry 0"), _ledger.Proof(0, 11, Key("n2"), Key("n4")));
+        Fails(LedgerFailure.Untrusted, () => verifier.Verify(Bytes("entry 0"), _ledger.Proof(0, 11)));
+        Fails(LedgerFailure.Untrusted, () => verifier.Verify(Bytes("entry 0"), _ledger.Proof(0, 10, Key("n1"), Key("n4"))));
+    }
+
+    [Theory]
+    [InlineData(true, LedgerFailure.Untrusted)]
+    [InlineData(false, LedgerFailure.Malformed)]
+    public async Task Change_of_policy_must_be_a_reserved_entry_that_the_old_keys_have_signed(bool isReserved, LedgerFailure failure)
+    {
+        var hostile = PolicyOf("x", quorum: 1, version: 2);
+        var source = new MemoryLedger([isReserved ? ReservedEntries.Policy(hostile) : Bytes(hostile.Text)]);
+        var change = new LedgerProof(0, [], isReserved ? source.Checkpoint(1, Key("x")) : source.Checkpoint(1), source.Entries[0]);
+        source.Alter = (path, bytes) => path == "policy/2" ? Bytes($"{change}") : bytes;
+        await FailsAsync(failure, _verifier.Advance(source));
+    }
+
+    [Theory]
+    [InlineData(700, 5, "1", LedgerFailure.Fork)]
+    [InlineData(600, 599, "1", LedgerFailure.Fork)]
+    [InlineData(599, -1, "1", LedgerFailure.Stale)]
+    [InlineData(599, -1, "2", LedgerFailure.Loss)]
+    [InlineData(700, 599, "2", LedgerFailure.Loss)]
+    public async Task History_that_does_not_extend_the_checkpoint_is_reported(int size, int changed, string origin, LedgerFailure failure)
+    {
+        var (accepted, other) = (await _verifier.Advance(_ledger), MemoryLedger.Of(size, changed, origin));
+        await FailsAsync(failure, _verifier.Advance(other));
+        await FailsAsync(failure, new LedgerVerifier(Policy).Confirm(accepted, other));
+        Assert.Same(accepted, _verifier.Checkpoint);
+        Assert.Equal(70_000, (await _verifier.Advance(MemoryLedger.Of(70_000, originId: "2"))).Size);
+    }
+
+    [Theory]
+    [InlineData("1/tile/0/001")]
+    [InlineData("1/tile/0/002.p/88")]
+    [InlineData("1/tile/1/000.p/2")]
+    [InlineData("1/tile/entries/000")]
+    public async Task Altered_tile_fails_an_audit_and_is_not_blamed_on_the_signers(string tile)
+    {
+        _verifier.Advance(_ledger.Checkpoint(300), []);
+        await Audit(LedgerFailure.Mismatch, static bytes => [.. bytes[..5], (byte)~bytes[5], .. bytes[6..]]);
+        await Audit(LedgerFailure.Mismatch, static _ => null);
+        await Audit(LedgerFailure.Malformed, static bytes => bytes[..^1]);
+        await Audit(LedgerFailure.Malformed, static bytes => [.. bytes, 0]);
+
+        Task Audit(LedgerFailure failure, Func<byte[], byte[]?> alter)
+        {
+            _ledger.Alter = (path, bytes) => path == tile ? alter(bytes!) : bytes;
+            return FailsAsync(failure, _verifier.Audit(_ledger));
+        }
+    }
+}
