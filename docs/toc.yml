@@ -17,6 +17,7 @@
     - href: guides/events.md
     - href: guides/idempotency-keys.md
     - href: guides/state-on-disk.md
+    - href: guides/ledger.md
     - href: guides/testing.md
     - href: guides/byzantine.md
     - href: guides/changing-your-application.md

@@ -25,6 +25,7 @@ var verbs = new SortedDictionary<string, Func<string[], Task>>(StringComparer.Or
     ["idle"] = IdleBenchmark.Run,
     ["journal"] = JournalBenchmark.Run,
     ["keys"] = KeysBenchmark.Run,
+    ["ledger"] = LedgerBenchmark.Run,
     ["load"] = LoadBenchmark.Run,
     ["local"] = LocalBenchmark.Run,
     ["micro"] = MicroBenchmarks.Run,
