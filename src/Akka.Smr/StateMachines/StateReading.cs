@@ -2,7 +2,7 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.StateMachines;
 
-/// <summary>To the state machine: report what validators must agree on, at one position. The reply is <see cref="StateRead"/>.</summary>
+/// <summary>To the state machine: report what validators must agree on, at one position. The reply is <see cref="Readout"/>.</summary>
 /// <param name="Queries">The queries to run. Equal states give equal bytes, also for collections in hash order.</param>
 /// <param name="TryVersion">A version whose conversion is to be tried; zero for none.</param>
 [ExtensionApi]
@@ -10,5 +10,5 @@ internal sealed record ReadState(IReadOnlyList<(string Caller, ReadOnlyMemory<by
 
 /// <summary>From the state machine: the digest chain, the times of the first timers and the answers to the queries at an index.</summary>
 [ExtensionApi]
-internal sealed record StateRead(long Index, byte[] Digest, ReadOnlyMemory<long> Due, Outcome[] Answers, string? UpgradeFailure)
+internal sealed record Readout(long Index, byte[] Digest, ReadOnlyMemory<long> Due, Outcome[] Answers, string? UpgradeFailure)
     : ILocalMessage;

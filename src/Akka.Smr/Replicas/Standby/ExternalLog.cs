@@ -18,7 +18,7 @@ internal sealed record AppendOrdered(object Incarnation, Entry[] Entries, ReadSt
 
 /// <summary>To the source. The outcomes are by index, and lack those of entries that were applied before the request.</summary>
 [ExtensionApi]
-internal sealed record OrderedApplied(IReadOnlyDictionary<long, Outcome> Outcomes, StateRead State, MachineStarted Machine) : ILocalMessage;
+internal sealed record OrderedApplied(IReadOnlyDictionary<long, Outcome> Outcomes, Readout State, MachineStarted Machine) : ILocalMessage;
 
 /// <summary>From the source: stop serving, because the state may be wrong and will not advance.</summary>
 [ExtensionApi]
@@ -48,7 +48,7 @@ internal sealed class ExternalLog(IReplicaIncarnation incarnation, IActorRef mac
     {
         routes.On<AppendOrdered>(Append, when: request => request.Incarnation == this);
         routes.On<SourceHalted>(halted => incarnation.End(ReplicaFault.MachineFailed, halted.Detail, isPermanent: true));
-        routes.From<StateRead>(machine, state => source.Tell(new OrderedApplied(_outcomes, state, Machine!), incarnation.Host.Me));
+        routes.From<Readout>(machine, state => source.Tell(new OrderedApplied(_outcomes, state, Machine!), incarnation.Host.Me));
     }
 
     public override void OnStarted() => source.Tell(new ExternalLogOpened(this, Core.LastEntry.Index.Value), incarnation.Host.Me);

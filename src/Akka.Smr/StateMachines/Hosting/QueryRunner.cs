@@ -32,7 +32,7 @@ internal sealed class QueryRunner(MachineContext context)
         try
         {
             var answers = request.Queries.Select(query => context.Versions.Current.Commands.Query(query.Payload, at, query.Caller));
-            context.Report(new StateRead(at.At.Index.Value, _entries.Chain.Digest(), due, [.. answers], upgradeFailure));
+            context.Report(new Readout(at.At.Index.Value, _entries.Chain.Digest(), due, [.. answers], upgradeFailure));
         }
         finally
         {
