@@ -45,10 +45,7 @@ public sealed class SenderTable
         return stamp.After <= passed && stamp.Epoch == (sender?.Epoch ?? _epoch) ? OrderVerdict.InOrder : OrderVerdict.Early;
     }
 
-    /// <summary>
-    /// Moves a lane to a command that is <see cref="OrderVerdict.InOrder"/>. The command's session must have its outcome, so that no retry
-    /// needs to run it.
-    /// </summary>
+    /// <summary>Moves a lane to a command that is <see cref="OrderVerdict.InOrder"/>, and has run or was finally rejected.</summary>
     public void Advance(in OrderStamp stamp, long clusterTimeTicks)
     {
         if (stamp.IsNone)

@@ -22,6 +22,7 @@ internal sealed class BatchSender(ProxyContext proxy, ProxyQueues queues, Pendin
             }
 
             var batch = queue.TakeBatch(proxy.Settings.MaxBatchRequests, proxy.Settings.MaxBatchBytes);
+            proxy.Order.RenewEpochs(batch);
             var inflight = proxy.Inflight.Send(queue, target, batch, now + queues.ReplyTimeoutOf(queue));
             var requests = inflight.Attempts.ConvertAll(sent => new Request(sent.Id, KindOf(sent.Request), sent.Request.Payload)
             {

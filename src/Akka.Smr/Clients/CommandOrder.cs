@@ -48,8 +48,18 @@ internal sealed class CommandOrder(long sender)
         (request.Lane, request.Previous, request.Next) = (null, null, null);
     }
 
+    /// <summary>Gives the current epoch to the requests that are about to be sent, unless they must keep theirs.</summary>
+    public void RenewEpochs(List<PendingRequest> batch)
+    {
+        foreach (var request in batch)
+        {
+            if (!request.KeepsEpoch)
+                request.Epoch = Epoch;
+        }
+    }
+
     /// <summary>Returns the stamp for an attempt, given the oldest of all pending requests.</summary>
     public OrderStamp StampOf(PendingRequest request, PendingRequest oldest) => request.Lane is { } lane
-        ? new OrderStamp(sender, lane, request.Arrival, request.Previous?.Arrival ?? 0, oldest.Arrival - 1, Epoch)
+        ? new OrderStamp(sender, lane, request.Arrival, request.Previous?.Arrival ?? 0, oldest.Arrival - 1, request.Epoch)
         : default;
 }

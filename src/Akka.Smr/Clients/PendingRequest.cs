@@ -84,6 +84,15 @@ internal sealed class PendingRequest(long arrival, TimeSpan deadline, object? me
     /// <summary>The command's lane in the <see cref="CommandOrder"/>; null if it has no order.</summary>
     public uint? Lane { get; set; }
 
+    /// <summary>The <see cref="OrderStamp.Epoch"/> of the last attempt.</summary>
+    public long Epoch { get; set; }
+
+    /// <summary>
+    /// True if an attempt may have been rejected for its session or key, after which later commands may have run. Only the sender's record
+    /// of that epoch shows this, so the command must not run in another.
+    /// </summary>
+    public bool KeepsEpoch => (Kind == RequestKind.CallersSession || Key is not null) && InDoubt;
+
     /// <summary>The pending command before this one in its lane.</summary>
     public PendingRequest? Previous { get; set; }
 

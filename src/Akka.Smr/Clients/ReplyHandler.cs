@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Sites;
@@ -85,7 +84,7 @@ internal sealed class ReplyHandler(ProxyContext proxy, RequestTracker tracker, P
     {
         if (reply.Kind == ReplyKind.OutsideWindow)
             proxy.Description.RefreshIfDue(proxy.Now);
-        if (reply.Kind == ReplyKind.OutOfOrder && BinaryPrimitives.TryReadInt64LittleEndian(reply.Payload.Span, out var epoch))
+        if (reply.ReadEpoch() is { } epoch)
             proxy.Order.Epoch = epoch;
         switch (RetryDecision.Decide(request, reply, batch, _decode, out var result))
         {

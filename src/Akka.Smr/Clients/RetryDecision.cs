@@ -53,6 +53,11 @@ internal static class RetryDecision
                     $"Index {bound.Index} lies beyond the end of the log, which is at {reply.At.Index}. "
                     + $"The index cannot come from a result of this group.", batch.LeaderName);
                 return NextStep.Finish;
+            case ReplyKind.OutOfOrder when request.KeepsEpoch && reply.ReadEpoch() != request.Epoch:
+                result = Results.Unknown(
+                    UnknownReason.TimedOut,
+                    "An attempt got no reply, and the group does not know the order of this node's commands. Send the command again.");
+                return NextStep.Finish;
             case ReplyKind.OutOfOrder:
                 request.WasEarly = true;
                 return NextStep.Retry;

@@ -282,8 +282,6 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
         var redirect = versions.CurrentOrNull?.Commands.Redirect(command.Body, entry.Id);
         if (redirect is not null && command.SessionId == 0)
             return redirect.Value;
-        if (Keys.RefusalOf(command, entry) is { } refusal)
-            return refusal;
         var order = Sessions.Senders.Judge(command.Order);
         if (redirect is null && SessionEntries.RefusalOfOrder(Sessions, command, order, entry.Id) is { } outOfOrder)
         {
@@ -291,31 +289,27 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
             return (KeyedPayload.TryDecode(command.Body) is { } keyed ? Keys.Recall(keyed, position) : null) ?? outOfOrder;
         }
 
-        var outcome = RunOnce(entry, command, redirect, read, out var isRecorded);
-        if (isRecorded && order == OrderVerdict.InOrder)
+        var outcome = Keys.RefusalOf(command, entry) ?? RunOnce(entry, command, redirect, read);
+        if (order == OrderVerdict.InOrder && SessionEntries.IsFinal(command, outcome.Kind))
             Sessions.Senders.Advance(command.Order, entry.ClusterTimeTicks);
         return outcome;
     }
 
-    /// <summary>Runs a command unless its session rules that out, and outputs whether the session now has its outcome.</summary>
-    private Outcome RunOnce(Entry entry, in SessionCommand command, in Outcome? redirect, object? read, out bool isRecorded)
+    private Outcome RunOnce(Entry entry, in SessionCommand command, in Outcome? redirect, object? read)
     {
         var verdict = Sessions.Judge(command, entry.Index, entry.ClusterTimeTicks, out var recorded);
-        isRecorded = verdict is SessionVerdict.Replay or SessionVerdict.Forgotten or SessionVerdict.FailureForgotten;
         if (verdict != SessionVerdict.Execute)
             return SessionEntries.OutcomeWithoutRunning(verdict, recorded, entry.Id);
         if (redirect is null && _decisions.IsUndecided(command.Body))
             return _decisions.Void(entry);
 
         var outcome = redirect ?? Run(entry, command.Body, read);
-        isRecorded = versions.CurrentOrNull?.Commands.Unbuilt is { } large && Sessions.TryRecordOversized(command, large.Length);
-        if (isRecorded)
+        if (versions.CurrentOrNull?.Commands.Unbuilt is { } large && Sessions.TryRecordOversized(command, large.Length))
             return outcome;
         outcome = TakeUnbuilt()?.Build(entry.Id) ?? outcome;
 
         // Only an idempotency key gives these answers. Nothing has run, and the key answers a duplicate in the same way.
-        isRecorded = outcome.Kind is not (ReplyKind.KeyRecord or ReplyKind.ReplyForgotten);
-        if (isRecorded)
+        if (outcome.Kind is not (ReplyKind.KeyRecord or ReplyKind.ReplyForgotten))
             Sessions.Record(command, RecordedOutcome.Encode(outcome), hasFailed: redirect is not null || outcome.Kind != ReplyKind.Done);
         return outcome;
     }

@@ -43,7 +43,7 @@ internal static class SessionEntries
 
         // An unknown name would count as expired, although the missing predecessor may be the command that opens it.
         var isUnopened = command.SessionId == 0 && !sessions.Remembers(SessionTable.HashOf(command.Name.Span));
-        if (!sessions.WouldExecute(command) && !(isUnopened && command.Sequence > 1))
+        if (!sessions.WouldExecute(command) && !(isUnopened && command.Sequence > 1 && order == OrderVerdict.Early))
             return null;
         if (order == OrderVerdict.Passed)
             return new Outcome(ReplyKind.StaleSequence, at, default);
@@ -51,6 +51,10 @@ internal static class SessionEntries
         BinaryPrimitives.WriteInt64LittleEndian(epoch, sessions.Senders.EpochOf(command.Order.Sender));
         return new Outcome(ReplyKind.OutOfOrder, at, epoch);
     }
+
+    /// <summary>Returns false if a command keeps its place in its lane, because it is void or its proxy will open a new session.</summary>
+    public static bool IsFinal(in SessionCommand command, ReplyKind outcome) =>
+        outcome != ReplyKind.Refused && (command.SessionId == 0 || outcome is not (ReplyKind.SessionExpired or ReplyKind.OutsideWindow));
 
     public static Outcome Open(SessionTable sessions, Entry entry) => sessions.Open(entry.Index, entry.ClusterTimeTicks) switch
     {

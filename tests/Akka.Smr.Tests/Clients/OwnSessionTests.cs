@@ -35,6 +35,16 @@ public sealed class OwnSessionTests : ProxyTest
     }
 
     [Fact]
+    public void Command_in_a_callers_session_that_is_in_doubt_is_not_sent_in_a_new_epoch()
+    {
+        var result = Client(Proxy(ShortBackoff, _n1)).Execute<Total>(new Add(1), "s", 1);
+        _n1.Reply(_n1.Commands(), ReplyKind.Unknown);
+        _n1.Reply(_n1.Commands(), ReplyKind.OutOfOrder, "\u0005\0\0\0\0\0\0\0");
+
+        Assert.Contains("does not know the order", Within(result).Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Early_command_is_held_and_then_stamped_with_its_remaining_predecessor_and_the_new_epoch()
     {
         var proxy = Proxy(Group with { MaxInflightBatches = 8 }, _n1);

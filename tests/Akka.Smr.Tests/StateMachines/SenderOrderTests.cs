@@ -26,11 +26,19 @@ public sealed class SenderOrderTests : MachineTest
     }
 
     [Fact]
-    public void Command_whose_session_has_expired_keeps_its_place_for_a_retry_in_another()
+    public void Command_whose_proxy_session_has_expired_keeps_its_place_for_a_retry_in_another()
     {
-        Assert.Equal(ReplyKind.SessionExpired, Apply("gone", 5, number: 1));
+        Assert.Equal(ReplyKind.SessionExpired, Apply("", 5, number: 1));
         Assert.Equal(ReplyKind.OutOfOrder, Apply("s", 1, number: 2, after: 1));
         Assert.Equal(ReplyKind.Done, Apply("new", 1, number: 1));
+    }
+
+    [Fact]
+    public void Command_in_an_unknown_session_of_its_caller_does_not_hold_back_later_ones()
+    {
+        Assert.Equal(ReplyKind.SessionExpired, Apply("gone", 5, number: 1));
+        Assert.Equal(ReplyKind.Done, Apply("s", 1, number: 2, after: 1));
+        Assert.Equal(ReplyKind.SessionExpired, Apply("gone", 5, number: 1));
     }
 
     [Fact]
@@ -49,7 +57,8 @@ public sealed class SenderOrderTests : MachineTest
     {
         var body = UserPayload.Encode(Sys.Serialization, new Add("a", 1));
         var order = new OrderStamp(sender, Lane: 0, number, after, Floor: 0, Epoch: 0);
-        var command = new SessionCommand(0, Encoding.UTF8.GetBytes(session), sequence, 0, body) { Order = order };
+        var id = session.Length == 0 ? 99 : 0;
+        var command = new SessionCommand(id, Encoding.UTF8.GetBytes(session), sequence, 0, body) { Order = order };
         return _replica.Apply(Script.Write(EntryKind.SessionCommand, command.Encode()))[0].Kind;
     }
 }

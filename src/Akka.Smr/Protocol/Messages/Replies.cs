@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
@@ -81,6 +82,10 @@ internal readonly record struct Reply(long Id, ReplyKind Kind, EntryId At, Refus
     /// version. The command may be retried once all members run the same version.
     /// </summary>
     public bool IsUnsupportedByMember { get; init; }
+
+    /// <summary>Returns the epoch in a reply of the kind <see cref="ReplyKind.OutOfOrder"/>; otherwise null.</summary>
+    public long? ReadEpoch() =>
+        Kind == ReplyKind.OutOfOrder && BinaryPrimitives.TryReadInt64LittleEndian(Payload.Span, out var epoch) ? epoch : null;
 }
 
 /// <summary>Replies to one proxy's requests, which may come from different batches.</summary>
