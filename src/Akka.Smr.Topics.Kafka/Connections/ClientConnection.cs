@@ -25,7 +25,7 @@ internal sealed class ClientConnection : IDisposable
     public ClientConnection(
         Stream stream, ListenerContext listener, Passwords passwords, ConcurrencyLimiter memory, string host, CancellationToken stopping)
     {
-        (_stream, _queue) = (stream, new RequestQueue(listener.Settings.MaxRequestBytes, memory));
+        (_stream, _queue) = (stream, new RequestQueue(listener.Settings, memory));
         _closing = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         _disconnected = CancellationTokenSource.CreateLinkedTokenSource(_closing.Token);
         _session = new ClientSession(listener, passwords, host, _disconnected.Token);

@@ -7,17 +7,17 @@ using Akka.Smr.Topics.Kafka.Wire;
 namespace Akka.Smr.Topics.Kafka.Connections;
 
 /// <summary>Reads a connection's requests ahead of their execution, within the connection's and the listener's memory limits.</summary>
-internal sealed class RequestQueue(int maxRequestBytes, ConcurrencyLimiter listenerMemory) : IDisposable
+internal sealed class RequestQueue(KafkaSettings settings, ConcurrencyLimiter listenerMemory) : IDisposable
 {
     public const int MaxRequests = 64;
 
-    /// <summary>A request up to this size never waits for memory, so other clients' large requests cannot delay a heartbeat.</summary>
+    /// <summary>Only their number limits the requests up to this size. It is also the maximum before authentication.</summary>
     public const int SmallBytes = 16 << 10;
 
     /// <summary>The time for a client to finish sending a large request, to read a response, or to authenticate.</summary>
     public static readonly TimeSpan TransferTimeout = TimeSpan.FromSeconds(30);
 
-    private readonly ConcurrencyLimiter _ownMemory = Budget(maxRequestBytes);
+    private readonly ConcurrencyLimiter _ownMemory = Budget(2 * (settings.MaxMessageBytes + SmallBytes));
     private readonly Channel<ReceivedRequest> _requests = Channel.CreateBounded<ReceivedRequest>(MaxRequests);
 
     /// <summary>The requests in order. After the last one, waiting throws the reason why reading has ended.</summary>
@@ -57,7 +57,7 @@ internal sealed class RequestQueue(int maxRequestBytes, ConcurrencyLimiter liste
 
     private int SizeOf(byte[] prefix, bool isAuthenticated)
     {
-        var (size, limit) = (BinaryPrimitives.ReadUInt32BigEndian(prefix), isAuthenticated ? maxRequestBytes : SmallBytes);
+        var (size, limit) = (BinaryPrimitives.ReadUInt32BigEndian(prefix), isAuthenticated ? settings.MaxRequestBytes : SmallBytes);
         if (size <= limit)
             return (int)size;
         var remedy = prefix is [0x16, 0x03, ..] ? $"The client seems to use TLS, but {KafkaSettings.Path}.tls.certificate is empty."
@@ -69,9 +69,11 @@ internal sealed class RequestQueue(int maxRequestBytes, ConcurrencyLimiter liste
     // The whole size is reserved at once. Requests that each held a part of the budget could wait for each other forever.
     private async Task<ReceivedRequest> ReadRest(Stream stream, byte[] start, int size, CancellationToken closing)
     {
-        var own = await _ownMemory.AcquireAsync(size, closing).ConfigureAwait(false);
-        var shared = await listenerMemory.AcquireAsync(size, closing).ConfigureAwait(false);
-        if (!shared.IsAcquired)
+        // Clients by default send requests of about one full batch. Those do not wait for memory that other clients can hold.
+        var ordinary = settings.MaxMessageBytes + SmallBytes;
+        var own = await _ownMemory.AcquireAsync(Math.Min(size, 2 * ordinary), closing).ConfigureAwait(false);
+        var shared = size > ordinary ? await listenerMemory.AcquireAsync(size, closing).ConfigureAwait(false) : null;
+        if (shared is { IsAcquired: false })
             throw new InvalidDataException($"Too many requests wait for memory. Raise {KafkaSettings.Path}.max-buffered-bytes.");
         try
         {
@@ -84,7 +86,7 @@ internal sealed class RequestQueue(int maxRequestBytes, ConcurrencyLimiter liste
         }
         catch
         {
-            shared.Dispose();
+            shared?.Dispose();
             throw;
         }
     }

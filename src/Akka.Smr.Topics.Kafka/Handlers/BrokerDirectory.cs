@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using Akka.Actor;
@@ -19,8 +20,20 @@ internal sealed record BrokerList(List<BrokerAddress> Listeners, List<int> Repli
 /// <summary>Describes the replicated group as Kafka's brokers.</summary>
 internal sealed class BrokerDirectory(ActorSystem system, TopicsGateway topics, string advertiser, Uri own)
 {
-    /// <summary>Derives a broker's id from a member's name, so every node computes the same one, also after the member has moved.</summary>
-    public static int IdOf(string name) => BinaryPrimitives.ReadInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(name))) >>> 3;
+    /// <summary>
+    /// Derives the brokers' ids from the members' names, so that all nodes agree. If the names end in different numbers, as n1 and n2 do,
+    /// those are the ids. Otherwise the ids are hashes.
+    /// </summary>
+    public static Dictionary<string, int> IdsOf(IReadOnlyList<string> names)
+    {
+        var numbers = names.ToDictionary(static name => name, NumberOf);
+        return numbers.Values.Distinct().Count() == names.Count ? numbers : names.ToDictionary(static name => name, HashOf);
+
+        static int NumberOf(string name) =>
+            int.TryParse(name[(name.AsSpan().LastIndexOfAnyExceptInRange('0', '9') + 1)..], CultureInfo.InvariantCulture, out var number)
+                ? number
+                : HashOf(name);
+    }
 
     /// <summary>
     /// Lists the listeners of the members that are in sync, with the leader's first. Any listener serves any request, so this one stands in
@@ -32,17 +45,20 @@ internal sealed class BrokerDirectory(ActorSystem system, TopicsGateway topics, 
             throw new SmrRejectedException(SmrRejection.NotPrimary, "This site is not the primary. Connect Kafka's clients to the other.");
         var replicas = await topics.Replicas().ConfigureAwait(false);
         var leader = replicas.Leader ?? throw new SmrRejectedException(SmrRejection.NoLeader, "The group of topics has no leader.");
+        var ids = IdsOf([.. replicas.Members.Select(static member => member.Name)]);
         var found = await Task.WhenAll(replicas.InSync.OrderBy(member => member.Name != leader.Name).Select(Find)).ConfigureAwait(false);
         return new BrokerList(
-            [.. found.OfType<BrokerAddress>().DefaultIfEmpty(At(own.Authority, own))],
-            [.. replicas.Members.Select(static member => IdOf(member.Name))],
-            [.. replicas.InSync.Select(static member => IdOf(member.Name))]);
+            [.. found.OfType<BrokerAddress>().DefaultIfEmpty(At(HashOf(own.Authority), own))],
+            [.. ids.Values],
+            [.. replicas.InSync.Select(member => ids[member.Name])]);
+
+        async Task<BrokerAddress?> Find(GroupMember member) =>
+            await ClientUrlAdvertiser.Read(system, advertiser, member.Address, CancellationToken.None).ConfigureAwait(false) is { } url
+                ? At(ids[member.Name], new Uri(url))
+                : null;
     }
 
-    private static BrokerAddress At(string name, Uri url) => new(IdOf(name), url.IdnHost, url.Port);
+    private static BrokerAddress At(int id, Uri url) => new(id, url.IdnHost, url.Port);
 
-    private async Task<BrokerAddress?> Find(GroupMember member) =>
-        await ClientUrlAdvertiser.Read(system, advertiser, member.Address, CancellationToken.None).ConfigureAwait(false) is { } url
-            ? At(member.Name, new Uri(url))
-            : null;
+    private static int HashOf(string name) => BinaryPrimitives.ReadInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(name))) >>> 3;
 }

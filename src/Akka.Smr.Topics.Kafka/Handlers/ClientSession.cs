@@ -8,7 +8,7 @@ internal sealed class ClientSession(ListenerContext listener, Passwords password
 {
     public SaslHandler Sasl { get; } = new(passwords, disconnected);
 
-    public ProduceHandler Producer { get; } = new(listener);
+    public ProduceHandler Producer { get; } = new(listener, disconnected);
 
     public FetchHandler Reader { get; } = new(listener, disconnected);
 

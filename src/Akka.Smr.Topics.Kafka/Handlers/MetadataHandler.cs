@@ -38,6 +38,10 @@ internal sealed class MetadataHandler(ListenerContext listener)
         to.Throttle(since: 1).Error(error).Since(1)?.Message(text);
         Write(broker, to);
 
+        // kafkajs hides the text from its user.
+        if (!request.IsForGroup)
+            listener.Warn($"Refused a Kafka client. {text}");
+
         async Task<(KafkaError, string, BrokerAddress)> Leader() =>
             (KafkaError.None, "", (await listener.Brokers.Read().ConfigureAwait(false)).Leader);
     }

@@ -7,7 +7,7 @@ using Google.Protobuf;
 namespace Akka.Smr.Topics.Kafka.Handlers;
 
 /// <summary>Validates the batches of a connection's waiting produce requests, and appends them together.</summary>
-internal sealed class ProduceHandler(ListenerContext listener)
+internal sealed class ProduceHandler(ListenerContext listener, CancellationToken disconnected)
 {
     // A result is null while its batch is in _batches.
     private readonly List<(WireReader Header, ProduceRequest Request, OffsetResult?[] Results)> _waiting = [];
@@ -30,12 +30,28 @@ internal sealed class ProduceHandler(ListenerContext listener)
     }
 
     /// <summary>Takes a request, which <see cref="Flush"/> answers at the latest.</summary>
-    public Task Add(WireReader header, ProduceRequest request, WireWriter to)
+    public async Task Add(WireReader header, ProduceRequest request, WireWriter to)
     {
         if (Failure is not null)
-            return Task.CompletedTask;
-        _waiting.Add((header, request, [.. request.Batches.Select(batch => Admit(request, batch.Topic, batch.Partition, batch.Data))]));
-        return (_results += request.Batches.Count) >= WireReader.MaxElements ? Flush(to) : Task.CompletedTask;
+            return;
+        var results = new OffsetResult?[request.Batches.Count];
+        foreach (var (i, (topic, partition, data)) in request.Batches.Index())
+        {
+            // A small request can hold thousands of batches that each decompress to the limit. It must not keep a thread from other
+            // clients, or continue without a client that waits for it.
+            if (_results++ > 0 && RecordBatch.ClaimsCodec(data.Span))
+            {
+                await Task.Yield();
+                if (request.Acks != 0)
+                    disconnected.ThrowIfCancellationRequested();
+            }
+
+            results[i] = Admit(request, topic, partition, data);
+        }
+
+        _waiting.Add((header, request, results));
+        if (_results >= WireReader.MaxElements)
+            await Flush(to).ConfigureAwait(false);
     }
 
     public async Task Flush(WireWriter to)

@@ -2,6 +2,7 @@ using Akka.Configuration;
 using Akka.Shared.Listeners;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Model.Settings;
+using Akka.Smr.Topics.Model;
 
 namespace Akka.Smr.Topics.Kafka.Settings;
 
@@ -19,12 +20,14 @@ internal sealed class KafkaSettings : IListenerSettings
         (Tls, Users) = (TlsSettings.Read(reader.Section("tls")), reader.TextsByKey("users"));
         (MaxMessageBytes, MaxRequestBytes) = (reader.Bytes("max-message-bytes"), reader.Bytes("max-request-bytes"));
         (MaxBufferedBytes, MaxConnections) = (reader.Bytes("max-buffered-bytes"), reader.Count("max-connections"));
+        if (Group.Length == 0 && TopicsSettings.Create(config).Groups is [var only])
+            Group = only;
         var address = reader.Text("advertised-address");
         if (Uri.TryCreate($"kafka://{address}", UriKind.Absolute, out var url) && url is { Port: > 0, PathAndQuery: "/", UserInfo: "" })
             Advertised = url;
 
         var errors = new ValidationErrors(Path);
-        errors.Require(Group.Length > 0, "group", Group, "it must name the group that holds the topics");
+        errors.Require(Group.Length > 0, "group", Group, "it must name a group, unless akka.smr.topics.groups has exactly one");
         errors.Between("port", Port, 0, ushort.MaxValue);
         errors.Require(address.Length == 0 || Advertised is not null, "advertised-address", address, "it must have the form host:port");
         errors.Between("max-request-bytes", MaxRequestBytes, 64 << 10, 512 << 20);

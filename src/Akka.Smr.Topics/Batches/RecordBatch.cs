@@ -61,6 +61,10 @@ internal readonly ref struct RecordBatch
 
     private long BaseTimestamp => ReadInt64BigEndian(Bytes[BaseTimestampAt..]);
 
+    /// <summary>Returns true if validating these bytes may run a codec.</summary>
+    public static bool ClaimsCodec(ReadOnlySpan<byte> bytes) =>
+        bytes.Length >= HeaderBytes && (ReadInt16BigEndian(bytes[AttributesAt..]) & CodecMask) != 0;
+
     /// <summary>Assigns the batch's offsets. The checksum does not cover this field.</summary>
     public static void SetBaseOffset(Span<byte> batch, long offset) => WriteInt64BigEndian(batch, offset);
 

@@ -1,3 +1,4 @@
+using Akka.Smr.Topics.Kafka.Handlers;
 using Akka.Smr.Topics.Kafka.Tests.Support;
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
@@ -72,6 +73,13 @@ public sealed class AdminTests(KafkaNode node) : IClassFixture<KafkaNode>, IDisp
         Assert.Equal(2, (await _admin.DeleteRecordsAsync([new TopicPartitionOffset(topic, 0, 2)]))[0].Offset.Value);
         Assert.Equal("c", Assert.Single(ReadToEnd(node.Server, topic, Offset.Beginning)).Message.Key);
         Assert.Matches("out of range", Assert.Throws<ConsumeException>(() => ReadToEnd(node.Server, topic, from: 1)).Message);
+    }
+
+    [Fact]
+    public void Broker_ids_are_the_numbers_in_the_names_unless_two_are_equal()
+    {
+        Assert.Equal([0, 12], BrokerDirectory.IdsOf(["smr-0", "n12"]).Values);
+        Assert.Distinct(BrokerDirectory.IdsOf(["east-1", "west-1", "spare"]).Values);
     }
 
     public void Dispose() => _admin.Dispose();

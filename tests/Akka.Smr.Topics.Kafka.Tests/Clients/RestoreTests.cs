@@ -12,7 +12,7 @@ public sealed class RestoreTests : IDisposable
     [Fact]
     public async Task Running_clients_continue_at_new_offsets_after_a_restore_that_lost_their_records()
     {
-        var port = $"topics.kafka.port = {FreePorts.Take(1)[0]}";
+        var port = $"smr.topics.kafka.port = {FreePorts.Take(1)[0]}";
         await using var first = new KafkaNode(port);
         var topic = await first.NewTopic();
         using var producer = Producer(first.Server);
@@ -24,7 +24,7 @@ public sealed class RestoreTests : IDisposable
         var lost = await Pass("lost");
         await first.System.Terminate();
 
-        await using var second = new KafkaNode($"{port}, groups.topics.restore-from = \"{_backup}\"");
+        await using var second = new KafkaNode($"{port}, smr.groups.topics.restore-from = \"{_backup}\"");
         var offset = (await producer.Send(topic, "key", "new")).Offset.Value;
 
         Assert.InRange(offset, lost + 1, long.MaxValue);

@@ -1,5 +1,6 @@
 using Akka.Configuration;
 using Akka.Smr.Coordination.Etcd.Tests.Authentication;
+using Akka.Smr.Topics.Kafka.Settings;
 using Akka.Smr.Topics.Kafka.Tests.Support;
 using Akka.Smr.Topics.Kafka.Wire;
 using Confluent.Kafka;
@@ -75,6 +76,13 @@ public sealed class AccessTests(KafkaNode node) : IClassFixture<KafkaNode>, IDis
         node.Listen($"port = {port}, advertised-address = \"{node.Server}\"");
         using var admin = Admin($"127.0.0.1:{port}");
         Assert.Equal([node.Server], admin.GetMetadata(TimeLimit).Brokers.Select(static one => $"{one.Host}:{one.Port}"));
+    }
+
+    [Fact]
+    public void Listener_serves_the_only_group_of_topics_and_does_not_choose_among_several()
+    {
+        Assert.Equal("audit", new KafkaSettings("akka.smr.topics.groups = [audit]").Group);
+        Assert.Throws<ConfigurationException>(static () => new KafkaSettings("akka.smr.topics.groups = [audit, shop]"));
     }
 
     public void Dispose() => _files.Dispose();

@@ -1,6 +1,10 @@
+using Akka.Event;
 using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Topics.Batches;
 using Akka.Smr.Topics.Kafka.Connections;
+using Akka.Smr.Topics.Kafka.Handlers;
+using Akka.Smr.Topics.Kafka.Requests;
+using Akka.Smr.Topics.Kafka.Settings;
 using Akka.Smr.Topics.Kafka.Tests.Support;
 using Akka.Smr.Topics.Kafka.Wire;
 using Xunit;
@@ -53,7 +57,7 @@ public sealed class ConnectionTests(KafkaNode node) : IClassFixture<KafkaNode>
     [Fact]
     public async Task Without_a_leader_a_batch_gets_a_retriable_error_and_no_later_request_is_served()
     {
-        await using var waiting = new KafkaNode("groups.topics { bootstrap = join, request-timeout = 1 s }");
+        await using var waiting = new KafkaNode("smr.groups.topics { bootstrap = join, request-timeout = 1 s }");
         using RawClient producer = new(waiting.Server), reader = new(waiting.Server);
         producer.Send([.. Produce("a", Batch(1)), .. Request(ApiKey.ApiVersions, 0)]);
 
@@ -99,12 +103,13 @@ public sealed class ConnectionTests(KafkaNode node) : IClassFixture<KafkaNode>
     }
 
     [Fact]
-    public async Task Large_requests_wait_for_memory_and_return_it_while_small_ones_pass()
+    public async Task Large_requests_wait_for_memory_and_return_it_while_one_with_a_full_batch_passes()
     {
         using var memory = RequestQueue.Budget(64 << 10);
-        var (large, small) = (Produce("a", Batch(40_000)), Produce("a", Batch(1)));
-        var first = new RequestQueue(64 << 10, memory);
-        using var second = new RequestQueue(64 << 10, memory);
+        var settings = new KafkaSettings("akka.smr.topics.kafka.max-message-bytes = 32 KiB");
+        var (large, small) = (Produce("a", Batch(60_000)), Produce("a", Batch(32_000)));
+        var first = new RequestQueue(settings, memory);
+        using var second = new RequestQueue(settings, memory);
         await first.Fill(new MemoryStream(large), static () => true, default);
         var filling = second.Fill(new MemoryStream([.. small, .. large[..^1]]), static () => true, default);
         Assert.Equal((1, false), (second.Requests.Count, filling.IsCompleted));
@@ -112,6 +117,17 @@ public sealed class ConnectionTests(KafkaNode node) : IClassFixture<KafkaNode>
         first.Dispose();
         await filling.WaitAsync(Polling.DefaultTimeout);
         Assert.Equal(64 << 10, memory.GetStatistics()!.CurrentAvailablePermits);
+    }
+
+    [Fact]
+    public async Task Decompression_of_a_request_ends_when_its_client_disconnects()
+    {
+        var listener = new ListenerContext(new KafkaSettings(node.System.Settings.Config), node.Gateway, null!, NoLogger.Instance);
+        var request = new ProduceRequest(false, -1, [.. Enumerable.Repeat(("a", 0, Batch(1 << 20, codec: BatchCodec.Zstd).AsMemory()), 9)]);
+        using var response = new WireWriter();
+
+        await Assert.ThrowsAsync<OperationCanceledException>(() =>
+            new ProduceHandler(listener, new CancellationToken(canceled: true)).Add(new WireReader(new byte[10]), request, response));
     }
 
     [Fact]

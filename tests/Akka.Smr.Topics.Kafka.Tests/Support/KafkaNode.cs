@@ -24,7 +24,7 @@ public sealed class KafkaNode : IAsyncLifetime, IAsyncDisposable
           persistence.log.folder = "{{_folder.FullName.Replace('\\', '/')}}"
           smr.group { request-timeout = 30 s, max-command-bytes = 1100 KiB }
           smr.topics.kafka.port = 0
-          smr { {{settings}} }
+          {{settings}}
         }
         """).WithFallback(SmrDefaults.Config));
 

@@ -1,0 +1,78 @@
+using Akka.Smr.Cluster.Tests;
+using Akka.Smr.Topics.Kafka.Tests.Support;
+using Xunit;
+using static Akka.Smr.Topics.Kafka.Tests.Support.KafkaClients;
+
+namespace Akka.Smr.Topics.Kafka.Tests.Clients;
+
+/// <summary>Moves the leadership under running clients. The example Payments, which the tool's tests run, kills the leader.</summary>
+public sealed class LeaderChangeTests
+{
+    private readonly int[] _ports = FreePorts.Take(2);
+
+    [Fact]
+    public async Task Records_keep_their_order_while_the_producer_follows_transfers_of_leadership()
+    {
+        var members = $"smr.group.members = [{Member(0)}, {Member(1)}]";
+        await using KafkaNode first = Start(0, members), second = Start(1, members);
+
+        await AssertOrderDuring(first, second, "topic.metadata.refresh.interval.ms=50", async () =>
+        {
+            using var admin = Admin(first.Server);
+            foreach (var next in new[] { 0, 1, 0, 1 })
+            {
+                await Polling.Until("a transfer", () => first.Gateway.Group.TransferLeadership($"n{next}"), static done => done.IsDone);
+                await Polling.Until("the new leader", () => admin.GetMetadata(TimeLimit).Topics[0].Partitions[0].Leader == next);
+            }
+        });
+    }
+
+    [Fact]
+    public async Task Clients_that_know_both_sites_follow_a_switch_over()
+    {
+        await using KafkaNode east = Site(0, "east"), west = Site(1, "west");
+
+        await AssertOrderDuring(east, west, "metadata.recovery.strategy=rebootstrap", async () =>
+        {
+            var site = Smr.Get(west.System).Site;
+            await Polling.Until("a standby", () => site.Status(), static status => status is { Lag: not null, Problems: [] });
+            await site.SwitchOver();
+        });
+
+        KafkaNode Site(int node, string name) => Start(node, $$"""
+            smr.group.members = [{{Member(node)}}]
+            smr.site { name = {{name}}, initial-primary = east, nodes { east = [{{Member(0)}}], west = [{{Member(1)}}] } }
+            persistence.snapshot-store.plugin = akka.persistence.snapshot-store.files
+            """);
+    }
+
+    private static async Task AssertOrderDuring(KafkaNode first, KafkaNode second, string setting, Func<Task> change)
+    {
+        var (topic, servers, sent) = (await first.NewTopic(), $"{first.Server},{second.Server}", 0);
+        using var producer = Producer(servers, "batch.num.messages=2", setting);
+        using var consumer = Consumer(servers, "mailer").Build();
+        consumer.Subscribe(topic);
+        await Send();
+        consumer.Commit(consumer.Next());
+
+        var changing = Task.Run(change);
+        while (!changing.IsCompleted)
+            await Send();
+        await changing;
+        await Send();
+
+        for (var i = 1; i < sent; i++)
+            Assert.Equal($"{i}", consumer.Next().Message.Value);
+
+        Task Send() => Task.WhenAll(Enumerable.Range(0, 20).Select(_ => producer.Send(topic, "key", $"{sent++}")));
+    }
+
+    private string Member(int node) => $"\"n{node}=akka.tcp://served@127.0.0.1:{_ports[node]}\"";
+
+    private KafkaNode Start(int node, string settings) => new($$"""
+        actor.provider = remote
+        remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{_ports[node]}}, maximum-frame-size = 1200 KiB }
+        remote.dot-netty.tcp.transport-class = "Akka.Remote.Sockets.SocketTransport, Akka.Remote.Sockets"
+        {{settings}}
+        """);
+}
