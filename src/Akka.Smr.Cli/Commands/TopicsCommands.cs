@@ -146,7 +146,10 @@ internal sealed class TopicsCommands(Verbs verbs)
             call.Printer.Done($"Records stored: {stored}.");
         });
 
-        static object RecordOf(string line, string? separator, int number) => separator is null ? new { Value = line }
+        // The input's decoder replaces invalid bytes, which would silently change the record.
+        static object RecordOf(string line, string? separator, int number) => line.Contains('\uFFFD', StringComparison.Ordinal)
+            ? throw new CommandException(ExitCode.Refused, $"Line {number} is not text. Write binary data with a Kafka client.")
+            : separator is null ? new { Value = line }
             : line.Split(separator, 2) is [var key, var value] ? new { Key = key, Value = value }
             : throw new CommandException(ExitCode.Refused, $"Line {number} does not contain the key separator [{separator}].");
     }
