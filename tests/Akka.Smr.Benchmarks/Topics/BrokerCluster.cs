@@ -8,7 +8,7 @@ internal abstract class BrokerCluster(string parentFolder) : IAsyncDisposable
 {
     protected const int Nodes = 3;
 
-    private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(40);
 
     private readonly Processes _processes = new(parentFolder);
     private string? _lastOutput;

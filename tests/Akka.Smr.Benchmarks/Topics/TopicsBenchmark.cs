@@ -37,23 +37,45 @@ internal static class TopicsBenchmark
         foreach (var name in options.Choices("rivals", [Rabbit, Nats]))
         {
             var rival = name == Rabbit ? rabbit : nats;
-            await rival.Start(clients);
-            rows[name] = time => Rates.OfRecords(clients, Rates.BatchRecords, time, rival.Send);
+            if (await Succeeds(name, () => rival.Start(clients)))
+                rows[name] = time => Rates.OfRecords(clients, Rates.BatchRecords, time, rival.Send);
         }
 
+        // Round 0 warms the code up.
         var rates = options.Choices("rows", [.. rows.Keys]).ToDictionary(static name => name, static _ => new List<double>());
-        foreach (var name in rates.Keys)
-            await rows[name](options.Seconds("compile", 10));
-        for (var run = 0; run < options.Number("runs", 5); run++)
+        for (var round = 0; round <= options.Number("runs", 5); round++)
         {
+            var time = round == 0 ? options.Seconds("compile", 10) : options.Seconds("seconds", 3);
             foreach (var (name, measured) in rates)
-                measured.Add(await rows[name](options.Seconds("seconds", 3)));
+            {
+                if (await Succeeds(name, async () => measured.Add(await rows[name](time))))
+                    Console.Error.WriteLine($"Round {round}, {name}: {measured[^1]:N0}");
+                else
+                    rates.Remove(name);
+                if (round == 0)
+                    measured.Clear();
+            }
         }
 
         foreach (var (name, measured) in rates)
             Console.WriteLine($"{name,-14}{Median(measured),12:N0} records/s, from {measured.Min():N0} to {measured.Max():N0}");
         foreach (var (row, baseline, aim) in Ratios.Where(ratio => rates.ContainsKey(ratio.Row) && rates.ContainsKey(ratio.Baseline)))
             Findings.AtLeast($"topics: {row} to {baseline}", Median(rates[row]) / Median(rates[baseline]), aim);
+    }
+
+    /// <summary>A system that is missing or fails gives no ratio, and does not prevent the others.</summary>
+    private static async Task<bool> Succeeds(string name, Func<Task> work)
+    {
+        try
+        {
+            await work();
+            return true;
+        }
+        catch (Exception failure)
+        {
+            Console.WriteLine($"{name}: NOT MEASURED. {failure.Message} {failure.InnerException?.Message}");
+            return false;
+        }
     }
 
     private static double Median(List<double> values) => values.Order().ElementAt(values.Count / 2);

@@ -38,7 +38,7 @@ internal sealed class TopicsNode(NodeOptions options) : PlainNode(options, Start
     public static string[] Settings =>
     [
         .. NodeConfiguration.Journal("log"), .. NodeConfiguration.Transport("sockets"),
-        $"akka.smr.topics.kafka {{ group = {NodeConfiguration.Group}, port = 0 }}",
+        $"akka.smr.topics {{ groups = [{NodeConfiguration.Group}], kafka.port = 0 }}",
     ];
 
     private TopicsClient Client => field ??= ReplicatedTopics.Get(System).Client(NodeConfiguration.Group);
