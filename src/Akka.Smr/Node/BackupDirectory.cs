@@ -21,6 +21,7 @@ internal sealed class BackupDirectory(string name, bool isRegion, BackupSettings
     private const string Suffix = ".backup";
 
     private readonly IBackupStore _store = BackupStores.OfFolder(settings.Directory);
+    private readonly OwnGroupIds _own = new();
 
     /// <summary>
     /// Takes a backup if one is due and no other node is taking it, verifies it, and deletes the oldest ones. Returns the number of files
@@ -39,7 +40,7 @@ internal sealed class BackupDirectory(string name, bool isRegion, BackupSettings
         // Only these may be deleted, so two nodes that both hold the lease cannot delete each other's new backup.
         var earlier = List().ConvertAll(static backup => backup.File);
         var file = $"{name}-{now.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)}{Suffix}";
-        if (IsOfOtherSchedule(ManifestOf(file)))
+        if (ManifestOf(file) is { } taken && GroupIdsIn(taken).Count > 0 && !IsOwn(taken))
             return null;
         await backUp(_store.LocationOf(file)).ConfigureAwait(false);
         try
@@ -52,8 +53,11 @@ internal sealed class BackupDirectory(string name, bool isRegion, BackupSettings
             throw;
         }
 
+        var written = ManifestOf(file);
+        _own.Learn(written);
+
         // After a loss of all storage, a new and empty group of the same name must not displace the backups that could restore the old one.
-        var own = GroupIdsIn(ManifestOf(file));
+        var own = GroupIdsIn(written);
         var others = earlier.Where(other => other != file).Select(other => (File: other, Manifest: ManifestOf(other)))
             .Where(other => !IsOfOtherSchedule(other.Manifest))
             .ToLookup(other => Continues(own, GroupIdsIn(other.Manifest)), static other => other.File);
@@ -62,15 +66,14 @@ internal sealed class BackupDirectory(string name, bool isRegion, BackupSettings
         return others[false].Count();
     }
 
-    /// <summary>
-    /// Returns the time of the newest readable backup; null if there is none. A time far in the future comes from a wrong clock, and must
-    /// not suspend the schedule.
-    /// </summary>
-    public DateTimeOffset? Newest(DateTimeOffset now) => List()
-        .Where(backup => backup.Time - now <= settings.Interval
-            && ManifestOf(backup.File) is var manifest && GroupIdsIn(manifest).Count > 0 && !IsOfOtherSchedule(manifest))
-        .Select(static backup => (DateTimeOffset?)backup.Time)
-        .FirstOrDefault();
+    /// <summary>Returns the time of the newest readable backup that is not known to be another cluster's; null if there is none.</summary>
+    public DateTimeOffset? Newest(DateTimeOffset now) => FindNewest(now)?.Time;
+
+    /// <summary>Finds out whether this cluster has written the backup that makes a new one unnecessary.</summary>
+    public Task IdentifyNewest(DateTimeOffset now, Smr smr, CancellationToken stopped) =>
+        FindNewest(now) is var (time, manifest) && now - time < settings.Interval
+            ? _own.AskAbout(manifest, smr, stopped)
+            : Task.CompletedTask;
 
     /// <summary>Returns true if a new backup has a later state of every region and group in an old one.</summary>
     private static bool Continues(ILookup<string, Guid> later, ILookup<string, Guid> old) =>
@@ -105,6 +108,20 @@ internal sealed class BackupDirectory(string name, bool isRegion, BackupSettings
             return null;
         }
     }
+
+    /// <summary>A time far in the future comes from a wrong clock, and must not suspend the schedule.</summary>
+    private (DateTimeOffset Time, BackupManifest Manifest)? FindNewest(DateTimeOffset now)
+    {
+        foreach (var (file, time) in List())
+        {
+            if (time - now <= settings.Interval && ManifestOf(file) is { } manifest && GroupIdsIn(manifest).Count > 0 && IsOwn(manifest))
+                return (time, manifest);
+        }
+
+        return null;
+    }
+
+    private bool IsOwn(BackupManifest manifest) => !IsOfOtherSchedule(manifest) && !_own.IsOfOtherCluster(manifest);
 
     private bool IsOfOtherSchedule(BackupManifest? manifest) =>
         manifest is not null && (manifest.Region ?? manifest.Groups[0].Name) is var subject

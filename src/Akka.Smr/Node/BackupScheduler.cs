@@ -26,6 +26,7 @@ internal sealed class BackupScheduler : TimerActor, IDisposable
     // A scheduled backup without a leader would be stale, and would still displace a good one.
     private static readonly BackupOptions Options = new() { RequireLeader = true };
 
+    private readonly ActorSystem _system = Context.System;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly CancellationTokenSource _stopped = new();
     private readonly GroupSettings _settings;
@@ -125,7 +126,7 @@ internal sealed class BackupScheduler : TimerActor, IDisposable
         Timers.StartSingleTimer(Signal.CheckDue, untilDue is { Ticks: > 0 } due && due < CheckInterval ? due : CheckInterval);
     }
 
-    // Runs outside the actor after its first await, so it uses only immutable fields.
+    // Runs outside the actor after its first await, so it uses no mutable field. Checks do not overlap.
     private async Task Check(IActorRef self, DateTimeOffset now, bool mayBackUp, CancellationToken stopped)
     {
         // A store that does not answer must not keep the actor from stopping.
@@ -134,6 +135,8 @@ internal sealed class BackupScheduler : TimerActor, IDisposable
         var result = new Checked(null, null);
         try
         {
+            if (mayBackUp)
+                await _directory.IdentifyNewest(now, Smr.Get(_system), stopped).ConfigureAwait(false);
             result = result with { Newest = _directory.Newest(now) };
             if (mayBackUp && !(now - result.Newest < _settings.Backup.Interval))
             {

@@ -55,7 +55,7 @@ public sealed class Smr : IExtension
         var node = Settings.NodeName.Length > 0 ? Settings.NodeName : MemberList.NameOf(system.Provider.DefaultAddress);
         MessageCompressor.Of(system).Start(Settings, negotiator, new CompressionMetrics(node));
         ShutdownTasks.Register(system, _guardian);
-        Site = SiteActor.Start(system, group => _running.TryGetValue(group, out var running) ? running.Value.Client : null);
+        Site = SiteActor.Start(system, FindClient);
         LeaseGroup.StartKeeper(system);
         ArchiveScheduler.Start(system, ArchiveSubject.OfCluster(this), Settings.Backup.ToSchedule(), node);
         BackupScheduler.StartForCluster(system, Settings.Backup, node, Backup);
@@ -200,6 +200,8 @@ public sealed class Smr : IExtension
     /// <summary>The names of the started groups that belong to no region.</summary>
     internal IEnumerable<string> GroupsOutsideRegions =>
         _running.Where(group => group.Value.IsValueCreated && Names.RegionOf(group.Key) is null).Select(static group => group.Key);
+
+    internal SmrClient? FindClient(string group) => _running.TryGetValue(group, out var running) ? running.Value.Client : null;
 
     /// <summary>Returns true if a replica of the group was started here, and not only a proxy.</summary>
     internal bool HasReplica(string group) => _running.TryGetValue(group, out var running) && running.Value.Description.HasReplica;

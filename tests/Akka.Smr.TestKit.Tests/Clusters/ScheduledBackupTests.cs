@@ -70,6 +70,22 @@ public sealed class ScheduledBackupTests : IDisposable
         Assert.Equal(old, Backups.Take(2));
     });
 
+    [Fact]
+    public void Backups_of_another_cluster_in_the_directory_do_not_satisfy_the_schedule()
+    {
+        // Both worlds start at the same time, so the second finds a recent file whenever it checks.
+        foreach (var events in (int[])[20, 5])
+        {
+            SimulatedWorld.Run((ulong)events, world =>
+            {
+                new BackupWorld(world, Schedule).Print(events);
+                world.RunFor(TimeSpan.FromSeconds(25) - world.Now);
+            });
+        }
+
+        Assert.Equal([20, 5, 20, 5], Backups.Select(file => SmrBackups.Verify(file).Groups[0].LastEvent));
+    }
+
     /// <summary>Returns the gauges of this test's schedules, which it recognizes by their interval.</summary>
     private static List<double> Ages()
     {
