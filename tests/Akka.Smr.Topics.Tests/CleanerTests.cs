@@ -144,6 +144,18 @@ public sealed class CleanerTests
     });
 
     [Fact]
+    public void Retention_of_a_compacted_topic_removes_keys_and_tombstones_with_their_records() => Run(static topics =>
+    {
+        topics.Create(options: Compacted with { Retention = TimeSpan.FromSeconds(6) });
+        topics.Send([new TopicRecord("t", "a", [1]), new TopicRecord("t", "b", null)]);
+        topics.RunFor(10);
+        topics.Produce(Batch("a"));
+        topics.RunFor(4);
+        Assert.Equal(new TopicPartitionStatus(0, 2, 3, Batch("a").Data.Length, null), topics.Status.Topics[0].Partitions[0]);
+        topics.Eventually(() => topics.Status.Topics[0].Partitions[0] is { Start: 3, Bytes: 0 });
+    });
+
+    [Fact]
     public void Deleted_topic_leaves_no_rows() => Machine.Run(static machine =>
     {
         string[] tables = ["topics", "partitions", "batches", "spans", "keys", "producers", "due", "offsets"];

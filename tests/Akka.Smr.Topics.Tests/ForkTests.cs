@@ -48,6 +48,25 @@ public sealed class ForkTests
     });
 
     [Fact]
+    public void New_bootstrap_fails_a_running_reader_and_accepts_a_running_producer() => Run(members: 3, script: static topics =>
+    {
+        topics.Create();
+        topics.Send("old");
+        var (read, completion) = topics.Follow("p2", static client => client.Read("t"));
+        topics.Until(() => read.Count == 1);
+        topics.World["p2"].Pause();
+        var members = topics.Status.Replicas.Select(name => topics.World[name]).ToList();
+        members.ForEach(static node => node.Kill());
+        members.ForEach(static node => ReplicatedTopics.Get(node.Restart(wiped: true)));
+        topics.Await(topics.On("n1").Create("t"));
+        topics.Send(Numbers(3));
+        topics.World["p2"].Resume();
+
+        Assert.Equal(Numbers(3), topics.Values());
+        Assert.Equal(TopicError.RecordsLost, topics.ErrorOf(completion));
+    });
+
+    [Fact]
     public void Promoted_standby_gives_every_consumer_all_new_records() => SimulatedWorld.Run(1, static world =>
     {
         var sites = new SimulatedSites(world, "topics", static node => ReplicatedTopics.Get(node.System), more: static _ => $$"""

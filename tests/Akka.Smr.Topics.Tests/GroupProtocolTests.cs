@@ -88,6 +88,21 @@ public sealed class GroupProtocolTests
     });
 
     [Fact]
+    public void Lists_of_members_groups_and_topics_span_several_pages() => Run(static topics =>
+    {
+        for (var i = 0; i < 5; i++)
+            _ = Join(topics, change: static join => join.ClientId = new string('c', 30_000));
+        topics.Await(Task.WhenAll(Numbers(130).Select(async name =>
+        {
+            await topics.Client.Create(name);
+            await Join(topics, change: join => join.Group = name);
+        })));
+
+        Assert.Equal(5, topics.Await(topics.Gateway.Consumers.Describe("g")).Members.DistinctBy(static one => one.Member).Count());
+        Assert.True(topics.Status is { Topics.Count: 130, ConsumerGroups.Count: 131 });
+    });
+
+    [Fact]
     public void Damaged_subscriptions_and_assignments_are_read_without_failure()
     {
         ParserCheck.NeverThrows(
