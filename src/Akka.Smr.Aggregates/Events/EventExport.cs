@@ -31,6 +31,38 @@ internal sealed class EventExport(ExportSource source, string subscription, IExp
     /// <summary>Runs until it is cancelled, or fails with the exception of the source's stream or of the sink.</summary>
     public async Task Run(CancellationToken cancellation)
     {
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        await FirstOf(ended, Export(ended.Token), SubscribeToNewShards(ended.Token)).ConfigureAwait(false);
+    }
+
+    /// <summary>Removes the subscriptions of an export that has ended for good.</summary>
+    public static async Task Unsubscribe(ExportSource source, string subscription, CancellationToken cancellation)
+    {
+        foreach (var feed in (await source.Feeds(cancellation).ConfigureAwait(false)).Values)
+            (await feed.Unsubscribe(subscription, cancellation).ConfigureAwait(false)).ValueOrThrow();
+    }
+
+    /// <summary>Ends as the first of the tasks does, once the others are cancelled.</summary>
+    private async Task FirstOf(CancellationTokenSource ended, params Task[] parts)
+    {
+        var first = await Task.WhenAny(parts).ConfigureAwait(false);
+        await _clock.Cancel(ended).ConfigureAwait(false);
+        await Task.WhenAll(parts).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await first.ConfigureAwait(false);
+    }
+
+    /// <summary>A new shard inherits no subscription, and needs one most while the sink is unavailable.</summary>
+    private async Task SubscribeToNewShards(CancellationToken cancellation)
+    {
+        for (var subscriptions = new ExportSubscriptions(source, subscription); ;)
+        {
+            await _clock.Delay(Interval, cancellation).ConfigureAwait(false);
+            await subscriptions.Advance([], cancellation).ConfigureAwait(false);
+        }
+    }
+
+    private async Task Export(CancellationToken cancellation)
+    {
         while (true)
         {
             _state = await sink.Load(cancellation).ConfigureAwait(false);
@@ -42,30 +74,17 @@ internal sealed class EventExport(ExportSource source, string subscription, IExp
             _state = skipped;
             using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
             var subscriptions = new ExportSubscriptions(source, subscription);
-            Task[] parts = [Copy(marks, subscriptions, ended.Token), Watch(subscriptions, ended.Token)];
             try
             {
-                await Task.WhenAny(parts).Unwrap().ConfigureAwait(false);
+                await FirstOf(ended, Copy(marks, subscriptions, ended.Token), Watch(subscriptions, ended.Token)).ConfigureAwait(false);
             }
             catch (Exception lost) when (AcceptsLoss && lost is SmrEventsGoneException or SmrInvalidPositionException)
             {
                 _log.Warning("The export \"{0}\" restarts at the nearest event: {1}", subscription, lost.Message);
             }
-            finally
-            {
-                await _clock.Cancel(ended).ConfigureAwait(false);
-                await Task.WhenAll(parts).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            }
 
             await _clock.Delay(Interval, cancellation).ConfigureAwait(false);
         }
-    }
-
-    /// <summary>Removes the subscriptions of an export that has ended for good.</summary>
-    public static async Task Unsubscribe(ExportSource source, string subscription, CancellationToken cancellation)
-    {
-        foreach (var feed in (await source.Feeds(cancellation).ConfigureAwait(false)).Values)
-            (await feed.Unsubscribe(subscription, cancellation).ConfigureAwait(false)).ValueOrThrow();
     }
 
     private async Task<IReadOnlyList<ExportMark>> NearestMarks(CancellationToken cancellation)
