@@ -87,7 +87,8 @@ internal sealed class TopicsEndpoints : ITopicsEndpoints
 
         async IAsyncEnumerable<RecordLine> Lines([EnumeratorCancellation] CancellationToken ended)
         {
-            await foreach (var page in new TopicReader(topics.Gateway, topic).Read(new(from), follows, ended).ConfigureAwait(false))
+            var pages = new TopicReader(topics.Gateway, topic).Read(new(from), follows, skipsTombstones: true, ended);
+            await foreach (var page in pages.ConfigureAwait(false))
             {
                 foreach (var record in page)
                     yield return RecordLine.Of(record);

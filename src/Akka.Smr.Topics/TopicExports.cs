@@ -11,7 +11,7 @@ namespace Akka.Smr.Topics;
 
 /// <summary>Copies the events of replicated actors and aggregates into topics, each exactly once. This replaces an outbox.</summary>
 /// <remarks>
-/// The topic stores the position with the records, so run an export on several nodes for availability. It starts at the oldest retained
+/// The topic stores the position with the records, so run an export on several nodes for availability. It starts at the first
 /// event, and a subscription retains the later ones for it. The task ends only with the cancellation or a failure.
 /// </remarks>
 public static class TopicExports
@@ -77,10 +77,10 @@ public static class TopicExports
     {
         var (subscription, name) = (SubscriptionOf(topics, topic), $"{(source.IsRegion ? "region" : "group")} {source.Name}");
         var sink = new EventSink(topics.Gateway, topics.Partitioner, new GetSource { Topic = topic, Source = name }, convert);
-        var export = new EventExport(source with { Options = new EventStreamOptions { Name = subscription } }, subscription, sink)
-        {
-            AcceptsLoss = acceptLoss,
-        };
+
+        // A topic without a position may have lost it in a restore, so it must not start after trimmed events unasked.
+        var options = new EventStreamOptions { Name = subscription, FailIfTrimmed = true };
+        var export = new EventExport(source with { Options = options }, subscription, sink) { AcceptsLoss = acceptLoss };
         return topics.LogFailure(export.Run(cancellation), $"The export from the {name} into \"{topic}\"");
     }
 }

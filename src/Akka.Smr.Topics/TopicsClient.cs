@@ -113,15 +113,20 @@ public sealed class TopicsClient
     /// <summary>Streams a topic's records without end, each partition in order. The stream fails instead of skipping records.</summary>
     /// <param name="topic">The topic.</param>
     /// <param name="from">The first offset to read in each partition. Other partitions are read from their oldest record.</param>
-    public Source<ConsumedRecord, NotUsed> Read(string topic, IReadOnlyDictionary<int, long>? from = null) =>
-        Read(topic, from, isLive: true);
+    /// <param name="skipExpiredTombstones">
+    /// True to start although tombstones after those offsets have expired. Pass it if you keep nothing from earlier records.
+    /// </param>
+    public Source<ConsumedRecord, NotUsed> Read(
+        string topic, IReadOnlyDictionary<int, long>? from = null, bool skipExpiredTombstones = false) =>
+        Open(topic, from, isLive: true, skipExpiredTombstones);
 
     /// <summary>
-    /// Like <see cref="Read(string, IReadOnlyDictionary{int, long})"/>, but completes after the records that the topic had at the start.
+    /// Like <see cref="Read"/>, but completes after the records that the topic had at the start.
     /// It reads further if compaction replaces such records meanwhile.
     /// </summary>
-    public Source<ConsumedRecord, NotUsed> ReadCurrent(string topic, IReadOnlyDictionary<int, long>? from = null) =>
-        Read(topic, from, isLive: false);
+    public Source<ConsumedRecord, NotUsed> ReadCurrent(
+        string topic, IReadOnlyDictionary<int, long>? from = null, bool skipExpiredTombstones = false) =>
+        Open(topic, from, isLive: false, skipExpiredTombstones);
 
     /// <summary>Returns each partition's first offset with a timestamp of at least the given one, or its end.</summary>
     public async Task<IReadOnlyDictionary<int, long>> OffsetsAt(
@@ -225,11 +230,12 @@ public sealed class TopicsClient
     private static Source<T, NotUsed> SourceOf<T>(Func<CancellationToken, IAsyncEnumerable<IEnumerable<T>>> pages) =>
         Source.FromGraph(new PageSource<IEnumerable<T>>(pages)).SelectMany(static page => page);
 
-    private Source<ConsumedRecord, NotUsed> Read(string topic, IReadOnlyDictionary<int, long>? from, bool isLive)
+    private Source<ConsumedRecord, NotUsed> Open(string topic, IReadOnlyDictionary<int, long>? from, bool isLive, bool skipsTombstones)
     {
         Names.CheckTopic(topic);
         var offsets = from?.ToDictionary() ?? [];
-        return SourceOf<ConsumedRecord>(cancellation => new TopicReader(Gateway, topic).Read(offsets, isLive, cancellation));
+        return SourceOf<ConsumedRecord>(
+            cancellation => new TopicReader(Gateway, topic).Read(offsets, isLive, skipsTombstones, cancellation));
     }
 
     private async Task Change(string topic, IMessage command, CancellationToken cancellation)

@@ -16,6 +16,18 @@ public sealed class CleanerTests
         new() { Compact = true, CompactionLag = TimeSpan.FromSeconds(2), TombstoneRetention = TimeSpan.FromSeconds(10) };
 
     [Fact]
+    public void Batch_with_extreme_timestamps_is_compacted_in_steps_with_pauses() => Run(static topics =>
+    {
+        topics.Create(options: Compacted);
+        var records = Enumerable.Range(0, 4096).Select(static i => new BatchRecord(i, i % 2 == 0 ? -1 : long.MaxValue, [1], [], []));
+        topics.Produce(new PartitionBatch { Topic = "t", Data = ByteString.CopyFrom(BatchWriter.Write([.. records])) });
+        topics.RunFor(2.06);
+        Assert.InRange(topics.Fetch(0).CompactedTo, 1, 4095);
+        topics.Eventually(() => topics.Records().Count == 1);
+        Assert.Equal(TopicError.InvalidPartitions, topics.ErrorOf(topics.Client.Alter("t", partitions: 2)));
+    });
+
+    [Fact]
     public void Retention_by_age_fails_an_overtaken_group_until_its_offsets_are_moved() => Run(static topics =>
     {
         topics.Create(options: new TopicOptions { Retention = TimeSpan.FromSeconds(10) });
@@ -29,6 +41,7 @@ public sealed class CleanerTests
         Assert.Equal(["c"], topics.Values());
         Assert.Equal(
             TopicError.OffsetOutOfRange, topics.ErrorOf(topics.Follow("n1", static client => client.Consume("t", "g")).Completion));
+        topics.Eventually(() => topics.Status.ConsumerGroups[0].Members == 0);
         Assert.Equal(TopicError.OffsetOutOfRange, topics.ErrorOf(topics.Client.Process("t", "g", static _ => [])));
         Assert.Equal(new ConsumerOffsetStatus("t", 0, Offset: 1, Lag: 1, Missed: 1), topics.Status.ConsumerGroups[0].Offsets[0]);
         Assert.Contains("group \"g\"", Assert.Single(topics.Status.Losses), StringComparison.Ordinal);
@@ -63,6 +76,9 @@ public sealed class CleanerTests
         topics.RunFor(11);
 
         Assert.Equal([0, 3], topics.Records().Select(static record => record.Offset));
+        Assert.Equal(TopicError.TombstonesExpired, Assert.Throws<TopicException>(() => topics.Values(from: 1)).Error);
+        var from = new Dictionary<int, long> { [0] = 1 };
+        topics.Await(topics.Follow("n1", client => client.ReadCurrent("t", from, skipExpiredTombstones: true)).Completion);
         Assert.True(topics.Fetch(4) is { SkipsToEnd: true, End: 5, Error: ErrorCode.None });
     });
 

@@ -8,6 +8,28 @@ public sealed class ConsumerTests
     private const string ShortSessions = "akka.smr.topics.session-timeout = 2 s";
 
     [Fact]
+    public void Process_admits_no_other_consumer_and_notices_records_deleted_before_its_first_commit() => Run(static topics =>
+    {
+        topics.Create();
+        using var stop = new CancellationTokenSource();
+        _ = topics.Client.Process("t", "g", static _ => [], stop.Token);
+        topics.RunFor(1);
+        var other = topics.Follow("n1", static client => client.Consume("t", "g"));
+        Assert.Equal(TopicError.InconsistentGroupProtocol, topics.ErrorOf(other.Completion));
+        stop.Cancel();
+        topics.RunFor(1);
+        topics.Await(topics.Client.Alter("t", partitions: 2));
+        foreach (var partition in new[] { 0, 1 })
+        {
+            topics.Send([new TopicRecord("t", null, []) { Partition = partition }]);
+            topics.Await(topics.Client.DeleteRecords("t", partition, 1));
+        }
+
+        Assert.Equal(TopicError.OffsetOutOfRange, topics.ErrorOf(topics.Client.Process("t", "g", static _ => [])));
+        Assert.Equal([1, 1], topics.Status.ConsumerGroups[0].Offsets.Select(static offset => offset.Missed));
+    });
+
+    [Fact]
     public void Consumers_share_partitions_and_resume_at_commits() => Run(members: 3, more: ShortSessions, script: static topics =>
     {
         topics.Create(partitions: 2);

@@ -12,6 +12,16 @@ namespace Akka.Smr.Topics.Tests;
 public sealed class ExportTests
 {
     [Fact]
+    public void Export_subscribes_while_the_topics_are_unavailable() => RunWithSource(static topics =>
+    {
+        topics.World.Network.Around("p2").Partition();
+        StartSource(topics);
+        _ = Export(topics, "p2");
+        var source = Smr.Get(topics.World["p2"].System).Client("source");
+        topics.Eventually(() => !topics.Await(source.ProbeFeed("copy to topic topics/t")).IsNewSubscription);
+    });
+
+    [Fact]
     public void Competing_exports_append_each_event_once_also_after_the_topics_are_restored() => RunWithSource(static topics =>
     {
         topics.Create();
@@ -81,6 +91,9 @@ public sealed class ExportTests
             Assert.Single(topics.Await(history.Purge()).OutOfReach, NamesTopic);
             topics.Await(topics.Client.RetireExport("people", "t"));
             Assert.DoesNotContain(topics.Await(history.Purge()).OutOfReach, NamesTopic);
+            Assert.Equal(TopicError.InvalidPartitions, topics.ErrorOf(topics.Client.Alter("t", partitions: 3)));
+            topics.Create(topic: "late");
+            Assert.Throws<SmrEventsGoneException>(() => topics.Await(topics.Client.ExportAggregateEvents("people", "late", _ => null)));
 
             static bool NamesTopic(string sentence) => sentence.StartsWith("The topic topics/t ", StringComparison.Ordinal);
 

@@ -18,7 +18,7 @@ public sealed class LargeTopicTests(ITestOutputHelper output)
     public async Task Topic_of_ten_times_the_heap_limit_is_written_compacted_and_read()
     {
         using var folder = new TemporaryFolder();
-        var start = new ProcessStartInfo("dotnet", [typeof(LargeTopicTests).Assembly.Location, folder.Path, "16384"])
+        var start = new ProcessStartInfo("dotnet", [typeof(LargeTopicTests).Assembly.Location, folder.Path, "1024"])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
@@ -68,7 +68,10 @@ public sealed class LargeTopicTests(ITestOutputHelper output)
         {
             Protos.PartitionPosition[] end = [new() { Topic = "t", Partition = partition.Partition, Offset = partition.End }];
             while ((await client.Gateway.Records.Fetch(end, 1, 1, TimeSpan.Zero))[0].CompactedTo < partition.End)
-                await Task.Delay(200);
+            {
+                await Task.Delay(2000);
+                Console.WriteLine($"compacting: topic {await Size() >> 20} MiB, heap with garbage {GC.GetTotalMemory(false) >> 20} MiB");
+            }
         }
 
         await Report("compacted");

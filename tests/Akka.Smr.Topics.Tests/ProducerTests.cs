@@ -9,6 +9,22 @@ namespace Akka.Smr.Topics.Tests;
 public sealed class ProducerTests
 {
     [Fact]
+    public void Records_are_routed_again_when_another_client_adds_partitions_but_a_retry_is_not() => Run(static topics =>
+    {
+        topics.Create();
+        var stored = new PartitionBatch(Batch("a", new(1, 0, 0))) { TopicPartitions = 1 };
+        topics.Produce(stored);
+        topics.Send("b");
+        topics.Execute<Ack>(new AlterTopic { Name = "t", Partitions = 4 });
+
+        Assert.Equal(0, topics.Produce(stored).Offset);
+        Assert.Equal(
+            Numbers(9).Select(static key => Partitioner.Murmur2(Bytes(key)) & 3),
+            topics.Send(Numbers(9)).Select(static at => at.Partition));
+        Assert.Equal(11, topics.Records().Count);
+    });
+
+    [Fact]
     public void Records_keep_their_keys_headers_timestamps_and_offsets() => Run(static topics =>
     {
         topics.Create(partitions: 2);

@@ -6,6 +6,20 @@ namespace Akka.Smr.Topics.Tests;
 public sealed class ReaderTests
 {
     [Fact]
+    public void Topic_that_is_created_again_reuses_no_offset() => Run(static topics =>
+    {
+        topics.Create();
+        topics.Send("a", "b");
+        topics.Await(topics.Client.Delete("t"));
+        topics.Create();
+        Array.ForEach(Numbers(4), value => topics.Send(value));
+
+        Assert.Equal(4, topics.Fetch(2).Batches.Count);
+        Assert.Equal(TopicError.RecordsLost, Assert.Throws<TopicException>(() => topics.Values(from: 2)).Error);
+        Assert.Null(topics.Status.Topics[0].Partitions[0].LostFrom);
+    });
+
+    [Fact]
     public void Lagging_replica_reports_no_offset_out_of_range() => Run(members: 3, script: static topics =>
     {
         topics.Create();

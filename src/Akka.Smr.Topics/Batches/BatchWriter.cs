@@ -62,7 +62,7 @@ internal static class BatchWriter
 
     private static int ContentSize(in BatchRecord record, in BatchRecord first)
     {
-        var size = checked(1 + VarintSize(record.Timestamp - first.Timestamp) + VarintSize(record.Offset - first.Offset) +
+        var size = checked(1 + VarintSize(unchecked(record.Timestamp - first.Timestamp)) + VarintSize(record.Offset - first.Offset) +
             FieldSize(record.Key?.Length ?? 0) + FieldSize(record.Value?.Length ?? 0) + VarintSize(record.Headers.Count));
         foreach (var (name, value) in record.Headers)
             size = checked(size + FieldSize(Encoding.UTF8.GetByteCount(name)) + FieldSize(value?.Length ?? 0));

@@ -84,8 +84,8 @@ internal sealed class ConsumerGroupGateway(TopicsGateway gateway)
 
         return details;
 
-        Task<GroupDetails> Page(int skip) =>
-            gateway.Query<GroupDetails>(new DescribeGroup { Group = group, SkipMembers = skip }, cancellation);
+        Task<GroupDetails> Page(int skip) => gateway.Query<GroupDetails>(
+            new DescribeGroup { Group = group, SkipMembers = skip, MaxBytes = gateway.MaxBatchBytes }, cancellation);
     }
 
     private async Task<T> Poll<T>(IMessage query, Predicate<T> isPending, CancellationToken cancellation)

@@ -26,6 +26,8 @@ internal sealed class Assignment(TopicsGateway gateway, TopicEntry topic, Heartb
     /// <summary>Returns a cursor at the group's offsets, and those offsets.</summary>
     public async Task<(TopicCursor, Dictionary<int, long>)> Open(CancellationToken cancellation)
     {
+        var begin = new BeginReading { Group = member.Group, Topic = topic.Name };
+        await gateway.Retry(() => gateway.Execute<Ack>(begin, cancellation), cancellation).ConfigureAwait(false);
         var stored = await gateway.Retry(() => gateway.Consumers.Offsets(member.Group, cancellation), cancellation).ConfigureAwait(false);
         var offsets = stored.Where(one => one.TopicId == topic.Id).ToDictionary(static one => one.Partition);
         var cursor = new TopicCursor(gateway, topic);

@@ -19,7 +19,7 @@ internal sealed class GroupSession
     private readonly CancellationToken _cancellation;
     private volatile TaskCompletionSource<Assignment> _assigned;
 
-    public GroupSession(TopicsGateway gateway, string topic, string group, CancellationToken cancellation)
+    public GroupSession(TopicsGateway gateway, string topic, string group, string protocol, CancellationToken cancellation)
     {
         (_gateway, _topic, _cancellation, _assigned) = (gateway, topic, cancellation, new(Continuations.In(gateway.System)));
         _join = new JoinGroup
@@ -29,7 +29,7 @@ internal sealed class GroupSession
             ClientHost = gateway.System.Provider.DefaultAddress.Host ?? "",
             SessionTimeoutMs = (int)gateway.Settings.SessionTimeout.TotalMilliseconds,
             ProtocolType = ConsumerProtocol.Type,
-            Protocols = { new NamedBytes { Name = ConsumerProtocol.Assignor, Data = ConsumerProtocol.WriteSubscription(topic) } },
+            Protocols = { new NamedBytes { Name = protocol, Data = ConsumerProtocol.WriteSubscription(topic) } },
             RequiresMemberId = true,
         };
         Ended = Run();

@@ -11,6 +11,9 @@ namespace Akka.Smr.Topics.Consumers;
 internal sealed class TopicProcessor(
     TopicsGateway gateway, Partitioner partitioner, string group, Func<ConsumedRecord, ValueTask<IEnumerable<TopicRecord>>> process)
 {
+    // Its own name keeps other consumers out of the group. They would commit inputs without outputs.
+    private const string Protocol = "range-exactly-once";
+
     private static readonly TimeSpan ReopenDelay = TimeSpan.FromMilliseconds(200);
 
     // The outputs of a slow function do not wait for the end of a whole page.
@@ -19,7 +22,7 @@ internal sealed class TopicProcessor(
     public async Task Run(string topic, CancellationToken cancellation)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        var session = new GroupSession(gateway, topic, group, ended.Token);
+        var session = new GroupSession(gateway, topic, group, Protocol, ended.Token);
         try
         {
             for (var hadBadPosition = false; ;)

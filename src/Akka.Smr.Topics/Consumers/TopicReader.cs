@@ -11,14 +11,14 @@ internal sealed class TopicReader(TopicsGateway gateway, string topic)
 
     /// <summary>Reads all partitions. A live reader also reads those that are added later.</summary>
     public async IAsyncEnumerable<List<ConsumedRecord>> Read(
-        Dictionary<int, long> from, bool isLive, [EnumeratorCancellation] CancellationToken cancellation)
+        Dictionary<int, long> from, bool isLive, bool skipsTombstones, [EnumeratorCancellation] CancellationToken cancellation)
     {
         var details = await Describe(withPartitions: !isLive, cancellation).ConfigureAwait(false);
         var cursor = new TopicCursor(gateway, details.Topic);
         foreach (var number in Enumerable.Range(0, details.Topic.Partitions).Union(from.Keys))
         {
             var end = details.Partitions.ElementAtOrDefault(number)?.End ?? long.MaxValue;
-            cursor.Add(number, from.TryGetValue(number, out var offset) ? offset : null, end);
+            cursor.Add(number, from.TryGetValue(number, out var offset) ? offset : null, end, offset > 0 && !skipsTombstones ? 0 : null);
         }
 
         for (var describedAt = gateway.Clock.Now; cursor.Count > 0;)
@@ -36,7 +36,7 @@ internal sealed class TopicReader(TopicsGateway gateway, string topic)
     public async IAsyncEnumerable<IEnumerable<CommittableRecord>> Consume(
         string group, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        var member = new GroupSession(gateway, topic, group, cancellation);
+        var member = new GroupSession(gateway, topic, group, ConsumerProtocol.Assignor, cancellation);
         for (TopicCursor? cursor = null; ;)
         {
             // A fork also moves the group's offsets back, which would hide that this reader has seen lost records.

@@ -21,7 +21,7 @@ public enum TopicError
     /// <summary>The topic's name is invalid.</summary>
     InvalidTopic = 17,
 
-    /// <summary>The consumer group has members that do not support the range assignor.</summary>
+    /// <summary>The consumer group has another kind of member: only some call Process, or use the range assignor.</summary>
     InconsistentGroupProtocol = 23,
 
     /// <summary>A topic of this name exists.</summary>
@@ -74,7 +74,7 @@ public sealed class TopicException(TopicError error, string message) : AkkaExcep
         ErrorCode.InvalidRecord => "the topic is compacted, so give every record a key.",
         ErrorCode.RecordsLost => "a restore, recovery or promotion has lost the record, or the topic was created again.",
         ErrorCode.NonEmptyGroup => "the consumer group has members. Stop them first.",
-        ErrorCode.InconsistentGroupProtocol => "its members do not support the range assignor. Enable that, or use another group.",
+        ErrorCode.InconsistentGroupProtocol => "its members must all call Process, or all use the range assignor. Use another group.",
         ErrorCode.GroupMaxSizeReached => "it has too many members, or too many groups are active. Stop some consumers.",
         _ => $"{error}.",
     });

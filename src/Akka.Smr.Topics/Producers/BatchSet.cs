@@ -14,6 +14,9 @@ internal sealed class BatchSet(int maxBytes)
     public const int BytesPerBatch = RecordBatch.HeaderBytes + Limits.TopicNameLength + 32;
 
     private readonly OrderedDictionary<(string Topic, int Partition), List<BatchRecord>> _batches = [];
+
+    // The number of partitions with which each topic's records were routed. If they differ, it is -1, and all of them are refused.
+    private readonly Dictionary<string, int> _partitions = [];
     private long _bytes;
 
     public static TopicException TooLarge(string subject, long bytes, int limit) => new(
@@ -27,6 +30,8 @@ internal sealed class BatchSet(int maxBytes)
     /// <summary>Adds a record. Returns the index of its batch, and its index in that batch.</summary>
     public (int Batch, int Index) Add(in RoutedRecord record)
     {
+        if (!_partitions.TryAdd(record.Topic, record.TopicPartitions) && _partitions[record.Topic] != record.TopicPartitions)
+            _partitions[record.Topic] = -1;
         var index = _batches.IndexOf((record.Topic, record.Partition));
         if (index < 0)
         {
@@ -59,9 +64,11 @@ internal sealed class BatchSet(int maxBytes)
             Topic = batch.Key.Topic,
             Partition = batch.Key.Partition,
             Data = UnsafeByteOperations.UnsafeWrap(BatchWriter.Write(batch.Value, producerOf?.Invoke(batch.Key, batch.Value.Count))),
+            TopicPartitions = _partitions[batch.Key.Topic],
             HasNullKey = batch.Value.Exists(static record => record.Key is null),
         }).ToList();
         _batches.Clear();
+        _partitions.Clear();
         _bytes = 0;
         return batches;
     }

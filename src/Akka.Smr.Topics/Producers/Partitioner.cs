@@ -8,7 +8,7 @@ using Akka.Smr.Topics.Protos;
 namespace Akka.Smr.Topics.Producers;
 
 /// <summary>A record with its partition, and an upper bound of its size in a batch.</summary>
-internal readonly record struct RoutedRecord(string Topic, int Partition, BatchRecord Record, int Bytes);
+internal readonly record struct RoutedRecord(string Topic, int Partition, BatchRecord Record, int Bytes, int TopicPartitions = 0);
 
 /// <summary>Checks records and chooses their partitions, from a short-lived cache of the topics. Thread-safe.</summary>
 internal sealed class Partitioner(TopicsGateway gateway)
@@ -70,6 +70,7 @@ internal sealed class Partitioner(TopicsGateway gateway)
             TopicException.ThrowIf(Check(topic, record), $"send to \"{record.Topic}\"");
         }
 
+        record = record with { TopicPartitions = route.Topic.Partitions };
         if (record.Partition >= 0)
             return record;
         var number = key is null ? route.Advance(record.Bytes) / StickyBytes : Murmur2(key) & int.MaxValue;

@@ -67,7 +67,10 @@ internal sealed class TopicProducer(TopicsGateway gateway, Partitioner partition
             try
             {
                 for (; waiting.Count > 0; sent.Clear())
-                    await SendNext(waiting, sent).ConfigureAwait(false);
+                {
+                    if (await SendNext(waiting, sent).ConfigureAwait(false) is { Count: > 0 } misrouted)
+                        waiting = new Queue<Waiting>(misrouted.Concat(waiting));
+                }
             }
             catch (Exception failure)
             {
@@ -92,14 +95,16 @@ internal sealed class TopicProducer(TopicsGateway gateway, Partitioner partition
         }
     }
 
-    private async Task SendNext(Queue<Waiting> waiting, List<Sent> sent)
+    /// <summary>Sends one command. Returns the records that must be routed again, because their topic has changed.</summary>
+    private async Task<List<Waiting>> SendNext(Queue<Waiting> waiting, List<Sent> sent)
     {
         var (batches, deadline) = (new BatchSet(gateway.MaxBatchBytes), gateway.Clock.Now + gateway.Settings.DeliveryTimeout);
         if (_producer.Id == 0)
             _producer = ((await Deliver(() => gateway.Execute<ProducerId>(new InitProducer()), deadline).ConfigureAwait(false)).Id, 0);
         if (await Deliver(() => Fill(batches, waiting, sent), deadline).ConfigureAwait(false) == 0)
-            return;
+            return [];
 
+        var misrouted = new List<Waiting>();
         var command = new Produce { Batches = { batches.Take(NextSequence) } };
         var results = (await Deliver(() => gateway.Execute<Produced>(command), deadline).ConfigureAwait(false)).Results;
         if (results.Any(static result => result.Error != ErrorCode.None))
@@ -113,8 +118,13 @@ internal sealed class TopicProducer(TopicsGateway gateway, Partitioner partition
             }
 
             partitioner.Forget(origin.Record.Topic);
-            Release(origin).SetException(TopicException.Of(results[batch].Error, $"send to \"{origin.Record.Topic}\""));
+            if (results[batch].Error is ErrorCode.PartitionsChanged or ErrorCode.UnknownTopicOrPartition or ErrorCode.InvalidRecord)
+                misrouted.Add(origin);
+            else
+                Release(origin).SetException(TopicException.Of(results[batch].Error, $"send to \"{origin.Record.Topic}\""));
         }
+
+        return misrouted;
     }
 
     /// <summary>Moves waiting records into the batches, and returns their number. A record that its topic refuses fails alone.</summary>

@@ -41,15 +41,18 @@ internal sealed class BatchAppender(TopicTables tables, ProducerTable producers,
     private static bool IsCompressed(PartitionBatch batch) => new RecordBatch(batch.Data.Span).Codec != BatchCodec.None;
 
     private static ErrorCode Check(PartitionBatch batch, Partition? partition) => partition is null ? ErrorCode.UnknownTopicOrPartition
+        : batch.TopicPartitions != 0 && batch.TopicPartitions != partition.Topic.Partitions ? ErrorCode.PartitionsChanged
         : partition.Config.Compact && (batch.HasNullKey || IsCompressed(batch)) ? ErrorCode.InvalidRecord
         : ErrorCode.None;
 
     private OffsetResult Append(PartitionBatch batch)
     {
         var partition = tables.FindPartition(batch.Topic, batch.Partition);
-        if (Check(batch, partition) is not ErrorCode.None and var error)
-            return new OffsetResult { Error = error, Offset = -1 };
         var header = new RecordBatch(batch.Data.Span);
+
+        // The topic may have changed since an earlier attempt was stored.
+        if (Check(batch, partition) is not ErrorCode.None and var error)
+            return producers.FindRepeat(partition, header.Producer, header.Count) ?? new OffsetResult { Error = error, Offset = -1 };
         if (producers.Admit(partition!, header.Producer, header.Count) is { } decided)
             return decided;
 

@@ -16,6 +16,9 @@ internal sealed class Cleaner(TopicTables tables, ReplicatedTimers timers, Compa
 
     // Under a steady load, work becomes due all the time. This pause collects it into fewer commands.
     private const long PauseMs = 1000;
+
+    // A replica cannot write rows to disk before a receipt confirms them, which takes up to 100 ms. This bounds them to about 2 MiB.
+    private const long CompactedBytesPerMs = 20 << 10;
     private const long CenturyMs = 36_500 * TimeSpan.MillisecondsPerDay;
 
     /// <summary>Adds a duration, of which -1 and the largest values mean <see cref="Never"/>.</summary>
@@ -49,19 +52,19 @@ internal sealed class Cleaner(TopicTables tables, ReplicatedTimers timers, Compa
 
     public Ack Step()
     {
-        var now = tables.Now;
+        var (now, compacted) = (tables.Now, 0);
         if (tables.Due.Range(1) is [{ Key: var first }] && first.At <= now)
         {
             var partition = tables.FindPartition(first.Topic, first.Partition)!;
             Unschedule(partition);
-            var due = Math.Min(partition.Config.Compact ? compactor.Step(partition) : Never, producers.Expire(partition));
+            var due = Math.Min(partition.Config.Compact ? compactor.Step(partition, out compacted) : Never, producers.Expire(partition));
             due = Math.Min(due, ApplyRetention(partition));
             Enqueue(partition, due <= now ? now : Math.Max(due, now + PauseMs));
             tables.Save(partition);
         }
 
         if (tables.Due.Range(1) is [{ Key.At: var next }])
-            StartTimer(next);
+            StartTimer(Math.Max(next, now + (compacted / CompactedBytesPerMs)));
         else
             tables.ChangeHead(static head => head.CleanAt = 0);
         return new Ack();

@@ -12,8 +12,15 @@ namespace Akka.Smr.Topics.Store;
 /// </summary>
 internal sealed class Compactor(TopicTables tables)
 {
+    private const int StepBytes = 256 << 10;
+
+    // The memory of a record's rows beside its content.
+    private const int BytesPerRecord = 400;
+
     /// <summary>Compacts some records, and removes some tombstones. Returns the time at which more work is due.</summary>
-    public long Step(Partition partition) => Math.Min(Compact(partition), RemoveTombstones(partition));
+    /// <param name="partition">The partition, which the caller saves.</param>
+    /// <param name="bytes">The approximate size of the written rows.</param>
+    public long Step(Partition partition, out int bytes) => Math.Min(Compact(partition, out bytes), RemoveTombstones(partition));
 
     /// <summary>Removes the key of a compacted record, whose row the caller removes.</summary>
     public void Forget(Partition partition, StoredBatch batch)
@@ -27,10 +34,10 @@ internal sealed class Compactor(TopicTables tables)
     private static (long, int, byte[]) KeyOf(Partition partition, BatchRecord record) =>
         (partition.Topic.Id, partition.Number, SHA256.HashData(record.Key.AsSpan()));
 
-    private long Compact(Partition partition)
+    private long Compact(Partition partition, out int bytes)
     {
-        var row = partition.Row;
-        for (var (rows, bytes) = (0, 0); rows < Limits.StepRows && bytes < Limits.StepBytes;)
+        (var row, bytes) = (partition.Row, 0);
+        for (var rows = 0; rows < Limits.StepRows && bytes < StepBytes;)
         {
             if (tables.BatchesFrom(partition, row.CompactedTo, 1, 1) is not [var batch])
                 return Cleaner.Never;
@@ -45,7 +52,8 @@ internal sealed class Compactor(TopicTables tables)
                 Supersede(partition, record, keepsRow ? batch.Data.Length : Store(partition, [record], batch.AppendedAt));
             foreach (var part in parts.Skip(1))
                 Store(partition, part, batch.AppendedAt);
-            (row.CompactedTo, rows, bytes) = (parts[0][^1].Offset + 1, rows + parts[0].Length, bytes + batch.Data.Length);
+            (row.CompactedTo, rows) = (parts[0][^1].Offset + 1, rows + parts[0].Length);
+            bytes += batch.Data.Length + (parts[0].Length * BytesPerRecord);
         }
 
         return tables.Now;

@@ -33,7 +33,7 @@ internal sealed class ProducerTable(TopicTables tables, ApplyContext apply)
     {
         if (producer.Id < 0)
             return null;
-        var (head, row) = (tables.Head, ProducerRow.Parser.ParseFrom(tables.Producers.Get(partition.At(producer.Id)) ?? []));
+        var (head, row) = (tables.Head, RowOf(partition, producer));
         if (producer.Epoch < row.Epoch)
             return new OffsetResult { Error = ErrorCode.InvalidProducerEpoch, Offset = -1 };
 
@@ -43,8 +43,8 @@ internal sealed class ProducerTable(TopicTables tables, ApplyContext apply)
             : producer.Id <= Math.Max(head.ForgottenProducer, partition.Row.ForgottenProducer) || producer.Id > head.LastProducer;
         if (producer.Epoch > row.Epoch)
             row.Batches.Clear();
-        if (row.Batches.FirstOrDefault(batch => batch.First == producer.BaseSequence && batch.Count == count) is { } repeated)
-            return new OffsetResult { Offset = repeated.Offset, Start = partition.Row.Start };
+        if (RepeatIn(row, partition, producer, count) is { } repeated)
+            return repeated;
         var expected = row.Batches is [.., var last] ? unchecked(last.First + last.Count) & int.MaxValue : 0;
         if (producer.BaseSequence != expected && !mayHaveGap)
             return new OffsetResult { Error = ErrorCode.OutOfOrderSequenceNumber, Offset = -1 };
@@ -58,6 +58,10 @@ internal sealed class ProducerTable(TopicTables tables, ApplyContext apply)
             partition.Row.CheckProducersAt = tables.Now + ExpiryMs;
         return null;
     }
+
+    /// <summary>Returns the result of a batch that is already stored, and null for any other.</summary>
+    public OffsetResult? FindRepeat(Partition? partition, BatchProducer producer, int count) =>
+        partition is null ? null : RepeatIn(RowOf(partition, producer), partition, producer, count);
 
     /// <summary>Removes some expired producers. Returns the time of the next check.</summary>
     public long Expire(Partition partition)
@@ -79,4 +83,11 @@ internal sealed class ProducerTable(TopicTables tables, ApplyContext apply)
 
         return row.CheckProducersAt > 0 ? row.CheckProducersAt : Cleaner.Never;
     }
+
+    private static OffsetResult? RepeatIn(ProducerRow row, Partition partition, BatchProducer producer, int count) =>
+        row.Batches.FirstOrDefault(batch => (row.Epoch, batch.First, batch.Count) == (producer.Epoch, producer.BaseSequence, count))
+            is { } stored ? new OffsetResult { Offset = stored.Offset, Start = partition.Row.Start } : null;
+
+    private ProducerRow RowOf(Partition partition, BatchProducer producer) =>
+        ProducerRow.Parser.ParseFrom(tables.Producers.Get(partition.At(producer.Id)) ?? []);
 }

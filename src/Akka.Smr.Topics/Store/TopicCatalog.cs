@@ -40,6 +40,14 @@ internal sealed class TopicCatalog(TopicTables tables, ApplyContext apply, Clean
         var filled = tables.PartitionsOf(topic).Where(static partition => partition.Row.Bytes > 0).ToList();
         if (config.Compact && !topic.Config.Compact && filled.Count > 0)
             refusal ??= Refuse(ErrorCode.InvalidConfig, "Cannot enable compaction for a topic that has records. Copy them to a new topic.");
+        if (command.HasPartitions && filled.Count > 0
+            && (config.Compact || tables.Sources.Scan((topic.Id, ""), (topic.Id + 1, ""), 1).Count > 0))
+        {
+            refusal ??= Refuse(
+                ErrorCode.InvalidPartitions,
+                "Cannot add partitions: keys would move, and the topic's compaction or export relies on their order. Use a new topic.");
+        }
+
         if (refusal is not null || command.ValidateOnly)
             return refusal ?? new Ack();
 
@@ -59,11 +67,14 @@ internal sealed class TopicCatalog(TopicTables tables, ApplyContext apply, Clean
         if (tables.FindTopic(command.Name) is not { } topic)
             return Unknown(command.Name);
         var partitions = tables.PartitionsOf(topic).ToList();
+        var end = partitions.Max(static partition => partition.Row.End);
+        if (end > 0)
+            tables.Deleted[topic.Name] = end + 1;
         partitions.ForEach(cleaner.Unschedule);
         tables.ChangeHead(head =>
         {
             (head.Partitions, head.ForgottenProducer) = (head.Partitions - topic.Partitions, head.LastProducer);
-            head.DeletedEnd = Math.Max(head.DeletedEnd, partitions.Max(static partition => partition.Row.End));
+            head.DeletedEnd = Math.Max(head.DeletedEnd, end);
         });
 
         var (id, next) = (topic.Id, topic.Id + 1);
@@ -101,7 +112,8 @@ internal sealed class TopicCatalog(TopicTables tables, ApplyContext apply, Clean
 
     public TopicDetails Describe(DescribeTopic query)
     {
-        var details = new TopicDetails { Topic = tables.FindTopic(query.Name), ForkedAtMs = tables.Head.ForkedAtMs };
+        var head = tables.Head;
+        var details = new TopicDetails { Topic = tables.FindTopic(query.Name), ForkedAtMs = head.ForkedAtMs };
         foreach (var partition in details.Topic is { } topic && query.WithPartitions ? tables.PartitionsOf(topic) : [])
         {
             var row = partition.Row;
@@ -110,7 +122,7 @@ internal sealed class TopicCatalog(TopicTables tables, ApplyContext apply, Clean
                 Start = row.Start,
                 End = row.End,
                 Bytes = row.Bytes,
-                LastGap = row.Gaps.LastOrDefault(),
+                LastGap = row.Gaps.LastOrDefault(gap => gap.To == head.ForkOffset),
                 Count = partition.Count(row.Start, row.End),
             });
         }
@@ -141,10 +153,12 @@ internal sealed class TopicCatalog(TopicTables tables, ApplyContext apply, Clean
             $"The group would have {total} partitions, and the limit is {Limits.Partitions}. Delete topics, or start another group.");
     }
 
-    /// <summary>Stores a topic and its new partitions. After a fork, a lost partition of the same name may have used low offsets.</summary>
+    /// <summary>Stores a topic and its new partitions. They skip the offsets of a lost or deleted topic of the same name.</summary>
     private void Store(TopicEntry topic, int partitions)
     {
-        var row = new PartitionRow { End = tables.ChangeHead(head => head.Partitions += partitions - topic.Partitions).ForkOffset };
+        var fork = tables.ChangeHead(head => head.Partitions += partitions - topic.Partitions).ForkOffset;
+        var first = Math.Max(fork, tables.Deleted.Get(topic.Name));
+        var row = new PartitionRow { Start = first, End = first };
         if (row.End > 0)
             row.Gaps.Add(new OffsetGap { To = row.End });
         while (topic.Partitions < partitions)

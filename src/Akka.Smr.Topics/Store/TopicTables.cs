@@ -15,6 +15,9 @@ internal sealed class TopicTables(ApplyContext apply)
     /// <summary>The <see cref="TopicEntry"/> of each name.</summary>
     public required Table<string, byte[]> Topics { get; init; }
 
+    /// <summary>For the name of a deleted topic, the first offset of the next one.</summary>
+    public required Table<string, long> Deleted { get; init; }
+
     /// <summary>Holds each <see cref="PartitionRow"/>.</summary>
     public required Table<(long Topic, int Partition), byte[]> Partitions { get; init; }
 

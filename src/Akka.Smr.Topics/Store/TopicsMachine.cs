@@ -45,6 +45,7 @@ internal sealed class TopicsMachine : TableStateMachine
         Command<LeaveGroup>(coordinator.Leave);
         Command<CheckGroup>(coordinator.Check);
         Command<CommitOffsets>(offsets.Commit);
+        Command<BeginReading>(offsets.Begin);
         Command<DeleteGroup>(offsets.DeleteGroup);
         Query<GetJoined>(query => groups.Load(query.Group).JoinReply(query.Member));
         Query<GetSynced>(query => groups.Load(query.Group).SyncReply(query.Member, query.Generation));
@@ -64,6 +65,7 @@ internal sealed class TopicsMachine : TableStateMachine
     {
         Meta = Table<string, byte[]>("meta"),
         Topics = Table<string, byte[]>("topics"),
+        Deleted = Table<string, long>("deleted"),
         Partitions = Table<(long, int), byte[]>("partitions"),
         Batches = Table<(long, int, long), byte[]>("batches"),
         Spans = Table<(long, int, long), long>("spans"),

@@ -51,6 +51,29 @@ internal sealed class OffsetTable(TopicTables tables, GroupTable groups)
         groups.Save(group);
     }
 
+    /// <summary>A group begins at the oldest records, and needs all records of the partitions that are added later.</summary>
+    public Ack Begin(BeginReading command)
+    {
+        if (tables.FindTopic(command.Topic) is not { } topic)
+            return new Ack { Error = ErrorCode.UnknownTopicOrPartition };
+        var group = groups.Load(command.Group);
+        var isFirst = !group.Row.BegunTopics.Contains(topic.Id);
+        foreach (var partition in tables.PartitionsOf(topic))
+        {
+            // At offset zero, this only renews the point from which tombstones count.
+            if (OffsetOf(group.Name, partition) is not (<= 0 and var stored))
+                continue;
+            var offset = new GroupOffset { Topic = topic.Name, Offset = isFirst && stored < 0 ? partition.Row.Start : 0 };
+            Store(group, partition, offset, isSeek: true);
+        }
+
+        var begun = group.Row.BegunTopics.Where(id => tables.Partitions.Contains((id, 0))).Union([topic.Id]).ToList();
+        group.Row.BegunTopics.Clear();
+        group.Row.BegunTopics.AddRange(begun);
+        groups.Save(group);
+        return new Ack();
+    }
+
     public Ack DeleteGroup(DeleteGroup command)
     {
         var (name, group) = (command.Group, groups.Load(command.Group));
