@@ -37,12 +37,10 @@ internal sealed class BrokerDirectory(ActorSystem system, TopicsGateway topics, 
 
     /// <summary>
     /// Lists the listeners of the members that are in sync, with the leader's first. Any listener serves any request, so this one stands in
-    /// if no member has one. Throws <see cref="SmrRejectedException"/> without a leader, so that the client tries another node or site.
+    /// if no member has one. Throws <see cref="SmrRejectedException"/> without a leader, so that the client tries another node.
     /// </summary>
     public async Task<BrokerList> Read()
     {
-        if (topics.IsCopy)
-            throw new SmrRejectedException(SmrRejection.NotPrimary, "This site is not the primary. Connect Kafka's clients to the other.");
         var replicas = await topics.Replicas().ConfigureAwait(false);
         var leader = replicas.Leader ?? throw new SmrRejectedException(SmrRejection.NoLeader, "The group of topics has no leader.");
         var ids = IdsOf([.. replicas.Members.Select(static member => member.Name)]);

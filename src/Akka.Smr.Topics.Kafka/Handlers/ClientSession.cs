@@ -24,6 +24,9 @@ internal sealed class ClientSession(ListenerContext listener, Passwords password
     /// <summary>Serves one request, or consecutive produce requests. Throws if the connection must close without a response.</summary>
     public async Task Serve(List<byte[]> requests, WireWriter to)
     {
+        // A client keeps asking any node that has answered its first request, and would never try the other site.
+        if (listener.Topics.IsCopy)
+            throw new SmrRejectedException(SmrRejection.NotPrimary, "This site is not the primary. Connect Kafka's clients to the other.");
         if (Sasl.ExpectsBareToken)
         {
             await Sasl.AuthenticateBare(requests[0], to).ConfigureAwait(false);

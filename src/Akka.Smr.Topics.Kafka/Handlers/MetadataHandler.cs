@@ -30,20 +30,18 @@ internal sealed class MetadataHandler(ListenerContext listener)
 
     public async Task FindCoordinator(FindCoordinatorRequest request, WireWriter to)
     {
-        // Clients give up on a transactional id only at this error. They retry most others until their timeout.
-        var none = new BrokerAddress(-1, "", -1);
-        var (error, text, broker) = request.IsForGroup
-            ? await Leader().Or(KafkaError.CoordinatorNotAvailable, (error, text) => ((KafkaError)error, text, none)).ConfigureAwait(false)
-            : (KafkaError.TransactionalIdAuthorizationFailed, "Transactions are not supported. Remove transactional.id.", none);
-        to.Throttle(since: 1).Error(error).Since(1)?.Message(text);
-        Write(broker, to);
+        to.Throttle(since: 1);
+        if (request.IsForGroup)
+        {
+            to.Error(KafkaError.None).Since(1)?.Message(null);
+            Write((await listener.Brokers.Read().ConfigureAwait(false)).Leader, to);
+            return;
+        }
 
-        // kafkajs hides the text from its user.
-        if (!request.IsForGroup)
-            listener.Warn($"Refused a Kafka client. {text}");
-
-        async Task<(KafkaError, string, BrokerAddress)> Leader() =>
-            (KafkaError.None, "", (await listener.Brokers.Read().ConfigureAwait(false)).Leader);
+        // Clients give up on a transactional id only at this error. kafkajs hides the text from its user, so it is logged too.
+        const string Text = "Transactions are not supported. Remove transactional.id.";
+        Write(new BrokerAddress(-1, "", -1), to.Error(KafkaError.TransactionalIdAuthorizationFailed).Message(Text));
+        listener.Warn($"Refused a Kafka client. {Text}");
     }
 
     private static WireWriter Write(BrokerAddress broker, WireWriter to) => to.Int32(broker.Id).String(broker.Host).Int32(broker.Port);

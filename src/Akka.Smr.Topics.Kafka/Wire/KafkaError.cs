@@ -3,14 +3,12 @@ namespace Akka.Smr.Topics.Kafka.Wire;
 /// <summary>The error codes that the listener itself reports. Those of the state machine and of batches have Kafka's numbers too.</summary>
 internal enum KafkaError : short
 {
-    UnknownServerError = -1,
     None = 0,
     UnknownTopicOrPartition = 3,
     LeaderNotAvailable = 5,
     NotLeaderOrFollower = 6,
     RequestTimedOut = 7,
     MessageTooLarge = 10,
-    CoordinatorNotAvailable = 15,
     NotCoordinator = 16,
     InvalidTopic = 17,
     InvalidRequiredAcks = 21,

@@ -1,5 +1,6 @@
 using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Topics.Kafka.Tests.Support;
+using Akka.Smr.Topics.Kafka.Wire;
 using Xunit;
 using static Akka.Smr.Topics.Kafka.Tests.Support.KafkaClients;
 
@@ -36,6 +37,8 @@ public sealed class LeaderChangeTests
         {
             var site = Smr.Get(west.System).Site;
             await Polling.Until("a standby", () => site.Status(), static status => status is { Lag: not null, Problems: [] });
+            using var refused = new RawClient(west.Server);
+            refused.Send(RawClient.Request(ApiKey.ApiVersions, 0)).AssertClosed();
             await site.SwitchOver();
         });
 

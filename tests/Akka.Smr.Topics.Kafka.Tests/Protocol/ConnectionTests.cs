@@ -58,10 +58,11 @@ public sealed class ConnectionTests(KafkaNode node) : IClassFixture<KafkaNode>
     public async Task Without_a_leader_a_batch_gets_a_retriable_error_and_no_later_request_is_served()
     {
         await using var waiting = new KafkaNode("smr.groups.topics { bootstrap = join, request-timeout = 1 s }");
-        using RawClient producer = new(waiting.Server), reader = new(waiting.Server);
+        using RawClient producer = new(waiting.Server), reader = new(waiting.Server), member = new(waiting.Server);
         producer.Send([.. Produce("a", Batch(1)), .. Request(ApiKey.ApiVersions, 0)]);
 
         reader.Send(Request(ApiKey.Metadata, 0, static to => to.EmptyArray())).AssertClosed();
+        member.Send(Request(ApiKey.FindCoordinator, 0, static to => to.String("g"))).AssertClosed();
         Assert.Equal((6, -1), producer.Produced());
         producer.AssertClosed();
     }
