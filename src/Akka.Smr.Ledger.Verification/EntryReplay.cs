@@ -6,7 +6,7 @@ using Google.Protobuf;
 namespace Akka.Smr.Ledger.Verification;
 
 /// <summary>Replays a ledger's own entries, and checks the verdict on each transaction. It needs no contract.</summary>
-internal sealed class EntryReplay(LedgerCheckpoint checkpoint)
+internal sealed class EntryReplay(LedgerCheckpoint checkpoint, LedgerPolicy trusted)
 {
     private readonly SortedSet<string> _keys = new(StringComparer.Ordinal);
     private readonly Dictionary<string, byte[]> _valueHashes = [];
@@ -14,7 +14,9 @@ internal sealed class EntryReplay(LedgerCheckpoint checkpoint)
     private LedgerPolicy? _policy;
     private string _origin = "";
 
-    public LedgerAuditReport Report { get; private set; } = new(checkpoint);
+    private LedgerAuditReport Report { get; set; } = new(checkpoint);
+
+    public LedgerAuditReport Finish() => _policy is null || _policy.Text == trusted.Text ? Report : throw Untrusted(_policy);
 
     public void Apply(long index, ReadOnlySpan<byte> entry)
     {
@@ -44,8 +46,17 @@ internal sealed class EntryReplay(LedgerCheckpoint checkpoint)
         }
     }
 
+    private LedgerVerificationException Untrusted(LedgerPolicy policy) => new(
+        LedgerFailure.Untrusted,
+        $"The ledger has used a version {policy.Version} of its policy that does not match the trusted policy, whose last version is "
+        + $"{trusted.Version}. Ask its operator for the policy, and compare the two.");
+
+    // The trusted keys vouch for the versions before the first one that the auditor knows.
     private void Adopt(LedgerPolicy policy)
     {
+        var expected = trusted.VersionNumbered(policy.Version) ?? (_policy?.Version == policy.Version ? _policy : policy);
+        if (policy.Text != expected.Text || policy.Version > trusted.Version || policy.Version < _policy?.Version)
+            throw Untrusted(policy);
         if (_policy is not null && _policy.Text != policy.Text)
             Report = Report with { PolicyChanges = Report.PolicyChanges + 1 };
         _policy = policy;

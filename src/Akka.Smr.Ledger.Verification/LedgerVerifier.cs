@@ -35,7 +35,7 @@ public sealed class LedgerVerifier
         ArgumentNullException.ThrowIfNull(proof);
         CheckProof(Policy, entry, proof);
         if (Checkpoint is { } known && known.Size == proof.Checkpoint.Size && !known.HasRoot(proof.Checkpoint.Root.ToArray()))
-            throw Contradiction(proof.Checkpoint, known);
+            throw Contradiction(Policy, proof.Checkpoint, known);
     }
 
     /// <summary>Accepts a checkpoint offline, given the RFC 6962 consistency proof from the last accepted one.</summary>
@@ -47,7 +47,7 @@ public sealed class LedgerVerifier
         before.Policy.Check(next);
         var known = before.Checkpoint ?? LedgerCheckpoint.Unsigned(next.Origin, 0, Merkle.Combine([]));
         if (known.Size > next.Size || (known.Size == next.Size && !known.HasRoot(next.Root.ToArray())))
-            throw Contradiction(known, next);
+            throw Contradiction(before.Policy, known, next);
         if (known.Size == 0
             ? consistencyProof.Count > 0 || !known.HasRoot(Merkle.Combine([]))
             : !next.HasRoot(Merkle.RootFromConsistency(known.Root.ToArray(), known.Size, next.Size, consistencyProof)))
@@ -58,6 +58,7 @@ public sealed class LedgerVerifier
                 + "or the histories differ. Advance from the ledger's tiles to find out which.");
         }
 
+        before.Policy.CheckNotRetired(next);
         Accept(before, before with { Checkpoint = next });
     }
 
@@ -71,7 +72,7 @@ public sealed class LedgerVerifier
         ArgumentNullException.ThrowIfNull(other);
         var (latest, tiles) = await Open(source, cancellationToken).ConfigureAwait(false);
         Policy.Check(other);
-        await CheckPrefix(other, latest, tiles).ConfigureAwait(false);
+        await CheckPrefix(Policy, other, latest, tiles).ConfigureAwait(false);
     }
 
     /// <summary>Advances, and returns an entry with a proof that is computed from the source's tiles.</summary>
@@ -100,7 +101,7 @@ public sealed class LedgerVerifier
         ILedgerSource source, Action<long, ReadOnlyMemory<byte>>? onEntry = null, CancellationToken cancellationToken = default)
     {
         var (latest, tiles) = await Open(source, cancellationToken).ConfigureAwait(false);
-        var replay = new EntryReplay(latest);
+        var replay = new EntryReplay(latest, Policy);
         for (long index = 0; index < latest.Size;)
         {
             foreach (var entry in await tiles.EntriesOf(index / Tile.FullWidth).ConfigureAwait(false))
@@ -111,7 +112,7 @@ public sealed class LedgerVerifier
             }
         }
 
-        return replay.Report;
+        return replay.Finish();
     }
 
     private static void CheckProof(LedgerPolicy policy, ReadOnlySpan<byte> entry, LedgerProof proof)
@@ -126,15 +127,25 @@ public sealed class LedgerVerifier
         }
     }
 
-    private static async Task CheckPrefix(LedgerCheckpoint earlier, LedgerCheckpoint latest, TileReader tiles)
+    private static async Task CheckPrefix(LedgerPolicy policy, LedgerCheckpoint earlier, LedgerCheckpoint latest, TileReader tiles)
     {
         if (earlier.Size > latest.Size || !earlier.HasRoot(await tiles.HashOf(new LeafRange(0, earlier.Size)).ConfigureAwait(false)))
-            throw Contradiction(earlier, latest);
+            throw Contradiction(policy, earlier, latest);
     }
 
-    // The id of an origin starts with the time at which it began.
-    private static LedgerVerificationException Contradiction(LedgerCheckpoint known, LedgerCheckpoint next)
+    private static LedgerVerificationException Contradiction(LedgerPolicy policy, LedgerCheckpoint known, LedgerCheckpoint next)
     {
+        try
+        {
+            Array.ForEach([known, next], policy.Check);
+        }
+        catch (LedgerVerificationException invalid)
+        {
+            return new LedgerVerificationException(
+                LedgerFailure.Untrusted, $"The ledger contradicts the verifier's own checkpoint, which is no evidence. {invalid.Message}");
+        }
+
+        // The id of an origin starts with the time at which it began.
         if (next.Size < known.Size && string.CompareOrdinal(next.Origin, known.Origin) <= 0)
         {
             return new LedgerVerificationException(
@@ -164,6 +175,7 @@ public sealed class LedgerVerifier
             && LedgerProof.Parse(text) is var change && change.Checkpoint.Size <= latest.Size)
         {
             CheckProof(policy, change.Extra, change);
+            policy.CheckNotRetired(change.Checkpoint);
             policy = policy.FollowedBy(ReservedEntries.ParsePolicy(change.Extra), change.Checkpoint.Size);
             prefixes.Add(change.Checkpoint);
         }
@@ -171,7 +183,9 @@ public sealed class LedgerVerifier
         policy.Check(latest);
         var tiles = await TileReader.Open(source, latest, cancellation).ConfigureAwait(false);
         foreach (var prefix in prefixes)
-            await CheckPrefix(prefix, latest, tiles).ConfigureAwait(false);
+            await CheckPrefix(policy, prefix, latest, tiles).ConfigureAwait(false);
+        if (!prefixes.Exists(prefix => prefix.Size == latest.Size && prefix.Origin == latest.Origin))
+            policy.CheckNotRetired(latest);
         Accept(before, new Trust(policy, latest));
         return (latest, tiles);
 

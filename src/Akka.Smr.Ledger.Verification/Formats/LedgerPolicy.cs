@@ -74,11 +74,26 @@ public sealed class LedgerPolicy
     /// <summary>Returns the policy in which another version applies to the checkpoints above a size.</summary>
     internal LedgerPolicy FollowedBy(LedgerPolicy next, long after)
     {
-        if (next.Origin != Origin || next.Version <= Version || (Earlier is [.., var last] && after <= last.UpTo))
-            throw PolicyParser.Format.Error($"the successor of version {Version} must have its origin, a higher version and a larger size");
+        if (next.Origin != Origin || next.Version <= Version)
+            throw PolicyParser.Format.Error($"the successor of version {Version} must have its origin and a higher version");
         var joined = (LedgerPolicy)next.MemberwiseClone();
         joined.Earlier = [.. Earlier, (this, after)];
         return joined;
+    }
+
+    internal LedgerPolicy? VersionNumbered(long version) =>
+        Earlier.Select(static one => one.Policy).Append(this).FirstOrDefault(one => one.Version == version);
+
+    /// <summary>Throws if a valid checkpoint has only retired keys. They vouch for old proofs, but not for the present.</summary>
+    internal void CheckNotRetired(LedgerCheckpoint checkpoint)
+    {
+        if (Earlier.Count > 0 && Signers.Count(key => key.HasSigned(checkpoint)) < Quorum)
+        {
+            throw new LedgerVerificationException(
+                LedgerFailure.Untrusted,
+                $"The checkpoint of size {checkpoint.Size} is signed with keys that were retired before version {Version} of the policy. "
+                + "The source is an old copy of the ledger, or a forgery. Ask another member.");
+        }
     }
 
     /// <summary>Throws unless a checkpoint is of this ledger, and is signed under a version that was not retired before its size.</summary>

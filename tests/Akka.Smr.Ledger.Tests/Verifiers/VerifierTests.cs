@@ -65,6 +65,39 @@ public sealed class VerifierTests
         Fails(LedgerFailure.Untrusted, () => verifier.Verify(Bytes("entry 0"), _ledger.Proof(0, 10, Key("n1"), Key("n4"))));
     }
 
+    [Fact]
+    public async Task Retired_keys_sign_neither_the_present_nor_a_change_but_current_keys_may_change_at_a_smaller_size()
+    {
+        var verifier = new LedgerVerifier(PolicyOf("old", 1).FollowedBy(PolicyOf("n1 n2", version: 2), after: 100));
+        var source = new MemoryLedger([ReservedEntries.Policy(PolicyOf("x", 1, version: 3))]);
+        var retired = source.Checkpoint(1, Key("old"));
+        Fails(LedgerFailure.Untrusted, () => verifier.Advance(retired, []), "retired");
+        await FailsAsync(LedgerFailure.Untrusted, Advance("checkpoint", retired), "retired");
+        await FailsAsync(LedgerFailure.Untrusted, Advance("policy/3", new LedgerProof(0, [], retired, source.Entries[0])), "retired");
+        await Advance("policy/3", new LedgerProof(0, [], source.Checkpoint(1), source.Entries[0]));
+        Assert.Equal(3, verifier.Policy.Version);
+
+        Task Advance(string changed, object text)
+        {
+            source.Alter = (path, bytes) => path == changed ? Bytes($"{text}") : bytes;
+            return verifier.Advance(source);
+        }
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public Task Audit_fails_if_the_ledger_runs_another_policy_with_the_same_signers(int version) => FailsAsync(
+        LedgerFailure.Untrusted,
+        new LedgerVerifier(PolicyOf("n1 n2", version: 2)).Audit(new MemoryLedger([ReservedEntries.Policy(PolicyOf("n1 n2", 1, version))])));
+
+    [Fact]
+    public Task Corrupt_checkpoint_of_the_verifier_accuses_no_signer() => FailsAsync(
+        LedgerFailure.Untrusted,
+        new LedgerVerifier(Policy, LedgerCheckpoint.Unsigned($"{Origin}/1", 5, _ledger.Root(4))).Advance(_ledger),
+        "no evidence");
+
     [Theory]
     [InlineData(true, LedgerFailure.Untrusted)]
     [InlineData(false, LedgerFailure.Malformed)]
