@@ -50,14 +50,27 @@ public static class AuditTrails
         return entry.Span.SequenceEqual(stored) ? proof : null;
     }
 
-    /// <summary>
-    /// Removes the subscription from a group or region that no node follows any more. The entries stay, but a purge no longer names the
-    /// ledger.
-    /// </summary>
-    public static async Task Unfollow(this LedgerClient ledger, string source, CancellationToken cancellationToken = default)
+    /// <summary>Removes the subscription from a group or region that no node follows any more. The entries stay.</summary>
+    /// <param name="ledger">The ledger.</param>
+    /// <param name="source">The group or region.</param>
+    /// <param name="omitFromPurges">Accepts that a region's purges no longer name a ledger that has its unhashed events.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="InvalidOperationException">The ledger has such events, and that is not accepted.</exception>
+    public static async Task Unfollow(
+        this LedgerClient ledger, string source, bool omitFromPurges = false, CancellationToken cancellationToken = default)
     {
         var events = SourceOf(ledger, source, isRegion: false);
         events = events with { IsRegion = events.Smr.Groups.All(group => group.Name != source) };
+        foreach (var (_, feed) in events.IsRegion && !omitFromPurges ? await events.Feeds(cancellationToken).ConfigureAwait(false) : [])
+        {
+            if (!(await feed.ProbeFeed(SubscriptionOf(ledger, isHashed: false), cancellationToken).ConfigureAwait(false)).IsNewSubscription)
+            {
+                throw new InvalidOperationException(
+                    $"The ledger \"{ledger.Name}\" keeps the events of \"{source}\" for ever, but purges would no longer name it. "
+                    + $"Record that elsewhere, and pass {nameof(omitFromPurges)}: true.");
+            }
+        }
+
         await EventExport.Unsubscribe(events, SubscriptionOf(ledger, isHashed: true), cancellationToken).ConfigureAwait(false);
         await EventExport.Unsubscribe(events, SubscriptionOf(ledger, isHashed: false), cancellationToken).ConfigureAwait(false);
     }
@@ -84,23 +97,31 @@ public static class AuditTrails
             return salt is null ? bytes : LedgerEntry.SaltedHash(salt(unwrap(read)), bytes);
         });
         var named = source with { Options = new EventStreamOptions { Name = subscription } };
-        return Run(ledger, name, new EventExport(named, subscription, sink) { AcceptsLoss = true }, cancellation);
+        return Run(ledger, source, new EventExport(named, subscription, sink) { AcceptsLoss = true }, cancellation);
     }
 
     // Callers seldom await a task that never completes, so its failure is reported here too.
-    private static async Task Run(LedgerClient ledger, string source, EventExport export, CancellationToken cancellation)
+    private static async Task Run(LedgerClient ledger, ExportSource source, EventExport export, CancellationToken cancellation)
     {
         var (system, warnings) = (ledger.Calls.System, PackageWarnings.Of(ledger.Calls.System));
-        warnings.Set(ledger.Name, source, null);
+        Warn(null);
         try
         {
             await export.Run(cancellation).ConfigureAwait(false);
         }
         catch (Exception failure) when (!cancellation.IsCancellationRequested && CoordinatedShutdown.Get(system).ShutdownReason is null)
         {
-            warnings.Set(ledger.Name, source, $"It has stopped following the {source}. Its log has the cause.");
-            system.Log.Error(failure, "The ledger \"{0}\" has stopped following the {1} on this node.", ledger.Name, source);
+            Warn($"It has stopped appending the events of \"{source.Name}\" to the ledger \"{ledger.Name}\". Its log has the cause.");
+            system.Log.Error(failure, "The ledger \"{0}\" has stopped following \"{1}\" on this node.", ledger.Name, source.Name);
             throw;
+        }
+
+        // Only a replica has a status, and this node may have one of either side.
+        void Warn(string? text)
+        {
+            var shards = source.Smr.Groups.Select(static group => group.Name).Where(name => source.Smr.Names.RegionOf(name) == source.Name);
+            foreach (var group in (source.IsRegion ? shards : [source.Name]).Append(ledger.Name))
+                warnings.Set(group, $"{source.Name} to {ledger.Name}", text);
         }
     }
 }

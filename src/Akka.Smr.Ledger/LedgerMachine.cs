@@ -32,7 +32,8 @@ public class LedgerMachine : TableStateMachine
         var rounds = new SigningRounds(meta, tree, policies, published, Timers, Apply);
         var transactions = new TransactionValidator(
             rounds, policies, values, Table<string, byte[]>("value-hashes"), Table<byte[], long>("proposals"), counters);
-        var sources = new FollowedSources(rounds, Table<string, byte[]>("sources"), Table<byte[], long>("events"));
+        var sources = new FollowedSources(
+            rounds, Table<string, byte[]>("sources"), Table<byte[], long>("events"), Table<(string, int, long), long>("event-times"));
 
         Command<AppendEntries>(command => rounds.IsOpen ? new EntryIndex { Index = rounds.Append(command.Entries) } : new NoOrigin());
         Command<AppendEvents>(sources.Append);
@@ -54,7 +55,7 @@ public class LedgerMachine : TableStateMachine
         Query<GetPolicyChange>(policies.Read);
         Query<GetSourcePosition>(query => sources.PositionOf(query.Source));
         Query<FindEvent>(sources.Find);
-        Query<GetValue>(query => values.Get(query.Key) is { } value ? new Chunk { Data = ByteString.CopyFrom(value) } : new Missing());
+        Query<GetValue>(transactions.Read);
         Query<CheckTree>(query => UnlessOwn(query.Process) ?? Check(tree, rounds.Head, query.Signed));
         Query<RunContract>(query => UnlessOwn(query.Process)
             ?? (contract is null ? Fail("It has no contract. Start the ledger there with the contract's type.")

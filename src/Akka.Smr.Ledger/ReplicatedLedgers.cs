@@ -59,7 +59,7 @@ public sealed class ReplicatedLedgers : IExtension
         {
             if (Smr.Get(_system).Groups.Any(started => started.Name == name))
                 throw new InvalidOperationException($"A group called \"{name}\" has already been started. Start each ledger once.");
-            var group = new PackageGroup(_system, name, static configured => configured);
+            var group = new PackageGroup(_system, name, WithDefaults);
             if (group.MaxMessageBytes < MessageBytes)
             {
                 throw new ConfigurationException(
@@ -74,6 +74,12 @@ public sealed class ReplicatedLedgers : IExtension
             return _clients[name] = new LedgerClient(_system, transport);
         }
     }
+
+    // Each step of a round waits until the followers know of the last one, and no later command carries that news.
+    private GroupSettings WithDefaults(GroupSettings group) =>
+        _system.Settings.Config.HasPath($"akka.smr.groups.\"{group.Name}\".raft.commit-news-delay")
+            ? group
+            : group with { Raft = group.Raft with { CommitNewsDelay = TimeSpan.Zero } };
 
     private sealed class Provider : ExtensionIdProvider<ReplicatedLedgers>
     {

@@ -1,3 +1,5 @@
+using Akka.Persistence.Query;
+using Akka.Smr.Aggregates;
 using Akka.Smr.Aggregates.Events;
 using Akka.Smr.Clients;
 using Akka.Smr.Ledger.Protos;
@@ -9,7 +11,7 @@ namespace Akka.Smr.Ledger.Clients;
 /// <summary>Stores the events of one source in a ledger. A repeated append finds another position, and so has no effect.</summary>
 internal sealed class EventSink(LedgerCalls calls, string source, Func<object, byte[]> encode) : IExportSink
 {
-    private const int FramingBytes = 4;
+    private const int FramingBytes = 32;
 
     // A standby waits until its site is the primary.
     private readonly RetryLoop _retries = new(calls.System, TimeSpan.FromSeconds(1))
@@ -41,6 +43,7 @@ internal sealed class EventSink(LedgerCalls calls, string source, Func<object, b
             }
 
             command.Entries.Add(ByteString.CopyFrom(entry));
+            command.Events.Add(IdOf(events[i].Envelope));
             bytes += entry.Length + FramingBytes;
         }
 
@@ -56,6 +59,10 @@ internal sealed class EventSink(LedgerCalls calls, string source, Func<object, b
         var command = new AppendEvents { Gaps = { gaps } };
         return command.Gaps.Count == 0 ? expected : await Store(expected, command, nearest, cancellation).ConfigureAwait(false);
     }
+
+    private static FeedPosition IdOf(object envelope) => envelope is RegionEvent ofRegion
+        ? new FeedPosition { Feed = ofRegion.Shard, Sequence = ofRegion.Offset, Timestamp = ofRegion.Happened.At.UtcTicks }
+        : new FeedPosition { Sequence = ((EventEnvelope)envelope).SequenceNr, Timestamp = ((EventEnvelope)envelope).Timestamp };
 
     private static Dictionary<int, long> SequencesOf(IEnumerable<ExportMark> marks) =>
         marks.ToDictionary(static mark => mark.Feed, static mark => mark.Sequence);

@@ -111,7 +111,8 @@ public sealed class LedgerMember
         if (head.Origin.Length == 0 && Own.Text != policy.Text && _proposedInFork != head.ForkIndex
             && (Own.Version != policy.Version + 1 || isStalled))
         {
-            var proposed = await Send(new SetPolicy { Policy = Own.Text }).ConfigureAwait(false);
+            var (member, _) = await _calls.Transport.DescribeMember(CancellationToken.None).ConfigureAwait(false);
+            var proposed = await Send(new SetPolicy { Policy = Own.Text, Member = member }).ConfigureAwait(false);
             _proposedInFork = head.ForkIndex;
             return proposed;
         }

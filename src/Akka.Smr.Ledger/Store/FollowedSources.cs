@@ -13,7 +13,10 @@ namespace Akka.Smr.Ledger.Store;
 /// <param name="rounds">Appends the entries.</param>
 /// <param name="positions">The position of each source.</param>
 /// <param name="events">The index of each event's entry, by its leaf hash.</param>
-internal sealed class FollowedSources(SigningRounds rounds, Table<string, byte[]> positions, Table<byte[], long> events)
+/// <param name="timestamps">The time of each event. A source that was rolled back is read from its start again.</param>
+internal sealed class FollowedSources(
+    SigningRounds rounds, Table<string, byte[]> positions, Table<byte[], long> events,
+    Table<(string Source, int Feed, long Sequence), long> timestamps)
 {
     private const int MaxSourceLength = 200;
 
@@ -34,10 +37,19 @@ internal sealed class FollowedSources(SigningRounds rounds, Table<string, byte[]
 
         foreach (var gap in command.Gaps)
             rounds.Append(ReservedEntries.Gap(command.Source, gap.Feed, gap.Recorded, gap.ResumesAfter));
-        var index = rounds.Append(command.Entries);
-        foreach (var entry in command.Entries)
+        var fresh = command.Entries.Where((_, i) => TryRecord(command.Source, command.Events[i])).ToList();
+        var index = rounds.Append(fresh);
+        foreach (var entry in fresh)
             events[Merkle.Leaf(entry.Span)] = index++;
         positions[command.Source] = command.Position.ToByteArray();
         return null;
+    }
+
+    private bool TryRecord(string source, FeedPosition at)
+    {
+        if (timestamps.TryGet((source, at.Feed, at.Sequence), out var known) && known == at.Timestamp)
+            return false;
+        timestamps[(source, at.Feed, at.Sequence)] = at.Timestamp;
+        return true;
     }
 }

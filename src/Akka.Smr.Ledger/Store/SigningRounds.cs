@@ -67,11 +67,8 @@ internal sealed class SigningRounds(
     public void SetPolicy(Head head, SetPolicy command)
     {
         var policy = LedgerPolicy.Parse(command.Policy);
-        if (head.Origin.Length > 0 || (policies.Signing is { } old
-            && (old.Text == policy.Text || (tree.Size > 0 && old.Origin == policy.Origin && old.Version >= policy.Version))))
-            return;
-        policies.Replace(head, policy);
-        StartRound(head);
+        if (head.Origin.Length == 0 && policies.TryReplace(head, policy, command.Member))
+            StartRound(head);
     }
 
     public void Approve(Head head, ApprovePolicy command)
@@ -131,10 +128,13 @@ internal sealed class SigningRounds(
 
         var checkpoint = unsigned.With(round.Signatures.Select(static one => one.Lines).Order(StringComparer.Ordinal));
         published.Publish(checkpoint);
-        policies.OnPublished(head, checkpoint);
         round.IsPublished = true;
         round.Signatures.Clear();
-        if (head.IsNextRoundDue)
+
+        // New keys sign at once, for verifiers that know only them.
+        if (policies.TryRetire(head, checkpoint))
+            StartRound(head);
+        else if (head.IsNextRoundDue)
             Seal(head);
     }
 
@@ -146,7 +146,8 @@ internal sealed class SigningRounds(
         if (head.Origin.Length > 0)
             (head.PreviousOrigin, head.Origin, head.Cause) = (head.Origin, "", succession.IsRecovery ? "recovery" : "restore");
         meta.Remove(OpenKey);
-        head.ForkIndex = succession.ForkIndex;
+        (head.ForkIndex, head.Founders) = (succession.ForkIndex, succession.Members.Count);
+        head.Replacements.Clear();
         head.Roster.Clear();
         head.Votes.Clear();
         if (head.Round is not null)

@@ -33,13 +33,26 @@ internal sealed class StoredPolicies(Table<string, byte[]> meta, Table<long, byt
     public IMessage Read(GetPolicyChange query) =>
         PolicyChange.Parser.ParseFrom(changes.Get(query.Version) ?? []) is { Note.Length: > 0 } change ? change : new Missing();
 
-    /// <summary>Sets the policy without the consent of earlier keys. No verifier follows this change.</summary>
-    public void Replace(Head head, LedgerPolicy policy)
+    /// <summary>
+    /// Sets the policy without the consent of earlier keys, so no verifier follows the change. A ledger with entries takes only a later
+    /// version, from a majority of its members.
+    /// </summary>
+    public bool TryReplace(Head head, LedgerPolicy policy, string member)
     {
-        changes.RemoveRange(policy.Origin == Signing?.Origin ? policy.Version : 0, long.MaxValue);
+        if (policy.Text == Signing?.Text)
+            return false;
+        if (tree.Size > 0)
+        {
+            var (latest, hash) = (Latest!, head.Replacements[member] = Statements.HashOf(policy.Text));
+            if (policy.Origin != latest.Origin || (policy.Version <= latest.Version && policy.Text != latest.Text)
+                || 2 * head.Replacements.Values.Count(hash.Equals) <= head.Founders)
+                return false;
+        }
+
         meta.Remove(ApprovedKey);
         head.Approvals.Clear();
         Store(head, policy, policy);
+        return true;
     }
 
     public void Approve(Head head, ApprovePolicy command)
@@ -75,16 +88,17 @@ internal sealed class StoredPolicies(Table<string, byte[]> meta, Table<long, byt
     }
 
     /// <summary>Retires the old keys if they have just signed a change.</summary>
-    public void OnPublished(Head head, LedgerCheckpoint checkpoint)
+    public bool TryRetire(Head head, LedgerCheckpoint checkpoint)
     {
         var latest = Latest!;
         if (latest.Version == Signing!.Version)
-            return;
+            return false;
         var change = PolicyChange.Parser.ParseFrom(changes[latest.Version]);
         change.Note = checkpoint.ToString();
         changes[latest.Version] = change.ToByteArray();
         head.Approvals.Clear();
         Store(head, latest, latest);
+        return true;
     }
 
     private static bool IsOf(VerifyingKey key, Approval approval) => key.Bytes.Span.SequenceEqual(approval.PublicKey.Span);

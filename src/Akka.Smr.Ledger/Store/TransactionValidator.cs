@@ -49,6 +49,13 @@ internal sealed class TransactionValidator(
         return new Validated { Index = index, ChangedRead = changed };
     }
 
+    public IMessage Read(GetValue query) => (values.Get(query.Key), valueHashes.Get(query.Key)) switch
+    {
+        (null, null) => new Missing(),
+        ({ } value, { } hash) when hash.AsSpan().SequenceEqual(SHA256.HashData(value)) => new Chunk { Data = ByteString.CopyFrom(value) },
+        _ => throw new InvalidOperationException($"The answering replica's value of \"{query.Key}\" was altered. Replace that member."),
+    };
+
     /// <summary>Returns the rows that a read finds in a table.</summary>
     public static IReadOnlyList<KeyValuePair<string, byte[]>> RowsOf(StateRead read, Table<string, byte[]> table) =>
         read.Limit == 0 ? (table.Get(read.Key) is { } value ? [new(read.Key, value)] : [])

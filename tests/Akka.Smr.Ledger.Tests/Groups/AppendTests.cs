@@ -117,6 +117,20 @@ public sealed class AppendTests
     });
 
     [Fact]
+    public void Altered_value_is_not_returned_and_is_outvoted_in_a_transaction() => LedgerWorld.Run(static ledger =>
+    {
+        ledger.Submit(new Add("a", 123456));
+        ledger.RunFor(3);
+        ledger.Await(ledger.Group("n3").TakeSnapshot());
+        ledger.Kill("n3");
+        Replace(ledger.World["n3"].Disk, Bytes("123456"), Bytes("999999"));
+        ledger.Restart("n3");
+
+        Throws<SmrCommandFailedException>(() => ledger.Await(ledger["n3"].Get<int>("a")), "was altered");
+        Assert.Equal(123456, ledger.Submit(new Sum("a", "b")).Reply<int>());
+    });
+
+    [Fact]
     public void Private_keys_are_not_in_the_log_or_a_backup() => LedgerWorld.Run(static ledger =>
     {
         ledger.Submit(new Add("a", 1));

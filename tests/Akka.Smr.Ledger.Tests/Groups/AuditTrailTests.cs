@@ -3,6 +3,7 @@ using Akka.Smr.Aggregates;
 using Akka.Smr.Aggregates.History.Tests;
 using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Ledger.Verification;
+using Akka.Smr.Product.Simulation.Machines;
 using Akka.Smr.Retries;
 using Akka.Smr.StateMachines;
 using Akka.Smr.TestKit.Tests.Sites.Leases;
@@ -44,12 +45,12 @@ public sealed class AuditTrailTests
         seed);
 
     [Fact]
-    public void Restored_ledger_gets_its_events_again_and_a_wiped_source_leaves_one_gap() => Run(
+    public void Restored_ledger_gets_its_events_again_and_a_rolled_back_source_leaves_one_gap() => Run(
         static ledger =>
         {
             Publish(ledger, "a");
             ledger.RunFor(3);
-            var backup = ledger.Backup();
+            var (backup, volume) = (ledger.Backup(), new VolumeImage(ledger.World["p"].Disk));
             Publish(ledger, "b");
             ledger.RunFor(0.1);
             ledger.Restore(backup);
@@ -57,7 +58,7 @@ public sealed class AuditTrailTests
             Assert.Equal(["a", "b"], ledger.Entries());
 
             ledger.Kill("p");
-            ledger.World["p"].Disk.Wipe();
+            volume.WriteTo(ledger.World["p"].Disk);
             ledger.Restart("p");
             Publish(ledger, "c");
             ledger.RunFor(10);
@@ -74,7 +75,8 @@ public sealed class AuditTrailTests
             Publish(ledger, "akka.smr/x", "later");
             ledger.RunFor(5);
             Assert.Empty(ledger.Entries());
-            Assert.Contains("stopped following the group source", ledger.WarningOf("n1"));
+            Assert.Contains("stopped appending the events", ledger.WarningOf("n1"));
+            Assert.NotNull(ledger.Await(Smr.Get(ledger.World["p"].System).Status(Source)).PackageWarning);
         },
         FollowEverywhere);
 
@@ -105,7 +107,9 @@ public sealed class AuditTrailTests
         Assert.Contains("ledger plain", Assert.Single(await LedgersInPurge()));
         await stop.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => trail);
-        await plain.Unfollow(HistoryNodes.Region);
+        await hashed.Unfollow(HistoryNodes.Region);
+        await Assert.ThrowsAsync<InvalidOperationException>(() => plain.Unfollow(HistoryNodes.Region));
+        await plain.Unfollow(HistoryNodes.Region, omitFromPurges: true);
         Assert.Empty(await LedgersInPurge());
 
         async Task<IEnumerable<string>> LedgersInPurge() =>

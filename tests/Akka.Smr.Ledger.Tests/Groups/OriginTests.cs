@@ -1,5 +1,8 @@
+using Akka.Smr.Ledger.Protos;
+using Akka.Smr.Ledger.Signing;
 using Akka.Smr.Ledger.Verification;
 using Akka.Smr.TestKit.Tests.Sites.Leases;
+using Google.Protobuf;
 using Xunit;
 using static Akka.Smr.Ledger.Tests.Support.LedgerWorld;
 
@@ -143,6 +146,18 @@ public sealed class OriginTests
             ledger.Await(new LedgerVerifier(ledger.Policy, first).Advance(ledger.Client));
         },
         ledger => ledger.KeepsOrigin = keepsOrigin);
+
+    [Fact]
+    public void Process_votes_for_one_content_in_each_round_and_never_in_an_earlier_round()
+    {
+        var memory = new SignerMemory();
+        Assert.True(Votes("a", round: 5) && Votes("b", round: 1) && Votes("a", round: 5));
+        Assert.False(Votes("a", round: 5, root: 1) || Votes("a", round: 5, roster: 1) || Votes("a", round: 4));
+        Assert.True(Votes("a", round: 6, root: 1));
+
+        bool Votes(string origin, long round, byte root = 0, ulong roster = 0) => memory.TryVote(
+            new Head { Origin = origin, Round = new Round { Number = round, Roster = { roster } } }, ByteString.CopyFrom(root));
+    }
 
     /// <summary>Checks the new history against proofs of the old one, and returns a proof for the next fork to lose.</summary>
     private static LedgerProof AssertSuccessor(LedgerWorld ledger, LedgerProof kept, LedgerProof lost, string node)

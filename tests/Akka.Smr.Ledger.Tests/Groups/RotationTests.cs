@@ -19,6 +19,8 @@ public sealed class RotationTests
             ledger.Keys[key.Name] = [Key(key.Name), key];
             ledger.Restart(key.Name);
             Assert.Equal(key.Name == "n1" ? 1 : 2, ledger.Await(ledger.Client.Status()).Policy!.Version);
+            if (key.Name == "n2")
+                ledger.Await(new LedgerVerifier(ledger.Policy).Audit(ledger.Client));
             Assert.True(ledger.Submit(new Add("a", 1)).IsApplied);
         }
 
@@ -45,6 +47,19 @@ public sealed class RotationTests
         Assert.Contains("one at a time", ledger.WarningOf("n3"));
         new LedgerVerifier(PolicyOf("n1 n3")).Verify(Bytes("a"), ledger.Append("a"));
         Assert.Equal(1, ledger.Await(ledger.Client.Status()).Policy!.Version);
+    });
+
+    [Fact]
+    public void File_of_one_member_does_not_replace_the_policy_in_a_restore() => Run(static ledger =>
+    {
+        var (agreed, stray) = (ledger.Policy, PolicyOf("n1 n2 n3", quorum: 1, version: 3));
+        (ledger.Policy, ledger.OnStart) = (stray, _ => ledger.Policy = agreed);
+        ledger.Keys["n3"] = [];
+        ledger.Restore(ledger.Backup());
+
+        ledger.Append("new");
+        Assert.Equal(["new"], ledger.Entries());
+        Assert.Contains("has version 3", ledger.WarningOf("n1"));
     });
 
     [Fact]

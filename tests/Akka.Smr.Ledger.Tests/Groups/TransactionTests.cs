@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+using Akka.Smr.Ledger.Contracts;
 using Akka.Smr.Ledger.Verification;
 using Akka.Smr.Ledger.Verification.Transactions;
 using Google.Protobuf;
@@ -133,6 +135,15 @@ public sealed class TransactionTests
                 [origin, .. all.Select(static one => new SignedTransaction(one.Envelope).ToEntry(one.Verdict))]));
     });
 
+    [Fact]
+    public void Value_keeps_its_derived_type_and_half_a_surrogate_pair_is_refused()
+    {
+        var json = ContractJson.Write(new Frozen());
+        Assert.IsType<Frozen>(ContractJson.Read<Account>(json.Span));
+        Assert.NotNull(ContractJson.Read<Frozen>(json.Span));
+        Throws<ArgumentException>(static () => ContractJson.Write(new Add("\uD800", 1)), "would lose content");
+    }
+
     private static EndorsedTransaction Endorse(LedgerWorld ledger, object transaction) => ledger.Await(ledger.Client.Endorse(transaction));
 
     private static LedgerAuditReport Audit(LedgerWorld ledger, ILedgerSource source) =>
@@ -142,4 +153,9 @@ public sealed class TransactionTests
 
     private static Endorsement SignedBy(string key, Envelope envelope) =>
         new() { Endorser = key, Signature = ByteString.CopyFrom(Key(key).Sign(SignedTransaction.EndorsementMessage(envelope.Execution))) };
+
+    [JsonDerivedType(typeof(Frozen), "frozen")]
+    private record Account;
+
+    private sealed record Frozen : Account;
 }
