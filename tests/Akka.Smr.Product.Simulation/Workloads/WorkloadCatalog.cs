@@ -1,5 +1,6 @@
 using Akka.Smr.Product.Simulation.Workloads.Groups;
 using Akka.Smr.Product.Simulation.Workloads.Journals;
+using Akka.Smr.Product.Simulation.Workloads.Ledgers;
 using Akka.Smr.Product.Simulation.Workloads.Locks;
 using Akka.Smr.Product.Simulation.Workloads.Regions;
 using Akka.Smr.Product.Simulation.Workloads.Topics;
@@ -20,5 +21,6 @@ internal static class WorkloadCatalog
         ("journal", static run => new JournalWorkload(run)),
         ("locks", static run => new LockWorkload(run)),
         ("topics", static run => new TopicWorkload(run)),
+        ("ledger", static run => new LedgerWorkload(run)),
     ];
 }

@@ -1,0 +1,163 @@
+using System.Security.Cryptography;
+using System.Text;
+using Akka.Actor;
+using Akka.Smr.Ledger;
+using Akka.Smr.Ledger.Verification;
+
+namespace Akka.Smr.Product.Simulation.Workloads.Ledgers;
+
+/// <summary>
+/// Appends entries, submits transactions and audits. All servers and their clones share one key, which suffices to sign, so that only the
+/// choice of origins keeps it from signing two histories. Release 2 rotates the key.
+/// </summary>
+internal sealed class LedgerWorkload(IRun run) : IWorkload
+{
+    private const string Name = "ledger";
+
+    private static readonly SigningKey[] Keys =
+        [.. "ab".Select(static name => SigningKey.FromSeed($"{name}", SHA256.HashData([(byte)name])))];
+    private static readonly LedgerPolicy[] Policies =
+        [.. Keys.Select(static (key, i) => LedgerPolicy.Create(Name, quorum: 1, [key.PublicKey], version: i + 1))];
+
+    // A fork can undo the rotation.
+    private static readonly LedgerPolicy EitherPolicy = LedgerPolicy.Parse($"{Policies[0]}after {long.MaxValue}\n{Policies[1]}");
+
+    private readonly SeededRandom _random = run.World.RandomOf(Name);
+    private readonly Dictionary<(string Origin, long Index), string> _signed = [];
+    private readonly List<(LedgerProof Proof, TimeSpan SentAt, TimeSpan ProvenAt)> _proofs = [];
+    private readonly HashSet<string> _rejected = [];
+    private int _lastNumber;
+    private bool _hasRotated;
+
+    public IReadOnlyList<Part> Parts { get; } = [new(Name)];
+
+    public long Acknowledged => _proofs.Count;
+
+    public string Settings(Host host) => $"akka.smr.groups.{Name}.compute-threads = {run.Choose("compute threads of the ledger", 0, 2)}";
+
+    public void Start(Host host)
+    {
+        _hasRotated |= host.Release >= 2;
+        ReplicatedLedgers.Get(host.System).Start<Counting>(Name, new LedgerSettings(Policies[host.Release / 2], Keys));
+    }
+
+    public void Tick()
+    {
+        if (_random.Chance(0.6) && run.Pick(_random) is { } host)
+            _ = Attempt(_random.Pick<Func<Host, Task>>([Append, Append, Submit, Audit])(host));
+    }
+
+    public Task<bool> Probe(Host host) => Attempt(Append(host));
+
+    public void Verify()
+    {
+        var host = run.Hosts.First(one => one is { IsClient: true, IsRunning: true } && one.Site == run.Primary);
+
+        // Transactions that are still being endorsed would change the count.
+        run.World.RunFor(TimeSpan.FromSeconds(5));
+        run.World.RunUntil(CheckHistory(host), TimeSpan.FromMinutes(2));
+    }
+
+    private static LedgerClient ClientOn(Host host) => ReplicatedLedgers.Get(host.System).Client(Name);
+
+    private async Task<bool> Attempt(Task operation)
+    {
+        try
+        {
+            await operation;
+            return true;
+        }
+        catch (Exception failure) when (failure is AkkaException or LedgerProofException || IsMissingData(failure))
+        {
+            run.Count($"ledger {failure.GetType().Name}");
+        }
+        catch (LedgerVerificationException failure) when (failure.Failure == LedgerFailure.Untrusted && _hasRotated)
+        {
+            run.Count("ledger audited before its new key has signed");
+        }
+        catch (Exception failure)
+        {
+            run.Fail("ledger verification", failure.ToString());
+        }
+
+        return false;
+
+        // A standby may not have copied a checkpoint yet, and a fork can happen during an audit.
+        static bool IsMissingData(Exception failure) => failure is LedgerVerificationException { Failure: LedgerFailure.Mismatch }
+            && failure.Message.StartsWith("The source", StringComparison.Ordinal);
+    }
+
+    private async Task Append(Host host)
+    {
+        var (entry, sentAt) = (Encoding.UTF8.GetBytes($"entry {++_lastNumber}"), run.World.Now);
+        try
+        {
+            Record(entry, await ClientOn(host).Append(entry), sentAt);
+        }
+        catch (SmrRejectedException)
+        {
+            _rejected.Add(Convert.ToBase64String(entry));
+            throw;
+        }
+    }
+
+    private async Task Submit(Host host)
+    {
+        var (client, sentAt) = (ClientOn(host), run.World.Now);
+        var endorsed = await Task.WhenAll(client.Endorse(new Increment()), client.Endorse(new Increment()));
+        foreach (var verdict in await Task.WhenAll(client.Submit(endorsed[0]), client.Submit(_random.Pick(endorsed))))
+        {
+            run.Count(verdict.IsApplied ? "ledger transaction applied" : "ledger conflict");
+            Record(verdict.Entry.ToArray(), verdict.Proof, sentAt);
+        }
+    }
+
+    private async Task<(LedgerAuditReport Report, List<string> Entries)> Audit(Host host)
+    {
+        List<string> entries = [];
+        var policy = (await ClientOn(host).Status()).Policy ?? Policies[0];
+        var report = await new LedgerVerifier(policy).Audit(ClientOn(host), (_, one) => entries.Add(Convert.ToBase64String(one.Span)));
+        foreach (var (index, entry) in entries.Index())
+            OnSigned(report.Checkpoint.Origin, index, entry);
+        return (report, entries);
+    }
+
+    private void Record(byte[] entry, LedgerProof proof, TimeSpan sentAt)
+    {
+        new LedgerVerifier(EitherPolicy).Verify(entry, proof);
+        OnSigned(proof.Checkpoint.Origin, proof.Index, Convert.ToBase64String(entry));
+        _proofs.Add((proof, sentAt, run.World.Now));
+    }
+
+    private void OnSigned(string origin, long index, string entry)
+    {
+        if (!_signed.TryAdd((origin, index), entry) && _signed[(origin, index)] != entry)
+            run.Fail("ledger has forked", $"Two different entries {index} are signed under {origin}.");
+    }
+
+    private async Task CheckHistory(Host host)
+    {
+        await ClientOn(host).Checkpoint();
+        var (report, entries) = await Audit(host);
+        if (entries.Distinct().Count() != entries.Count || _rejected.Overlaps(entries))
+            run.Fail("ledger has an extra entry", "An entry was appended twice, or although it was rejected.");
+        if (await ClientOn(host).Get<long>(Name) is var count && count != report.AppliedTransactions)
+            run.Fail("ledger has a wrong state", $"{report.AppliedTransactions} transactions were applied, but the count is {count}.");
+        foreach (var (proof, sentAt, provenAt) in _proofs)
+        {
+            if (entries.ElementAtOrDefault((int)proof.Index) == _signed[(proof.Checkpoint.Origin, proof.Index)])
+                continue;
+            run.Count("ledger entry lost in a fork");
+            if (proof.Checkpoint.Origin == report.Checkpoint.Origin
+                || !run.Forks.Any(fork => sentAt <= fork.EndedAt && (provenAt >= fork.KeptBefore || fork.Damaged.Contains(Name))))
+                run.Fail("ledger has lost an entry", $"Entry {proof.Index} of {proof.Checkpoint.Origin} was proven at {provenAt}.");
+        }
+    }
+
+    private sealed record Increment;
+
+    private sealed class Counting : LedgerContract
+    {
+        public Counting() => Transaction<Increment>(static (world, _) => world.Put(Name, world.Get<long>(Name) + 1));
+    }
+}
