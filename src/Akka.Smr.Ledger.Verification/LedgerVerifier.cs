@@ -137,7 +137,8 @@ public sealed class LedgerVerifier
     {
         try
         {
-            Array.ForEach([known, next], policy.Check);
+            // Signers must not be able to disown a checkpoint by retiring their keys at a smaller size.
+            Array.ForEach([known, next], checkpoint => policy.Check(checkpoint, atAnySize: true));
         }
         catch (LedgerVerificationException invalid)
         {

@@ -97,7 +97,7 @@ public sealed class LedgerPolicy
     }
 
     /// <summary>Throws unless a checkpoint is of this ledger, and is signed under a version that was not retired before its size.</summary>
-    internal void Check(LedgerCheckpoint checkpoint)
+    internal void Check(LedgerCheckpoint checkpoint, bool atAnySize = false)
     {
         if (checkpoint.Origin != $"{Origin}/{checkpoint.OriginId}" || !LedgerPaths.IsOriginId(checkpoint.OriginId))
         {
@@ -106,7 +106,7 @@ public sealed class LedgerPolicy
         }
 
         // Later keys sign a smaller tree after a loss.
-        List<LedgerPolicy> valid = [.. Earlier.Where(one => checkpoint.Size <= one.UpTo).Select(static one => one.Policy), this];
+        List<LedgerPolicy> valid = [.. Earlier.Where(one => atAnySize || checkpoint.Size <= one.UpTo).Select(one => one.Policy), this];
         if (!valid.Exists(version => CountSigners(version) >= version.Quorum))
         {
             var (policy, count) = (valid[0], CountSigners(valid[0]));

@@ -117,7 +117,7 @@ public sealed class LedgerMember
             return proposed;
         }
 
-        if (Own.Origin != policy.Origin || (Own.Version == policy.Version && Own.Text != policy.Text))
+        if (Own.Origin != policy.Origin || Own.Version < head.BaseVersion || (Own.Version == policy.Version && Own.Text != policy.Text))
         {
             _policy = null;
             Warn($"It does not sign, because its policy differs from the ledger's, which is version {policy.Version} of {policy.Origin}. "

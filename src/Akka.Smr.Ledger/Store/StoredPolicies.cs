@@ -51,6 +51,7 @@ internal sealed class StoredPolicies(Table<string, byte[]> meta, Table<long, byt
 
         meta.Remove(ApprovedKey);
         head.Approvals.Clear();
+        head.BaseVersion = policy.Version;
         Store(head, policy, policy);
         return true;
     }

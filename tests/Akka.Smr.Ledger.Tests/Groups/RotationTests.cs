@@ -63,6 +63,16 @@ public sealed class RotationTests
     });
 
     [Fact]
+    public void Member_refuses_a_later_policy_that_its_own_has_not_approved() => Run(
+        static ledger =>
+        {
+            ledger.Policy = PolicyOf("n1 n2 n3");
+            ledger.Restart("n2");
+            Assert.Contains("its policy differs", ledger.WarningOf("n2"));
+        },
+        static ledger => ledger.Policy = PolicyOf("n1 n2 n3", quorum: 1, version: 3));
+
+    [Fact]
     public void Backup_whose_keys_are_gone_is_restored_under_a_policy_that_verifiers_must_be_given() => Run(static ledger =>
     {
         var (old, kept, backup) = (ledger.Policy, ledger.Append("kept"), ledger.Backup());

@@ -76,6 +76,8 @@ public sealed class VerifierTests
         await FailsAsync(LedgerFailure.Untrusted, Advance("policy/3", new LedgerProof(0, [], retired, source.Entries[0])), "retired");
         await Advance("policy/3", new LedgerProof(0, [], source.Checkpoint(1), source.Entries[0]));
         Assert.Equal(3, verifier.Policy.Version);
+        await FailsAsync(
+            LedgerFailure.Loss, new LedgerVerifier(verifier.Policy, MemoryLedger.Of(200, originId: "0").Checkpoint(200)).Advance(source));
 
         Task Advance(string changed, object text)
         {
