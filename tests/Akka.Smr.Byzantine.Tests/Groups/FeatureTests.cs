@@ -50,6 +50,9 @@ public sealed class FeatureTests
         Expect(SmrOutcome.Rejected, "ByzantineClient", group.Await(group["v0"].Replica.Execute<long>(new Add(1))));
         Expect(SmrOutcome.Rejected, "ByzantineClient", group.Await(group["v0"].Replica.Query<long>(new GetTotal())));
         Expect(SmrOutcome.Rejected, "ByzantineClient", group.Await(group["v0"].Replica.RemoveMember("validators")));
+        var recovery = group.Await(group["v0"].Replica.InspectSurvivors());
+        Assert.NotNull(recovery.Obstacle);
+        Assert.Contains("belongs to a validator", Assert.Single(recovery.Survivors).Fault);
         Assert.Equal(1, group.Add());
     });
 

@@ -131,7 +131,7 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
         if (Host.Settings.ExternalOrder is not null)
         {
             const string Why = "It belongs to a validator. Back it up without a leader, and restore that backup as a Raft group.";
-            Host.Sender.Tell(Describe(isStopped) with { Stage = SurvivorStage.Unusable, Fault = Why }, Host.Me);
+            Host.Sender.Tell(new SurvivorReport(Describe(isStopped).Self, SurvivorStage.Unusable) { Fault = Why }, Host.Me);
             return;
         }
 
