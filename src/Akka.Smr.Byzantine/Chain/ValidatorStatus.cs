@@ -32,6 +32,11 @@ public sealed record ValidatorStatus
     /// <summary>The validators of the current roster against which there is evidence.</summary>
     public IReadOnlyList<string> Accused { get; init; } = [];
 
+    /// <summary>Why the group tolerates fewer faults than it should; null if nothing is known.</summary>
+    internal string? Warning => Accused.Count > 0 ? $"These validators have signed conflicting votes: {string.Join(", ", Accused)}."
+        : Missing.Count > 0 ? $"These validators are missing: {string.Join(", ", Missing)}."
+        : null;
+
     internal static ValidatorStatus From(string name, Wire.Status status, IReadOnlyList<ValidatorEvidence> found, Membership now) => new()
     {
         Name = name,

@@ -19,12 +19,12 @@ internal sealed class ClientActor(Genesis genesis, SigningKey key, INetwork netw
     // How far this clock may be behind the validators'.
     private static readonly TimeSpan ClockAllowance = TimeSpan.FromMinutes(1);
 
-    private readonly RequestEncoder _encoder = new(new GroupSettings { Name = genesis.Name }, Context);
     private readonly List<Membership> _memberships = [.. genesis.Memberships];
     private readonly Dictionary<VerifyingKey, Wire.Roster> _nextRosters = [];
     private readonly Dictionary<Hash, Pending> _pending = [];
     private readonly Dictionary<long, StatusSurvey> _surveys = [];
     private readonly SessionPool _sessions = new();
+    private (object? Serialization, RequestEncoder Encoder) _encoding;
     private long _lastSurvey;
 
     private enum Signal
@@ -68,9 +68,13 @@ internal sealed class ClientActor(Genesis genesis, SigningKey key, INetwork netw
     {
         if (_pending.Count >= MaxPending)
             return Results.Rejected(SmrRejection.Overloaded, $"The client has {MaxPending} requests in flight. Wait for some of them.");
+
+        // An extension that registers a serializer replaces the system's serialization, perhaps after this client was created.
+        if (_encoding.Serialization != Context.System.Serialization)
+            _encoding = (Context.System.Serialization, new RequestEncoder(new GroupSettings { Name = genesis.Name }, Context));
         var body = (call.Message as Wire.SignedRoster)?.ToByteArray();
         if (body is null
-            && !_encoder.TryEncode(call.Message, call.Message.GetType(), 0, PayloadFormatVersion.Second, out body, out var error))
+            && !_encoding.Encoder.TryEncode(call.Message, call.Message.GetType(), 0, PayloadFormatVersion.Second, out body, out var error))
             return Results.Rejected(SmrRejection.NotSerializable, error);
         var expires = (Context.System.Scheduler.Now + call.Timeout + ClockAllowance).UtcTicks;
         var content = new Wire.Request { Kind = call.Kind, Signer = key.Name, Expires = expires, Body = WireCodec.Wrap(body) };

@@ -32,8 +32,7 @@ public static class ValidatorHostingExtensions
     {
         null => HealthCheckResult.Unhealthy("It is starting."),
         { Problem: { } problem } => HealthCheckResult.Unhealthy(problem),
-        { Accused.Count: > 0 } => HealthCheckResult.Degraded($"These have signed conflicting votes: {string.Join(", ", status.Accused)}."),
-        { Missing.Count: > 0 } => HealthCheckResult.Degraded($"These validators are missing: {string.Join(", ", status.Missing)}."),
+        { Warning: { } warning } => HealthCheckResult.Degraded(warning),
         _ => HealthCheckResult.Healthy($"It has {status.Height} blocks."),
     };
 }

@@ -1,6 +1,7 @@
 using Akka.Event;
 using Akka.Smr.Byzantine.Consensus;
 using Akka.Smr.Byzantine.Transport;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Byzantine.Validators;
 
@@ -40,6 +41,7 @@ internal sealed class StatusReporter(ValidatorContext context, CatchUp catchUp, 
         if (_replicaStatus is not { IsCompleted: false })
             _replicaStatus = _replica?.Status();
         monitor.Status = ValidatorStatus.From(context.Key.Name, Describe(height), context.Evidence.All, context.Membership);
+        PackageWarnings.Of(context.System).Set(context.Genesis.Name, nameof(Validator), monitor.Status.Problem ?? monitor.Status.Warning);
     }
 
     public void Answer(ReceivedFrame request, HeightDriver? height)

@@ -56,6 +56,17 @@ public sealed class BlockRulesTests
         static Action<Wire.Block> With(SignedRequest request) => block => block.Items[0].Request = request.Signed;
     }
 
+    /// <summary>Blocks have digests of these entries, so any change would halt an upgraded validator.</summary>
+    [Fact]
+    public void Entries_of_a_block_never_change()
+    {
+        var request = Request(static request => request.Session = ByteString.CopyFrom(new byte[16]));
+        Assert.Equal(
+            ["8 28 ", $"9 27 01{0:x16}01{0:x14}{0:x16}1400616e6e00{0:x32}01"],
+            new Block(Rules.Build([request], 0, Now)).ToEntries(lastIndex: 9, genesisTime: 0)
+                .Select(static entry => $"{entry.Index.Value} {entry.Kind.Value} {Convert.ToHexStringLower(entry.Payload.Span)}"));
+    }
+
     [Fact]
     public void Late_round_accepts_an_older_time_but_no_later_one()
     {

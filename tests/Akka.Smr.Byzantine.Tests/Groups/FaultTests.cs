@@ -179,6 +179,7 @@ public sealed class FaultTests
             group.RunFor(4);
             Assert.Contains("differ from the quorum's", group.Await(group.Client().Status())[2].Problem);
             Assert.Equal(["v2"], group["v0"].Status.Missing);
+            Assert.Contains("missing: v2", group.Await(group["v0"].Replica.Status()).PackageWarning);
             Assert.Equal(3, group.Query<long>(new GetTotal()));
             Assert.NotEqual(SmrOutcome.Done, group.Await(group["v2"].Replica.Query<long>(new GetTotal(), ReadConsistency.Local)).Outcome);
         },
@@ -195,6 +196,23 @@ public sealed class FaultTests
         Assert.Contains("needs 3 of the 4", ValidatorHostingExtensions.HealthOf(group["v2"].Status).Description);
         group.Restart("v1");
         Assert.Equal(1, group.Await(waiting).ValueOrThrow());
+    });
+
+    [Fact]
+    public void Replica_that_fails_at_any_moment_of_a_block_resumes_under_its_running_validator() => VirtualGroup.Run(static group =>
+    {
+        group.World["v0"].Crash();
+        for (var step = 1; step <= 12; step++)
+        {
+            var waiting = group.Client().Execute<long>(new Add(1));
+            group.RunFor(step * 0.002);
+            group.World["v1"].System.ActorSelection("/system/smr-replica-counter/machine-*").Tell(PoisonPill.Instance);
+            group.World.RunUntil(() => group["v1"].Status.Problem is not null, TimeSpan.FromSeconds(5));
+            Assert.Equal(step, group.Await(waiting).ValueOrThrow());
+            group.AwaitAgreement("v1", "v2", "v3");
+        }
+
+        Assert.Empty(group["v2"].Status.Evidence);
     });
 
     [Fact]
