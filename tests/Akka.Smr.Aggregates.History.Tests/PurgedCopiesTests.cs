@@ -49,6 +49,7 @@ public class PurgedCopiesTests
         Assert.Empty(report.Remaining);
         Assert.Empty(nodes.FilesWith(Secret));
         Assert.Contains(report.OutOfReach, static text => text.StartsWith("Earlier backups", StringComparison.Ordinal));
+        Assert.DoesNotContain(report.OutOfReach, static text => text.Contains("has no record of an export", StringComparison.Ordinal));
         var (retried, refusedAgain) = (await Settle(checkout), await Settle(refused));
         Assert.Equal((UnknownReason.UnreadableReply, done.Stamp), (retried.Unknown, retried.Stamp));
         Assert.Equal("It was done, but Purge has removed its replies.", retried.Detail);

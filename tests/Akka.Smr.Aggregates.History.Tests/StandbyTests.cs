@@ -117,6 +117,7 @@ public sealed class StandbyTests : IAsyncLifetime
 
         Assert.Empty(_east.FilesWith(Secret));
         Assert.Contains(report.OutOfReach, static text => text.StartsWith("The site east has rejoined", StringComparison.Ordinal));
+        Assert.Contains(report.OutOfReach, static text => text.Contains("has no record of an export", StringComparison.Ordinal));
     }
 
     [Theory]

@@ -28,6 +28,9 @@ internal sealed class GroupPurge(
 
     public SmrClient Group => group;
 
+    /// <summary>After <see cref="FindMembers"/>, true if the group was restored, recovered or promoted.</summary>
+    public bool HasForked { get; private set; }
+
     /// <summary>Finds the replicas that answer.</summary>
     public async Task FindMembers()
     {
@@ -111,6 +114,7 @@ internal sealed class GroupPurge(
         for (var started = _clock.Now; ; await _clock.Delay(PollInterval, cancellation).ConfigureAwait(false))
         {
             var known = await group.Status(cancellation).ConfigureAwait(false);
+            HasForked |= known.Origin is GroupOriginKind.Restore or GroupOriginKind.Recovery;
             if (known.Members.FirstOrDefault(member => member.Name == known.Leader) is { } leader)
                 return (await group.StatusOf(leader, cancellation).ConfigureAwait(false)).Members.Where(static one => !one.IsWitness());
             if (_clock.Now - started >= patience)

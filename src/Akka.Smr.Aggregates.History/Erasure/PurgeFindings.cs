@@ -21,6 +21,11 @@ internal sealed class PurgeFindings
         $"The {store} has received the region's events, and may keep those of erased aggregates. Remove them there, from its backups, "
         + "and from its readers.");
 
+    /// <summary>Adds the exports whose subscriptions a fork may have lost.</summary>
+    public void AddFork(string region) => _outOfReach.Add(
+        $"The region \"{region}\" was restored, recovered or promoted, and has no record of an export that ran only in the lost part of "
+        + "its history. If there was one, its topic or audit trail may keep the data.");
+
     /// <summary>Adds the shards that only a lost history had. No plan lists them, so no node erases them.</summary>
     public void AddRejoinedSite(string site) => _outOfReach.Add(
         $"The site {site} has rejoined after a fork. If that fork has lost a split or a move to disk, its nodes keep the new shard or "

@@ -53,6 +53,8 @@ internal sealed class Purger(RegionArchive archive, CancellationToken cancellati
         // A member that is down delays the purge only once.
         List<GroupPurge> all = [.. groups.Select(static shard => shard.Purge), journal];
         await Task.WhenAll(all.Select(static purge => purge.FindMembers())).ConfigureAwait(false);
+        if (groups.Exists(shard => shard.Region == archive && shard.Purge.HasForked))
+            _findings.AddFork(archive.Settings.Name);
         foreach (var (shard, region) in groups)
             await PurgeState(shard, region).ConfigureAwait(false);
         await PurgeState(journal, upload).ConfigureAwait(false);
