@@ -41,11 +41,11 @@ internal static class TopicsBenchmark
                 rows[name] = time => Rates.OfRecords(clients, Rates.BatchRecords, time, rival.Send);
         }
 
-        // Round 0 warms the code up.
+        // Round 0 warms the code up. A turn must be long enough to include its own table checkpoints.
         var rates = options.Choices("rows", [.. rows.Keys]).ToDictionary(static name => name, static _ => new List<double>());
         for (var round = 0; round <= options.Number("runs", 5); round++)
         {
-            var time = round == 0 ? options.Seconds("compile", 10) : options.Seconds("seconds", 3);
+            var time = round == 0 ? options.Seconds("compile", 10) : options.Seconds("seconds", 6);
             foreach (var (name, measured) in rates)
             {
                 if (await Succeeds(name, async () => measured.Add(await rows[name](time))))
