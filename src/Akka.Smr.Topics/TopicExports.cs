@@ -51,11 +51,26 @@ public static class TopicExports
     /// Removes the subscription of an export that has been stopped for good. Its group or region then retains no events for it, and a purge
     /// no longer names the topic.
     /// </summary>
-    public static Task RetireExport(this TopicsClient topics, string source, string topic, CancellationToken cancellationToken = default)
+    /// <exception cref="InvalidOperationException">
+    /// The topic of a region still has records, and <paramref name="leaveRecords"/> is false.
+    /// </exception>
+    public static async Task RetireExport(
+        this TopicsClient topics, string source, string topic, bool leaveRecords = false, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(topics);
         var isRegion = Smr.Get(topics.Gateway.System).Groups.All(group => group.Name != source);
-        return EventExport.Unsubscribe(SourceOf(topics, source, isRegion), SubscriptionOf(topics, topic), cancellationToken);
+        var (subscription, query) = (SubscriptionOf(topics, topic), new DescribeTopic { Name = topic, WithPartitions = true });
+        if (isRegion && !leaveRecords
+            && (await topics.Gateway.Query<TopicDetails>(query, cancellationToken).ConfigureAwait(false)).Partitions.Any(HasRecords))
+        {
+            throw new InvalidOperationException(
+                $"The topic \"{topic}\" still has records, and a purge of \"{source}\" would no longer name it. Delete them first, or "
+                + "pass leaveRecords.");
+        }
+
+        await EventExport.Unsubscribe(SourceOf(topics, source, isRegion), subscription, cancellationToken).ConfigureAwait(false);
+
+        static bool HasRecords(PartitionDetails partition) => partition.Bytes > 0;
     }
 
     private static ExportSource SourceOf(TopicsClient topics, string name, bool isRegion)

@@ -222,7 +222,9 @@ public sealed class TopicsClient
         catch (Exception failure)
             when (failure is not OperationCanceledException && CoordinatedShutdown.Get(Gateway.System).ShutdownReason is null)
         {
-            Logging.GetLogger(Gateway.System, typeof(TopicsClient)).Error(failure, "{0} has stopped: {1}", subject, failure.Message);
+            var remedy = failure is SmrEventsGoneException or SmrInvalidPositionException ? " For an export, pass acceptLoss instead." : "";
+            Logging.GetLogger(Gateway.System, typeof(TopicsClient))
+                .Error(failure, "{0} has stopped: {1}{2}", subject, failure.Message, remedy);
             throw;
         }
     }

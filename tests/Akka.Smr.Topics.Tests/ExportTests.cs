@@ -89,7 +89,8 @@ public sealed class ExportTests
                 topics.Records().OrderBy(static one => one.KeyText).GroupBy(static one => one.KeyText, Text)
                     .Select(static own => string.Concat(own)));
             Assert.Single(topics.Await(history.Purge()).OutOfReach, NamesTopic);
-            topics.Await(topics.Client.RetireExport("people", "t"));
+            Assert.Throws<InvalidOperationException>(() => topics.Await(topics.Client.RetireExport("people", "t")));
+            topics.Await(topics.Client.RetireExport("people", "t", leaveRecords: true));
             Assert.DoesNotContain(topics.Await(history.Purge()).OutOfReach, NamesTopic);
             Assert.Equal(TopicError.InvalidPartitions, topics.ErrorOf(topics.Client.Alter("t", partitions: 3)));
             topics.Create(topic: "late");

@@ -114,7 +114,7 @@ internal sealed class EventExport(ExportSource source, string subscription, IExp
             await _clock.Delay(Interval, cancellation).ConfigureAwait(false);
         var state = _state;
         source.After(marks)
-            .Via(cancellation.AsFlow<ExportedEvent>())
+            .Via(cancellation.AsFlow<ExportedEvent>(cancelGracefully: true))
             .Batch(BatchEvents, static first => new List<ExportedEvent> { first }, static (batch, next) =>
             {
                 batch.Add(next);
@@ -124,7 +124,15 @@ internal sealed class EventExport(ExportSource source, string subscription, IExp
             {
                 // After a refused or failed append, no later batch may follow.
                 (var expected, state) = (state, null);
-                state = expected is null ? null : await sink.Append(expected, batch, cancellation).ConfigureAwait(false);
+                try
+                {
+                    state = expected is null ? null : await sink.Append(expected, batch, cancellation).ConfigureAwait(false);
+                }
+                catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
+                {
+                    // The stage would log this as an error.
+                }
+
                 _state = state ?? _state;
                 return state is not null;
             })
