@@ -95,6 +95,7 @@ public sealed class AuditTrailTests
         await Proof(hashed, entry);
 
         await nodes.History.Erase("ann", nodes.Deadline);
+        await Polling.Until("the trail has released the events", () => nodes.History.Purge(nodes.Deadline), static one => one.IsComplete);
         Assert.Empty(await LedgersInPurge());
         Assert.Empty(nodes.FilesWith(Secret).Concat(nodes.FilesWith("a salt in the event")));
         var afterwards = await Proof(hashed, entry);
