@@ -69,6 +69,22 @@ public sealed class SenderOrderTests
         }
     });
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Command_in_a_callers_session_waits_for_one_that_needs_a_new_session(bool logsCommands) => SimulatedWorld.Run(5, world =>
+    {
+        var wallets = new WalletRegion(world, "group.sessions.expire-after = 20 s", logsCommands);
+        var node = wallets.Follower;
+        wallets.Await(wallets.Send("a", new Pay(1), node));
+        world.RunFor(TimeSpan.FromSeconds(30));
+
+        _ = wallets.Send("a", new Pay(2), node);
+        wallets.Await(wallets.Send("a", new SmrCommand(new Pay(3), "session", 1), node));
+
+        wallets.AssertPayments("a", 1, 2, 3);
+    });
+
     [Fact]
     public void Commands_after_an_asynchronous_handler_keep_their_order_when_the_leader_dies() => SimulatedWorld.Run(4, world =>
     {
