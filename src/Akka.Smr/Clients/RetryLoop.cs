@@ -9,6 +9,7 @@ namespace Akka.Smr.Clients;
 /// callers that must outlast a longer outage.
 /// </summary>
 /// <param name="wait">Waits after a failure. It must use virtual time in a simulation. An exception from it ends the loop.</param>
+[ExtensionApi]
 internal sealed class RetryLoop(Func<Exception, CancellationToken, Task> wait)
 {
     private readonly Task? _termination;
