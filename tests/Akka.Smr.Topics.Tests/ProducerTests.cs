@@ -25,6 +25,22 @@ public sealed class ProducerTests
     });
 
     [Fact]
+    public void Deleted_topic_lets_a_producer_skip_sequence_numbers_only_in_a_topic_of_that_name() => Run(static topics =>
+    {
+        topics.Create();
+        var id = topics.Execute<ProducerId>(new InitProducer()).Id;
+        var (first, second) = (Batch("a", new(id, 0, 0)), Batch("b", new(id, 0, 1)));
+        topics.Await(topics.Client.Create("other", partitions: 1));
+        topics.Await(topics.Client.Delete("other"));
+
+        Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, topics.Produce(second).Error);
+        topics.Produce(first);
+        topics.Await(topics.Client.Delete("t"));
+        topics.Create();
+        Assert.Equal(ErrorCode.None, topics.Produce(second).Error);
+    });
+
+    [Fact]
     public void Records_keep_their_keys_headers_timestamps_and_offsets() => Run(static topics =>
     {
         topics.Create(partitions: 2);

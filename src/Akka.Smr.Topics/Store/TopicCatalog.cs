@@ -73,7 +73,7 @@ internal sealed class TopicCatalog(TopicTables tables, ApplyContext apply, Clean
         partitions.ForEach(cleaner.Unschedule);
         tables.ChangeHead(head =>
         {
-            (head.Partitions, head.ForgottenProducer) = (head.Partitions - topic.Partitions, head.LastProducer);
+            head.Partitions -= topic.Partitions;
             head.DeletedEnd = Math.Max(head.DeletedEnd, end);
         });
 
@@ -157,8 +157,9 @@ internal sealed class TopicCatalog(TopicTables tables, ApplyContext apply, Clean
     private void Store(TopicEntry topic, int partitions)
     {
         var fork = tables.ChangeHead(head => head.Partitions += partitions - topic.Partitions).ForkOffset;
-        var first = Math.Max(fork, tables.Deleted.Get(topic.Name));
-        var row = new PartitionRow { Start = first, End = first };
+        var afterDeleted = tables.Deleted.Get(topic.Name);
+        var first = Math.Max(fork, afterDeleted);
+        var row = new PartitionRow { Start = first, End = first, ForgottenProducer = afterDeleted > 0 ? tables.Head.LastProducer : 0 };
         if (row.End > 0)
             row.Gaps.Add(new OffsetGap { To = row.End });
         while (topic.Partitions < partitions)
