@@ -1,6 +1,6 @@
 namespace Akka.Smr.Ledger.Verification;
 
-/// <summary>What a successful audit has found.</summary>
+/// <summary>The result of a successful audit.</summary>
 /// <param name="Checkpoint">The checkpoint whose entries were verified.</param>
 public sealed record LedgerAuditReport(LedgerCheckpoint Checkpoint)
 {

@@ -35,7 +35,7 @@ internal sealed class EventExport(ExportSource source, string subscription, IExp
         await FirstOf(ended, Export(ended.Token), SubscribeToNewShards(ended.Token)).ConfigureAwait(false);
     }
 
-    /// <summary>Removes the subscriptions of an export that has ended for good.</summary>
+    /// <summary>Removes the subscriptions of an export that will not run again.</summary>
     public static async Task Unsubscribe(ExportSource source, string subscription, CancellationToken cancellation)
     {
         foreach (var feed in (await source.Feeds(cancellation).ConfigureAwait(false)).Values)

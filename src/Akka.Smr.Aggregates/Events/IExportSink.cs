@@ -3,7 +3,7 @@ namespace Akka.Smr.Aggregates.Events;
 /// <summary>The last exported event of a feed, with its timestamp or zero. The feed of a plain group has the number zero.</summary>
 internal readonly record struct ExportMark(int Feed, long Sequence, long Timestamp);
 
-/// <summary>What a sink has stored about a source. A sink may derive from it to add what its appends compare.</summary>
+/// <summary>The stored positions of a source. A sink may derive from it to add what its appends compare.</summary>
 internal record ExportState(IReadOnlyList<ExportMark> Marks);
 
 /// <summary>An event with the marks of all feeds after it, which are computed on demand.</summary>

@@ -2,7 +2,7 @@ using Google.Protobuf;
 
 namespace Akka.Smr.Byzantine.Chain;
 
-/// <summary>What the rules for a block need to know about the local state machine after the block's parent.</summary>
+/// <summary>The state of the local state machine after a block's parent, as far as the rules for that block need it.</summary>
 /// <param name="Digest">Its digest chain.</param>
 /// <param name="Due">The times of its first timers.</param>
 /// <param name="Version">Its active version.</param>

@@ -2,7 +2,7 @@ using Akka.Smr.Byzantine.Chain;
 
 namespace Akka.Smr.Byzantine;
 
-/// <summary>What one validator says about itself. Only the evidence is verified; a faulty validator can invent the rest.</summary>
+/// <summary>A validator's own report. Only the evidence is verified; a faulty validator can invent the rest.</summary>
 public sealed record ValidatorStatus
 {
     /// <summary>The validator's name.</summary>

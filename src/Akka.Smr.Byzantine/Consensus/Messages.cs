@@ -16,7 +16,7 @@ internal sealed class Value(ReadOnlyMemory<byte> bytes)
     public Hash Id { get; } = Hash.Of(bytes.Span);
 }
 
-/// <summary>What a validator signs. An honest one signs at most one value for each height, round and phase.</summary>
+/// <summary>The signed content. An honest validator signs at most one value for each height, round and phase.</summary>
 internal readonly record struct Statement(long Height, int Round, Phase Phase, Hash Value);
 
 /// <summary>A message between the cores of one height.</summary>

@@ -8,7 +8,7 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Byzantine.Validators;
 
-/// <summary>What a validator is started with. The folder is null in a simulation.</summary>
+/// <summary>The start-up parameters of a validator. The folder is null in a simulation.</summary>
 internal sealed record ValidatorSetup(Genesis Genesis, SigningKey Key, INetwork Network, ValidatorFolder? Folder);
 
 /// <summary>The storage, clocks and network that the parts of a validator share. All parts run in its actor.</summary>
