@@ -48,7 +48,7 @@ public static class TopicExports
     }
 
     /// <summary>
-    /// Removes the subscription of an export that has been stopped for good. Its group or region then retains no events for it, and a purge
+    /// Removes the subscription of an export that will not run again. Its group or region then retains no events for it, and a purge
     /// no longer names the topic.
     /// </summary>
     /// <exception cref="InvalidOperationException">
@@ -69,6 +69,7 @@ public static class TopicExports
         }
 
         await EventExport.Unsubscribe(SourceOf(topics, source, isRegion), subscription, cancellationToken).ConfigureAwait(false);
+        topics.SetWarning(Describe(source, topic), null);
 
         static bool HasRecords(PartitionDetails partition) => partition.Bytes > 0;
     }
@@ -79,6 +80,8 @@ public static class TopicExports
         ArgumentException.ThrowIfNullOrEmpty(name);
         return new ExportSource(Smr.Get(topics.Gateway.System), name, isRegion);
     }
+
+    private static string Describe(string source, string topic) => $"The export from \"{source}\" into \"{topic}\"";
 
     private static string SubscriptionOf(TopicsClient topics, string topic)
     {
@@ -96,6 +99,6 @@ public static class TopicExports
         // A topic without a position may have lost it in a restore, so it must not start after trimmed events unasked.
         var options = new EventStreamOptions { Name = subscription, FailIfTrimmed = true };
         var export = new EventExport(source with { Options = options }, subscription, sink) { AcceptsLoss = acceptLoss };
-        return topics.LogFailure(export.Run(cancellation), $"The export from the {name} into \"{topic}\"");
+        return topics.ReportFailure(export.Run(cancellation), Describe(source.Name, topic));
     }
 }

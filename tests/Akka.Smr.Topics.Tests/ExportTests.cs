@@ -61,6 +61,22 @@ public sealed class ExportTests
     });
 
     [Fact]
+    public void Failed_export_is_in_the_status_of_its_member_until_it_starts_again() => RunWithSource(static topics =>
+    {
+        topics.Create();
+        StartSource(topics);
+        Publish(topics, ["a"]);
+        topics.Materializer("n1");
+        Smr.Get(topics.World["n1"].System).StartProxy("source");
+        var client = topics.On("n1");
+
+        Assert.Throws<FormatException>(() => topics.Await(client.ExportEvents("source", "t", static _ => throw new FormatException())));
+        Assert.Contains("\"t\" has stopped", topics.Await(client.Group.Status()).PackageWarning, StringComparison.Ordinal);
+        _ = Export(topics, "n1");
+        Assert.Null(topics.Await(client.Group.Status()).PackageWarning);
+    });
+
+    [Fact]
     public void Aggregate_events_stay_in_order_across_a_split_and_a_purge_waits_for_the_topic_and_names_it() => Run(
         static topics =>
         {
