@@ -86,7 +86,8 @@ public sealed class LedgerClient : ILedgerSource
     public Task<byte[]?> Fetch(string path, int maxBytes, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(path);
-        return new TreeReader(Calls, cancellationToken).Resource(path);
+        var isMember = Calls.Transport is RaftTransport { Member: not null };
+        return new TreeReader(Calls, cancellationToken) { ReadsOwnCopy = isMember }.Resource(path);
     }
 
     /// <summary>Has a transaction endorsed, without submitting it.</summary>

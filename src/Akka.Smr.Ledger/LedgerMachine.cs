@@ -49,8 +49,8 @@ public class LedgerMachine : TableStateMachine
 
         Query<GetHead>(_ => rounds.Head);
         Query<GetCheckpoint>(published.Read);
-        Query<ReadNodes>(published.Read);
-        Query<ReadEntries>(published.Read);
+        Query<ReadNodes>(query => MayAnswer(query.Process) ? published.Read(query) : new Missing());
+        Query<ReadEntries>(query => MayAnswer(query.Process) ? published.Read(query) : new Missing());
         Query<GetPolicies>(_ => policies.Describe(rounds.Head));
         Query<GetPolicyChange>(policies.Read);
         Query<GetSourcePosition>(query => sources.PositionOf(query.Source));
@@ -70,6 +70,8 @@ public class LedgerMachine : TableStateMachine
         var isIntact = tree.Extends(head.Agreed, size, root) && tree.Extends(signed, size, root);
         return new CheckedTree { Head = head, Root = isIntact ? ByteString.CopyFrom(root) : ByteString.Empty };
     }
+
+    private bool MayAnswer(ulong process) => process == 0 || process == _process;
 
     // A proxy passes a query to another replica while its own cannot answer. A key must vouch only for its own.
     private object? UnlessOwn(ulong process) => process == _process ? null : Fail("Its own replica does not answer queries.");

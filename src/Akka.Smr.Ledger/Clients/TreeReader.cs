@@ -12,6 +12,11 @@ namespace Akka.Smr.Ledger.Clients;
 /// <summary>Reads the published checkpoints, hashes and entries of a ledger.</summary>
 internal sealed class TreeReader(LedgerCalls calls, CancellationToken cancellation)
 {
+    /// <summary>True if only this node's replica may supply hashes and entries, so that an audit of a member checks its copy.</summary>
+    public bool ReadsOwnCopy { get; init; }
+
+    private ulong Process => ReadsOwnCopy ? calls.Process : 0;
+
     /// <summary>Returns the last checkpoint of an origin, or of the ledger if the id is empty; null if there is none.</summary>
     public async Task<LedgerCheckpoint?> Checkpoint(string originId = "") =>
         await Latest<Published>(new GetCheckpoint { OriginId = originId }).ConfigureAwait(false) is { } published
@@ -28,8 +33,9 @@ internal sealed class TreeReader(LedgerCalls calls, CancellationToken cancellati
                 OriginId = originId,
                 Starts = { page.Select(static node => node.Start) },
                 Ends = { page.Select(static node => node.End) },
+                Process = Process,
             };
-            var chunk = await Immutable<Chunk>(query).ConfigureAwait(false) ?? throw Lost();
+            var chunk = await ReadChunk(query).ConfigureAwait(false);
             hashes.AddRange(chunk.Data.ToByteArray().Chunk(Merkle.HashBytes));
         }
 
@@ -100,13 +106,28 @@ internal sealed class TreeReader(LedgerCalls calls, CancellationToken cancellati
         var bundle = new ArrayBufferWriter<byte>();
         while (start < end)
         {
-            var query = new ReadEntries { OriginId = originId, Start = start, End = end };
-            var chunk = await Immutable<Chunk>(query).ConfigureAwait(false) ?? throw Lost();
+            var query = new ReadEntries { OriginId = originId, Start = start, End = end, Process = Process };
+            var chunk = await ReadChunk(query).ConfigureAwait(false);
             bundle.Write(chunk.Data.Span);
             start += chunk.Count;
         }
 
         return bundle.WrittenSpan.ToArray();
+    }
+
+    private async Task<Chunk> ReadChunk(IMessage query)
+    {
+        // The proxy bypasses a replica that is starting or has just failed a query.
+        for (var deadline = calls.Deadline; ; await calls.Clock.Delay(LedgerCalls.RetryDelay, cancellation).ConfigureAwait(false))
+        {
+            if (await Immutable<Chunk>(query).ConfigureAwait(false) is { } chunk)
+                return chunk;
+            if (!ReadsOwnCopy)
+                throw Lost();
+            if (calls.Clock.Now >= deadline)
+                throw new SmrRejectedException(
+                    SmrRejection.Unavailable, "This member's own replica does not serve the tree. See its status, or ask another member.");
+        }
     }
 
     /// <summary>Reads data that never changes once it exists, so that the nearest replica can answer if it has it.</summary>

@@ -13,6 +13,19 @@ namespace Akka.Smr.Ledger.Tests.Groups;
 public sealed class AppendTests
 {
     [Fact]
+    public void Audit_of_a_member_without_a_working_replica_fails_instead_of_reading_another_copy() => LedgerWorld.Run(static ledger =>
+    {
+        ledger.Append("a");
+        ledger.Kill("n3");
+        ledger.World["n3"].Disk.Wipe();
+        ledger.Restart("n3");
+
+        var refusal = Assert.Throws<SmrRejectedException>(() => ledger.Entries(node: "n3"));
+        Assert.Contains("own replica", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(["a"], ledger.Entries(node: "n2"));
+    });
+
+    [Fact]
     public void Concurrent_appends_of_any_size_get_proofs_through_a_change_of_leader() => LedgerWorld.Run(static ledger =>
     {
         var verifier = new LedgerVerifier(ledger.Policy, ledger.Append("").Checkpoint);
