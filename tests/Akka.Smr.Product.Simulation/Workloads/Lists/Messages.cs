@@ -61,9 +61,11 @@ internal sealed record Numbers(string Text)
 {
     public static Numbers Of(IEnumerable<int> values) => new(string.Join(' ', values));
 
-    /// <summary>Returns the list that a refusal names; null for any other failure.</summary>
+    public static bool IsRefusal(string? detail) => detail?.Contains("refused on [", StringComparison.Ordinal) == true;
+
+    /// <summary>Returns the list that a refusal names; null for any other failure, or if the length limit has cut the text.</summary>
     public static int[]? InRefusal(string? detail) =>
-        detail?.Split("refused on [") is [_, var rest, ..] ? new Numbers(rest.Split(']')[0]).ToArray() : null;
+        detail?.Split("refused on [") is [_, var rest, ..] && rest.Split(']') is [var list, _, ..] ? new Numbers(list).ToArray() : null;
 
     public string Refusal() => $"refused on [{Text}]";
 

@@ -203,7 +203,7 @@ internal sealed class TransactionWorkload : RegionWorkload
         }
 
         if (result is { Outcome: SmrOutcome.Failed, IsConflict: false }
-            && (lists[result.FailedStep ?? 0] = Numbers.InRefusal(result.Detail)) is null)
+            && (lists[result.FailedStep ?? 0] = Numbers.InRefusal(result.Detail)) is null && !Numbers.IsRefusal(result.Detail))
             Run.Fail(Violations.UnexpectedError, $"A transaction has failed without a cause: {result}");
         return new Answer(result.Outcome, lists)
         {
