@@ -36,7 +36,7 @@ internal sealed class BrokerDirectory(ActorSystem system, TopicsGateway topics, 
     }
 
     /// <summary>
-    /// Lists the listeners of the members that are in sync, with the leader's first. Any listener serves any request, so this one stands in
+    /// Lists the listeners of the members that are in sync, with the leader's first. Any listener serves any request, so this one is listed
     /// if no member has one. Throws <see cref="SmrRejectedException"/> without a leader, so that the client tries another node.
     /// </summary>
     public async Task<BrokerList> Read()

@@ -6,7 +6,7 @@ namespace Akka.Smr.Topics.Consumers;
 
 /// <summary>
 /// Turns the records of one topic into records of others, exactly once. The consumer group only spreads the work. Safety comes from the
-/// command that appends the outputs, which also moves the group's offset and is refused unless that offset is the one that was read.
+/// command that appends the outputs, which also moves the group's offset and is refused if that offset has changed since it was read.
 /// </summary>
 internal sealed class TopicProcessor(
     TopicsGateway gateway, Partitioner partitioner, string group, Func<ConsumedRecord, ValueTask<IEnumerable<TopicRecord>>> process)

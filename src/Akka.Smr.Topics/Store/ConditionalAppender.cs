@@ -6,8 +6,8 @@ using Google.Protobuf;
 namespace Akka.Smr.Topics.Store;
 
 /// <summary>
-/// Appends records together with the position of the input that they came from, if the stored position is still the one that the sender
-/// has read. A retry or a stale copy of the sender therefore appends nothing.
+/// Appends records together with the position of the input that they came from, if the stored position is unchanged since the sender
+/// read it. A retry or a stale copy of the sender therefore appends nothing.
 /// </summary>
 internal sealed class ConditionalAppender(TopicTables tables, ApplyContext apply, BatchAppender appender, OffsetTable offsets)
 {

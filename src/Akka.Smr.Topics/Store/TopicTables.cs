@@ -79,7 +79,7 @@ internal sealed class TopicTables(ApplyContext apply)
 
     public void Save(Partition partition) => Partitions[(partition.Topic.Id, partition.Number)] = partition.Row.ToByteArray();
 
-    /// <summary>Returns the batches that end at or after an offset. The one that reaches the size limit is the last.</summary>
+    /// <summary>Returns the batches that end at or after an offset. The batch that reaches the size limit is the last.</summary>
     public StoredBatch[] BatchesFrom(Partition partition, long offset, int limit, long maxBytes) => Array.ConvertAll(
         Batches.ScanBytes(partition.At(offset), partition.At(long.MaxValue), limit, maxBytes), static row => new StoredBatch(row.Value));
 

@@ -16,7 +16,7 @@ internal enum SegmentOrigin
     OtherCluster,
 }
 
-/// <summary>What one node knows about the end of an archive.</summary>
+/// <summary>One node's view of the end of an archive.</summary>
 /// <param name="Head">The newest segment; null for none.</param>
 /// <param name="SeenAt">The monotonic time at which the node last found or wrote a segment that may be its cluster's.</param>
 /// <param name="Origin">The writer of the newest segment.</param>

@@ -55,7 +55,7 @@ internal sealed record ArchiveSubject(
     }
 }
 
-/// <summary>What the leaders of an archive's roots have answered.</summary>
+/// <summary>The replies of the leaders of an archive's roots.</summary>
 /// <param name="History">The current <see cref="ArchiveSegment.History"/>, which is never zero.</param>
 /// <param name="Terms">Their terms, for comparison.</param>
 /// <param name="HasServed">True if one of them remembers the cut of the segment in question.</param>
