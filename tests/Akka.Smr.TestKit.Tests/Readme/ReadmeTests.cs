@@ -7,12 +7,16 @@ namespace Akka.Smr.TestKit.Tests.Readme;
 /// <summary>The examples in the testing guide are the files that are compiled and run here.</summary>
 public sealed partial class ReadmeTests
 {
+    private const string LinkedExample = "WorldTests.cs";
+
     [Fact]
     public void Every_example_is_a_file_that_is_compiled_and_run()
     {
         var page = File.ReadAllText(Path.Combine(Folder(), "..", "..", "..", "docs", "guides", "testing.md"));
         var shown = Example().Matches(page).Select(static example => example.Groups[1].Value);
-        var compiled = Directory.EnumerateFiles(Folder(), "*.cs").Where(static file => !file.EndsWith("ReadmeTests.cs", StringComparison.Ordinal)).Select(File.ReadAllText);
+        var compiled = Directory.EnumerateFiles(Folder(), "*.cs")
+            .Where(static file => Path.GetFileName(file) is not ("ReadmeTests.cs" or LinkedExample))
+            .Select(File.ReadAllText);
         Assert.Equal(compiled.Order(StringComparer.Ordinal), shown.Order(StringComparer.Ordinal));
     }
 
