@@ -61,8 +61,8 @@ internal sealed class GrpcLink(RemotePeer peer) : ILink
     {
         while (await input.MoveNext(CancellationToken.None).ConfigureAwait(false))
         {
-            await peer.BeginDelivery(ended).ConfigureAwait(false);
-            receiver.Tell(new ReceivedFrame(this, input.Current, peer.EndDelivery), ActorRefs.NoSender);
+            var done = await peer.BeginDelivery(input.Current.CalculateSize() >= LargeBytes, ended).ConfigureAwait(false);
+            receiver.Tell(new ReceivedFrame(this, input.Current, done), ActorRefs.NoSender);
         }
     }
 

@@ -14,6 +14,9 @@ internal sealed class GrpcNetwork(SigningKey key, Signatures signatures) : Wire.
     public static readonly TimeSpan KeepAlive = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RedialDelay = TimeSpan.FromMilliseconds(500);
 
+    // Lets the last frames reach a key that an amendment has removed: its block, or the reply to the operator that submitted it.
+    private static readonly TimeSpan Linger = TimeSpan.FromSeconds(2);
+
     // Replaced, never changed: the receiver's thread writes it, and those of the connections read it.
     private volatile Dictionary<VerifyingKey, RemotePeer> _peers = [];
     private IActorRef _receiver = ActorRefs.Nobody;
@@ -28,7 +31,7 @@ internal sealed class GrpcNetwork(SigningKey key, Signatures signatures) : Wire.
         _peers = validators.Select(one => PeerFor(one.Key, one.Address)).Concat(clients.Select(client => PeerFor(client, null)))
             .DistinctBy(static peer => peer.Key).ToDictionary(static peer => peer.Key);
         foreach (var removed in before.Values.Except(_peers.Values))
-            removed.Close();
+            _ = CloseAfter(_peers.Count == 0 ? TimeSpan.Zero : Linger, removed);
         foreach (var added in _peers.Values.Except(before.Values).Where(static peer => peer.Address is not null))
             _ = KeepDialing(added);
 
@@ -58,6 +61,12 @@ internal sealed class GrpcNetwork(SigningKey key, Signatures signatures) : Wire.
         {
             peer.Remove(link);
         }
+    }
+
+    private static async Task CloseAfter(TimeSpan delay, RemotePeer peer)
+    {
+        await Task.Delay(delay).ConfigureAwait(false);
+        peer.Close();
     }
 
     private async Task KeepDialing(RemotePeer peer)

@@ -8,13 +8,17 @@ namespace Akka.Smr.Byzantine.Transport;
 /// <param name="address">A validator's address; null for a client.</param>
 internal sealed class RemotePeer(VerifyingKey key, Uri? address)
 {
-    public const int MaxDeliveries = 16;
+    private const int MaxDeliveries = 16;
+
+    // A parsed frame can take many times its size in memory.
+    private const int MaxLargeDeliveries = 2;
 
     // A restarted validator connects before its old connection has timed out.
     private const int ValidatorLinks = 2;
     private const int ClientLinks = 16;
 
     private readonly Channel<bool> _deliveries = Channel.CreateBounded<bool>(MaxDeliveries);
+    private readonly Channel<bool> _largeDeliveries = Channel.CreateBounded<bool>(MaxLargeDeliveries);
     private readonly List<GrpcLink> _accepted = [];
     private readonly Lock _lock = new();
     private GrpcLink? _dialed;
@@ -26,9 +30,13 @@ internal sealed class RemotePeer(VerifyingKey key, Uri? address)
 
     public string? Problem { get; set; }
 
-    public ValueTask BeginDelivery(CancellationToken cancellation) => _deliveries.Writer.WriteAsync(true, cancellation);
-
-    public void EndDelivery() => _deliveries.Reader.TryRead(out _);
+    /// <summary>Waits until the receiver has room for a frame of this key. Returns the action that frees the room.</summary>
+    public async ValueTask<Action> BeginDelivery(bool isLarge, CancellationToken cancellation)
+    {
+        var deliveries = isLarge ? _largeDeliveries : _deliveries;
+        await deliveries.Writer.WriteAsync(true, cancellation).ConfigureAwait(false);
+        return () => deliveries.Reader.TryRead(out _);
+    }
 
     /// <summary>Returns the link for the next outgoing connection, or null if the peer has been removed.</summary>
     public GrpcLink? Dial()

@@ -35,18 +35,20 @@ public sealed class GrpcNetworkTests : IAsyncLifetime
         await _listener.DisposeAsync();
     }
 
-    [Fact]
-    public async Task Flood_on_several_connections_of_one_key_does_not_keep_another_out_of_the_mailbox()
+    [Theory]
+    [InlineData(1, 16)]
+    [InlineData(20_000, 2)]
+    public async Task Flood_on_several_connections_of_one_key_does_not_keep_another_out_of_the_mailbox(int bytes, int admitted)
     {
         GrpcNetwork[] flooders = [Dial("ann"), Dial("ann")];
         await Polling.Until("the flood", () =>
         {
-            for (var i = 0; i < 1000; i++)
-                flooders[i % 2].Send(Server, new Wire.Frame { Height = i });
-            return _mailbox.From("ann") >= RemotePeer.MaxDeliveries;
+            for (var i = 0; i < 100; i++)
+                flooders[i % 2].Send(Server, new Wire.Frame { Notice = new Wire.Notice { Text = new string('x', bytes + i) } });
+            return _mailbox.From("ann") >= admitted;
         });
         await Deliver(Dial("bob"), "bob");
-        Assert.Equal(RemotePeer.MaxDeliveries, _mailbox.From("ann"));
+        Assert.Equal(admitted, _mailbox.From("ann"));
     }
 
     [Theory]
@@ -70,6 +72,17 @@ public sealed class GrpcNetworkTests : IAsyncLifetime
         await Polling.Until("a connection", () => network.ProblemOf(Server) is null);
         _networks[0].Connect(_mailbox, [], []);
         await Polling.Until("its end", () => network.ProblemOf(Server) is not null);
+    }
+
+    [Fact]
+    public async Task Key_that_an_amendment_removes_gets_its_last_frame_and_is_disconnected()
+    {
+        var (network, received) = (Dial("ann", receiver: _mailbox), _mailbox.Deliveries);
+        await Deliver(network, "ann");
+        received.First().Link.Send(new Wire.Frame { Notice = new Wire.Notice { Text = new string('x', 200_000) } });
+        _networks[0].Connect(_mailbox, [], [Parties.Key("bob").PublicKey]);
+        await Polling.Until("its end", () => network.ProblemOf(Server) is not null);
+        Assert.Equal(1, _mailbox.From("v0"));
     }
 
     [Fact]
@@ -101,10 +114,10 @@ public sealed class GrpcNetworkTests : IAsyncLifetime
         return _mailbox.From(name) > 0;
     });
 
-    private GrpcNetwork Dial(string name, string server = "v0")
+    private GrpcNetwork Dial(string name, string server = "v0", IActorRef? receiver = null)
     {
         _networks.Add(new GrpcNetwork(Parties.Key(name), Signatures));
-        _networks[^1].Connect(ActorRefs.Nobody, [new(Parties.Key(server).PublicKey, new Uri($"https://{_endpoint}"))], []);
+        _networks[^1].Connect(receiver ?? ActorRefs.Nobody, [new(Parties.Key(server).PublicKey, new Uri($"https://{_endpoint}"))], []);
         return _networks[^1];
     }
 
