@@ -3,7 +3,7 @@ namespace Akka.Smr.Byzantine.Consensus;
 /// <summary>An event for <see cref="Tendermint.Step"/>.</summary>
 internal abstract record CoreInput
 {
-    /// <summary>The host has something to order. Until this or a peer's message, the core does nothing.</summary>
+    /// <summary>The host has something to order. Until this or a sign that peers have, the core signs nothing.</summary>
     public sealed record WorkArrived : CoreInput;
 
     /// <summary>A message from the authenticated validator at this position.</summary>

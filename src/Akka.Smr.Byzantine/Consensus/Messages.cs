@@ -52,5 +52,5 @@ internal sealed record Certified(Certificate Certificate, Value? Value) : Messag
 
     /// <summary>True if this proves that the value was decided at the committee's height.</summary>
     public bool IsDecisionOf(ICommittee committee) =>
-        Certificate.Phase == Phase.Precommit && Value?.Id == Certificate.Value && Certificate.IsValid(committee);
+        Certificate.Phase == Phase.Precommit && Value is not null && Value.Id == Certificate.Value && Certificate.IsValid(committee);
 }

@@ -38,8 +38,18 @@ internal sealed class Tendermint
 
     public int Round => _state.Round;
 
-    /// <summary>False while no validator is known to have anything to order.</summary>
+    /// <summary>
+    /// False until this validator, the first proposer or f + 1 validators have something to order. One that is faulty, or has a wrong
+    /// clock, thus causes a needless block only in its own turn, and the turn does not come again while the group is idle.
+    /// </summary>
     public bool IsActive { get; private set; }
+
+    /// <summary>True if more validators than can be faulty have voted.</summary>
+    public bool HasSupport => _book.Signers > Quorums.Faulty(_committee.Count);
+
+    public Hash? ProposedValue => _book.ProposalOf(Round)?.Value.Id;
+
+    public int ValidRound => _state.Valid?.Round ?? -1;
 
     /// <summary>The number of votes and proposals in memory.</summary>
     public int HeldMessages => _book.Count;
@@ -51,6 +61,8 @@ internal sealed class Tendermint
         _effects = [];
         if (!_isDecided)
             Handle(input);
+        else if (input is CoreInput.Received late)
+            CheckForConflict(late);
         if (IsActive && !_isDecided)
             ApplyRules();
         if (_hasUnwrittenVotes && _writing is null && !_isDecided)
@@ -90,6 +102,12 @@ internal sealed class Tendermint
         }
     }
 
+    private void CheckForConflict(CoreInput.Received late)
+    {
+        if (((late.Message as Proposal)?.Vote ?? late.Message) is Vote vote && IsNewFrom(late.From, vote))
+            _book.Add(vote);
+    }
+
     // A relay could strip a proposal of its prevotes, so only its signer may send it.
     private bool IsNewFrom(int sender, Vote vote) => vote.Signer == sender && _book.IsNew(vote) && _committee.Accepts(vote);
 
@@ -103,8 +121,8 @@ internal sealed class Tendermint
 
     private void OnProposal(Proposal proposal)
     {
-        IsActive = true;
         _book.Add(proposal);
+        IsActive = IsActive || proposal.Vote.Round == 0 || HasSupport;
         if (proposal.Prevotes is { } prevotes)
             OnCertificate(prevotes, proposal.Value);
         Tally(proposal.Vote.Round, Phase.Prevote);
@@ -122,8 +140,8 @@ internal sealed class Tendermint
 
     private void Count(Vote vote)
     {
-        IsActive = true;
         _book.Add(vote);
+        IsActive = IsActive || HasSupport;
         Tally(vote.Round, vote.Phase);
     }
 
@@ -183,8 +201,9 @@ internal sealed class Tendermint
         if (_state.RoundEnd?.Round != Round)
             return;
 
-        // Line 47. After a quorum of prevotes for nil, the round has no lock or decision to wait for.
-        if (_book.QuorumOf(Round, Phase.Prevote)?.Value == Hash.Nil)
+        // Line 47. After a quorum of prevotes for nil, the round has no lock or decision to wait for. Once every proposer has failed,
+        // the cause is lasting. Rounds without a pause would then raise the timeouts to hours before an operator has removed it.
+        if (Round < _committee.Count && _book.QuorumOf(Round, Phase.Prevote)?.Value == Hash.Nil)
         {
             StartRound(Round + 1);
             ApplyRules();

@@ -16,6 +16,8 @@ internal sealed class VoteBook(int validators, Action<Vote, Vote> accuse)
 
     public int Count => _votes.Values.Sum(static votes => votes.Count) + _proposals.Count;
 
+    public int Signers => _votes.Values.SelectMany(static votes => votes).DistinctBy(static vote => vote.Signer).Count();
+
     public void MoveTo(int round)
     {
         _round = round;

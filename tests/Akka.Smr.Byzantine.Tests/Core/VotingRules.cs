@@ -25,6 +25,29 @@ public sealed class VotingRules
     }
 
     [Fact]
+    public void Idle_validator_joins_a_height_only_when_more_than_f_have_voted()
+    {
+        _core.Votes(0, Phase.Prevote, null, 0);
+        _core.Votes(0, Phase.Precommit, null, 0);
+        _core.Propose(1, A);
+        Assert.Empty(_core.Effects);
+        _core.Votes(0, Phase.Prevote, null, 1);
+        Assert.IsType<CoreEffect.Schedule>(Assert.Single(_core.Effects));
+    }
+
+    [Fact]
+    public void Round_ends_only_by_timeout_once_every_proposer_has_failed()
+    {
+        for (var round = 0; round < 5; round++)
+        {
+            _core.Votes(round, Phase.Prevote, null, 0, 1, 2);
+            _core.Votes(round, Phase.Precommit, null, 0, 1, 2);
+        }
+
+        Assert.Equal(4, _core.Core.Round);
+    }
+
+    [Fact]
     public void Precommit_and_decision_each_need_a_quorum_of_distinct_signers()
     {
         _core.Propose(0, A);
