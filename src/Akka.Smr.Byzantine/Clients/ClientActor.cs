@@ -36,6 +36,8 @@ internal sealed class ClientActor(Genesis genesis, SigningKey key, INetwork netw
 
     private Membership Membership => _memberships[^1];
 
+    private RosterChecks Checks => field ??= new(Broadcast);
+
     protected override void PreStart() => network.Connect(Self, Membership.Roster.Validators, []);
 
     protected override void PostStop() => network.Connect(Self, [], []);
@@ -50,6 +52,7 @@ internal sealed class ClientActor(Genesis genesis, SigningKey key, INetwork netw
                 break;
             case StatusSurvey survey:
                 _surveys.Add(++_lastSurvey, survey);
+                Checks.Start(Membership);
                 Broadcast(new Wire.Frame { StatusRequest = _lastSurvey });
                 break;
             case ReceivedFrame delivery:
@@ -83,7 +86,9 @@ internal sealed class ClientActor(Genesis genesis, SigningKey key, INetwork netw
         if (request.Size > Limits.RequestBytes)
             return Results.Rejected(
                 SmrRejection.TooLarge, $"The request has {request.Size} bytes, and the limit is {Limits.RequestBytes}.");
-        Send(_pending[request.Id] = new Pending(call, request, Clock + call.Timeout));
+        _pending[request.Id] = new Pending(call, request, Clock + call.Timeout, Checks.Next) { RetryAt = Clock + RetryInterval };
+        Broadcast(new Wire.Frame { Request = request.Signed });
+        Checks.Request(Membership);
         return null;
     }
 
@@ -114,6 +119,9 @@ internal sealed class ClientActor(Genesis genesis, SigningKey key, INetwork netw
             case { Notice: { } notice }:
                 Find(notice.Request)?.Notices[validator] = PeerText.Of(notice.Text);
                 break;
+            case { BodyCase: Wire.Frame.BodyOneofCase.RosterCheck } when Checks.Add(validator, frame, Membership):
+                _pending.Values.Where(static pending => !pending.Tally.IsEmpty).ToList().ForEach(CompleteIfAgreed);
+                break;
             case { NextRoster: { Roster: { } roster } next } when roster.Number == Membership.Number + 1:
                 OnNextRoster(validator, next);
                 break;
@@ -134,10 +142,19 @@ internal sealed class ClientActor(Genesis genesis, SigningKey key, INetwork netw
         {
             var pending = Find(reply.Request)!;
             pending.Tally.Add(validator, reply);
-            if (pending.Tally.Agreed(Membership) is { } agreed)
-                Complete(pending, agreed);
+            CompleteIfAgreed(pending);
         }
     }
+
+    private void CompleteIfAgreed(Pending pending)
+    {
+        if (IsRosterConfirmed(pending) && pending.Tally.Agreed(Membership) is { } agreed)
+            Complete(pending, agreed);
+    }
+
+    // An amendment is decided under the roster before it, and its new validators may not run yet.
+    private bool IsRosterConfirmed(Pending pending) =>
+        pending.Check <= Checks.Confirmed || pending.Request.Amendment?.Roster.Number <= Membership.Number + 1;
 
     // Operators may have signed a roster that no block has, so an honest validator must vouch for it too.
     private void OnNextRoster(VerifyingKey validator, Wire.SignedRoster next)
@@ -148,6 +165,7 @@ internal sealed class ClientActor(Genesis genesis, SigningKey key, INetwork netw
         _memberships.Add(Membership.Amend(next, genesis.Signatures));
         _nextRosters.Clear();
         network.Connect(Self, Membership.Roster.Validators, []);
+        Checks.Start(Membership);
     }
 
     private void Retry()
@@ -156,14 +174,15 @@ internal sealed class ClientActor(Genesis genesis, SigningKey key, INetwork netw
         {
             if (Clock < pending.RetryAt && Clock < pending.Deadline)
                 continue;
-            if (pending.Tally.AgreedFailure(Membership) is { } failure)
+            if (IsRosterConfirmed(pending) && pending.Tally.AgreedFailure(Membership) is { } failure)
                 Complete(pending, failure);
             else if (Clock < pending.Deadline)
-                Send(pending);
+                Resend(pending);
             else
                 GiveUp(pending);
         }
 
+        Checks.Start(Membership);
         foreach (var (number, survey) in _surveys.ToList())
         {
             if (Clock < survey.Deadline)
@@ -188,17 +207,26 @@ internal sealed class ClientActor(Genesis genesis, SigningKey key, INetwork netw
         var reports = Membership.Validators.Select(validator => $"{validator.Name}: " + (pending.Tally.Has(validator)
             ? "It has replied."
             : pending.Notices.GetValueOrDefault(validator) ?? network.ProblemOf(validator) ?? "No reply."));
+        var failure = pending.Tally.Agreed(Membership) is null
+            ? $"No {Membership.Faulty + 1} validators agreed"
+            : $"The genesis file may be outdated: no {Quorums.Of(Membership.Validators.Count)} validators confirmed its roster";
         pending.Call.Completion.Answer(Results.Unknown(
-            UnknownReason.TimedOut,
-            $"No {Membership.Faulty + 1} validators agreed within {pending.Call.Timeout.TotalSeconds} s. {string.Join(' ', reports)}"));
+            UnknownReason.TimedOut, $"{failure} within {pending.Call.Timeout.TotalSeconds} s. {string.Join(' ', reports)}"));
     }
 
     private Pending? Find(ByteString id) => _pending.GetValueOrDefault(Hash.Read(id.Span));
 
-    private void Send(Pending pending)
+    // A copy that is still on its way is not repeated, so that retries do not fill a slow link.
+    private void Resend(Pending pending)
     {
         pending.RetryAt = Clock + RetryInterval;
-        Broadcast(new Wire.Frame { Request = pending.Request.Signed, RosterNumber = Membership.Number });
+        foreach (var validator in Membership.Validators)
+        {
+            if (!Checks.HasAnswered(validator, pending.ResentBefore.GetValueOrDefault(validator, pending.Check)))
+                continue;
+            pending.ResentBefore[validator] = Checks.Next;
+            network.Send(validator, new Wire.Frame { Request = pending.Request.Signed });
+        }
     }
 
     private void Broadcast(Wire.Frame frame) => Membership.Validators.ForEach(validator => network.Send(validator, frame));
@@ -206,11 +234,13 @@ internal sealed class ClientActor(Genesis genesis, SigningKey key, INetwork netw
     internal sealed record Call(Wire.RequestKind Kind, object Message, TimeSpan Timeout, RequestCompletion Completion)
         : INoSerializationVerificationNeeded;
 
-    private sealed record Pending(Call Call, SignedRequest Request, TimeSpan Deadline)
+    private sealed record Pending(Call Call, SignedRequest Request, TimeSpan Deadline, long Check)
     {
         public ReplyTally Tally { get; } = new();
 
         public Dictionary<VerifyingKey, string> Notices => field ??= [];
+
+        public Dictionary<VerifyingKey, long> ResentBefore => field ??= [];
 
         public TimeSpan RetryAt { get; set; }
     }

@@ -10,6 +10,8 @@ internal sealed class ReplyTally
 {
     private readonly Dictionary<VerifyingKey, Wire.Reply> _replies = [];
 
+    public bool IsEmpty => _replies.Count == 0;
+
     public void Add(VerifyingKey validator, Wire.Reply reply) => _replies[validator] = reply;
 
     public bool Has(VerifyingKey validator) => _replies.ContainsKey(validator);

@@ -34,6 +34,10 @@ internal sealed class BlockStore(RecordStream writes, RecordStream reads, Genesi
             reads.Read(height, bytes => then(Wire.StoredBlock.Parser.ParseFrom(bytes)));
     }
 
+    /// <summary>Like <see cref="Read"/>, but passes null for a block that is corrupt or lost.</summary>
+    public void TryRead(long height, Action<Wire.StoredBlock?> then) =>
+        reads.TryRead(height, bytes => then(bytes is null ? null : Wire.StoredBlock.Parser.ParseFrom(bytes)));
+
     public void Append(Certified decision, Block block, Wire.Head head, Action then)
     {
         var stored = new Wire.StoredBlock { Decision = decision.ToWire(), Head = head };

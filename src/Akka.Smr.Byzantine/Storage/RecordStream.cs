@@ -23,6 +23,9 @@ internal sealed class RecordStream(IActorContext owner, IActorRef journal, strin
         new ReplayMessages(number, number, 1, id, _actor),
         (record, _) => then(record ?? throw new IOException($"Its storage has lost record {number} of {id}. Replace the validator.")));
 
+    public void TryRead(long number, Action<byte[]?> then) => _actor.Tell(
+        new StreamActor.Operation(new ReplayMessages(number, number, 1, id, _actor), (record, _) => then(record), MayFail: true));
+
     public void Append(IMessage record, Action then) => Run(
         new WriteMessages([new AtomicWrite(new Persistent(record.ToByteArray(), ++Last, id, writerGuid: id))], _actor, 0), (_, _) =>
             then());

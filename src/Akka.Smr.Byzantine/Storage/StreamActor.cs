@@ -25,6 +25,7 @@ internal sealed class StreamActor(IActorRef journal) : UntypedActor
                 _record = replayed.Persistent.Payload as byte[];
                 break;
             case RecoverySuccess or WriteMessageSuccess:
+            case ReplayMessagesFailure when _operations.Peek().MayFail:
                 var (then, record) = (_operations.Dequeue().Then, _record);
                 _record = null;
                 Context.Parent.Tell(new Continuation(() => then(record, (message as RecoverySuccess)?.HighestSequenceNr ?? 0)));
@@ -48,5 +49,6 @@ internal sealed class StreamActor(IActorRef journal) : UntypedActor
         throw new IOException($"Its storage has failed: {cause.GetBaseException().Message} Fix the disk, and start it again.", cause)));
 
     /// <summary>A request, and what receives the record that it has read and the stream's highest number.</summary>
-    internal sealed record Operation(IJournalRequest Request, Action<byte[]?, long> Then) : INoSerializationVerificationNeeded;
+    internal sealed record Operation(IJournalRequest Request, Action<byte[]?, long> Then, bool MayFail = false)
+        : INoSerializationVerificationNeeded;
 }

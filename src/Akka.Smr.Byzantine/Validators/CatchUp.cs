@@ -25,6 +25,13 @@ internal sealed class CatchUp(ValidatorContext context)
     /// <summary>True if more validators than can be faulty are far ahead.</summary>
     public bool IsFarBehind => Others.Count(key => Of(key).Height > Height + LagBlocks) > context.Membership.Faulty;
 
+    /// <summary>False if this validator may have missed many blocks.</summary>
+    public bool IsCurrent =>
+        !IsFarBehind && context.Membership.Validators.Count - Missing.Count() >= Quorums.Of(context.Membership.Validators.Count);
+
+    /// <summary>A stored block that could not be read for a peer. Halting for it could cost the quorum that a replacement needs.</summary>
+    public long? UnreadableBlock { get; private set; }
+
     private IEnumerable<VerifyingKey> Others => context.Peers.Intersect(context.Membership.Validators);
 
     private long Height => context.Blocks.Head.Height;
@@ -33,7 +40,6 @@ internal sealed class CatchUp(ValidatorContext context)
 
     public void Tick()
     {
-        context.Broadcast(new Wire.Frame { Height = Height });
         if (_peers.Values.Any(static peer => peer.IsDelivering))
             return;
         for (var tried = 0; tried < context.Peers.Count; tried++)
@@ -82,24 +88,35 @@ internal sealed class CatchUp(ValidatorContext context)
         Collect(link, from, new Wire.Decisions(), bytes: 0);
     }
 
-    private void Collect(ILink link, long height, Wire.Decisions answer, int bytes) => context.Blocks.Read(height, stored =>
+    private void Collect(ILink link, long height, Wire.Decisions answer, int bytes) => context.Blocks.TryRead(height, stored =>
     {
+        if (stored is null)
+        {
+            UnreadableBlock = height;
+            Answer(link, answer);
+            return;
+        }
+
+        if (UnreadableBlock == height)
+            UnreadableBlock = null;
         bytes += stored.Decision.CalculateSize();
         if (bytes <= Limits.BlockBytes || answer.Items.Count == 0)
             answer.Items.Add(stored.Decision);
         if (bytes < Limits.BlockBytes && answer.Items.Count < MaxBlocks && height < Height)
-        {
             Collect(link, height + 1, answer, bytes);
-            return;
-        }
+        else
+            Answer(link, answer);
+    });
 
+    private void Answer(ILink link, Wire.Decisions answer)
+    {
         Of(link.Peer).IsServed = false;
         link.Send(new Wire.Frame { Decisions = answer });
-    });
+    }
 
     private bool TryAsk(VerifyingKey key, long from)
     {
-        if (Of(key).Height < from || IsRecent(Of(key).AskedAt))
+        if (Of(key).Height < from || Of(key).Fetched.Count > 0 || IsRecent(Of(key).AskedAt))
             return false;
         Of(key).AskedAt = context.Clock;
         context.Network.Send(key, new Wire.Frame { FetchFrom = from });

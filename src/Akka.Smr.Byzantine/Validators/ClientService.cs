@@ -16,10 +16,15 @@ internal sealed class ClientService(ValidatorContext context, RequestPool pool)
     private readonly Queue<(Hash Id, int Size)> _recentByAge = [];
     private int _recentBytes;
 
-    public void OnRequest(ILink link, Wire.Signed signed, int knownRoster)
+    public void OnRosterCheck(ILink link, Wire.Frame check, bool isCurrent)
     {
-        if (knownRoster >= 0 && knownRoster < context.Membership.Number)
-            link.Send(new Wire.Frame { NextRoster = context.Blocks.Memberships[knownRoster + 1].Signed });
+        if (check.RosterNumber >= 0 && check.RosterNumber < context.Membership.Number)
+            link.Send(new Wire.Frame { NextRoster = context.Blocks.Memberships[check.RosterNumber + 1].Signed });
+        link.Send(new Wire.Frame { RosterCheck = check.RosterCheck, RosterNumber = isCurrent ? context.Membership.Number : -1 });
+    }
+
+    public void OnRequest(ILink link, Wire.Signed signed)
+    {
         try
         {
             Admit(link, new SignedRequest(signed));

@@ -3,6 +3,7 @@ using Akka.Smr.Byzantine.Chain;
 using Akka.Smr.Byzantine.Consensus;
 using Akka.Smr.Byzantine.Storage;
 using Akka.Smr.Ledger.Verification;
+using Google.Protobuf;
 
 namespace Akka.Smr.Byzantine.Validators;
 
@@ -13,9 +14,10 @@ internal sealed class HeightDriver : IValueSource
     private readonly RequestPool _pool;
     private readonly Action<Certified> _decided;
 
-    // Null if this node does not vote at this height, and after the decision.
+    // Null if this node does not vote at this height, and after a decision that the core has not made.
     private Tendermint? _core;
     private TimeSpan? _activeSince;
+    private TimeSpan? _waitingSince;
 
     public HeightDriver(ValidatorContext context, RequestPool pool, MachineState machine, Action<Certified> decided)
     {
@@ -32,12 +34,22 @@ internal sealed class HeightDriver : IValueSource
 
     public bool IsDecided { get; private set; }
 
-    public int Round => _core?.Round ?? 0;
+    public int Round => IsDecided ? 0 : _core?.Round ?? 0;
 
-    /// <summary>The time since this height had something to order.</summary>
-    public TimeSpan Elapsed => _context.Clock - _activeSince ?? TimeSpan.Zero;
+    public Wire.Voting? Voting => IsDecided || _core is null ? null : new()
+    {
+        Height = Committee.Height,
+        Round = _core.Round,
+        Proposal = _core.ProposedValue?.ToWire() ?? ByteString.Empty,
+        ValidRound = _core.ValidRound,
+    };
+
+    /// <summary>How long the block has been due. Work that no other validator shares does not count.</summary>
+    public TimeSpan Elapsed => _context.Clock - _waitingSince ?? TimeSpan.Zero;
 
     public string? LastObjection { get; private set; }
+
+    private bool HasWork => _pool.Count > 0 || Rules.DueAt <= Rules.TimeAt(_context.UtcTicks);
 
     /// <summary>Starts voting if a request or a timer needs a block. Otherwise waits for the first timer.</summary>
     public void CheckForWork()
@@ -45,7 +57,7 @@ internal sealed class HeightDriver : IValueSource
         if (_core is not { IsActive: false })
             return;
         var wait = Rules.DueAt - Rules.TimeAt(_context.UtcTicks);
-        if (_pool.Count > 0 || wait <= 0)
+        if (wait <= 0 || HasWork)
             Step(new CoreInput.WorkArrived());
         else if (wait < ValidatorActor.TickInterval.Ticks)
             _context.Timers.StartSingleTimer(nameof(CheckForWork), new Continuation(CheckForWork), new TimeSpan(wait.Value));
@@ -60,17 +72,22 @@ internal sealed class HeightDriver : IValueSource
     public void Tick()
     {
         CheckForWork();
-        if (_activeSince is null || Elapsed >= ValidatorActor.TickInterval)
+        _waitingSince = IsDecided || Round > 0 || (HasWork && _core is { HasSupport: true }) ? _waitingSince ?? _context.Clock : null;
+        if (_activeSince is null || _context.Clock - _activeSince >= ValidatorActor.TickInterval)
             Step(new CoreInput.RepeatDue());
     }
 
     /// <summary>Takes a verified decision from a peer. The core sees it first, because its votes may contradict others.</summary>
     public void Adopt(Certified decision)
     {
-        if (_core is { IsActive: true })
+        if (_core is { HeldMessages: > 0 })
+        {
             Step(new CoreInput.Received(Committee.Self, decision));
-        else
-            Decide(decision);
+            return;
+        }
+
+        _core = null;
+        Decide(decision);
     }
 
     Value IValueSource.Create(int round)
@@ -100,10 +117,10 @@ internal sealed class HeightDriver : IValueSource
         if (_core is { IsActive: true })
             _activeSince ??= _context.Clock;
         foreach (var effect in effects)
-            Execute(effect);
+            Execute(effect, isRepeated: input is CoreInput.RepeatDue);
     }
 
-    private void Execute(CoreEffect effect)
+    private void Execute(CoreEffect effect, bool isRepeated)
     {
         switch (effect)
         {
@@ -111,7 +128,7 @@ internal sealed class HeightDriver : IValueSource
                 _context.Votes.Save(record, () => Step(new CoreInput.Stored()));
                 break;
             case CoreEffect.Broadcast(var message):
-                _context.Broadcast(message.ToFrame());
+                _context.Heartbeats.Broadcast(message, isRepeated);
                 break;
             case CoreEffect.Schedule(var timeout):
                 var delay = timeout.Delay(Committee.Membership.Roster.RoundTimeout);
@@ -130,8 +147,7 @@ internal sealed class HeightDriver : IValueSource
 
     private void Decide(Certified decision)
     {
-        (_core, IsDecided) = (null, true);
-        _activeSince ??= _context.Clock;
+        IsDecided = true;
         _decided(decision);
     }
 }

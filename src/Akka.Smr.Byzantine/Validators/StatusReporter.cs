@@ -77,6 +77,10 @@ internal sealed class StatusReporter(ValidatorContext context, CatchUp catchUp, 
             return $"It needs {Quorums.Of(count)} of the {count} validators. {string.Join(' ', causes)}";
         }
 
+        if (context.Heartbeats.ClockProblem is { } clock)
+            return clock;
+        if (catchUp.UnreadableBlock is { } unreadable)
+            return $"It still votes, but cannot read its block {unreadable}. Create a key in a new folder, and amend the roster.";
         return height.Elapsed < StalledAfterTimeouts * context.Membership.Roster.RoundTimeout ? null
             : $"Block {height.Committee.Height} is not complete after {height.Elapsed.TotalSeconds:F0} s. {height.LastObjection}".TrimEnd();
     }

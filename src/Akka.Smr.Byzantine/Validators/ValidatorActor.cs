@@ -32,6 +32,9 @@ internal sealed class ValidatorActor : TimerActor
     private readonly Dictionary<VerifyingKey, Queue<Message>> _early = [];
     private HeightDriver? _height;
 
+    // Still receives votes, because one that arrives after the decision can be evidence.
+    private HeightDriver? _previous;
+
     public ValidatorActor(ValidatorSetup setup, IActorRef journal, ValidatorMonitor monitor)
     {
         (_context, _folder) = (new ValidatorContext(setup, journal, Context, Timers), setup.Folder);
@@ -51,6 +54,8 @@ internal sealed class ValidatorActor : TimerActor
                 ClientService.Notify(link, Hash.Of(request.Content.Span), problem);
             if (message is ReceivedFrame { Frame.BodyCase: Wire.Frame.BodyOneofCase.StatusRequest } asking)
                 _status.Answer(asking, _height);
+            else if (message is ReceivedFrame { Frame.BodyCase: Wire.Frame.BodyOneofCase.RosterCheck } check)
+                _clients.OnRosterCheck(check.Link, check.Frame, !_status.IsHalted && _catchUp.IsCurrent);
             else if (!_status.IsHalted)
                 Handle(message);
         }
@@ -73,7 +78,7 @@ internal sealed class ValidatorActor : TimerActor
                 continuation.Run();
                 break;
             case ReceivedFrame { Frame.Request: { } request } delivery:
-                _clients.OnRequest(delivery.Link, request, delivery.Frame.RosterNumber);
+                _clients.OnRequest(delivery.Link, request);
                 _height?.CheckForWork();
                 break;
             case ReceivedFrame delivery when _context.Peers.Contains(delivery.Link.Peer):
@@ -109,6 +114,7 @@ internal sealed class ValidatorActor : TimerActor
         Timers.StartSingleTimer(nameof(Tick), new Continuation(Tick), TickInterval);
         var time = Math.Max(_context.UtcTicks, _context.Blocks.Head.Time);
         _pool.RemoveAll(request => !request.IsValidAt(time));
+        _context.Heartbeats.Send(_height?.Voting);
         _catchUp.Tick();
         _height?.Tick();
         _status.Publish(_height);
@@ -116,6 +122,8 @@ internal sealed class ValidatorActor : TimerActor
 
     private void OnPeerFrame(ILink link, Wire.Frame frame)
     {
+        if (frame.Heartbeat is { } heartbeat)
+            _context.Heartbeats.Receive(link.Peer, heartbeat);
         Message? message;
         try
         {
@@ -144,6 +152,10 @@ internal sealed class ValidatorActor : TimerActor
         {
             _height.Receive(sender, message);
         }
+        else if (message.Height == _previous?.Committee.Height)
+        {
+            _previous.Receive(sender, message);
+        }
         else if (message.Height > _context.Blocks.Head.Height)
         {
             var early = _early.TryGetValue(sender, out var known) ? known : _early[sender] = [];
@@ -158,6 +170,7 @@ internal sealed class ValidatorActor : TimerActor
         // A restarted replica reports the same state again. A second core for that height would forget its votes.
         if (_height?.Committee.Height > _context.Blocks.Head.Height)
             return;
+        _previous = _height;
         _height = new HeightDriver(_context, _pool, machine, Commit);
         AdoptFetched();
         foreach (var (sender, early) in _early)
@@ -203,6 +216,10 @@ internal sealed class ValidatorActor : TimerActor
         // Requests in the pool count as verified, so those of replaced keys must leave it.
         _pool.RemoveAll(request =>
             request.Amendment is not null || !Equals(before.SignerOf(request.Content), _context.Membership.SignerOf(request.Content)));
+
+        // A removed validator cannot fetch this block later.
+        foreach (var removed in before.Validators.Except(_context.Membership.Validators).Intersect(_context.Peers))
+            _context.Network.Send(removed, decision.ToFrame());
         _context.Connect(Self);
     }
 

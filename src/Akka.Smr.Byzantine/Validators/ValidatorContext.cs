@@ -48,6 +48,8 @@ internal sealed class ValidatorContext
     /// <summary>The other validators. They include those of a later roster in the genesis file, from which a new one catches up.</summary>
     public IReadOnlyList<VerifyingKey> Peers { get; private set; } = [];
 
+    public Heartbeats Heartbeats => field ??= new(this);
+
     public long UtcTicks => System.Scheduler.Now.UtcTicks;
 
     public TimeSpan Clock => System.Scheduler.MonotonicClock;
