@@ -114,6 +114,7 @@ public sealed class PeerTests
     public void Client_that_was_idle_during_an_amendment_does_not_count_the_removed_key() => VirtualGroup.Run(static group =>
     {
         group.Add();
+        group.RunFor(1);
         ReplaceFirstValidator(group);
 
         // The removed v0 and the one faulty validator v1 answer first, and deny the amendment.
