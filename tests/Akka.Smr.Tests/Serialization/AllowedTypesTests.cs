@@ -51,6 +51,33 @@ public sealed class AllowedTypesTests() : Akka.TestKit.Xunit2.TestKit($$"""
     }
 
     [Fact]
+    public void Akkas_serializers_do_not_instantiate_other_types()
+    {
+        byte[][] payloads =
+        [
+            EncodeRemotely(new Status.Success(new Unlisted())), EncodeRemotely(new ActorSelectionMessage(new Unlisted(), [])),
+            UserPayload.HeadFor(serializerId: 2, typeof(Unlisted).AssemblyQualifiedName!),
+        ];
+        var created = Unlisted.Created;
+
+        var objections = Array.ConvertAll(payloads, Objection);
+
+        Assert.Equal(created, Unlisted.Created);
+        Assert.All(objections, static objection => Assert.Contains("allowed-payload-types", objection, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Akkas_serializers_read_handled_types()
+    {
+        var reader = Reader(
+            new Handler<Status>(_ => null, isQuery: false), new Handler<string>(_ => null, isQuery: false),
+            new Handler<Google.Protobuf.IMessage>(_ => null, isQuery: false));
+        Assert.All<object>(
+            [new Status.Success(new Label("a")), "text", new Google.Protobuf.WellKnownTypes.Duration()],
+            request => Assert.NotNull(reader.ReadFromClient(EncodeRemotely(request), isQuery: false, out _, out _, out _)));
+    }
+
+    [Fact]
     public void Committed_commands_are_not_restricted()
     {
         var (reader, payload) = (Reader(), Encode(new Wrapper(new Unlisted()), PayloadFormatVersion.Second));
@@ -102,12 +129,16 @@ public sealed class AllowedTypesTests() : Akka.TestKit.Xunit2.TestKit($$"""
     private byte[] Encode(object request, PayloadFormatVersion form) =>
         UserPayload.Encode(Sys.Serialization, request, PayloadUse.Request, form);
 
+    private byte[] EncodeRemotely(object request) => UserPayload.EncodeAs(
+        RemotingSerializers.VariantsOf(Sys.Serialization)[0], Sys.Serialization, request, PayloadUse.Request, PayloadFormatVersion.Second);
+
     private string? Objection(byte[] payload) =>
         Reader().ReadFromClient(payload, isQuery: false, out _, out var invalid, out _) is null ? invalid : null;
 
-    private CommandReader Reader()
+    private CommandReader Reader(params Handler[] more)
     {
         var handlers = new HandlerTable();
+        Array.ForEach(more, handlers.Add);
         handlers.Add(new Handler<Wrapper>(_ => null, isQuery: false));
         handlers.Add(new Handler<IShape>(_ => null, isQuery: false));
         handlers.Add(new Handler<IDisposable>(_ => null, isQuery: false));

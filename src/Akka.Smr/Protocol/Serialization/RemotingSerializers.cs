@@ -17,7 +17,7 @@ internal sealed class RemotingSerializers
 
     private static readonly ConditionalWeakTable<Akka.Serialization.Serialization, RemotingSerializers[]> OfSystems = [];
 
-    private static readonly Lazy<Config> Defaults = new(static () =>
+    public static readonly Lazy<Config> Defaults = new(static () =>
         ConfigurationFactory.FromResource<RemoteSettings>("Akka.Remote.Configuration.Remote.conf").GetConfig("akka.actor"));
 
     private readonly Akka.Serialization.Serialization _serialization;

@@ -247,6 +247,7 @@ internal static class UserPayload
 
         if (_nestedPayloads >= MaxNestedPayloads)
             throw new InvalidDataException($"The payload contains other payloads more than {MaxNestedPayloads} levels deep.");
+        AllowedTypes.CheckSerializer(serialization, id, manifest);
         _nestedPayloads++;
         try
         {

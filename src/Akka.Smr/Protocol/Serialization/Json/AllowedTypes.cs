@@ -3,6 +3,7 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Runtime.Serialization;
 using Akka.Actor;
+using Akka.Remote.Serialization;
 using Akka.Util;
 
 namespace Akka.Smr.Protocol.Serialization.Json;
@@ -42,13 +43,14 @@ internal sealed class AllowedTypes
     private readonly List<Type> _baseTypes = [];
     private readonly HashSet<Assembly> _assemblies;
     private readonly IReadOnlyList<string> _names;
+    private readonly Type[] _messageTypes;
 
     /// <param name="declared">The state machine's message types.</param>
     /// <param name="names">Full type names, and prefixes that end in <c>.*</c>.</param>
     public AllowedTypes(IEnumerable<Type> declared, IReadOnlyList<string> names)
     {
-        _names = names;
-        foreach (var type in declared)
+        (_names, _messageTypes) = (names, [.. declared]);
+        foreach (var type in _messageTypes)
             Declare(type);
         _assemblies = [.. _declared.Where(static type => !IsFramework(type)).Select(static type => type.Assembly)];
     }
@@ -61,6 +63,10 @@ internal sealed class AllowedTypes
 
     /// <summary>Like <see cref="Check"/>, for a comparer without fields, which may also be from a declared type's assembly.</summary>
     public static void CheckComparer(Type type) => _current?.CheckComparer(type);
+
+    /// <summary>Throws if this thread reads under a restriction that excludes one of the <see cref="AkkaSerializers"/>.</summary>
+    public static void CheckSerializer(Akka.Serialization.Serialization serialization, int id, string manifest) =>
+        _current?.CheckSerializer(serialization, id, manifest);
 
     /// <summary>Restricts deserialization on this thread to the allowed types until the result is disposed.</summary>
     public Restriction Enforce() => _current = new Restriction(this);
@@ -98,6 +104,9 @@ internal sealed class AllowedTypes
         return type.IsArray || type.IsPrimitive || type.IsEnum || PlainValues.Contains(definition) || IsCollectionOrTuple(type)
             || IsActorReference(type) || IsListed(definition) || _baseTypes.Exists(type.IsAssignableTo);
     }
+
+    private bool Expects(Type bound) =>
+        IsListed(bound) || Array.Exists(_messageTypes, type => type.IsAssignableFrom(bound) || type.IsAssignableTo(bound));
 
     private bool IsListed(Type type) =>
         type.FullName is { } fullName && (IsListed(fullName) || FormerTypeNames.Of(type).Any(former => IsListed(former.FullName)));
@@ -147,6 +156,25 @@ internal sealed class AllowedTypes
 
         public void CheckComparer(Type type) =>
             Array.ForEach(allowed._assemblies.Contains(type.Assembly) ? ArgumentsOf(type) : [type], Check);
+
+        public void CheckSerializer(Akka.Serialization.Serialization serialization, int id, string manifest)
+        {
+            if (AkkaSerializers.Find(serialization, id) is not var (serializer, bound))
+                return;
+            if (serializer == typeof(ProtobufSerializer))
+            {
+                // It instantiates the manifest's type before it checks that this is a protobuf message.
+                if (Type.GetType(manifest) is { } named && !Array.Exists(bound, named.IsAssignableTo))
+                    Check(named);
+            }
+            else if (!Array.Exists(bound, allowed.Expects)
+                && !Array.Exists(allowed._messageTypes, type => serialization.FindSerializerForType(type).Identifier == id))
+            {
+                Violation ??= $"The request uses {serializer}, which can instantiate any type, and payload types are restricted. Send a "
+                    + "declared type, or add a type that is bound to this serializer to akka.smr.allowed-payload-types.";
+                throw new SerializationException(Violation);
+            }
+        }
 
         public void Dispose() => _current = null;
     }
