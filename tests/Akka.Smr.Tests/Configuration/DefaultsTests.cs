@@ -5,6 +5,7 @@ using Akka.Configuration.Hocon;
 using Akka.Dispatch;
 using Akka.Remote;
 using Akka.Smr.Node;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Tests;
 using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Journal;
@@ -196,6 +197,10 @@ public sealed class DefaultsTests : IAsyncLifetime
             system.Dispatchers.Lookup(Internal),
             system.Dispatchers.Lookup(system.Settings.Config.GetString("akka.cluster.use-dispatcher")));
     }
+
+    [Fact]
+    public void Message_of_a_peer_is_readable_before_the_plugin_starts() =>
+        Assert.Same(GetDigest.Instance, Start("").Serialization.Deserialize([], serializerId: 4100, manifest: "AD1"));
 
     public Task InitializeAsync() => Task.CompletedTask;
 
