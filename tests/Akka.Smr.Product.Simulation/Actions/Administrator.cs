@@ -70,13 +70,31 @@ internal sealed class Administrator(ProductRun run)
     public RegionPlan PlanOf(string region) => Done("read the plan", host => host.Smr.Region(region).Plan());
 
     /// <summary>Adds a server to each group outside regions of which it is no working voter.</summary>
-    public void AddToGroups(Host server)
+    public void AddToGroups(Host server) => AddToGroups(server, givesUp: static () => false);
+
+    /// <summary>Adds a server after a promotion. A repeated call supersedes one that crashed in the first, which must be wiped.</summary>
+    public void AddToPromotedGroups(Host server, Fork promotion)
+    {
+        AddToGroups(server, IsSuperseded);
+        if (!IsSuperseded())
+            return;
+        run.Fleet.Wipe(server);
+        run.Fleet[server].Joins = true;
+        run.Fleet.Start(server);
+        AddToGroups(server);
+
+        bool IsSuperseded() => promotion.WasInterrupted && run.Fleet[server].SupersededAt > promotion.StartedAt;
+    }
+
+    private void AddToGroups(Host server, Func<bool> givesUp)
     {
         var (isWitness, address) = (run.Fleet[server].IsWitness, run.Fleet.AddressOf(server));
         foreach (var group in run.Groups)
         {
             Until("add a member", () =>
             {
+                if (givesUp())
+                    return null;
                 if (Try(server, host => host.Smr.Status(group), out var own) is null && own is { IsHealthy: true, Leader: not null }
                     && own.Members.Any(member => member.Name == server.Name && member.Kind == (isWitness ? "witness" : "voter")))
                     return null;

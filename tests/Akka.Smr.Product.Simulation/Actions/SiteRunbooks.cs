@@ -109,6 +109,7 @@ internal static class SiteRunbooks
         run.Admin.Until("promote", () =>
         {
             var refusal = run.Admin.Try(run.Admin.Any(standbys), host => host.Smr.Site.Promote(options), out report);
+            fork.WasInterrupted |= refusal is not null;
             if ((isHalted || standbys.Count == 1)
                 && refusal?.Contains(nameof(options.AcceptInconsistentCut), StringComparison.Ordinal) == true)
                 options = options with { AcceptInconsistentCut = true, AcceptLossOfShards = [.. Enumerable.Range(1, 9999)] };
@@ -136,7 +137,7 @@ internal static class SiteRunbooks
         run.Faults.AwaitEnd();
         for (var times = random.Pick([1, 1, 2]); times > 0; times--)
             run.Admin.Do("resume the site", static host => host.Smr.Site.Resume());
-        run.Fleet.Primaries.ForEach(run.Admin.AddToGroups);
+        run.Fleet.Primaries.ForEach(server => run.Admin.AddToPromotedGroups(server, fork));
         run.World.Network.All.Heal();
         AwaitHalt(run, old);
         run.Faults.MayInterrupt(old, random, 1);

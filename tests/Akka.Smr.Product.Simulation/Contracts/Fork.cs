@@ -22,6 +22,9 @@ internal sealed class Fork(ForkKind kind, TimeSpan startedAt)
     /// <summary>Every write or linearizable read that is sent after this time reaches the new history. Null while unfinished.</summary>
     public TimeSpan? EndedAt { get; set; }
 
+    /// <summary>True if the operator had to repeat the call.</summary>
+    public bool WasInterrupted { get; set; }
+
     /// <summary>
     /// The fork loses no write that was acknowledged before this time: the call of the backup, the reported cut, or the last time at which
     /// the survivors of a recovery had everything.

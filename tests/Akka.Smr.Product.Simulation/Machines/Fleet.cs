@@ -165,6 +165,8 @@ internal sealed class Fleet(ProductRun run)
             ReplicaFault.MachineFailed when fault.Detail.Contains(Faults.DiskFaults.ReadError, StringComparison.Ordinal) => true,
             _ => this[host].IsSuspect,
         };
+        if (fault.Kind == ReplicaFault.Superseded)
+            this[host].SupersededAt = run.World.Now;
         if (fault.Kind == ReplicaFault.Superseded && !run.Groups.Contains(fault.Group))
             this[host].SupersededInRegionAt = run.World.Now;
         run.Count($"replica fault {fault.Kind}");

@@ -20,6 +20,9 @@ internal sealed class Installation(string member, LeaseChoice lease)
     /// <summary>The time at which a replica of a region last reported that a successor has left it out.</summary>
     public TimeSpan? SupersededInRegionAt { get; set; }
 
+    /// <summary>The same time for any replica.</summary>
+    public TimeSpan? SupersededAt { get; set; }
+
     /// <summary>True for a witness of the groups outside regions. It has full replicas of regions.</summary>
     public bool IsWitness { get; init; }
 
