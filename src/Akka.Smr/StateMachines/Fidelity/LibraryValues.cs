@@ -65,6 +65,16 @@ internal static class LibraryValues
         _ => original.ToString() == readBack.ToString(),
     };
 
+    /// <summary>
+    /// Returns the properties that libraries add to an exception. Even a <c>[Serializable]</c> one may lose them, as a SocketException
+    /// loses its error code. Their private fields are not compared, because some are caches.
+    /// </summary>
+    public static IEnumerable<(string Name, object? Original, object? ReadBack)> DetailsOf(Exception original, Exception readBack) =>
+        from property in original.GetType().GetProperties().Where(IsLibraryDetail)
+        let after = ValueOf(property, readBack)
+        where after is not JToken // A [Serializable] class receives a value that it declares as object in its stored form.
+        select (property.Name, ValueOf(property, original), after);
+
     // A date or GUID in a JSON tree is read back as a string.
     public static JToken Reparsed(JToken token) => JToken.Parse(token.ToString(Newtonsoft.Json.Formatting.None, []));
 
@@ -85,7 +95,6 @@ internal static class LibraryValues
             var entries = new List<string>();
             foreach (DictionaryEntry entry in exception.Data)
                 entries.Add($"{entry.Key}={entry.Value}");
-            entries.AddRange(exception.GetType().GetProperties().Where(IsLibraryDetail).Select(one => $"{one}={one.GetValue(exception)}"));
             return string.Join('\n', entries.Order(StringComparer.Ordinal).Prepend(exception.Message));
         }
         catch (Exception thrown) when (thrown is not OutOfMemoryException)
@@ -95,11 +104,23 @@ internal static class LibraryValues
         }
     }
 
-    // Even a [Serializable] exception may leave out a field, as a SocketException does with its SocketErrorCode.
+    private static object? ValueOf(PropertyInfo property, Exception exception)
+    {
+        try
+        {
+            return property.GetValue(exception);
+        }
+        catch (Exception thrown) when (thrown is TargetInvocationException or NotSupportedException)
+        {
+            // A getter may need a field that was lost, or return a span.
+            return null;
+        }
+    }
+
     private static bool IsLibraryDetail(PropertyInfo property) =>
         property.GetMethod is { IsStatic: false } getter && getter.GetParameters() is []
         && getter.GetBaseDefinition().DeclaringType != typeof(Exception) && KnownTypes.IsLibrary(property.DeclaringType!)
-        && TypeModel.Of(property.PropertyType).Kind == TypeKind.Scalar;
+        && property.PropertyType != typeof(CancellationToken) && TypeModel.Of(property.PropertyType).Kind != TypeKind.Service;
 
     // A number that is declared as object may be read back as another numeric type.
     private static string? NumberOf(object value) => value switch

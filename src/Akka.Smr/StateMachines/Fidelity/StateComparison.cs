@@ -121,6 +121,8 @@ internal static class StateComparison
             {
                 if (next.Model.Kind == TypeKind.Collection)
                     CompareCollections(next.Original, next.ReadBack, next.Model, next.Path);
+                if ((next.Original, next.ReadBack) is (Exception before, Exception after))
+                    CompareLibraryProperties(before, after, next.Path);
                 if (next.ReadBack.GetType() == next.Model.Type)
                     CompareMembers(next.Original, next.ReadBack, next.Model, next.Path);
             }
@@ -198,7 +200,7 @@ internal static class StateComparison
             if (!LibraryValues.HaveSameDetails(original, readBack, model.Kind))
             {
                 Report(original is Exception
-                    ? inside.Loss("is read back with another class, message, property, Data or inner exception", ExceptionRemedy)
+                    ? inside.Loss("is read back with another class, message, Data or inner exception", ExceptionRemedy)
                     : inside.Loss("it is read back with another value") with { ChangesBehavior = IsMessage && !path.IsPrivate });
             }
             else if ((original, readBack) is (Exception before, Exception after))
@@ -207,6 +209,15 @@ internal static class StateComparison
                     Report(inside.Loss("does not keep its inner exception when it is serialized", ExceptionRemedy));
                 Compare(before.InnerException, after.InnerException, model, inside);
                 Enqueue(original, readBack, model, inside);
+            }
+        }
+
+        private void CompareLibraryProperties(Exception original, Exception readBack, Step path)
+        {
+            foreach (var (name, before, after) in LibraryValues.DetailsOf(original, readBack))
+            {
+                if (new Walk(this, rule, fillsCaches).Run(before, after, path) is not null)
+                    Report(path.Loss($"does not keep its {name} when it is serialized", ExceptionRemedy));
             }
         }
 

@@ -1,3 +1,4 @@
+using System.ComponentModel.DataAnnotations;
 using System.Globalization;
 using System.Net.Sockets;
 using System.Text;
@@ -69,6 +70,21 @@ public sealed class LibraryValueTests : ChangedTypesTest
     [Fact]
     public void Property_that_a_library_exception_does_not_store_is_reported() =>
         Assert.NotNull(LossOf(new SocketException((int)SocketError.TimedOut)));
+
+    [Fact]
+    public void Object_that_a_library_exception_does_not_store_is_reported() => Assert.Contains(
+        "does not keep its ValidationResult",
+        LossOf(new ValidationException(new ValidationResult("Invalid", ["Amount"]), null, null)),
+        StringComparison.Ordinal);
+
+    [Fact]
+    public void Library_exception_that_keeps_its_objects_is_no_loss() => Assert.All<Exception>(
+        [
+            new AggregateException(new TimeoutException("a"), new FormatException("b")), new ValidationException("Invalid"),
+            new OperationCanceledException(new CancellationToken(canceled: true)), new ArgumentOutOfRangeException("amount", 5, "Too high"),
+            new TaskCanceledException(Task.CompletedTask),
+        ],
+        exception => Assert.Null(LossOf(exception)));
 
     [Fact]
     public void Regex_keeps_its_timeout_unless_an_earlier_version_may_read_it()
