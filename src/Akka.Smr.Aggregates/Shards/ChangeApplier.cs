@@ -6,6 +6,7 @@ using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.Aggregates.Shards;
 
@@ -14,12 +15,16 @@ namespace Akka.Smr.Aggregates.Shards;
 /// </summary>
 internal sealed class ChangeApplier(
     AggregateBase aggregate, StateBuilder states, StateMachineApi shard, ApplyContext apply, AggregateStore store,
-    HandoverParticipant slices, Akka.Serialization.Serialization serialization)
+    HandoverParticipant slices, Akka.Serialization.Serialization serialization, Action<string> warnOnce)
 {
     private const string OtherState = "gives another state here than on the leader.";
 
     private const string EventHandlerRemedy =
         "Event handlers must be deterministic, and one that computes another state than before needs a new [StateMachineVersion].";
+
+    private const string IncompleteComparison =
+        "A decision was logged by code whose state has other types, so this node can compare only a part of the state. If this "
+        + "deployment also changes what an event handler computes, roll it back, and deploy it with a new [StateMachineVersion].";
 
     private readonly AggregateDefinition _definition = aggregate.Definition;
 
@@ -111,10 +116,14 @@ internal sealed class ChangeApplier(
 
     private void Verify(AggregateChange change, object[] events, object? state)
     {
-        var differs = states.Hasher.Differs(change.Hashes, state, out var hasOtherTypes);
+        var match = states.Hasher.Compare(change.Hashes, state, out var hasOtherTypes);
         if (hasOtherTypes)
             ThrowIfEventIsIncomplete(change, events);
-        if (!differs)
+
+        // A correct deployment looks the same as one that has also changed a handler, so the replica must not stop.
+        if (match == StateMatch.Incomplete)
+            warnOnce(IncompleteComparison);
+        if (match != StateMatch.Different)
             return;
         var members = hasOtherTypes
             ? $"The members of {_definition.StateType.Name} have changed too. A new member must stay unset for existing events, and a "

@@ -38,8 +38,8 @@ internal sealed class ShardActor : StateMachineBase
             MayHaveEarlierReplicas = () => api.MayHaveEarlierReplicas,
         };
         DefinitionWarnings = [.. Definitions.DefinitionChecks.Of(definition, codec.FindInitialLoss(aggregate.GetType()))];
-        foreach (var warning in DefinitionWarnings.Where(warning => options.LoggedWarnings.TryAdd(warning, true)))
-            Log.Warning("{0}: {1}", aggregate.GetType().Name, warning);
+        foreach (var warning in DefinitionWarnings)
+            WarnOnce(aggregate, options, warning);
         var store = pending.Store = new AggregateStore(codec, options.MaxActive, OnPassivationFailed)
         {
             Table = new ShardTable(api),
@@ -108,13 +108,20 @@ internal sealed class ShardActor : StateMachineBase
         return Shard.Store.Count;
     }
 
+    private void WarnOnce(AggregateBase aggregate, ShardOptions options, string warning)
+    {
+        if (options.LoggedWarnings.TryAdd(warning, true))
+            Log.Warning("{0}: {1}", aggregate.GetType().Name, warning);
+    }
+
     private (ChangeApplier Changes, StepRunner Steps) DeclareDecider(ActorSystem system)
     {
         var (aggregate, api, store, slices) = (Shard.Aggregate, Shard.Api, Shard.Store, Shard.Handovers);
         var serialization = system.Serialization;
         var states = new StateBuilder(aggregate, api, Apply, serialization);
         var commands = new ShardDecider(aggregate, states, api, Apply, store, slices, serialization);
-        var changes = new ChangeApplier(aggregate, states, api, Apply, store, slices, serialization);
+        var changes = new ChangeApplier(
+            aggregate, states, api, Apply, store, slices, serialization, warning => WarnOnce(aggregate, Shard.Options, warning));
         var steps = new StepRunner(commands, aggregate, Apply, slices, serialization, api);
         var transactions = new TransactionDecider(
             commands, changes, steps, new TransactionProtocol(steps, Apply, store, slices, Shard.Options, system),

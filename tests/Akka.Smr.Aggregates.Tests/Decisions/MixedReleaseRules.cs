@@ -1,5 +1,6 @@
 using System.Text;
 using Akka.Actor;
+using Akka.Event;
 using Akka.Smr.Aggregates.Tests.Handovers;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines;
@@ -11,7 +12,7 @@ namespace Akka.Smr.Aggregates.Tests.Decisions;
 /// <summary>A follower applies the decision of a leader whose event has one more property, as during a rolling deployment.</summary>
 public sealed class MixedReleaseRules : IDisposable
 {
-    private readonly ActorSystem _system = ActorSystem.Create("mixed", "akka.loglevel = OFF");
+    private readonly ActorSystem _system = ActorSystem.Create("mixed", "akka { loglevel = WARNING, stdout-loglevel = OFF }");
 
     public void Dispose() => _system.Dispose();
 
@@ -36,6 +37,18 @@ public sealed class MixedReleaseRules : IDisposable
         var mismatch = Assert.Throws<ResultMismatchException>(() => ApplyOnOlderFollower<NewerWithFloors>(floor: null, number: -1));
 
         Assert.Contains("have changed too", mismatch.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Follower_warns_if_it_cannot_compare_a_member()
+    {
+        using var warnings = Inbox.Create(_system);
+        _system.EventStream.Subscribe(warnings.Receiver, typeof(Warning));
+
+        Assert.Null(ApplyOnOlderFollower<NewerWithText>(floor: null));
+
+        var warning = await warnings.ReceiveAsync(TimeSpan.FromMinutes(1));
+        Assert.Contains("can compare only a part of the state", warning.ToString(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -82,6 +95,7 @@ public sealed class MixedReleaseRules : IDisposable
         // Both releases would give their types the same names.
         var decision = Encoding.Latin1.GetString(leader.Decide("a", new Move(number, floor)).Encode())
             .Replace(nameof(Moved2), nameof(Moved1), StringComparison.Ordinal)
+            .Replace(nameof(Home3), nameof(Home1), StringComparison.Ordinal)
             .Replace(nameof(Home2), nameof(Home1), StringComparison.Ordinal);
         return follower.Apply(LoggedDecision.Decode(Encoding.Latin1.GetBytes(decision)));
     }
@@ -98,6 +112,8 @@ public sealed class MixedReleaseRules : IDisposable
     {
         public string Country { get; init; } = "NL";
     }
+
+    internal sealed record Home3(string Number = "0", int Rooms = 2);
 
     internal sealed record Numbers(HashSet<int> Taken);
 
@@ -122,6 +138,15 @@ public sealed class MixedReleaseRules : IDisposable
         {
             Command<Move>((_, move) => Persist(new Moved2(move.Number, move.Floor)));
             Event<Moved2>((_, moved) => new Home1(moved.Number));
+        }
+    }
+
+    internal sealed class NewerWithText : Aggregate<Home3>
+    {
+        public NewerWithText()
+        {
+            Command<Move>((_, move) => Persist(new Moved2(move.Number, move.Floor)));
+            Event<Moved2>((_, moved) => new Home3($"{moved.Number}a"));
         }
     }
 

@@ -99,24 +99,24 @@ internal sealed class FullFingerprint
     /// <summary>Returns the <see cref="StateOutline"/> of the last state; empty if it has no hashes.</summary>
     public byte[] Outline() => _root is not null ? StateOutline.Encode(_root, _method, _cells) : [];
 
-    /// <summary>Returns true if the state, which was hashed last, differs from one of other types.</summary>
-    public bool Differs(ReadOnlySpan<byte> outline, object? state)
+    /// <summary>Compares the state, which was hashed last, with one of other types.</summary>
+    public StateMatch Compare(ReadOnlySpan<byte> outline, object? state)
     {
         if (_root is null)
-            return false;
+            return StateMatch.Incomplete;
         var (logged, own) = (StateOutline.Decode(outline), StateOutline.Decode(Outline()));
         var comparison = new OutlineComparison(_types.IsDeclared);
         if (comparison.Differs(logged, own))
-            return true;
+            return StateMatch.Different;
         if (OmittedPaths is not null || !comparison.HasSkippedCommonMembers
             || OutlineComparison.ExtraPaths(logged, own).ToHashSet() is not { Count: > 0 } extra)
-            return false;
+            return comparison.IsIncomplete ? StateMatch.Incomplete : StateMatch.Equal;
 
         // Without the members that the leader lacks, this replica can reproduce the hashes that cover several members.
         if (_ofCommonMembers?.OmittedPaths!.SetEquals(extra) != true)
             _ofCommonMembers = new FullFingerprint(_json, _isLossless) { OmittedPaths = extra };
         _ofCommonMembers.Of(state, _root.Declared.Type);
-        return _ofCommonMembers.Differs(outline, state);
+        return _ofCommonMembers.Compare(outline, state);
     }
 
     /// <summary>Hashes a value that is not part of the state that is being hashed.</summary>

@@ -13,6 +13,9 @@ internal sealed class OutlineComparison(Func<uint, bool> isDeclaredHere)
     /// <summary>True if skipped members have prevented the comparison of others: in a set item, a key or a recursive type.</summary>
     public bool HasSkippedCommonMembers { get; private set; }
 
+    /// <summary>True if a member that both sides keep was not compared in full, so that a difference may have passed.</summary>
+    public bool IsIncomplete { get => field || HasSkippedCommonMembers; private set; }
+
     /// <summary>Returns the <see cref="Column.Path"/> of each member that only this replica has.</summary>
     public static IEnumerable<ulong> ExtraPaths(StateOutline logged, StateOutline own, ulong path = 0)
     {
@@ -27,7 +30,8 @@ internal sealed class OutlineComparison(Func<uint, bool> isDeclaredHere)
         });
     }
 
-    public bool Differs(StateOutline logged, StateOutline own) => logged.Name == own.Name && Compare(logged, own).Differs;
+    public bool Differs(StateOutline logged, StateOutline own) =>
+        (logged.Name == own.Name ? Compare(logged, own) : SkipCommon(logged, own)).Differs;
 
     private static Result Skip(StateOutline column) => new(Differs: false, column.Marks.HasFlag(ColumnMarks.NonZero), LevelsFedBy(column));
 
@@ -80,23 +84,33 @@ internal sealed class OutlineComparison(Func<uint, bool> isDeclaredHere)
             (named.ToList(), own.Children.FindAll(child => child.Name == named.Key)) is ([var theirs], [var ours])
             && theirs.Kind == ours.Kind && (ours.Kind >= ColumnKind.Number ? theirs.Hash != ours.Hash : MembersDiffer(theirs, ours)));
 
+    private Result SkipCommon(StateOutline logged, StateOutline own)
+    {
+        var skipped = Skip(logged) | Skip(own);
+        IsIncomplete |= skipped.IsPartial && logged.Kind != ColumnKind.Retired && own.Kind != ColumnKind.Retired;
+        return skipped;
+    }
+
     private Result Compare(StateOutline logged, StateOutline own)
     {
         if (IsNarrowed(logged, own) || IsNarrowed(own, logged))
         {
             // A subtype adds a level, so the recursions of the two sides do not correspond.
             return logged.Children.Concat(own.Children).Any(static one => LevelsFedBy(one) > 0)
-                ? Partial | Skip(logged) | Skip(own)
+                ? Partial | SkipCommon(logged, own)
                 : Partial with { Differs = logged.Hash != own.Hash } | CompareChildren(logged, own);
         }
 
         if (!AreAlike(logged, own))
-            return Skip(logged) | Skip(own);
+            return SkipCommon(logged, own);
+
+        // A recursion of zero levels stands for paths above the limit.
+        IsIncomplete |= own is { Kind: ColumnKind.Recursion, Hash: 0 };
         if (own.Kind == ColumnKind.Recursion)
             return Partial;
         var (nullable, other) = own.Nulls is null ? (logged, own) : (own, logged);
         if (HasNullForDefault(nullable, other))
-            return Partial with { Differs = ScalarsDiffer(nullable, other) || MembersDiffer(logged, own) } | Skip(logged) | Skip(own);
+            return Partial with { Differs = ScalarsDiffer(nullable, other) || MembersDiffer(logged, own) } | SkipCommon(logged, own);
 
         var inner = own.Kind == ColumnKind.Pair ? CompareEntries(logged, own) : CompareChildren(logged, own);
         HasSkippedCommonMembers |= inner.SkippedLevels > 0 || (own.Kind is ColumnKind.Unordered or ColumnKind.Pair && inner.IsPartial);
@@ -109,6 +123,7 @@ internal sealed class OutlineComparison(Func<uint, bool> isDeclaredHere)
         if (logged.Hash == own.Hash || (own.Kind is ColumnKind.Unordered or ColumnKind.Pair && inner.IsPartial))
             return inner;
         var mayBeRenamed = own.Kind != ColumnKind.Subtype && IsRenamable(logged, own);
+        IsIncomplete |= mayBeRenamed;
         return inner | (mayBeRenamed ? Partial with { Differs = NumbersDiffer(logged, own) } : Different);
     }
 
@@ -140,11 +155,15 @@ internal sealed class OutlineComparison(Func<uint, bool> isDeclaredHere)
         foreach (var one in theirs.ToList())
         {
             if (ours.Find(other => IsRenamed(one, other)) is { } renamed && ours.Remove(renamed) && theirs.Remove(one))
-                result |= Partial | Skip(one) | Skip(renamed);
+                result |= Partial | SkipCommon(one, renamed);
         }
 
         foreach (var single in theirs.Concat(ours))
+        {
+            IsIncomplete |= single.Kind == ColumnKind.Detail && Skip(single).IsPartial;
             result |= NeedsCounterpart(single) ? Different | Partial : Skip(single);
+        }
+
         return result;
     }
 

@@ -31,24 +31,24 @@ internal sealed class StateHasher(Type declared, Akka.Serialization.Serializatio
             : hashes;
     }
 
-    /// <summary>Returns true if a state differs from the one whose hashes were logged.</summary>
+    /// <summary>Compares a state with the one whose hashes were logged.</summary>
     /// <param name="logged">The leader's hashes.</param>
     /// <param name="state">This replica's state.</param>
     /// <param name="hasOtherTypes">True if the two states have different types, so that some members may not have been compared.</param>
-    public bool Differs(in StateHashes logged, object? state, out bool hasOtherTypes)
+    public StateMatch Compare(in StateHashes logged, object? state, out bool hasOtherTypes)
     {
         if (logged.Full == default)
-            return SampleDiffers(logged, state, out hasOtherTypes);
+            return CompareSample(logged, state, out hasOtherTypes);
         var own = InFull(state, out var hasher);
         hasOtherTypes = own.Shape != logged.Full.Shape;
         if (!hasOtherTypes)
-            return own.Value != logged.Full.Value;
-        if (logged.Outline.IsEmpty)
-            return SampleDiffers(logged, state, out _);
+            return own.Value == logged.Full.Value ? StateMatch.Equal : StateMatch.Different;
+        var match = logged.Outline.IsEmpty ? StateMatch.Incomplete : hasher.Compare(logged.Outline.Span, state);
+        if (match == StateMatch.Different || (hasher.IsJson && !hasher.HasPartialOutline && !logged.Outline.IsEmpty))
+            return match;
 
         // A custom serializer may rename any member. The summary finds a difference in such a member, because it ignores names.
-        return hasher.Differs(logged.Outline.Span, state)
-            || ((!hasher.IsJson || hasher.HasPartialOutline) && SampleDiffers(logged, state, out _));
+        return CompareSample(logged, state, out _) == StateMatch.Different ? StateMatch.Different : StateMatch.Incomplete;
     }
 
     /// <summary>Returns true if a copy of a state was changed.</summary>
@@ -59,14 +59,15 @@ internal sealed class StateHasher(Type declared, Akka.Serialization.Serializatio
     /// <summary>Returns true if two states have the same content, including the private one.</summary>
     public static bool AreEqual(object? one, object? other) => StateComparison.Find(one, other) is null;
 
-    private bool SampleDiffers(in StateHashes logged, object? state, out bool hasOtherTypes)
+    private StateMatch CompareSample(in StateHashes logged, object? state, out bool hasOtherTypes)
     {
         var sample = logged.Sample == default ? default : Fingerprint.Of(state, declared);
         hasOtherTypes = sample.Shape != logged.Sample.Shape;
-        return !hasOtherTypes
-            ? sample.Value != logged.Sample.Value
-            : logged.Summary != 0 && FingerprintSummary.Of(state) is not 0 and var summary && summary != logged.Summary
-                && FingerprintSummary.Of(state, omitsDefaults: true) != logged.Summary;
+        if (!hasOtherTypes)
+            return sample.Value == logged.Sample.Value ? StateMatch.Equal : StateMatch.Different;
+        var differs = logged.Summary != 0 && FingerprintSummary.Of(state) is not 0 and var summary && summary != logged.Summary
+            && FingerprintSummary.Of(state, omitsDefaults: true) != logged.Summary;
+        return differs ? StateMatch.Different : StateMatch.Incomplete;
     }
 
     private (uint Shape, uint Value) InFull(object? state, out FullFingerprint hasher)

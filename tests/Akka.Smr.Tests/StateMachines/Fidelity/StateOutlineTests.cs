@@ -69,6 +69,25 @@ public sealed class StateOutlineTests : ChangedTypesTest
         Differ<HashSet<Line>, HashSet<Renamed>>([new(1, 2, 9), new(3, 4, 9)], [new(1, 4, 9), new(3, 2, 9)]));
 
     [Fact]
+    public void Comparison_that_skips_a_kept_member_is_incomplete() => Assert.All(
+        [
+            Match<HashSet<Line>, HashSet<Dropped>>([new(1, 2, 9), new(3, 4, 9)], [new(1, 4), new(3, 2)]),
+            Match(new Line(1, 2, 9), new Retyped(1, 2, "8")),
+            Match(Tuple.Create(TimeSpan.MaxValue), Tuple.Create(TimeOnly.MaxValue)),
+            Match(new Dictionary<int, int> { [1] = 2 }, new Dictionary<string, int> { ["7"] = 2 }),
+            Match(new Tree(1, new(2, new(3, new(4), new(5)))), new Relinked(1, new(2, new(3, new(4), "6")))),
+        ],
+        static match => Assert.Equal(StateMatch.Incomplete, match));
+
+    [Fact]
+    public void Added_renamed_or_dropped_member_leaves_the_comparison_complete() => Assert.All(
+        [
+            Match(new Line(1, 2, 9), new Dropped(1, 2)), Match(new Line(1, 2, 9), new Renamed(1, 2, 9)),
+            Match<HashSet<Line>, HashSet<Validating>>([new(1, 2, 9)], [new(1, 2, 9)]),
+        ],
+        static match => Assert.Equal(StateMatch.Equal, match));
+
+    [Fact]
     public void Values_of_a_dictionary_are_compared_although_its_keys_have_another_type()
     {
         Assert.False(Differ(new Dictionary<int, int> { [1] = 2 }, new Dictionary<string, int> { ["1"] = 2 }));
@@ -145,7 +164,7 @@ public sealed class StateOutlineTests : ChangedTypesTest
         void Check<T>(Func<int, T> state)
         {
             Assert.InRange(OutlineOf(state(1)).Length, 1, 17_000);
-            Assert.False(Differ((state(1), 1), (state(1), 1L)));
+            Assert.Equal(StateMatch.Incomplete, Match((state(1), 1), (state(1), 1L)));
             Assert.True(Differ((state(1), 1), (state(2), 1L)));
             Assert.False(Differ(state(1), state(1)));
             Assert.True(Differ(state(1), state(2)));
@@ -243,7 +262,7 @@ public sealed class StateOutlineTests : ChangedTypesTest
         var hasher = new FullFingerprint(json: null, isLossless: true);
         var (cash, card) = (Outline(new Cash(1)), Outline(new Card(1)));
 
-        Assert.True(hasher.Differs(cash, new Card(1)));
+        Assert.Equal(StateMatch.Different, hasher.Compare(cash, new Card(1)));
         Assert.False(new OutlineComparison(static _ => false).Differs(StateOutline.Decode(cash), StateOutline.Decode(card)));
 
         byte[] Outline(IPayment payment)
@@ -303,6 +322,8 @@ public sealed class StateOutlineTests : ChangedTypesTest
         Assert.Equal(differs, old.Differs(changed.Of(after), before, out _));
         return differs;
     }
+
+    private StateMatch Match<TOld, TNew>(TOld logged, TNew own) => HasherOf<TNew>().Compare(HasherOf<TOld>().Of(logged), own, out _);
 
     private TNew Reread<TOld, TNew>(TOld state) => Load<TNew>(Retype<TOld, TNew>(Save(state, 4)));
 
