@@ -1,4 +1,5 @@
 using Akka.Smr.Benchmarks;
+using Akka.Smr.Benchmarks.Endurance;
 using Akka.Smr.Benchmarks.Journals;
 using Akka.Smr.Benchmarks.Micro;
 using Akka.Smr.Benchmarks.Nodes;
@@ -17,6 +18,7 @@ var verbs = new SortedDictionary<string, Func<string[], Task>>(StringComparer.Or
     ["byzantine"] = ByzantineBenchmark.Run,
     ["compression"] = CompressionBenchmark.Run,
     ["compute"] = ComputeBenchmark.Run,
+    ["endurance"] = EnduranceBenchmark.Run,
     ["failover"] = FailoverBenchmark.Run,
     ["formats"] = FormatsBenchmark.Run,
     ["goals"] = GoalsBenchmark.Run,
@@ -74,4 +76,4 @@ else
     await run(args[1..]);
 }
 
-return 0;
+return Environment.ExitCode;

@@ -32,4 +32,7 @@ internal enum NodeKind
 
     /// <summary>A node of a region with JSON events, at a primary or a standby site.</summary>
     Orders,
+
+    /// <summary>A member of an actor, a region, a journal, the coordination store and topics.</summary>
+    Endurance,
 }

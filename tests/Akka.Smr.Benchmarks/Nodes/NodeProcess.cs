@@ -21,6 +21,8 @@ internal sealed class NodeProcess : IDisposable
     /// <summary>The id of the process.</summary>
     public int Id => _process.Id;
 
+    public int ExitCode => _process.ExitCode;
+
     /// <summary>The CPU time of all its threads.</summary>
     public TimeSpan Cpu
     {
@@ -84,6 +86,14 @@ internal sealed class NodeProcess : IDisposable
         await _process.WaitForExitAsync();
     }
 
+    /// <summary>Suspends all threads of the process for a while. Its connections stay open.</summary>
+    public async Task Pause(TimeSpan time)
+    {
+        await Signal("STOP");
+        await Task.Delay(time);
+        await Signal("CONT");
+    }
+
     /// <summary>Shuts the node down gracefully, so that it first transfers its leaderships.</summary>
     public async Task Leave()
     {
@@ -93,4 +103,10 @@ internal sealed class NodeProcess : IDisposable
 
     /// <summary>Releases this handle. The process itself is stopped together with the others.</summary>
     public void Dispose() => _requestLock.Dispose();
+
+    private async Task Signal(string name)
+    {
+        using var kill = Process.Start("sh", ["-c", $"kill -{name} {Id}"]);
+        await kill.WaitForExitAsync();
+    }
 }

@@ -53,6 +53,7 @@ internal static class NodeProgram
         NodeKind.Bank => new BankNode(options),
         NodeKind.Orders => new Standby.OrdersNode(options),
         NodeKind.Journal => new Journals.JournalNode(options),
+        NodeKind.Endurance => new Endurance.EnduranceNode(options),
         NodeKind.DotNext => await DotNextNode.Start(options),
         NodeKind.Kommander => await KommanderNode.Start(options),
         _ => throw new InvalidDataException($"There is no node of the kind {options.Kind}."),

@@ -91,6 +91,9 @@ internal enum Verb
 
     /// <summary>Do the work in <see cref="NodeRequest.Topics"/>.</summary>
     Topics,
+
+    /// <summary>Start <see cref="NodeRequest.Calls"/>. Answered at once by the results of the calls that have finished.</summary>
+    Exchange,
 }
 
 /// <inheritdoc cref="Verb"/>
@@ -99,6 +102,8 @@ internal sealed record NodeRequest(Verb Verb, Workload? Workload = null, string 
     public Journals.JournalWork? Journal { get; init; }
 
     public Topics.TopicsWork? Topics { get; init; }
+
+    public IReadOnlyList<Endurance.Call>? Calls { get; init; }
 
     public BankLoad? Bank { get; init; }
 
