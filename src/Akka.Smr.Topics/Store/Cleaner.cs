@@ -17,7 +17,7 @@ internal sealed class Cleaner(TopicTables tables, ReplicatedTimers timers, Compa
     // Under a steady load, work becomes due all the time. This pause collects it into fewer commands.
     private const long PauseMs = 1000;
 
-    // A replica cannot write rows to disk before a receipt confirms them, which takes up to 100 ms. This bounds them to about 2 MiB.
+    // Faster compaction would keep the overlay full, and producers would wait for its checkpoints.
     private const long CompactedBytesPerMs = 20 << 10;
     private const long CenturyMs = 36_500 * TimeSpan.MillisecondsPerDay;
 

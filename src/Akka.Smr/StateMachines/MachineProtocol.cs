@@ -29,6 +29,13 @@ internal sealed record ApplyEntries(ReadOnlyMemory<Entry> Entries, bool WantRepl
 /// <summary>To the state machine: these receipts are in the log, after entries that it has yet to apply.</summary>
 internal sealed record ExpectResults(IReadOnlyList<Receipt> Receipts) : ILocalMessage;
 
+/// <summary>The state machine waits for its checkpoint. If that needs receipts, the reply is <see cref="ReceiptsAhead"/>.</summary>
+/// <param name="Verified">See <see cref="ResultLedger.VerifiedUpTo"/>.</param>
+internal sealed record ApplyingPaused(LogIndex Verified) : ILocalMessage;
+
+/// <summary>Committed receipts that are not applied yet. Without any, the state machine continues beyond its overlay's limit.</summary>
+internal sealed record ReceiptsAhead(IReadOnlyList<Receipt> Receipts) : ILocalMessage;
+
 /// <summary>From the state machine: all entries up to an index are applied.</summary>
 /// <param name="UpTo">The last index.</param>
 /// <param name="Waiters">The waiter ids of the corresponding <see cref="ApplyEntries"/>; empty after a snapshot.</param>
@@ -46,6 +53,9 @@ internal sealed record EntriesApplied(LogIndex UpTo, ReadOnlyMemory<long> Waiter
 
     /// <summary>The index up to which receipts have confirmed the results, or none are needed.</summary>
     public LogIndex Confirmed { get; init; }
+
+    /// <summary>See <see cref="ResultLedger.VerifiedUpTo"/>. It is zero unless it exceeds <see cref="Confirmed"/>.</summary>
+    public LogIndex Verified { get; init; }
 
     /// <summary>The result hashes of the last entries up to <see cref="UpTo"/>; empty if none of them needs a receipt.</summary>
     public ReadOnlyMemory<uint> Hashes { get; init; }

@@ -12,6 +12,8 @@ namespace Akka.Smr.StateMachines;
 /// <param name="nameOf">Returns the type name of a serialized command.</param>
 internal sealed class ResultLedger(Func<ReadOnlyMemory<byte>, string> nameOf)
 {
+    // The results that match a receipt which is committed but not applied. They precede the other unconfirmed ones.
+    private readonly Queue<LogIndex> _verified = [];
     private readonly Queue<Result> _unconfirmed = [];
     private readonly List<uint> _unreported = [];
     private readonly List<UnsetEnum> _unreportedEnums = [];
@@ -31,12 +33,18 @@ internal sealed class ResultLedger(Func<ReadOnlyMemory<byte>, string> nameOf)
     /// <summary>The number of results that were compared with a receipt before it was applied.</summary>
     public long ComparedCount { get; private set; }
 
+    public bool HasVerifiedAhead => _verified.Count > 0;
+
     /// <summary>Returns the index up to which all results are confirmed, given the applied index.</summary>
-    public LogIndex ConfirmedUpTo(LogIndex applied) => _unconfirmed.TryPeek(out var first) ? first.Index.Previous : applied;
+    public LogIndex ConfirmedUpTo(LogIndex applied) => _verified.TryPeek(out var first) ? first.Previous : VerifiedUpTo(applied);
+
+    /// <summary>Returns the index up to which all results match committed receipts, applied or not. They may be stored.</summary>
+    public LogIndex VerifiedUpTo(LogIndex applied) => _unconfirmed.TryPeek(out var first) ? first.Index.Previous : applied;
 
     /// <summary>Forgets all results, because the state was replaced.</summary>
     public void Reset(bool expectsReceipts)
     {
+        _verified.Clear();
         _unconfirmed.Clear();
         _unreported.Clear();
         _unreportedEnums.Clear();
@@ -103,6 +111,8 @@ internal sealed class ResultLedger(Func<ReadOnlyMemory<byte>, string> nameOf)
         if (receipt.Kind == ReceiptKind.Results)
         {
             ExpectsReceipts = true;
+            while (_verified.TryPeek(out var index) && index.Value <= receipt.Last)
+                _verified.Dequeue();
             while (_unconfirmed.TryPeek(out var result) && result.Index.Value <= receipt.Last)
                 Compare(_unconfirmed.Dequeue(), receipt);
             return;
@@ -114,7 +124,18 @@ internal sealed class ResultLedger(Func<ReadOnlyMemory<byte>, string> nameOf)
             PendingAcceptance = null;
         else if (PendingAcceptance is null)
             throw new ResultMismatchException("An operator has accepted the changed results of a member, whose state replaces this one.");
+        _verified.Clear();
         _unconfirmed.Clear();
+    }
+
+    /// <summary>Compares results with committed receipts before those are applied. Throws as <see cref="Apply"/> does.</summary>
+    public void VerifyAhead(IEnumerable<Receipt> receipts)
+    {
+        foreach (var receipt in receipts)
+        {
+            while (_unconfirmed.TryPeek(out var result) && Compare(result, receipt))
+                _verified.Enqueue(_unconfirmed.Dequeue().Index);
+        }
     }
 
     /// <summary>Returns the hashes of the most recently applied entries, starting at the first new one that needs a receipt.</summary>

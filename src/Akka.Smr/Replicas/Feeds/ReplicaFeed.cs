@@ -100,10 +100,16 @@ internal sealed class ReplicaFeed(IReplicaIncarnation incarnation, string name, 
             _unconfirmed.Enqueue((_reportedUpTo, _lastUpdateAt = applied.UpTo, update));
         }
 
+        _reportedUpTo = applied.UpTo;
+        OnConfirmed(confirmed);
+    }
+
+    /// <summary>Releases the reported changes up to an index.</summary>
+    public void OnConfirmed(LogIndex confirmed)
+    {
         while (_unconfirmed.TryPeek(out var next) && next.UpTo <= confirmed)
             OnUpdate(_unconfirmed.Dequeue().Update);
-        _reportedUpTo = applied.UpTo;
-        (_appliedUpTo, _awaitsBackup) = (_unconfirmed.TryPeek(out var held) ? held.After : applied.UpTo, _reportedAwaitsBackup);
+        (_appliedUpTo, _awaitsBackup) = (_unconfirmed.TryPeek(out var held) ? held.After : _reportedUpTo, _reportedAwaitsBackup);
         FinishChecks();
     }
 

@@ -95,6 +95,7 @@ internal sealed class ReplicaComponents
             new HistoricalQueryHandler(incarnation, stateMachine, store, Snapshots, Requests.Queries, Tables, stuckHandlers),
             Requests, Requests.Queries.Progress, Requests.Switch, ScheduledWork, Versions, Restoring, Feed, Quiescence, Follower,
             Fetches, Writer, Tables, Confirmations, LeaderFailureDetector, LeaderZone, Describer, MachineReports, stuckHandlers,
+            new ReceiptLookahead(incarnation, Machine, Tables, Confirmations, ReceiptWriter),
             new DigestExchange(incarnation, Machine),
             new ReplicaPurge(host, recorder, store, Snapshots, Feed, Tables),
             new LeadershipTransfers(incarnation, AdminRequests, successors, LeaderZone, Transfers, Requests.Decisions),

@@ -46,6 +46,7 @@ internal sealed class ConfirmationGate(
         requests.Queries.Unconfirmed.OnConfirmed(_confirmed, applied.IsRestored);
         feed.OnUpdate(applied, _confirmed);
         tables.OnApplied(applied, _confirmed);
+        OnVerified(applied.Verified);
         if (_snapshot is { } snapshot && snapshot.Id.Index <= _confirmed)
         {
             _snapshot = null;
@@ -57,6 +58,15 @@ internal sealed class ConfirmationGate(
             _waiters.RemoveAt(0);
             then(_applied);
         }
+    }
+
+    /// <summary>Releases a checkpoint and its events early. A cut must contain the receipts, so it waits until they are applied.</summary>
+    public void OnVerified(LogIndex index)
+    {
+        if (index <= _confirmed)
+            return;
+        feed.OnConfirmed(index);
+        tables.OnConfirmed(index);
     }
 
     /// <summary>

@@ -34,6 +34,7 @@ internal sealed class ReceiptWriter(IReplicaIncarnation incarnation, QueryHandle
     private long _awaitedUpTo;
     private TimeSpan _nextAt;
     private Term _switchedIn;
+    private Term _pausedIn;
     private bool _expectsReceipts;
     private bool _replicatesDecisions;
     private bool _isReady;
@@ -47,13 +48,15 @@ internal sealed class ReceiptWriter(IReplicaIncarnation incarnation, QueryHandle
     // Changed results must not be recorded before their acceptance.
     private int Unlogged => _host.Acceptance is not null ? 0 : (int)Math.Clamp(_first + _hashes.Count - 1 - _loggedUpTo, 0, _hashes.Count);
 
+    private long LoggedInThisTerm => _isReady || _pausedIn == incarnation.Core.Term ? _loggedUpTo : 0;
+
     private bool IsAwaited => Math.Max(_first, _loggedUpTo + 1) <= _awaitedUpTo;
 
     private ReplicaTimer HurryTimer => field ??= new(incarnation, LogWhenDue);
 
     private ReplicaTimer DueTimer => field ??= new(incarnation, OnDue);
 
-    public override void OnLeaderReady() => (_isReady, _loggedUpTo) = (true, 0);
+    public override void OnLeaderReady() => (_isReady, _loggedUpTo) = (true, LoggedInThisTerm);
 
     public override void OnLeadershipLost() => (_isReady, _loggedUpTo) = (false, 0);
 
@@ -130,18 +133,15 @@ internal sealed class ReceiptWriter(IReplicaIncarnation incarnation, QueryHandle
     /// <summary>Logs the outstanding receipt regardless of the interval, as before a leadership transfer.</summary>
     public void LogNow()
     {
-        var maxBytes = _host.Settings.Raft.MaxCommandBytes;
-        var zeroMembers = _zeroMembers.Take(maxBytes / 2 / ZeroMember.Bytes).ToArray();
-        var limit = Math.Min(MaxHashesPerEntry, (maxBytes - Receipt.BytesBeforeHashes(zeroMembers.Length)) / sizeof(uint));
-        while (_isReady && Unlogged is > 0 and var unlogged)
-        {
-            _nextAt = _host.Clock + Interval;
-            var (offset, count) = (_hashes.Count - unlogged, Math.Min(unlogged, limit));
-            var hashes = CollectionsMarshal.AsSpan(_hashes).Slice(offset, count);
-            if (!TryLog(Receipt.Encode(ReceiptKind.Results, _first + offset, hashes, zeroMembers)))
-                return;
-            _loggedUpTo = _first + offset + count - 1;
-        }
+        if (_isReady)
+            LogUnlogged();
+    }
+
+    /// <summary>Logs the results after an index that earlier receipts cover. A paused leader needs that to become ready.</summary>
+    public void LogAfter(LogIndex verified)
+    {
+        (_loggedUpTo, _pausedIn) = (Math.Max(verified.Value, LoggedInThisTerm), incarnation.Core.Term);
+        LogUnlogged();
     }
 
     /// <summary>Proposes a receipt, and returns true if it has entered the log.</summary>
@@ -150,6 +150,22 @@ internal sealed class ReceiptWriter(IReplicaIncarnation incarnation, QueryHandle
         var before = incarnation.Core.LastEntry;
         incarnation.Step(Input.Proposed(new[] { new Proposal(incarnation.NextNumber(), EntryKind.Receipt, receipt) }));
         return incarnation.Core.LastEntry != before;
+    }
+
+    private void LogUnlogged()
+    {
+        var maxBytes = _host.Settings.Raft.MaxCommandBytes;
+        var zeroMembers = _zeroMembers.Take(maxBytes / 2 / ZeroMember.Bytes).ToArray();
+        var limit = Math.Min(MaxHashesPerEntry, (maxBytes - Receipt.BytesBeforeHashes(zeroMembers.Length)) / sizeof(uint));
+        while (incarnation.Role == RoleKind.Leader && Unlogged is > 0 and var unlogged)
+        {
+            _nextAt = _host.Clock + Interval;
+            var (offset, count) = (_hashes.Count - unlogged, Math.Min(unlogged, limit));
+            var hashes = CollectionsMarshal.AsSpan(_hashes).Slice(offset, count);
+            if (!TryLog(Receipt.Encode(ReceiptKind.Results, _first + offset, hashes, zeroMembers)))
+                return;
+            _loggedUpTo = _first + offset + count - 1;
+        }
     }
 
     private void OnDue()

@@ -106,6 +106,13 @@ internal sealed class ReplicaTables(IReplicaIncarnation incarnation, string name
         }
     }
 
+    /// <summary>Handles results that are confirmed without further progress, after the feed has got their events.</summary>
+    public void OnConfirmed(LogIndex confirmed)
+    {
+        _confirmed = confirmed;
+        ReleaseCheckpoint();
+    }
+
     /// <summary>Ends the incarnation. If the file is corrupt, the next one copies the tables from another member.</summary>
     public void Fail(string detail, bool isCorrupt)
     {

@@ -148,12 +148,12 @@ internal sealed class EntryApplier(MachineContext context, StateRollback rollbac
     }
 
     /// <summary>
-    /// Called between two entries while the overlay is full. Returns true if the batch must wait for the previous checkpoint. It never
-    /// waits for one that needs a receipt, because that is among the later entries.
+    /// Called between two entries while the overlay is full. Returns true if the batch must wait for the previous checkpoint. If that
+    /// needs a receipt, the replica looks for it among the later entries.
     /// </summary>
     private bool WaitsForCheckpoint(EntryBatch batch)
     {
-        if (tables.AwaitsReceipt)
+        if (tables.AwaitsReceipt && !tables.MustPauseForReceipt)
             return false;
         if (batch.HasUnreported)
             reporter.Report(batch);
@@ -164,6 +164,8 @@ internal sealed class EntryApplier(MachineContext context, StateRollback rollbac
         }
 
         (context.Mode, _interrupted) = (new MachineMode.AwaitingCheckpoint(), batch);
+        if (tables.AwaitsReceipt)
+            tables.ReportPause();
         return true;
     }
 

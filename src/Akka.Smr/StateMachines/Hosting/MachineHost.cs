@@ -167,6 +167,10 @@ internal sealed class MachineHost
                 if (_applier.OnSpeculationMessage(message))
                     RunWaiting();
                 return true;
+            case ReceiptsAhead ahead:
+                if (_tables.OnReceiptsAhead(ahead))
+                    RunWaiting();
+                return true;
             case CheckpointWritten written:
                 _applier.ReportInterrupted();
                 if (_tables.OnWritten(written))

@@ -67,6 +67,7 @@ internal sealed class ProgressReporter(MachineContext context, TableCheckpoints 
     private EntriesApplied WithResults(EntriesApplied applied) => applied with
     {
         Confirmed = _entries.Results.ConfirmedUpTo(applied.UpTo),
+        Verified = _entries.Results.HasVerifiedAhead ? _entries.Results.VerifiedUpTo(applied.UpTo) : default,
         Hashes = _entries.Results.TakeHashes(),
         ZeroMembers = _entries.Results.TakeZeroMembers(),
         IsSnapshotOutdated = !applied.IsRestored && TakeOutdatedSnapshot(),

@@ -18,6 +18,9 @@ namespace Akka.Smr.StateMachines.Hosting;
 /// </summary>
 internal sealed class TableCheckpoints(MachineContext context)
 {
+    // A smaller overlay is not worth the round trip of a receipt.
+    private const long MinPauseBytes = 64 << 10;
+
     private readonly StateMachineVersions _versions = context.Versions;
     private readonly EntryRunner _entries = context.Entries;
     private readonly GroupSettings _settings = context.Settings;
@@ -34,6 +37,9 @@ internal sealed class TableCheckpoints(MachineContext context)
     // The size of the overlay when the last checkpoint could not be taken; zero if it could.
     private long _failedAtBytes;
 
+    // The size of the overlay when the last wait for this checkpoint's receipt was given up; zero if none was.
+    private long _gaveUpAtBytes;
+
     /// <summary>True if the next checkpoint is the initial state of a successor group.</summary>
     public bool FoundsGroup { get; set; }
 
@@ -44,6 +50,12 @@ internal sealed class TableCheckpoints(MachineContext context)
     /// <summary>True if the checkpoint in progress is held back until a receipt confirms its results.</summary>
     public bool AwaitsReceipt => IsWriting && !IsWritingConfirmed;
 
+    /// <summary>
+    /// True if a full overlay must stop growing until that receipt comes. None comes before an acceptance, or within an external block.
+    /// </summary>
+    public bool MustPauseForReceipt => _entries.Results.PendingAcceptance is null && _settings.ExternalOrder is null
+        && RequiredRows.OverlayBytes - _gaveUpAtBytes >= Math.Max(_memory.OverlayBytes(_settings), MinPauseBytes);
+
     public bool AreInUse => _written is not null || _writing is not null
         || (_versions.CurrentOrNull?.Definition is { Rows: not null } definition && definition.UsesRows?.Invoke() != false);
 
@@ -51,7 +63,7 @@ internal sealed class TableCheckpoints(MachineContext context)
         _versions.Rows is { } rows && rows.OverlayBytes >= _memory.OverlayBytes(_settings) + (2 * _failedAtBytes) && AreInUse;
 
     private bool IsWritingConfirmed =>
-        _entries.Results.PendingAcceptance is null && _entries.Results.ConfirmedUpTo(_entries.Position.At.Index) >= _writing?.Index;
+        _entries.Results.PendingAcceptance is null && _entries.Results.VerifiedUpTo(_entries.Position.At.Index) >= _writing?.Index;
 
     private TableRows RequiredRows => _versions.Rows ?? throw new UnknownVersionException(
         "the group keeps its state on disk, but the state machine on this node has no tables.");
@@ -109,7 +121,7 @@ internal sealed class TableCheckpoints(MachineContext context)
             return;
         }
 
-        (_writing, _failedAtBytes) = (at, 0);
+        (_writing, _failedAtBytes, _gaveUpAtBytes) = (at, 0, 0);
         var checkpoint = new TableCheckpoint(rows.Generation, at, rows.Freeze(), root);
         context.Report(checkpoint with { IsFirst = _written is null, FoundsGroup = FoundsGroup });
     }
@@ -128,6 +140,24 @@ internal sealed class TableCheckpoints(MachineContext context)
             return false;
         context.Mode = new MachineMode.Running();
         return true;
+    }
+
+    public void ReportPause() => context.Report(new ApplyingPaused(_entries.Results.VerifiedUpTo(_entries.Position.At.Index)));
+
+    /// <summary>Handles the reply to <see cref="ReportPause"/>. Returns true if the batch continues without the checkpoint.</summary>
+    public bool OnReceiptsAhead(ReceiptsAhead ahead)
+    {
+        if (context.Mode is not MachineMode.AwaitingCheckpoint)
+            return false;
+        if (ahead.Receipts.Count == 0)
+        {
+            (context.Mode, _gaveUpAtBytes) = (new MachineMode.Running(), RequiredRows.OverlayBytes);
+            return true;
+        }
+
+        _entries.Results.VerifyAhead(ahead.Receipts);
+        ReportPause();
+        return false;
     }
 
     public void Reset()
