@@ -1,3 +1,5 @@
+using Akka.Smr.StateMachines.Fidelity;
+
 namespace Akka.Smr.StateMachines;
 
 /// <summary>Converts the user's state to snapshot objects and back.</summary>
@@ -8,6 +10,9 @@ internal abstract class DeclaredSnapshot
 
     /// <summary>Captures the current state. Parts are serialized lazily, so that a state in parts is never in memory twice.</summary>
     public abstract IEnumerable<byte[]> Take(Func<object?, byte[]> encode);
+
+    /// <summary>Like <see cref="Take"/>, but also returns the type of any mutable data that the parts share with the state.</summary>
+    public virtual (IEnumerable<byte[]> Parts, Type? Shared) TakeInspected(Func<object?, byte[]> encode) => (Take(encode), null);
 
     /// <summary>Like <see cref="Take"/>, but also returns each object. An object is valid only until the next one is taken.</summary>
     public IEnumerable<(object? Part, byte[] Bytes)> TakeWithOriginals(Func<object?, byte[]> encode)
@@ -68,11 +73,22 @@ internal sealed class SnapshotInParts<TPart>(Func<IEnumerable<TPart>> take, Acti
 {
     public override Type PartType => typeof(TPart);
 
+    /// <summary>True if commands may change the state in place.</summary>
+    public bool IsStateMutable { get; init; }
+
     public override IEnumerable<byte[]> Take(Func<object?, byte[]> encode)
     {
         // Advance the enumerator now: a user's iterator reads its fields only on the first MoveNext.
         var parts = take().GetEnumerator();
         return EncodeRemaining(parts, parts.MoveNext(), encode);
+    }
+
+    public override (IEnumerable<byte[]> Parts, Type? Shared) TakeInspected(Func<object?, byte[]> encode)
+    {
+        var parts = take().GetEnumerator();
+        var isMore = parts.MoveNext();
+        var shared = IsStateMutable && isMore ? SharedState.Find(parts, [take.Target, clear.Target, restore.Target]) : null;
+        return (EncodeRemaining(parts, isMore, encode), shared);
     }
 
     public override void BeginRestore() => clear();

@@ -106,8 +106,8 @@ public abstract class StateMachineActor : StateMachineBase
     /// <summary>Declares a snapshot that consists of parts, for a state that is too large to serialize at once.</summary>
     /// <param name="take">
     /// Returns the current state. The parts are enumerated one at a time while commands continue to change the state, so the result must be
-    /// a stable view, for example of an immutable dictionary. If the enumeration throws, the snapshot is abandoned and the state is
-    /// unaffected.
+    /// a stable view, for example of an immutable dictionary. If it is found to share mutable objects with the state, commands wait while
+    /// it is serialized. If the enumeration throws, the snapshot is abandoned and the state is unaffected.
     /// </param>
     /// <param name="clear">Empties the state.</param>
     /// <param name="restore">Adds a part to the state. The parts arrive in the order in which they were taken.</param>
@@ -116,7 +116,7 @@ public abstract class StateMachineActor : StateMachineBase
         ArgumentNullException.ThrowIfNull(take);
         ArgumentNullException.ThrowIfNull(clear);
         ArgumentNullException.ThrowIfNull(restore);
-        Definition.Declare(new SnapshotInParts<TPart>(take, clear, restore));
+        Definition.Declare(new SnapshotInParts<TPart>(take, clear, restore) { IsStateMutable = true });
     }
 
     /// <summary>

@@ -3,12 +3,15 @@ using Akka.Event;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.StateMachines.Snapshots;
+using Akka.Smr.Storage.Tables;
 
 namespace Akka.Smr.StateMachines.Hosting;
 
 /// <summary>Writes snapshots to the store, one at a time and piece by piece.</summary>
 internal sealed class StateSaver(MachineContext context, StateRollback rollback, TableCheckpoints tables)
 {
+    private const long MaxBytesAtOnce = 64 << 20;
+
     private SnapshotTaker? _taker;
 
     public void Take(TakeSnapshot request)
@@ -44,9 +47,12 @@ internal sealed class StateSaver(MachineContext context, StateRollback rollback,
         try
         {
             _taker = new SnapshotTaker(request, context.Entries, context.Versions, context.Settings);
+            if (_taker.Shared is { } shared)
+                CutAll(_taker, shared);
         }
         catch (Exception thrown)
         {
+            ReleaseTaker(request.Snapshot.Id);
             OnTakingFailed(request.Store, request.Snapshot.Id, thrown);
             return;
         }
@@ -95,6 +101,18 @@ internal sealed class StateSaver(MachineContext context, StateRollback rollback,
             return;
         _taker = null;
         taker.Release();
+    }
+
+    /// <summary>Serializes a view that may change. Its objects may also never change, so a large one must not stop the replica.</summary>
+    private void CutAll(SnapshotTaker taker, Type shared)
+    {
+        var limit = TableMemory.Of(context.Actor.System).Scaled(MaxBytesAtOnce);
+        if (taker.TryCutAll(limit))
+            return;
+        context.Log.Warning(
+            "Group {0}: the parts of its snapshot share a mutable {1} with the state, and exceed the {2} bytes that are serialized at "
+            + "once. If commands change that object, the snapshot is wrong. Return copies or immutable objects from Snapshot.",
+            context.Settings.Name, shared, limit);
     }
 
     private void ContinueTaking(EntryId id)

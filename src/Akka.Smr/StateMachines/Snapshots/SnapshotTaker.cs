@@ -19,6 +19,7 @@ internal sealed class SnapshotTaker
     private const int MaxSmallPartBytes = 64 * 1024;
 
     private readonly FrameCutter _pieces;
+    private readonly Queue<AppendSnapshot> _ahead = [];
     private readonly CheckpointCollector _checkpoint;
     private readonly StateCodec _codec;
     private readonly Action<StateLoss?> _enforce;
@@ -56,7 +57,7 @@ internal sealed class SnapshotTaker
         var scheduledWork = new ArrayBufferWriter<byte>();
         if (header.HasScheduledWork)
             runner.ScheduledWork.Save(scheduledWork);
-        var parts = declared.Take(part => Encode(part, request.FormatVersion));
+        (var parts, Shared) = declared.TakeInspected(part => Encode(part, request.FormatVersion));
         var frames = Frames(header, sessions.WrittenMemory, scheduledWork.WrittenMemory, runner.Keys.InMemory.Capture(), parts);
         _pieces = new FrameCutter(frames.GetEnumerator(), settings.SnapshotChunkBytes);
     }
@@ -64,6 +65,9 @@ internal sealed class SnapshotTaker
     public SnapshotMeta Snapshot { get; }
 
     public IActorRef Store { get; }
+
+    /// <summary>The type of mutable data that the parts share with the state. If there is any, no command may run between pieces.</summary>
+    public Type? Shared { get; }
 
     public EntryId Id => Snapshot.Id;
 
@@ -98,15 +102,36 @@ internal sealed class SnapshotTaker
 
     public AppendSnapshot Next()
     {
-        var piece = _pieces.Next(out var isLast);
-        IsComplete = isLast;
-        var (enforce, checks) = (_enforce, _unverified);
-        _unverified = [];
-        return new AppendSnapshot(Id, piece, isLast) { ReadBack = () => ReadBack(enforce, checks) };
+        var piece = _ahead.TryDequeue(out var ready) ? ready : Cut();
+        IsComplete = piece.IsLast;
+        return piece;
+    }
+
+    /// <summary>Produces the pieces now, before a command can change the parts. Returns false if the limit leaves some for later.</summary>
+    public bool TryCutAll(long maxBytes)
+    {
+        for (var bytes = 0L; bytes < maxBytes;)
+        {
+            var piece = Cut();
+            _ahead.Enqueue(piece);
+            if (piece.IsLast)
+                return true;
+            bytes += piece.Bytes.Length;
+        }
+
+        return false;
     }
 
     /// <summary>Releases the user's view of the state.</summary>
     public void Release() => _pieces.Release();
+
+    private AppendSnapshot Cut()
+    {
+        var piece = _pieces.Next(out var isLast);
+        var (enforce, checks) = (_enforce, _unverified);
+        _unverified = [];
+        return new AppendSnapshot(Id, piece, isLast) { ReadBack = () => ReadBack(enforce, checks) };
+    }
 
     /// <summary>
     /// Verifies that parts are deserialized whole, and returns the error or null. This must happen before the snapshot replaces any data.
@@ -143,7 +168,7 @@ internal sealed class SnapshotTaker
     {
         using var comparers = ComparerScope.OmitIf(_omitsComparers);
         var (codec, bytes) = (_codec, _codec.Encode(part, formatVersion));
-        var isDeferred = !codec.IsCompared || _checkpoint.Fits || bytes.Length > MaxSmallPartBytes;
+        var isDeferred = !codec.IsCompared || _checkpoint.Fits || (bytes.Length > MaxSmallPartBytes && Shared is null);
         var original = codec.IsCompared && isDeferred ? StateCopy.Of(part, out isDeferred) : null;
         _unverified.Add(isDeferred ? () => codec.FindLoss(original, bytes) : CheckNow(part, bytes));
         return bytes;
