@@ -97,14 +97,17 @@ public static class SmrEvents
             (await client.CommitEvents(subscription, sequence, cancellationToken).ConfigureAwait(false)).ValueOrThrow();
     }
 
-    private static Source<EventEnvelope, NotUsed> From(SmrClient client, FeedPosition start, EventStreamOptions options) =>
-        new FeedReader(client, options).From(start)
+    private static Source<EventEnvelope, NotUsed> From(SmrClient client, FeedPosition start, EventStreamOptions options)
+    {
+        var outages = new FeedOutages();
+        return new FeedReader(client, options, outages).From(start)
             .Where(static entry => entry.Event is not null || entry.Failure is not null)
             .Select(entry => (Envelope(client.Group, entry), entry.Failure))
             .Via(new LagStage<EventEnvelope>(
                 Smr.Get(client.System), client.Group, client.Group, options.Name ?? start.Subscription ?? "",
-                static read => read.Timestamp))
+                static read => read.Timestamp, outages))
             .Via(FeedReader.Deliver<EventEnvelope>());
+    }
 
     private static EventEnvelope? Envelope(string group, FeedEntry entry) =>
         entry.Event is null ? null : new(new Sequence(entry.Sequence), group, entry.Sequence, entry.Event, entry.UtcTicks, []);

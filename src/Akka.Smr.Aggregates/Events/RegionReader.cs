@@ -16,6 +16,7 @@ internal sealed class RegionReader
     private readonly EventStreamOptions _options;
     private readonly Dictionary<int, long> _after;
     private readonly Dictionary<int, long> _timestamps;
+    private readonly FeedOutages _outages = new();
 
     public RegionReader(
         Smr smr,
@@ -42,7 +43,7 @@ internal sealed class RegionReader
     public Source<RegionEvent, NotUsed> Read(Predicate<RegionEvent> isWanted) => Source
         .Lazily(() => ReadOnce(isWanted))
         .MapMaterializedValue(static _ => NotUsed.Instance)
-        .Via(new LagStage<RegionEvent>(_smr, _region, _shards.NameOf(0), _options.Name ?? "", PublishedAt))
+        .Via(new LagStage<RegionEvent>(_smr, _region, _shards.NameOf(0), _options.Name ?? "", PublishedAt, _outages))
         .Via(FeedReader.Deliver<RegionEvent>());
 
     // The event's own time is older than its place in the feed if it was imported.
@@ -55,6 +56,8 @@ internal sealed class RegionReader
         return _shards.Numbers(ShardsWithPosition)
             .SelectAsync(1, async changes =>
             {
+                foreach (var shard in changes.Abandoned)
+                    _outages.Ignore(_shards.NameOf(shard));
                 var (numbers, abandoned) = (changes.Added, changes.Abandoned.Select(shard => AbandonedShard(shard, merger)));
                 if (merger is not null)
                     return numbers.Select(number => Feed(number, acceptsTrimmed: false)).Concat(abandoned);
@@ -99,7 +102,7 @@ internal sealed class RegionReader
         {
             Timestamp = _timestamps.TryGetValue(shard, out var timestamp) ? timestamp : null,
         };
-        return Pages(shard, new FeedReader(ClientOf(shard), _options).From(start));
+        return Pages(shard, new FeedReader(ClientOf(shard), _options, _outages).From(start));
     }
 
     private Source<FeedPage, NotUsed> UnknownShard(int shard, long position)
