@@ -42,7 +42,7 @@ internal sealed class FeedActor : TimerActor
     private readonly ChunkFetcher _fetcher;
     private readonly ChunkCheck _check;
 
-    // Chunks that were closed here and are being stored. They can be rebuilt from the log, whose size therefore bounds them.
+    // Chunks that were closed here and are being stored. They can be rebuilt from the log, which bounds only their commands.
     private readonly SortedDictionary<long, ReadOnlyMemory<byte>> _unsaved = [];
     private readonly Queue<FilledChunk> _recent = [];
     private readonly List<ServeEvents> _waiting = [];
