@@ -1,6 +1,6 @@
 using System.Numerics;
-using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using Akka.Shared;
 
 namespace Akka.Persistence.Log.Storage;
 
@@ -33,16 +33,5 @@ internal struct Checksum()
     }
 
     /// <summary>Adds bytes without their length, so that a block can be added in parts.</summary>
-    // A start checks every segment, long before tiered compilation would optimize this loop.
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public void AddContent(ReadOnlySpan<byte> bytes)
-    {
-        var crc = _crc;
-        var words = MemoryMarshal.Cast<byte, ulong>(bytes);
-        foreach (var word in words)
-            crc = BitOperations.Crc32C(crc, word);
-        foreach (var rest in bytes[(words.Length * sizeof(ulong))..])
-            crc = BitOperations.Crc32C(crc, rest);
-        _crc = crc;
-    }
+    public void AddContent(ReadOnlySpan<byte> bytes) => _crc = Crc32C.Add(_crc, bytes);
 }

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
-using System.Numerics;
 using System.Security.Cryptography;
+using Akka.Shared;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
 
@@ -70,7 +70,7 @@ internal sealed class DigestChain
         record[24] = (byte)kind;
         BinaryPrimitives.WriteInt32LittleEndian(record[25..], length);
         hash.CopyTo(record[RecordBytes..]);
-        _resultHash = Crc32C(_resultHash, record[24..(RecordBytes + hash.Length)]);
+        _resultHash = ~Crc32C.Add(~_resultHash, record[24..(RecordBytes + hash.Length)]);
         _length += RecordBytes + hash.Length;
         if (_length < DigestBytes + BlockBytes)
             return;
@@ -106,16 +106,6 @@ internal sealed class DigestChain
     {
         _buffer.AsSpan(0, DigestBytes).Clear();
         _length = DigestBytes;
-    }
-
-    private static uint Crc32C(uint previous, ReadOnlySpan<byte> bytes)
-    {
-        var crc = ~previous;
-        for (; bytes.Length >= sizeof(ulong); bytes = bytes[sizeof(ulong)..])
-            crc = BitOperations.Crc32C(crc, BinaryPrimitives.ReadUInt64LittleEndian(bytes));
-        foreach (var one in bytes)
-            crc = BitOperations.Crc32C(crc, one);
-        return ~crc;
     }
 
     private void Reserve(int bytes)

@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines.Tables;
 
 namespace Akka.Smr.StateMachines;
@@ -88,23 +89,11 @@ internal sealed class NonDeterministicFailure(Assembly machine)
         {
             foreach (var reference in assembly.GetReferencedAssemblies())
             {
-                if (reference.Name is { } name && names.Add(name) && TryLoad(reference) is { } loaded)
+                if (reference.Name is { } name && names.Add(name) && Assemblies.TryLoad(reference) is { } loaded)
                     left.Push(loaded);
             }
         }
 
         return names;
-    }
-
-    private static Assembly? TryLoad(AssemblyName name)
-    {
-        try
-        {
-            return Assembly.Load(name);
-        }
-        catch (Exception missing) when (missing is IOException or BadImageFormatException)
-        {
-            return null;
-        }
     }
 }

@@ -5,6 +5,7 @@ using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
 using Akka.Actor;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Replicas.Requests;
 
@@ -42,7 +43,7 @@ internal static class CodeFingerprint
         {
             foreach (var name in found[i].GetReferencedAssemblies())
             {
-                if (IsApplication(name) && names.Add(name.Name) && TryLoad(name) is { } referenced)
+                if (IsApplication(name) && names.Add(name.Name) && Assemblies.TryLoad(name) is { } referenced)
                     found.Add(referenced);
             }
         }
@@ -52,17 +53,4 @@ internal static class CodeFingerprint
 
     private static bool IsApplication(AssemblyName name) =>
         name.Name?.Split('.')[0] is not ("System" or "Microsoft" or "netstandard" or "mscorlib");
-
-    private static Assembly? TryLoad(AssemblyName name)
-    {
-        try
-        {
-            return Assembly.Load(name);
-        }
-        catch (Exception missing) when (missing is IOException or BadImageFormatException)
-        {
-            // An optional dependency that is not deployed runs no code.
-            return null;
-        }
-    }
 }

@@ -1,5 +1,3 @@
-using Akka.Pattern;
-
 namespace Akka.Smr.Storage.Journal;
 
 /// <summary>Reads the details that Akka.Persistence.Log puts in the <see cref="Exception.Data"/> of its failures.</summary>
@@ -22,7 +20,6 @@ internal static class JournalLoss
     /// <summary>True if the structure of a journal in the SQLite format is corrupt, so that it cannot store a repair.</summary>
     public static bool IsMalformed(Exception failure) => Find(failure, MalformedKey) is true;
 
-    // An open circuit breaker wraps the failure of an earlier request, which may have been for another persistence id.
-    private static object? Find(Exception? failure, string key) =>
-        failure is null or OpenCircuitException ? null : failure.Data[key] ?? Find(failure.InnerException, key);
+    private static object? Find(Exception failure, string key) =>
+        StoreFailures.Find(failure, cause => cause.Data[key] is not null)?.Data[key];
 }

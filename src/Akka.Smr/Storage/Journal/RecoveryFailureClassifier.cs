@@ -16,7 +16,7 @@ internal static class RecoveryFailureClassifier
     {
         // Akka.NET's replay filter throws IllegalStateException when it detects two writers. A journal may also report that its own file is
         // corrupt.
-        if (Find(
+        if (StoreFailures.Find(
             reason, static cause => cause is CorruptJournalException or CorruptBytesException or InvalidDataException
                 or Pattern.IllegalStateException) is { } damage)
         {
@@ -28,7 +28,7 @@ internal static class RecoveryFailureClassifier
             };
         }
 
-        if (Find(reason, static cause => cause is SerializationException) is { } unreadable)
+        if (StoreFailures.Find(reason, static cause => cause is SerializationException) is { } unreadable)
             return new JournalFailed(StorageEnvelope.Unreadable($"The journal {persistenceId}", unreadable));
         return new JournalFailed($"The journal {persistenceId} could not be read: {reason.Message}");
     }
@@ -49,12 +49,4 @@ internal static class RecoveryFailureClassifier
         "first record. Restore the configuration or volume of the snapshot store that it had before, and no data is lost. "
         + "If that store is permanently lost, remove " +
         "this member from the group, wipe its journal, and add it again. It then recovers all data from the other members.");
-
-    private static Exception? Find(Exception? reason, Predicate<Exception> matches)
-    {
-        // The inner exception of an open circuit breaker is that of another call.
-        while (reason is not null && !matches(reason))
-            reason = reason is Pattern.OpenCircuitException ? null : reason.InnerException;
-        return reason;
-    }
 }

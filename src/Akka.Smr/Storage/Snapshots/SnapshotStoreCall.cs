@@ -104,10 +104,7 @@ internal sealed class SnapshotStoreCall(IActorRef store, TimeSpan timeout, TimeS
     /// <summary>Only permanently unreadable data counts as corrupt. Data that another configuration can read is not lost.</summary>
     private void FailToRead(Exception failure)
     {
-        // The inner exception of an open circuit breaker is that of another call.
-        var cause = failure;
-        while (cause is not (null or SerializationException or InvalidDataException))
-            cause = cause is Pattern.OpenCircuitException ? null : cause.InnerException;
+        var cause = StoreFailures.Find(failure, static one => one is SerializationException or InvalidDataException);
         var isCorrupt = cause is CorruptBytesException or InvalidDataException;
         Fail(cause is null || isCorrupt ? (cause ?? failure).Message : StorageEnvelope.Unreadable("The stored record", cause), isCorrupt);
     }

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Numerics;
+using Akka.Shared;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Storage.Tables;
@@ -73,16 +74,7 @@ internal readonly record struct TableRow(byte[] Key, byte[] Stored)
     }
 
     private static uint ChecksumOf(KeySpace space, ReadOnlySpan<byte> key, ReadOnlySpan<byte> stored) =>
-        ~Add(Add(BitOperations.Crc32C(uint.MaxValue, ((uint)key.Length << 8) | (byte)space), key), stored[sizeof(uint)..]);
-
-    private static uint Add(uint crc, ReadOnlySpan<byte> bytes)
-    {
-        for (; bytes.Length >= sizeof(ulong); bytes = bytes[sizeof(ulong)..])
-            crc = BitOperations.Crc32C(crc, BinaryPrimitives.ReadUInt64LittleEndian(bytes));
-        foreach (var one in bytes)
-            crc = BitOperations.Crc32C(crc, one);
-        return crc;
-    }
+        ~Crc32C.Add(Crc32C.Add(BitOperations.Crc32C(uint.MaxValue, ((uint)key.Length << 8) | (byte)space), key), stored[sizeof(uint)..]);
 
     private static ulong Mix(ulong value)
     {

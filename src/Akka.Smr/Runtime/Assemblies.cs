@@ -1,0 +1,20 @@
+using System.Reflection;
+
+namespace Akka.Smr.Runtime;
+
+/// <summary>Loads the assemblies that an application references.</summary>
+internal static class Assemblies
+{
+    /// <summary>Returns null if the assembly is missing or unreadable, as for an optional dependency that is not deployed.</summary>
+    public static Assembly? TryLoad(AssemblyName name)
+    {
+        try
+        {
+            return Assembly.Load(name);
+        }
+        catch (Exception missing) when (missing is IOException or BadImageFormatException)
+        {
+            return null;
+        }
+    }
+}
