@@ -1,6 +1,8 @@
+using Akka.Event;
 using Akka.Persistence.Query;
 using Akka.Smr.Aggregates.History.Archiving;
 using Akka.Smr.Cluster.Tests;
+using Akka.Streams;
 using Akka.Streams.Dsl;
 using Xunit;
 
@@ -70,6 +72,30 @@ public class ArchiveTests
                 events.Add(command is Write write ? new Written(write.Text, write.Tag) : command);
             }
         }
+    }
+
+    [Fact]
+    public async Task Interrupted_append_logs_no_error_of_the_stream_and_skips_no_event()
+    {
+        await using var nodes = new HistoryNodes(more: "shards = 1") { Overrides = "akka.loglevel = WARNING" }.Start();
+        await nodes.Send("a", new Write("first"));
+        await nodes.Current();
+        var system = nodes.FirstSystem;
+        var (listener, logged) = Source.ActorRef<LogEvent>(1000, OverflowStrategy.Fail)
+            .Select(static one => $"{one.Message}")
+            .TakeWhile(static text => !text.Contains("cannot be archived", StringComparison.Ordinal))
+            .ToMaterialized(Sink.Seq<string>(), Keep.Both).Run(system.Materializer());
+        await nodes.Stop(HistoryNodes.Journal);
+        system.EventStream.Subscribe(listener, typeof(LogEvent));
+
+        for (var i = 0; i < 5; i++)
+            await nodes.Send("a", new Write(Large));
+
+        var beforeWarning = await logged.WaitAsync(nodes.Deadline);
+        Assert.DoesNotContain(beforeWarning, static text => text.Contains("SelectAsync", StringComparison.Ordinal));
+        nodes.Start(HistoryNodes.Journal);
+        await nodes.Current();
+        Assert.Equal([1, 2, 3, 4, 5, 6], (await nodes.EventsOf("a")).Select(static one => one.SequenceNr));
     }
 
     [Fact]

@@ -48,6 +48,8 @@ internal sealed class HistoryNodes(int count = 1, string more = "") : IAsyncDisp
     /// <summary>The extension on the first running node of the region.</summary>
     public Smr Smr => Smr.Get(First.System);
 
+    public ActorSystem FirstSystem => First.System;
+
     public AggregateHistory History => Smr.History(Region);
 
     private (ActorSystem System, IActorRef Region) First => _running.First(static node => node.Key != Journal).Value;

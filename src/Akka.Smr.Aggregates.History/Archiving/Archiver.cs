@@ -91,6 +91,7 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
             Options,
             positions.Where(static one => one.Timestamp != 0).ToDictionary(static one => one.Feed, static one => one.Timestamp));
         var copied = new TaskCompletionSource(Continuations.In(system));
+        var isStoring = true;
         reader.Read(static _ => true)
             .Via(cancellation.AsFlow<RegionEvent>())
             .BatchWeighted(BatchBytes, WeightOf, static first => new List<RegionEvent> { first }, static (batch, next) =>
@@ -98,12 +99,29 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
                 batch.Add(next);
                 return batch;
             })
-            .SelectAsync(1, batch => Store(batch, erased, cancellation))
+            .SelectAsync(1, StoreNext)
             .TakeWhile(static isStored => isStored)
             .RunWith(Sink.OnComplete<bool>(() => copied.TrySetResult(), failure => copied.TrySetException(failure)), system.Materializer());
         return copied.Task;
 
         long WeightOf(RegionEvent read) => Math.Max(SizeOf(read), IsErasure(read, erased) ? BatchBytes / ErasuresPerBatch : 0);
+
+        // The stage would log each exception as an error, even the cancellation at a change of leader. It may also start another batch
+        // before it stops, and that batch must not follow a missing one.
+        async Task<bool> StoreNext(List<RegionEvent> batch)
+        {
+            try
+            {
+                isStoring = isStoring && await Store(batch, erased, cancellation).ConfigureAwait(false);
+            }
+            catch (Exception failure) when (failure is Actor.AkkaException or OperationCanceledException)
+            {
+                isStoring = false;
+                copied.TrySetException(failure);
+            }
+
+            return isStoring;
+        }
     }
 
     private async Task<bool> Store(List<RegionEvent> batch, byte[] erased, CancellationToken cancellation)
