@@ -7,6 +7,8 @@ internal sealed class BlockRules(Committee committee, Signatures signatures, Mac
 {
     // Leaves room for the header, and for the framing of each request.
     private const int MaxRequestBytes = Limits.BlockBytes - (16 * Limits.BlockRequests);
+    private const int InitialRequestBytes = 256 << 10;
+    private const int MaxHalvings = 5;
 
     private readonly Wire.Head _parent = committee.Parent;
     private readonly ValidatorRoster _roster = committee.Membership.Roster;
@@ -22,12 +24,14 @@ internal sealed class BlockRules(Committee committee, Signatures signatures, Mac
     public long TimeAt(long now) => Math.Max(now, _parent.Time + 1);
 
     /// <summary>Builds a block from the first of these verified requests that fit.</summary>
-    public byte[] Build(IEnumerable<SignedRequest> pending, int round, long now)
+    public byte[] Build(IEnumerable<SignedRequest> pending, int round, long now, int parentBytes = 0)
     {
+        // A block that the links cannot carry within the timeout fails in every round. So blocks grow gradually, and shrink with the round.
+        var budget = Math.Clamp(2 * parentBytes, InitialRequestBytes, MaxRequestBytes) >> Math.Min(round, MaxHalvings);
         var (time, bytes) = (TimeAt(now), 0);
         var requests = pending.Where(request => !NeedsFirstVersion && request.IsValidAt(time))
             .Where(request => request.Amendment is null || machine.CanRun(request.Amendment.Roster.Version))
-            .Take(Limits.BlockRequests).TakeWhile(request => (bytes += request.Size) <= MaxRequestBytes).ToList();
+            .Take(Limits.BlockRequests).TakeWhile((request, i) => (bytes += request.Size) <= budget || i == 0).ToList();
         var amending = requests.Find(static request => request.Amendment is not null);
         var block = Header(time, round, amending?.Amendment);
         foreach (var request in amending is null ? requests : [amending])

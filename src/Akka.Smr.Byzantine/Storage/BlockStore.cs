@@ -15,6 +15,8 @@ internal sealed class BlockStore(RecordStream writes, RecordStream reads, Genesi
     /// <summary>The head after the last durable block.</summary>
     public Wire.Head Head => _last.Head;
 
+    public int LastBlockBytes => _last.Decision?.Block.Length ?? 0;
+
     /// <summary>All memberships so far, by number.</summary>
     public IReadOnlyList<Membership> Memberships => _memberships;
 

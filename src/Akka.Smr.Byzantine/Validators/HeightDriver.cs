@@ -92,7 +92,7 @@ internal sealed class HeightDriver : IValueSource
 
     Value IValueSource.Create(int round)
     {
-        var block = Rules.Build(_pool.InTurns, round, _context.UtcTicks);
+        var block = Rules.Build(_pool.InTurns, round, _context.UtcTicks, _context.Blocks.LastBlockBytes);
 
         // If the others lack the version, this proposal fails. It is repeated only when the operator's client retries.
         if (Rules.Machine.TriedVersion > 0)

@@ -74,6 +74,18 @@ public sealed class BlockRulesTests
         Assert.NotNull(Rules.ObjectionTo(Rules.Build([], 20, Now + (3 * Second)), 20, Now, static _ => false));
     }
 
+    [Theory]
+    [InlineData(0, 0, 2)]
+    [InlineData(300_000, 0, 5)]
+    [InlineData(Limits.BlockBytes, 0, 10)]
+    [InlineData(Limits.BlockBytes, 1, 5)]
+    [InlineData(Limits.BlockBytes, 32, 1)]
+    public void Block_grows_with_its_parent_and_shrinks_with_the_round(int parentBytes, int round, int requests)
+    {
+        var pending = Enumerable.Repeat(Request(static request => request.Body = ByteString.CopyFrom(new byte[100_000])), 20);
+        Assert.Equal(requests, new Block(Rules.Build(pending, round, Now, parentBytes)).Items.Count);
+    }
+
     [Fact]
     public void Only_f_proposers_go_last_and_only_for_a_time()
     {
