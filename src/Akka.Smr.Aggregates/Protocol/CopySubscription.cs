@@ -4,9 +4,17 @@ namespace Akka.Smr.Aggregates.Protocol;
 internal static class CopySubscription
 {
     private const string Prefix = "copy to ";
+    private const string HashesPrefix = "hashes to ";
 
     /// <summary>Returns the subscription's name for a store, such as "topic topics/orders".</summary>
     public static string NameOf(string store) => Prefix + store;
+
+    /// <summary>Returns the name for a store that keeps only hashes, and which a purge therefore does not report.</summary>
+    public static string NameForHashes(string store) => HashesPrefix + store;
+
+    /// <summary>Returns true for either kind of name. Such a subscription needs the events of all shards.</summary>
+    public static bool IsOfExport(string name) =>
+        name.StartsWith(Prefix, StringComparison.Ordinal) || name.StartsWith(HashesPrefix, StringComparison.Ordinal);
 
     /// <summary>Returns the stores among a feed's subscriptions; null for none.</summary>
     public static IReadOnlyList<string>? StoresIn(IEnumerable<string> subscriptions) => subscriptions

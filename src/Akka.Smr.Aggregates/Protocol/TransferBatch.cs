@@ -29,6 +29,10 @@ internal sealed record TransferBatch(
     /// <summary>The regions with which the source was compared since its restore; null if it was never restored.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public IReadOnlyList<string>? ComparedWith { get; init; }
+
+    /// <summary>The subscriptions of the source's exports, which the target takes over even if no export runs; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public IReadOnlyList<string>? Exports { get; init; }
 }
 
 /// <summary>A timer that is suspended during a transfer.</summary>

@@ -110,6 +110,9 @@ internal sealed class HandoverSource(
             Stamp = owner.Clock.Stamp,
             Fence = owner.Clock.Fence,
             ComparedWith = owner.Clock.Restored?.ComparedRegions(),
+            Exports = shard.IsStrictCommand && shard.Subscriptions.Where(CopySubscription.IsOfExport).ToList() is [_, ..] exports
+                ? exports
+                : null,
         };
         shard.InvalidateDecisions();
         timers.ForEach(timer => shard.CancelTimer(timer.Key));

@@ -122,6 +122,8 @@ internal sealed class HandoverTarget(
     {
         if (payload.IsChecked && !owner.IsSourceChecked)
             Ownership = Ownership with { HasCheckedSource = true };
+        if (payload.Batch.Exports is { } exports && shard.IsStrictCommand)
+            shard.AddSubscriptions(exports);
         owner.Serve(payload.Batch);
         return new TransferDecision(payload.Batch.Id, null, mark);
     }

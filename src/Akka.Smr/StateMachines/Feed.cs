@@ -94,6 +94,14 @@ internal sealed class Feed
         return committed;
     }
 
+    /// <summary>Adds the missing subscriptions at the oldest event, as far as their limit allows.</summary>
+    public void AddSubscriptions(IEnumerable<string> names)
+    {
+        var state = _pendingState ?? State;
+        foreach (var name in names.Except(state.Subscriptions.Keys).Take(MaxSubscriptions - state.Subscriptions.Count))
+            _pendingState = state = state with { Subscriptions = state.Subscriptions.Add(name, state.First - 1) };
+    }
+
     /// <summary>
     /// Trims the chunks that hold an event up to a number, as far as the archive and all other subscriptions have passed them. It closes
     /// the open chunk if that holds such an event. Returns the number of the oldest retained event.

@@ -160,6 +160,9 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     /// <summary>Sends a message once the current command is committed, if this replica is the leader.</summary>
     public void Tell(PendingTell tell) => ScheduledWork.Tell(tell);
 
+    /// <inheritdoc cref="Feed.AddSubscriptions" />
+    public void AddSubscriptions(IEnumerable<string> names) => ScheduledWork.AddSubscriptions(names);
+
     /// <inheritdoc cref="Feed.Purge" />
     public object? PurgeFeed(long upTo) => ScheduledWork.PurgeFeed(upTo);
 

@@ -261,6 +261,13 @@ internal sealed class ScheduledWork
     /// <summary>Executes a feed command. During a replay it does nothing, because the reply is discarded.</summary>
     public object? ExecuteFeedCommand(FeedCommand command) => ShouldSkipChange("changed in the feed") ? null : Feed.Execute(command);
 
+    /// <inheritdoc cref="Feed.AddSubscriptions" />
+    public void AddSubscriptions(IEnumerable<string> names)
+    {
+        if (!ShouldSkipChange("changed in the feed"))
+            Feed.AddSubscriptions(names);
+    }
+
     /// <inheritdoc cref="Feed.Purge" />
     public object? PurgeFeed(long upTo) => ShouldSkipChange("changed in the feed") ? null : Feed.Purge(upTo);
 
