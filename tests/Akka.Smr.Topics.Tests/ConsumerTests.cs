@@ -8,6 +8,22 @@ public sealed class ConsumerTests
     private const string ShortSessions = "akka.smr.topics.session-timeout = 2 s";
 
     [Fact]
+    public void Full_disk_refuses_records_but_lets_a_group_finish_and_an_operator_delete() => Run(static topics =>
+    {
+        topics.Create();
+        topics.Send("a");
+        topics.World["n1"].Disk.Space = new Storage.Disks.DiskSpace("data", 1 << 20, 10L << 30);
+        topics.Eventually(() => topics.Produce(Batch("b")).Error != Protos.ErrorCode.None);
+
+        var consumed = topics.Follow("n1", static client => client.Consume("t", "g")).Elements;
+        topics.Until(() => consumed.Count > 0);
+        Assert.True(topics.Await(consumed[0].Commit()));
+        topics.Await(topics.Client.Alter("t", options: new TopicOptions { RetentionBytes = 1 }));
+        topics.Await(topics.Client.DeleteRecords("t", 0, before: 1));
+        topics.Await(topics.Client.Delete("t"));
+    });
+
+    [Fact]
     public void Process_admits_no_other_consumer_and_notices_records_deleted_before_its_first_commit() => Run(static topics =>
     {
         topics.Create();
