@@ -1,5 +1,3 @@
-using Akka.Actor;
-using Akka.Event;
 using Akka.Persistence.Query;
 using Akka.Smr.Aggregates;
 using Akka.Smr.Aggregates.Events;
@@ -9,7 +7,6 @@ using Akka.Smr.Ledger.Clients;
 using Akka.Smr.Ledger.Protos;
 using Akka.Smr.Ledger.Verification;
 using Akka.Smr.Ledger.Verification.Trees;
-using Akka.Smr.Runtime;
 using Google.Protobuf;
 
 namespace Akka.Smr.Ledger;
@@ -83,7 +80,7 @@ public static class AuditTrails
     }
 
     private static string SubscriptionOf(LedgerClient ledger, bool isHashed) =>
-        isHashed ? $"hashes to ledger {ledger.Name}" : CopySubscription.NameOf($"ledger {ledger.Name}");
+        isHashed ? CopySubscription.NameForHashes($"ledger {ledger.Name}") : CopySubscription.NameOf($"ledger {ledger.Name}");
 
     private static Task Start<T>(
         LedgerClient ledger, ExportSource source, Func<object, T> unwrap, Func<T, byte[]> encode, Func<T, byte[]>? salt,
@@ -97,31 +94,6 @@ public static class AuditTrails
             return salt is null ? bytes : LedgerEntry.SaltedHash(salt(unwrap(read)), bytes);
         });
         var named = source with { Options = new EventStreamOptions { Name = subscription } };
-        return Run(ledger, source, new EventExport(named, subscription, sink) { AcceptsLoss = true }, cancellation);
-    }
-
-    // Callers seldom await a task that never completes, so its failure is reported here too.
-    private static async Task Run(LedgerClient ledger, ExportSource source, EventExport export, CancellationToken cancellation)
-    {
-        var (system, warnings) = (ledger.Calls.System, PackageWarnings.Of(ledger.Calls.System));
-        Warn(null);
-        try
-        {
-            await export.Run(cancellation).ConfigureAwait(false);
-        }
-        catch (Exception failure) when (!cancellation.IsCancellationRequested && CoordinatedShutdown.Get(system).ShutdownReason is null)
-        {
-            Warn($"It has stopped appending the events of \"{source.Name}\" to the ledger \"{ledger.Name}\". Its log has the cause.");
-            system.Log.Error(failure, "The ledger \"{0}\" has stopped following \"{1}\" on this node.", ledger.Name, source.Name);
-            throw;
-        }
-
-        // Only a replica has a status, and this node may have one of either side.
-        void Warn(string? text)
-        {
-            var shards = source.Smr.Groups.Select(static group => group.Name).Where(name => source.Smr.Names.RegionOf(name) == source.Name);
-            foreach (var group in (source.IsRegion ? shards : [source.Name]).Append(ledger.Name))
-                warnings.Set(group, $"{source.Name} to {ledger.Name}", text);
-        }
+        return new EventExport(named, subscription, sink) { AcceptsLoss = true }.Run(cancellation);
     }
 }

@@ -52,24 +52,29 @@ public static class TopicExports
     /// no longer names the topic.
     /// </summary>
     /// <exception cref="InvalidOperationException">
-    /// The topic of a region still has records, and <paramref name="leaveRecords"/> is false.
+    /// The topic of a region, or one that <c>Process</c> has filled from it, has records, and <paramref name="leaveRecords"/> is false.
     /// </exception>
     public static async Task RetireExport(
         this TopicsClient topics, string source, string topic, bool leaveRecords = false, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(topics);
         var isRegion = Smr.Get(topics.Gateway.System).Groups.All(group => group.Name != source);
-        var (subscription, query) = (SubscriptionOf(topics, topic), new DescribeTopic { Name = topic, WithPartitions = true });
-        if (isRegion && !leaveRecords
-            && (await topics.Gateway.Query<TopicDetails>(query, cancellationToken).ConfigureAwait(false)).Partitions.Any(HasRecords))
+        var subscription = SubscriptionOf(topics, topic);
+        List<string> named = isRegion && !leaveRecords
+            ? [topic, .. await topics.Gateway.DerivedFrom(topic, cancellationToken).ConfigureAwait(false)]
+            : [];
+        foreach (var name in named)
         {
-            throw new InvalidOperationException(
-                $"The topic \"{topic}\" still has records, and a purge of \"{source}\" would no longer name it. Delete them first, or "
-                + "pass leaveRecords.");
+            var query = new DescribeTopic { Name = name, WithPartitions = true };
+            if ((await topics.Gateway.Query<TopicDetails>(query, cancellationToken).ConfigureAwait(false)).Partitions.Any(HasRecords))
+            {
+                throw new InvalidOperationException(
+                    $"The topic \"{name}\" still has records, and a purge of \"{source}\" would no longer name it. Delete them first, or "
+                    + "pass leaveRecords.");
+            }
         }
 
         await EventExport.Unsubscribe(SourceOf(topics, source, isRegion), subscription, cancellationToken).ConfigureAwait(false);
-        topics.SetWarning(Describe(source, topic), null);
 
         static bool HasRecords(PartitionDetails partition) => partition.Bytes > 0;
     }
@@ -81,12 +86,10 @@ public static class TopicExports
         return new ExportSource(Smr.Get(topics.Gateway.System), name, isRegion);
     }
 
-    private static string Describe(string source, string topic) => $"The export from \"{source}\" into \"{topic}\"";
-
     private static string SubscriptionOf(TopicsClient topics, string topic)
     {
         Names.CheckTopic(topic);
-        return CopySubscription.NameOf($"topic {topics.Group.Group}/{topic}");
+        return CopySubscription.NameOf(DerivedTopics.PrefixOf(topics.Group.Group) + topic);
     }
 
     private static Task Run(
@@ -98,7 +101,6 @@ public static class TopicExports
 
         // A topic without a position may have lost it in a restore, so it must not start after trimmed events unasked.
         var options = new EventStreamOptions { Name = subscription, FailIfTrimmed = true };
-        var export = new EventExport(source with { Options = options }, subscription, sink) { AcceptsLoss = acceptLoss };
-        return topics.ReportFailure(export.Run(cancellation), Describe(source.Name, topic));
+        return new EventExport(source with { Options = options }, subscription, sink) { AcceptsLoss = acceptLoss }.Run(cancellation);
     }
 }

@@ -1,6 +1,4 @@
 using System.Runtime.InteropServices;
-using Akka.Actor;
-using Akka.Event;
 using Akka.Smr.Runtime;
 using Akka.Smr.Topics.Clients;
 using Akka.Smr.Topics.Consumers;
@@ -210,29 +208,9 @@ public sealed class TopicsClient
         Names.CheckGroup(group);
         ArgumentNullException.ThrowIfNull(process);
         var run = new TopicProcessor(Gateway, Partitioner, group, process).Run(topic, cancellationToken);
-        return ReportFailure(run, $"The processing of \"{topic}\" by \"{group}\"");
+        return PackageWarnings.Of(Gateway.System).ReportFailureOf(
+            run, $"The processing of \"{Group.Group}/{topic}\" by \"{group}\"", () => [Group.Group], cancellationToken);
     }
-
-    /// <summary>Callers often do not await an endless task, so its failure also goes to the log and the status.</summary>
-    internal async Task ReportFailure(Task run, string subject)
-    {
-        SetWarning(subject, null);
-        try
-        {
-            await run.ConfigureAwait(false);
-        }
-        catch (Exception failure)
-            when (failure is not OperationCanceledException && CoordinatedShutdown.Get(Gateway.System).ShutdownReason is null)
-        {
-            var remedy = failure is SmrEventsGoneException or SmrInvalidPositionException ? " For an export, pass acceptLoss instead." : "";
-            Logging.GetLogger(Gateway.System, typeof(TopicsClient))
-                .Error(failure, "{0} has stopped: {1}{2}", subject, failure.Message, remedy);
-            SetWarning(subject, $"{subject} has stopped on this node. Its log has the cause.");
-            throw;
-        }
-    }
-
-    internal void SetWarning(string subject, string? warning) => PackageWarnings.Of(Gateway.System).Set(Group.Group, subject, warning);
 
     private static Source<T, NotUsed> SourceOf<T>(Func<CancellationToken, IAsyncEnumerable<IEnumerable<T>>> pages) =>
         Source.FromGraph(new PageSource<IEnumerable<T>>(pages)).SelectMany(static page => page);

@@ -11,6 +11,11 @@ namespace Akka.Smr.Topics.Tests;
 
 public sealed class ExportTests
 {
+    private const string RegionSettings = """
+        akka.smr.regions.people { members = ["n1=akka.tcp://sim@n1:2552"], shards = 1, replicas = 1, history = journal }
+        akka.smr.groups.journal.members = ["n1=akka.tcp://sim@n1:2552"]
+        """;
+
     [Fact]
     public void Export_subscribes_while_the_topics_are_unavailable() => RunWithSource(static topics =>
     {
@@ -71,7 +76,7 @@ public sealed class ExportTests
         var client = topics.On("n1");
 
         Assert.Throws<FormatException>(() => topics.Await(client.ExportEvents("source", "t", static _ => throw new FormatException())));
-        Assert.Contains("\"t\" has stopped", topics.Await(client.Group.Status()).PackageWarning, StringComparison.Ordinal);
+        Assert.Contains("topics/t) has stopped", topics.Await(client.Group.Status()).PackageWarning, StringComparison.Ordinal);
         _ = Export(topics, "n1");
         Assert.Null(topics.Await(client.Group.Status()).PackageWarning);
     });
@@ -86,7 +91,7 @@ public sealed class ExportTests
             var people = smr.StartAggregates("people", Props.Create<Person>());
             var (region, history) = (smr.Region("people"), smr.History("people"));
             using var stop = new CancellationTokenSource();
-            var export = Start(stop.Token);
+            var export = ExportRegion(topics, stop.Token);
             Write("a");
             Assert.True(topics.Await(region.Split(1)).IsDone);
             topics.RunFor(10);
@@ -98,7 +103,7 @@ public sealed class ExportTests
             Write("c");
             topics.Await(history.Erase("0"));
             Assert.Equal(2, topics.Await(history.Purge()).Remaining.Count);
-            _ = Start(default);
+            _ = ExportRegion(topics, default);
             topics.Eventually(() => topics.Await(history.Purge()).IsComplete);
             Assert.Equal(
                 ["abc-0", .. Enumerable.Repeat("abc", 7)],
@@ -116,15 +121,74 @@ public sealed class ExportTests
 
             void Write(string text) => Assert.All(Numbers(8), id =>
                 topics.Await(people.AskWithoutTimeout<int>(smr.System, new ShardingEnvelope(id, text))));
-
-            Task Start(CancellationToken cancellation) => topics.Client.ExportAggregateEvents(
-                "people", "t", static one => new TopicRecord("t", one.AggregateId, one.Event is string text ? Bytes(text) : null),
-                cancellationToken: cancellation);
         },
-        more: """
-            akka.smr.regions.people { members = ["n1=akka.tcp://sim@n1:2552"], shards = 1, replicas = 1, history = journal }
-            akka.smr.groups.journal.members = ["n1=akka.tcp://sim@n1:2552"]
-            """);
+        more: RegionSettings);
+
+    [Fact]
+    public void Shard_that_is_split_off_while_no_export_runs_keeps_its_events_through_a_purge() => Run(
+        static topics =>
+        {
+            using var stop = new CancellationTokenSource();
+            var (smr, people) = StartExportedRegion(topics, stop.Token);
+            stop.Cancel();
+            Assert.True(topics.Await(smr.Region("people").Split(1)).IsDone);
+            topics.RunFor(10);
+            Assert.All(Numbers(8), id => topics.Await(people.AskWithoutTimeout<int>(smr.System, new ShardingEnvelope(id, "b"))));
+
+            Assert.Equal(2, topics.Await(smr.History("people").Purge()).Remaining.Count);
+            _ = ExportRegion(topics, default);
+            topics.Eventually(() => topics.Values().Count == 9);
+        },
+        more: RegionSettings);
+
+    [Fact]
+    public void Purge_names_the_outputs_of_Process_also_beyond_a_deleted_topic() => Run(
+        static topics =>
+        {
+            var (smr, _) = StartExportedRegion(topics, default);
+            foreach (var (input, output) in new[] { ("t", "first"), ("first", "second") })
+            {
+                topics.Create(topic: output);
+                _ = topics.Client.Process(input, output, record => [new TopicRecord(output, record.Key, record.Value)]);
+            }
+
+            topics.Eventually(() => topics.Values("second").Count == 1);
+            topics.Await(topics.Client.Delete("t"));
+            topics.Await(topics.Client.Delete("first"));
+
+            var sentences = topics.Await(smr.History("people").Purge()).OutOfReach.Select(static sentence => sentence.Split(' '));
+            Assert.Equal(["topics/t", "topics/first", "topics/second"], from words in sentences where words[1] == "topic" select words[2]);
+            var refusal = Assert.Throws<InvalidOperationException>(() => topics.Await(topics.Client.RetireExport("people", "t")));
+            Assert.Contains("\"second\" still has records", refusal.Message, StringComparison.Ordinal);
+        },
+        more: RegionSettings);
+
+    [Fact]
+    public void Process_that_ends_with_a_timeout_of_its_function_is_in_the_status() => Run(static topics =>
+    {
+        topics.Create();
+        topics.Send("a");
+        var run = topics.Client.Process("t", "g", static _ => throw new TaskCanceledException("The HTTP request has timed out."));
+        topics.Until(() => run.IsCompleted);
+
+        Assert.Contains("has stopped", topics.Await(topics.Client.Group.Status()).PackageWarning, StringComparison.Ordinal);
+    });
+
+    private static (Smr Smr, IActorRef Region) StartExportedRegion(TopicsWorld topics, CancellationToken cancellation)
+    {
+        topics.Create();
+        topics.Materializer("n1");
+        var smr = Smr.Get(topics.World["n1"].System);
+        var people = smr.StartAggregates("people", Props.Create<Person>());
+        _ = ExportRegion(topics, cancellation);
+        topics.Await(people.AskWithoutTimeout<int>(smr.System, new ShardingEnvelope("0", "a")));
+        topics.Eventually(() => topics.Values().Count == 1);
+        return (smr, people);
+    }
+
+    private static Task ExportRegion(TopicsWorld topics, CancellationToken cancellation) => topics.Client.ExportAggregateEvents(
+        "people", "t", static one => new TopicRecord("t", one.AggregateId, one.Event is string text ? Bytes(text) : null),
+        cancellationToken: cancellation);
 
     private static void RunWithSource(Action<TopicsWorld> script) =>
         Run(script, members: 3, "akka.smr.groups.source.members = [\"p2=akka.tcp://sim@p2:2552\"]");

@@ -16,10 +16,15 @@ internal sealed class PurgeFindings
         $"The rows in {classes} are deleted, but that database may keep their bytes in its free space, its log and its backups. Remove "
         + "them with the database's own tools.");
 
-    /// <summary>Adds a store into which the region's events are exported.</summary>
-    public void AddCopy(string store) => _outOfReach.Add(
-        $"The {store} has received the region's events, and may keep those of erased aggregates. Remove them there, from its backups, "
-        + "and from its readers.");
+    /// <summary>Adds a store into which the region's events are exported, and those filled from it, which are null if unknown.</summary>
+    public void AddCopy(string store, List<string>? derived)
+    {
+        const string Remedy = "Remove them there, from its backups, and from its readers.";
+        _outOfReach.Add($"The {store} has received the region's events, and may keep those of erased aggregates. {Remedy}");
+        _outOfReach.AddRange(
+            derived?.Select(other => $"The {other} has records that Process has derived from the {store}. {Remedy}")
+            ?? [$"Process may have filled other topics from the {store}. To list them, purge on a node that reaches that topic."]);
+    }
 
     /// <summary>Adds the exports whose subscriptions a fork may have lost.</summary>
     public void AddFork(string region) => _outOfReach.Add(

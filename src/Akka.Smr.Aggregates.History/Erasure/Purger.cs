@@ -1,3 +1,4 @@
+using Akka.Smr.Aggregates.Events;
 using Akka.Smr.Aggregates.History.Archiving;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Protocol;
@@ -33,8 +34,8 @@ internal sealed class Purger(RegionArchive archive, CancellationToken cancellati
         var holdings = await Task.WhenAll(shards.Values.Select(shard =>
             RegionArchive.ValueOf(shard.Query<Holdings>(new GetHoldings(), cancellationToken: cancellation), cancellation)))
             .ConfigureAwait(false);
-        foreach (var store in holdings.SelectMany(static shard => shard.Copies ?? []))
-            _findings.AddCopy(store);
+        foreach (var store in holdings.SelectMany(static shard => shard.Copies ?? []).Distinct())
+            _findings.AddCopy(store, await DerivedTopics.Of(archive.Smr.System).Find(store, cancellation).ConfigureAwait(false));
         foreach (var home in HomeRegions(holdings))
             plans[home] = await PlanOf(home).ConfigureAwait(false);
 

@@ -32,7 +32,14 @@ internal sealed class EventExport(ExportSource source, string subscription, IExp
     public async Task Run(CancellationToken cancellation)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        await FirstOf(ended, Export(ended.Token), SubscribeToNewShards(ended.Token)).ConfigureAwait(false);
+        var run = FirstOf(ended, Export(ended.Token), SubscribeToNewShards(ended.Token));
+
+        // Only a replica has a status, and this node may have one of either side.
+        await PackageWarnings.Of(source.Smr.System)
+            .ReportFailureOf(run, Describe(source, subscription), () => source.LocalGroups.Append(sink.Group), cancellation, RemedyFor)
+            .ConfigureAwait(false);
+
+        static string RemedyFor(Exception failure) => IsLoss(failure) ? "For an export, pass acceptLoss instead." : "";
     }
 
     /// <summary>Removes the subscriptions of an export that will not run again.</summary>
@@ -40,7 +47,12 @@ internal sealed class EventExport(ExportSource source, string subscription, IExp
     {
         foreach (var feed in (await source.Feeds(cancellation).ConfigureAwait(false)).Values)
             (await feed.Unsubscribe(subscription, cancellation).ConfigureAwait(false)).ValueOrThrow();
+        PackageWarnings.Of(source.Smr.System).Clear(Describe(source, subscription));
     }
+
+    private static string Describe(ExportSource source, string subscription) => $"The export of \"{source.Name}\" ({subscription})";
+
+    private static bool IsLoss(Exception failure) => failure is SmrEventsGoneException or SmrInvalidPositionException;
 
     /// <summary>Ends as the first of the tasks does, once the others are cancelled.</summary>
     private async Task FirstOf(CancellationTokenSource ended, params Task[] parts)
@@ -51,7 +63,7 @@ internal sealed class EventExport(ExportSource source, string subscription, IExp
         await first.ConfigureAwait(false);
     }
 
-    /// <summary>A new shard inherits no subscription, and needs one most while the sink is unavailable.</summary>
+    /// <summary>Runs even while the sink is unavailable. A shard that may have a replica of 1.1.0 inherits no subscription.</summary>
     private async Task SubscribeToNewShards(CancellationToken cancellation)
     {
         for (var subscriptions = new ExportSubscriptions(source, subscription); ;)
@@ -78,7 +90,7 @@ internal sealed class EventExport(ExportSource source, string subscription, IExp
             {
                 await FirstOf(ended, Copy(marks, subscriptions, ended.Token), Watch(subscriptions, ended.Token)).ConfigureAwait(false);
             }
-            catch (Exception lost) when (AcceptsLoss && lost is SmrEventsGoneException or SmrInvalidPositionException)
+            catch (Exception lost) when (AcceptsLoss && IsLoss(lost))
             {
                 _log.Warning("The export \"{0}\" restarts at the nearest event: {1}", subscription, lost.Message);
             }
@@ -128,9 +140,11 @@ internal sealed class EventExport(ExportSource source, string subscription, IExp
                 {
                     state = expected is null ? null : await sink.Append(expected, batch, cancellation).ConfigureAwait(false);
                 }
-                catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
+                catch (Exception failure)
                 {
-                    // The stage would log this as an error.
+                    // The stage would log a cancellation as an error, and a failure a second time.
+                    if (!cancellation.IsCancellationRequested)
+                        copied.TrySetException(failure);
                 }
 
                 _state = state ?? _state;

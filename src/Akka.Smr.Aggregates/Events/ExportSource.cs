@@ -14,6 +14,10 @@ internal sealed record ExportSource(Smr Smr, string Name, bool IsRegion)
 {
     public EventStreamOptions Options { get; init; } = EventStreamOptions.Default;
 
+    /// <summary>The source's groups that have started on this node.</summary>
+    public IEnumerable<string> LocalGroups =>
+        IsRegion ? Smr.Groups.Select(static group => group.Name).Where(name => Smr.Names.RegionOf(name) == Name) : [Name];
+
     /// <summary>Returns the group of each feed.</summary>
     public async Task<Dictionary<int, SmrClient>> Feeds(CancellationToken cancellation)
     {

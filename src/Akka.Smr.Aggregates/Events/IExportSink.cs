@@ -14,6 +14,9 @@ internal readonly record struct ExportedEvent(object Envelope, IEnumerable<Expor
 /// <summary>A store that takes events together with their position. Its calls retry while the store is unavailable.</summary>
 internal interface IExportSink
 {
+    /// <summary>The name of the store's group.</summary>
+    string Group { get; }
+
     /// <summary>Reads the stored state linearizably. It may run during an append.</summary>
     Task<ExportState> Load(CancellationToken cancellation);
 

@@ -20,6 +20,8 @@ internal sealed class EventSink(LedgerCalls calls, string source, Func<object, b
             is SmrUnknownOutcomeException or SmrRejectedException { Reason: SmrRejection.NotPrimary or SmrRejection.StateTooOld },
     };
 
+    public string Group => calls.Transport.Group;
+
     public async Task<ExportState> Load(CancellationToken cancellation)
     {
         var query = new GetSourcePosition { Source = source };

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Smr.Aggregates.Events;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Topics.Model;
@@ -52,6 +53,7 @@ internal sealed class TopicGroups : IExtension
 
         var isMember = group.Start(Props.Create<TopicsMachine>(), (Kind, name));
         var gateway = new TopicsGateway(_system, group, Settings);
+        DerivedTopics.Of(_system).Register(name, gateway.DerivedFrom);
         if (isMember)
             TopicMetrics.Report(gateway);
         return gateway;

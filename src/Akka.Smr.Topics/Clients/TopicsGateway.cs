@@ -96,6 +96,20 @@ internal sealed class TopicsGateway
         return all;
     }
 
+    /// <summary>Returns the topics that <c>Process</c> has ever filled from a topic, directly or through others.</summary>
+    public async Task<List<string>> DerivedFrom(string topic, CancellationToken cancellation)
+    {
+        List<string> found = [topic];
+        for (var i = 0; i < found.Count; i++)
+        {
+            var query = new ListOutputs { Topic = found[i] };
+            while ((await Query<OutputPage>(query, cancellation).ConfigureAwait(false)).Topics is [.., var last] page)
+                (found, query) = ([.. found.Union(page)], new ListOutputs { Topic = query.Topic, After = last });
+        }
+
+        return found[1..];
+    }
+
     /// <summary>Asks the leader which members keep up. Without a leader, none is in sync.</summary>
     public async Task<ReplicaSet> Replicas(CancellationToken cancellation = default)
     {

@@ -10,6 +10,8 @@ internal sealed class EventSink(TopicsGateway gateway, Partitioner partitioner, 
 {
     private const int BytesPerMark = 24;
 
+    public string Group => gateway.Group.Group;
+
     public async Task<ExportState> Load(CancellationToken cancellation)
     {
         var stored = await gateway.Retry(() => gateway.Query<SourceState>(source, cancellation), cancellation).ConfigureAwait(false);

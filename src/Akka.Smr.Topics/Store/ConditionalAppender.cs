@@ -11,6 +11,8 @@ namespace Akka.Smr.Topics.Store;
 /// </summary>
 internal sealed class ConditionalAppender(TopicTables tables, ApplyContext apply, BatchAppender appender, OffsetTable offsets)
 {
+    private const int PageOutputs = 128;
+
     public Ack AppendProcessed(AppendProcessed command)
     {
         var input = tables.FindPartition(command.Next.Topic, command.Next.Partition);
@@ -21,7 +23,19 @@ internal sealed class ConditionalAppender(TopicTables tables, ApplyContext apply
         if (appender.AppendAll(command.Batches) is { } refusal)
             return refusal;
         offsets.Move(command.Group, input!, command.Next);
+        foreach (var output in command.Batches.Select(static batch => batch.Topic).Distinct())
+        {
+            if (!tables.Outputs.Contains((command.Next.Topic, output)))
+                tables.Outputs[(command.Next.Topic, output)] = [];
+        }
+
         return new Ack();
+    }
+
+    public OutputPage OutputsOf(ListOutputs query)
+    {
+        var keys = tables.Outputs.Range((query.Topic, query.After), PageOutputs).Select(static row => row.Key);
+        return new OutputPage { Topics = { keys.TakeWhile(key => key.Input == query.Topic).Select(static key => key.Output) } };
     }
 
     public OffsetResult AppendEvents(AppendEvents command)

@@ -51,6 +51,9 @@ internal sealed class TopicTables(ApplyContext apply)
     /// <summary>Holds each <see cref="SourceState"/>.</summary>
     public required Table<(long Topic, string Source), byte[]> Sources { get; init; }
 
+    /// <summary>The topics that were filled from each topic. The values are empty. A row outlasts both topics, as copies may.</summary>
+    public required Table<(string Input, string Output), byte[]> Outputs { get; init; }
+
     /// <summary>The cluster time in milliseconds. It starts at 1, because a stored zero means none.</summary>
     public long Now => (apply.ClusterTime.Ticks / TimeSpan.TicksPerMillisecond) + 1;
 

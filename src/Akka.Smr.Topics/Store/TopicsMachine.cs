@@ -57,6 +57,7 @@ internal sealed class TopicsMachine : TableStateMachine
         Command<AppendProcessed>(conditional.AppendProcessed);
         Command<AppendEvents>(conditional.AppendEvents);
         Query<GetSource>(conditional.StateOf);
+        Query<ListOutputs>(conditional.OutputsOf);
 
         new StateMachineApi(this).DeclareSuccession(succession => TopicsSuccession.Adjust(tables, succession));
     }
@@ -77,5 +78,6 @@ internal sealed class TopicsMachine : TableStateMachine
         Members = Table<(string, string), byte[]>("members"),
         Offsets = Table<(long, string, int), byte[]>("offsets"),
         Sources = Table<(long, string), byte[]>("sources"),
+        Outputs = Table<(string, string), byte[]>("outputs"),
     };
 }

@@ -75,10 +75,31 @@ public sealed class AuditTrailTests
             Publish(ledger, "akka.smr/x", "later");
             ledger.RunFor(5);
             Assert.Empty(ledger.Entries());
-            Assert.Contains("stopped appending the events", ledger.WarningOf("n1"));
+            Assert.Contains("ledger audit) has stopped", ledger.WarningOf("n1"));
             Assert.NotNull(ledger.Await(Smr.Get(ledger.World["p"].System).Status(Source)).PackageWarning);
+            ledger.Await(ledger["n1"].Unfollow(Source));
+            Assert.Null(ledger.WarningOf("n1"));
         },
         FollowEverywhere);
+
+    [Fact]
+    public void Trail_that_is_cancelled_during_an_append_logs_no_error() => Run(
+        static ledger =>
+        {
+            var (system, errors, isAppending) = (ledger.World["p"].System, new List<object>(), false);
+            system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new Recorder(errors))), typeof(Event.Error));
+            Smr.Get(system).Start(Source, Props.Create<Publisher>());
+            Publish(ledger, "a");
+            using var stop = new CancellationTokenSource();
+            var trail = ledger.Client.Follow(Source, _ => BitConverter.GetBytes(isAppending = true), cancellationToken: stop.Token);
+            ledger.World.RunUntil(() => isAppending, TimeSpan.FromSeconds(30));
+            stop.Cancel();
+            ledger.RunFor(2);
+
+            Assert.Empty(errors);
+            Assert.True(trail.IsCanceled);
+        },
+        static ledger => ledger.Settings = $"akka.smr.groups.{Source}.members = {SimulatedSites.List("p")}");
 
     [Fact]
     [Trait("Category", "Slow")]
@@ -136,6 +157,11 @@ public sealed class AuditTrailTests
     private static void Publish(LedgerWorld ledger, params string[] events) => Assert.All(
         ledger.Await(Task.WhenAll(events.Select(text => Smr.Get(ledger.World["p"].System).Client(Source).Execute<bool>(text)))),
         static result => result.ValueOrThrow());
+
+    private sealed class Recorder(List<object> messages) : UntypedActor
+    {
+        protected override void OnReceive(object message) => messages.Add(message);
+    }
 
     private sealed class Publisher : TableStateMachine
     {

@@ -205,6 +205,7 @@ internal static class Samples
         new StatusReport(
             new GroupStatus { Group = "", Node = "", Role = "", Members = [], CopyWarning = "n2", FaultKind = ReplicaFault.CopiedStorage }),
         new StatusReport(new GroupStatus { Group = "", Node = "", Role = "", Members = [], UpgradeWarning = "1 to 2" }),
+        new StatusReport(new GroupStatus { Group = "", Node = "", Role = "", Members = [], PackageWarning = "stopped" }),
         new GetGroupId("bank", Group, "n1"),
         new GroupIdResponse("bank", Group, "n2"),
         new GroupIdResponse("", default, ""),

@@ -1,0 +1,42 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+
+namespace Akka.Smr.Aggregates.Events;
+
+/// <summary>Lets a purge ask for the topics that were filled from an export's topic, without referencing their package.</summary>
+internal sealed class DerivedTopics : IExtension
+{
+    private const string Kind = "topic ";
+
+    private readonly ConcurrentDictionary<string, Func<string, CancellationToken, Task<List<string>>>> _byPrefix = new();
+
+    public static DerivedTopics Of(ActorSystem system) => system.WithExtension<DerivedTopics, Provider>();
+
+    /// <summary>Returns the text that makes the name of a group's topic the name of a store.</summary>
+    public static string PrefixOf(string group) => $"{Kind}{group}/";
+
+    /// <summary>Registers a group of topics that has started on this node.</summary>
+    public void Register(string group, Func<string, CancellationToken, Task<List<string>>> derivedFrom) =>
+        _byPrefix[PrefixOf(group)] = derivedFrom;
+
+    /// <summary>Returns the stores that were filled from a store; null if its group has not started here, or is unavailable.</summary>
+    public async Task<List<string>?> Find(string store, CancellationToken cancellation)
+    {
+        var prefix = store[..(store.LastIndexOf('/') + 1)];
+        if (!_byPrefix.TryGetValue(prefix, out var derivedFrom))
+            return store.StartsWith(Kind, StringComparison.Ordinal) ? null : [];
+        try
+        {
+            return (await derivedFrom(store[prefix.Length..], cancellation).ConfigureAwait(false)).ConvertAll(topic => prefix + topic);
+        }
+        catch (Exception failure) when (failure is SmrRejectedException or SmrUnknownOutcomeException)
+        {
+            return null;
+        }
+    }
+
+    private sealed class Provider : ExtensionIdProvider<DerivedTopics>
+    {
+        public override DerivedTopics CreateExtension(ExtendedActorSystem system) => new();
+    }
+}
