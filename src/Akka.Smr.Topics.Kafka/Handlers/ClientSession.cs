@@ -12,7 +12,7 @@ internal sealed class ClientSession(ListenerContext listener, Passwords password
 
     public FetchHandler Reader { get; } = new(listener, disconnected);
 
-    public GroupHandler Groups { get; } = new(listener.Topics, host, disconnected);
+    public GroupHandler Groups { get; } = new(listener, host, disconnected);
 
     public MetadataHandler Metadata { get; } = new(listener);
 

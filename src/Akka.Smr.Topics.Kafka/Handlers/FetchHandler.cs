@@ -11,6 +11,7 @@ internal sealed class FetchHandler(ListenerContext listener, CancellationToken d
     private const int MaxWaitMs = 60_000;
     private const int RepeatedSkipDelayMs = 100;
 
+    private readonly LossDetector _losses = new();
     private bool _hasOnlySkipped;
 
     public async Task Fetch(FetchRequest request, WireWriter to)
@@ -67,6 +68,15 @@ internal sealed class FetchHandler(ListenerContext listener, CancellationToken d
         var maxBytes = Math.Clamp(request.MaxBytes, 1, listener.Settings.MaxRequestBytes);
         var fetched = await listener.Topics.Records
             .Fetch(request.Positions, maxBytes, request.MinBytes, TimeSpan.FromMilliseconds(wait), disconnected).ConfigureAwait(false);
+        foreach (var (i, position) in request.Positions.Index())
+        {
+            if (_losses.Check(position, fetched[i]) is not { } loss)
+                continue;
+            fetched[i] = new FetchedPartition { Error = LossDetector.Error, Start = fetched[i].Start, End = fetched[i].End };
+            listener.Warn(
+                $"Refused a Kafka client's fetch at offset {position.Offset} of partition {position.Partition} of {position.Topic}. "
+                + $"{loss} Rebuild what it has derived. It continues if it polls again.");
+        }
 
         // kafkajs does not advance at an empty batch, and would ask for it in a tight loop.
         var onlySkips = fetched.Any(static one => one.SkipsToEnd) && fetched.All(static one => one.Batches.Count == 0);

@@ -7,15 +7,19 @@ using Google.Protobuf;
 namespace Akka.Smr.Topics.Kafka.Handlers;
 
 /// <summary>Serves the requests of consumer groups. The state machine is the coordinator, so any node serves any group.</summary>
-internal sealed class GroupHandler(TopicsGateway topics, string host, CancellationToken disconnected)
+internal sealed class GroupHandler(ListenerContext listener, string host, CancellationToken disconnected)
 {
     // A member then looks for the coordinator again, and keeps its generation.
     private const KafkaError Retry = KafkaError.NotCoordinator;
 
+    private string? _joinedGroup;
+
+    private TopicsGateway Topics => listener.Topics;
+
     public async Task Join(JoinGroup request, WireWriter to)
     {
-        request.ClientHost = host;
-        var joined = await topics.Consumers.Join(request, disconnected)
+        (request.ClientHost, _joinedGroup) = (host, request.Group);
+        var joined = await Topics.Consumers.Join(request, disconnected)
             .Or(Retry, (error, _) => new Joined { Error = error, Member = request.Member }).ConfigureAwait(false);
         to.Throttle(since: 2).Error(joined.Error).Int32(joined.Error == ErrorCode.None ? joined.Generation : -1)
             .String(joined.Protocol).String(joined.Leader).String(joined.Member)
@@ -24,7 +28,7 @@ internal sealed class GroupHandler(TopicsGateway topics, string host, Cancellati
 
     public async Task Sync(SyncGroup request, WireWriter to)
     {
-        var synced = await topics.Consumers.Sync(request, disconnected)
+        var synced = await Topics.Consumers.Sync(request, disconnected)
             .Or(Retry, static (error, _) => new Synced { Error = error }).ConfigureAwait(false);
         to.Throttle(since: 1).Error(synced.Error).Bytes(synced.Assignment.Span);
     }
@@ -35,31 +39,40 @@ internal sealed class GroupHandler(TopicsGateway topics, string host, Cancellati
 
     public async Task Commit(CommitOffsets request, WireWriter to)
     {
-        var errors = await topics.Consumers.Commit(request)
+        var errors = await Topics.Consumers.Commit(request)
             .Or(Retry, (error, _) => [.. Enumerable.Repeat(error, request.Offsets.Count)]).ConfigureAwait(false);
         to.Throttle(since: 3).Partitions(request.Offsets.Select(static each => (each.Topic, each.Partition)), i => to.Error(errors[i]));
     }
 
     public async Task Offsets(OffsetFetchRequest request, WireWriter to)
     {
-        var stored = (await topics.Consumers.Offsets(request.Group).ConfigureAwait(false))
+        var stored = (await Topics.Consumers.Offsets(request.Group).ConfigureAwait(false))
             .ToDictionary(static offset => (offset.Topic, offset.Partition));
         var partitions = request.Partitions ?? [.. stored.Keys];
         to.Throttle(since: 3).Partitions(partitions, i =>
         {
             var offset = stored.GetValueOrDefault(partitions[i]);
-            to.Int64(offset?.Offset ?? -1).String(offset?.Metadata ?? "").Error(KafkaError.None);
+
+            // Tools do not join, and can therefore still show and move the offsets.
+            var isRefused = offset is { HasMissedTombstones: true } && request.Group == _joinedGroup;
+            to.Int64(offset?.Offset ?? -1).String(offset?.Metadata ?? "").Error(isRefused ? LossDetector.Error : ErrorCode.None);
+            if (isRefused)
+            {
+                listener.Warn(
+                    $"Refused the offsets of the consumer group {request.Group}, because tombstones of {offset!.Topic} have expired "
+                    + "unread. Move them with smr topics seek, and rebuild what the group has derived.");
+            }
         });
         to.Since(2)?.Error(KafkaError.None);
     }
 
     public async Task List(WireWriter to) => to.Throttle(since: 1).Error(KafkaError.None)
-        .Array(await topics.Consumers.List().ConfigureAwait(false), group => to.String(group.Group).String(group.ProtocolType));
+        .Array(await Topics.Consumers.List().ConfigureAwait(false), group => to.String(group.Group).String(group.ProtocolType));
 
     public Task Describe(NamesRequest request, WireWriter to) => to.Throttle(since: 1).ArrayInTurn(request.Names, async name =>
     {
         // The phases have Kafka's names.
-        var group = await topics.Consumers.Describe(name).ConfigureAwait(false);
+        var group = await Topics.Consumers.Describe(name).ConfigureAwait(false);
         to.Error(KafkaError.None).String(name).String(group.Phase.ToString()).String(group.ProtocolType).String(group.Protocol);
         to.Array(group.Members, member => to.String(member.Member).String(member.ClientId).String(member.ClientHost)
             .Bytes(member.Metadata.Span).Bytes(member.Assignment.Span));
@@ -69,5 +82,5 @@ internal sealed class GroupHandler(TopicsGateway topics, string host, Cancellati
         request.Names, async name => to.String(name).Error(await Execute(new DeleteGroup { Group = name }).ConfigureAwait(false)));
 
     private async Task<ErrorCode> Execute(IMessage command) =>
-        (await topics.Execute<Ack>(command).Or(Retry, static (error, _) => new Ack { Error = error }).ConfigureAwait(false)).Error;
+        (await Topics.Execute<Ack>(command).Or(Retry, static (error, _) => new Ack { Error = error }).ConfigureAwait(false)).Error;
 }

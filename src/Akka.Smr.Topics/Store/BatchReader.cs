@@ -80,6 +80,7 @@ internal sealed class BatchReader(TopicTables tables)
             LostFrom = lost ?? 0,
             CompactedTo = row.CompactedTo,
             TombstonesRemovedTo = row.TombstonesRemovedTo,
+            Gap = partition.GapAround(position.Offset),
         };
     }
 }

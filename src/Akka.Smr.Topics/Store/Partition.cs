@@ -12,8 +12,9 @@ internal sealed record Partition(TopicEntry Topic, int Number, PartitionRow Row)
     public (long, int, long) At(long number) => (Topic.Id, Number, number);
 
     /// <summary>Returns the first lost offset if a reader at a position has seen lost records, and null otherwise.</summary>
-    public long? LostFrom(long topicId, long position) =>
-        topicId != Topic.Id ? 0 : Row.Gaps.FirstOrDefault(gap => gap.From < position && position < gap.To)?.From;
+    public long? LostFrom(long topicId, long position) => topicId != Topic.Id ? 0 : GapAround(position)?.From;
+
+    public OffsetGap? GapAround(long position) => Row.Gaps.FirstOrDefault(gap => gap.From < position && position < gap.To);
 
     /// <summary>Counts the offsets of a range, without those that forks have skipped.</summary>
     public long Count(long from, long to)

@@ -1,5 +1,6 @@
 using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Topics.Kafka.Tests.Support;
+using Confluent.Kafka;
 using Xunit;
 using static Akka.Smr.Topics.Kafka.Tests.Support.KafkaClients;
 
@@ -10,7 +11,7 @@ public sealed class RestoreTests : IDisposable
     private readonly string _backup = Path.GetTempFileName().Replace('\\', '/');
 
     [Fact]
-    public async Task Running_clients_continue_at_new_offsets_after_a_restore_that_lost_their_records()
+    public async Task Reader_of_records_that_a_restore_has_lost_gets_one_error_and_all_clients_continue()
     {
         var port = $"smr.topics.kafka.port = {FreePorts.Take(1)[0]}";
         await using var first = new KafkaNode(port);
@@ -28,9 +29,18 @@ public sealed class RestoreTests : IDisposable
         var offset = (await producer.Send(topic, "key", "new")).Offset.Value;
 
         Assert.InRange(offset, lost + 1, long.MaxValue);
-        Assert.Equal(offset, consumer.Next().Offset.Value);
+
+        // The member fetches at its old position only if it has not rejoined its group first.
+        ConsumeResult<string?, string?>? next = null;
+        if (Record.Exception(() => next = consumer.Next()) is { } failure)
+            Assert.Equal(ErrorCode.PolicyViolation, Assert.IsType<ConsumeException>(failure).Error.Code);
+        Assert.Equal(offset, (next ?? consumer.Next()).Offset.Value);
         Assert.Equal(["kept", "new"], ReadToEnd(second.Server, topic).Select(static record => record.Message.Value));
-        Assert.Equal("new", Assert.Single(ReadToEnd(second.Server, topic, from: lost + 1)).Message.Value);
+        Assert.Equal("new", Assert.Single(ReadToEnd(second.Server, topic, from: offset - 10)).Message.Value);
+        using var resumed = Consumer(second.Server, "own-offsets").Build();
+        resumed.Assign(new TopicPartitionOffset(topic, 0, lost + 1));
+        Assert.Equal(ErrorCode.PolicyViolation, Assert.Throws<ConsumeException>(resumed.Next).Error.Code);
+        Assert.Equal("new", resumed.Next().Message.Value);
 
         async Task<long> Pass(string value)
         {

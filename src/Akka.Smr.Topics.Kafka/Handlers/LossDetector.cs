@@ -1,0 +1,58 @@
+using Akka.Smr.Topics.Batches;
+using Akka.Smr.Topics.Model;
+using Akka.Smr.Topics.Protos;
+
+namespace Akka.Smr.Topics.Kafka.Handlers;
+
+/// <summary>Follows the fetches of one connection, to notice that its client has read lost records or has missed a tombstone.</summary>
+internal sealed class LossDetector
+{
+    /// <summary>
+    /// The error for a loss, which clients pass to the application. They would hide OFFSET_OUT_OF_RANGE and a truncation by leader epoch,
+    /// unless auto.offset.reset is turned off.
+    /// </summary>
+    public const ErrorCode Error = ErrorCode.PolicyViolation;
+
+    // A fork's gap ends far above the lost offsets. A position near its end comes from a tool that counts back from the last record.
+    private const long TailOffsets = 1_000_000;
+
+    private readonly Dictionary<(string Topic, int Partition), Read> _lastReads = [];
+
+    /// <summary>Describes the loss that a fetch reveals, or returns null. A repetition of that fetch passes.</summary>
+    public string? Check(PartitionPosition position, FetchedPartition fetched)
+    {
+        if (fetched.Error != ErrorCode.None)
+            return null;
+        var (key, offset) = ((position.Topic, position.Partition), position.Offset);
+
+        // A paused client discards what it has prefetched, so any offset that it was sent continues its read.
+        var continues = _lastReads.TryGetValue(key, out var last) && offset > fetched.Start && offset >= last.First
+            && offset <= last.Next;
+        var loss = fetched.Gap is { } gap && offset < gap.To - TailOffsets && last.ReportedAt != offset
+            ? $"It has read records from offset {gap.From} on, which a restore, recovery, promotion or the topic's deletion has lost."
+            : continues && fetched.TombstonesRemovedTo > Math.Max(offset, last.CompactedAtStart)
+                ? "Tombstones have expired before it read them. Raise delete.retention.ms."
+                : null;
+
+        // Only deleted topics can exceed the limit.
+        if (_lastReads.Count > Limits.Partitions)
+            _lastReads.Clear();
+        var next = fetched.Batches is [.., var batch] ? new RecordBatch(batch.Span).LastOffset + 1
+            : fetched.SkipsToEnd ? fetched.End
+            : offset;
+        _lastReads[key] = last with
+        {
+            First = continues ? last.First : offset,
+            Next = next,
+            CompactedAtStart = continues && loss is null ? last.CompactedAtStart : fetched.CompactedTo,
+            ReportedAt = loss is null ? last.ReportedAt : offset,
+        };
+        return loss;
+    }
+
+    /// <param name="First">The offset at which the client has begun to read without a jump.</param>
+    /// <param name="Next">The offset after the last reply.</param>
+    /// <param name="CompactedAtStart">Tombstones before this offset have deleted only records that the client has not seen.</param>
+    /// <param name="ReportedAt">The offset of the last fetch that was refused.</param>
+    private readonly record struct Read(long First, long Next, long CompactedAtStart, long? ReportedAt);
+}

@@ -1,0 +1,62 @@
+using Akka.Smr.Cluster.Tests;
+using Akka.Smr.Topics.Batches;
+using Akka.Smr.Topics.Kafka.Handlers;
+using Akka.Smr.Topics.Kafka.Tests.Support;
+using Confluent.Kafka;
+using Google.Protobuf;
+using Xunit;
+using static Akka.Smr.Topics.Kafka.Tests.Support.KafkaClients;
+
+namespace Akka.Smr.Topics.Kafka.Tests.Clients;
+
+public sealed class TombstoneTests
+{
+    [Fact]
+    public async Task Group_that_has_missed_a_tombstone_is_refused_until_a_tool_moves_its_offsets()
+    {
+        await using var node = new KafkaNode();
+        var topic = await node.NewTopic(config: new Protos.TopicConfig { Compact = true });
+        using var producer = Producer(node.Server);
+        using var tool = Consumer(node.Server, "cache").Build();
+        await producer.Send(topic, "ann", "1");
+        tool.Commit([new TopicPartitionOffset(topic, 0, 1)]);
+        await producer.Send(topic, "ann", null);
+        await producer.Send(topic, "bob", "2");
+        await Polling.Until("the tombstone has expired", () => node.Gateway.Consumers.Offsets("cache"), all => all[0].HasMissedTombstones);
+
+        Assert.Equal(ErrorCode.PolicyViolation, Assert.Throws<ConsumeException>(FirstKey).Error.Code);
+        Assert.Equal(1, tool.Committed([new TopicPartition(topic, 0)], TimeLimit)[0].Offset.Value);
+        await Polling.Until("the member has left", () => node.Gateway.Consumers.Describe("cache"), group => group.MemberCount == 0);
+        tool.Commit([new TopicPartitionOffset(topic, 0, 0)]);
+        Assert.Equal("bob", FirstKey());
+
+        string? FirstKey()
+        {
+            using var member = Consumer(node.Server, "cache").Build();
+            member.Subscribe(topic);
+            try
+            {
+                return member.Next().Message.Key;
+            }
+            finally
+            {
+                member.Close();
+            }
+        }
+    }
+
+    [Theory]
+    [InlineData(0, 1, true)]
+    [InlineData(9, 1, false)]
+    [InlineData(0, 0, false)]
+    [InlineData(0, 5, false)]
+    public void Fetch_is_refused_once_if_it_continues_a_read_from_before_an_expired_tombstone(long compacted, long next, bool isRefused)
+    {
+        var (losses, later) = (new LossDetector(), new Protos.FetchedPartition { CompactedTo = 9, TombstonesRemovedTo = 8 });
+        var batch = ByteString.CopyFrom(BatchWriter.Write([new BatchRecord(0, 0, [1], [1], [])]));
+
+        Assert.Null(losses.Check(new(), new() { CompactedTo = compacted, Batches = { batch } }));
+        Assert.Equal(isRefused, losses.Check(new() { Offset = next }, later) is not null);
+        Assert.Null(losses.Check(new() { Offset = next }, later));
+    }
+}
