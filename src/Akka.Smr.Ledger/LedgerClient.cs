@@ -86,7 +86,7 @@ public sealed class LedgerClient : ILedgerSource
     public Task<byte[]?> Fetch(string path, int maxBytes, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(path);
-        var isMember = Calls.Transport is RaftTransport { Member: not null };
+        var isMember = Calls.Transport is RaftTransport { Member.IsWitness: false };
         return new TreeReader(Calls, cancellationToken) { ReadsOwnCopy = isMember }.Resource(path);
     }
 
@@ -126,12 +126,15 @@ public sealed class LedgerClient : ILedgerSource
         }
     }
 
-    /// <summary>Reads a value of the contract's state linearizably, without a proof. A missing key has the default value.</summary>
+    /// <summary>Reads a value of the contract's state linearizably. A missing key has the default value.</summary>
+    /// <remarks>As many endorsers as for a transaction must have that value. On another kind of group, its transport answers.</remarks>
     public async Task<T?> Get<T>(string key, CancellationToken cancellationToken = default)
     {
         var query = new GetValue { Key = WorldState.CheckKey(key) };
-        var (value, _) = await Calls.Query<Chunk>(query, null, cancellationToken).ConfigureAwait(false);
-        return value is null ? default : ContractJson.Read<T>(value.Data.Span);
+        var result = Calls.Transport is RaftTransport
+            ? await _endorsements.Read(query, cancellationToken).ConfigureAwait(false)
+            : (await Calls.Query<ContractResult>(query, null, cancellationToken).ConfigureAwait(false)).Reply!;
+        return ContractJson.Read<T>(Execution.Parser.ParseFrom(result.Execution).Reply.Span);
     }
 
     /// <summary>Returns the latest checkpoint, the policy, and the members that refuse to sign.</summary>

@@ -55,7 +55,7 @@ public class LedgerMachine : TableStateMachine
         Query<GetPolicyChange>(policies.Read);
         Query<GetSourcePosition>(query => sources.PositionOf(query.Source));
         Query<FindEvent>(sources.Find);
-        Query<GetValue>(transactions.Read);
+        Query<GetValue>(query => MayAnswer(query.Process) ? transactions.Read(query) : UnlessOwn(query.Process));
         Query<CheckTree>(query => UnlessOwn(query.Process) ?? Check(tree, rounds.Head, query.Signed));
         Query<RunContract>(query => UnlessOwn(query.Process)
             ?? (contract is null ? Fail("It has no contract. Start the ledger there with the contract's type.")

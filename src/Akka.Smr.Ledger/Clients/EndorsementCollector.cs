@@ -1,3 +1,4 @@
+using Akka.Event;
 using Akka.Smr.Ledger.Contracts;
 using Akka.Smr.Ledger.Protos;
 using Akka.Smr.Ledger.Verification;
@@ -19,22 +20,39 @@ internal sealed class EndorsementCollector(LedgerCalls calls)
 
     public async Task<EndorsedTransaction> Endorse(object transaction, SigningKey? client, CancellationToken cancellation)
     {
-        var (proposal, deadline) = (Propose(transaction, client), calls.Deadline);
-        for (var attempt = 0; ; attempt++)
+        var (proposal, envelope) = (Propose(transaction, client), new Envelope());
+        return Assemble(envelope, await Collect(RequestFor, cancellation).ConfigureAwait(false));
+
+        EndorseRequest RequestFor(Head head)
+        {
+            proposal.Origin = head.Origin;
+            envelope.Proposal = proposal.ToByteString();
+            if (client is not null)
+                envelope.ClientSignature = ByteString.CopyFrom(client.Sign(SignedTransaction.ProposalMessage(envelope.Proposal)));
+            return new EndorseRequest { Envelope = envelope.ToByteString() };
+        }
+    }
+
+    /// <summary>Reads a value that enough endorsers have.</summary>
+    public async Task<ContractResult> Read(GetValue query, CancellationToken cancellation) =>
+        (await Collect(_ => new EndorseRequest { Read = query }, cancellation).ConfigureAwait(false))[0].Result!;
+
+    private async Task<List<Answer>> Collect(Func<Head, EndorseRequest> requestFor, CancellationToken cancellation)
+    {
+        for (var (attempt, deadline) = (0, calls.Deadline); ; attempt++)
         {
             // The index makes each endorser see all transactions that were completed before this call.
             var (head, index) = await calls.WaitForOrigin(deadline, cancellation).ConfigureAwait(false);
             var policy = (await calls.PoliciesOf(head, index, cancellation).ConfigureAwait(false)).Latest;
-            proposal.Origin = head.Origin;
-            var envelope = new Envelope { Proposal = proposal.ToByteString() };
-            if (client is not null)
-                envelope.ClientSignature = ByteString.CopyFrom(client.Sign(SignedTransaction.ProposalMessage(envelope.Proposal)));
-
-            var request = new EndorseRequest { Envelope = envelope.ToByteString(), AtLeast = index };
-            var answers = await Ask(head, policy, request, asksAll: attempt > 0, cancellation).ConfigureAwait(false);
+            var request = new EndorseRequest(requestFor(head)) { AtLeast = index };
+            var answers = await Ask(head, policy, request, isFirst: attempt == 0, cancellation).ConfigureAwait(false);
             cancellation.ThrowIfCancellationRequested();
             if (Matching(answers, policy) is { } matching)
-                return Assemble(envelope, matching);
+            {
+                WarnOfOtherValues(answers, matching[0], request.Read);
+                return matching;
+            }
+
             if (attempt == 0)
                 continue;
             if (FindDisagreement(answers, policy) is { } disagreement)
@@ -73,20 +91,34 @@ internal sealed class EndorsementCollector(LedgerCalls calls)
             && (given.TrueForAll(answer => answer.Result!.StateVersion == given[0].Result!.StateVersion)
                 || given.TrueForAll(answer => answer.Execution?.Reads.Equals(given[0].Execution?.Reads) == true))
             ? $"The endorsements of {string.Join(", ", given.Select(static answer => answer.Key).Order(StringComparer.Ordinal))} differ "
-                + "for the same state, so nothing was submitted. The contract is not deterministic, or differs between members. Pass "
-                + "times and random values in the transaction."
+                + "for the same state, so nothing was submitted. A member's state was altered, or the contract differs between "
+                + "members or is not deterministic. Pass times and random values in the transaction."
             : null;
     }
 
     private static string DescribeShortfall(List<Answer> answers, LedgerPolicy policy) =>
-        $"The transaction needs {policy.EndorsementQuorum} matching endorsements, and was not submitted. " + string.Join(
+        $"The call needs {policy.EndorsementQuorum} matching endorsements, and nothing was submitted. " + string.Join(
             ' ', policy.Endorsers.Select(key => $"{key.Name}: " + answers.Find(answer => answer.Key == key.Name) switch
             {
                 null => "No running member has this key.",
                 { Result: null } answer => answer.Reply.Failure,
                 { Execution: null } answer => answer.Result.Refusal,
+                { Execution.Contract: "" } answer => $"It read the state after entry {answer.Result!.StateVersion}.",
                 var answer => $"It ran {answer.Execution.Contract} on the state after entry {answer.Result.StateVersion}.",
             }));
+
+    private void WarnOfOtherValues(List<Answer> answers, Answer agreed, GetValue? read)
+    {
+        foreach (var answer in read is null ? [] : answers)
+        {
+            if (answer.Result?.StateVersion == agreed.Result!.StateVersion && !answer.Result.Equals(agreed.Result))
+            {
+                calls.System.Log.Warning(
+                    "The endorser {0} of the ledger \"{1}\" has an altered value. Keep its data as evidence, and replace the member.",
+                    answer.Key, calls.Transport.Group);
+            }
+        }
+    }
 
     private Proposal Propose(object transaction, SigningKey? client)
     {
@@ -97,14 +129,14 @@ internal sealed class EndorsementCollector(LedgerCalls calls)
         return proposal.Arguments.Length <= SignedTransaction.MaxBytes ? proposal : throw TooLarge(proposal.Arguments.Length);
     }
 
-    private async Task<List<Answer>> Ask(Head head, LedgerPolicy policy, EndorseRequest request, bool asksAll, CancellationToken token)
+    private async Task<List<Answer>> Ask(Head head, LedgerPolicy policy, EndorseRequest request, bool isFirst, CancellationToken token)
     {
-        using var timeout = calls.Clock.Timeout(asksAll ? calls.Transport.RequestTimeout : FirstTimeout, token);
+        using var timeout = calls.Clock.Timeout(isFirst ? FirstTimeout : calls.Transport.RequestTimeout, token);
 
-        // The members that have voted last are the likeliest to be running.
+        // The members that have voted last are the likeliest to be running. Reads cause no votes, and therefore ask all.
         var pending = head.Votes.Where(static vote => !vote.Root.IsEmpty).OrderByDescending(static vote => vote.Round)
             .Join(policy.Endorsers, static vote => vote.Key, static key => key.Name, static (vote, key) => (vote.Address, Key: key))
-            .Take(asksAll ? int.MaxValue : policy.EndorsementQuorum)
+            .Take(isFirst && request.Read is null ? policy.EndorsementQuorum : int.MaxValue)
             .Select(endorser => AskOne(endorser.Address, endorser.Key, request, timeout.Token)).ToList();
         List<Answer> answers = [];
         while (pending.Count > 0 && Matching(answers, policy) is null)

@@ -83,7 +83,7 @@ internal sealed class LedgerCalls(ActorSystem system, ILedgerTransport transport
     public async Task<string> DescribeWait(Head head, long index)
     {
         if (head.Round is not { } round)
-            return $"The ledger \"{transport.Group}\" has no policy yet. Start its members with their policy and keys.";
+            return $"The ledger \"{transport.Group}\" has no policy yet. Start a majority of its members with the same policy.";
         var policy = (await PoliciesOf(head, index, CancellationToken.None).ConfigureAwait(false)).Signing;
         var states = policy.Signers.Select(key => head.Votes.LastOrDefault(one => one.Key == key.Name && one.Round == round.Number) switch
         {

@@ -42,6 +42,15 @@ internal sealed class RaftTransport : ILedgerTransport
     public async Task<(string Name, string Address)> DescribeMember(CancellationToken cancellationToken) =>
         ((await _group.Status(cancellationToken).ConfigureAwait(false)).Node, _system.Provider.DefaultAddress.ToString());
 
+    /// <summary>Returns the number of the group's members, and whether this node is a witness. Throws until it is a member.</summary>
+    public async Task<(int Members, bool IsWitness)> DescribeGroup()
+    {
+        var status = await _group.Status().ConfigureAwait(false);
+        return status.Members.FirstOrDefault(member => member.Name == status.Node) is { } own
+            ? (status.Members.Count, own.Kind == "witness")
+            : throw new SmrRejectedException(SmrRejection.Unavailable, "This node is not a member yet.");
+    }
+
     public async Task<object> AskMember(string address, object request, CancellationToken cancellationToken)
     {
         var message = new EndorseRequest((EndorseRequest)request) { Call = Interlocked.Increment(ref _lastCall) };

@@ -25,12 +25,16 @@ public sealed class LedgerMember
     private readonly Signer _signer;
     private (long Fork, long Round, TimeSpan At) _firstSeen;
     private long? _proposedInFork;
+    private bool? _isWitness;
 
     // The policy for transactions, once this member has accepted it.
     private volatile LedgerPolicy? _policy;
 
     private LedgerMember(LedgerCalls calls, LedgerSettings settings) =>
         (_calls, _settings, _signer) = (calls, settings, new Signer(calls, settings.KeepOrigin));
+
+    /// <summary>True once this member is known to be a witness, which has no entries.</summary>
+    internal bool IsWitness => _isWitness == true;
 
     private LedgerPolicy Own => _settings.Policy;
 
@@ -53,9 +57,11 @@ public sealed class LedgerMember
             return new EndorseReply { Failure = "It does not endorse with this key at the moment. See its warning." };
         try
         {
-            if (new SignedTransaction(asked.Envelope).FindClientViolation(policy) is { } violation)
+            if (asked.Read is null && new SignedTransaction(asked.Envelope).FindClientViolation(policy) is { } violation)
                 return new EndorseReply { Result = new ContractResult { Refusal = violation } };
-            var query = new RunContract { Process = _calls.Process, Proposal = Envelope.Parser.ParseFrom(asked.Envelope).Proposal };
+            IMessage query = asked.Read is { } read
+                ? new GetValue(read) { Process = _calls.Process }
+                : new RunContract { Process = _calls.Process, Proposal = Envelope.Parser.ParseFrom(asked.Envelope).Proposal };
             var (result, _) = await _calls.Query<ContractResult>(query, asked.AtLeast, CancellationToken.None).ConfigureAwait(false);
             var signature = result!.Execution.IsEmpty ? [] : key.Sign(SignedTransaction.EndorsementMessage(result.Execution));
             return new EndorseReply { Result = result, Signature = ByteString.CopyFrom(signature) };
@@ -101,7 +107,12 @@ public sealed class LedgerMember
     private async Task<long> Step(Head head, long index)
     {
         if (head.Round is not { } round)
-            return await Send(new SetPolicy { Policy = Own.Text }).ConfigureAwait(false);
+        {
+            if (head.Replacements.Values.Distinct().Count() > 1)
+                Warn("The ledger cannot start, because its members have different policies. Give all the same policy.");
+            return _proposedInFork == head.ForkIndex && head.Replacements.Count > 0 ? 0 : await Propose(head).ConfigureAwait(false);
+        }
+
         if ((_firstSeen.Fork, _firstSeen.Round) != (head.ForkIndex, round.Number))
             _firstSeen = (head.ForkIndex, round.Number, _calls.Clock.Now);
         var isStalled = !round.IsPublished && _calls.Clock.Now - _firstSeen.At > StallTime;
@@ -110,12 +121,7 @@ public sealed class LedgerMember
         // The old keys get the time to sign the next version, because verifiers can follow only such a change.
         if (head.Origin.Length == 0 && Own.Text != policy.Text && _proposedInFork != head.ForkIndex
             && (Own.Version != policy.Version + 1 || isStalled))
-        {
-            var (member, _) = await _calls.Transport.DescribeMember(CancellationToken.None).ConfigureAwait(false);
-            var proposed = await Send(new SetPolicy { Policy = Own.Text, Member = member }).ConfigureAwait(false);
-            _proposedInFork = head.ForkIndex;
-            return proposed;
-        }
+            return await Propose(head).ConfigureAwait(false);
 
         if (Own.Origin != policy.Origin || Own.Version < head.BaseVersion || (Own.Version == policy.Version && Own.Text != policy.Text))
         {
@@ -126,11 +132,29 @@ public sealed class LedgerMember
         }
 
         var keys = KeysIn(policy.Signers);
+        if (_isWitness ??= (await DescribeGroup().ConfigureAwait(false)).IsWitness)
+        {
+            Warn(keys.Count > 0 ? "It is a witness, which has no entries and cannot sign. Remove its key from the policy." : null);
+            return await Approve(head, policy, keys).ConfigureAwait(false);
+        }
+
         _policy = _signer.Problem is null ? latest : null;
         var last = keys.Count == 0 ? 0 : await _signer.Step(head, index, keys, CancellationToken.None).ConfigureAwait(false);
         Warn(_signer.Problem ?? FindSettingProblem(policy, keys)
             ?? (isStalled && last == 0 ? await _calls.DescribeWait(head, index).ConfigureAwait(false) : null));
-        return Own.Version == policy.Version + 1 ? Math.Max(last, await Approve(head, keys).ConfigureAwait(false)) : last;
+        return Math.Max(last, await Approve(head, policy, keys).ConfigureAwait(false));
+    }
+
+    private Task<(int Members, bool IsWitness)> DescribeGroup() =>
+        (_calls.Transport as RaftTransport)?.DescribeGroup() ?? Task.FromResult((0, false));
+
+    private async Task<long> Propose(Head head)
+    {
+        var (member, _) = await _calls.Transport.DescribeMember(CancellationToken.None).ConfigureAwait(false);
+        var (members, _) = await DescribeGroup().ConfigureAwait(false);
+        var index = await Send(new SetPolicy { Policy = Own.Text, Member = member, Members = members }).ConfigureAwait(false);
+        _proposedInFork = head.ForkIndex;
+        return index;
     }
 
     private string? FindSettingProblem(LedgerPolicy policy, List<SigningKey> keys) =>
@@ -142,8 +166,10 @@ public sealed class LedgerMember
             ? $"Its policy of version {Own.Version} waits for approval. Start a quorum of the old and of the new keys with that policy."
         : null;
 
-    private async Task<long> Approve(Head head, List<SigningKey> currentKeys)
+    private async Task<long> Approve(Head head, LedgerPolicy current, List<SigningKey> currentKeys)
     {
+        if (Own.Version != current.Version + 1)
+            return 0;
         var hash = Statements.HashOf(Own.Text);
         var given = head.Approvals.Where(approval => approval.PolicyHash == hash).Select(static approval => approval.PublicKey).ToList();
 

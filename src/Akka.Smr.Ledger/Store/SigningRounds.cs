@@ -67,7 +67,7 @@ internal sealed class SigningRounds(
     public void SetPolicy(Head head, SetPolicy command)
     {
         var policy = LedgerPolicy.Parse(command.Policy);
-        if (head.Origin.Length == 0 && policies.TryReplace(head, policy, command.Member))
+        if (head.Origin.Length == 0 && policies.TryReplace(head, policy, command.Member, Math.Max(head.Founders, command.Members)))
             StartRound(head);
     }
 

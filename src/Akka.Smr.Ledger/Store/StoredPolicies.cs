@@ -34,20 +34,17 @@ internal sealed class StoredPolicies(Table<string, byte[]> meta, Table<long, byt
         PolicyChange.Parser.ParseFrom(changes.Get(query.Version) ?? []) is { Note.Length: > 0 } change ? change : new Missing();
 
     /// <summary>
-    /// Sets the policy without the consent of earlier keys, so no verifier follows the change. A ledger with entries takes only a later
-    /// version, from a majority of its members.
+    /// Sets the policy without the consent of earlier keys, so no verifier follows the change. A majority of the members must propose it,
+    /// and a ledger with entries takes only a later version.
     /// </summary>
-    public bool TryReplace(Head head, LedgerPolicy policy, string member)
+    public bool TryReplace(Head head, LedgerPolicy policy, string member, int members)
     {
-        if (policy.Text == Signing?.Text)
+        var hash = head.Replacements[member] = Statements.HashOf(policy.Text);
+        if (policy.Text == Signing?.Text || 2 * head.Replacements.Values.Count(hash.Equals) <= members)
             return false;
-        if (tree.Size > 0)
-        {
-            var (latest, hash) = (Latest!, head.Replacements[member] = Statements.HashOf(policy.Text));
-            if (policy.Origin != latest.Origin || (policy.Version <= latest.Version && policy.Text != latest.Text)
-                || 2 * head.Replacements.Values.Count(hash.Equals) <= head.Founders)
-                return false;
-        }
+        if (tree.Size > 0 && Latest is { } latest
+            && (policy.Origin != latest.Origin || (policy.Version <= latest.Version && policy.Text != latest.Text)))
+            return false;
 
         meta.Remove(ApprovedKey);
         head.Approvals.Clear();

@@ -49,12 +49,17 @@ internal sealed class TransactionValidator(
         return new Validated { Index = index, ChangedRead = changed };
     }
 
-    public IMessage Read(GetValue query) => (values.Get(query.Key), valueHashes.Get(query.Key)) switch
+    /// <summary>Returns a value in the form that endorsers sign. It names no proposal, so it cannot be submitted.</summary>
+    public ContractResult Read(GetValue query)
     {
-        (null, null) => new Missing(),
-        ({ } value, { } hash) when hash.AsSpan().SequenceEqual(SHA256.HashData(value)) => new Chunk { Data = ByteString.CopyFrom(value) },
-        _ => throw new InvalidOperationException($"The answering replica's value of \"{query.Key}\" was altered. Replace that member."),
-    };
+        var value = values.Get(query.Key);
+        if (!valueHashes.Get(query.Key).AsSpan().SequenceEqual(value is null ? [] : SHA256.HashData(value)))
+            throw new InvalidOperationException($"The answering replica's value of \"{query.Key}\" was altered. Replace that member.");
+        var read = new StateRead { Key = query.Key };
+        read.Digest = Repeat(read);
+        var execution = new Execution { Reads = { read }, Reply = ByteString.CopyFrom(value ?? []) };
+        return new ContractResult { Execution = execution.ToByteString(), StateVersion = StateVersion };
+    }
 
     /// <summary>Returns the rows that a read finds in a table.</summary>
     public static IReadOnlyList<KeyValuePair<string, byte[]>> RowsOf(StateRead read, Table<string, byte[]> table) =>

@@ -129,18 +129,26 @@ public sealed class AppendTests
         Throws<LedgerProofException>(() => ledger.Append("d", "n3"), "was altered");
     });
 
-    [Fact]
-    public void Altered_value_is_not_returned_and_is_outvoted_in_a_transaction() => LedgerWorld.Run(static ledger =>
+    [Theory]
+    [InlineData(false, "value of \"a\" was altered")]
+    [InlineData(true, "A member's state was altered")]
+    public void Altered_value_is_outvoted_and_never_returned(bool withHash, string diagnosis) => LedgerWorld.Run(ledger =>
     {
         ledger.Submit(new Add("a", 123456));
         ledger.RunFor(3);
         ledger.Await(ledger.Group("n3").TakeSnapshot());
         ledger.Kill("n3");
         Replace(ledger.World["n3"].Disk, Bytes("123456"), Bytes("999999"));
+        if (withHash)
+            Replace(ledger.World["n3"].Disk, SHA256.HashData(Bytes("123456")), SHA256.HashData(Bytes("999999")));
         ledger.Restart("n3");
 
-        Throws<SmrCommandFailedException>(() => ledger.Await(ledger["n3"].Get<int>("a")), "was altered");
-        Assert.Equal(123456, ledger.Submit(new Sum("a", "b")).Reply<int>());
+        Assert.Equal(123456, ledger.Await(ledger["n3"].Get<int>("a")));
+        if (!withHash)
+            Assert.Equal(123456, ledger.Submit(new Sum("a", "b")).Reply<int>());
+        ledger.Kill("n1");
+        ledger.RunFor(5);
+        Assert.Contains(diagnosis, Assert.ThrowsAny<Actor.AkkaException>(() => ledger.Await(ledger["n3"].Get<int>("a"))).Message);
     });
 
     [Fact]
