@@ -23,6 +23,8 @@ internal sealed class Signatures(Hash genesis)
 
     public byte[] OfRoster(Wire.Roster roster) => Of("roster"u8, roster.ToByteArray());
 
+    public byte[] OfObjection(ByteString process) => Of("objection"u8, process.Span);
+
     public byte[] OfTlsKey(ReadOnlySpan<byte> subjectPublicKeyInfo) => Of("tls"u8, subjectPublicKeyInfo);
 
     private byte[] Of(ReadOnlySpan<byte> purpose, ReadOnlySpan<byte> content) =>

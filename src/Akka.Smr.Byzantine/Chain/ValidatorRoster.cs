@@ -25,6 +25,6 @@ public sealed record ValidatorRoster
     /// <summary>How long validators wait for the first proposer of a block: 100 ms to a minute. Later rounds wait longer.</summary>
     public TimeSpan RoundTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>How far a block's time may be ahead of a validator's clock: 100 ms to a minute. A timer can fire this early.</summary>
+    /// <summary>How far a block's time may be from a validator's clock: 100 ms to a minute. A timer can fire twice this early.</summary>
     public TimeSpan ClockTolerance { get; init; } = TimeSpan.FromSeconds(2);
 }

@@ -37,9 +37,14 @@ public sealed record ValidatorStatus
         : Missing.Count > 0 ? $"These validators are missing: {string.Join(", ", Missing)}."
         : null;
 
+    internal ExternalHealth Health => new(Math.Max(0, Tolerated - Missing.Union(Accused).Count()), Problem);
+
+    private int Tolerated { get; init; }
+
     internal static ValidatorStatus From(string name, Wire.Status status, IReadOnlyList<ValidatorEvidence> found, Membership now) => new()
     {
         Name = name,
+        Tolerated = now.Faulty,
         Height = status.Height,
         Round = status.Round,
         Amendments = status.RosterNumber,

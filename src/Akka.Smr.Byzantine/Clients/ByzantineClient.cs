@@ -4,6 +4,7 @@ using Akka.Smr.Byzantine.Transport;
 using Akka.Smr.Clients;
 using Akka.Smr.Ledger.Verification;
 using Akka.Smr.Runtime;
+using Google.Protobuf;
 
 namespace Akka.Smr.Byzantine;
 
@@ -29,7 +30,7 @@ public sealed class ByzantineClient : IDisposable
 
     internal ByzantineClient(ActorSystem system, Genesis genesis, SigningKey key, INetwork network)
     {
-        (_system, _genesis) = (system, genesis);
+        (_system, _genesis, Name) = (system, genesis, key.Name);
         _actor = ((ExtendedActorSystem)system).SystemActorOf(Props.Create<ClientActor>(genesis, key, network));
         system.RegisterOnTermination(_disposed.Cancel);
     }
@@ -45,6 +46,13 @@ public sealed class ByzantineClient : IDisposable
             ? value
             : throw new ArgumentOutOfRangeException(nameof(value), value, "The timeout must be positive, and at most two minutes.");
     } = TimeSpan.FromSeconds(10);
+
+    /// <summary>The name of the client's key.</summary>
+    internal string Name { get; }
+
+    internal string Group => _genesis.Name;
+
+    internal ActorSystem System => _system;
 
     private TaskCreationOptions Continuations =>
         _system.Scheduler is ISimulatedScheduler ? TaskCreationOptions.None : TaskCreationOptions.RunContinuationsAsynchronously;
@@ -85,13 +93,39 @@ public sealed class ByzantineClient : IDisposable
         _actor.Tell(PoisonPill.Instance, ActorRefs.NoSender);
     }
 
+    /// <summary>Makes a <see cref="DirectCall"/>, which has no timeout of its own.</summary>
+    internal async Task<ByteString> Ask(string validator, ByteString request, CancellationToken cancellation)
+    {
+        var answer = new TaskCompletionSource<ByteString>(Continuations);
+        _actor.Tell(new DirectCall(validator, request, answer), ActorRefs.NoSender);
+        try
+        {
+            return await answer.Task.WaitAsync(cancellation).ConfigureAwait(false);
+        }
+        finally
+        {
+            answer.TrySetCanceled(cancellation);
+        }
+    }
+
+    private static string? RefusalOf(object message) => message switch
+    {
+        SmrKeyedCommand or SmrKeyLookup or SmrCommand =>
+            "Validators have no idempotency keys or named sessions, which all clients would share. The client retries safely until its "
+            + "timeout. To retry after that, put an id in the command, and check it with Apply.Caller in the handler.",
+        SmrQuery or SmrBoundedQuery => "This client's queries are always linearizable. Send the query itself, or use Validator.Replica.",
+        _ => null,
+    };
+
     private Task<SmrResult<T>> Call<T>(Wire.RequestKind kind, object message, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(message);
         ObjectDisposedException.ThrowIf(_disposed.IsCancellationRequested, this);
         var completion = new TaskRequestCompletion<T>(Continuations);
         completion.StopWaitingWith(cancellation, _disposed.Token);
-        if (!cancellation.IsCancellationRequested)
+        if (RefusalOf(message) is { } refusal)
+            completion.Answer(Results.Rejected(SmrRejection.NotHandled, refusal));
+        else if (!cancellation.IsCancellationRequested)
             _actor.Tell(new ClientActor.Call(kind, message, Timeout, completion), ActorRefs.NoSender);
         return completion.Result;
     }

@@ -24,6 +24,7 @@ internal sealed class ClientActor(Genesis genesis, SigningKey key, INetwork netw
     private readonly Dictionary<Hash, Pending> _pending = [];
     private readonly Dictionary<long, StatusSurvey> _surveys = [];
     private readonly SessionPool _sessions = new();
+    private readonly DirectCalls _direct = new(network);
     private (object? Serialization, RequestEncoder Encoder) _encoding;
     private long _lastSurvey;
 
@@ -50,6 +51,9 @@ internal sealed class ClientActor(Genesis genesis, SigningKey key, INetwork netw
                 if (Begin(call) is { } rejection)
                     call.Completion.Answer(rejection);
                 break;
+            case DirectCall call:
+                _direct.Begin(call, Membership);
+                break;
             case StatusSurvey survey:
                 _surveys.Add(++_lastSurvey, survey);
                 Checks.Start(Membership);
@@ -59,11 +63,12 @@ internal sealed class ClientActor(Genesis genesis, SigningKey key, INetwork netw
                 Receive(delivery);
                 break;
             case Signal.Retry:
+                _direct.Retry();
                 Retry();
                 break;
         }
 
-        if (_pending.Count + _surveys.Count > 0 && !Timers.IsTimerActive(Signal.Retry))
+        if (_pending.Count + _surveys.Count + _direct.Count > 0 && !Timers.IsTimerActive(Signal.Retry))
             Timers.StartSingleTimer(Signal.Retry, RetryInterval / 2);
     }
 
@@ -115,6 +120,9 @@ internal sealed class ClientActor(Genesis genesis, SigningKey key, INetwork netw
         {
             case { Replies: { } signed }:
                 OnReplies(validator, signed);
+                break;
+            case { Answer: { } answer }:
+                _direct.OnAnswer(validator, answer);
                 break;
             case { Notice: { } notice }:
                 Find(notice.Request)?.Notices[validator] = PeerText.Of(notice.Text);

@@ -23,6 +23,10 @@ internal static class ReplyResults
                 ReplyKind.ReplyForgotten => Unreadable("is no longer retained."),
 
                 // Not even a full session table is a rejection: a faulty proposer could order the request again when there is room.
+                ReplyKind.SessionTableFull => Results.Unknown(
+                    UnknownReason.SessionExpired,
+                    $"This key has used up its share of the sessions, which expire after {Limits.Sessions.ExpireAfter.TotalMinutes} idle "
+                    + "minutes. Share one ByzantineClient, and send fewer commands at once."),
                 var kind => Results.Unknown(UnknownReason.SessionExpired, $"The group has no session for the command ({kind})."),
             };
         }

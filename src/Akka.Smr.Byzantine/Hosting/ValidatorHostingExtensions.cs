@@ -15,14 +15,19 @@ public static class ValidatorHostingExtensions
     /// <typeparam name="TMachine">The state machine. Its constructor can take services.</typeparam>
     public static AkkaConfigurationBuilder WithValidator<TMachine>(
         this AkkaConfigurationBuilder builder, Action<ValidatorOptions> configure)
-        where TMachine : ActorBase
+        where TMachine : ActorBase =>
+        builder.WithValidator(configure, static (system, options) =>
+            Validator.Start(system, DependencyResolver.For(system).Props<TMachine>(), options));
+
+    internal static AkkaConfigurationBuilder WithValidator(
+        this AkkaConfigurationBuilder builder, Action<ValidatorOptions> configure,
+        Func<ActorSystem, ValidatorOptions, Task<Validator>> start)
     {
         var options = new ValidatorOptions();
         configure(options);
         Validator? validator = null;
         return builder.AddHocon(Validator.Config, HoconAddMode.Prepend)
-            .WithActors(async (system, _) => validator =
-                await Validator.Start(system, DependencyResolver.For(system).Props<TMachine>(), options).ConfigureAwait(false))
+            .WithActors(async (system, _) => validator = await start(system, options).ConfigureAwait(false))
             .WithHealthCheck(
                 $"akka.smr.{options.Genesis?.Name}.validator", (_, _, _) => Task.FromResult(HealthOf(validator?.Status)),
                 tags: ["akka", "smr", "ready"]);

@@ -8,6 +8,8 @@ namespace Akka.Smr.Byzantine.Storage;
 /// <summary>Numbered records under one persistence id. Operations complete in order, and call back in the owning actor.</summary>
 internal sealed class RecordStream(IActorContext owner, IActorRef journal, string id)
 {
+    private const int DeleteInterval = 256;
+
     private readonly IActorRef _actor = owner.ActorOnSameDispatcher(Props.Create<StreamActor>(journal));
 
     /// <summary>The number of the last record, which may not be durable yet.</summary>
@@ -30,8 +32,17 @@ internal sealed class RecordStream(IActorContext owner, IActorRef journal, strin
         new WriteMessages([new AtomicWrite(new Persistent(record.ToByteArray(), ++Last, id, writerGuid: id))], _actor, 0), (_, _) =>
             then());
 
-    /// <summary>Deletes without waiting. After a failure, the next call deletes these records too.</summary>
-    public void DeleteBefore(long number) => journal.Tell(new DeleteMessagesTo(id, number - 1, _actor), _actor);
+    /// <summary>Appends a record that makes all earlier ones obsolete. If their deletion fails, the next one includes them.</summary>
+    public void Replace(IMessage record, Action then)
+    {
+        var number = Last + 1;
+        Append(record, () =>
+        {
+            if (number % DeleteInterval == 0)
+                journal.Tell(new DeleteMessagesTo(id, number - 1, _actor), _actor);
+            then();
+        });
+    }
 
     private void Run(IJournalRequest request, Action<byte[]?, long> then) => _actor.Tell(new StreamActor.Operation(request, then));
 }

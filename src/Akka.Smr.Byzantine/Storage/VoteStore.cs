@@ -6,7 +6,7 @@ namespace Akka.Smr.Byzantine.Storage;
 /// <summary>Keeps a validator's last <see cref="VoteRecord"/>.</summary>
 internal sealed class VoteStore(RecordStream stream, Genesis genesis)
 {
-    private const int DeleteInterval = 256;
+    private VoteRecord _last = new(0);
 
     /// <summary>The record that was found at the start.</summary>
     public VoteRecord Recovered { get; private set; } = new(0);
@@ -23,22 +23,24 @@ internal sealed class VoteStore(RecordStream stream, Genesis genesis)
                 "Its votes are lost, so its key could contradict them. Create a key in a new folder, and amend the roster.");
     });
 
-    public void Save(VoteRecord record, Action then)
+    public void Save(VoteRecord record, Action then) => stream.Replace((_last = record).ToWire(genesis.Hash), then);
+
+    /// <summary>False if a vote cannot come from this storage, because it is after the last record or contradicts it.</summary>
+    public bool MayHaveSigned(Vote vote)
     {
-        var number = stream.Last + 1;
-        stream.Append(record.ToWire(genesis.Hash), () =>
-        {
-            if (number % DeleteInterval == 0)
-                stream.DeleteBefore(number);
-            then();
-        });
+        if ((vote.Height, vote.Round).CompareTo((_last.Height, _last.Round)) is not 0 and var order)
+            return order < 0;
+        var own = vote.Phase switch { Phase.Propose => _last.Proposal?.Vote, Phase.Prevote => _last.Prevote, _ => _last.Precommit };
+
+        // A record drops its proposal with the precommit.
+        return own is null ? _last.Precommit is not null : own.Value == vote.Value;
     }
 
     private void Recover(Wire.StoredVotes stored, Action then)
     {
         if (Hash.Read(stored.Genesis.Span) is var owner && owner != genesis.Hash)
             throw new IOException($"Its data belongs to the genesis {owner}, and not to {genesis.Id}. Use the original genesis file.");
-        Recovered = stored.Read();
+        _last = Recovered = stored.Read();
         then();
     }
 }

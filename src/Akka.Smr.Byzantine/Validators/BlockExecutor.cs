@@ -24,7 +24,7 @@ internal sealed class BlockExecutor(ValidatorContext context, RequestPool pool, 
         if (log.LastIndex > context.Blocks.Head.LastIndex)
             throw new IOException("Its replica is ahead of its blocks, so it has lost data and perhaps votes. Replace the validator.");
         (_target, _isBusy, _check) = ((replica, log), true, null);
-        context.Blocks.Locate(log.LastIndex, height =>
+        context.Blocks.Locate(log.CommitIndex, height =>
         {
             if (_target?.Log != log)
                 return;
@@ -55,6 +55,10 @@ internal sealed class BlockExecutor(ValidatorContext context, RequestPool pool, 
         // Tables can be ahead of the log. Their state then answers nothing about this block.
         if (applied.State.Index == head.LastIndex)
         {
+            var (replica, log) = _target!.Value;
+            context.ResultCheck.OnApplied(
+                head.Height, WireCodec.Wrap(applied.State.Digest),
+                confirm: () => replica.Tell(new ResultsConfirmed(log.Incarnation, head.LastIndex)));
             var machine = StateOf(applied) with { TriedVersion = upgrade is null ? 0 : Judge(upgrade, applied) };
             if (block is not null)
                 clients.Answer([.. BlockReplies.Of(block, applied, _check!)]);
@@ -68,9 +72,14 @@ internal sealed class BlockExecutor(ValidatorContext context, RequestPool pool, 
     private AppendOrdered Begin(Wire.StoredBlock stored, ExternalLogOpened log)
     {
         var block = stored.Decision is null ? null : new Block(stored.Decision.Block.Span);
+        if (block is not null)
+            context.ResultCheck.OnAgreed(stored.Head.Height - 1, block.Content.Digest);
         var upgrade = pool.All.FirstOrDefault(request => request.Amendment?.Roster.Version > context.Membership.Roster.Version);
         _applying = (block, stored.Head, upgrade);
-        var queries = (_check is null || block is null ? [] : block.Of(Wire.RequestKind.Query)).Select(static item => item.Request.Content)
+
+        // No client waits for the queries of an old block.
+        var runsQueries = _check is not null && block?.Content.Time > context.UtcTicks - Limits.RequestLifetime.Ticks;
+        var queries = (runsQueries ? block!.Of(Wire.RequestKind.Query) : []).Select(static item => item.Request.Content)
             .Select(query => (query.Signer, _check!.RefusalOf(query.Body, isQuery: true) is null ? query.Body.Memory : default));
         return new AppendOrdered(
             log.Incarnation,
@@ -97,7 +106,7 @@ internal sealed class BlockExecutor(ValidatorContext context, RequestPool pool, 
                 $"The roster names version {wanted}, which its state machine lacks. Deploy a build with it.");
         var due = Array.ConvertAll(applied.State.Due.ToArray(), ticks => start + Math.Min(ticks, DateTime.MaxValue.Ticks));
         if (machine.Reader is { } reader && reader != _check?.Reader)
-            _check = new PayloadCheck(reader, context.System.Serialization);
+            _check = new PayloadCheck(reader, context.System.Serialization, context.Setup.Application);
         var check = _check;
         return new MachineState(WireCodec.Wrap(applied.State.Digest), due, machine.Version, body => check!.RefusalOf(body, isQuery: false));
     }

@@ -24,7 +24,7 @@ internal sealed class HeightDriver : IValueSource
         (_context, _pool, _decided) = (context, pool, decided);
         Committee = new Committee(context.Blocks.Head, context.Membership, context.Genesis.Signatures, context.Key);
         Rules = new BlockRules(Committee, context.Genesis.Signatures, machine);
-        if (Committee.Self >= 0 && context.Votes.Recovered.Height <= Committee.Height)
+        if (Committee.Self >= 0 && context.Copies.MayVote && context.Votes.Recovered.Height <= Committee.Height)
             _core = new Tendermint(Committee, this, context.Votes.Recovered);
     }
 

@@ -11,7 +11,7 @@ namespace Akka.Smr.Byzantine.Validators;
 /// Decides whether a client's payload may reach the state machine. The restriction of types covers only JSON, and some of Akka's own
 /// serializers read nested objects of any type. So a payload must be JSON, or use the serializer of a handled type.
 /// </summary>
-internal sealed class PayloadCheck(CommandReader reader, Akka.Serialization.Serialization serialization)
+internal sealed class PayloadCheck(CommandReader reader, Akka.Serialization.Serialization serialization, IValidatorApplication? application)
 {
     private readonly HashSet<int> _serializers =
     [
@@ -33,7 +33,7 @@ internal sealed class PayloadCheck(CommandReader reader, Akka.Serialization.Seri
             // A subscription that is never committed would block all events, and no handler could check its caller.
             return reader.ReadFromClient(payload.Memory, isQuery, out var message, out var reason, out _) is null ? reason
                 : message is FeedCommand ? "A Byzantine group has no named subscriptions."
-                : null;
+                : application?.RefusalOf(message);
         }
         catch (Exception thrown)
         {

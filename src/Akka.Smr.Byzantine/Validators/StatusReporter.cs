@@ -81,6 +81,14 @@ internal sealed class StatusReporter(ValidatorContext context, CatchUp catchUp, 
             return clock;
         if (catchUp.UnreadableBlock is { } unreadable)
             return $"It still votes, but cannot read its block {unreadable}. Create a key in a new folder, and amend the roster.";
+        if (!context.Copies.MayVote)
+            return "It is asking a quorum whether its key is in use elsewhere.";
+        if (context.ResultCheck.Dissenters.ToList() is var dissenters && count - dissenters.Count < Quorums.Of(count))
+        {
+            return $"Its results differ from those of {string.Join(", ", dissenters.Select(static key => key.Name))}, so no quorum shares "
+                + "them. Run one build with deterministic handlers on all validators.";
+        }
+
         return height.Elapsed < StalledAfterTimeouts * context.Membership.Roster.RoundTimeout ? null
             : $"Block {height.Committee.Height} is not complete after {height.Elapsed.TotalSeconds:F0} s. {height.LastObjection}".TrimEnd();
     }

@@ -2,7 +2,6 @@ using System.Diagnostics.Metrics;
 using System.Net;
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Smr.Byzantine.Chain;
 using Akka.Smr.Byzantine.Storage;
 using Akka.Smr.Byzantine.Transport;
 using Akka.Smr.Byzantine.Validators;
@@ -25,7 +24,7 @@ public sealed class Validator
     internal Validator(ExtendedActorSystem system, Props stateMachine, ValidatorSetup setup)
     {
         (_smr, _group) = (Smr.Get(system), setup.Genesis.Name);
-        var settings = SettingsOf(system, setup.Genesis);
+        var settings = SettingsOf(system, setup.Genesis) with { Sessions = setup.Sessions };
         var persistence = Persistence.Persistence.Instance.Apply(system);
         var chain = PluginInstances.DeclareAndValidate(system, setup.Folder?.StoreIn("chain", settings, system) ?? settings);
         var replica = setup.Folder?.StoreIn("replica", settings, system) ?? settings;
@@ -39,7 +38,7 @@ public sealed class Validator
         var id = GroupOrigin.Mark(new Guid(setup.Genesis.Hash.ToArray().AsSpan(0, 16)), isChecked: true, isUpgraded: true);
         actor.Tell(new ValidatorActor.Open(() =>
         {
-            _smr.Start(replica with { ExternalOrder = new ExternalOrder(new GroupId(id, 0), actor) }, stateMachine);
+            _smr.Start(replica with { ExternalOrder = new ExternalOrder(new GroupId(id, 0), actor, () => Status.Health) }, stateMachine);
             return Replica;
         }));
     }
@@ -51,6 +50,7 @@ public sealed class Validator
     public ValidatorStatus Status => _monitor.Status;
 
     /// <summary>The validator's own copy of the state, for events, local queries and backups without a leader.</summary>
+    /// <remarks>Events and answers wait until a quorum has had the same results. The state itself is not compared.</remarks>
     public SmrClient Replica => _smr.Client(_group);
 
     /// <summary>Creates a validator's key in its data folder, unless it is there already. Returns the public key for the roster.</summary>
@@ -60,7 +60,11 @@ public sealed class Validator
     /// <summary>Starts a validator. The task completes when it listens and has opened its storage, without waiting for others.</summary>
     /// <exception cref="ConfigurationException">An option is missing, or a setting cannot work on a validator.</exception>
     /// <exception cref="IOException">The port is in use, or the stored data is lost, corrupt or another group's.</exception>
-    public static async Task<Validator> Start(ActorSystem system, Props stateMachine, ValidatorOptions options)
+    public static Task<Validator> Start(ActorSystem system, Props stateMachine, ValidatorOptions options) =>
+        Start(system, stateMachine, options, application: null);
+
+    internal static async Task<Validator> Start(
+        ActorSystem system, Props stateMachine, ValidatorOptions options, IValidatorApplication? application)
     {
         ArgumentNullException.ThrowIfNull(stateMachine);
         var genesis = options.Genesis ?? throw new ConfigurationException("A validator needs a Genesis. Set it to Genesis.Load(file).");
@@ -74,7 +78,8 @@ public sealed class Validator
         var listener = await GrpcListener.Start(endpoint!, network).ConfigureAwait(false);
         try
         {
-            var validator = new Validator((ExtendedActorSystem)system, stateMachine, new ValidatorSetup(genesis, key, network, folder));
+            var setup = new ValidatorSetup(genesis, key, network, folder) { AllowsCopies = options.AllowCopies, Application = application };
+            var validator = new Validator((ExtendedActorSystem)system, stateMachine, setup);
             await Task.WhenAny(validator._monitor.Opened.Task, system.WhenTerminated)
                 .Unwrap().ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
             system.RegisterOnTermination(() => listener.DisposeAsync().AsTask().Wait());
@@ -99,12 +104,18 @@ public sealed class Validator
         Require(
             settings is { Members.Count: 0, BootstrapExpect: 0, Lease: null, CommitQuorum: 0, StateMachineVersionLimit: 0 },
             "follows its roster. Remove members, bootstrap-expect, the lease, commit-quorum and the version limit from its group");
+        Require(!Smr.Get(system).Settings.Site.IsEnabled, "has no standby site. Remove akka.smr.site");
+        Require(
+            settings.Backup.Directory.Length + Smr.Get(system).Settings.Backup.Directory.Length == 0,
+            "has no leader to confirm scheduled backups and archives. Remove backup.directory, and call Replica.Backup");
+        Require(
+            settings.Feed is { ExplicitMaxBytes: null or 0, ExplicitMaxAge: null or { Ticks: 0 }, MaxEvents: 0, TrimPassed: false },
+            "keeps all events, as it keeps all blocks. Remove the limits of its group's feed");
         Require(Smr.Get(system).Groups.All(group => group.Name != genesis.Name), $"cannot start, because {genesis.Name} already runs here");
         return settings with
         {
             NodeName = NodeName,
             Members = [new MemberAddress(NodeName, system.Provider.DefaultAddress.ToString())],
-            Sessions = Limits.Sessions,
             Repair = false,
         };
     }

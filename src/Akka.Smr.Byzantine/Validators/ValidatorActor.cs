@@ -27,6 +27,8 @@ internal sealed class ValidatorActor : TimerActor
     private readonly BlockExecutor _executor;
     private readonly CatchUp _catchUp;
     private readonly StatusReporter _status;
+    private readonly Sightings _sightings;
+    private readonly DirectService _direct;
 
     // Each peer's latest messages for heights that have not begun here.
     private readonly Dictionary<VerifyingKey, Queue<Message>> _early = [];
@@ -42,6 +44,7 @@ internal sealed class ValidatorActor : TimerActor
         _executor = new BlockExecutor(_context, _pool, _clients, BeginHeight);
         _catchUp = new CatchUp(_context);
         _status = new StatusReporter(_context, _catchUp, _pool, monitor);
+        (_sightings, _direct) = (new Sightings(_context), new DirectService(_context, Self));
     }
 
     protected override void PostStop() => _context.Network.Connect(Self, [], []);
@@ -81,6 +84,12 @@ internal sealed class ValidatorActor : TimerActor
                 _clients.OnRequest(delivery.Link, request);
                 _height?.CheckForWork();
                 break;
+            case ReceivedFrame { Frame.Call: { } call, Link: var link }:
+                _direct.OnCall(link, call);
+                break;
+            case ReceivedFrame { Frame.Results: { } results, Link.Peer: var peer } when _context.Peers.Contains(peer):
+                _context.ResultCheck.OnReport(peer, results);
+                break;
             case ReceivedFrame delivery when _context.Peers.Contains(delivery.Link.Peer):
                 OnPeerFrame(delivery.Link, delivery.Frame);
                 break;
@@ -99,14 +108,14 @@ internal sealed class ValidatorActor : TimerActor
     private void OpenStorage(Func<SmrClient> startReplica)
     {
         var isKeyUsed = _folder?.IsUsed(_context.Key.PublicKey) == true;
-        _context.Votes.Open(isKeyUsed, () => _context.Blocks.Open(() => _context.Evidence.Open(() =>
+        _context.Votes.Open(isKeyUsed, () => _context.Blocks.Open(() => _context.Evidence.Open(() => _context.Results.Open(() =>
         {
             if (!isKeyUsed)
                 _folder?.MarkUsed(_context.Key.PublicKey);
             _status.OnOpened(startReplica());
             _context.Connect(Self);
             Tick();
-        })));
+        }))));
     }
 
     private void Tick()
@@ -115,6 +124,9 @@ internal sealed class ValidatorActor : TimerActor
         var time = Math.Max(_context.UtcTicks, _context.Blocks.Head.Time);
         _pool.RemoveAll(request => !request.IsValidAt(time));
         _context.Heartbeats.Send(_height?.Voting);
+        _context.ResultCheck.Announce();
+        if (_context.Copies.Tick() && _height is { IsDecided: false })
+            _height = new HeightDriver(_context, _pool, _height.Rules.Machine, Commit);
         _catchUp.Tick();
         _height?.Tick();
         _status.Publish(_height);
@@ -128,6 +140,9 @@ internal sealed class ValidatorActor : TimerActor
         try
         {
             message = frame.ReadMessage();
+            _sightings.Observe(link, frame);
+            if (frame.Sighting is { } sighting)
+                _context.Copies.OnSighting(link.Peer, sighting);
             if (frame.Decisions is { } decisions)
                 _catchUp.OnDecisions(link.Peer, decisions);
         }
@@ -193,13 +208,7 @@ internal sealed class ValidatorActor : TimerActor
         var (block, committee) = (new Block(decision.Value!.Bytes.Span), _height!.Committee);
         if (block.Content.Parent != committee.Parent.Hash)
             throw new InvalidOperationException($"The chain has forked before height {committee.Height}: too many validators are faulty.");
-        if (block.Content.Digest != _height.Rules.Machine.Digest)
-        {
-            throw new InvalidOperationException(
-                $"Its results up to block {committee.Parent.Height} differ from the quorum's. Deploy the build that the others run, delete "
-                + "\"replica\" in its data folder, and start it again.");
-        }
-
+        _context.Copies.OnDecision(decision, committee.Self);
         _context.Blocks.Append(decision, block, committee.HeadAfter(block, decision.Value.Id), () =>
         {
             if (block.Amendment is not null)

@@ -4,28 +4,42 @@ using Akka.Smr.Byzantine.Chain;
 using Akka.Smr.Byzantine.Storage;
 using Akka.Smr.Byzantine.Transport;
 using Akka.Smr.Ledger.Verification;
+using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Byzantine.Validators;
 
 /// <summary>The start-up parameters of a validator. The folder is null in a simulation.</summary>
-internal sealed record ValidatorSetup(Genesis Genesis, SigningKey Key, INetwork Network, ValidatorFolder? Folder);
+internal sealed record ValidatorSetup(Genesis Genesis, SigningKey Key, INetwork Network, ValidatorFolder? Folder)
+{
+    /// <inheritdoc cref="ValidatorOptions.AllowCopies" />
+    public bool AllowsCopies { get; init; }
+
+    public IValidatorApplication? Application { get; init; }
+
+    /// <summary>The limits of sessions. Only tests change them.</summary>
+    public SessionOptions Sessions { get; init; } = Limits.Sessions;
+}
 
 /// <summary>The storage, clocks and network that the parts of a validator share. All parts run in its actor.</summary>
 internal sealed class ValidatorContext
 {
     public ValidatorContext(ValidatorSetup setup, IActorRef journal, IActorContext actor, ActorTimers timers)
     {
-        (Genesis, Key, Network, _) = setup;
+        (Genesis, Key, Network, _) = Setup = setup;
         (System, Timers, Log) = (actor.System, timers, actor.GetLogger());
         Blocks = new BlockStore(Stream("blocks"), Stream("blocks"), Genesis);
         Votes = new VoteStore(Stream("votes"), Genesis);
         Evidence = new EvidenceStore(Stream("evidence"));
+        Results = new ResultsStore(Stream("results"));
+        (Copies, ResultCheck) = (new CopyDetector(this), new ResultCheck(this));
 
         RecordStream Stream(string name) => new(actor, journal, $"validator-{name}");
     }
 
     public ActorSystem System { get; }
+
+    public ValidatorSetup Setup { get; }
 
     public Genesis Genesis { get; }
 
@@ -42,6 +56,12 @@ internal sealed class ValidatorContext
     public VoteStore Votes { get; }
 
     public EvidenceStore Evidence { get; }
+
+    public ResultsStore Results { get; }
+
+    public CopyDetector Copies { get; }
+
+    public ResultCheck ResultCheck { get; }
 
     public Membership Membership => Blocks.Membership;
 

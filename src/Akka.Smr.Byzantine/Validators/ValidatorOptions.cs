@@ -11,4 +11,10 @@ public sealed class ValidatorOptions
 
     /// <summary>The IP address and port to listen on, such as <c>0.0.0.0:7400</c>. Required.</summary>
     public string Listen { get; set; } = "";
+
+    /// <summary>
+    /// For fault drills: true lets the validator vote although its data folder was restored or cloned. It may then sign conflicting votes,
+    /// so it counts as faulty.
+    /// </summary>
+    public bool AllowCopies { get; set; }
 }

@@ -33,6 +33,7 @@ public sealed class SessionTable
     private readonly LinkedList<Session> _byActivity = new();
     private readonly RecordedReplies _replies;
     private readonly ExpiredNames _expiredNames;
+    private SessionOwners? _owners;
 
     /// <summary>Creates an empty table.</summary>
     public SessionTable(SessionOptions options)
@@ -151,6 +152,13 @@ public sealed class SessionTable
             ? command.Sequence - Math.Max(session.LowWater, command.LowWater) <= _options.WindowCommands
             : _byActivity.Count < _options.MaxSessions;
     }
+
+    /// <summary>
+    /// True if the command would open a session for an owner that already has a quarter as many as are free. A name begins with its owner
+    /// and a zero byte. If the host refuses such commands, each owner leaves most of the free sessions to the others.
+    /// </summary>
+    public bool ExceedsShare(in SessionCommand command) => command.Sequence == 1 && Find(command) is null
+        && 4L * (_owners ??= new(_byName.Keys)).CountFor(Convert.ToHexString(command.Name.Span)) >= _options.MaxSessions - Count;
 
     /// <summary>
     /// Stores the reply of a command that got <see cref="SessionVerdict.Execute"/>, until its client no longer needs it or it is evicted.
@@ -338,6 +346,7 @@ public sealed class SessionTable
         if (session.Name.Length == 0)
             return;
         _byName.Add(session.Name, node);
+        _owners?.Add(session.Name, +1);
         _nameHashes.Add(ExpiredNames.HashOf(session.Name));
     }
 
@@ -353,7 +362,8 @@ public sealed class SessionTable
         node.Value.ReleaseReplies(_replies);
         _byActivity.Remove(node);
         _byId.Remove(node.Value.Id);
-        _byName.Remove(node.Value.Name);
+        if (_byName.Remove(node.Value.Name))
+            _owners?.Add(node.Value.Name, -1);
         _nameHashes.Remove(ExpiredNames.HashOf(node.Value.Name));
     }
 

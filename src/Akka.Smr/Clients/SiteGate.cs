@@ -8,7 +8,8 @@ namespace Akka.Smr.Clients;
 internal sealed class SiteGate(ActorSystem system, GroupSettings group)
 {
     private const string OnValidator = "This node is a validator. Its own replica serves only event streams, backups without a leader, and "
-        + "queries with ReadConsistency.Local or ReadBound.AtLeast. Send other requests through a ByzantineClient.";
+        + "queries with ReadConsistency.Local or ReadBound.AtLeast. Send other commands and queries through a ByzantineClient. "
+        + "Validators have no named subscriptions, because one reader could hold back the events of all. Store the position yourself.";
 
     private readonly SiteContext? _site = SiteContext.Of(system) is var site && site.Covers(group.Owner) ? site : null;
 

@@ -10,8 +10,9 @@ namespace Akka.Smr;
 /// <summary>Makes a replica apply entries that validators have ordered. Like a standby, it is not a member of its Raft group.</summary>
 /// <param name="Group">The group's id, which is the same on all validators.</param>
 /// <param name="Source">The local actor that supplies the entries.</param>
+/// <param name="Health">Returns the health of the validators. Thread-safe.</param>
 [ExtensionApi]
-internal sealed record ExternalOrder(GroupId Group, IActorRef Source)
+internal sealed record ExternalOrder(GroupId Group, IActorRef Source, Func<ExternalHealth> Health)
 {
     /// <summary>
     /// The term of all such entries, which no election reaches. The entry, and not a setting, thus determines the caller and the refusal of
@@ -26,3 +27,9 @@ internal sealed record ExternalOrder(GroupId Group, IActorRef Source)
             ? Encoding.UTF8.GetString(command.Name.Span[..length])
             : null;
 }
+
+/// <summary>One validator's view of its group.</summary>
+/// <param name="MayFail">The number of further validators that may stop without stopping writes.</param>
+/// <param name="Problem">Why this validator cannot serve requests; null if it can.</param>
+[ExtensionApi]
+internal sealed record ExternalHealth(int MayFail, string? Problem);

@@ -30,6 +30,9 @@ public sealed record GroupStatus
     /// <summary>Says why a package's work for the group fails on this node, such as signing a ledger; otherwise null.</summary>
     public string? PackageWarning { get; init; }
 
+    /// <summary>Null unless the node is a validator. Such a node has no remoting, so this is never serialized.</summary>
+    internal ExternalHealth? Validators { get; init; }
+
     /// <summary>
     /// For a shard: describes the parts of transactions that it has lost in a restore or a recovery, until that is accepted; null for none.
     /// </summary>

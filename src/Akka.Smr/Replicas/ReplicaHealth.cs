@@ -38,6 +38,8 @@ internal sealed class ReplicaHealth(ReplicaContext host)
     /// <summary>See <see cref="GroupStatus.PackageWarning"/>. Thread-safe.</summary>
     public string? PackageWarning => _packages.About(host.Settings.Name);
 
+    public ExternalHealth? Validators => host.Settings.ExternalOrder?.Health();
+
     /// <summary>See <see cref="GroupStatus.PartialTransactions"/>. Thread-safe.</summary>
     public string? PartialTransactions => _losses[host.Settings.Name];
 

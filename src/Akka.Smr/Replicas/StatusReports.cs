@@ -77,6 +77,7 @@ internal static class StatusReports
             FaultKind = health is { Fault: ReplicaFault.None, StuckHandler: not null } ? ReplicaFault.HandlerStuck : health.Fault,
             CopyWarning = health.CopyWarning,
             PackageWarning = health.PackageWarning,
+            Validators = health.Validators,
             PartialTransactions = health.PartialTransactions,
             UpgradeWarning = health.UpgradeWarning,
             SnapshotFault = health.SnapshotFault,

@@ -297,6 +297,8 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
 
     private Outcome RunOnce(Entry entry, in SessionCommand command, in Outcome? redirect, object? read)
     {
+        if (entry.Term == ExternalOrder.Term && Sessions.ExceedsShare(command))
+            return SessionEntries.OutcomeWithoutRunning(SessionVerdict.TableFull, default, entry.Id);
         var verdict = Sessions.Judge(command, entry.Index, entry.ClusterTimeTicks, out var recorded);
         if (verdict != SessionVerdict.Execute)
             return SessionEntries.OutcomeWithoutRunning(verdict, recorded, entry.Id);

@@ -6,9 +6,17 @@ namespace Akka.Smr.StateMachines;
 /// <param name="Queries">The queries to run. Equal states give equal bytes, also for collections in hash order.</param>
 /// <param name="TryVersion">A version whose conversion is to be tried; zero for none.</param>
 [ExtensionApi]
-internal sealed record ReadState(IReadOnlyList<(string Caller, ReadOnlyMemory<byte> Payload)> Queries, int TryVersion) : ILocalMessage;
+internal sealed record ReadState(IReadOnlyList<(string Caller, ReadOnlyMemory<byte> Payload)> Queries, int TryVersion) : ILocalMessage
+{
+    /// <summary>Once the answers have this size, the remaining queries get none.</summary>
+    public const int MaxAnswerBytes = 4 << 20;
+}
 
 /// <summary>From the state machine: the digest chain, the times of the first timers and the answers to the queries at an index.</summary>
 [ExtensionApi]
 internal sealed record Readout(long Index, byte[] Digest, ReadOnlyMemory<long> Due, Outcome[] Answers, string? UpgradeFailure)
     : ILocalMessage;
+
+/// <summary>To a validator's replica and its state machine: a quorum has the results that this incarnation had at an index.</summary>
+[ExtensionApi]
+internal sealed record ResultsConfirmed(object Incarnation, long Index) : ILocalMessage;

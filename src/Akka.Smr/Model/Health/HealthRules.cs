@@ -12,9 +12,22 @@ internal static class HealthRules
 
     /// <summary>Judges a group. The result depends on nothing but the observation.</summary>
     public static GroupVerdict Judge(GroupObservation seen) =>
-        seen.Site is not (SiteRole.None or SiteRole.Primary) && seen.Members.Count > 0 ? JudgeAtOtherSite(seen)
+        seen.Statuses is [{ Validators: { } validators } own, ..] ? JudgeValidator(seen, own.Node, validators)
+        : seen.Site is not (SiteRole.None or SiteRole.Primary) && seen.Members.Count > 0 ? JudgeAtOtherSite(seen)
         : seen.Members.Count == 0 ? JudgeWithoutMembers(seen)
         : JudgeMembers(seen);
+
+    /// <summary>Validators have no leader, and a node sees only its own replica. The others' faults are among its warnings.</summary>
+    private static GroupVerdict JudgeValidator(GroupObservation seen, string node, ExternalHealth validators)
+    {
+        const string Advice = "\"smr validators status\" shows all validators.";
+        List<HealthProblem> problems = MemberProblems.OfCopy(new GroupMember(node, "", MemberKinds.Voter), seen) is { } own
+            ? [own with { Member = seen.Members is [var all] ? all.Name : node }]
+            : [];
+        return validators.Problem is { } problem
+            ? new GroupVerdict(HealthLevel.Unavailable, -1, null, "This validator cannot serve requests.", $"{problem} {Advice}", problems)
+            : new GroupVerdict(LevelOf(problems), validators.MayFail, null, "This validator votes.", Advice, problems);
+    }
 
     private static GroupVerdict JudgeWithoutMembers(GroupObservation seen)
     {

@@ -78,7 +78,8 @@ internal sealed class ReplicaComponents
         var scrubber = new Scrubber(incarnation, recorder, new StorageRemedies(incarnation, Writer, store, Snapshots, Feed, Tables, disk));
         var cuts = new LeaderCuts(incarnation, Requests, Confirmations);
         Follower = new StandbyFollower(incarnation, () => Tables.StateAt);
-        External = host.Settings.ExternalOrder is { } order ? new ExternalLog(incarnation, Machine, order.Source) : null;
+        if (host.Settings.ExternalOrder is { } order)
+            External = new ExternalLog(incarnation, Machine, order.Source, Confirmations.OnConfirmedBySource);
         var retention = new LogRetention(incarnation);
         Fetches = new FetchServer(incarnation, Follower, Snapshots, store, Requests.Queries, retention);
         Describer = new GroupDescriber(incarnation, Versions, Tables, LeaderZone);

@@ -27,6 +27,9 @@ internal sealed class ConfirmationGate(
     private LogIndex _applied;
     private LogIndex _confirmed;
 
+    // A validator's log has no receipts. Its source confirms the results instead.
+    private readonly bool _hasSource = incarnation.Host.Settings.ExternalOrder is not null;
+
     /// <summary>True if a stored snapshot or a checkpoint of tables is waiting for a receipt.</summary>
     public bool HoldsSnapshot => _snapshot is not null || tables.HoldsCheckpoint;
 
@@ -41,23 +44,23 @@ internal sealed class ConfirmationGate(
         _applied = applied.UpTo;
 
         // Changed results count only once their acceptance is committed.
-        if (!applied.IsAccepting || applied.IsRestored)
+        if (!(applied.IsAccepting || _hasSource) || applied.IsRestored)
             _confirmed = applied.Confirmed;
         requests.Queries.Unconfirmed.OnConfirmed(_confirmed, applied.IsRestored);
         feed.OnUpdate(applied, _confirmed);
         tables.OnApplied(applied, _confirmed);
         OnVerified(applied.Verified);
-        if (_snapshot is { } snapshot && snapshot.Id.Index <= _confirmed)
-        {
-            _snapshot = null;
-            feed.SnapshotStored(snapshot);
-        }
+        Release();
+    }
 
-        while (_waiters.Count > 0 && _waiters[0] is var (index, then) && index <= _confirmed)
-        {
-            _waiters.RemoveAt(0);
-            then(_applied);
-        }
+    /// <summary>Handles the confirmation of applied results by the source of an <see cref="ExternalOrder"/>.</summary>
+    public void OnConfirmedBySource(LogIndex index)
+    {
+        _confirmed = index;
+        requests.Queries.Unconfirmed.OnConfirmed(index, isRestored: false);
+        feed.OnConfirmed(index);
+        tables.OnConfirmed(index);
+        Release();
     }
 
     /// <summary>Releases a checkpoint and its events early. A cut must contain the receipts, so it waits until they are applied.</summary>
@@ -109,6 +112,21 @@ internal sealed class ConfirmationGate(
         foreach (var (_, then) in _waiters)
             then(null);
         _waiters.Clear();
+    }
+
+    private void Release()
+    {
+        if (_snapshot is { } snapshot && snapshot.Id.Index <= _confirmed)
+        {
+            _snapshot = null;
+            feed.SnapshotStored(snapshot);
+        }
+
+        while (_waiters.Count > 0 && _waiters[0] is var (index, then) && index <= _confirmed)
+        {
+            _waiters.RemoveAt(0);
+            then(_applied);
+        }
     }
 
     /// <summary>Handles a snapshot that the store has completed.</summary>

@@ -77,6 +77,9 @@ internal sealed class QueryHandler
 
     private bool IsOutsideOfSiteGroup => _incarnation.IsCopy || (_host.IsFollowed && _incarnation.OwnGroup == default);
 
+    // A validator has only local queries, and needs no leader to confirm its results.
+    private bool IsValidator => _host.Settings.ExternalOrder is not null;
+
     public void OnBatch(QueryBatch batch)
     {
         if (_incarnation.IsWitness || (_dispatchedIndex == LogIndex.Zero && IsOutsideOfSiteGroup))
@@ -211,7 +214,7 @@ internal sealed class QueryHandler
         for (var i = 0; i < run.Queries.Length; i++)
         {
             var (number, outcome) = (run.Queries.Span[i].Waiter, run.Outcomes.Span[i]);
-            if (mustHold && _queries.TryGetValue(number, out var query) && !query.NeedsNoLeader)
+            if (mustHold && _queries.TryGetValue(number, out var query) && (!query.NeedsNoLeader || IsValidator))
             {
                 Unconfirmed.Hold(number, outcome);
                 hasHeld = true;
@@ -223,7 +226,7 @@ internal sealed class QueryHandler
         }
 
         // A request for a read index makes the leader log its receipts at once. The state may have passed the last such index.
-        if (hasHeld && _incarnation.Core.AppliedIndex > _lastReadIndex)
+        if (hasHeld && !IsValidator && _incarnation.Core.AppliedIndex > _lastReadIndex)
             Refresh();
         _incarnation.SendAnswers();
     }

@@ -10,7 +10,7 @@ namespace Akka.Smr.Replicas.Standby;
 
 /// <summary>To the source: an incarnation has started with this log, and knows of no earlier <see cref="AppendOrdered"/>.</summary>
 [ExtensionApi]
-internal sealed record ExternalLogOpened(object Incarnation, long LastIndex) : ILocalMessage;
+internal sealed record ExternalLogOpened(object Incarnation, long LastIndex, long CommitIndex) : ILocalMessage;
 
 /// <summary>From the source, one at a time: apply these entries unless the log has them, and then read the state.</summary>
 [ExtensionApi]
@@ -25,7 +25,8 @@ internal sealed record OrderedApplied(IReadOnlyDictionary<long, Outcome> Outcome
 internal sealed record SourceHalted(string Detail) : ILocalMessage;
 
 /// <summary>Fills the log of a replica that has an <see cref="ExternalOrder"/>. Every entry is committed before it arrives.</summary>
-internal sealed class ExternalLog(IReplicaIncarnation incarnation, IActorRef machine, IActorRef source) : ReplicaComponent
+internal sealed class ExternalLog(IReplicaIncarnation incarnation, IActorRef machine, IActorRef source, Action<LogIndex> confirm)
+    : ReplicaComponent
 {
     private Dictionary<long, Outcome> _outcomes = [];
     private AppendOrdered? _applying;
@@ -47,11 +48,13 @@ internal sealed class ExternalLog(IReplicaIncarnation incarnation, IActorRef mac
     public override void Register(ComponentRoutes routes)
     {
         routes.On<AppendOrdered>(Append, when: request => request.Incarnation == this);
+        routes.On<ResultsConfirmed>(Confirm, when: confirmed => confirmed.Incarnation == this);
         routes.On<SourceHalted>(halted => incarnation.End(ReplicaFault.MachineFailed, halted.Detail, isPermanent: true));
         routes.From<Readout>(machine, state => source.Tell(new OrderedApplied(_outcomes, state, Machine!), incarnation.Host.Me));
     }
 
-    public override void OnStarted() => source.Tell(new ExternalLogOpened(this, Core.LastEntry.Index.Value), incarnation.Host.Me);
+    public override void OnStarted() =>
+        source.Tell(new ExternalLogOpened(this, Core.LastEntry.Index.Value, Core.CommitIndex.Value), incarnation.Host.Me);
 
     public void OnApplied(EntriesApplied applied)
     {
@@ -70,13 +73,21 @@ internal sealed class ExternalLog(IReplicaIncarnation incarnation, IActorRef mac
         (_applying, _outcomes) = (request, []);
         var last = Core.LastEntry;
         incarnation.Step(Input.Copied(last, Array.FindAll(request.Entries, entry => entry.Index > last.Index)));
-        incarnation.Step(Input.Released(Core.LastEntry));
+
+        // After a restart, the log may have later entries. They wait, so that the source sees the digest before them.
+        incarnation.Step(Input.Released(request.Entries is [.., var end] ? end.Id : last));
         ReadIfApplied();
+    }
+
+    private void Confirm(ResultsConfirmed confirmed)
+    {
+        machine.Tell(confirmed, incarnation.Host.Me);
+        confirm(new LogIndex(confirmed.Index));
     }
 
     private void ReadIfApplied()
     {
-        if (_applying is null || incarnation.HasEnded || Core.AppliedIndex < Core.LastEntry.Index)
+        if (_applying is null || incarnation.HasEnded || Core.AppliedIndex < _applying.Entries.LastOrDefault()?.Index)
             return;
         machine.Tell(_applying.Then, incarnation.Host.Me);
         _applying = null;

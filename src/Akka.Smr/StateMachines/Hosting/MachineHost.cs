@@ -128,6 +128,9 @@ internal sealed class MachineHost
             case TryUpgrade trial:
                 _context.Report(new UpgradeTried(_context.Entries.Position.At.Index, TryConversion(trial.Version)));
                 return true;
+            case ResultsConfirmed confirmed:
+                _tables.ConfirmedBySource = confirmed.Index;
+                return true;
             case ReadState reading:
                 _queries.Answer(reading, TryConversion(reading.TryVersion));
                 return true;

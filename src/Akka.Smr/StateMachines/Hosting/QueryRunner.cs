@@ -31,7 +31,13 @@ internal sealed class QueryRunner(MachineContext context)
         CanonicalOrder.IsEnabled = true;
         try
         {
-            var answers = request.Queries.Select(query => context.Versions.Current.Commands.Query(query.Payload, at, query.Caller));
+            var (answers, bytes) = (new List<Outcome>(), 0L);
+            foreach (var (caller, payload) in request.Queries.TakeWhile(_ => bytes < ReadState.MaxAnswerBytes))
+            {
+                answers.Add(context.Versions.Current.Commands.Query(payload, at, caller));
+                bytes += answers[^1].Payload.Length;
+            }
+
             context.Report(new Readout(at.At.Index.Value, _entries.Chain.Digest(), due, [.. answers], upgradeFailure));
         }
         finally

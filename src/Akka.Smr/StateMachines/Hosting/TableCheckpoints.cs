@@ -43,6 +43,9 @@ internal sealed class TableCheckpoints(MachineContext context)
     /// <summary>True if the next checkpoint is the initial state of a successor group.</summary>
     public bool FoundsGroup { get; set; }
 
+    /// <summary>The index of the last <see cref="ResultsConfirmed"/>; unlimited in a Raft group.</summary>
+    public long ConfirmedBySource { get; set; } = context.Settings.ExternalOrder is null ? long.MaxValue : 0;
+
     public bool HasCheckpoint => _written is not null;
 
     public bool IsWriting => _writing is not null;
@@ -63,7 +66,8 @@ internal sealed class TableCheckpoints(MachineContext context)
         _versions.Rows is { } rows && rows.OverlayBytes >= _memory.OverlayBytes(_settings) + (2 * _failedAtBytes) && AreInUse;
 
     private bool IsWritingConfirmed =>
-        _entries.Results.PendingAcceptance is null && _entries.Results.VerifiedUpTo(_entries.Position.At.Index) >= _writing?.Index;
+        _entries.Results.PendingAcceptance is null && _entries.Results.VerifiedUpTo(_entries.Position.At.Index) >= _writing?.Index
+        && ConfirmedBySource >= _writing?.Index.Value;
 
     private TableRows RequiredRows => _versions.Rows ?? throw new UnknownVersionException(
         "the group keeps its state on disk, but the state machine on this node has no tables.");
