@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Akka.Actor;
 using Akka.Smr.Byzantine;
 using Akka.Smr.Ledger;
+using Akka.Smr.Ledger.Byzantine;
 
 namespace Consortium;
 
@@ -15,16 +16,14 @@ internal sealed class Node(Site site, string name, string conduct = "honest") : 
 
     public static async Task Run(Site site, string name, bool isHonest)
     {
-        // A validator needs its serializers before it starts, and this extension registers the ledger's.
-        var system = NewSystem();
-        ReplicatedLedgers.Get(system);
-        await Validator.Start(system, Props.Create<Bank>(isHonest ? 0L : 1_000_000L), site.OptionsOf("bank", name));
+        var (system, key) = (NewSystem(), site.KeyOf(name));
+        await ByzantineLedger.Start<LedgerMachine<Register>>(system, site.OptionsOf("ledger", name), new(site.Policy, [key]), key);
+
+        var options = site.OptionsOf("bank", name);
+        options.AllowCopies = !isHonest;
+        await Validator.Start(system, Props.Create<Bank>(isHonest ? 0L : 1_000_000L), options);
         if (!isHonest)
             await StartTwin(site, name);
-
-        var ledger = await Validator.Start(system, Props.Create<LedgerMachine>(), site.OptionsOf("ledger", name));
-        using var client = new ByzantineClient(system, site.GenesisOf("ledger"), site.KeyOf(name));
-        LedgerMember.Start(system, new LedgerOnValidators(client, ledger), new LedgerSettings(site.Policy, [site.KeyOf(name)]));
         await Task.Factory.StartNew(Console.In.ReadToEnd, TaskCreationOptions.LongRunning);
     }
 
@@ -39,7 +38,7 @@ internal sealed class Node(Site site, string name, string conduct = "honest") : 
     {
         var (options, copy) = (site.OptionsOf("bank", name), Directory.CreateDirectory(site.PathOf("twin")).FullName);
         File.Copy(Path.Combine(options.DataFolder, "validator.key"), Path.Combine(copy, "validator.key"));
-        (options.DataFolder, options.Listen) = (copy, $"127.0.0.1:{Site.Ports[^1]}");
+        (options.DataFolder, options.Listen, options.AllowCopies) = (copy, $"127.0.0.1:{Site.Ports[^1]}", true);
         return Validator.Start(NewSystem(), Props.Create<Bank>(0L), options);
     }
 }

@@ -1,6 +1,5 @@
-using System.Text;
 using Akka.Smr.Byzantine;
-using Akka.Smr.Ledger;
+using Akka.Smr.Ledger.Byzantine;
 using Akka.Smr.Ledger.Verification;
 using Akka.Smr.Retries;
 using Consortium;
@@ -37,10 +36,9 @@ try
     Console.WriteLine($"north has caught up from block {before} to {after}. The balances are right: ann has {expected}.");
 
     using var clerk = Connect("ledger", "ann");
-    var entry = Encoding.UTF8.GetBytes(evidence);
-    var proof = await new LedgerClient(system, new LedgerOnValidators(clerk)).Append(entry, deadline.Token);
-    new LedgerVerifier(site.Policy).Verify(entry, proof);
-    Console.WriteLine("The evidence is in the ledger, under a checkpoint that three organisations have signed.");
+    var verdict = await clerk.AsLedger().Submit(new Report("west", evidence), cancellationToken: deadline.Token);
+    new LedgerVerifier(site.Policy).Verify(verdict.Entry.Span, verdict.Proof);
+    Console.WriteLine("The evidence is in the ledger, in a transaction that three organisations have endorsed.");
 }
 finally
 {

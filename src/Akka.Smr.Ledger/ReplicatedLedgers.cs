@@ -53,6 +53,9 @@ public sealed class ReplicatedLedgers : IExtension
 
     internal LedgerClient? Find(string name) => _clients.GetValueOrDefault(name);
 
+    /// <summary>Makes a ledger on another kind of group known to <see cref="Client"/> and the HTTP routes.</summary>
+    internal void Add(LedgerClient client) => _clients[client.Name] = client;
+
     private LedgerClient Start(string name, LedgerSettings? settings, Props machine)
     {
         lock (_starting)

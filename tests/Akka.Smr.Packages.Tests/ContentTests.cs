@@ -15,7 +15,7 @@ public sealed class ContentTests(Feed feed)
     [
         "Akka.Smr.Aggregates.History", "Akka.Smr.Backups.Azure", "Akka.Smr.Backups.S3",
         "Akka.Smr.Aggregates", "Akka.Smr.Aggregates.Hosting", "Akka.Smr.Aggregates.Migration", "Akka.Smr.Coordination",
-        "Akka.Smr.Byzantine", "Akka.Smr.Coordination.Etcd", "Akka.Smr.Ledger", "Akka.Smr.Ledger.Hosting",
+        "Akka.Smr.Byzantine", "Akka.Smr.Coordination.Etcd", "Akka.Smr.Ledger", "Akka.Smr.Ledger.Byzantine", "Akka.Smr.Ledger.Hosting",
         "Akka.Smr.Events", "Akka.Smr.Hosting", "Akka.Smr.Sqlite", "Akka.Smr.TestKit",
         "Akka.Smr.Persistence", "Akka.Smr.Persistence.Hosting",
         "Akka.Smr.Topics", "Akka.Smr.Topics.Hosting", "Akka.Smr.Topics.Kafka",

@@ -94,6 +94,10 @@ internal sealed class SigningRounds(
         if (command.Vote.Length > MaxVoteBytes || vote.Root.Length is not (0 or Merkle.HashBytes)
             || policies.Signing?.SignerNamed(vote.Key)?.Verify(Statements.OfVote(command.Vote), command.Signature.Span) != true)
             throw new InvalidOperationException("The vote is malformed, or not signed by a key of the policy.");
+
+        // On validators, a faulty member could otherwise invent a majority of the roster, and end each origin.
+        if (apply.Caller is { } caller && vote.Member != caller)
+            throw new InvalidOperationException($"The client {caller} can vote only under its own name.");
         if (vote.Origin != head.Origin || vote.Round > head.Round.Number
             || (vote.Round == head.Round.Number && vote.Subject != Statements.OfRound(head))
             || head.Votes.Any(other => other.Key == vote.Key && other.Member == vote.Member && other.Round > vote.Round))
