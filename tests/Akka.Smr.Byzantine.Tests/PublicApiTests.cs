@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Akka.Smr.Ledger.Byzantine;
 using Akka.Smr.Tests;
 using Xunit;
 
@@ -14,7 +15,8 @@ public class PublicApiTests
     public void Public_API_matches_the_approved_file()
     {
         var file = Path.Combine(Path.GetDirectoryName(SourceFile())!, "PublicApi.txt");
-        string[] actual = [.. PublicApi.Print(typeof(Validator).Assembly.GetExportedTypes())];
+        Type[] types = [.. typeof(Validator).Assembly.GetExportedTypes(), .. typeof(ByzantineLedger).Assembly.GetExportedTypes()];
+        string[] actual = [.. PublicApi.Print(types)];
         if (Environment.GetEnvironmentVariable("SMR_REWRITE") == "1")
             File.WriteAllLines(file, actual);
         Assert.Equal(File.ReadAllLines(file), actual);

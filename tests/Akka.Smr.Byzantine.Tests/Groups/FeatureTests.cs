@@ -50,11 +50,44 @@ public sealed class FeatureTests
         Expect(SmrOutcome.Rejected, "ByzantineClient", group.Await(group["v0"].Replica.Execute<long>(new Add(1))));
         Expect(SmrOutcome.Rejected, "ByzantineClient", group.Await(group["v0"].Replica.Query<long>(new GetTotal())));
         Expect(SmrOutcome.Rejected, "ByzantineClient", group.Await(group["v0"].Replica.RemoveMember("validators")));
+        Expect(SmrOutcome.Rejected, "no named subscriptions", group.Await(group["v0"].Replica.Subscribe("reader")));
+        Expect(SmrOutcome.Rejected, "no idempotency keys", group.Execute(new SmrKeyedCommand(new Add(1), "key")));
+        Expect(SmrOutcome.Rejected, "named sessions", group.Execute(new SmrCommand(new Add(1), "session", 1)));
+        Expect(SmrOutcome.Rejected, "always linearizable", group.Execute(new SmrQuery(new GetTotal(), ReadConsistency.Local)));
         var recovery = group.Await(group["v0"].Replica.InspectSurvivors());
         Assert.NotNull(recovery.Obstacle);
         Assert.Contains("belongs to a validator", Assert.Single(recovery.Survivors).Fault);
         Assert.Equal(1, group.Add());
     });
+
+    [Fact]
+    public void One_client_gets_a_fifth_of_the_sessions_also_after_a_snapshot() => SimulatedWorld.Run(1, static world =>
+    {
+        var group = new VirtualGroup(world, Parties.Roster());
+        group.Prepare = static (_, setup) => setup with { Sessions = setup.Sessions with { MaxSessions = 20 } };
+        for (var run = 0; run < 2; run++)
+        {
+            var client = group.RestartAll().Client();
+            var results = Enumerable.Range(0, 25).Select(_ => client.Execute<long>(new Add(1))).ToList().ConvertAll(group.Await);
+            Assert.Equal(4, results.Count(static result => result.IsDone));
+            Expect(SmrOutcome.Unknown, "its share of the sessions", results.First(static result => !result.IsDone));
+            group.RunFor(1);
+        }
+
+        Assert.Equal(9, group.Add(1, "bob"));
+        Assert.All(world.Nodes, static node => node.Clock.Jump(TimeSpan.FromMinutes(16)));
+        Assert.Equal(10, group.Add());
+    });
+
+    [Fact]
+    public void Queries_whose_answers_exceed_one_blocks_limit_are_answered_by_the_next() => VirtualGroup.Run(
+        static group =>
+        {
+            var calls = Enumerable.Range(0, 14).Select(_ => group.Client().Query<byte[]>(new Echo(500_000))).ToList();
+            Assert.All(calls, call => Assert.Equal(500_000, group.Await(call).ValueOrThrow()!.Length));
+            Assert.Equal(9, calls.CountBy(call => group.Await(call).Index).Max(static block => block.Value));
+        },
+        machine: static _ => Props.Create<TableCounter>());
 
     [Fact]
     public void Query_reply_in_hash_order_is_equal_on_all_validators() =>

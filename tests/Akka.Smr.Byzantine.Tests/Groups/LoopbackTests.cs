@@ -74,6 +74,8 @@ public sealed class LoopbackTests
     [InlineData("smr.restrict-payload-types = off", "Validator.Config")]
     [InlineData("smr.groups.counter.restore-from = x", "Remove restore-from")]
     [InlineData("smr.groups.counter.commit-quorum = 2", "follows its roster")]
+    [InlineData("smr.groups.counter.backup.directory = x", "Remove backup.directory")]
+    [InlineData("smr.groups.counter.feed.max-events = 10", "keeps all events")]
     public async Task Setting_that_cannot_work_is_refused_at_the_start(string setting, string words)
     {
         await using var group = new LoopbackGroup();

@@ -85,5 +85,6 @@ public sealed class TableCounter : TableStateMachine
         var totals = Table<string, long>("totals");
         Command<Add>(add => totals["all"] = totals.Get("all") + add.Amount);
         Query<GetTotal>(_ => totals.Get("all"));
+        Query<Echo>(static echo => new byte[echo.Length]);
     }
 }

@@ -17,12 +17,13 @@ internal sealed class VirtualGroup
     private readonly Dictionary<string, ByzantineClient> _clients = [];
     private readonly Config _config;
 
-    private VirtualGroup(SimulatedWorld world, ValidatorRoster roster)
+    public VirtualGroup(SimulatedWorld world, ValidatorRoster roster, string settings = "")
     {
         (World, Network, Genesis) = (world, new VirtualNetwork(world), Genesis.Create("counter", roster, SimulatedWorld.Epoch));
         _config = Validator.Config.WithFallback($$"""
             akka.actor.provider = local
             akka.smr { random-seed = {{world.Seed}}, group.raft.snapshot-after-entries = 20 }
+            {{settings}}
             """);
     }
 
@@ -34,6 +35,9 @@ internal sealed class VirtualGroup
 
     public Func<string, Props> Machine { get; set; } = static node => Counter.On(node);
 
+    /// <summary>Prepares the system of a validator that is about to start, and changes its parameters.</summary>
+    public Func<ActorSystem, ValidatorSetup, ValidatorSetup> Prepare { get; set; } = static (_, setup) => setup;
+
     public List<string> Names => [.. Genesis.Roster.Validators.Select(static one => one.Key.Name)];
 
     public Validator this[string name] => _validators[name];
@@ -44,20 +48,26 @@ internal sealed class VirtualGroup
         {
             var group = new VirtualGroup(world, roster ?? Parties.Roster());
             group.Machine = machine ?? group.Machine;
-            group.Names.ForEach(name => group.Restart(name));
-            group.AwaitAgreement(group.Names);
-            script(group);
+            script(group.RestartAll());
         });
     }
 
-    /// <summary>Starts a validator, after crashing it if it runs.</summary>
+    public VirtualGroup RestartAll()
+    {
+        Names.ForEach(name => Restart(name));
+        AwaitAgreement(Names);
+        return this;
+    }
+
+    /// <summary>Starts a validator, after crashing it if it runs. The node "v0-copy" has the key of v0.</summary>
     public void Restart(string name, Genesis? genesis = null)
     {
-        var key = Parties.Key(name);
-        var setup = new ValidatorSetup(genesis ?? Genesis, key, Network.Attach(key.PublicKey), Folder: null);
+        var key = Parties.Key(name.Split('-')[0]);
+        var setup = new ValidatorSetup(genesis ?? Genesis, key, Network.Attach(key.PublicKey, name), Folder: null);
         if (Node(name).State != NodeState.Down)
             Node(name).Crash();
-        _validators[name] = new Validator((ExtendedActorSystem)Node(name).Start(), Machine(name), setup);
+        var system = (ExtendedActorSystem)Node(name).Start();
+        _validators[name] = new Validator(system, Machine(name), Prepare(system, setup));
     }
 
     public ByzantineClient Client(string name = "ann")
@@ -127,5 +137,5 @@ internal sealed class VirtualGroup
         return frame;
     }
 
-    private SimulatedNode Node(string name) => World.Nodes.FirstOrDefault(node => node.Name == name) ?? World.AddNode(name, _config);
+    public SimulatedNode Node(string name) => World.Nodes.FirstOrDefault(node => node.Name == name) ?? World.AddNode(name, _config);
 }

@@ -18,15 +18,16 @@ internal sealed class VirtualNetwork(SimulatedWorld world)
     /// <summary>Takes the sender, the receiver and a copy of the frame. Returns the frame to deliver, or null.</summary>
     public Func<string, string, Wire.Frame, Wire.Frame?> Filter { get; set; } = static (_, _, frame) => frame;
 
-    public INetwork Attach(VerifyingKey key) => _ports[key.Name] = new Port(this, key);
+    public INetwork Attach(VerifyingKey key, string? node = null) => _ports[node ?? key.Name] = new Port(this, key, node ?? key.Name);
 
     public void Inject(string from, string to, Wire.Frame frame) => world.After(Delay(), "frame", () =>
     {
-        if (_ports.TryGetValue(to, out var port) && _ports[from].Key is var sender && port.Admitted.Contains(sender))
+        var sender = _ports[from].Key;
+        foreach (var port in _ports.Values.Where(port => port.Key.Name == to && port.Admitted.Contains(sender)))
             port.Receiver.Tell(new ReceivedFrame(new Link(port, sender), frame, static () => { }), ActorRefs.NoSender);
     });
 
-    private sealed class Port(VirtualNetwork network, VerifyingKey key) : INetwork
+    private sealed class Port(VirtualNetwork network, VerifyingKey key, string node) : INetwork
     {
         public VerifyingKey Key => key;
 
@@ -40,8 +41,8 @@ internal sealed class VirtualNetwork(SimulatedWorld world)
         public void Send(VerifyingKey validator, Wire.Frame frame)
         {
             Assert.InRange(frame.CalculateSize(), 0, Limits.FrameBytes);
-            if (network.Filter(key.Name, validator.Name, Wire.Frame.Parser.ParseFrom(frame.ToByteArray())) is { } passed)
-                network.Inject(key.Name, validator.Name, passed);
+            if (network.Filter(node, validator.Name, Wire.Frame.Parser.ParseFrom(frame.ToByteArray())) is { } passed)
+                network.Inject(node, validator.Name, passed);
         }
 
         public string? ProblemOf(VerifyingKey validator) => null;

@@ -3,7 +3,7 @@ using Akka.Smr.TestKit.Storage;
 namespace Akka.Smr.Product.Simulation.Machines;
 
 /// <summary>A copy of a node's journal, snapshots and table files, like the snapshot of a volume.</summary>
-internal sealed class VolumeImage(SimulatedDisk source)
+internal sealed class VolumeImage(TestKit.SimulatedDisk source)
 {
     private readonly List<(string Key, long Number, byte[] Row)> _journal = Read(source.Journal);
     private readonly List<(string Key, long Number, byte[] Row)> _snapshots = Read(source.Snapshots);
@@ -13,7 +13,7 @@ internal sealed class VolumeImage(SimulatedDisk source)
     /// <summary>Replaces the content of a disk whose node is down.</summary>
     /// <param name="disk">The disk.</param>
     /// <param name="omits">Selects the persistence ids and table files to leave out.</param>
-    public void WriteTo(SimulatedDisk disk, Predicate<string>? omits = null)
+    public void WriteTo(TestKit.SimulatedDisk disk, Predicate<string>? omits = null)
     {
         disk.Wipe();
         foreach (var (file, rows) in new[] { (disk.Journal, _journal), (disk.Snapshots, _snapshots) })
@@ -32,7 +32,7 @@ internal sealed class VolumeImage(SimulatedDisk source)
     private static List<(string, long, byte[])> Read(DiskFile file) =>
         [.. file.Rows.Keys.SelectMany(key => file.Rows.Of(key).Select(row => (key, row.Key, row.Value)))];
 
-    private static List<(byte[], byte[])> Read(SimulatedDisk disk, string name)
+    private static List<(byte[], byte[])> Read(TestKit.SimulatedDisk disk, string name)
     {
         List<(byte[], byte[])> rows = [];
         using var file = disk.Tables.Open(name, 0);

@@ -1,0 +1,115 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Hosting;
+using Akka.Smr.Byzantine.Tests.Support;
+using Akka.Smr.Ledger;
+using Akka.Smr.Ledger.Byzantine;
+using Akka.Smr.Ledger.Protos;
+using Akka.Smr.Ledger.Verification;
+using Akka.Smr.TestKit;
+using Google.Protobuf;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Xunit;
+
+namespace Akka.Smr.Byzantine.Tests.Groups;
+
+[Trait("Category", "Slow")]
+public sealed class LedgerTests
+{
+    private static readonly VerifyingKey[] Members = [.. Enumerable.Range(0, 4).Select(static i => MemberOn($"v{i}").PublicKey)];
+    private static readonly LedgerPolicy Policy = LedgerPolicy.Create("example.com/test", quorum: 3, Members);
+
+    [Fact]
+    public void Transactions_are_endorsed_and_audited_while_one_member_lies_and_another_restarts() => Run(static group =>
+    {
+        group.Names.ForEach(name => Start(group, name));
+        group.Network.Filter = (from, _, frame) =>
+        {
+            if (from == "v0" && frame.Answer is { } answer)
+                answer.Body = new EndorseReply { Result = new ContractResult { Refusal = "A lie" } }.ToByteString();
+            return from == "v0" ? group.Lie(from, frame) : frame;
+        };
+        var ledger = group.Client().AsLedger();
+        var stale = group.Await(ledger.Endorse(new Add(100)));
+        Assert.Equal(5, group.Await(ledger.Submit(new Add(5))).Reply<long>());
+        Assert.False(group.Await(ledger.Submit(stale)).IsApplied);
+        Assert.Contains("Negative", Assert.Throws<SmrCommandFailedException>(() => group.Await(ledger.Submit(new Add(-1)))).Message);
+
+        Start(group, "v1");
+        var verdict = group.Await(ReplicatedLedgers.Get(group.World["v2"].System).Client("counter").Submit(new Add(2)));
+        new LedgerVerifier(Policy).Verify(verdict.Entry.Span, verdict.Proof);
+        Assert.Equal(7, group.Await(ledger.Get<long>("total")));
+        group.Await(new LedgerVerifier(Policy).Audit(ledger));
+
+        group.RunFor(5);
+        var height = group["v2"].Status.Height;
+        group.RunFor(5);
+        Assert.Equal(height, group["v2"].Status.Height);
+    });
+
+    [Fact]
+    public void Faulty_member_can_neither_choose_the_first_policy_nor_vote_as_another() => Run(static group =>
+    {
+        group.Network.Filter = static (from, _, frame) => from is "m1" or "m2" or "m3" ? null : frame;
+        Start(group, "v0", LedgerPolicy.Create(Policy.Origin, quorum: 1, Members[..1]));
+        group.Names[1..].ForEach(name => Start(group, name));
+        group.RunFor(4);
+        group.Network.Filter = static (_, _, frame) => frame;
+        new LedgerVerifier(Policy).Verify("a"u8, group.Await(group.Client().AsLedger().Append("a"u8.ToArray())));
+
+        var vote = new Vote { Key = "m0", Member = "m1" }.ToByteString();
+        var signature = ByteString.CopyFrom(MemberOn("v0").Sign(Ledger.Protos.Statements.OfVote(vote)));
+        Assert.Contains("only under its own name", group.Execute(new CastVote { Vote = vote, Signature = signature }).Detail);
+    });
+
+    [Fact]
+    public async Task Hosted_member_needs_a_listed_client_key_and_registers_its_ledger()
+    {
+        await using var group = new LoopbackGroup();
+        var settings = new LedgerSettings(Policy, [MemberOn("v0")]);
+        var refusal = await Assert.ThrowsAsync<ConfigurationException>(() =>
+            ByzantineLedger.Start<LedgerMachine>(group.NewSystem(), group.Options(0), settings, MemberOn("v0")));
+        Assert.Contains("lack its key m0", refusal.Message);
+
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddLogging().AddAkka("hosted", akka => akka.WithLedgerValidator<LedgerMachine<Sums>>(
+            settings, Parties.Key("ann"),
+            options => (options.Genesis, options.DataFolder, options.Listen) = (group.Genesis, group.Folder(0), group.Options(0).Listen)));
+        using var host = builder.Build();
+        await host.StartAsync();
+        Assert.Equal("counter", ReplicatedLedgers.Get(host.Services.GetRequiredService<ActorSystem>()).Client("counter").Name);
+        await host.StopAsync();
+    }
+
+    private static SigningKey MemberOn(string validator) => Parties.Key($"m{validator[1..]}");
+
+    private static void Run(Action<VirtualGroup> script) => SimulatedWorld.Run(1, world =>
+        script(new VirtualGroup(world, Parties.Roster() with { Clients = [Parties.Key("ann").PublicKey, .. Members] })
+        {
+            Machine = static _ => Props.Create<LedgerMachine<Sums>>(),
+        }));
+
+    private static void Start(VirtualGroup group, string name, LedgerPolicy? policy = null)
+    {
+        var key = MemberOn(name);
+        var application = new LedgerApplication(new LedgerSettings(policy ?? Policy, [key]));
+        group.Prepare = (system, setup) =>
+        {
+            ReplicatedLedgers.Get(system);
+            return setup with { Application = application };
+        };
+        group.Restart(name);
+        group.RunFor(0.1);
+        application.Start(group[name], new(group.World[name].System, group.Genesis, key, group.Network.Attach(key.PublicKey)));
+    }
+
+    private sealed class Sums : LedgerContract
+    {
+        public Sums() => Transaction<Add>(static (world, add) =>
+        {
+            world.Put("total", add.Amount < 0 ? throw new InvalidOperationException("Negative") : world.Get<long>("total") + add.Amount);
+            return world.Get<long>("total");
+        });
+    }
+}
