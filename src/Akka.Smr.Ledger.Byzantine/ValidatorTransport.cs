@@ -22,7 +22,8 @@ internal sealed class ValidatorTransport(ByzantineClient client, Validator? own 
 
     public async Task<SmrResult<object>> Query(object query, long? atLeast, CancellationToken cancellationToken)
     {
-        if (own is null || atLeast is not { } index)
+        // A replica answers nothing before the first block, which the members of a new ledger cause in this way.
+        if (own is null || atLeast is not { } index || (index == 0 && own.Status.Height == 0))
             return await client.Query<object>(query, cancellationToken).ConfigureAwait(false);
         if (index <= 0)
             return await own.Replica.Query<object>(query, ReadConsistency.Local, cancellationToken).ConfigureAwait(false);
