@@ -67,7 +67,8 @@ internal sealed class SigningRounds(
     public void SetPolicy(Head head, SetPolicy command)
     {
         var policy = LedgerPolicy.Parse(command.Policy);
-        if (head.Origin.Length == 0 && policies.TryReplace(head, policy, command.Member, Math.Max(head.Founders, command.Members)))
+        if (head.Origin.Length == 0
+            && policies.TryReplace(head, policy, apply.Caller ?? command.Member, Math.Max(head.Founders, command.Members)))
             StartRound(head);
     }
 
