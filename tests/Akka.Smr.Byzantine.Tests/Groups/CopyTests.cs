@@ -2,6 +2,7 @@ using Akka.Smr.Byzantine.Chain;
 using Akka.Smr.Byzantine.Consensus;
 using Akka.Smr.Byzantine.Tests.Support;
 using Akka.Smr.Product.Simulation.Machines;
+using Akka.Smr.TestKit;
 using Xunit;
 
 namespace Akka.Smr.Byzantine.Tests.Groups;
@@ -13,7 +14,7 @@ public sealed class CopyTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Old_copy_halts_before_it_signs_because_a_peer_or_a_block_has_a_later_vote(bool isDecided) => VirtualGroup.Run(group =>
+    public void Old_copy_halts_before_it_signs_because_a_peer_or_a_block_has_a_later_vote(bool isDecided) => Run(group =>
     {
         group.Add();
         group.RunFor(1);
@@ -31,7 +32,7 @@ public sealed class CopyTests
     });
 
     [Fact]
-    public void Current_clone_halts_before_it_signs_and_the_original_goes_on() => VirtualGroup.Run(static group =>
+    public void Current_clone_halts_before_it_signs_and_the_original_goes_on() => Run(static group =>
     {
         group.Add();
         group.RunFor(1);
@@ -42,7 +43,7 @@ public sealed class CopyTests
     });
 
     [Fact]
-    public void Faulty_peer_can_neither_halt_nor_delay_a_restarted_validator() => VirtualGroup.Run(static group =>
+    public void Faulty_peer_can_neither_halt_nor_delay_a_restarted_validator() => Run(static group =>
     {
         Wire.Signed? earlier = null;
         group.Network.Filter = (from, _, frame) =>
@@ -67,6 +68,9 @@ public sealed class CopyTests
 
         Assert.NotNull(earlier);
     });
+
+    private static void Run(Action<VirtualGroup> script) =>
+        SimulatedWorld.Run(1, world => script(new VirtualGroup(world, Parties.Roster()).RestartAll()));
 
     private static void AssertHaltsWithoutSigning(VirtualGroup group, string node, string reason, bool hasWork = true)
     {

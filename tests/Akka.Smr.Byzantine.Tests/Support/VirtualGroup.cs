@@ -48,6 +48,9 @@ internal sealed class VirtualGroup
         {
             var group = new VirtualGroup(world, roster ?? Parties.Roster());
             group.Machine = machine ?? group.Machine;
+
+            // A filter signs votes for a faulty validator, which must not halt when it learns of them.
+            group.Prepare = static (_, setup) => setup with { AllowsCopies = true };
             script(group.RestartAll());
         });
     }
