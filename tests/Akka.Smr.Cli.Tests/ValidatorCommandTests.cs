@@ -1,7 +1,14 @@
 using Akka.Actor;
+using Akka.Hosting;
 using Akka.Smr.Byzantine;
 using Akka.Smr.Cluster.Tests;
+using Akka.Smr.Hosting;
+using Akka.Smr.Ledger.Verification;
 using Akka.Smr.StateMachines;
+using Depot;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.Logging;
 using Xunit;
 
 namespace Akka.Smr.Cli.Tests;
@@ -46,13 +53,82 @@ public sealed class ValidatorCommandTests : IAsyncLifetime
 
         Task Start(int i)
         {
-            _systems.Add(ActorSystem.Create("test", Validator.Config.WithFallback("akka.loglevel = OFF")));
             var options = new ValidatorOptions { Genesis = Genesis.Load(file), DataFolder = In($"v{i}"), Listen = $"127.0.0.1:{ports[i]}" };
-            return Validator.Start(_systems[^1], Props.Create<Empty>(), options);
+            return Validator.Start(NewSystem(), Props.Create<Empty>(), options);
+        }
+    }
+
+    [Fact]
+    public async Task Operator_exports_evidence_and_reads_the_status_backup_and_folder_of_a_validator()
+    {
+        var (ports, file, key) = (FreePorts.Take(4), In("genesis.json"), SigningKey.Generate("op"));
+        var validators =
+            ports.Select((port, i) => new ValidatorEndpoint(Validator.CreateKey(In($"v{i}"), $"v{i}"), new($"https://127.0.0.1:{port}")));
+        var genesis =
+            Genesis.Create("empty", new() { Validators = [.. validators], Clients = [key.PublicKey], Operators = [key.PublicKey] });
+        await File.WriteAllTextAsync(file, genesis.ToJson());
+        key.Save(In("op.key"));
+        var builder = WebApplication.CreateSlimBuilder();
+        builder.Logging.ClearProviders();
+        builder.WebHost.UseUrls("http://127.0.0.1:0");
+        builder.Services.AddAkka("v0", akka =>
+            akka.AddHocon("akka.loglevel = OFF", HoconAddMode.Prepend).WithValidator<Empty>(options => Configure(options, 0)));
+        await using var app = builder.Build();
+        app.MapSmr().RequireBearerToken(DepotApp.Token);
+        await app.StartAsync();
+        var tool = new Tool($"{app.Urls.Single()}/smr");
+        await Shows("It needs 3 of the 4");
+
+        // Without a quorum, the first round does not end. Its proposer forgets its votes until v0 has seen two blocks.
+        using var client = new ByzantineClient(NewSystem(), genesis, key) { Timeout = TimeSpan.FromMinutes(2) };
+        var command = client.Execute<object>("command");
+        await Polling.Until("evidence", Equivocate, static one => one.Out.Contains("Evidence: v1", StringComparison.Ordinal));
+        (await Run("evidence", file, In("evidence/v1-1.json"))).Expect(ExitCode.Success, "v1 signed two values");
+
+        await Task.WhenAll(Start(2), Start(3));
+        Assert.True((await command).IsDone);
+        (await Shows("is degraded")).Expect(ExitCode.Unhealthy, "conflicting votes: v1");
+        await Polling.Until("the command", () => tool.Run("status empty --json"), static one => (long)one.Json["commit"]! > 0);
+        (await tool.Run("backup empty --without-leader --output", In("backup"))).Expect(ExitCode.Success);
+        await app.StopAsync();
+        foreach (var path in new[] { In("backup"), In("v0/replica") })
+        {
+            (await tool.Run("inspect", path)).Expect(ExitCode.Success, "empty");
+            (await tool.Run("verify", path)).Expect(ExitCode.Success);
+        }
+
+        Task<Outcome> Shows(string words) =>
+            Polling.Until(words, () => tool.Run("status empty"), one => one.Out.Contains(words, StringComparison.Ordinal));
+
+        async Task<Outcome> Equivocate()
+        {
+            var validator = await Start(1);
+            await Polling.Until(
+                "a request", () => Task.FromResult(validator.Status), static own => own is { PendingRequests: > 0, Missing.Count: 2 });
+            var status = await Run("status", file, "--key", In("op.key"), "--timeout", "1", "--evidence", In("evidence"));
+            await _systems[^1].Terminate();
+            Directory.Delete(In("v1/chain"), recursive: true);
+            File.Delete(In("v1/validator.used"));
+            return status;
+        }
+
+        Task<Validator> Start(int i) => Validator.Start(NewSystem(), Props.Create<Empty>(), Configure(new ValidatorOptions(), i));
+
+        ValidatorOptions Configure(ValidatorOptions options, int i)
+        {
+            (options.Genesis, options.DataFolder, options.Listen) = (genesis, In($"v{i}"), $"127.0.0.1:{ports[i]}");
+            options.AllowCopies = true;
+            return options;
         }
     }
 
     private static Task<Outcome> Run(string verb, params string[] arguments) => new Tool().Run($"validators {verb}", arguments);
+
+    private ActorSystem NewSystem()
+    {
+        _systems.Add(ActorSystem.Create("test", Validator.Config.WithFallback("akka.loglevel = OFF")));
+        return _systems[^1];
+    }
 
     private string In(string name) => Path.Combine(_folder.FullName, name);
 
