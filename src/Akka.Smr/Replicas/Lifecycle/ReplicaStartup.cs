@@ -3,6 +3,7 @@ using Akka.Event;
 using Akka.Smr.Model.Health;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Raft.Storage;
@@ -218,6 +219,7 @@ internal sealed class ReplicaStartup
         _bootstrap = new BootstrapProtocol(_host.Settings, _host.MemberEntryOf(_self), _ownerCheck.IsFree && _host.MayBootstrap)
         {
             FindMisplacedRestore = _restoreCheck.FindObstacle,
+            IsStandbyUpgraded = () => _host.OtherSiteReads(EntryCodec.StrictVersion),
         };
         if (_expected is not null)
             _bootstrap.Expect(_expected);

@@ -44,6 +44,9 @@ internal sealed class BootstrapProtocol
     /// <summary>Returns a restore setting that forbids the bootstrap, with the remedy; null if there is none.</summary>
     public Func<string?>? FindMisplacedRestore { get; init; }
 
+    /// <summary>Returns false while a switch-over may still hand the group to nodes of a version before 1.2.0.</summary>
+    public Func<bool>? IsStandbyUpgraded { get; init; }
+
     /// <summary>This member.</summary>
     public Member Self { get; }
 
@@ -173,7 +176,8 @@ internal sealed class BootstrapProtocol
 
         // Release 1.0.0 does not check states for serialization loss.
         var isChecked = members.TrueForAll(member => member.SupportedVersion >= EntryCodec.CheckedVersion);
-        var isUpgraded = _settings.IsShard && members.TrueForAll(member => member.SupportedVersion >= EntryCodec.StrictVersion);
+        var isUpgraded = (_settings.IsShard || IsStandbyUpgraded?.Invoke() == true)
+            && members.TrueForAll(member => member.SupportedVersion >= EntryCodec.StrictVersion);
         if (founding.Configuration?.WithCommitQuorum(_settings.CommitQuorum) is { } configuration)
             return Restores
                 ? BootstrapFromBackup(newGuid, configuration, members)

@@ -97,7 +97,7 @@ internal sealed class CommandAdmission
         if (_reader is not { } reader || _versions.IsChanging || _requests.Switch.IsUndetermined || IsHeld)
             return;
         _requests.Switch.RecordUpgrade();
-        if (_isStrict != CommandKinds.AreStrict(_incarnation))
+        if (_isStrict != CommandKinds.LearnsOfUpgrade(_incarnation))
         {
             // The kind of its entry determines how a command is read.
             _isStrict = !_isStrict;

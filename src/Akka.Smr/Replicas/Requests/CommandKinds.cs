@@ -6,6 +6,7 @@ using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Decisions;
+using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.Replicas.Requests;
 
@@ -15,6 +16,15 @@ internal static class CommandKinds
     /// <summary>True if the leader logs strict entries. The first one also waits for the standby, whose replicas are not members.</summary>
     public static bool AreStrict(IReplicaIncarnation leader) => leader.Core.CommonVersion >= EntryCodec.StrictVersion
         && (leader.Core.VersionSeen >= EntryCodec.StrictVersion || leader.Host.OtherSiteReads(EntryCodec.StrictVersion));
+
+    /// <summary>Like <see cref="AreStrict"/>, but first tells the core if the group's id shows the version of silent members.</summary>
+    public static bool LearnsOfUpgrade(IReplicaIncarnation leader)
+    {
+        if (leader.Core.VersionSeen < EntryCodec.StrictVersion && GroupOrigin.IsUpgraded(leader.Core.Group)
+            && leader.Host.OtherSiteReads(EntryCodec.StrictVersion))
+            leader.Step(Input.VersionUsed(EntryCodec.StrictVersion));
+        return AreStrict(leader);
+    }
 
     /// <summary>See <see cref="GroupStatus.FormatWarning"/>.</summary>
     public static string? DescribeWaitForStandby(IReplicaIncarnation leader) =>

@@ -3,7 +3,6 @@ using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines.Decisions;
-using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.StateMachines.Pipeline;
 
 namespace Akka.Smr.Replicas.Requests;
@@ -102,7 +101,7 @@ internal sealed class DecisionSwitch(IReplicaIncarnation incarnation, CommandHan
     /// <summary>Logs that all replicas are upgraded, if that is known and the log does not show it yet.</summary>
     public void RecordUpgrade()
     {
-        if (AwaitsUpgrade && !requests.Admission.IsPaused && LearnsOfUpgrade())
+        if (AwaitsUpgrade && !requests.Admission.IsPaused && CommandKinds.LearnsOfUpgrade(incarnation))
             _isUpgradeProposed = TryLog(EntryKind.AllUpgraded);
     }
 
@@ -134,14 +133,6 @@ internal sealed class DecisionSwitch(IReplicaIncarnation incarnation, CommandHan
         requests.Admission.ProposeAgain();
     }
 
-    /// <summary>Returns true if all replicas are known to be upgraded. A shard's id may show that for members that are silent.</summary>
-    private bool LearnsOfUpgrade()
-    {
-        if (GroupOrigin.IsUpgraded(incarnation.Core.Group) && _host.OtherSiteReads(EntryCodec.StrictVersion))
-            incarnation.Step(Input.VersionUsed(EntryCodec.StrictVersion));
-        return CommandKinds.AreStrict(incarnation);
-    }
-
     private bool TryLog(EntryKind kind)
     {
         var before = incarnation.Core.LastEntry;
@@ -151,7 +142,7 @@ internal sealed class DecisionSwitch(IReplicaIncarnation incarnation, CommandHan
 
     private void Propose()
     {
-        _isProposed = TryLog(LearnsOfUpgrade() ? EntryKind.AllUpgraded : EntryKind.DecisionsOn);
+        _isProposed = TryLog(CommandKinds.LearnsOfUpgrade(incarnation) ? EntryKind.AllUpgraded : EntryKind.DecisionsOn);
         if (_isProposed)
             return;
         CheckLater(IsUndetermined ? _host.Settings.Raft.HeartbeatInterval / 4 : ElectionTimeout);
