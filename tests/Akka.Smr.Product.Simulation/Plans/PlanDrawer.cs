@@ -9,6 +9,7 @@ namespace Akka.Smr.Product.Simulation.Plans;
 internal sealed class PlanDrawer(ulong seed, IReadOnlyList<string>? only)
 {
     private const int LayoutAttempts = 200;
+    private const int SeedsPerValidatorRun = 20;
 
     // A new workload does not change the plans of the regular run. It joins that run through Regressions.txt.
     private const int FixedSeeds = 30;
@@ -32,6 +33,8 @@ internal sealed class PlanDrawer(ulong seed, IReadOnlyList<string>? only)
         if (only is not null || _random.Chance(0.15))
             kinds.AddRange(Subset(layout, ActionClass.Destruction, 1));
         var workloads = DrawWorkloads(layout, first.Exists(static kind => kind.NeedsRegion));
+        if (seed > FixedSeeds && seed % SeedsPerValidatorRun == 0)
+            workloads.Add(WorkloadCatalog.Validators.Name);
         return new Plan(seed, layout, workloads, kinds.ConvertAll(kind => new PlannedAction(kind.Name, (ulong)_random.Next(1000))));
     }
 

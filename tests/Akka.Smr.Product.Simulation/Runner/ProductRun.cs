@@ -22,7 +22,8 @@ internal sealed class ProductRun : IRun
         Workloads[ProbeWorkload.Group] = Probe = new ProbeWorkload(this);
         foreach (var name in plan.Workloads)
         {
-            Workloads[name] = WorkloadCatalog.All.FirstOrDefault(workload => workload.Name == name).Create?.Invoke(this)
+            Workloads[name] = WorkloadCatalog.All.Append(WorkloadCatalog.Validators).FirstOrDefault(one => one.Name == name)
+                .Create?.Invoke(this)
                 ?? throw new FormatException($"There is no workload '{name}'.");
         }
 

@@ -4,6 +4,7 @@ using Akka.Smr.Product.Simulation.Workloads.Ledgers;
 using Akka.Smr.Product.Simulation.Workloads.Locks;
 using Akka.Smr.Product.Simulation.Workloads.Regions;
 using Akka.Smr.Product.Simulation.Workloads.Topics;
+using Akka.Smr.Product.Simulation.Workloads.Validators;
 
 namespace Akka.Smr.Product.Simulation.Workloads;
 
@@ -23,4 +24,8 @@ internal static class WorkloadCatalog
         ("topics", static run => new TopicWorkload(run)),
         ("ledger", static run => new LedgerWorkload(run)),
     ];
+
+    /// <summary>A workload with nodes and faults of its own. It is paired with no action, so it takes no turn among the others.</summary>
+    public static readonly (string Name, Func<IRun, IWorkload> Create) Validators =
+        ("validators", static run => new ValidatorWorkload(run));
 }
