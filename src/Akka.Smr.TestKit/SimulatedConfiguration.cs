@@ -47,6 +47,7 @@ internal static class SimulatedConfiguration
             # The transport has a gate of its own, in virtual time.
             retry-gate-closed-for = 0 s
             system-message-ack-piggyback-timeout = 100 d
+            initial-system-message-delivery-timeout = 100 d
             transport-failure-detector.implementation-class = {{NameOf<SimulatedDeadlineDetector>()}}
             watch-failure-detector.implementation-class = {{NameOf<SimulatedPhiDetector>()}}
             dot-netty.tcp.transport-class = {{NameOf<SimulatedTransport>()}}
