@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using Akka.Smr.Aggregates.Tests.Examples;
 using Akka.Smr.Cli.Output;
 using Akka.Smr.Cluster.Tests;
 using Depot;
@@ -20,9 +21,10 @@ internal sealed record Tool(string? Url = null)
     /// <summary>The operator's answer to a prompt; null if there is no terminal.</summary>
     public string? Typed { get; init; }
 
-    /// <summary>Returns the path of a program in its own output folder.</summary>
-    public static string Built(string folder, string project) =>
-        Path.Combine(Root, folder, project, "bin", new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name, "net10.0", $"{project}.dll");
+    /// <summary>Returns the path of a program with precompiled assemblies. Those in <c>tests</c> are built that way.</summary>
+    public static string Built(string folder, string project) => folder == "tests"
+        ? Path.Combine(Root, folder, project, "bin", new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name, "net10.0", $"{project}.dll")
+        : ExampleProgram.Install(folder, project);
 
     /// <summary>Runs a command line whose arguments are separated by spaces. Further arguments may contain spaces.</summary>
     public Task<Outcome> Run(string line, params string[] more) => Run([.. Split(line), .. more], new StringWriter(), default);

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Reflection;
 using Akka.Smr.Cluster.Tests;
@@ -9,12 +10,13 @@ namespace Akka.Smr.Aggregates.Tests.Examples;
 internal static class ExampleProgram
 {
     private static readonly TimeSpan RunTimeout = TimeSpan.FromMinutes(5);
+    private static readonly ConcurrentDictionary<string, Lazy<string>> Installed = new();
 
     /// <summary>Asserts that the example exits with 0, and returns the lines of its output.</summary>
     public static async Task<string[]> Run(string example, int ports, params string[] arguments)
     {
         var folder = Directory.CreateTempSubdirectory("smr-example-");
-        using var process = Process.Start(new ProcessStartInfo("dotnet", [Install(example), .. arguments])
+        using var process = Process.Start(new ProcessStartInfo("dotnet", [Install("examples", example), .. arguments])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
@@ -38,24 +40,36 @@ internal static class ExampleProgram
     }
 
     /// <summary>
-    /// Copies the example's output folder, and returns the program in the copy. Assemblies that the tests also use are taken from the
-    /// tests' folder, where they are precompiled. The copy lies as deep as the original: TwoSites finds the tool by a relative path.
+    /// Copies a project's output folder once, and returns the program in the copy. Assemblies that the tests also use are taken from the
+    /// tests' folder, where they are precompiled. Copies keep the repository's layout: TwoSites finds the tool by a relative path.
     /// </summary>
-    private static string Install(string example)
+    public static string Install(string folder, string project) =>
+        Installed.GetOrAdd(project, _ => new Lazy<string>(() => Copy(folder, project))).Value;
+
+    private static string Copy(string folder, string project)
     {
         var tests = new DirectoryInfo(AppContext.BaseDirectory);
-        var top = tests.Parent!.Parent!.Parent!.Parent!.Parent!.FullName;
-        var built = Path.Combine(top, "examples", example, "bin", tests.Parent.Name, tests.Name);
-        var copy = Path.Combine(top, "artifacts", "examples", example, tests.Parent.Name, tests.Name);
+        var testProject = tests.Parent!.Parent!.Parent!;
+        var top = testProject.Parent!.Parent!.FullName;
+        var output = Path.Combine(folder, project, "bin", tests.Parent.Name, tests.Name);
+        var (built, copy) = (Path.Combine(top, output), Path.Combine(top, "artifacts", "programs", testProject.Name, output));
         foreach (var file in Directory.EnumerateFiles(built, "*", SearchOption.AllDirectories))
         {
             var name = Path.GetRelativePath(built, file);
             var (shared, target) = (Path.Combine(tests.FullName, name), Path.Combine(copy, name));
             Directory.CreateDirectory(Path.GetDirectoryName(target)!);
-            File.Copy(name == Path.GetFileName(file) && IsSameAssembly(file, shared) ? shared : file, target, overwrite: true);
+            File.Delete(target);
+
+            // The subfolders hold native libraries for all platforms. Writing them would delay the flushes of running nodes.
+            if (name == Path.GetFileName(file))
+                File.Copy(IsSameAssembly(file, shared) ? shared : file, target);
+            else if (OperatingSystem.IsWindows())
+                File.Copy(file, target);
+            else
+                File.CreateSymbolicLink(target, file);
         }
 
-        return Path.Combine(copy, $"{example}.dll");
+        return Path.Combine(copy, $"{project}.dll");
     }
 
     private static bool IsSameAssembly(string file, string other) =>

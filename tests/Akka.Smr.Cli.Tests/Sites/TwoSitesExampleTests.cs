@@ -12,6 +12,7 @@ public sealed class TwoSitesExampleTests(ITestOutputHelper output)
     [Fact]
     public async Task Bank_loses_a_site_promotes_the_other_and_fails_back_with_the_commands_of_the_runbooks()
     {
+        ExampleProgram.Install("src", "Akka.Smr.Cli");
         var text = string.Join('\n', await ExampleProgram.Run("TwoSites", ports: 12, "50"));
         output.WriteLine(text);
 
