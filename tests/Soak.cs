@@ -8,6 +8,9 @@ namespace Akka.Smr;
 /// </summary>
 internal static class Soak
 {
+    /// <summary>True in a soak run.</summary>
+    public static bool IsOn => Environment.GetEnvironmentVariable("SMR_SOAK") == "1";
+
     /// <summary>The first seed.</summary>
     public static ulong First => (ulong)(Number("SMR_SEED") ?? 1);
 
@@ -19,7 +22,7 @@ internal static class Soak
         [.. Enumerable.Range(0, Chosen ?? Seeds(regular, soak)).Select(static offset => First + (ulong)offset)];
 
     /// <summary>Returns the number of seeds for this run.</summary>
-    public static int Seeds(int regular, int soak) => Environment.GetEnvironmentVariable("SMR_SOAK") == "1" ? soak : regular;
+    public static int Seeds(int regular, int soak) => IsOn ? soak : regular;
 
     /// <summary>Returns the number in an environment variable, or null if the variable is not set.</summary>
     public static int? Number(string variable) =>

@@ -10,13 +10,15 @@ public sealed class HalfWrittenTests
 {
     private const int Cuts = 12;
 
+    private static int Stride => Soak.IsOn ? 1 : 3;
+
     [Theory]
     [MemberData(nameof(SampleTests.Samples), MemberType = typeof(SampleTests))]
     public async Task Analyzer_does_not_throw_on_a_truncated_file(string sample)
     {
         foreach (var (name, text) in SampleTests.FilesOf(sample))
         {
-            for (var cut = 1; cut <= Cuts; cut++)
+            for (var cut = 1; cut <= Cuts; cut += Stride)
                 await Check(sample, name, text[..(text.Length * cut / (Cuts + 1))]);
         }
     }
@@ -29,7 +31,7 @@ public sealed class HalfWrittenTests
         {
             // Removes every n-th token, with a different offset in each round.
             var tokens = CSharpSyntaxTree.ParseText(text).GetRoot().DescendantTokens().ToList();
-            for (var first = 0; first < Cuts; first++)
+            for (var first = 0; first < Cuts; first += Stride)
             {
                 var left = tokens.Where((_, at) => at % Cuts != first).Select(token => token.ToFullString());
                 await Check(sample, name, string.Concat(left));

@@ -6,7 +6,8 @@ namespace Akka.Smr.Cluster.Tests;
 
 /// <summary>
 /// The test collections. They run side by side, and the tests of each run one at a time. Further collections would make the run longer on
-/// two cores, because every node uses processor time while it waits.
+/// two cores, because every node uses processor time while it waits. The last two also take some idle processes, so that all take
+/// about equally long.
 /// </summary>
 internal static class TestCollections
 {

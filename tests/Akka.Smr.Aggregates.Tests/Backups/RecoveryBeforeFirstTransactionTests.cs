@@ -16,6 +16,7 @@ namespace Akka.Smr.Aggregates.Tests.Backups;
 /// A recovery that loses the first transaction with another region. n1 to n3 host "orders", and n4 hosts "vault". n5 is an operator's node
 /// with only a proxy of "orders". Runs on simulated nodes.
 /// </summary>
+[Trait("Clock", "Virtual")]
 [Trait("Category", "Slow")]
 public sealed class RecoveryBeforeFirstTransactionTests
 {

@@ -7,6 +7,7 @@ using static Akka.Smr.Aggregates.Tests.Backups.Application;
 namespace Akka.Smr.Aggregates.Tests.Backups;
 
 /// <summary>Restoring regions to a time. Runs on simulated nodes.</summary>
+[Trait("Clock", "Virtual")]
 [Trait("Category", "Slow")]
 public sealed class RegionArchiveTests : IDisposable
 {

@@ -7,6 +7,7 @@ using static Akka.Smr.Aggregates.Tests.Backups.Application;
 namespace Akka.Smr.Aggregates.Tests.Backups;
 
 /// <summary>A region that is restored from before its first transaction with another region. Runs on simulated nodes.</summary>
+[Trait("Clock", "Virtual")]
 [Trait("Category", "Slow")]
 public sealed class RestoreBeforeFirstTransactionTests : IDisposable
 {

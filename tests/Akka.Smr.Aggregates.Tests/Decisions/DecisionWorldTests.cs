@@ -5,6 +5,7 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Decisions;
 
 /// <summary>The leader decides commands on speculative state, and replicas apply its decisions. Runs on simulated nodes.</summary>
+[Trait("Clock", "Virtual")]
 [Trait("Category", "Slow")]
 public sealed class DecisionWorldTests
 {

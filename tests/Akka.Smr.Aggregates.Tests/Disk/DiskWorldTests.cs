@@ -13,6 +13,7 @@ using static Akka.Smr.Aggregates.Tests.Regions.RecoverySteps;
 namespace Akka.Smr.Aggregates.Tests.Disk;
 
 /// <summary>Runs a region with <c>state = disk</c> on simulated nodes.</summary>
+[Trait("Clock", "Virtual")]
 [Trait("Category", "Slow")]
 public sealed class DiskWorldTests : IDisposable
 {

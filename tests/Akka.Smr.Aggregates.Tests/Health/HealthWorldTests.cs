@@ -8,6 +8,7 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Health;
 
 /// <summary>Tests the verdict and the choice of a new leader on the replicas of a simulated shard.</summary>
+[Trait("Clock", "Virtual")]
 [Trait("Category", "Slow")]
 public sealed class HealthWorldTests
 {

@@ -11,6 +11,7 @@ using static Akka.Smr.Aggregates.Tests.Transactions.AccountRegions;
 namespace Akka.Smr.Aggregates.Tests.Keys;
 
 /// <summary>Idempotency keys of commands and transactions. Runs on simulated nodes.</summary>
+[Trait("Clock", "Virtual")]
 [Trait("Category", "Slow")]
 public sealed class IdempotencyKeyTests
 {

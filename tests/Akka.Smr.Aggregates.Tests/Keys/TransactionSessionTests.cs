@@ -16,6 +16,7 @@ using static Akka.Smr.Aggregates.Tests.Transactions.AccountRegions;
 namespace Akka.Smr.Aggregates.Tests.Keys;
 
 /// <summary>Transactions with a session and a sequence number. Runs on simulated nodes.</summary>
+[Trait("Clock", "Virtual")]
 [Trait("Category", "Slow")]
 public sealed class TransactionSessionTests
 {

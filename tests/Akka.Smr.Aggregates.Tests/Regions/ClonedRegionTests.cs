@@ -10,6 +10,7 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
 /// <summary>Tests nodes that start on copies of the volumes of a running region, with the same names and other hosts.</summary>
+[Trait("Clock", "Virtual")]
 [Hazard(100)]
 [Trait("Category", "Slow")]
 public sealed class ClonedRegionTests

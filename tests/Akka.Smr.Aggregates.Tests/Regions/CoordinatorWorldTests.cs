@@ -5,6 +5,7 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
 /// <summary>Tests the coordinator group on simulated nodes. It stores the plan, which also lists the group's own members.</summary>
+[Trait("Clock", "Virtual")]
 [Trait("Category", "Slow")]
 public sealed class CoordinatorWorldTests
 {
@@ -98,7 +99,7 @@ public sealed class CoordinatorWorldTests
 
     [Theory]
     [InlineData(1)]
-    [InlineData(2)]
+    [SoakData(2)]
     [InlineData(3)]
     public void Shards_that_lost_an_initial_member_bootstrap_when_an_empty_node_takes_its_name(int lost) => SimulatedWorld.Run(5, world =>
     {

@@ -10,6 +10,7 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
 /// <summary>A new region has one shard for each initial node, unless the number is set. Other regions keep their shards.</summary>
+[Trait("Clock", "Virtual")]
 [Trait("Category", "Slow")]
 public sealed class DefaultShardsTests
 {

@@ -9,6 +9,7 @@ namespace Akka.Smr.Aggregates.Tests.Regions;
 /// Tests the deletion of a member's data after the member has moved. The region has one shard, which moves back and forth between n1 and
 /// n4.
 /// </summary>
+[Trait("Clock", "Virtual")]
 [Trait("Category", "Slow")]
 public sealed class ErasingWorldTests
 {

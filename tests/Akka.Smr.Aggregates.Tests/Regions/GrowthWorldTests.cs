@@ -12,6 +12,7 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
 /// <summary>Splits and merges shards on simulated nodes while clients write.</summary>
+[Trait("Clock", "Virtual")]
 [Trait("Category", "Slow")]
 public sealed class GrowthWorldTests
 {

@@ -6,6 +6,7 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
 /// <summary>Tests a plan that is too large for one reply. The reply size limit is lowered for these tests.</summary>
+[Trait("Clock", "Virtual")]
 [Trait("Category", "Slow")]
 public sealed class LargePlanWorldTests
 {

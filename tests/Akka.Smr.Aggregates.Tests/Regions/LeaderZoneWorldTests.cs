@@ -7,6 +7,7 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
 /// <summary>Tests a region with <c>leader-zone</c> and zones on simulated nodes.</summary>
+[Trait("Clock", "Virtual")]
 [Trait("Category", "Slow")]
 public sealed class LeaderZoneWorldTests
 {

@@ -8,6 +8,7 @@ using static Akka.Smr.Aggregates.Tests.Regions.RecoverySteps;
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
 /// <summary>A region's recovery loses only what the operator has accepted. Runs on simulated nodes.</summary>
+[Trait("Clock", "Virtual")]
 [Trait("Category", "Slow")]
 public sealed class RecoveryLossTests
 {

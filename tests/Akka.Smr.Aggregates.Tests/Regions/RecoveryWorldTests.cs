@@ -8,6 +8,7 @@ using static Akka.Smr.Aggregates.Tests.Regions.RecoverySteps;
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
 /// <summary>Recovery of a region that has lost the majority of its groups. Runs on simulated nodes.</summary>
+[Trait("Clock", "Virtual")]
 [Trait("Category", "Slow")]
 public sealed class RecoveryWorldTests
 {

@@ -12,6 +12,7 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
 /// <summary>Backs up a simulated region under load, and restores it in another world.</summary>
+[Trait("Clock", "Virtual")]
 [Trait("Category", "Slow")]
 public sealed class RegionBackupWorldTests : IDisposable
 {

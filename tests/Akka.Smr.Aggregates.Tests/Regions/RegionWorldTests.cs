@@ -6,6 +6,7 @@ namespace Akka.Smr.Aggregates.Tests.Regions;
 /// <summary>
 /// On simulated nodes, one node joins, one fails and one leaves permanently while clients write. Each aggregate must have a single history.
 /// </summary>
+[Trait("Clock", "Virtual")]
 [Trait("Category", "Slow")]
 public sealed class RegionWorldTests
 {

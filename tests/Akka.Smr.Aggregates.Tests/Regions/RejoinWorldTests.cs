@@ -7,6 +7,7 @@ namespace Akka.Smr.Aggregates.Tests.Regions;
 /// Restarted nodes find their region again, even if their addresses or the coordinator group's members have changed. Runs on simulated
 /// nodes.
 /// </summary>
+[Trait("Clock", "Virtual")]
 [Trait("Category", "Slow")]
 public sealed class RejoinWorldTests
 {

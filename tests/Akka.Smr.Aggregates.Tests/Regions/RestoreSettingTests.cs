@@ -8,6 +8,7 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
 /// <summary>Restore settings that are not in a region's own section, or have no effect on it.</summary>
+[Trait("Clock", "Virtual")]
 [Trait("Category", "Slow")]
 public sealed class RestoreSettingTests : IDisposable
 {

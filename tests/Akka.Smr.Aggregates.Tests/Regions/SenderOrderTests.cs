@@ -9,6 +9,7 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
 /// <summary>Sends pipelined commands of every kind through one node, while its connections break and leaders change.</summary>
+[Trait("Clock", "Virtual")]
 [Trait("Category", "Slow")]
 public sealed class SenderOrderTests
 {

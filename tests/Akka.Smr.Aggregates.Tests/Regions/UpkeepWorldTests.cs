@@ -8,6 +8,7 @@ namespace Akka.Smr.Aggregates.Tests.Regions;
 /// Simulates years of operating a region in minutes of virtual time: admin operations and faults in random order, while shards quiesce and
 /// wake.
 /// </summary>
+[Trait("Clock", "Virtual")]
 [Trait("Category", "Slow")]
 public sealed class UpkeepWorldTests
 {

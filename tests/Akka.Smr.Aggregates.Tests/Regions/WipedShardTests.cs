@@ -10,6 +10,7 @@ using static Akka.Smr.Aggregates.Tests.Regions.RecoverySteps;
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
 /// <summary>Groups of a region whose members return with empty storage, before any load was measured. Runs on simulated nodes.</summary>
+[Trait("Clock", "Virtual")]
 [Trait("Category", "Slow")]
 [Hazard(102)]
 public sealed class WipedShardTests : IDisposable

@@ -8,6 +8,7 @@ using static Akka.Smr.Aggregates.Tests.Sites.TwoSites;
 namespace Akka.Smr.Aggregates.Tests.Sites;
 
 /// <summary>One region on two simulated sites.</summary>
+[Trait("Clock", "Virtual")]
 [Trait("Category", "Slow")]
 public sealed class StandbyRegionTests
 {

@@ -8,6 +8,7 @@ using static Akka.Smr.Aggregates.Tests.Sites.TwoSites;
 namespace Akka.Smr.Aggregates.Tests.Sites;
 
 /// <summary>The nodes, the stored data and the backups of a region on two simulated sites.</summary>
+[Trait("Clock", "Virtual")]
 [Trait("Category", "Slow")]
 public sealed class StandbyUpkeepTests : IDisposable
 {

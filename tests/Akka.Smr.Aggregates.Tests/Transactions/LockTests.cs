@@ -7,6 +7,7 @@ using static Akka.Smr.Aggregates.Tests.Transactions.AccountRegions;
 namespace Akka.Smr.Aggregates.Tests.Transactions;
 
 /// <summary>Other requests for an aggregate that is locked, and transactions that compete. Runs on simulated nodes.</summary>
+[Trait("Clock", "Virtual")]
 [Trait("Category", "Slow")]
 public sealed class LockTests
 {

@@ -7,6 +7,7 @@ using static Akka.Smr.Aggregates.Tests.Transactions.AccountRegions;
 namespace Akka.Smr.Aggregates.Tests.Transactions;
 
 /// <summary>Transactions across backups, restores and recoveries. Runs on simulated nodes.</summary>
+[Trait("Clock", "Virtual")]
 [Trait("Category", "Slow")]
 public sealed class TransactionBackupTests : IDisposable
 {

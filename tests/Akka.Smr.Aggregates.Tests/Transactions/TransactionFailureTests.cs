@@ -11,6 +11,7 @@ namespace Akka.Smr.Aggregates.Tests.Transactions;
 /// <summary>
 /// Transactions under repeated messages, dead callers, unreachable homes, handovers and deployments. Runs on simulated nodes.
 /// </summary>
+[Trait("Clock", "Virtual")]
 [Trait("Category", "Slow")]
 public sealed class TransactionFailureTests
 {
@@ -72,18 +73,23 @@ public sealed class TransactionFailureTests
         Assert.Equal([25, 5], bank.Balances(Ann, Bob));
     });
 
-    [Fact]
-    public void Participant_keeps_its_lock_while_the_home_is_gone_for_an_hour_and_then_commits() => SimulatedWorld.Run(3, world =>
+    /// <summary>The outage outlasts the sessions, which expire after an hour by default.</summary>
+    [Theory]
+    [InlineData(10)]
+    [SoakData(60)]
+    public void Participant_keeps_its_lock_through_a_long_outage_of_the_home_and_then_commits(int minutes) => SimulatedWorld.Run(3, world =>
     {
-        var bank = new AccountRegions(world, "beacon-interval = 30 s\naway-after = 2 m\ngroup.raft.heartbeat-interval = 200 ms", vault: "");
+        var expiry = $"group.sessions.expire-after = {minutes} m";
+        var bank = new AccountRegions(
+            world, $"beacon-interval = 30 s\naway-after = 2 m\ngroup.raft.heartbeat-interval = 200 ms\n{expiry}", vault: expiry);
         bank.Fill(30, Ann);
         var attempt = bank.Lock(Ann, new Withdraw(10), new AggregateAddress(Vault, Bob), resolveAfterSeconds: 20);
         Assert.Equal(ReplyStatus.Done, attempt.Commit(new Deposit(10)).Status);
         bank.Nodes.Kill("n3");
 
-        world.RunFor(TimeSpan.FromMinutes(61));
+        world.RunFor(TimeSpan.FromMinutes(minutes + 1));
         var held = Assert.Single(bank.Report().Open);
-        Assert.Equal((Ann, Vault, true), (held.AggregateId, held.HomeRegion, held.Age > TimeSpan.FromHours(1)));
+        Assert.Equal((Ann, Vault, true), (held.AggregateId, held.HomeRegion, held.Age > TimeSpan.FromMinutes(minutes)));
         Assert.IsType<SmrUnknownOutcomeException>(bank.Await(bank.Send(Ann, new Withdraw(30))));
         Assert.Equal([1], bank.Report(Vault).UnreachableShards);
 

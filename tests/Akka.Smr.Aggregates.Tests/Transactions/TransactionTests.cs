@@ -9,6 +9,7 @@ using static Akka.Smr.Aggregates.Tests.Transactions.AccountRegions;
 namespace Akka.Smr.Aggregates.Tests.Transactions;
 
 /// <summary>Transactions as their callers see them. Runs on simulated nodes.</summary>
+[Trait("Clock", "Virtual")]
 [Trait("Category", "Slow")]
 public sealed class TransactionTests
 {

@@ -15,7 +15,7 @@ public sealed class BlockedPoolTests
     private static readonly TimeSpan Observed = TimeSpan.FromSeconds(10);
 
     [Theory]
-    [InlineData("group-in-hocon sqlite three-nodes", false)]
+    [SoakData("group-in-hocon sqlite three-nodes", false)]
     [InlineData("group-in-hocon log three-nodes", true)]
     public async Task Group_keeps_its_leader_and_serves_requests_while_all_thread_pools_are_blocked(string files, bool writes)
     {

@@ -7,7 +7,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Processes;
 
 /// <summary>Tests how a node's process exits: cleanly on request, and otherwise with an exit code that identifies the cause.</summary>
-[Collection(TestCollections.IdleProcesses)]
+[Collection(TestCollections.Timeouts)]
 public sealed class ExitCodeTests
 {
     private const int PageBytes = 4096;

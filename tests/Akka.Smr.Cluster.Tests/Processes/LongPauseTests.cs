@@ -43,6 +43,7 @@ public sealed class LongPauseTests
     public async Task Node_downed_by_the_resolver_exits_with_code_5_and_rejoins_after_a_restart()
     {
         using var config = new TemporaryFile("""
+            akka.loglevel = INFO
             akka.smr.form-cluster-after = 1s
             akka.cluster {
               downing-provider-class = "Akka.Cluster.SBR.SplitBrainResolverProvider, Akka.Cluster"
@@ -53,7 +54,8 @@ public sealed class LongPauseTests
         var paused = group["n3"];
         await Polling.Until("all are in the cluster", () => group.Nodes.All(node => node.Process.Output.Contains("up in the cluster")));
         await paused.Process.Pause();
-        await Elapsed.After(PauseDuration);
+        await Polling.Until("the others have removed it", () => group.Nodes.SelectMany(node => node.Process.Output).Any(
+            line => line.Contains("Leader is removing", StringComparison.Ordinal) && line.Contains(paused.Akka, StringComparison.Ordinal)));
         await paused.Process.Resume();
 
         Assert.Equal(5, await paused.Process.WaitForExit(Polling.DefaultTimeout));

@@ -25,7 +25,7 @@ public sealed class RollingUpgradeTests
 
     [Theory]
     [InlineData("625584f")]
-    [InlineData("1fa5962")]
+    [SoakData("1fa5962")]
     [InlineData("8417ec7c")]
     public async Task Rolling_upgrade_under_load_keeps_the_history_linearizable(string version)
     {
@@ -70,9 +70,9 @@ public sealed class RollingUpgradeTests
     }
 
     [Theory]
-    [InlineData("625584f", "")]
+    [SoakData("625584f", "")]
     [InlineData("625584f", AsJson)]
-    [InlineData("1fa5962", AsJson)]
+    [SoakData("1fa5962", AsJson)]
     [InlineData("8417ec7c", AsJson)]
     public async Task Mixed_version_group_supports_retries_leases_and_snapshot_transfer(string version, string configuration)
     {

@@ -29,7 +29,7 @@ public sealed class ShopUpgradeTests : IDisposable
 
     [Theory]
     [InlineData("1fa5962")]
-    [InlineData("8417ec7c")]
+    [SoakData("8417ec7c")]
     public async Task Replicas_of_both_versions_have_equal_state_throughout_a_rolling_upgrade(string version)
     {
         using var released = new ReleasedVersion(version);

@@ -5,7 +5,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Released;
 
 /// <summary>Checks that data stored by a released version opens without loss.</summary>
-[Collection(TestCollections.IdleProcesses)]
+[Collection(TestCollections.Systems)]
 [Hazard(60)]
 public sealed class StoredFolderTests
 {

@@ -9,7 +9,7 @@ public sealed class MovedNodesTests
 {
     [Theory]
     [Hazard(64)]
-    [InlineData("remote")]
+    [SoakData("remote")]
     [InlineData("cluster")]
     public async Task Group_keeps_its_state_when_all_members_change_address_at_once(string provider)
     {

@@ -3,7 +3,10 @@ using Xunit;
 
 namespace Akka.Smr.Ledger.Tests.Verifiers;
 
-/// <summary>Verifies every proof in trees of up to 1,025 entries. It alters those in small trees, and a sample of the rest.</summary>
+/// <summary>
+/// Verifies every proof in trees of up to 1,025 entries. It alters those in small trees, and a sample of the rest. Above 257 entries, the
+/// regular run takes only the sizes around powers of two.
+/// </summary>
 public sealed class MerkleTests
 {
     private const int MaxSize = 1025;
@@ -12,6 +15,7 @@ public sealed class MerkleTests
 
     private static IEnumerable<(int Index, int Size, bool IsAltered)> Cases =>
         from size in Enumerable.Range(1, MaxSize)
+        where Soak.IsOn || size <= 257 || int.IsPow2(size - 1) || int.IsPow2(size) || int.IsPow2(size + 1)
         from index in Enumerable.Range(0, size)
         select (index, size, size <= 65 || index == 0 || index == size - 1 || index == 7919 % size);
 

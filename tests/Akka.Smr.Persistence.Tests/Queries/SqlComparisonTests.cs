@@ -33,7 +33,7 @@ public sealed class SqlComparisonTests : IDisposable
     private Random _random = new(0);
     private int _events;
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, Soak.Seeds(3, 50))];
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, Soak.Seeds(1, 50))];
 
     public void Dispose() => _node.DisposeAsync().AsTask().Wait();
 

@@ -12,6 +12,7 @@ namespace Akka.Smr.TestKit.Tests.Clones;
 /// <summary>Tests real connections to a name whose DNS record points to another node at first. A relay stands for that name.</summary>
 [Hazard(100)]
 [Trait("Category", "Slow")]
+[Trait("Clock", "Real")]
 public sealed class MisdirectedConnectionTests : IAsyncLifetime
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);

@@ -5,6 +5,7 @@ using Xunit;
 namespace Akka.Smr.TestKit.Tests.Cluster;
 
 /// <summary>Tests Akka.Cluster membership under simulated network faults, with Akka.NET's default timings.</summary>
+[Trait("Clock", "Real")]
 public class ClusterTests
 {
     private static readonly string[] Names = ["a", "b", "c", "d", "e"];

@@ -5,6 +5,7 @@ using Xunit;
 namespace Akka.Smr.TestKit.Tests.Determinism;
 
 /// <summary>Each cause of divergence between replicas is detected, reported and distinguished from the other causes.</summary>
+[Trait("Clock", "Real")]
 public sealed class DeterminismCheckTests
 {
     private static readonly object[] Words =

@@ -214,7 +214,7 @@ public sealed class GroupRecoveryTests
         var step = 0;
         while (!isOver)
         {
-            step += Soak.Seeds(regular: 3, soak: 1);
+            step += Soak.Seeds(regular: 5, soak: 1);
             Run((ulong)step, 4, group =>
             {
                 group.Write("n1", 1, 2);

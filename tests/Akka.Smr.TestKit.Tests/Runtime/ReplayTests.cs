@@ -7,8 +7,18 @@ namespace Akka.Smr.TestKit.Tests.Runtime;
 /// A seed gives the same run in this process and in any other, regardless of the faults injected into the cluster. These tests also guard
 /// Akka.NET upgrades: they fail if a version takes randomness, time or threads from outside the simulation.
 /// </summary>
+[Trait("Clock", "Real")]
 public class ReplayTests(ITestOutputHelper output)
 {
+    private const ulong SharedSeed = 11;
+
+    // Three tests examine this run.
+    private static readonly Lazy<(ulong Hash, string Description, List<(long[], long[])> Ledgers)> Shared = new(static () =>
+    {
+        var run = ClusterFaultRun.Of(SharedSeed);
+        return (run.Trace.Hash, Program.Describe(run.Trace), run.Ledgers);
+    });
+
     public static TheoryData<ulong> SeedsFrom(int first) =>
         [.. Enumerable.Range(first, Soak.Seeds(regular: 1, soak: 2)).Select(seed => (ulong)seed)];
 
@@ -28,13 +38,12 @@ public class ReplayTests(ITestOutputHelper output)
     [Fact]
     public async Task Another_process_has_the_same_run()
     {
-        var there = await Program.RunInChildProcess(4);
-        Assert.Equal(Program.Describe(ClusterFaultRun.Of(4).Trace), there);
+        var there = await Program.RunInChildProcess(SharedSeed);
+        Assert.Equal(Shared.Value.Description, there);
     }
 
     [Fact]
-    public void Different_seeds_have_different_runs() =>
-        Assert.NotEqual(ClusterFaultRun.Of(5).Trace.Hash, ClusterFaultRun.Of(6).Trace.Hash);
+    public void Different_seeds_have_different_runs() => Assert.NotEqual(Shared.Value.Hash, ClusterFaultRun.Of(6).Trace.Hash);
 
     [Fact]
     public void Randomness_that_does_not_come_from_the_seed_makes_traces_differ()
@@ -51,7 +60,7 @@ public class ReplayTests(ITestOutputHelper output)
     [MemberData(nameof(SeedsFrom), 11)]
     public void No_acknowledged_write_is_lost_under_random_faults(ulong seed)
     {
-        foreach (var (acknowledged, stored) in ClusterFaultRun.Of(seed).Ledgers)
+        foreach (var (acknowledged, stored) in seed == SharedSeed ? Shared.Value.Ledgers : ClusterFaultRun.Of(seed).Ledgers)
         {
             Assert.NotEmpty(acknowledged);
             Assert.Empty(acknowledged.Except(stored));

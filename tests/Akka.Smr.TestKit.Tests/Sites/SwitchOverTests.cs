@@ -76,13 +76,17 @@ public sealed class SwitchOverTests
         sites.Write("e1", 2, 1);
     });
 
+    /// <summary>The regular run takes every other combination, which includes each delay, and each remedy early and late.</summary>
     public static TheoryData<int, string> Interruptions()
     {
-        var cases = new TheoryData<int, string>();
+        var (cases, number) = (new TheoryData<int, string>(), 0);
         foreach (var milliseconds in new[] { 0, 250, 500, 800 })
         {
             foreach (var remedy in new[] { "repeat", "reverse", "promote" })
-                cases.Add(milliseconds, remedy);
+            {
+                if (Soak.IsOn || number++ % 2 == 0)
+                    cases.Add(milliseconds, remedy);
+            }
         }
 
         return cases;

@@ -5,6 +5,7 @@ using Xunit;
 namespace Akka.Smr.TestKit.Tests.Systems;
 
 /// <summary>Tests actor systems that run in real time. The tests wait for conditions, never for a fixed time.</summary>
+[Trait("Clock", "Real")]
 public sealed class ReplicatedSystemsTests
 {
     [Fact]

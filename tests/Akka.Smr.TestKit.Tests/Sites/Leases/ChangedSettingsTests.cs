@@ -10,7 +10,7 @@ namespace Akka.Smr.TestKit.Tests.Sites.Leases;
 [Hazard(111)]
 public sealed class ChangedSettingsTests
 {
-    public static TheoryData<ulong> Seeds => [.. Soak.Range(regular: 2, soak: 40)];
+    public static TheoryData<ulong> Seeds => [.. Soak.Range(regular: 1, soak: 40)];
 
     [Theory]
     [InlineData(true, "is \"akka.tcp://sim@t2:2552\" on e1, e2, e3")]

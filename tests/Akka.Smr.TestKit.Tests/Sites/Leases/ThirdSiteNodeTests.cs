@@ -8,6 +8,7 @@ namespace Akka.Smr.TestKit.Tests.Sites.Leases;
 
 /// <summary>A node of the third site as a real actor system, because a simulated one cannot start groups while it is created.</summary>
 [Trait("Category", "Slow")]
+[Trait("Clock", "Real")]
 public sealed class ThirdSiteNodeTests
 {
     [Fact]
