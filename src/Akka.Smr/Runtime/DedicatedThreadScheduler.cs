@@ -14,9 +14,12 @@ namespace Akka.Smr.Runtime;
 /// </summary>
 internal sealed class DedicatedThreadScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider
 {
+    private const int MinAddsPerSweep = 1024;
+
     private readonly PriorityQueue<ScheduledAction, TimeSpan> _timers = new();
     private readonly IScheduler _clock;
     private TimeSpan _wakesAt = TimeSpan.MaxValue;
+    private int _addsUntilSweep = MinAddsPerSweep;
     private bool _isStopped;
 
     private DedicatedThreadScheduler(ActorSystem system)
@@ -71,10 +74,24 @@ internal sealed class DedicatedThreadScheduler : SchedulerBase, IDateTimeOffsetN
         var due = HighResMonotonicClock + delay;
         lock (_timers)
         {
+            if (--_addsUntilSweep == 0)
+                RemoveCanceled();
             _timers.Enqueue(new ScheduledAction(action, interval, cancelable), due);
             if (due < _wakesAt)
                 Monitor.Pulse(_timers);
         }
+    }
+
+    /// <summary>
+    /// Releases canceled timers and their messages. One with a long delay would not reach the head of the queue until it is due. The
+    /// interval grows with the queue, so the average cost for each timer is constant.
+    /// </summary>
+    private void RemoveCanceled()
+    {
+        var live = _timers.UnorderedItems.Where(static timer => timer.Element.Cancelable is not { IsCancellationRequested: true }).ToList();
+        _timers.Clear();
+        _timers.EnqueueRange(live);
+        _addsUntilSweep = Math.Max(MinAddsPerSweep, live.Count);
     }
 
     private void Run()

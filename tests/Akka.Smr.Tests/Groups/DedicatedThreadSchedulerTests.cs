@@ -36,6 +36,24 @@ public sealed class DedicatedThreadSchedulerTests() : Akka.TestKit.Xunit2.TestKi
     }
 
     [Fact]
+    public async Task Canceled_timers_release_their_messages_before_they_are_due_and_others_still_fire()
+    {
+        Scheduler.ScheduleTellOnce(TimeSpan.FromHours(1), TestActor, "at the head", ActorRefs.NoSender);
+        Scheduler.ScheduleTellOnce(TimeSpan.FromMilliseconds(200), TestActor, "kept", ActorRefs.NoSender);
+        var messages = Enumerable.Range(0, 10_000).Select(_ =>
+        {
+            var message = new object();
+            Scheduler.ScheduleTellOnceCancelable(TimeSpan.FromDays(1), TestActor, message, ActorRefs.NoSender).Cancel();
+            return new WeakReference(message);
+        }).ToList();
+
+        GC.Collect();
+
+        Assert.InRange(messages.Count(static message => message.IsAlive), 0, 2000);
+        await ExpectMsgAsync("kept", WaitTimeout);
+    }
+
+    [Fact]
     public async Task Repeating_timer_fires_until_canceled_and_an_exception_does_not_stop_the_scheduler()
     {
         Scheduler.Advanced.ScheduleOnce(TimeSpan.Zero, () => throw new InvalidOperationException("on purpose"));
