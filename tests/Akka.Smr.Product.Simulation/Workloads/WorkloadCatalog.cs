@@ -23,6 +23,7 @@ internal static class WorkloadCatalog
         ("locks", static run => new LockWorkload(run)),
         ("topics", static run => new TopicWorkload(run)),
         ("ledger", static run => new LedgerWorkload(run)),
+        ("exports", static run => new ExportWorkload(run)),
     ];
 
     /// <summary>A workload with nodes and faults of its own. It is paired with no action, so it takes no turn among the others.</summary>
