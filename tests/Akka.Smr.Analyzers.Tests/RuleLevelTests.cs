@@ -74,6 +74,26 @@ public sealed class RuleLevelTests
         Assert.All(await UserProject.DiagnosticsOf(project.Compilation), found => Assert.Equal(severity, found.Severity));
     }
 
+    [Theory]
+    [InlineData("1.1.0", "")]
+    [InlineData("1.2.0", " // SMR0013")]
+    public Task Conversion_by_the_time_zone_is_reported_from_its_level(string level, string mark) => new UserProject(("Diary.cs", $$"""
+        // editorconfig: akka_smr.rule_level = {{level}}
+        using Akka.Smr.StateMachines;
+        record At<T>(DateTime Time);
+        class Diary : StateMachineActor
+        {
+            public Diary()
+            {
+                Command<At<int>>(at => Apply.UtcNow > at.Time);{{mark}}
+                Command<At<long>>(at => new DateTimeOffset(at.Time));{{mark}}
+                Command<At<char>>(at => TimeZoneInfo.ConvertTimeToUtc(at.Time));{{mark}}
+                Command<At<byte>>(at => new DateTimeOffset(at.Time, TimeSpan.Zero));
+                Command<At<bool>>(at => new DateTimeOffset(DateTime.SpecifyKind(at.Time, DateTimeKind.Utc)));
+            }
+        }
+        """)).AssertExpectedDiagnostics();
+
     [Fact]
     public Task Compute_step_must_be_static_and_all_steps_deterministic() => new UserProject(("Pricing.cs", """
         using Akka.Smr.StateMachines;
