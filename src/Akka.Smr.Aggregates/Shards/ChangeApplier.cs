@@ -26,6 +26,10 @@ internal sealed class ChangeApplier(
         "A decision was logged by code whose state has other types, so this node can compare only a part of the state. If this "
         + "deployment also changes what an event handler computes, roll it back, and deploy it with a new [StateMachineVersion].";
 
+    private const string NoComparison =
+        "Replicas do not compare their states, because lossy-state lets them lose content. A changed or non-deterministic event handler "
+        + "therefore goes unnoticed. Set lossy-state = block once no loss is reported.";
+
     private readonly AggregateDefinition _definition = aggregate.Definition;
 
     /// <summary>The number of decisions that were applied.</summary>
@@ -123,6 +127,8 @@ internal sealed class ChangeApplier(
         // A correct deployment looks the same as one that has also changed a handler, so the replica must not stop.
         if (match == StateMatch.Incomplete)
             warnOnce(IncompleteComparison);
+        else if (change.Hashes.Full == default && states.Hasher.Omits(state))
+            warnOnce(NoComparison);
         if (match != StateMatch.Different)
             return;
         var members = hasOtherTypes

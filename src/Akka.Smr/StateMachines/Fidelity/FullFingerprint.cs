@@ -116,7 +116,8 @@ internal sealed class FullFingerprint
         if (_ofCommonMembers?.OmittedPaths!.SetEquals(extra) != true)
             _ofCommonMembers = new FullFingerprint(_json, _isLossless) { OmittedPaths = extra };
         _ofCommonMembers.Of(state, _root.Declared.Type);
-        return _ofCommonMembers.Compare(outline, state);
+        var common = _ofCommonMembers.Compare(outline, state);
+        return common == StateMatch.Equal && comparison.HasUnmatchedValues ? StateMatch.Incomplete : common;
     }
 
     /// <summary>Hashes a value that is not part of the state that is being hashed.</summary>

@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Runtime.Serialization;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Serialization;
 
@@ -31,8 +32,8 @@ internal sealed class HashedMember
             ? contract?.Properties.FirstOrDefault(property => property.UnderlyingName == access.Name)
             : contract?.Properties.GetClosestMatchProperty(former.Name);
         Name = Column.NameOf(_property?.PropertyName ?? former?.Name ?? access.Name);
-        _isDerived = _property is not { Ignored: false, DefaultValue: null } || contract!.OnDeserializedCallbacks.Count > 0
-            || contract.OnDeserializingCallbacks.Count > 0 || Array.Exists(owner.GetProperties(Instance), IsAssignedBySetterOf);
+        _isDerived = _property is not { Ignored: false } || MayBeAssignedWhenRead(owner, contract!)
+            || (_property.DefaultValue is { } declared && !access.Type.IsInstanceOfType(declared));
     }
 
     public StateMember Access { get; }
@@ -52,6 +53,8 @@ internal sealed class HashedMember
     {
         if (_isDerived || value.Named == _missing?.Named || (_isZeroUnset && (value.Named == 0 || value.Exact == 0)))
             return false;
+        if (_property!.DefaultValue is { } declared && hasher.HashSeparately(declared, Access.Type).Named == value.Named)
+            return false;
         if (_wasFilled)
             return true;
         var missing = hasher.HashSeparately(ValueIfMissing(owner), Access.Type);
@@ -60,11 +63,32 @@ internal sealed class HashedMember
         return _wasFilled;
     }
 
-    private bool IsAssignedBySetterOf(PropertyInfo other) =>
-        other.Name != Access.Name && other.SetMethod is { } setter && MethodCode.Of(setter) is { } code && code.Exists(step =>
-            step.Member is MethodInfo { IsStatic: false } called
-                ? called.DeclaringType!.IsAssignableFrom(other.DeclaringType)
-                : step.Member is FieldInfo && step.Member.Name == Access.Name);
+    private bool MayBeAssignedWhenRead(Type owner, JsonObjectContract contract)
+    {
+        var callbacks = KnownTypes.Ancestry(owner).SelectMany(static level => level.GetMethods(Instance | BindingFlags.DeclaredOnly))
+            .Where(static one => one.IsDefined(typeof(OnDeserializedAttribute)) || one.IsDefined(typeof(OnDeserializingAttribute)))
+            .ToList();
+        var setters = owner.GetProperties(Instance).Where(other => other.Name != Access.Name).Select(static other => other.SetMethod);
+        var seen = new HashSet<MethodBase>();
+
+        // A contract resolver can add callbacks whose code is unknown.
+        return contract.OnDeserializedCallbacks.Count + contract.OnDeserializingCallbacks.Count > callbacks.Count
+            || callbacks.Exists(callback => MayUse(callback, isCallback: true))
+            || setters.Any(setter => setter is not null && MayUse(setter, isCallback: false));
+
+        bool MayUse(MethodBase method, bool isCallback) => seen.Add(method) && MethodCode.Of(method)?.Exists(step => step.Member switch
+        {
+            FieldInfo field => field.Name == Access.Field.Name,
+            MethodInfo { Name: nameof(Action.Invoke) } => true,
+            MethodInfo { IsStatic: false } own when own.DeclaringType!.IsAssignableFrom(owner) =>
+                own is { IsVirtual: true, IsFinal: false } || MayUse(own, isCallback),
+
+            // A callback may pass the object on.
+            MethodBase other => isCallback && (!KnownTypes.IsLibrary(other.DeclaringType!) || Array.Exists(
+                other.GetParameters(), parameter => parameter.ParameterType.IsAssignableFrom(owner))),
+            _ => false,
+        }) != false;
+    }
 
     // The other arguments are the owner's, because the constructor may validate them. It may also change them, so they are copied.
     private object? ValueIfMissing(object owner)

@@ -13,8 +13,11 @@ internal sealed class OutlineComparison(Func<uint, bool> isDeclaredHere)
     /// <summary>True if skipped members have prevented the comparison of others: in a set item, a key or a recursive type.</summary>
     public bool HasSkippedCommonMembers { get; private set; }
 
-    /// <summary>True if a member that both sides keep was not compared in full, so that a difference may have passed.</summary>
-    public bool IsIncomplete { get => field || HasSkippedCommonMembers; private set; }
+    /// <summary>True if only one side has a value, which may be its type's default or derived, but may also come from a handler.</summary>
+    public bool HasUnmatchedValues { get; private set; }
+
+    /// <summary>True if values that are not retired were skipped, so that a difference may have passed.</summary>
+    public bool IsIncomplete { get => field || HasSkippedCommonMembers || HasUnmatchedValues; private set; }
 
     /// <summary>Returns the <see cref="Column.Path"/> of each member that only this replica has.</summary>
     public static IEnumerable<ulong> ExtraPaths(StateOutline logged, StateOutline own, ulong path = 0)
@@ -160,7 +163,7 @@ internal sealed class OutlineComparison(Func<uint, bool> isDeclaredHere)
 
         foreach (var single in theirs.Concat(ours))
         {
-            IsIncomplete |= single.Kind == ColumnKind.Detail && Skip(single).IsPartial;
+            HasUnmatchedValues |= single.Kind != ColumnKind.Retired && Skip(single).IsPartial;
             result |= NeedsCounterpart(single) ? Different | Partial : Skip(single);
         }
 

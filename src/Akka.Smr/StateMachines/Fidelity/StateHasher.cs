@@ -23,13 +23,16 @@ internal sealed class StateHasher(Type declared, Akka.Serialization.Serializatio
     /// <param name="hasEarlierReplicas">True to include the hashes that version 1.1.0 compares.</param>
     public StateHashes Of(object? state, bool hasEarlierReplicas = false)
     {
-        if (state is not null && losses.ToleratesPublicLoss(serialization, state))
+        if (Omits(state))
             return default;
         var hashes = new StateHashes { Full = InFull(state, out var hasher), Outline = hasher.Outline() };
         return hasEarlierReplicas || !hasher.IsJson || hasher.HasPartialOutline
             ? hashes with { Sample = Fingerprint.Of(state, declared), Summary = FingerprintSummary.Of(state) }
             : hashes;
     }
+
+    /// <summary>Returns true if <see cref="Of"/> gives no hashes for a state.</summary>
+    public bool Omits(object? state) => state is not null && losses.ToleratesPublicLoss(serialization, state);
 
     /// <summary>Compares a state with the one whose hashes were logged.</summary>
     /// <param name="logged">The leader's hashes.</param>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Runtime.Serialization;
 using Akka.Smr.StateMachines.Fidelity;
@@ -69,10 +70,11 @@ public sealed class StateOutlineTests : ChangedTypesTest
         Differ<HashSet<Line>, HashSet<Renamed>>([new(1, 2, 9), new(3, 4, 9)], [new(1, 4, 9), new(3, 2, 9)]));
 
     [Fact]
-    public void Comparison_that_skips_a_kept_member_is_incomplete() => Assert.All(
+    public void Comparison_that_skips_a_kept_value_is_incomplete() => Assert.All(
         [
             Match<HashSet<Line>, HashSet<Dropped>>([new(1, 2, 9), new(3, 4, 9)], [new(1, 4), new(3, 2)]),
             Match(new Line(1, 2, 9), new Retyped(1, 2, "8")),
+            Match<HashSet<Line>, HashSet<Completed>>([new(1, 2, 9)], [new(1, 2, 9) { Label = "from a handler" }]),
             Match(Tuple.Create(TimeSpan.MaxValue), Tuple.Create(TimeOnly.MaxValue)),
             Match(new Dictionary<int, int> { [1] = 2 }, new Dictionary<string, int> { ["7"] = 2 }),
             Match(new Tree(1, new(2, new(3, new(4), new(5)))), new Relinked(1, new(2, new(3, new(4), "6")))),
@@ -83,7 +85,7 @@ public sealed class StateOutlineTests : ChangedTypesTest
     public void Added_renamed_or_dropped_member_leaves_the_comparison_complete() => Assert.All(
         [
             Match(new Line(1, 2, 9), new Dropped(1, 2)), Match(new Line(1, 2, 9), new Renamed(1, 2, 9)),
-            Match<HashSet<Line>, HashSet<Validating>>([new(1, 2, 9)], [new(1, 2, 9)]),
+            Match<HashSet<Line>, HashSet<TaxedLine>>([new(1, 2, 9)], [new(1, 2, 9)]),
         ],
         static match => Assert.Equal(StateMatch.Equal, match));
 
@@ -178,6 +180,14 @@ public sealed class StateOutlineTests : ChangedTypesTest
         Assert.True(Differ(new Line(1, 2, 9), new Validating(1, 2, 9) { Currency = "USD" }));
         Assert.True(Differ(new Line(1, 2, 9), new Computed(1, 2, 9) { Total = 3 }));
         Assert.False(Differ(new Line(1, 2, 9), Reread<Line, Completed>(new Line(1, 2, 9))));
+    }
+
+    [Fact]
+    public void Added_member_must_be_unset_although_other_members_are_validated_when_read()
+    {
+        Assert.False(Differ(new Line(1, 2, 9), new Guarded(1, 2) { Code = 9 }));
+        Assert.False(Differ(new Line(1, 2, 9), new Guarded(1, 2) { Code = 9, Fees = 1 }));
+        Assert.True(Differ(new Line(1, 2, 9), new Guarded(1, 2) { Code = 9, Fees = 5 }));
     }
 
     [Fact]
@@ -377,6 +387,19 @@ public sealed class StateOutlineTests : ChangedTypesTest
 
         [OnDeserialized]
         private void Complete(StreamingContext _) => Label ??= Code.ToString(CultureInfo.InvariantCulture);
+    }
+
+    private sealed record Guarded(int Count, int Price)
+    {
+        public int Code { get; init => field = Checked(value); }
+
+        [DefaultValue(1)]
+        public int Fees { get; init; }
+
+        private int Checked(int code) => code >= Count ? code : throw new ArgumentOutOfRangeException(nameof(code));
+
+        [OnDeserialized]
+        private void Validate(StreamingContext _) => Checked(Code);
     }
 
     private sealed record Order(Line[] Lines);
