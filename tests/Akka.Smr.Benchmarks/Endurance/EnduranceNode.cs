@@ -57,7 +57,7 @@ internal sealed class EnduranceNode : PlainNode
             .. "journal coordination topics".Split(' ').Select(group => $"akka.smr.groups.{group}.members = [{members}]"),
             $"akka.smr.group {limits}",
             $"akka.smr.regions.{NodeConfiguration.Region}.group {limits}",
-            "akka.smr.coordination.history.max-revisions = 1000",
+            "akka.smr.coordination.history.max-revisions = 500",
             "akka.persistence.log.segment-size = 512 KiB",
         ];
     }
