@@ -10,12 +10,17 @@ internal sealed class Promise<T>
     public Promise(TaskCompletionSource<T> source, CancellationToken cancellation, CancellationToken termination)
     {
         _source = source;
-        _cancellation = cancellation.UnsafeRegister(
-            static (source, token) => ((TaskCompletionSource<T>)source!).TrySetCanceled(token), source);
+        if (cancellation.IsCancellationRequested)
+        {
+            source.TrySetCanceled(cancellation);
+            return;
+        }
+
         _termination = termination.UnsafeRegister(
             static source => ((TaskCompletionSource<T>)source!).TrySetException(
                 new SmrUnknownOutcomeException(UnknownReason.TimedOut, "The actor system terminated before the reply arrived.")),
             source);
+        _cancellation = cancellation.UnsafeRegister(static (promise, token) => ((Promise<T>)promise!).Cancel(token), this);
     }
 
     public Task<T> Task => _source.Task;
@@ -31,6 +36,13 @@ internal sealed class Promise<T>
     {
         Release();
         _source.TrySetException(reason);
+    }
+
+    // A canceled promise may never get a result, and the termination token would retain it for as long as the node runs.
+    private void Cancel(CancellationToken token)
+    {
+        _termination.Unregister();
+        _source.TrySetCanceled(token);
     }
 
     private void Release()
