@@ -25,7 +25,7 @@ internal sealed class SqliteTableStorage(string folder) : ITableStorage
     {
         var isNew = !Paths.IsFile(PathOf(name));
         if (isNew)
-            CreateFolder(folder);
+            DurableFiles.CreateFolder(folder);
         var file = new SqliteTableFile(PathOf(name), cacheBytes);
         try
         {
@@ -57,15 +57,6 @@ internal sealed class SqliteTableStorage(string folder) : ITableStorage
             return;
         DeleteFiles(name);
         DurableFiles.FlushFolder(folder);
-    }
-
-    private static void CreateFolder(string path)
-    {
-        if (Paths.IsFolder(path) || Path.GetDirectoryName(path) is not { } parent)
-            return;
-        CreateFolder(parent);
-        Directory.CreateDirectory(path);
-        DurableFiles.FlushFolder(parent);
     }
 
     // The database goes first. Without its write-ahead log it could be inconsistent, whereas SQLite discards a log that has no database.

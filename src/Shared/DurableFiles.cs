@@ -108,6 +108,16 @@ internal static class DurableFiles
         }
     }
 
+    /// <summary>Creates a folder and its missing parents, and writes each new name to the disk.</summary>
+    public static void CreateFolder(string path)
+    {
+        if (Paths.IsFolder(path) || Path.GetDirectoryName(path) is not { } parent)
+            return;
+        CreateFolder(parent);
+        Directory.CreateDirectory(path);
+        FlushFolder(parent);
+    }
+
     /// <summary>Writes a folder's entries to the disk. Throws <see cref="IOException"/> if the system confirms that in no way.</summary>
     public static void FlushFolder(string path)
     {

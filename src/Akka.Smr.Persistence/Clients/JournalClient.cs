@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Persistence.Model;
 using Akka.Smr.Persistence.Protos;
-using Akka.Smr.Persistence.Serialization;
 using Akka.Smr.Retries;
 using Akka.Smr.Runtime;
 using Google.Protobuf;
@@ -65,7 +64,7 @@ internal sealed class JournalClient
         if (command is not StagePart && command.CalculateSize() > Limits.RowBytes)
         {
             var staged = await Blobs.Stage(UnsafeByteOperations.UnsafeWrap(command.ToByteArray())).ConfigureAwait(false);
-            command = new RunStaged { Manifest = JournalSerializer.ManifestOf(command), Command = staged };
+            command = new RunStaged { Manifest = PackageMessages.ManifestOf(command), Command = staged };
         }
 
         var deadline = _scheduler.MonotonicClock + _requestTimeout;

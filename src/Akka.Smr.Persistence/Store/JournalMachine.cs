@@ -102,7 +102,7 @@ internal sealed class JournalMachine : TableStateMachine
     {
         if (!blobs.TryClaim(staged.Command))
             return BlobTable.Expired;
-        var command = JournalSerializer.Parse(blobs.BytesOf(staged.Command), staged.Manifest);
+        var command = JournalSerializer.Messages.Parse(blobs.BytesOf(staged.Command), staged.Manifest);
         blobs.Delete(staged.Command);
         return _commands[command.GetType()](command);
     }

@@ -19,7 +19,7 @@ internal sealed class FolderStore(string folder) : IBackupStore
     {
         var file = Path.GetFullPath(LocationOf(name));
         var parent = Path.GetDirectoryName(file)!;
-        CreateFolder(parent);
+        DurableFiles.CreateFolder(parent);
 
         // This fails if another writer has the file open, which must then not be deleted.
         var stream = new FileStream(file + Unfinished, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
@@ -61,15 +61,6 @@ internal sealed class FolderStore(string folder) : IBackupStore
     }
 
     private static bool IsUnfinished(string name) => name.EndsWith(Unfinished, StringComparison.Ordinal);
-
-    private static void CreateFolder(string path)
-    {
-        if (Paths.IsFolder(path) || Path.GetDirectoryName(path) is not { } parent)
-            return;
-        CreateFolder(parent);
-        Directory.CreateDirectory(path);
-        DurableFiles.FlushFolder(parent);
-    }
 
     // Closing writes the buffer, which fails on a full disk.
     private static void Close(FileStream stream, bool delete)
