@@ -9,24 +9,34 @@ namespace Akka.Smr.Cli.Commands;
 internal sealed class ScaleCommand(Invocation call, string statefulSet, int from, int to)
 {
     private const int MaxPods = 1000;
+    private const string CurrentPods = "SMR_CURRENT_PODS";
 
     private readonly HashSet<string> _markedRegions = [];
 
     public static Command Define(Verbs verbs)
     {
         var name = Parameters.Name("statefulset", "The StatefulSet's name. The names or hosts of its nodes are NAME-0, NAME-1 and so on.");
-        var (from, to) = (Pods("--from", "The current number of pods."), Pods("--to", "The new number of pods."));
+        var from = Pods("--from", $"The current number of pods. Default: {CurrentPods}.", isRequired: false);
+        var to = Pods("--to", "The new number of pods.", isRequired: true);
+        var mayBeNew = new Option<bool>("--may-be-new") { Description = "Succeed without a current number, as before an installation." };
         const string Description = "Drain the pods that a StatefulSet will lose from all regions, or undrain those that it will regain.";
-        return verbs.Create("prepare-scale", Description, [name, from, to], async call =>
+        return verbs.Create("prepare-scale", Description, [name, from, to, mayBeNew], async call =>
         {
-            if (call.Get(from) != call.Get(to))
-                await new ScaleCommand(call, call.Get(name), call.Get(from), call.Get(to)).Run();
+            var current = call.Get(from) is > 0 and var given ? given : call.Variable(CurrentPods) switch
+            {
+                null when call.Get(mayBeNew) => call.Get(to),
+                var text when int.TryParse(text, CultureInfo.InvariantCulture, out var pods) && pods is > 0 and <= MaxPods => pods,
+                var text => throw new CommandException(
+                    ExitCode.Usage, $"{CurrentPods} is {text ?? "not set"}. Set it or --from to the current number, from 1 to {MaxPods}."),
+            };
+            if (current != call.Get(to))
+                await new ScaleCommand(call, call.Get(name), current, call.Get(to)).Run();
             call.Printer.Done($"{call.Get(name)} can run with {call.Get(to)} pods.");
         });
     }
 
-    private static Option<int> Pods(string name, string description) =>
-        new Option<int>(name) { Description = description, HelpName = "pods", Required = true }.Within(1, MaxPods);
+    private static Option<int> Pods(string name, string description, bool isRequired) =>
+        new Option<int>(name) { Description = description, HelpName = "pods", Required = isRequired }.Within(1, MaxPods);
 
     private async Task Run()
     {

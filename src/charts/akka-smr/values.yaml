@@ -36,6 +36,9 @@ ports:
   akka: 4051
   http: 8080
   etcd: 2379  # only for the server
+  # With a port, such as 9092, the server hosts topics. An application must call WithKafkaListener itself. Clients connect to the pods'
+  # own names. The topics start only when all members have them, so scale to zero before you turn this on in an existing release.
+  kafka: 0
 
 clusterDomain: cluster.local
 

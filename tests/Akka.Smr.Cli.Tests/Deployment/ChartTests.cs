@@ -33,6 +33,32 @@ public sealed class ChartTests(ITestOutputHelper output) : IDisposable
     }
 
     [NeedsFact("helm")]
+    public async Task Scaling_job_succeeds_before_the_installation()
+    {
+        var job = (await _bench.Render("replicas=3"))["Job"].Single()["spec"]!["template"]!["spec"].Items("containers").Single();
+        var fromConfigMap = job.Items("env").Select(static variable => variable["valueFrom"]?["configMapKeyRef"]).OfType<JsonNode>();
+
+        Assert.Equal("true", fromConfigMap.Single().Text("optional"));
+        (await new Tool().Run(string.Join(' ', job.Texts("args")))).Expect(ExitCode.Success);
+        (await new Tool().Run("prepare-scale bank --to 3")).Expect(ExitCode.Usage);
+    }
+
+    [NeedsFact("helm")]
+    public async Task Kafka_port_is_served_and_admitted_only_on_request()
+    {
+        Assert.DoesNotContain("kafka", await _bench.RenderText("replicas=3"), StringComparison.OrdinalIgnoreCase);
+
+        var objects = await _bench.Render("ports.kafka=9092");
+
+        var node = objects["StatefulSet"].Single()["spec"]!["template"]!["spec"].Items("containers").Single();
+        Assert.Equal("9092", node.Items("env").Single(static one => one.Text("name") == "SMR_KAFKA_PORT").Text("value"));
+        Assert.Equal("9092", node.Items("ports").Single(static one => one.Text("name") == "kafka").Text("containerPort"));
+        Assert.All(
+            [objects["Service"].First()["spec"], objects["NetworkPolicy"].Single()["spec"].Items("ingress")[^1]],
+            static spec => Assert.Contains(spec.Items("ports"), static port => port.Text("port") == "9092"));
+    }
+
+    [NeedsFact("helm")]
     public async Task Invalid_values_are_refused()
     {
         foreach (var value in "replicas=2 members=8 toolImage= tokenSecret= tlsSecret= antiAffinity=soft".Split(' '))
@@ -59,7 +85,7 @@ public sealed class ChartTests(ITestOutputHelper output) : IDisposable
     {
         await StartApiServer();
         await DryRun("tlsSecret=,server.allowUnauthenticated=true,networkPolicy.peers[0].podSelector.matchLabels.app=shop");
-        await DryRun("antiAffinity=preferred,storage.className=fast,serviceAccountName=backups,podLabels.team=a");
+        await DryRun("antiAffinity=preferred,storage.className=fast,serviceAccountName=backups,podLabels.team=a,ports.kafka=9092");
         await DryRun("application.image=app,tlsSecret=");
         await DryRun("application.image=app,env[0].name=A,env[0].value=b,args[0]=--c");
 

@@ -27,6 +27,9 @@
 - { name: SMR_PEER_PORT, value: "{{ .Values.ports.akka }}" }
 - { name: SMR_HTTP_PORT, value: "{{ .Values.ports.http }}" }
 - { name: SMR_ETCD_PORT, value: "{{ .Values.ports.etcd }}" }
+{{- with int .Values.ports.kafka }}
+- { name: SMR_KAFKA_PORT, value: "{{ . }}" }
+{{- end }}
 - { name: SMR_ZONE, value: $(POD_ZONE) }
 - { name: SMR_DATA, value: /data/node }
 - { name: SMR_CONFIG, value: /etc/smr/settings/node.conf }

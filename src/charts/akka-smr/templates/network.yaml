@@ -8,6 +8,9 @@ spec:
     {{- if not .Values.application.image }}
     - { name: etcd, port: {{ .Values.ports.etcd }}, targetPort: etcd }
     {{- end }}
+    {{- with int .Values.ports.kafka }}
+    - { name: kafka, port: {{ . }}, targetPort: kafka }
+    {{- end }}
 ---
 apiVersion: v1
 kind: Service
@@ -43,5 +46,8 @@ spec:
         - port: {{ .Values.ports.http }}
         {{- if not .Values.application.image }}
         - port: {{ .Values.ports.etcd }}
+        {{- end }}
+        {{- with int .Values.ports.kafka }}
+        - port: {{ . }}
         {{- end }}
 {{- end }}

@@ -1,6 +1,6 @@
 # Drains the pods that an upgrade or a rollback will remove. If it fails, Helm changes nothing. If the number of pods stays the same, it
-# contacts no node, so a release that is down can still be updated. It needs the ConfigMap, so with a tool that also runs this hook before
-# the installation, such as Argo CD, create the ConfigMap first.
+# contacts no node, so a release that is down can still be updated. Argo CD renders every sync as an installation, and also runs this
+# hook before the first, when the ConfigMap does not exist.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -26,11 +26,12 @@ spec:
           args:
             - prepare-scale
             - {{ .Release.Name | quote }}
-            - --from=$(CURRENT_REPLICAS)
+            - --may-be-new
             - --to={{ .Values.replicas }}
             - --timeout={{ int .Values.scaling.timeoutSeconds }}
           env:
-            - { name: CURRENT_REPLICAS, valueFrom: { configMapKeyRef: { name: {{ .Release.Name | quote }}, key: replicas } } }
+            - name: SMR_CURRENT_PODS
+              valueFrom: { configMapKeyRef: { name: {{ .Release.Name | quote }}, key: replicas, optional: {{ .Release.IsInstall }} } }
             - { name: SMR_URL, value: "{{ include "smr.scheme" . }}://{{ include "smr.serviceHost" . }}:{{ .Values.ports.http }}/smr" }
             - { name: SMR_TOKEN, valueFrom: { secretKeyRef: {{ include "smr.token" . }} } }
             {{- if .Values.tlsSecret }}

@@ -58,6 +58,9 @@ spec:
             {{- if $isServer }}
             - { name: etcd, containerPort: {{ .Values.ports.etcd }} }
             {{- end }}
+            {{- with int .Values.ports.kafka }}
+            - { name: kafka, containerPort: {{ . }} }
+            {{- end }}
           startupProbe:
             httpGet: { path: /healthz/live, port: http, scheme: {{ $scheme }} }
             timeoutSeconds: 5
