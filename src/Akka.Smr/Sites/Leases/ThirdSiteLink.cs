@@ -15,6 +15,10 @@ namespace Akka.Smr.Sites.Leases;
 /// <param name="proxy">The proxy of its group.</param>
 internal sealed class ThirdSiteLink(IActorContext context, SiteContext site, SiteTerms terms, IActorRef proxy)
 {
+    private const string NoRecord =
+        "The third site has no record of an earlier primary, so it may have lost a promotion. It grants the lease once a majority of the "
+        + "standby has answered.";
+
     private readonly ILoggingAdapter _log = context.GetLogger();
     private readonly SiteLease _lease = site.Lease!;
     private (Guid Claim, TimeSpan SeenAt) _unsettled;
@@ -42,7 +46,7 @@ internal sealed class ThirdSiteLink(IActorContext context, SiteContext site, Sit
 
         _answeredAt = _lease.Now.Monotonic;
         var (view, held) = (site.View, state.Record);
-        SetProblem(LeaseFence.Conflict(site.Settings, terms.Group, view.Record, state));
+        SetProblem(LeaseFence.Conflict(site.Settings, terms.Group, view.Record, state) ?? (MayHideOtherPrimary(state) ? NoRecord : null));
         if (Problem is not null)
             return null;
         if (held?.Term > view.Record.Term)
@@ -56,6 +60,17 @@ internal sealed class ThirdSiteLink(IActorContext context, SiteContext site, Sit
             Maintain(state, view.Record);
         return held?.Primary == site.Settings.Name && state.IsSettled ? state.Duration - terms.MaxDrift : null;
     }
+
+    /// <summary>
+    /// A claim in an empty register is settled only after the standby has granted a lease since. A promotion that the standby stores
+    /// after that grant makes its claim in this register. Without agreed terms, no promotion has relied on the lease.
+    /// </summary>
+    private bool MayHideOtherPrimary(LeaseState state) =>
+        state is { IsSettled: false, PreviousDuration.Ticks: 0 } && terms.Version > 0 && site.View.Role == SiteRole.Primary && IsDue(state)
+        && !_lease.IsHeld && !(_lease.End?.Monotonic > _unsettled.SeenAt + terms.Length);
+
+    private bool IsDue(LeaseState state) =>
+        state.Record is not null && _unsettled.Claim == state.Claim && _answeredAt - _unsettled.SeenAt >= LeaseFence.WaitOf(terms, state);
 
     private void Maintain(LeaseState state, SiteRecord record)
     {
@@ -71,10 +86,9 @@ internal sealed class ThirdSiteLink(IActorContext context, SiteContext site, Sit
 
     private void SettleIfDue(LeaseState state)
     {
-        var now = _lease.Now.Monotonic;
         if (_unsettled.Claim != state.Claim)
-            _unsettled = (state.Claim, now);
-        if (now - _unsettled.SeenAt >= LeaseFence.WaitOf(terms, state))
+            _unsettled = (state.Claim, _answeredAt);
+        if (IsDue(state))
             Write(new SettleLease(state.Claim));
     }
 
