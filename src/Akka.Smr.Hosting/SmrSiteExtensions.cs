@@ -4,6 +4,7 @@ using Akka.Hosting;
 using Akka.Smr.Hosting.Defaults;
 using Akka.Smr.Hosting.Sites;
 using Akka.Smr.Hosting.Startup;
+using Akka.Smr.Protocol.Sites;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -67,8 +68,8 @@ public static class SmrSiteExtensions
 
     /// <summary>
     /// Serves a probe with which a load balancer finds the primary site. It answers GET and HEAD with status 200 if this node's site is
-    /// the primary or no site is configured, and with 503 otherwise. The body is the role. It asks no other node, and needs no
-    /// authorization.
+    /// the primary and holds any lease, or if no site is configured, and with 503 otherwise. The body is the role. It asks no other node,
+    /// and needs no authorization.
     /// </summary>
     /// <param name="endpoints">The application. Its services must contain the <see cref="ActorSystem"/>.</param>
     /// <param name="pattern">The probe's route.</param>
@@ -81,7 +82,8 @@ public static class SmrSiteExtensions
         {
             var system = http.RequestServices.GetRequiredService<ActorSystem>();
             var role = Smr.Get(system).Site.Role;
-            var isOpen = role is SiteRole.Primary or SiteRole.None && !system.WhenTerminated.IsCompleted;
+            var isOpen = role is SiteRole.Primary or SiteRole.None
+                && !SiteContext.Of(system).LacksLease && !system.WhenTerminated.IsCompleted;
             http.Response.Headers.CacheControl = "no-store";
             var status = isOpen ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
             return Results.Text(SiteSummary.NameOf(role), statusCode: status).ExecuteAsync(http);

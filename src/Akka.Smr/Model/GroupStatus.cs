@@ -213,6 +213,9 @@ public sealed record GroupStatus
     /// <summary>The reason why an archive of the group is overdue or unusable, as this node sees it; null if none is.</summary>
     public string? ArchiveWarning { get; init; }
 
+    /// <summary>True on a node of the primary site that acknowledges nothing, because it does not hold the site's lease.</summary>
+    internal bool LacksSiteLease { get; init; }
+
     /// <summary>The condition of its stored data and its disk; null for a version before 1.2.0.</summary>
     public SmrStorageStatus? Storage { get; init; }
 }

@@ -12,15 +12,19 @@ internal static class ArchiveRetention
     public static void Apply(ArchiveFolder folder, BackupSettings settings, CancellationToken cancellationToken)
     {
         var histories = ArchiveHistory.AllIn(folder);
-        var backups = histories.Count > 0 ? folder.Backups() : [];
-        var kept = backups.FindAll(backup => backup.Manifest.Precedes(backups[^1].Manifest));
+        var backups = histories.Count > 0 ? folder.Backups().ConvertAll(static backup => new SavedState(backup.Manifest)) : [];
+        var kept = backups.FindAll(backup => backup.IsAncestorOf(backups[^1]));
         if (kept.Count < settings.Keep)
             return;
 
-        var oldest = kept[0].Manifest;
+        var oldest = kept[^settings.Keep].Manifest;
         foreach (var history in histories)
         {
-            if (history.Segments.Select(folder.ManifestOf).FirstOrDefault(static cut => cut is not null)?.Precedes(oldest) != true)
+            if (history.ReadStart() is not { } start || !start.IsAncestorOf(kept[^settings.Keep]))
+                continue;
+
+            // A history with a backup that a fork has abandoned may be that of a recovered clone's source.
+            if (start.IsSucceededBy(backups[^1]) && backups.Except(kept).Any(start.IsAncestorOf))
                 continue;
             var covered = history.Segments.FindLast(
                 segment => segment.Time.UtcTicks <= oldest.UtcTicks && folder.ManifestOf(segment)?.Precedes(oldest) == true);

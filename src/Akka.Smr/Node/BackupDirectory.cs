@@ -3,7 +3,6 @@ using Akka.Actor;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Backups.Stores;
-using Akka.Smr.Protocol.Records;
 
 namespace Akka.Smr.Node;
 
@@ -15,13 +14,12 @@ namespace Akka.Smr.Node;
 /// A group and a region of one name share their file names and their lock. So do names that differ only by case, on some file systems. The
 /// manifest therefore decides to which schedule a file belongs.
 /// </remarks>
-internal sealed class BackupDirectory(string name, bool isRegion, BackupSettings settings, IScheduler clock)
+internal sealed class BackupDirectory(string name, bool isRegion, BackupSettings settings, IScheduler clock, BackupOrigins origins)
 {
     private const string TimeFormat = "yyyyMMdd'T'HHmmss'Z'";
     private const string Suffix = ".backup";
 
     private readonly IBackupStore _store = BackupStores.OfFolder(settings.Directory);
-    private readonly OwnGroupIds _own = new();
 
     /// <summary>
     /// Takes a backup if one is due and no other node is taking it, verifies it, and deletes the oldest ones. Returns the number of files
@@ -33,14 +31,15 @@ internal sealed class BackupDirectory(string name, bool isRegion, BackupSettings
         if (exclusive is null)
             return null;
         await using var held = exclusive.ConfigureAwait(false);
-        if (now - Newest(now) < settings.Interval)
+
+        // Only these may be deleted, so two nodes that both hold the lease cannot delete each other's new backup.
+        var earlier = List();
+        if (now - await NewestOf(earlier, now, asksLeaders: true).ConfigureAwait(false) < settings.Interval)
             return null;
         _store.DeleteUnfinished($"{name}-", unfinished => TimeOf(unfinished) is not null);
 
-        // Only these may be deleted, so two nodes that both hold the lease cannot delete each other's new backup.
-        var earlier = List().ConvertAll(static backup => backup.File);
         var file = $"{name}-{now.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)}{Suffix}";
-        if (ManifestOf(file) is { } taken && GroupIdsIn(taken).Count > 0 && !IsOwn(taken))
+        if (StateOf(file) is { } taken && (IsOfOtherSchedule(taken) || origins.IsForeign(file)))
             return null;
         await backUp(_store.LocationOf(file)).ConfigureAwait(false);
         try
@@ -53,55 +52,30 @@ internal sealed class BackupDirectory(string name, bool isRegion, BackupSettings
             throw;
         }
 
-        var written = ManifestOf(file);
-        _own.Learn(written);
-
-        // After a loss of all storage, a new and empty group of the same name must not displace the backups that could restore the old one.
-        var own = GroupIdsIn(written);
-        var others = earlier.Where(other => other != file).Select(other => (File: other, Manifest: ManifestOf(other)))
-            .Where(other => !IsOfOtherSchedule(other.Manifest))
-            .ToLookup(other => Continues(own, GroupIdsIn(other.Manifest)), static other => other.File);
-        foreach (var old in others[true].Skip(settings.Keep - 1))
-            _store.Delete(old);
-        return others[false].Count();
+        origins.OnWritten(file);
+        return Rotate(StateOf(file), earlier.Select(static backup => backup.File).Except([file]));
     }
 
     /// <summary>Returns the time of the newest readable backup that is not known to be another cluster's; null if there is none.</summary>
-    public DateTimeOffset? Newest(DateTimeOffset now) => FindNewest(now)?.Time;
+    public Task<DateTimeOffset?> Newest(DateTimeOffset now, bool asksLeaders) => NewestOf(List(), now, asksLeaders);
 
-    /// <summary>Finds out whether this cluster has written the backup that makes a new one unnecessary.</summary>
-    public Task IdentifyNewest(DateTimeOffset now, Smr smr, CancellationToken stopped) =>
-        FindNewest(now) is var (time, manifest) && now - time < settings.Interval
-            ? _own.AskAbout(manifest, smr, stopped)
-            : Task.CompletedTask;
-
-    /// <summary>Returns true if a new backup has a later state of every region and group in an old one.</summary>
-    private static bool Continues(ILookup<string, Guid> later, ILookup<string, Guid> old) =>
-        old.Count > 0 && old.All(owner => owner.Intersect(later[owner.Key]).Any());
-
-    /// <summary>
-    /// Returns the ids of a backup's groups, by region or group; none if it is unreadable. A restore changes them; a recovery does not.
-    /// </summary>
-    private static ILookup<string, Guid> GroupIdsIn(BackupManifest? manifest)
+    private int Rotate(SavedState? written, IEnumerable<string> earlier)
     {
-        try
-        {
-            return (manifest?.Groups ?? []).ToLookup(
-                each => manifest!.RegionOf(each.Name) is { } region ? $"region {region}" : each.Name,
-                static each => BackupHeader.Read(each.Header, out _).Snapshot.Group.Id);
-        }
-        catch (InvalidDataException)
-        {
-            return GroupIdsIn(null);
-        }
+        var others = earlier.Select(file => (File: file, State: StateOf(file))).ToList();
+        others.RemoveAll(other => IsOfOtherSchedule(other.State));
+        var readable = others.Select(static other => other.State).OfType<SavedState>().ToList();
+        var replaceable = written is null ? [] : BackupRetention.ReplaceableBy(written, readable);
+        foreach (var (file, _) in others.Where(other => replaceable.Contains(other.State!)).Skip(settings.Keep - 1))
+            _store.Delete(file);
+        return others.Count - replaceable.Count;
     }
 
     /// <summary>Returns null if the file is corrupt or does not exist.</summary>
-    private BackupManifest? ManifestOf(string file)
+    private SavedState? StateOf(string file)
     {
         try
         {
-            return BackupArchive.Open(_store.LocationOf(file)).Manifest;
+            return new SavedState(BackupArchive.Open(_store.LocationOf(file)).Manifest);
         }
         catch (Exception unreadable) when (unreadable is InvalidDataException or FileNotFoundException)
         {
@@ -110,21 +84,24 @@ internal sealed class BackupDirectory(string name, bool isRegion, BackupSettings
     }
 
     /// <summary>A time far in the future comes from a wrong clock, and must not suspend the schedule.</summary>
-    private (DateTimeOffset Time, BackupManifest Manifest)? FindNewest(DateTimeOffset now)
+    private async Task<DateTimeOffset?> NewestOf(List<(string File, DateTimeOffset Time)> backups, DateTimeOffset now, bool asksLeaders)
     {
-        foreach (var (file, time) in List())
+        origins.ForgetAllBut(backups.Select(static backup => backup.File));
+        foreach (var (file, time) in backups.Where(backup => backup.Time - now <= settings.Interval && !origins.IsForeign(backup.File)))
         {
-            if (time - now <= settings.Interval && ManifestOf(file) is { } manifest && GroupIdsIn(manifest).Count > 0 && IsOwn(manifest))
-                return (time, manifest);
+            if (StateOf(file) is not { } state || IsOfOtherSchedule(state))
+                continue;
+            if (asksLeaders && now - time < settings.Interval)
+                await origins.Identify(file, state.Manifest).ConfigureAwait(false);
+            if (!origins.IsForeign(file))
+                return time;
         }
 
         return null;
     }
 
-    private bool IsOwn(BackupManifest manifest) => !IsOfOtherSchedule(manifest) && !_own.IsOfOtherCluster(manifest);
-
-    private bool IsOfOtherSchedule(BackupManifest? manifest) =>
-        manifest is not null && (manifest.Region ?? manifest.Groups[0].Name) is var subject
+    private bool IsOfOtherSchedule(SavedState? state) =>
+        state is { Manifest: var manifest } && (manifest.Region ?? manifest.Groups[0].Name) is var subject
         && subject.Equals(name, StringComparison.OrdinalIgnoreCase) && (subject, manifest.Region is not null) != (name, isRegion);
 
     /// <summary>Lists the backups with this schedule's name, newest first.</summary>

@@ -26,7 +26,6 @@ internal sealed class BackupScheduler : TimerActor, IDisposable
     // A scheduled backup without a leader would be stale, and would still displace a good one.
     private static readonly BackupOptions Options = new() { RequireLeader = true };
 
-    private readonly ActorSystem _system = Context.System;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly CancellationTokenSource _stopped = new();
     private readonly GroupSettings _settings;
@@ -40,7 +39,8 @@ internal sealed class BackupScheduler : TimerActor, IDisposable
         (_settings, _backUp) = (settings, backUp);
         var isRegion = settings.Region.Length > 0;
         var kind = isRegion ? "region" : settings.Name == ClusterName ? "cluster" : "group";
-        _directory = new BackupDirectory(settings.Name, isRegion, settings.Backup, Context.System.Scheduler);
+        var origins = new BackupOrigins(Context.System, _stopped.Token);
+        _directory = new BackupDirectory(settings.Name, isRegion, settings.Backup, Context.System.Scheduler, origins);
         _metrics = new BackupMetrics(settings.Name, kind, settings.NodeName, settings.Backup.Interval, Context.System.Scheduler);
     }
 
@@ -114,8 +114,8 @@ internal sealed class BackupScheduler : TimerActor, IDisposable
         {
             _reportedExemptFiles = result.ExemptFiles;
             _log.Warning(
-                "\"{0}\" has {1} backups named {2} that are unreadable, or hold a group or region that the new backups lack or that has "
-                + "started anew. They are never deleted. If the storage of {2} was lost, restore one of them. If another cluster writes "
+                "\"{0}\" has {1} backups named {2} that are unreadable, or lead to commands, groups or regions that the new backups "
+                + "lack. They are never deleted. If the storage of {2} was lost, restore one of them. If another cluster writes "
                 + "them, give it its own directory. Otherwise delete them when they are no longer needed.",
                 _settings.Backup.Directory, result.ExemptFiles, _settings.Name);
         }
@@ -135,9 +135,7 @@ internal sealed class BackupScheduler : TimerActor, IDisposable
         var result = new Checked(null, null);
         try
         {
-            if (mayBackUp)
-                await _directory.IdentifyNewest(now, Smr.Get(_system), stopped).ConfigureAwait(false);
-            result = result with { Newest = _directory.Newest(now) };
+            result = result with { Newest = await _directory.Newest(now, asksLeaders: mayBackUp).ConfigureAwait(false) };
             if (mayBackUp && !(now - result.Newest < _settings.Backup.Interval))
             {
                 result = await _directory.BackUpIfDue(now, file => _backUp(file, Options, stopped)).ConfigureAwait(false) is { } exempt

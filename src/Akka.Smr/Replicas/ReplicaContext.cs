@@ -143,6 +143,9 @@ internal sealed class ReplicaContext
     /// <summary>True from a start on an emptied log until the replica has the group's data and membership again.</summary>
     public bool IsRefilling { get; set; }
 
+    /// <inheritdoc cref="GroupStatus.LacksSiteLease" />
+    public bool LacksSiteLease => SiteContext.Of(Context.System) is { LacksLease: true } site && site.Covers(Settings.Owner);
+
     /// <summary>True if the incarnation is ending for a corrupt snapshot or journal, which other members can replace.</summary>
     public bool IsRepairable { get; set; }
 

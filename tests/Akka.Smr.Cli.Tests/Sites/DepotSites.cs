@@ -60,6 +60,8 @@ internal sealed class DepotSites : IAsyncDisposable
         return (_third = builder.Build()).StartAsync();
     }
 
+    public Task StopThirdSite() => _third?.StopAsync() ?? Task.CompletedTask;
+
     public async Task Stop(string site)
     {
         _hosts.Remove(site, out var host);
@@ -97,7 +99,7 @@ internal sealed class DepotSites : IAsyncDisposable
     {
         foreach (var site in _hosts.Keys.ToList())
             await Stop(site);
-        await (_third?.StopAsync() ?? Task.CompletedTask);
+        await StopThirdSite();
         _third?.Dispose();
         _http.Dispose();
         Directory.Delete(Folder, recursive: true);

@@ -112,6 +112,22 @@ public sealed class RunningSitesTests(ITestOutputHelper output) : IAsyncLifetime
         Assert.Equal([1, 2], await Both.Accounts(West));
     }
 
+    [Fact]
+    public async Task Primary_without_its_lease_fails_its_probe_and_its_status()
+    {
+        await Both.StartThirdSite();
+        await Both.Start(East);
+        await Both.Start(West);
+        await AtEast.Json("status --wait --timeout 60");
+
+        await Task.WhenAll(Both.StopThirdSite(), Both.Stop(West));
+
+        await Polling.Until("the lease has ended", () => Both.Probe(East), static answer => answer == "503 primary");
+        await Polling.Until(
+            "the status names the lease", () => AtEast.Run("status accounts"),
+            static status => status.Code != ExitCode.Success && status.Out.Contains("site's lease", StringComparison.Ordinal));
+    }
+
     public Task InitializeAsync() => Task.CompletedTask;
 
     public Task DisposeAsync() => Both.DisposeAsync().AsTask();

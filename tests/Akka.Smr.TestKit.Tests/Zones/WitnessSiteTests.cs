@@ -1,3 +1,4 @@
+using Akka.Smr.Model.Health;
 using Xunit;
 using static Akka.Smr.TestKit.Tests.Zones.ZoneWorld;
 
@@ -64,6 +65,8 @@ public sealed class WitnessSiteTests
 
         group.AssertLeaderStays(20);
         Assert.False(group.Await(group["b1"].Execute<int>(new Increment())).IsDone);
+        var statuses = sites['b'].Append("cw").Select(node => group.Await(group[node].Status())).ToList();
+        Assert.Contains("Restart a", HealthRules.Judge(new(statuses[0].Members, statuses)).Advice, StringComparison.Ordinal);
         sites['a'].ToList().ForEach(node => group.Start(node));
         world.RunFor(Seconds(5));
         Assert.Equal(1, group.Await(group["b1"].Query<Counted>(new GetCount())).Value!.Count);

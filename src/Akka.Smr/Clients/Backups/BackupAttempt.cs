@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Protocol.Backups;
+using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Clients.Backups;
@@ -48,7 +49,7 @@ internal sealed class BackupAttempt : IDisposable
     public static async Task<BackupInfo> OfGroup(
         SmrClient group, Stream destination, BackupOptions options, CancellationToken cancellationToken)
     {
-        var isConfirmed = true;
+        var (isConfirmed, asksLeader) = (true, false);
         for (var number = 1; ; number++)
         {
             using var attempt = new BackupAttempt([group], options, segment: null, cancellationToken);
@@ -56,12 +57,17 @@ internal sealed class BackupAttempt : IDisposable
             try
             {
                 attempt.RecordStart();
+                if (asksLeader)
+                    await source.Take(CutStep.Prepare).ConfigureAwait(false);
                 await source.Open(isConfirmed).ConfigureAwait(false);
             }
             catch (SmrRejectedException rejected) when (number < OpenAttempts)
             {
                 // If the group has lost its majority, a backup of what one replica still has is better than none.
                 isConfirmed &= rejected.Reason is not (SmrRejection.NoLeader or SmrRejection.NotPrimary) || options.RequireLeader;
+
+                // This node's replica may be a witness or out of service. If the leader fails too, the last attempt gives the local cause.
+                asksLeader = isConfirmed && number == 1 && rejected.Reason == SmrRejection.Unavailable;
                 continue;
             }
 

@@ -42,7 +42,7 @@ internal sealed class BackupSource(SmrClient client, long id, bool withEvents, C
 
     private long SnapshotBytes => Header.Snapshot.Length;
 
-    /// <summary>Asks the leader for the group's id, its term, and whether it remembers the cut of a segment.</summary>
+    /// <summary>Asks the leader for the group's id, the end of its log, and whether it remembers the cut of a segment.</summary>
     public static async Task<BackupPart> Identify(SmrClient client, ArchiveSegment? segment, CancellationToken cancellationToken)
     {
         var position = new ArchivePosition(segment?.History ?? 0, Segment: Convert.ToUInt32(segment?.Id, 16));
@@ -115,6 +115,7 @@ internal sealed class BackupSource(SmrClient client, long id, bool withEvents, C
             Tables = tables,
             Receipts = receipts,
             IsIncrement = IsIncrement,
+            Ancestry = _first.Ancestry.IsEmpty ? null : _first.Ancestry.ToArray(),
         };
     }
 

@@ -1,6 +1,5 @@
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Raft.Log;
 
 namespace Akka.Smr.Clients.Backups;
 
@@ -35,8 +34,8 @@ internal sealed class SegmentWriter(
     public ArchivePosition PositionOf(string name, Guid attempt)
     {
         var id = Convert.ToUInt32(IdOf(attempt), 16);
-        return Parent?.GetValueOrDefault(name) is { } group && group.ReadHeader() is var header
-            ? new(history, header.Snapshot.Group, new EntryId(header.Last, new Term(group.Term)), header.ClusterTimeTicks, id)
+        return Parent?.GetValueOrDefault(name) is { } group && group.ReadEnd() is var end
+            ? new(history, end.Group, end.Last, group.ReadHeader().ClusterTimeTicks, id, end.Fingerprint.TermHash)
             : new(history, Segment: id);
     }
 

@@ -10,6 +10,11 @@ internal static class HealthRules
 
     private static readonly HealthProblem NoLeader = new(null, ProblemKind.NoLeader, "has no leader");
 
+    private static readonly HealthProblem NoLease = new(
+        null, ProblemKind.Warning, "lacks its site's lease",
+        "Neither the third site nor the standby has renewed this site's lease, so the standby may have been promoted. Check smr site "
+        + "status at both sites.");
+
     /// <summary>Judges a group. The result depends on nothing but the observation.</summary>
     public static GroupVerdict Judge(GroupObservation seen) =>
         seen.Statuses is [{ Validators: { } validators } own, ..] ? JudgeValidator(seen, own.Node, validators)
@@ -77,6 +82,8 @@ internal static class HealthRules
             : members.CommitMargin(seen.Leader, rules.Stores);
         if (seen.Leader?.AppliesEntries() == false || storing < 0)
             return Unavailable(seen, rules, problems);
+        if (seen.Newest is { LacksSiteLease: true })
+            return new GroupVerdict(HealthLevel.Unavailable, -1, leader, CannotWrite, NoLease.Detail!, [.. problems, NoLease]);
         if (seen.Leader?.Storage?.Disk == SmrDiskCondition.Full
             || members.CommitMargin(seen.Newest, one => rules.Stores(one) && rules.HasSpace(one)) < 0)
             return new GroupVerdict(HealthLevel.Unavailable, -1, leader, CannotWrite, $"{TextOf(problems)} Reads still work.", problems);
@@ -133,11 +140,16 @@ internal static class HealthRules
                 + $"Restart {string.Join(" or ", missing)}. Local reads still work.")
             : seen.Leader?.AppliesEntries() == false || !voters.Exists(member => seen.StatusOf(member)?.AppliesEntries() == true)
                 ? (CannotWrite, "A majority is running, but no member with a working state machine leads. See their faults.")
+            : rules.Leader is null && missing.Count > 0 && LogEndOf(witnesses: true) > LogEndOf(witnesses: false)
+                ? (CannotWrite, $"A witness has a longer log than all running members with data. Restart {string.Join(" or ", missing)}.")
             : rules.Leader is null ? ("There is no leader at the moment.", "An election takes a second or two. Commands wait for it.")
             : (CannotWrite, $"Too few members store the entries of {rules.Leader}. {TextOf(problems)}");
         return new GroupVerdict(HealthLevel.Unavailable, Math.Min(running, -1), rules.Leader, summary, advice, problems);
 
         bool IsRunning(GroupMember member) => seen.StatusOf(member) is { } status && (status.Replicates() || status.IsLeader());
+
+        long? LogEndOf(bool witnesses) =>
+            voters.Where(member => member.IsWitness() == witnesses && IsRunning(member)).Max(member => seen.StatusOf(member)?.LastLogIndex);
     }
 
     private static HealthLevel LevelOf(List<HealthProblem> problems) => problems.Count == 0 ? HealthLevel.Healthy : HealthLevel.Degraded;

@@ -40,7 +40,8 @@ internal sealed class ArchiveChain
                         location, file.ReaderOf(group.Log), header.Snapshot.Id.Index, header.Snapshot.ClusterTimeTicks, header.Last));
                 }
 
-                if (backups[header.Snapshot.Group].LastOrDefault(backup => EndsWithin(backup.Header, header)) is { File: not null } found)
+                var within = backups[header.Snapshot.Group].Where(backup => EndsWithin(backup.Header, header));
+                if (within.LastOrDefault(backup => backup.Group.ReadEnd().IsPrefixOf(group.ReadEnd())) is { File: not null } found)
                     _bases[group.Name] = (found.File, found.Group);
             }
 

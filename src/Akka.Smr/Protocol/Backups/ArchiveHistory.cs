@@ -3,6 +3,9 @@ namespace Akka.Smr.Protocol.Backups;
 /// <summary>The segments of one history that lead to its newest one, and the times that they can restore.</summary>
 internal sealed class ArchiveHistory
 {
+    // Clocks that differ can make a restored cluster seem to begin before the end of the old one.
+    private const int MaxSkewInSegments = 10;
+
     private readonly ArchiveFolder _folder;
 
     private ArchiveHistory(ArchiveFolder folder, IEnumerable<ArchiveSegment> segments)
@@ -39,6 +42,14 @@ internal sealed class ArchiveHistory
             .Select(static range => (range[0], range[^1])),
     ];
 
+    /// <summary>Returns the first readable cut; null if there is none.</summary>
+    public SavedState? ReadStart() => StartOf(Segments);
+
+    /// <summary>Returns true if this history may be that of a clone, which has archived beside another and then outlived it.</summary>
+    public bool HasOutlived(ArchiveHistory other, DateTimeOffset time) =>
+        other.Segments[^1].Time < time && other.Segments.Count(segment => segment.Time > Segments[0].Time) > MaxSkewInSegments
+        && other.ReadStart() is { } source && ReadStart()?.MayBeCloneOf(source) == true;
+
     private static List<List<ArchiveSegment>> Split(IEnumerable<ArchiveSegment> all, Func<ArchiveSegment, ArchiveSegment, bool> isBreak)
     {
         var parts = new List<List<ArchiveSegment>>();
@@ -52,13 +63,16 @@ internal sealed class ArchiveHistory
         return parts;
     }
 
+    private SavedState? StartOf(List<ArchiveSegment> run) =>
+        run.Select(_folder.ManifestOf).OfType<BackupManifest>().Select(static cut => new SavedState(cut)).FirstOrDefault();
+
     private List<List<ArchiveSegment>> Runs() => Split(Segments, static (previous, next) => !next.Continues(previous));
 
     /// <summary>A run without its first parent can be restored from the oldest backup that was taken during the run.</summary>
     private BackupManifest? BaseOf(List<ArchiveSegment> run, IReadOnlyList<BackupArchive> backups)
     {
-        var first = run.Select(_folder.ManifestOf).FirstOrDefault(static manifest => manifest is not null);
-        return backups.FirstOrDefault(backup => first?.Precedes(backup.Manifest) == true)?.Manifest;
+        var start = StartOf(run);
+        return backups.FirstOrDefault(backup => start?.IsAncestorOf(new SavedState(backup.Manifest)) == true)?.Manifest;
     }
 
     private int FirstWithBase(List<ArchiveSegment> run, IReadOnlyList<BackupArchive> backups)

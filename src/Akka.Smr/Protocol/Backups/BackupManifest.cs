@@ -125,7 +125,17 @@ internal sealed record ManifestGroup(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsIncrement { get; init; }
 
+    /// <summary>An encoded <see cref="LogAncestry"/>; null before version 1.2.0. An increment has only its own terms.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public byte[]? Ancestry { get; init; }
+
     public BackupHeader ReadHeader() => BackupHeader.Read(Header, out _);
+
+    public LogEnd ReadEnd()
+    {
+        var header = ReadHeader();
+        return new LogEnd(header.Snapshot.Group, new(header.Last, new(Term)), LogAncestry.Read(Ancestry), header.UtcTicks);
+    }
 
     public GroupBackupInfo Describe()
     {

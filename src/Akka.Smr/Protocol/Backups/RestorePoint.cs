@@ -77,6 +77,8 @@ internal sealed record RestorePoint(string Location, BackupArchive File)
         var (cut, firstLater) = (segments[at], segments.FindIndex(segment => !IsReached(segment)));
         if (firstLater >= 0 && firstLater < at)
             throw Ambiguous("the leaders' clocks have passed it twice", [segments[Math.Max(0, firstLater - 1)], cut]);
+        if (histories.Find(other => found.HasOutlived(other, time)) is { } source)
+            throw Ambiguous("two clusters have shared the archive, and the one that remains may be a clone", [source.Segments[^1], cut]);
         var next = cut.Time == time ? cut : segments[at + 1];
         if (!found.Ranges(backups).Exists(range => range.First.Number <= cut.Number && next.Number <= range.Last.Number))
             throw NotCovered();

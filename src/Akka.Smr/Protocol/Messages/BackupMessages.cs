@@ -86,6 +86,9 @@ internal sealed record BackupPart(ReadOnlyMemory<byte> Bytes, ReadOnlyMemory<byt
 
     /// <summary>In the first part, true if the archive ends with an entry that has this group's id, but was never in its log.</summary>
     public bool ContradictsArchive { get; init; }
+
+    /// <summary>In the first part, and with <see cref="Group"/>: an encoded <see cref="Records.LogAncestry"/>.</summary>
+    public ReadOnlyMemory<byte> Ancestry { get; init; }
 }
 
 /// <summary>The data that a replica has pinned for a backup, beyond what the header states.</summary>
@@ -103,5 +106,6 @@ internal sealed record BackupContents(long Term, long LogBytes, long EventBytes,
 /// <param name="Last">The last entry.</param>
 /// <param name="ClusterTimeTicks">Its cluster time, because a group that has lost entries may have reused the index and term.</param>
 /// <param name="Segment">The id of the segment that the caller writes, or about which it asks.</param>
+/// <param name="TermHash">Identifies the election of the last entry's term; zero if it is unknown.</param>
 internal sealed record ArchivePosition(
-    uint Archive, GroupId Group = default, EntryId Last = default, long ClusterTimeTicks = 0, uint Segment = 0);
+    uint Archive, GroupId Group = default, EntryId Last = default, long ClusterTimeTicks = 0, uint Segment = 0, ulong TermHash = 0);

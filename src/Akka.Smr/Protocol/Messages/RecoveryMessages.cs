@@ -136,6 +136,9 @@ internal sealed record SurvivorReport(Member Self, SurvivorStage Stage) : ISmrMe
     /// <summary>True if the replica leads, and a member has last reported a version before 1.2.0.</summary>
     public bool HasOlderMember { get; init; }
 
+    /// <inheritdoc cref="StoredRecord.MayBeClone" />
+    public bool MayBeClone { get; init; }
+
     /// <summary>True if the replica knows that all members run version 1.2.0 or later, including those that are down.</summary>
     public bool IsUpgraded { get; init; }
 

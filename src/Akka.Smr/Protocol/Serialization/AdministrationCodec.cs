@@ -51,6 +51,7 @@ internal static class AdministrationCodec
             OriginIndex = status.OriginIndex,
             RestoredFrom = status.RestoredFrom ?? "",
             RestoreWarning = status.RestoreWarning ?? "",
+            LacksSiteLease = status.LacksSiteLease,
             ArchiveWarning = status.ArchiveWarning ?? "",
             PartialTransactions = status.PartialTransactions ?? "",
             Lease = status.Lease?.ToProto(),
@@ -146,6 +147,7 @@ internal static class AdministrationCodec
             OriginIndex = message.OriginIndex,
             RestoredFrom = message.RestoredFrom.Length > 0 ? message.RestoredFrom : null,
             RestoreWarning = message.RestoreWarning.Length > 0 ? message.RestoreWarning : null,
+            LacksSiteLease = message.LacksSiteLease,
             ArchiveWarning = message.ArchiveWarning.Length > 0 ? message.ArchiveWarning : null,
             PartialTransactions = message.PartialTransactions.Length > 0 ? message.PartialTransactions : null,
         });

@@ -24,6 +24,7 @@ internal static class BackupCodec
             Term = end.Last.Term.Value,
             ClusterTime = end.ClusterTimeTicks,
             Segment = end.Segment,
+            TermHash = end.TermHash,
         },
     }.ToByteArray();
 
@@ -38,7 +39,8 @@ internal static class BackupCodec
             WithEvents = message.WithEvents,
             WithTables = message.WithTables,
             Archived = message.Archived is not { } end ? null : new ArchivePosition(
-                end.Archive, end.Group.ToCore(), new EntryId(new LogIndex(end.Index), new Term(end.Term)), end.ClusterTime, end.Segment),
+                end.Archive, end.Group.ToCore(), new EntryId(new LogIndex(end.Index), new Term(end.Term)), end.ClusterTime, end.Segment,
+                end.TermHash),
         };
     }
 
@@ -53,6 +55,7 @@ internal static class BackupCodec
         IsIncrement = part.IsIncrement,
         HasServed = part.HasServed,
         ContradictsArchive = part.ContradictsArchive,
+        Ancestry = UnsafeByteOperations.UnsafeWrap(part.Ancestry),
         Receipts = UnsafeByteOperations.UnsafeWrap(part.Receipts),
         Contents = part.Contents is not { } contents ? null : new Proto.BackupContents
         {
@@ -76,6 +79,7 @@ internal static class BackupCodec
             IsIncrement = message.IsIncrement,
             HasServed = message.HasServed,
             ContradictsArchive = message.ContradictsArchive,
+            Ancestry = message.Ancestry.Memory,
             Contents = message.Contents is not { } contents ? null : new BackupContents(
                 contents.Term, contents.LogBytes, contents.EventBytes, contents.FirstChunk, contents.Chunks, contents.LastEvent),
         };

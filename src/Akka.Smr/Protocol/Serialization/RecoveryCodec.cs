@@ -71,6 +71,7 @@ internal static class RecoveryCodec
             FloorTerm = report.VoteFloor.Term.Value,
             CanRepair = report.CanRepair,
             HasOlderMember = report.HasOlderMember,
+            MayBeClone = report.MayBeClone,
             IsUpgraded = report.IsUpgraded,
         };
         if (report.Fault is { } fault)
@@ -100,6 +101,7 @@ internal static class RecoveryCodec
             VoteFloor = new EntryId(new LogIndex(Count(message.FloorIndex)), new Term(Count(message.FloorTerm))),
             CanRepair = message.CanRepair,
             HasOlderMember = message.HasOlderMember,
+            MayBeClone = message.MayBeClone,
             IsUpgraded = message.IsUpgraded,
         };
     }

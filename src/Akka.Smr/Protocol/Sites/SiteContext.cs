@@ -35,6 +35,9 @@ internal sealed class SiteContext : IExtension
     /// <summary>This node's lease; null without sites. It is always held while the terms require none.</summary>
     public SiteLease? Lease { get; }
 
+    /// <inheritdoc cref="GroupStatus.LacksSiteLease" />
+    public bool LacksLease => Lease is { IsHeld: false } && View.Role == SiteRole.Primary;
+
     /// <summary>The regions that were started on this node, by name.</summary>
     public ConcurrentDictionary<string, ISiteParticipant> Participants { get; } = new(StringComparer.Ordinal);
 

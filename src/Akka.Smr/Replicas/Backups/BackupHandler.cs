@@ -3,6 +3,7 @@ using Akka.Event;
 using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Replicas.Durability;
@@ -42,6 +43,10 @@ internal sealed class BackupHandler(
         var requester = _host.Sender;
         switch (request.Step)
         {
+            case BackupStep.Prepare or BackupStep.Read when request is { Cursor.IsEmpty: true, Archived: null } && _host.LacksSiteLease:
+                // The other site may have acknowledged later commands. An archive claims no such thing, and needs this site's last ones.
+                requester.Tell(Refusal(SiteLease.Missing) with { IsRetryable = true }, _host.Me);
+                break;
             case BackupStep.Prepare:
                 Prepare(request, requester);
                 break;
@@ -66,6 +71,9 @@ internal sealed class BackupHandler(
                 break;
             case BackupStep.Read when incarnation.IsWitness:
                 requester.Tell(Refusal($"{_host.Settings.NodeName} is a witness: it has no state."), _host.Me);
+                break;
+            case BackupStep.Read when _host.IsRefilling:
+                requester.Tell(Refusal($"{_host.Settings.NodeName} lacks data until its repair ends. Use another node."), _host.Me);
                 break;
             case BackupStep.Read when request.Cursor.IsEmpty:
                 // The backup covers every command that was acknowledged before the request. Their receipts are within its log, where
@@ -149,8 +157,17 @@ internal sealed class BackupHandler(
             : _pins.Obstacle(request.WithEvents) is { } obstacle ? Deferral(obstacle)
             : _pins.IsCopiedByOther(request) ? Refusal("Another node is copying its state to the archive.")
             : request.Archived is not { } end ? EmptyPart with { Token = term }
-            : EmptyPart with { Token = term, Group = incarnation.Core.Group, HasServed = _served.Contains(end) },
+            : Identify(end, index.Value),
             _host.Me));
+
+        BackupPart Identify(ArchivePosition end, LogIndex index) => EmptyPart with
+        {
+            Token = term,
+            Index = index.Value,
+            Group = incarnation.Core.Group,
+            HasServed = _served.Contains(end),
+            Ancestry = request.Id == 0 ? _pins.Ancestry.Encode() : null,
+        };
 
         AdministrationDone Redirect() => new(
             false, false, "It has no leader. Make sure that a majority of its members are running.", incarnation.Leader?.Leader)

@@ -39,6 +39,9 @@ internal sealed class BackupPin(long number, BackupHeader header, Entry[] entrie
     /// <inheritdoc cref="BackupPart.ContradictsArchive" />
     public bool ContradictsArchive { get; init; }
 
+    /// <inheritdoc cref="BackupPart.Ancestry" />
+    public ReadOnlyMemory<byte> Ancestry { get; init; }
+
     public BackupHeader Header => header;
 
     public IReadOnlyList<FeedChunk> Chunks => chunks;
@@ -47,6 +50,7 @@ internal sealed class BackupPin(long number, BackupHeader header, Entry[] entrie
     {
         IsIncrement = IsIncrement,
         ContradictsArchive = ContradictsArchive,
+        Ancestry = Ancestry,
         Contents = new BackupContents(
             (entries is [.., var last] ? last.Term : header.Snapshot.Id.Term).Value,
             entries.Sum(static entry => (long)entry.Size),

@@ -24,6 +24,8 @@ internal sealed class BackupPins(IReplicaIncarnation incarnation, ReplicaSnapsho
     /// <summary>True if a backup would include tables.</summary>
     public bool HasTables => snapshots.Latest is { } latest && TableMarker.Is(latest);
 
+    public LogAncestry Ancestry => new(incarnation.Core.Lineage, [.. incarnation.Forks.Forks.Select(static fork => fork.Gap)]);
+
     /// <summary>Returns the pin of a caller; null if it has none, or sends no id.</summary>
     public BackupPin? OfCaller(long id) => id == 0 ? null : _pins.Find(pin => pin.Caller == id);
 
@@ -64,6 +66,7 @@ internal sealed class BackupPins(IReplicaIncarnation incarnation, ReplicaSnapsho
             LastEvent = feed.State.LastPublished,
             Archive = end.Archive,
             IsIncrement = true,
+            Ancestry = new LogAncestry(LineageSince(end.Last.Term), Gaps: []).Encode(),
         };
         _pins.Add(pin);
         Renew(pin);
@@ -91,6 +94,7 @@ internal sealed class BackupPins(IReplicaIncarnation incarnation, ReplicaSnapsho
             Caller = request.Id,
             Archive = request.Archived?.Archive,
             ContradictsArchive = request.Archived is { } archived && Contradicts(archived, last),
+            Ancestry = Ancestry.Encode(),
             PinnedIn = incarnation.Core.Term,
             LastEvent = feed.State.LastPublished,
         };
@@ -120,14 +124,17 @@ internal sealed class BackupPins(IReplicaIncarnation incarnation, ReplicaSnapsho
         ProtectChunks(pin);
     }
 
-    /// <summary>Of a trimmed entry, the log only shows upper limits for its term and its cluster time.</summary>
+    /// <summary>Of a trimmed entry, the log shows the election of its term, and an upper limit for its cluster time.</summary>
     private bool Contradicts(ArchivePosition end, LogIndex last)
     {
         var (core, index) = (incarnation.Core, end.Last.Index);
         return end.Group == core.Group && (index < core.LogBase.Index
-            ? end.Last.Term > core.LogBase.Term || end.ClusterTimeTicks > core.ClusterTimeTicksAt(core.LogBase.Index)
+            ? core.Lineage.Contradicts(new(end.Last, end.TermHash)) || end.ClusterTimeTicks > core.ClusterTimeTicksAt(core.LogBase.Index)
             : index > last || core.IdAt(index) != end.Last || core.ClusterTimeTicksAt(index) != end.ClusterTimeTicks);
     }
+
+    private LogLineage LineageSince(Term term) =>
+        LogLineage.TryCreate([.. incarnation.Core.Lineage.Starts.ToArray().Where(start => start.Id.Term >= term)])!;
 
     private SnapshotMeta InitialSnapshotFor(Entry[] entries)
     {

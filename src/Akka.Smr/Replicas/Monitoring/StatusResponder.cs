@@ -23,6 +23,7 @@ internal sealed class StatusResponder(IReplicaIncarnation incarnation, Func<Grou
             OriginIndex = incarnation.Forks.LastGap.After,
             RestoreWarning = RestoreAudit.Of(_host.Context.System).WarningOf(RestoreTarget.Of(_host.Settings)),
             ArchiveWarning = ArchiveContext.Of(_host.Context.System).WarningOf(RestoreTarget.Of(_host.Settings)),
+            LacksSiteLease = _host.LacksSiteLease,
             FormatWarning = CommandKinds.DescribeWaitForStandby(incarnation),
         };
         status = request.ChecksLinks ? status.WithLinks(incarnation, leader) : status;

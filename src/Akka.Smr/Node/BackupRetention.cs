@@ -1,0 +1,20 @@
+using Akka.Smr.Protocol.Backups;
+
+namespace Akka.Smr.Node;
+
+/// <summary>Decides which earlier backups a new one may replace. It is a pure function of their manifests.</summary>
+internal static class BackupRetention
+{
+    /// <summary>
+    /// Returns the earlier states of the new backup. A cluster that has started anew or from copied volumes, or that has lost commands,
+    /// must not displace the files that could restore the other history. That includes those from before the two have parted.
+    /// </summary>
+    public static List<SavedState> ReplaceableBy(SavedState written, List<SavedState> earlier)
+    {
+        var ancestors = earlier.FindAll(backup => backup.IsAncestorOf(written));
+        var rivals = earlier.FindAll(backup => backup.HasEntriesMissingIn(written) || ancestors.Exists(backup.Outlasts));
+
+        // An idle source is an ancestor of its clone, and still rotates its identical backups.
+        return ancestors.FindAll(backup => !rivals.Exists(backup.IsAncestorOf) || written.IsAncestorOf(backup));
+    }
+}
