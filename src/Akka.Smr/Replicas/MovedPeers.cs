@@ -30,7 +30,9 @@ internal sealed class MovedPeers(ReplicaContext host)
     /// <param name="isLeader">True for the known leader. The outdated addresses that it replicates to a new member do not count.</param>
     public bool Admit(Identity member, bool isLeader)
     {
-        var (address, current) = (host.Sender.Path.Address, host.Peers.CurrentAddressOf(member));
+        // A replica that has discarded its log has only its member list to tell its group from a clone.
+        var current = host.IsRefilling ? host.Peers.NodeOf(member) : host.Peers.CurrentAddressOf(member);
+        var address = host.Sender.Path.Address;
         if (address.Host is not null && current is not null && !current.Equals(address)
             && !(isLeader && address.Equals(host.Peers.ObservedAddressOf(member))))
             return AdmitFromNewAddress(member, address, current);
@@ -48,7 +50,7 @@ internal sealed class MovedPeers(ReplicaContext host)
     public bool OnHello(BootstrapHello hello)
     {
         var from = host.Sender.Path.Address;
-        var claims = _claims.FindAll(claim => from.Equals(host.Peers.CurrentAddressOf(claim.Member)));
+        var claims = _claims.FindAll(claim => from.Equals(host.Peers.NodeOf(claim.Member)));
         foreach (var claim in claims)
         {
             if (hello.IsFrom(claim.Member))
@@ -73,10 +75,10 @@ internal sealed class MovedPeers(ReplicaContext host)
     public void Probe()
     {
         _claims.RemoveAll(claim =>
-            ++claim.Unanswered > 2 * AddressProbes.Count || claim.Address.Equals(host.Peers.CurrentAddressOf(claim.Member)));
+            ++claim.Unanswered > 2 * AddressProbes.Count || claim.Address.Equals(host.Peers.NodeOf(claim.Member)));
         foreach (var claim in _claims)
         {
-            Ask(host.Peers.CurrentAddressOf(claim.Member)!);
+            Ask(host.Peers.NodeOf(claim.Member)!);
             if (claim.Unanswered >= AddressProbes.Count)
                 Ask(claim.Address);
         }

@@ -23,17 +23,24 @@ internal sealed class PeerDirectory
     private readonly string _group;
     private readonly Address _own;
     private readonly bool _isShard;
+    private readonly bool _isInRegion;
+    private readonly bool _joins;
     private readonly TimeSpan _silenceTimeout;
     private readonly SortedDictionary<MemberId, string> _names = [];
     private readonly SortedDictionary<MemberId, PeerEndpoint> _listed = [];
     private readonly SortedDictionary<Identity, PeerAddresses> _peers = new(Comparer<Identity>.Create(Compare));
+    private readonly HashSet<Address> _refusers = [];
     private Raft.Membership.Configuration? _configuration;
+
+    // True outside regions while the configuration lacks this node, as it does while a new member replays the log.
+    private bool _isOutsider;
 
     public PeerDirectory(ExtendedActorSystem system, GroupSettings settings)
     {
         _system = system;
         _batcher = MessageBatcher.Of(system);
         (_group, _isShard) = (settings.Name, settings.IsShard);
+        (_isInRegion, _joins) = (settings.Region.Length > 0, settings.Bootstrap == BootstrapMode.Join);
         _own = system.Provider.DefaultAddress;
         _silenceTimeout = settings.Raft.ElectionTimeoutMax;
         UpdateStaticList(settings.Members);
@@ -73,6 +80,7 @@ internal sealed class PeerDirectory
     public void ApplyConfigured(Raft.Membership.Configuration configuration)
     {
         _configuration = configuration;
+        _isOutsider = !_isInRegion && !configuration.Members.ToArray().Select(MemberNames.AddressOf).Contains(_own.ToString());
         foreach (var member in configuration.Members)
         {
             _names[member.Id] = MemberNames.NameOf(member);
@@ -146,6 +154,13 @@ internal sealed class PeerDirectory
         }
     }
 
+    /// <summary>Records a node that takes this replica for a copy. It may belong to the source of a clone.</summary>
+    public void OnRefusedBy(Address node)
+    {
+        if (_refusers.Count < MaxPeers)
+            _refusers.Add(node);
+    }
+
     /// <summary>The replica of a member, or null if its address is unknown or excluded.</summary>
     public IActorRef? ReplicaOf(Identity member) =>
         Find(member) is { } endpoint && !IsExcluded(endpoint, _peers.GetValueOrDefault(member)) ? endpoint.Replica : null;
@@ -167,12 +182,15 @@ internal sealed class PeerDirectory
 
     /// <summary>
     /// The address that proxies may learn. After a move, an address that only the storage has may belong to the source of a clone, and a
-    /// proxy would send commands there. A new replica of a shard finds such addresses in its log, so it prefers its list.
+    /// proxy would send commands there. A new replica finds such addresses in its log, so it prefers its list.
     /// </summary>
     public string? AddressForProxies(Identity member) => (_peers.GetValueOrDefault(member) switch
     {
+        { Current: { } current } when _refusers.Contains(current.Address) => _listed.GetValueOrDefault(member.Member),
         { Observed: null } when HasMoved => _listed.GetValueOrDefault(member.Member),
         { IsObservedNewer: false } peer when _isShard => _listed.GetValueOrDefault(member.Member) ?? peer.Observed,
+        var peer when _isOutsider && !HasMoved =>
+            _listed.GetValueOrDefault(member.Member) ?? (_joins ? peer?.Observed : peer?.Current),
         _ => Find(member),
     })?.Address.ToString();
 

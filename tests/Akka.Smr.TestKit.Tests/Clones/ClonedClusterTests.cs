@@ -131,6 +131,28 @@ public sealed class ClonedClusterTests
     });
 
     [Fact]
+    public void New_member_of_a_clone_leads_no_proxy_to_the_addresses_at_the_start_of_its_log() => Run(1, clones =>
+    {
+        for (var i = 0; i < 60; i++)
+            clones.Await(clones["p1"].Execute<int>(new Note(0, new string('x', 50_000))));
+        var cut = clones.World.Network.Across(Staging, Production).Partition();
+        clones.Clone(Staging);
+        clones.Start(Staging, Staging);
+        clones.World.RunFor(Settling);
+        cut.Heal();
+        clones.World.Network.Around("t5").Delay(Latency.Of(TimeSpan.FromMilliseconds(200)));
+        clones.Start(Staging, "t5");
+        _ = clones["s1"].AddMember("n5", AddressOf("t5"));
+        clones.AwaitMember("t5", "p1");
+        clones.World.RunFor(TimeSpan.FromMilliseconds(20));
+
+        clones.Kill([.. Staging, "t5"]);
+        clones.Start(Staging, "t5");
+
+        Assert.All([100, 101], number => Assert.False(clones.TryWrite("t5", number)));
+    });
+
+    [Fact]
     public void Clone_of_a_standby_does_not_follow_the_primary_of_its_source() => SiteWorld.Run(5, sites =>
     {
         sites.Write("e1", 1, 3);

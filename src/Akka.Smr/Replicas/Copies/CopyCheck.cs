@@ -53,8 +53,12 @@ internal sealed class CopyCheck(ReplicaContext host, Func<SurvivorReport> descri
         _asked = mayHaveMoved ? [.. _stored.ListedElsewhere(host.Settings.Members, host.Settings.NodeName)] : [];
         if (hasMoved)
             _asked.Add(_stored.Own!);
-        host.MayBeClone = (hasMoved || startup.MayBeClone) && _stored.HasUnlisted(host.Settings.Members, startup.Self);
-        host.Peers.HasMoved |= hasMoved || host.MayBeClone;
+
+        // A repair has discarded the members, and replays configurations that may have the addresses of a source.
+        host.MayBeClone = host.IsRefilling
+            ? host.MayBeClone || startup.MayBeClone
+            : (hasMoved || startup.MayBeClone) && _stored.HasUnlisted(host.Settings.Members, startup.Self);
+        host.Peers.HasMoved |= hasMoved || host.MayBeClone || host is { IsRefilling: true, Settings.Region.Length: 0 };
 
         _startedWith = startup.State.Entries is [.., var entry] ? entry.Index : startup.State.Snapshot?.Id.Index ?? LogIndex.Zero;
         _hasReadRefusal = hasMoved;
@@ -233,6 +237,7 @@ internal sealed class CopyCheck(ReplicaContext host, Func<SurvivorReport> descri
         }
         else if (AddressCache.TryParse(memberAt, out var other))
         {
+            host.Peers.OnRefusedBy(from);
             host.Copies.Record(own.Self.Identity, other, host.Address);
         }
     }

@@ -25,6 +25,7 @@ internal static class SurvivorReports
             IsLeader = core.Role == RoleKind.Leader,
             VoteFloor = core.VoteFloor,
             CanRepair = core is { Kind: MemberKind.Full, IsRepairing: false, IsInstallingSnapshot: false, IsDiverged: false },
+            MayBeClone = host.MayBeClone,
             HasOlderMember = core.HasMemberBefore(EntryCodec.StrictVersion),
             IsUpgraded = Math.Max(core.VersionSeen, core.CommonVersion ?? 0) >= EntryCodec.StrictVersion
                 || GroupOrigin.IsUpgraded(core.Group),

@@ -15,8 +15,18 @@ internal sealed class PeerSurvey(ReplicaContext host)
     /// <summary>The time between two rounds.</summary>
     public TimeSpan Interval => host.Settings.Raft.ElectionTimeoutMin / 2;
 
-    public IReadOnlyList<SurvivorReport> Reports =>
-        [.. _reports.Values.Where(one => host.Clock - one.At < host.Settings.Raft.ElectionTimeoutMax).Select(static one => one.Report)];
+    /// <summary>The recent reports, without those of a clone or its source, which have the listed members at other addresses.</summary>
+    public IReadOnlyList<SurvivorReport> Reports
+    {
+        get
+        {
+            var recent = _reports.Values.Where(one => host.Clock - one.At < host.Settings.Raft.ElectionTimeoutMax)
+                .Select(static one => one.Report).ToList();
+            var listed = recent.FindAll(IsListed);
+            return recent.FindAll(report => listed.Contains(report)
+                || !listed.Exists(own => report.Configuration?.Find(own.Self.Identity) is { } twin && twin.Address != own.Self.Address));
+        }
+    }
 
     /// <summary>The names of the other members according to the best log, or else to the member list.</summary>
     public IEnumerable<string> OtherMembers =>
@@ -61,7 +71,12 @@ internal sealed class PeerSurvey(ReplicaContext host)
         if (_reports.Count >= MaxContacts)
             _reports.Clear();
         _reports[report.Self.Address] = (report, host.Clock);
+
+        // This replica's own record of that may be lost.
+        host.MayBeClone |= report.MayBeClone && IsListed(report);
         foreach (var member in report.Configuration is { } configuration ? configuration.Members : [])
             AddContact(MemberNames.AddressOf(member));
     }
+
+    private bool IsListed(SurvivorReport report) => host.Settings.Members.Any(one => one.Address == MemberNames.AddressOf(report.Self));
 }

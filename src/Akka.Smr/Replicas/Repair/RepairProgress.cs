@@ -82,16 +82,21 @@ internal sealed class RepairProgress(IReplicaIncarnation incarnation, Membership
     private void Ask()
     {
         var leader = Survey.LeaderOf(Core.Group);
+        var replaced = _host.Replacement?.FindIn(leader?.Configuration?.Intended.Members ?? []);
         _askAt = _host.Clock + Survey.Interval;
         _leaderSeenAt = leader is null && Core.Leader == Identity.None ? _leaderSeenAt : _host.Clock;
         _host.Health.Storage.BeginRepair(
             _host.Clock - _leaderSeenAt > 2 * _host.Settings.Raft.ElectionTimeoutMax ? $"It waits for a leader. {Survey.Remedy}"
+            : replaced is not null && MemberNames.AddressOf(replaced) != _host.Address
+                ? $"The group has this member at {MemberNames.AddressOf(replaced)}. Start the node there, or replace the member."
+            : replaced is not null && leader!.MayBeClone
+                ? "The group has moved, and accepts no new storage while a member is both unlisted and silent. Remove any such member."
             : $"It copies the data of {(leader is null ? "another member" : MemberNames.NameOf(leader.Self))}.");
         Survey.Ask(new RecoveryRequest(_host.Settings.Name, RecoveryStep.Inspect)
         {
             Successor = Core.Group,
             Repairing = _host.MemberEntryOf(incarnation.Self) with { Kind = Core.Kind },
-            Replaces = _host.Replacement?.FindIn(leader?.Configuration?.Intended.Members ?? [])?.Identity.Storage ?? default,
+            Replaces = replaced?.Identity.Storage ?? default,
         });
     }
 
