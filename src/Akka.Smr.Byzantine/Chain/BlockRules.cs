@@ -6,7 +6,7 @@ namespace Akka.Smr.Byzantine.Chain;
 internal sealed class BlockRules(Committee committee, Signatures signatures, MachineState machine)
 {
     // Leaves room for the header, and for the framing of each request.
-    private const int MaxRequestBytes = Limits.BlockBytes - (16 * Limits.BlockRequests);
+    private const int MaxRequestBytes = Limits.BlockBytes - (16 * Limits.BlockRequests) - StateSums.MaxBytes;
     private const int InitialRequestBytes = 256 << 10;
     private const int MaxHalvings = 5;
 
@@ -47,6 +47,7 @@ internal sealed class BlockRules(Committee committee, Signatures signatures, Mac
             var block = new Block(bytes);
             CheckTime(block.Content.Time, round, now);
             Require(block.Content.Digest == machine.Digest, "Its proposer has other results. Are all handlers deterministic?");
+            Require(!StateSums.Differ(machine.Hash, block.Content.State), "Its proposer has another state. Run the same handlers.");
             Require(block.Items.DistinctBy(static item => item.Request.Id).Count() == block.Items.Count, "It has a request twice.");
             foreach (var (request, isRefused) in block.Items)
             {
@@ -56,6 +57,7 @@ internal sealed class BlockRules(Committee committee, Signatures signatures, Mac
             }
 
             var expected = Header(block.Content.Time, round, block.Amendment);
+            expected.State = block.Content.State;
             expected.Items.Add(block.Content.Items);
             Require(expected.Equals(block.Content), "Its parent, round, timers or version are wrong.");
             return null;
@@ -79,6 +81,7 @@ internal sealed class BlockRules(Committee committee, Signatures signatures, Mac
         {
             Parent = _parent.Hash,
             Digest = machine.Digest,
+            State = machine.Hash,
             Time = time,
             Round = round,
             Version = version > machine.Version ? version : 0,

@@ -1,3 +1,4 @@
+using System.Numerics;
 using Akka.Actor;
 using Akka.Smr.Byzantine.Chain;
 using Akka.Smr.Replicas.Standby;
@@ -11,6 +12,8 @@ namespace Akka.Smr.Byzantine.Validators;
 /// </summary>
 internal sealed class BlockExecutor(ValidatorContext context, RequestPool pool, ClientService clients, Action<MachineState> caughtUp)
 {
+    private const int HashedValuesPerBlock = 1 << 16;
+
     private (IActorRef Replica, ExternalLogOpened Log)? _target;
     private (Block? Block, Wire.Head Head, SignedRequest? Upgrade) _applying;
 
@@ -19,11 +22,14 @@ internal sealed class BlockExecutor(ValidatorContext context, RequestPool pool, 
     private long _next;
     private bool _isBusy = true;
 
+    // A large state is hashed at the multiples of a power of two. Validators that measure other sizes still have heights in common.
+    private (Wire.StateHash? Last, long Interval) _hashing;
+
     public void OnOpened(IActorRef replica, ExternalLogOpened log)
     {
         if (log.LastIndex > context.Blocks.Head.LastIndex)
             throw new IOException("Its replica is ahead of its blocks, so it has lost data and perhaps votes. Replace the validator.");
-        (_target, _isBusy, _check) = ((replica, log), true, null);
+        (_target, _isBusy, _check, _hashing) = ((replica, log), true, null, (null, 1));
         context.Blocks.Locate(log.CommitIndex, height =>
         {
             if (_target?.Log != log)
@@ -56,10 +62,12 @@ internal sealed class BlockExecutor(ValidatorContext context, RequestPool pool, 
         if (applied.State.Index == head.LastIndex)
         {
             var (replica, log) = _target!.Value;
+            if (applied.State.Hashes is var (sums, work))
+                _hashing = (StateSums.Of(head.Height, sums), BitOperations.RoundUpToPowerOf2((uint)(work / HashedValuesPerBlock) + 1));
             context.ResultCheck.OnApplied(
-                head.Height, WireCodec.Wrap(applied.State.Digest),
+                new Wire.BlockResults { Height = head.Height, Digest = WireCodec.Wrap(applied.State.Digest), State = _hashing.Last },
                 confirm: () => replica.Tell(new ResultsConfirmed(log.Incarnation, head.LastIndex)));
-            var machine = StateOf(applied) with { TriedVersion = upgrade is null ? 0 : Judge(upgrade, applied) };
+            var machine = StateOf(applied) with { Hash = _hashing.Last, TriedVersion = upgrade is null ? 0 : Judge(upgrade, applied) };
             if (block is not null)
                 clients.Answer([.. BlockReplies.Of(block, applied, _check!)]);
             if (head.Height == context.Blocks.Head.Height)
@@ -73,7 +81,7 @@ internal sealed class BlockExecutor(ValidatorContext context, RequestPool pool, 
     {
         var block = stored.Decision is null ? null : new Block(stored.Decision.Block.Span);
         if (block is not null)
-            context.ResultCheck.OnAgreed(stored.Head.Height - 1, block.Content.Digest);
+            context.ResultCheck.OnAgreed(stored.Head.Height - 1, block.Content.Digest, block.Content.State);
         var upgrade = pool.All.FirstOrDefault(request => request.Amendment?.Roster.Version > context.Membership.Roster.Version);
         _applying = (block, stored.Head, upgrade);
 
@@ -81,10 +89,11 @@ internal sealed class BlockExecutor(ValidatorContext context, RequestPool pool, 
         var runsQueries = _check is not null && block?.Content.Time > context.UtcTicks - Limits.RequestLifetime.Ticks;
         var queries = (runsQueries ? block!.Of(Wire.RequestKind.Query) : []).Select(static item => item.Request.Content)
             .Select(query => (query.Signer, _check!.RefusalOf(query.Body, isQuery: true) is null ? query.Body.Memory : default));
+        var hashesState = stored.Head.Height % _hashing.Interval == 0 || stored.Head.Height == context.Results.Last?.State?.Height;
         return new AppendOrdered(
             log.Incarnation,
             block?.ToEntries(stored.Head.LastIndex, context.Genesis.Time) ?? [],
-            new ReadState([.. queries], upgrade?.Amendment!.Roster.Version ?? 0));
+            new ReadState([.. queries], upgrade?.Amendment!.Roster.Version ?? 0) { HashesState = hashesState });
     }
 
     /// <summary>Returns the amendment's version if its trial has passed. Otherwise declines the amendment, and returns zero.</summary>

@@ -25,8 +25,9 @@ internal sealed class DigestChain
     // A longer payload is represented by its hash, which bounds the size of a block.
     private const int MaxInlineBytes = 512;
 
-    // Marks a record of scheduled work in place of an outcome kind. The value enters digests, so no reply may ever use it.
+    // These mark other records in place of an outcome kind. The values enter digests, so no reply may ever use them.
     private const ReplyKind ScheduledWorkKind = (ReplyKind)255;
+    private const ReplyKind TableChangesKind = (ReplyKind)254;
     private const int RecordBytes = (3 * sizeof(long)) + 1 + sizeof(int);
 
     // The digest of all previous blocks, followed by the entries of the incomplete block. It grows on demand, because most of a thousand
@@ -42,6 +43,14 @@ internal sealed class DigestChain
     /// Appends an entry's changes to the scheduled work, after the entry itself. Most entries make no such change and add no record.
     /// </summary>
     public void AppendScheduledWork(Entry entry, ReadOnlySpan<byte> changes) => Append(entry, ScheduledWorkKind, changes);
+
+    /// <summary>Appends the <see cref="Tables.ChangeDigest"/> of a validator's entry.</summary>
+    public void AppendTableChanges(Entry entry, ulong sum)
+    {
+        Span<byte> bytes = stackalloc byte[sizeof(ulong)];
+        BinaryPrimitives.WriteUInt64LittleEndian(bytes, sum);
+        Append(entry, TableChangesKind, bytes);
+    }
 
     /// <summary>Appends an entry and its outcome.</summary>
     public void Append(Entry entry, ReplyKind kind, ReadOnlySpan<byte> payload)

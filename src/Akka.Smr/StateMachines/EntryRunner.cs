@@ -104,6 +104,7 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
         Body = default;
         HasStrictEntries |= entry.Kind.IsStrict || entry.Kind == EntryKind.AllUpgraded;
         versions.Rows?.Index = entry.Index.Value;
+        versions.Rows?.Changes = entry.Term == ExternalOrder.Term ? (versions.Rows.Changes ?? new()).Begin() : null;
         Sessions.ExpireAt(entry.ClusterTimeTicks);
         Keys.Sweep(entry);
         var outcome = Dispatch(entry, read);
@@ -119,6 +120,8 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
             outcome = unbuilt.Discard(entry, Chain);
         if (!ScheduledWork.Changes.IsEmpty)
             Chain.AppendScheduledWork(entry, entry.Kind.IsStrict ? ScheduledWork.ComparedChanges() : ScheduledWork.Changes.Span);
+        if (versions.Rows?.Changes is { Sum: not 0 and var changes })
+            Chain.AppendTableChanges(entry, changes);
 
         // The last part of a backup has run the backup's commands, which its own receipts cover.
         var command = ReplicatesDecisions || entry.Kind == EntryKind.RestorePart ? default : Body;

@@ -56,6 +56,9 @@ internal sealed class FullFingerprint
     /// <summary>True if the outline of the last state may leave out paths.</summary>
     public bool HasPartialOutline => _root is not { Tree.IsTooLarge: false };
 
+    /// <summary>True if an enum's value 0 counts as unset in the named hash.</summary>
+    public bool OmitsZeroEnums { get; init; }
+
     private HashSet<ulong>? OmittedPaths { get; init; }
 
     private FullFingerprint Separate => field ??= new FullFingerprint(_json, _isLossless) { IsSeparate = true };
@@ -186,7 +189,7 @@ internal sealed class FullFingerprint
         isStable &= column is { Kind: ColumnKind.Enum, IsConverted: false };
         _cells.Add(column.Numbers, number);
         _cells.Add(column, name, ColumnMarks.NonZero | (isStable ? ColumnMarks.None : ColumnMarks.Renamable));
-        return new ContentHash(number, name);
+        return new ContentHash(number, OmitsZeroEnums && number == 0 ? 0 : name);
     }
 
     private ContentHash FindOrHash(object value, TypeModel model, Column column)

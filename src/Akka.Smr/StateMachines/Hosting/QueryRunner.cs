@@ -1,7 +1,9 @@
+using System.Buffers.Binary;
 using Akka.Event;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.StateMachines.Hosting;
 
@@ -28,6 +30,7 @@ internal sealed class QueryRunner(MachineContext context)
     public void Answer(ReadState request, string? upgradeFailure)
     {
         var (at, due) = (_entries.Position, _entries.ScheduledWork.Describe().Due);
+        var hashes = request.HashesState ? HashState() : null;
         CanonicalOrder.IsEnabled = true;
         try
         {
@@ -38,7 +41,7 @@ internal sealed class QueryRunner(MachineContext context)
                 bytes += answers[^1].Payload.Length;
             }
 
-            context.Report(new Readout(at.At.Index.Value, _entries.Chain.Digest(), due, [.. answers], upgradeFailure));
+            context.Report(new Readout(at.At.Index.Value, _entries.Chain.Digest(), due, [.. answers], upgradeFailure) { Hashes = hashes });
         }
         finally
         {
@@ -52,6 +55,28 @@ internal sealed class QueryRunner(MachineContext context)
         : query.Refusal is { } refusal
             ? _entries.LookUpOutcome(query.Payload) ?? CommandRunner.TextOutcome(ReplyKind.Invalid, EntryId.Zero, refusal)
             : _entries.Query(query.Payload);
+
+    private (Dictionary<ulong, ulong> Sums, long Work)? HashState()
+    {
+        // The chain covers tables.
+        if (context.Versions.CurrentOrNull is not { Definition.Rows: null } machine)
+            return null;
+        var json = UserJson.Of(context.Actor.System.Serialization).MemberModel;
+        try
+        {
+            if (machine.Definition.Digest is not { } write)
+                return context.Settings.LossyState == LossyStateHandling.Warn ? null : MemberSums.Of(machine.Declared, json);
+            using var writer = new HashingWriter();
+            write(writer);
+            var hash = BinaryPrimitives.ReadUInt64LittleEndian(writer.Digest());
+            return (new() { [0] = hash }, writer.Length / FullFingerprint.UnitsPerValue);
+        }
+        catch (Exception thrown) when (thrown is not OutOfMemoryException)
+        {
+            context.Log.Error(thrown, "The state of group {0} is not compared: its Snapshot or Digest has thrown", context.Settings.Name);
+            return null;
+        }
+    }
 
     private string DigestOfSessions()
     {

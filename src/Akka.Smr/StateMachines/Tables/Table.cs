@@ -70,7 +70,9 @@ public sealed class Table<TKey, TValue> : IDeclaredTable
         set
         {
             var rows = Rows;
-            rows.Put(Encode(key), _values.Encode(value));
+            var bytes = Encode(key);
+            rows.Put(bytes, _values.Encode(value));
+            rows.Changes?.OnPut(bytes, value, typeof(TValue), _serialization);
             if (_recordedIn != rows.Generation)
                 rows.Put(_typeKey, Encoding.UTF8.GetBytes(_keys.Signature));
         }

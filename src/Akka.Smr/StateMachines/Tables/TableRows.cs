@@ -46,6 +46,9 @@ internal sealed class TableRows
     /// <summary>Receives every lookup and scan while it is set.</summary>
     public ReadSet? Reads { get; set; }
 
+    /// <summary>Receives the accepted changes; null unless the entry is a validator's.</summary>
+    public ChangeDigest? Changes { get; set; }
+
     /// <summary>Returns the row with a key; null if there is none.</summary>
     public TableRow? Find(byte[] key)
     {
@@ -170,6 +173,7 @@ internal sealed class TableRows
         ThrowIfFaulted();
         if (_buffer.IsEmpty)
             return;
+        Changes?.OnAccepted(_buffer, FindAccepted);
         _overlay.Merge(_buffer);
         _buffer.Clear();
     }
@@ -202,9 +206,11 @@ internal sealed class TableRows
     /// <summary>Ends the file's read transaction, which would otherwise keep its write-ahead log from being reset.</summary>
     public void Release() => _file?.Release();
 
-    private TableRow? FindInLayers(byte[] key)
+    private TableRow? FindInLayers(byte[] key) => _buffer.Find(key) is not { } row ? FindAccepted(key) : row.IsRemoval ? null : row;
+
+    private TableRow? FindAccepted(byte[] key)
     {
-        if ((_buffer.Find(key) ?? _overlay.Find(key) ?? _frozen.Find(key)) is { } changed)
+        if ((_overlay.Find(key) ?? _frozen.Find(key)) is { } changed)
             return changed.IsRemoval ? null : changed;
         try
         {

@@ -1,0 +1,164 @@
+using System.Collections;
+using Newtonsoft.Json;
+
+namespace Akka.Smr.StateMachines.Fidelity;
+
+/// <summary>
+/// Hashes the objects of a snapshot into one sum for each path of members. A snapshot may list, chunk or encode the items of a dictionary
+/// in hash order, so the sums ignore bytes and the order of parts, items and words. A path includes the declared types, so two builds can
+/// compare the paths that both have. Blocks store the sums: a changed algorithm needs other paths.
+/// </summary>
+internal sealed class MemberSums(JsonSerializer json, bool followsRecursion)
+{
+    private const int MaxDepth = 128;
+    private const int MaxRecursions = 1 << 20;
+
+    private readonly List<Node> _nodes = [];
+    private readonly Dictionary<(TypeModel, Node), Node> _storedForms = [];
+    private long _work;
+    private int _recursions;
+    private bool _isAbandoned;
+
+    /// <summary>Returns the sums by path, and the number of values that were visited.</summary>
+    public static (Dictionary<ulong, ulong> Sums, long Work) Of(DeclaredSnapshot snapshot, JsonSerializer json)
+    {
+        var walk = new MemberSums(json, followsRecursion: true).Walk(snapshot);
+        if (walk._isAbandoned)
+            walk = new MemberSums(json, followsRecursion: false) { _work = walk._work }.Walk(snapshot);
+        var sums = walk._nodes.AggregateBy(static node => node.Path, 0UL, static (sum, node) => sum + node.Sum);
+        return (walk._isAbandoned ? [] : sums.ToDictionary(), walk._work);
+    }
+
+    private static ulong PathOf(ulong parent, string name, Type declared) =>
+        Fingerprint.Append(parent, Fingerprint.OfText($"{name}:{KnownTypes.NameOf(declared)}") + EnumsIn(declared));
+
+    // Another build may number the values differently.
+    private static ulong EnumsIn(Type type) => type.IsEnum ? TypeModel.Of(type).FingerprintPlan.OwnShape
+        : type.IsArray ? EnumsIn(type.GetElementType()!)
+        : type.GenericTypeArguments.Aggregate(0UL, static (sum, argument) => sum + EnumsIn(argument));
+
+    private MemberSums Walk(DeclaredSnapshot snapshot)
+    {
+        var root = Add(PathOf(followsRecursion ? 1UL : 2, "", snapshot.PartType));
+        VisitItems(snapshot.TakeWithOriginals(static _ => []).Select(static taken => taken.Part), root, key: 0, depth: 0);
+        return this;
+    }
+
+    private Node Add(ulong path, Layout? owner = null)
+    {
+        _nodes.Add(new Node(path, owner));
+        return _nodes[^1];
+    }
+
+    /// <summary>Adds a value that is stored under a dictionary's key. Returns its hash if it is a scalar, and otherwise zero.</summary>
+    private ulong Visit(object? value, Node node, ulong key, int depth)
+    {
+        _work++;
+        _isAbandoned |= depth > MaxDepth || _recursions > MaxRecursions;
+        if (value is null || _isAbandoned)
+            return 0;
+        var model = node.LastModel = node.LastModel?.For(value) ?? TypeModel.Of(value.GetType());
+        if (model.Kind == TypeKind.Scalar)
+        {
+            var hash = ItemsHash.OfItem(value is string text ? HashWords(text) : Fingerprint.OfScalar(value));
+            node.Sum += Fingerprint.Append(key, hash);
+            return hash;
+        }
+
+        if (model.Kind == TypeKind.Collection && model.Collection.ItemType != typeof(byte))
+            VisitItems(model.Collection.Items(value), node, key, depth);
+        else if (model.Kind == TypeKind.Composite && !model.FingerprintPlan.IsOpaque)
+            VisitMembers(value, node.Layouts.GetValueOrDefault(model) ?? Meet(model, node), node, key, depth);
+        else if (DocumentContent.AppliesTo(value))
+            Visit(DocumentContent.Of(value).Content, node, key, depth + 1);
+        else if (model.Kind == TypeKind.LibraryValue && value is not Exception)
+            Visit(LibraryContent.StoredForm(value, model, json), StoredFormOf(model, node), key, depth + 1);
+        return 0;
+    }
+
+    // Another version of the library may store the type differently.
+    private Node StoredFormOf(TypeModel model, Node node) => _storedForms.GetValueOrDefault((model, node))
+        ?? (_storedForms[(model, node)] = Add(PathOf(node.Path, LibraryContent.Describe(model.Type, json), model.Type)));
+
+    private void VisitItems(IEnumerable items, Node node, ulong key, int depth)
+    {
+        foreach (var item in items)
+        {
+            // The number of chunks may differ, so only the existence of an item counts.
+            node.Sum += node.Items is null ? 1UL : 0;
+            Visit(item, node.Items ??= Add(Fingerprint.Append(node.Path, 1), node.Owner), key, depth + 1);
+        }
+    }
+
+    private void VisitMembers(object value, Layout layout, Node node, ulong key, int depth)
+    {
+        if (layout.At != node && !followsRecursion)
+            return;
+        _recursions += layout.At != node ? 1 : 0;
+        var row = layout.Members.Count == 0 ? 1UL : 0;
+        foreach (var (member, child) in layout.Members)
+        {
+            if (Visit(member.Get(value), child, key, depth + 1) is not 0 and var scalar)
+                (row, key) = (Fingerprint.Append(row, scalar), layout.IsPair ? Fingerprint.Append(key, scalar) : key);
+        }
+
+        layout.Rows!.Sum += row == 0 ? 0 : Fingerprint.Append(key, row);
+    }
+
+    private Layout Meet(TypeModel model, Node node)
+    {
+        var (name, plan) = (HashedType.StoredNameOf(model.Type), model.FingerprintPlan);
+        node.Sum += name;
+        for (var outer = node.Owner; outer is not null; outer = outer.At.Owner)
+        {
+            if (outer.Model == model)
+                return node.Layouts[model] = outer;
+        }
+
+        var (layout, path) = (new Layout(model, node), Fingerprint.Append(node.Path, name));
+        foreach (var member in plan.Members.Concat(plan.StoredFields))
+            layout.Members.Add((member, Add(PathOf(path, member.Name, member.Type), layout)));
+        layout.Rows = Add(layout.Members.Aggregate(path, static (all, member) => Fingerprint.Append(all, member.Node.Path)));
+        return node.Layouts[model] = layout;
+    }
+
+    private ulong HashWords(ReadOnlySpan<char> text)
+    {
+        var sum = 0UL;
+        _work += text.Length / FullFingerprint.UnitsPerValue;
+        foreach (var word in text.SplitAny(" \t\r\n,;|&\"[]{}<>"))
+            sum += ItemsHash.OfItem(ScalarContent.OfText(text[word]).Exact);
+        return sum;
+    }
+
+    /// <summary>All values at one path.</summary>
+    private sealed class Node(ulong path, Layout? owner)
+    {
+        public ulong Path => path;
+
+        public Layout? Owner => owner;
+
+        public Dictionary<TypeModel, Layout> Layouts => field ??= [];
+
+        public ulong Sum { get; set; }
+
+        public Node? Items { get; set; }
+
+        public TypeModel? LastModel { get; set; }
+    }
+
+    /// <summary>The objects of one type at a path, and those of the same type inside them.</summary>
+    private sealed class Layout(TypeModel model, Node at)
+    {
+        public TypeModel Model { get; } = model;
+
+        public Node At => at;
+
+        public bool IsPair { get; } = KnownTypes.DefinitionOf(model.Type) == typeof(KeyValuePair<,>);
+
+        public List<(StateMember Member, Node Node)> Members { get; } = [];
+
+        /// <summary>Covers which scalars belong to the same object.</summary>
+        public Node? Rows { get; set; }
+    }
+}

@@ -1,0 +1,144 @@
+using System.Buffers;
+using System.Collections.Immutable;
+using Akka.Actor;
+using Akka.Smr.Byzantine.Tests.Support;
+using Akka.Smr.StateMachines;
+using Xunit;
+
+namespace Akka.Smr.Byzantine.Tests.Groups;
+
+/// <summary>Validators compare their states, even if all replies are equal.</summary>
+[Trait("Category", "Slow")]
+public sealed class StateTests
+{
+    [Theory]
+    [InlineData("table")]
+    [InlineData("chunks")]
+    [InlineData("digest")]
+    [InlineData("added member")]
+    [InlineData("cycle")]
+    [InlineData("library")]
+    public void Validator_with_another_state_serves_no_read_and_halts(string form) => VirtualGroup.Run(
+        static group =>
+        {
+            // Without reports, only the blocks can confirm its state.
+            group.Network.Filter = static (_, to, frame) => frame.Results is not null && to == "v2" ? null : frame;
+            group.AddEach(4);
+            Assert.ThrowsAny<AkkaException>(() => group.LocalTotal("v2"));
+            group.Network.Filter = static (_, _, frame) => frame;
+            group.RunFor(2);
+            Assert.Contains("from the quorum's", group["v2"].Status.Problem);
+            Assert.Equal(4, group.LocalTotal("v1"));
+        },
+        machine: node => Machine(form, node, skew: node == "v2" ? 1 : 0));
+
+    [Theory]
+    [InlineData("table")]
+    [InlineData("chunks")]
+    [InlineData("large")]
+    public void Validators_that_all_replay_to_another_state_halt(string form) => VirtualGroup.Run(
+        group =>
+        {
+            group.AddEach(3);
+            group.RunFor(1);
+            group.Machine = node => Machine(form, node, skew: 1);
+            group.Names.ForEach(name => group.Restart(name));
+            group.RunFor(3);
+            Assert.All(group.Names, name => Assert.Contains("from the quorum's", group[name].Status.Problem));
+
+            group.Machine = node => Machine(form, node);
+            Assert.Equal(3, group.RestartAll().Query<long>(new GetTotal()));
+        },
+        machine: node => Machine(form, node));
+
+    [Theory]
+    [InlineData("table")]
+    [InlineData("chunks")]
+    [InlineData("added member")]
+    [InlineData("library")]
+    public void Equal_states_in_other_orders_agree_after_a_restart_from_a_snapshot(string form) => VirtualGroup.Run(
+        static group =>
+        {
+            group.AddEach(7);
+            group.Await(group["v1"].Replica.TakeSnapshot());
+            Assert.InRange(group.Await(group["v1"].Replica.Status()).SnapshotIndex, 6, 7);
+            group.Add();
+            group.RestartAll().AddEach(4);
+            group.AwaitAgreement(group.Names);
+            Assert.All(group.Names, name => Assert.Equal(12, group.LocalTotal(name)));
+        },
+        machine: node => Machine(form, node));
+
+    private static Props Machine(string form, string node, long skew = 0) =>
+        form == "table" ? Props.Create<TableAccounts>(skew) : Props.Create<Accounts>(form, node, skew);
+
+    private static ImmutableDictionary<int, long> Shuffled(IEnumerable<KeyValuePair<int, long>> pairs) =>
+        pairs.ToImmutableDictionary(new ProcessOrder());
+
+    public sealed record Chunk(KeyValuePair<int, long>[] Pairs, byte[] Packed);
+
+    public sealed record Saved(Dictionary<int, long> Balances, int[] Padding);
+
+    public sealed record Wrapped(Version Pair);
+
+    public static class NextBuild
+    {
+        public sealed record Saved(Dictionary<int, long> Balances, int[] Padding, int Limit);
+    }
+
+    public sealed class Ring
+    {
+        public Dictionary<int, long> Balances { get; set; } = [];
+
+        public Ring? Next { get; set; }
+    }
+
+    private sealed class Accounts : StateMachineActor
+    {
+        private ImmutableDictionary<int, long> _all = Shuffled([]);
+
+        public Accounts(string form, string node, long skew)
+        {
+            var size = node == "v1" ? 2 : 3;
+            Command<Add>(add => (long)(_all = _all.Add(_all.Count, add.Amount + skew)).Count);
+            Query<GetTotal>(_ => _all.Values.Sum());
+            if (form == "digest")
+                Digest(writer => writer.Write(BitConverter.GetBytes(_all.Values.Sum())));
+            if (form == "chunks")
+                Snapshot(() => _all.Chunk(size).Select(Pack), () => _all = Shuffled([]), chunk => _all = _all.AddRange(chunk.Pairs));
+            else if (form == "library")
+                Snapshot(() => _all.Select(ToVersion), () => _all = Shuffled([]), one => _all = _all.Add(one.Pair.Major, one.Pair.Minor));
+            else if (form == "cycle")
+                Snapshot(() => Close(new Ring { Balances = new(_all) }), saved => _all = Shuffled(saved.Balances));
+            else if (form == "added member" && node == "v2")
+                Snapshot(() => new NextBuild.Saved(new(_all), [], Limit: 10), saved => _all = Shuffled(saved.Balances));
+            else
+                Snapshot(() => new Saved(new(_all), new int[form == "large" ? 70_000 : 0]), saved => _all = Shuffled(saved.Balances));
+        }
+
+        private static Wrapped ToVersion(KeyValuePair<int, long> pair) => new(new Version(pair.Key, (int)pair.Value));
+
+        private static Ring Close(Ring ring) => ring.Next = ring;
+
+        private static Chunk Pack(KeyValuePair<int, long>[] pairs) => new(pairs, [.. pairs.Select(static pair => (byte)pair.Key)]);
+    }
+
+    private sealed class TableAccounts : TableStateMachine
+    {
+        public TableAccounts(long skew)
+        {
+            var (books, totals) = (Table<int, Dictionary<int, long>>("books"), Table<int, long>("totals"));
+            Command<Add>(add =>
+            {
+                var all = Shuffled(books.Get(0) ?? []);
+                books[0] = new(all.Add(all.Count, add.Amount + skew));
+
+                // Only the last value of a row is the same on all validators.
+                foreach (var key in all.Keys)
+                    totals[0] = totals.Get(0) + key;
+                return 0L;
+            });
+            Query<GetTotal>(_ => books[0].Values.Sum());
+        }
+    }
+}
