@@ -102,6 +102,7 @@ public sealed class ChangedSettingsTests
     [Fact]
     public void Third_site_releases_the_primary_from_a_lost_majority_and_refuses_that_majority_later() => Run(static it =>
     {
+        ThirdSite.Await(it.Sites, static state => state.IsSettled);
         it.Sites.Crash(["w2", "w3"]);
         it.Deploy([.. East, "w1"], WestIs("w1"), seconds: 6);
         it.CutOff([.. East, "w1"]);
