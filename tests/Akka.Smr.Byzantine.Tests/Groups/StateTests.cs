@@ -23,8 +23,11 @@ public sealed class StateTests
         {
             // Without reports, only the blocks can confirm its state.
             group.Network.Filter = static (_, to, frame) => frame.Results is not null && to == "v2" ? null : frame;
-            group.AddEach(4);
-            Assert.ThrowsAny<AkkaException>(() => group.LocalTotal("v2"));
+            group.Add();
+            group.RunFor(0.1);
+            var read = group["v2"].Replica.Query<long>(new GetTotal(), ReadConsistency.Local);
+            group.AddEach(3);
+            Assert.False(group.Await(read).IsDone);
             group.Network.Filter = static (_, _, frame) => frame;
             group.RunFor(2);
             Assert.Contains("from the quorum's", group["v2"].Status.Problem);
