@@ -40,16 +40,17 @@ public sealed class MixedReleaseRules : IDisposable
     }
 
     [Fact]
-    public async Task Follower_warns_if_it_cannot_compare_a_member()
+    public Task Follower_warns_if_it_cannot_compare_a_member() =>
+        AssertWarns("can compare only a part of the state", () => ApplyOnOlderFollower<NewerWithText>(floor: null));
+
+    [Fact]
+    public Task Replica_warns_that_tolerated_losses_prevent_the_comparison() => AssertWarns("do not compare their states", () =>
     {
-        using var warnings = Inbox.Create(_system);
-        _system.EventStream.Subscribe(warnings.Receiver, typeof(Warning));
-
-        Assert.Null(ApplyOnOlderFollower<NewerWithText>(floor: null));
-
-        var warning = await warnings.ReceiveAsync(TimeSpan.FromMinutes(1));
-        Assert.Contains("can compare only a part of the state", warning.ToString(), StringComparison.Ordinal);
-    }
+        var shard = new LoggedShard(_system, Props.Create<NewerWithSameState>(), 1);
+        shard.Inner.Machine.Definition.Losses.Attach(LossyStateHandling.Warn, isGroupChecked: true, static _ => { });
+        shard.Apply(EntryKind.DecisionsOn, []);
+        return shard.Apply(shard.Decide("a", new Move(7, null)));
+    });
 
     [Fact]
     public void Changed_event_handler_is_noticed_in_a_large_collection()
@@ -83,6 +84,16 @@ public sealed class MixedReleaseRules : IDisposable
         Assert.True(HasUnsetNumber());
 
         bool HasUnsetNumber() => shard.Inner.Save().Any(static part => part.AsSpan().IndexOf("\"Number\":0,\"Rooms\""u8) >= 0);
+    }
+
+    private async Task AssertWarns(string expected, Func<object?> apply)
+    {
+        using var warnings = Inbox.Create(_system);
+        _system.EventStream.Subscribe(warnings.Receiver, typeof(Warning));
+
+        Assert.Null(apply());
+
+        Assert.Contains(expected, (await warnings.ReceiveAsync(TimeSpan.FromMinutes(1))).ToString(), StringComparison.Ordinal);
     }
 
     private object? ApplyOnOlderFollower<TNewer>(int? floor, int number = 7)
