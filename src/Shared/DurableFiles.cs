@@ -115,7 +115,16 @@ internal static class DurableFiles
             return;
         CreateFolder(parent);
         Directory.CreateDirectory(path);
-        FlushFolder(parent);
+        try
+        {
+            FlushFolder(parent);
+        }
+        catch (IOException) when (!Directory.EnumerateFileSystemEntries(path).Any())
+        {
+            // Otherwise the next call would find the folder and assume that it is durable.
+            Directory.Delete(path);
+            throw;
+        }
     }
 
     /// <summary>Writes a folder's entries to the disk. Throws <see cref="IOException"/> if the system confirms that in no way.</summary>

@@ -15,26 +15,7 @@ internal sealed class PhysicalDisk : IDisk
 
     public static PhysicalDisk Instance { get; } = new();
 
-    public void CreateFolder(string path)
-    {
-        if (Paths.IsFolder(path))
-            return;
-        var parent = Path.GetDirectoryName(path);
-        if (parent is not null)
-            CreateFolder(parent);
-        Directory.CreateDirectory(path);
-        try
-        {
-            if (parent is not null)
-                FlushFolder(parent);
-        }
-        catch (IOException)
-        {
-            // Otherwise the next call would find the folder and assume that it is durable.
-            DeleteFolder(path);
-            throw;
-        }
-    }
+    public void CreateFolder(string path) => DurableFiles.CreateFolder(path);
 
     public IDisposable? LockFolder(string path) => FolderLock.TryAcquire(path);
 
