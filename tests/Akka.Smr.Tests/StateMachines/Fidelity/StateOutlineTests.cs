@@ -1,35 +1,14 @@
-using System.ComponentModel;
-using System.Globalization;
 using System.Runtime.Serialization;
 using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.Tests.Serialization;
-using Newtonsoft.Json;
 using Xunit;
+using static Akka.Smr.Tests.StateMachines.Fidelity.OutlineSamples;
 
 namespace Akka.Smr.Tests.StateMachines.Fidelity;
 
 /// <summary>Tests the comparison of two states whose types differ. Each pair is compared with either side as the leader.</summary>
 public sealed class StateOutlineTests : ChangedTypesTest
 {
-    [Flags]
-    private enum Rights
-    {
-        Read = 1,
-        Write = 2,
-    }
-
-    [Flags]
-    private enum MoreRights
-    {
-        List = 1,
-        Read = 2,
-        [FormerName("Write")]
-        Change = 4,
-        Delete = 8,
-    }
-
-    private interface IPayment;
-
     [Fact]
     public void Common_members_are_compared_after_any_change_of_their_type()
     {
@@ -340,99 +319,4 @@ public sealed class StateOutlineTests : ChangedTypesTest
     private string OutlineOf<T>(T state) => Convert.ToBase64String(HasherOf<T>().Of(state).Outline.Span);
 
     private StateHasher HasherOf<T>() => new(typeof(T), Sys.Serialization, new LossPolicy());
-
-    private sealed record Line(int Count, int Price, int Code);
-
-    private sealed record WithEnum(int Count, long Price, int? Code, DayOfWeek Day = DayOfWeek.Monday);
-
-    [FormerName("Shop.EarlierLine")]
-    private sealed record Renamed([FormerName("Count")] int Units, [property: JsonProperty("price")] int Cents, int Code, int Tax = 0);
-
-    [DroppedMember("Code")]
-    private sealed record Dropped(int Count, int Price);
-
-    private sealed record Cached(int Count, int Price)
-    {
-        [Transient]
-        public int Code { get; set; }
-    }
-
-    private sealed record Validating(int Count, int Price, int Code, bool IsActive = true)
-    {
-        public int Count { get; } = Count > 0 ? Count : throw new ArgumentOutOfRangeException(nameof(Count));
-
-        public string Currency { get; init; } = "EUR";
-    }
-
-    private sealed record Retyped(int Count, int Price, string Code);
-
-    private sealed record Padded(int Count, int Price, string Code)
-    {
-        public string Code { get; } = Code?.PadLeft(3, '0') ?? "";
-    }
-
-    private sealed record Initialized(int Count, int Price, string? Note = null)
-    {
-        public int Code { get; init; } = 9;
-    }
-
-    private sealed record Computed(int Count, int Price, int Code)
-    {
-        public int Total { get; init; } = Count * Price;
-    }
-
-    private sealed record Completed(int Count, int Price, int Code)
-    {
-        public string? Label { get; set; }
-
-        [OnDeserialized]
-        private void Complete(StreamingContext _) => Label ??= Code.ToString(CultureInfo.InvariantCulture);
-    }
-
-    private sealed record Guarded(int Count, int Price)
-    {
-        public int Code { get; init => field = Checked(value); }
-
-        [DefaultValue(1)]
-        public int Fees { get; init; }
-
-        private int Checked(int code) => code >= Count ? code : throw new ArgumentOutOfRangeException(nameof(code));
-
-        [OnDeserialized]
-        private void Validate(StreamingContext _) => Checked(Code);
-    }
-
-    private sealed record Order(Line[] Lines);
-
-    private sealed record TaxedLine(int Count, int Price, int Code, int Tax = 0, int Discount = 0);
-
-    private sealed record TaxedOrder(TaxedLine[] Lines)
-    {
-        public TaxedLine[] Lines { get; } = [.. Lines.Select(static line => line with { Tax = 19 })];
-    }
-
-    private record Fee(int Cents);
-
-    private sealed record LateFee(int Cents, int Days) : Fee(Cents);
-
-    private sealed record Cash(int Cents) : IPayment;
-
-    [FormerName("Shop.Cash")]
-    private sealed record Coins(int Cents) : IPayment;
-
-    private sealed record Card(int Cents) : IPayment;
-
-    private sealed record Split(int Cents, IPayment Rest) : IPayment;
-
-    private sealed record Folder<T>(int Size, Dictionary<T, Folder<T>> Children)
-        where T : notnull;
-
-    private sealed record Relinked(int Value, Relinked? Left = null, string? Right = null);
-
-    private sealed record Tree(int Value, Tree? Left = null, Tree? Right = null);
-
-    private sealed record NamedTree(int Value, NamedTree? Left = null, NamedTree? Right = null, string Name = "", NamedTree? Up = null);
-
-    [DroppedMember("Right")]
-    private sealed record Chain(int Value, Chain? Left = null);
 }
