@@ -12,7 +12,7 @@ internal sealed record MachineState(ByteString Digest, IReadOnlyList<long> Due, 
     /// <summary>A later version to which a copy of exactly this state was converted; zero for none.</summary>
     public int TriedVersion { get; init; }
 
-    /// <summary>The last hash of its state; null for tables.</summary>
+    /// <summary>The hash of its state; null for tables.</summary>
     public Wire.StateHash? Hash { get; init; }
 
     public bool CanRun(int version) => version == Version || version == TriedVersion;

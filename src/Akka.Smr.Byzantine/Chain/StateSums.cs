@@ -9,8 +9,13 @@ internal static class StateSums
 
     public static Wire.StateHash Of(long height, Dictionary<ulong, ulong> sums)
     {
-        var paths = sums.Keys.Order().Take(MaxPaths).ToList();
-        return new Wire.StateHash { Height = height, Paths = { paths }, Sums = { paths.Select(path => sums[path]) } };
+        // Paths above the limit are added up, so that builds with the same members still compare all of them.
+        var kept = sums.Count <= MaxPaths ? sums : sums
+            .AggregateBy(static one => one.Key % MaxPaths, (Path: 0UL, Sum: 0UL),
+                static (all, one) => (all.Path + one.Key, all.Sum + (one.Value * (one.Key | 1))))
+            .ToDictionary(static bucket => bucket.Value.Path, static bucket => bucket.Value.Sum);
+        var paths = kept.Keys.Order().ToList();
+        return new Wire.StateHash { Height = height, Paths = { paths }, Sums = { paths.Select(path => kept[path]) } };
     }
 
     /// <summary>Returns true if two states after the same block differ in a member that both have.</summary>

@@ -1,4 +1,3 @@
-using System.Numerics;
 using Akka.Actor;
 using Akka.Smr.Byzantine.Chain;
 using Akka.Smr.Replicas.Standby;
@@ -12,8 +11,6 @@ namespace Akka.Smr.Byzantine.Validators;
 /// </summary>
 internal sealed class BlockExecutor(ValidatorContext context, RequestPool pool, ClientService clients, Action<MachineState> caughtUp)
 {
-    private const int HashedValuesPerBlock = 1 << 16;
-
     private (IActorRef Replica, ExternalLogOpened Log)? _target;
     private (Block? Block, Wire.Head Head, SignedRequest? Upgrade) _applying;
 
@@ -22,14 +19,11 @@ internal sealed class BlockExecutor(ValidatorContext context, RequestPool pool, 
     private long _next;
     private bool _isBusy = true;
 
-    // A large state is hashed at the multiples of a power of two. Validators that measure other sizes still have heights in common.
-    private (Wire.StateHash? Last, long Interval) _hashing;
-
     public void OnOpened(IActorRef replica, ExternalLogOpened log)
     {
         if (log.LastIndex > context.Blocks.Head.LastIndex)
             throw new IOException("Its replica is ahead of its blocks, so it has lost data and perhaps votes. Replace the validator.");
-        (_target, _isBusy, _check, _hashing) = ((replica, log), true, null, (null, 1));
+        (_target, _isBusy, _check) = ((replica, log), true, null);
         context.Blocks.Locate(log.CommitIndex, height =>
         {
             if (_target?.Log != log)
@@ -62,12 +56,11 @@ internal sealed class BlockExecutor(ValidatorContext context, RequestPool pool, 
         if (applied.State.Index == head.LastIndex)
         {
             var (replica, log) = _target!.Value;
-            if (applied.State.Hashes is var (sums, work))
-                _hashing = (StateSums.Of(head.Height, sums), BitOperations.RoundUpToPowerOf2((uint)(work / HashedValuesPerBlock) + 1));
+            var hash = applied.State.Hashes is { } sums ? StateSums.Of(head.Height, sums) : null;
             context.ResultCheck.OnApplied(
-                new Wire.BlockResults { Height = head.Height, Digest = WireCodec.Wrap(applied.State.Digest), State = _hashing.Last },
+                new Wire.BlockResults { Height = head.Height, Digest = WireCodec.Wrap(applied.State.Digest), State = hash },
                 confirm: () => replica.Tell(new ResultsConfirmed(log.Incarnation, head.LastIndex)));
-            var machine = StateOf(applied) with { Hash = _hashing.Last, TriedVersion = upgrade is null ? 0 : Judge(upgrade, applied) };
+            var machine = StateOf(applied) with { Hash = hash, TriedVersion = upgrade is null ? 0 : Judge(upgrade, applied) };
             if (block is not null)
                 clients.Answer([.. BlockReplies.Of(block, applied, _check!)]);
             if (head.Height == context.Blocks.Head.Height)
@@ -89,11 +82,10 @@ internal sealed class BlockExecutor(ValidatorContext context, RequestPool pool, 
         var runsQueries = _check is not null && block?.Content.Time > context.UtcTicks - Limits.RequestLifetime.Ticks;
         var queries = (runsQueries ? block!.Of(Wire.RequestKind.Query) : []).Select(static item => item.Request.Content)
             .Select(query => (query.Signer, _check!.RefusalOf(query.Body, isQuery: true) is null ? query.Body.Memory : default));
-        var hashesState = stored.Head.Height % _hashing.Interval == 0 || stored.Head.Height == context.Results.Last?.State?.Height;
         return new AppendOrdered(
             log.Incarnation,
             block?.ToEntries(stored.Head.LastIndex, context.Genesis.Time) ?? [],
-            new ReadState([.. queries], upgrade?.Amendment!.Roster.Version ?? 0) { HashesState = hashesState });
+            new ReadState([.. queries], upgrade?.Amendment!.Roster.Version ?? 0));
     }
 
     /// <summary>Returns the amendment's version if its trial has passed. Otherwise declines the amendment, and returns zero.</summary>

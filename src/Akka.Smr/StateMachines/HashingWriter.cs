@@ -9,13 +9,7 @@ internal sealed class HashingWriter : IBufferWriter<byte>, IDisposable
     private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
     private byte[] _buffer = new byte[4096];
 
-    public long Length { get; private set; }
-
-    public void Advance(int count)
-    {
-        _hash.AppendData(_buffer.AsSpan(0, count));
-        Length += count;
-    }
+    public void Advance(int count) => _hash.AppendData(_buffer.AsSpan(0, count));
 
     public Memory<byte> GetMemory(int sizeHint = 0)
     {

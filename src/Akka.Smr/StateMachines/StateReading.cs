@@ -10,8 +10,6 @@ internal sealed record ReadState(IReadOnlyList<(string Caller, ReadOnlyMemory<by
 {
     /// <summary>Once the answers have this size, the remaining queries get none.</summary>
     public const int MaxAnswerBytes = 4 << 20;
-
-    public bool HashesState { get; init; }
 }
 
 /// <summary>From the state machine: the digest chain, the times of the first timers and the answers to the queries at an index.</summary>
@@ -19,8 +17,8 @@ internal sealed record ReadState(IReadOnlyList<(string Caller, ReadOnlyMemory<by
 internal sealed record Readout(long Index, byte[] Digest, ReadOnlyMemory<long> Due, Outcome[] Answers, string? UpgradeFailure)
     : ILocalMessage
 {
-    /// <summary>The hashes of an actor's state by path, and their cost in values; null unless they were requested.</summary>
-    public (Dictionary<ulong, ulong> Sums, long Work)? Hashes { get; init; }
+    /// <summary>The hashes of an actor's state by path; null for tables, which the digest covers.</summary>
+    public Dictionary<ulong, ulong>? Hashes { get; init; }
 }
 
 /// <summary>To a validator's replica and its state machine: a quorum has the results that this incarnation had at an index.</summary>

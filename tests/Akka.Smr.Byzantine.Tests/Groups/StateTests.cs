@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Collections.Immutable;
 using Akka.Actor;
+using Akka.Smr.Byzantine.Chain;
 using Akka.Smr.Byzantine.Tests.Support;
 using Akka.Smr.StateMachines;
 using Xunit;
@@ -17,6 +18,7 @@ public sealed class StateTests
     [InlineData("digest")]
     [InlineData("added member")]
     [InlineData("cycle")]
+    [InlineData("large")]
     [InlineData("library")]
     public void Validator_with_another_state_serves_no_read_and_halts(string form) => VirtualGroup.Run(
         static group =>
@@ -59,6 +61,7 @@ public sealed class StateTests
     [InlineData("chunks")]
     [InlineData("added member")]
     [InlineData("library")]
+    [InlineData("cycle")]
     public void Equal_states_in_other_orders_agree_after_a_restart_from_a_snapshot(string form) => VirtualGroup.Run(
         static group =>
         {
@@ -71,6 +74,18 @@ public sealed class StateTests
             Assert.All(group.Names, name => Assert.Equal(12, group.LocalTotal(name)));
         },
         machine: node => Machine(form, node));
+
+    [Fact]
+    public void Hash_of_many_paths_is_bounded_and_covers_the_last_one()
+    {
+        var random = new Random(1);
+        var sums = Enumerable.Range(0, 3000).ToDictionary(_ => (ulong)random.NextInt64(), static _ => 1UL);
+        var hash = StateSums.Of(1, sums);
+
+        Assert.InRange(hash.CalculateSize(), 1, StateSums.MaxBytes);
+        Assert.False(StateSums.Differ(hash, StateSums.Of(1, new(sums) { [7] = 1 })));
+        Assert.True(StateSums.Differ(hash, StateSums.Of(1, new(sums) { [sums.Keys.Max()] = 2 })));
+    }
 
     private static Props Machine(string form, string node, long skew = 0) =>
         form == "table" ? Props.Create<TableAccounts>(skew) : Props.Create<Accounts>(form, node, skew);
@@ -112,7 +127,7 @@ public sealed class StateTests
             else if (form == "library")
                 Snapshot(() => _all.Select(ToVersion), () => _all = Shuffled([]), one => _all = _all.Add(one.Pair.Major, one.Pair.Minor));
             else if (form == "cycle")
-                Snapshot(() => Close(new Ring { Balances = new(_all) }), saved => _all = Shuffled(saved.Balances));
+                Snapshot(() => Close(new Ring { Balances = new(_all) }), saved => _all = Shuffled(saved.Next!.Balances));
             else if (form == "added member" && node == "v2")
                 Snapshot(() => new NextBuild.Saved(new(_all), [], Limit: 10), saved => _all = Shuffled(saved.Balances));
             else
@@ -121,7 +136,7 @@ public sealed class StateTests
 
         private static Wrapped ToVersion(KeyValuePair<int, long> pair) => new(new Version(pair.Key, (int)pair.Value));
 
-        private static Ring Close(Ring ring) => ring.Next = ring;
+        private static Ring Close(Ring ring) => ring.Next = new Ring { Next = ring };
 
         private static Chunk Pack(KeyValuePair<int, long>[] pairs) => new(pairs, [.. pairs.Select(static pair => (byte)pair.Key)]);
     }

@@ -8,25 +8,32 @@ namespace Akka.Smr.StateMachines.Fidelity;
 /// in hash order, so the sums ignore bytes and the order of parts, items and words. A path includes the declared types, so two builds can
 /// compare the paths that both have. Blocks store the sums: a changed algorithm needs other paths.
 /// </summary>
-internal sealed class MemberSums(JsonSerializer json, bool followsRecursion)
+/// <param name="json">The serializer of libraries' values.</param>
+/// <param name="isGraph">
+/// True for a cyclic or very deep state. Each object is then visited once, and equal values count once, because a restored replica may have
+/// copies where another shares an object.
+/// </param>
+internal sealed class MemberSums(JsonSerializer json, bool isGraph)
 {
     private const int MaxDepth = 128;
     private const int MaxRecursions = 1 << 20;
 
     private readonly List<Node> _nodes = [];
     private readonly Dictionary<(TypeModel, Node), Node> _storedForms = [];
-    private long _work;
+    private readonly Queue<(object Value, Layout Layout)> _linked = [];
+    private readonly HashSet<(Node, ulong)> _counted = [];
     private int _recursions;
     private bool _isAbandoned;
 
-    /// <summary>Returns the sums by path, and the number of values that were visited.</summary>
-    public static (Dictionary<ulong, ulong> Sums, long Work) Of(DeclaredSnapshot snapshot, JsonSerializer json)
+    /// <summary>Returns the sums by path. Throws for a cycle that consists only of collections and structs.</summary>
+    public static Dictionary<ulong, ulong> Of(DeclaredSnapshot snapshot, JsonSerializer json)
     {
-        var walk = new MemberSums(json, followsRecursion: true).Walk(snapshot);
+        var walk = new MemberSums(json, isGraph: false).Walk(snapshot);
         if (walk._isAbandoned)
-            walk = new MemberSums(json, followsRecursion: false) { _work = walk._work }.Walk(snapshot);
-        var sums = walk._nodes.AggregateBy(static node => node.Path, 0UL, static (sum, node) => sum + node.Sum);
-        return (walk._isAbandoned ? [] : sums.ToDictionary(), walk._work);
+            walk = new MemberSums(json, isGraph: true).Walk(snapshot);
+        return walk._isAbandoned
+            ? throw new InvalidOperationException("The snapshot's collections or structs are nested too deeply. Declare a Digest.")
+            : walk._nodes.AggregateBy(static node => node.Path, 0UL, static (sum, node) => sum + node.Sum).ToDictionary();
     }
 
     private static ulong PathOf(ulong parent, string name, Type declared) =>
@@ -39,10 +46,14 @@ internal sealed class MemberSums(JsonSerializer json, bool followsRecursion)
 
     private MemberSums Walk(DeclaredSnapshot snapshot)
     {
-        var root = Add(PathOf(followsRecursion ? 1UL : 2, "", snapshot.PartType));
+        var root = Add(PathOf(isGraph ? 2UL : 1, "", snapshot.PartType));
         VisitItems(snapshot.TakeWithOriginals(static _ => []).Select(static taken => taken.Part), root, key: 0, depth: 0);
+        while (_linked.TryDequeue(out var next))
+            VisitMembers(next.Value, next.Layout, next.Layout.At, key: 0, depth: 0);
         return this;
     }
+
+    private void Count(Node node, ulong hash) => node.Sum += !isGraph || _counted.Add((node, hash)) ? hash : 0;
 
     private Node Add(ulong path, Layout? owner = null)
     {
@@ -53,7 +64,6 @@ internal sealed class MemberSums(JsonSerializer json, bool followsRecursion)
     /// <summary>Adds a value that is stored under a dictionary's key. Returns its hash if it is a scalar, and otherwise zero.</summary>
     private ulong Visit(object? value, Node node, ulong key, int depth)
     {
-        _work++;
         _isAbandoned |= depth > MaxDepth || _recursions > MaxRecursions;
         if (value is null || _isAbandoned)
             return 0;
@@ -61,7 +71,7 @@ internal sealed class MemberSums(JsonSerializer json, bool followsRecursion)
         if (model.Kind == TypeKind.Scalar)
         {
             var hash = ItemsHash.OfItem(value is string text ? HashWords(text) : Fingerprint.OfScalar(value));
-            node.Sum += Fingerprint.Append(key, hash);
+            Count(node, Fingerprint.Append(key, hash));
             return hash;
         }
 
@@ -92,8 +102,13 @@ internal sealed class MemberSums(JsonSerializer json, bool followsRecursion)
 
     private void VisitMembers(object value, Layout layout, Node node, ulong key, int depth)
     {
-        if (layout.At != node && !followsRecursion)
+        if (isGraph && layout.At != node && value is not ValueType)
+        {
+            if (layout.Linked.Add(value))
+                _linked.Enqueue((value, layout));
             return;
+        }
+
         _recursions += layout.At != node ? 1 : 0;
         var row = layout.Members.Count == 0 ? 1UL : 0;
         foreach (var (member, child) in layout.Members)
@@ -102,7 +117,7 @@ internal sealed class MemberSums(JsonSerializer json, bool followsRecursion)
                 (row, key) = (Fingerprint.Append(row, scalar), layout.IsPair ? Fingerprint.Append(key, scalar) : key);
         }
 
-        layout.Rows!.Sum += row == 0 ? 0 : Fingerprint.Append(key, row);
+        Count(layout.Rows!, row == 0 ? 0 : Fingerprint.Append(key, row));
     }
 
     private Layout Meet(TypeModel model, Node node)
@@ -122,10 +137,9 @@ internal sealed class MemberSums(JsonSerializer json, bool followsRecursion)
         return node.Layouts[model] = layout;
     }
 
-    private ulong HashWords(ReadOnlySpan<char> text)
+    private static ulong HashWords(ReadOnlySpan<char> text)
     {
         var sum = 0UL;
-        _work += text.Length / FullFingerprint.UnitsPerValue;
         foreach (var word in text.SplitAny(" \t\r\n,;|&\"[]{}<>"))
             sum += ItemsHash.OfItem(ScalarContent.OfText(text[word]).Exact);
         return sum;
@@ -157,6 +171,8 @@ internal sealed class MemberSums(JsonSerializer json, bool followsRecursion)
         public bool IsPair { get; } = KnownTypes.DefinitionOf(model.Type) == typeof(KeyValuePair<,>);
 
         public List<(StateMember Member, Node Node)> Members { get; } = [];
+
+        public HashSet<object> Linked => field ??= new(ReferenceEqualityComparer.Instance);
 
         /// <summary>Covers which scalars belong to the same object.</summary>
         public Node? Rows { get; set; }

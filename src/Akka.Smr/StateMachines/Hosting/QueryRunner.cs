@@ -30,7 +30,7 @@ internal sealed class QueryRunner(MachineContext context)
     public void Answer(ReadState request, string? upgradeFailure)
     {
         var (at, due) = (_entries.Position, _entries.ScheduledWork.Describe().Due);
-        var hashes = request.HashesState ? HashState() : null;
+        var hashes = HashState();
         CanonicalOrder.IsEnabled = true;
         try
         {
@@ -56,7 +56,7 @@ internal sealed class QueryRunner(MachineContext context)
             ? _entries.LookUpOutcome(query.Payload) ?? CommandRunner.TextOutcome(ReplyKind.Invalid, EntryId.Zero, refusal)
             : _entries.Query(query.Payload);
 
-    private (Dictionary<ulong, ulong> Sums, long Work)? HashState()
+    private Dictionary<ulong, ulong>? HashState()
     {
         // The chain covers tables.
         if (context.Versions.CurrentOrNull is not { Definition.Rows: null } machine)
@@ -68,12 +68,11 @@ internal sealed class QueryRunner(MachineContext context)
                 return context.Settings.LossyState == LossyStateHandling.Warn ? null : MemberSums.Of(machine.Declared, json);
             using var writer = new HashingWriter();
             write(writer);
-            var hash = BinaryPrimitives.ReadUInt64LittleEndian(writer.Digest());
-            return (new() { [0] = hash }, writer.Length / FullFingerprint.UnitsPerValue);
+            return new() { [0] = BinaryPrimitives.ReadUInt64LittleEndian(writer.Digest()) };
         }
         catch (Exception thrown) when (thrown is not OutOfMemoryException)
         {
-            context.Log.Error(thrown, "The state of group {0} is not compared: its Snapshot or Digest has thrown", context.Settings.Name);
+            context.Log.Error(thrown, "The state of group {0} is not compared: its Snapshot or Digest has failed", context.Settings.Name);
             return null;
         }
     }
