@@ -2,7 +2,6 @@ using Akka.Smr.Byzantine.Chain;
 using Akka.Smr.Byzantine.Consensus;
 using Akka.Smr.Byzantine.Tests.Support;
 using Akka.Smr.Product.Simulation.Machines;
-using Akka.Smr.TestKit;
 using Xunit;
 
 namespace Akka.Smr.Byzantine.Tests.Groups;

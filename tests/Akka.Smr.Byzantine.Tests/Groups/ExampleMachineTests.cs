@@ -2,7 +2,6 @@ using Accounts;
 using Akka.Actor;
 using Akka.Smr.Byzantine.Tests.Support;
 using Akka.Smr.Retries;
-using Akka.Smr.TestKit;
 using KeyValue.Store;
 using Statements;
 using Tickets;

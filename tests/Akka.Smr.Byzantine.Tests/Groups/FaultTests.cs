@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Smr.Byzantine.Consensus;
 using Akka.Smr.Byzantine.Tests.Support;
 using Akka.Smr.Retries;
-using Akka.Smr.TestKit;
 using Akka.Smr.TestKit.Linearizability;
 using Google.Protobuf;
 using Microsoft.Extensions.Diagnostics.HealthChecks;

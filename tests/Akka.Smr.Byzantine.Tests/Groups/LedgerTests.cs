@@ -6,7 +6,6 @@ using Akka.Smr.Ledger;
 using Akka.Smr.Ledger.Byzantine;
 using Akka.Smr.Ledger.Protos;
 using Akka.Smr.Ledger.Verification;
-using Akka.Smr.TestKit;
 using Google.Protobuf;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;

@@ -4,7 +4,6 @@ using Akka.Smr.Byzantine.Chain;
 using Akka.Smr.Byzantine.Consensus;
 using Akka.Smr.Byzantine.Validators;
 using Akka.Smr.Retries;
-using Akka.Smr.TestKit;
 using Google.Protobuf;
 using Xunit;
 

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Smr.Byzantine.Chain;
 using Akka.Smr.Byzantine.Transport;
 using Akka.Smr.Ledger.Verification;
-using Akka.Smr.TestKit;
 using Google.Protobuf;
 using Xunit;
 

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Smr.Sqlite.Tests.Machines;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Tables;
-using Akka.Smr.TestKit;
 using Xunit;
 
 namespace Akka.Smr.Sqlite.Tests.Groups;

@@ -1,5 +1,4 @@
 using Akka.Smr.TestKit.Storage;
-using Akka.Smr.TestKit.Tests.Sites;
 using Xunit;
 using static Akka.Smr.TestKit.Tests.Sites.SiteWorld;
 

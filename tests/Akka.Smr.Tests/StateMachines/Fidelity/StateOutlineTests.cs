@@ -1,13 +1,11 @@
 using System.Runtime.Serialization;
 using Akka.Smr.StateMachines.Fidelity;
-using Akka.Smr.Tests.Serialization;
 using Xunit;
-using static Akka.Smr.Tests.StateMachines.Fidelity.OutlineSamples;
 
 namespace Akka.Smr.Tests.StateMachines.Fidelity;
 
 /// <summary>Tests the comparison of two states whose types differ. Each pair is compared with either side as the leader.</summary>
-public sealed class StateOutlineTests : ChangedTypesTest
+public sealed class StateOutlineTests : OutlineSamples
 {
     [Fact]
     public void Common_members_are_compared_after_any_change_of_their_type()
