@@ -92,8 +92,8 @@ public sealed class TransactionBackupTests : IDisposable
                     Assert.Contains("orders.1 lacks its part", stopped.Detail, StringComparison.Ordinal);
                 }
 
-                Assert.True(bank.Await(bank.On().Region(Orders).ResumeWithPartialTransactions()).IsDone);
-                Assert.True(bank.Await(bank.On().Region(Vault).ResumeAfterRestore()).IsDone);
+                bank.Nodes.RunAdmin(_ => bank.On().Region(Orders).ResumeWithPartialTransactions());
+                bank.Nodes.RunAdmin(_ => bank.On().Region(Vault).ResumeAfterRestore());
                 bank.Settle();
                 Assert.Equal([100, 20], Read(bank));
             });
