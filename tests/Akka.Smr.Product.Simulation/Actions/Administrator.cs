@@ -83,7 +83,7 @@ internal sealed class Administrator(ProductRun run)
         run.Fleet.Start(server);
         AddToGroups(server);
 
-        bool IsSuperseded() => promotion.WasInterrupted && run.Fleet[server].SupersededAt > promotion.StartedAt;
+        bool IsSuperseded() => promotion.WasInterrupted && run.Fleet[server].SupersededAt > promotion.EndedAt;
     }
 
     private void AddToGroups(Host server, Func<bool> givesUp)

@@ -109,7 +109,7 @@ internal static class SiteRunbooks
         run.Admin.Until("promote", () =>
         {
             var refusal = run.Admin.Try(run.Admin.Any(standbys), host => host.Smr.Site.Promote(options), out report);
-            fork.WasInterrupted |= refusal is not null;
+            fork.WasInterrupted |= refusal is not null && !isHalted;
             if ((isHalted || standbys.Count == 1)
                 && refusal?.Contains(nameof(options.AcceptInconsistentCut), StringComparison.Ordinal) == true)
                 options = options with { AcceptInconsistentCut = true, AcceptLossOfShards = [.. Enumerable.Range(1, 9999)] };

@@ -22,7 +22,7 @@ internal sealed class Fork(ForkKind kind, TimeSpan startedAt)
     /// <summary>Every write or linearizable read that is sent after this time reaches the new history. Null while unfinished.</summary>
     public TimeSpan? EndedAt { get; set; }
 
-    /// <summary>True if the operator had to repeat the call.</summary>
+    /// <summary>True if the operator had to repeat the promotion of a standby that had not halted.</summary>
     public bool WasInterrupted { get; set; }
 
     /// <summary>
