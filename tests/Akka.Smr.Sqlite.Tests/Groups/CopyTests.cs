@@ -33,10 +33,14 @@ public sealed class CopyTests
                 compactions.Add(group.Status(group.Leader()).SnapshotIndex);
                 if (i != 30)
                     continue;
+                var term = group.Status(firstLeader).Term;
                 group.World[firstLeader].Kill();
                 group.World.RunFor(TimeSpan.FromMilliseconds(100));
                 group.Group.Start(firstLeader);
                 var other = group.Group.Members.Single(member => member != node && member != firstLeader);
+
+                // A request to the killed leader could be lost.
+                group.Until(() => group.Status(other) is { Leader: not null } status && status.Term > term);
                 TableGroup.Done(group.Await(group[other].TransferLeadership(other)));
             }
 
