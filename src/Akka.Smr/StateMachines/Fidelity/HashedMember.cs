@@ -16,6 +16,7 @@ internal sealed class HashedMember
     // Earlier payload formats ignore the default of a parameter.
     private readonly bool _isZeroUnset;
     private ContentHash? _missing;
+    private ulong? _default;
     private bool _isDerived;
     private bool _wasFilled;
 
@@ -53,7 +54,7 @@ internal sealed class HashedMember
     {
         if (_isDerived || value.Named == _missing?.Named || (_isZeroUnset && (value.Named == 0 || value.Exact == 0)))
             return false;
-        if (_property!.DefaultValue is { } declared && hasher.HashSeparately(declared, Access.Type).Named == value.Named)
+        if (_property!.DefaultValue is { } declared && (_default ??= hasher.HashSeparately(declared, Access.Type).Named) == value.Named)
             return false;
         if (_wasFilled)
             return true;
