@@ -62,7 +62,7 @@ internal sealed class ReceiptLookahead(
             writer.LogAfter(_verified);
     }
 
-    /// <summary>Returns the newly committed receipts for applied entries, from the one that covers the first unverified result.</summary>
+    /// <summary>Returns the newly committed receipts for applied entries, starting at the first unverified result.</summary>
     private List<Receipt> Scan(out bool haveEnded)
     {
         var (core, receipts) = (incarnation.Core, new List<Receipt>());
