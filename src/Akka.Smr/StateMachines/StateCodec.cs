@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Akka.Serialization;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
@@ -13,9 +12,6 @@ namespace Akka.Smr.StateMachines;
 /// <param name="type">The type that the state machine's snapshot declares.</param>
 internal sealed class StateCodec(Akka.Serialization.Serialization serialization, Type type)
 {
-    private readonly ConcurrentDictionary<Serializer, bool> _readsState = new();
-    private readonly ConcurrentDictionary<Type, bool> _isRepeatable = new();
-
     /// <summary>False if the objects are the product's own, which are not compared with their deserialized copies.</summary>
     public bool IsCompared { get; } = !KnownTypes.IsOwn(type);
 
@@ -76,22 +72,8 @@ internal sealed class StateCodec(Akka.Serialization.Serialization serialization,
             }
             : null;
 
-    /// <summary>
-    /// Returns true if the serializer of an object, or a configured converter, may write something from outside it, and a comparison of
-    /// its output could show that.
-    /// </summary>
-    public bool MayReadState(object? part) =>
-        part is not null && _readsState.GetOrAdd(serialization.FindSerializerFor(part), HasExternalReads) && IsRepeatable(part);
-
-    /// <summary>Returns false if the first object of this type was serialized differently twice, as with encryption.</summary>
-    public bool IsRepeatable(object? part) => part is null || _isRepeatable.GetOrAdd(
-        part.GetType(),
-        static (_, of) => of.Codec.Encode(of.Part, PayloadFormatVersion.Fourth)
-            .SequenceEqual(of.Codec.Encode(of.Part, PayloadFormatVersion.Fourth)),
-        (Codec: this, Part: part));
-
-    private static bool HasExternalReads(Serializer serializer) => ((serializer as NewtonSoftJsonSerializer)?.Settings.Converters ?? [])
-        .Append<object>(serializer).Any(static code => ExternalReads.MayBeInSerializer(code.GetType()));
+    /// <summary>Begins the inspection of the serializers for one snapshot.</summary>
+    public SerializerReads InspectSerializers() => new(serialization);
 
     private byte[]? TryEncodeInFirstFormat(object? part)
     {

@@ -1,11 +1,14 @@
+using System.Collections.Frozen;
 using System.Collections.Immutable;
 using System.Text;
+using System.Text.Json.Serialization.Metadata;
 using Akka.Actor;
 using Akka.Serialization;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.Storage.Snapshots;
 using Newtonsoft.Json;
+using Newtonsoft.Json.Serialization;
 using Xunit;
 using TextJson = System.Text.Json;
 
@@ -15,6 +18,8 @@ namespace Akka.Smr.Tests.Snapshots;
 public sealed class LiveSerializerTests() : OverlappingSnapshotTest($$"""
     akka.actor.serializers.stamping = "{{typeof(StampingSerializer).AssemblyQualifiedName}}"
     akka.actor.serialization-bindings { "{{typeof(Bound).FullName}}, {{TestAssembly.Name}}" = stamping }
+    akka.actor.serializers.configured = "{{typeof(SerializerWithSettings).AssemblyQualifiedName}}"
+    akka.actor.serialization-bindings { "{{typeof(Configured).FullName}}, {{TestAssembly.Name}}" = configured }
     """)
 {
     // These values are serialized differently each time, like encrypted ones.
@@ -32,8 +37,6 @@ public sealed class LiveSerializerTests() : OverlappingSnapshotTest($$"""
     [Theory]
     [InlineData("bound", 0)]
     [InlineData("converted", 0)]
-    [InlineData("salted", 0)]
-    [InlineData("salted member", 0)]
     [InlineData("declared", 1)]
     public void Snapshot_succeeds_without_a_change_or_without_checks(string parts, int step) =>
         Assert.IsType<AppendSnapshot>(EndOfSnapshot(Start(Machine(parts, step))));
@@ -52,28 +55,65 @@ public sealed class LiveSerializerTests() : OverlappingSnapshotTest($$"""
     {
         var converters = $"""akka.actor.serialization-settings.json.converters = ["{typeof(StampingConverter).AssemblyQualifiedName}"]""";
         var other = ActorSystem.Create("other", converters);
-        var results = new[] { Sys, other }.Select(static system => new StateCodec(system.Serialization, typeof(object)))
-            .Select(static codec => codec.MayReadState(Tuple.Create(1))).ToList();
+        var results = new[] { Sys, other }.Select(static system => new SerializerReads(system.Serialization))
+            .Select(static reads => reads.MayBeIn(Tuple.Create(1))).ToList();
         await other.Terminate();
         Assert.Equal([false, true], results);
     }
 
     [Theory]
     [InlineData(typeof(SelfContainedSerializer), false)]
+    [InlineData(typeof(GeneratedSerializer), false)]
+    [InlineData(typeof(SerializerWithSettings), false)]
+    [InlineData(typeof(HyperionSerializer), false)]
     [InlineData(typeof(SerializerWithField), true)]
-    [InlineData(typeof(SerializerWithConverter), true)]
-    public void Only_a_serializer_that_may_read_more_than_its_argument_is_suspected(Type serializer, bool isSuspected) =>
-        Assert.Equal(isSuspected, ExternalReads.MayBeInSerializer(serializer));
+    [InlineData(typeof(SerializerWithMutableMap), true)]
+    [InlineData(typeof(SerializerWithReassignedType), true)]
+    [InlineData(typeof(SerializerWithModifier), true)]
+    public void Only_a_serializer_that_may_read_more_than_its_argument_is_suspected(Type type, bool isSuspected)
+    {
+        var serializer = (Serializer)Activator.CreateInstance(type, Sys)!;
+        Assert.Equal(isSuspected, SerializerReads.IsSuspected(serializer));
+
+        // The library's caches are now part of the settings.
+        serializer.FromBinary<object>(serializer.ToBinary(new Bound(1)));
+        Assert.Equal(isSuspected, SerializerReads.IsSuspected(serializer));
+    }
+
+    [Fact]
+    public void Converter_that_is_added_during_a_snapshot_fails_it_and_the_next_is_hashed()
+    {
+        var replica = Start(Machine("configured", step: 1));
+        Assert.IsType<AppendSnapshot>(EndOfSnapshot(replica));
+        var serializer = (SerializerWithSettings)Sys.Serialization.FindSerializerForType(typeof(Configured));
+
+        var end = EndOfSnapshot(replica, afterCommand: () => serializer.Converters.Add(new StampingConverter()));
+
+        Assert.Contains("settings of a serializer changed", Assert.IsType<AbandonSnapshot>(end).Reason);
+        ExpectErrorLogged();
+        AssertSnapshotFails(replica, "parts of the snapshot changed");
+    }
+
+    [Theory]
+    [InlineData("salted")]
+    [InlineData("salted member")]
+    public void Commands_wait_if_a_suspected_serializer_has_random_output(string parts)
+    {
+        var (replica, at, _) = BeginSnapshot(Start(Machine(parts, step: 1)));
+        replica.Tell(new SnapshotAppended(at));
+        Assert.True(replica.Probe.ExpectMsg<AppendSnapshot>().IsAwaited);
+
+        replica.Probe.IgnoreMessages(static message => message is EntriesApplied);
+        do
+            replica.Tell(new SnapshotAppended(at));
+        while (!replica.Probe.ExpectMsg<AppendSnapshot>().IsLast);
+    }
 
     private static Props Machine(string parts, int step) => Props.Create(() => new Stamps(parts, step));
 
-    private void AssertSnapshotFails(Replica replica, string reason)
-    {
-        Assert.Contains(reason, Assert.IsType<AbandonSnapshot>(EndOfSnapshot(replica)).Reason);
-        ExpectErrorLogged();
-    }
+    internal sealed record Bound(int Key);
 
-    private sealed record Bound(int Key);
+    private sealed record Configured(string Key);
 
     private sealed record Converted([property: JsonConverter(typeof(StampingConverter))] string Key);
 
@@ -84,6 +124,7 @@ public sealed class LiveSerializerTests() : OverlappingSnapshotTest($$"""
             var parts = Enumerable.Range(0, 200).Select(object (key) => kind switch
             {
                 "converted" => new Converted($"{key}"),
+                "configured" => new Configured("key"),
                 "salted member" => new Converted(Salted),
                 "salted" => new Bound(SaltedKey),
                 "late" when key < 100 => key,
@@ -96,8 +137,6 @@ public sealed class LiveSerializerTests() : OverlappingSnapshotTest($$"""
 
     private sealed class StampingConverter : JsonConverter<string>
     {
-        public static readonly StampingConverter Instance = new();
-
         public override void WriteJson(JsonWriter writer, string? value, JsonSerializer serializer) =>
             writer.WriteValue($"{value} {(value == Salted ? ++Shared[0] : Shared[0])}");
 
@@ -108,7 +147,9 @@ public sealed class LiveSerializerTests() : OverlappingSnapshotTest($$"""
 
     private abstract class BoundSerializer(ExtendedActorSystem owner) : SerializerWithStringManifest(owner)
     {
-        private static readonly Dictionary<Type, string> Manifests = new() { [typeof(Bound)] = "bound" };
+        private static readonly FrozenDictionary<Type, string> Manifests =
+            new[] { typeof(Bound), typeof(Configured) }.ToFrozenDictionary(static type => type, static type => type.Name);
+
         private readonly Func<byte[], object> _read = static bytes => new Bound(bytes[0]);
 
         public override int Identifier => 7301;
@@ -140,15 +181,59 @@ public sealed class LiveSerializerTests() : OverlappingSnapshotTest($$"""
 
     private sealed class SerializerWithField(ExtendedActorSystem owner) : BoundSerializer(owner)
     {
-        public List<byte> Stamps { get; } = [];
+        public List<byte> Stamps { get; } = [0];
 
         public override byte[] ToBinary(object obj) => [Stamps[0]];
     }
 
-    private sealed class SerializerWithConverter(ExtendedActorSystem owner) : BoundSerializer(owner)
+    private sealed class SerializerWithMutableMap(ExtendedActorSystem owner) : BoundSerializer(owner)
     {
-        private readonly JsonSerializerSettings _settings = new() { Converters = [StampingConverter.Instance] };
+        private static readonly Dictionary<Type, byte> Counts = [];
 
-        public override byte[] ToBinary(object obj) => Encoding.UTF8.GetBytes(JsonConvert.SerializeObject(obj, _settings));
+        public override byte[] ToBinary(object obj) => [Counts.GetValueOrDefault(obj.GetType())];
+    }
+
+    private sealed class SerializerWithReassignedType(ExtendedActorSystem owner) : BoundSerializer(owner)
+    {
+        public Type LastCommand { get; set; } = typeof(string);
+
+        public override byte[] ToBinary(object obj) => Encoding.UTF8.GetBytes(LastCommand.Name);
+    }
+
+    private sealed class SerializerWithModifier(ExtendedActorSystem owner) : BoundSerializer(owner)
+    {
+        private readonly TextJson.JsonSerializerOptions _options = new()
+        {
+            TypeInfoResolver = new DefaultJsonTypeInfoResolver().WithAddedModifier(static contract =>
+                contract.Properties.FirstOrDefault()?.Get = static _ => Shared[0]),
+        };
+
+        public override byte[] ToBinary(object obj) => TextJson.JsonSerializer.SerializeToUtf8Bytes(obj, _options);
+    }
+
+    private sealed class GeneratedSerializer(ExtendedActorSystem owner) : BoundSerializer(owner)
+    {
+        public override byte[] ToBinary(object obj) => TextJson.JsonSerializer.SerializeToUtf8Bytes(obj, BoundContext.Default.Bound);
+    }
+
+    private sealed class SerializerWithSettings(ExtendedActorSystem owner) : BoundSerializer(owner)
+    {
+        private readonly JsonSerializer _json = new() { ContractResolver = new DefaultContractResolver() };
+
+        public JsonConverterCollection Converters => _json.Converters;
+
+        public override int Identifier => 7302;
+
+        public override byte[] ToBinary(object obj)
+        {
+            using var text = new StringWriter();
+            _json.Serialize(text, obj);
+            return Encoding.UTF8.GetBytes(text.ToString());
+        }
+
+        public override object FromBinary(byte[] bytes, string manifest) => new Configured("key");
     }
 }
+
+[TextJson.Serialization.JsonSerializable(typeof(LiveSerializerTests.Bound))]
+internal sealed partial class BoundContext : TextJson.Serialization.JsonSerializerContext;

@@ -15,6 +15,7 @@ public sealed class LiveViewTests : OverlappingSnapshotTest
 
     private static readonly int[] Shared = [1];
     private static readonly object SharedAsObject = Shared;
+    private static readonly StringComparer SharedOrder = new SharedStringComparer();
 
     [Theory]
     [InlineData("dictionary")]
@@ -108,7 +109,7 @@ public sealed class LiveViewTests : OverlappingSnapshotTest
             ImmutableList.Create("file").Select(File.ReadAllText), open.Concat(new Iterators().OverField()), new Iterators().OverArray(),
             new Iterators().InLoop(), new Iterators().AfterYield(), new Iterators().WithCallback(),
             open.Add(Tuple.Create(ImmutableHashSet.Create<string>(new SharedComparer()))),
-            parts.WithComparers(null, new SharedComparer()).Values,
+            parts.WithComparers(null, new SharedComparer()).Values, open.Where(static one => SharedOrder.Equals(one, "a")),
             ImmutableSortedSet.Create(Comparer<string>.Create((_, _) => parts.Count), "a"),
         ];
 
@@ -117,7 +118,7 @@ public sealed class LiveViewTests : OverlappingSnapshotTest
     }
 
     [Fact]
-    public void Part_with_a_stored_getter_of_a_static_field_is_hashed_in_its_serialized_form() =>
+    public void Part_with_a_getter_of_a_static_field_is_hashed_in_its_serialized_form() =>
         Assert.Equal((false, true), (new PartsHash().TryAdd(new SharedGetter()), new PartsHash().TryAdd(new Described(1))));
 
     [Fact]
@@ -135,8 +136,7 @@ public sealed class LiveViewTests : OverlappingSnapshotTest
     public void Mutable_object_that_the_proof_finds_late_fails_one_snapshot_and_the_next_is_hashed()
     {
         var replica = Start(Machine("late array"));
-        Assert.Contains("mutable object", Assert.IsType<AbandonSnapshot>(EndOfSnapshot(replica)).Reason);
-        ExpectErrorLogged();
+        AssertSnapshotFails(replica, "mutable object");
         Assert.IsType<AppendSnapshot>(EndOfSnapshot(replica));
     }
 
@@ -188,8 +188,7 @@ public sealed class LiveViewTests : OverlappingSnapshotTest
     private Replica AfterFailedSnapshot(string view)
     {
         var replica = Start(Machine(view));
-        Assert.Contains("changed while it was written", Assert.IsType<AbandonSnapshot>(EndOfSnapshot(replica)).Reason);
-        ExpectErrorLogged();
+        AssertSnapshotFails(replica, "changed while it was written");
         return replica;
     }
 
@@ -201,14 +200,15 @@ public sealed class LiveViewTests : OverlappingSnapshotTest
 
     private sealed record Described(int Value)
     {
-        public int NotRestored => Value + Shared[0];
+        public int Doubled => 2 * Value;
 
         public override string ToString() => $"{Value}";
     }
 
     private sealed record SharedGetter(int Key = 0)
     {
-        public int Value { get => Shared[Key]; set => Shared[Key] = value; }
+        [Newtonsoft.Json.JsonIgnore]
+        public int Value => Shared[Key];
     }
 
     private sealed class SharedComparer : EqualityComparer<object>
@@ -216,6 +216,15 @@ public sealed class LiveViewTests : OverlappingSnapshotTest
         public override bool Equals(object? x, object? y) => Shared[0] == 0;
 
         public override int GetHashCode(object obj) => 0;
+    }
+
+    private sealed class SharedStringComparer : StringComparer
+    {
+        public override int Compare(string? x, string? y) => Shared[0];
+
+        public override bool Equals(string? x, string? y) => Shared[0] == 0;
+
+        public override int GetHashCode(string obj) => 0;
     }
 
     private sealed class Iterators

@@ -2,6 +2,7 @@ using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Snapshots;
 using Akka.Smr.Tests.StateMachines;
+using Xunit;
 
 namespace Akka.Smr.Tests.Snapshots;
 
@@ -9,13 +10,20 @@ namespace Akka.Smr.Tests.Snapshots;
 public abstract class OverlappingSnapshotTest(string config = "") : MachineTest(config)
 {
     /// <summary>Applies a command after the first piece of a snapshot. Returns the last piece, or the failure.</summary>
-    private protected object EndOfSnapshot(Replica replica)
+    private protected object EndOfSnapshot(Replica replica, Action? afterCommand = null)
     {
         (_, var at, object last) = BeginSnapshot(replica);
         replica.Probe.ExpectMsg<EntriesApplied>();
+        afterCommand?.Invoke();
         for (; last is AppendSnapshot { IsLast: false }; last = replica.Probe.ExpectMsg<object>())
             replica.Tell(new SnapshotAppended(at));
         return last;
+    }
+
+    private protected void AssertSnapshotFails(Replica replica, string reason)
+    {
+        Assert.Contains(reason, Assert.IsType<AbandonSnapshot>(EndOfSnapshot(replica)).Reason);
+        ExpectErrorLogged();
     }
 
     /// <summary>Takes the first piece of a snapshot, and sends another command.</summary>

@@ -29,47 +29,60 @@ internal static class ExternalReads
     ];
 
     private static readonly ConcurrentDictionary<MemberInfo, bool> Results = new();
-    private static readonly ConcurrentDictionary<Type, bool> SerializerResults = new();
+    private static readonly ConcurrentDictionary<Type, MemberInfo[]?> SerializerResults = new();
 
     /// <summary>Inspects a method and those that it calls. For a type, it inspects what a query or a serializer may call.</summary>
     public static bool MayBeIn(MemberInfo code) =>
-        code is MethodBase { DeclaringType: null } || Results.GetOrAdd(code, static code => Reaches(code, [], inSerializer: false));
+        code is MethodBase { DeclaringType: null } || Results.GetOrAdd(code, static code => Reaches(code, [], settings: null));
 
-    /// <summary>Inspects the writing side of a serializer or converter. Its own fields are outside the objects that it writes.</summary>
-    public static bool MayBeInSerializer(Type type) =>
-        SerializerResults.GetOrAdd(type, static type => Reaches(type, [], inSerializer: true));
+    /// <summary>
+    /// Inspects the writing side of a serializer or converter, whose own fields are outside the objects that it writes. Returns the
+    /// <see cref="SerializerMembers.IsSetting">settings</see> that it uses, or null if it may read anything else.
+    /// </summary>
+    public static MemberInfo[]? SettingsReadBy(Type serializer) => SerializerResults.GetOrAdd(serializer, static type =>
+    {
+        HashSet<MemberInfo> settings = [];
+        return Reaches(type, [], settings) ? null : [.. settings];
+    });
 
     /// <summary>Returns true if a type's stored content may change while its fields do not.</summary>
     public static bool MayBeStoredBy(Type type) => SerializingMethodsOf(type).Any(MayBeIn);
 
     /// <summary>Inspects the converters that attributes assign to a type and its members.</summary>
-    public static bool MayBeInConvertersOf(Type type) => SerializerMembers.ConvertersOf(type).Any(MayBeInSerializer);
+    public static bool MayBeInConvertersOf(Type type) =>
+        SerializerMembers.ConvertersOf(type).Any(static converter => SettingsReadBy(converter) is not []);
 
-    private static bool Reaches(MemberInfo? member, HashSet<MethodBase> seen, bool inSerializer) => member switch
+    // The settings are collected in a serializer's code, and are null elsewhere.
+    private static bool Reaches(MemberInfo? member, HashSet<MethodBase> seen, HashSet<MemberInfo>? settings) => member switch
     {
         null => false,
-        MethodBase generated when inSerializer && SerializerMembers.IsContext(generated.DeclaringType) =>
-            SerializerMembers.ConvertersOf(generated.DeclaringType!).Any(one => Reaches(one, seen, inSerializer)),
-        _ when inSerializer && SerializerMembers.IsTrusted(member) => false,
-        Type type => OverridesOf(type).Concat(SerializingMethodsOf(type)).Any(method => Reaches(method, seen, inSerializer))
-            || SerializerMembers.ConvertersOf(type).Any(one => inSerializer ? Reaches(one, seen, inSerializer) : MayBeInSerializer(one)),
-        FieldInfo setting when inSerializer && SerializerMembers.IsSetting(setting) =>
-            SerializerMembers.ConvertersIn(setting).Any(one => Reaches(one, seen, inSerializer)),
-        FieldInfo { IsStatic: false } own => inSerializer && SerializerMembers.IsSerializer(own.DeclaringType!),
+        _ when settings is not null && IsAllowedInSerializer(member, settings) => false,
+        Type type => OverridesOf(type).Concat(SerializingMethodsOf(type)).Any(method => Reaches(method, seen, settings))
+            || (settings is null
+                ? MayBeInConvertersOf(type)
+                : SerializerMembers.ConvertersOf(type).Any(converter => Reaches(converter, seen, settings))),
+        FieldInfo { IsStatic: false } own => settings is not null && SerializerMembers.IsSerializer(own.DeclaringType!),
         FieldInfo shared => !IsConstant(shared),
         MethodBase { DeclaringType: { } owner } method when KnownTypes.IsLibrary(owner) => !ReadsNoState(method, owner),
         MethodBase { IsAbstract: true } method => method.IsStatic,
         MethodBase method => seen.Add(method)
             && (seen.Count > MaxMethods
-                || MethodCode.Of(method)?.Exists(step => step.Code == OpCodes.Calli || Reaches(step.Member, seen, inSerializer)) != false
-                || (method.IsConstructor && Reaches(method.DeclaringType, seen, inSerializer))),
+                || MethodCode.Of(method)?.Exists(step => step.Code == OpCodes.Calli || Reaches(step.Member, seen, settings)) != false
+                || (method.IsConstructor && Reaches(method.DeclaringType, seen, settings))),
         _ => true,
     };
 
+    private static bool IsAllowedInSerializer(MemberInfo member, HashSet<MemberInfo> settings)
+    {
+        if (!SerializerMembers.IsSetting(member))
+            return SerializerMembers.IsTrusted(member);
+        settings.Add(member);
+        return true;
+    }
+
     // The compiler caches lambdas in static fields.
     private static bool IsConstant(FieldInfo shared) => shared.DeclaringType!.IsDefined(typeof(CompilerGeneratedAttribute))
-        || (shared.IsInitOnly && (KnownTypes.IsLibrary(shared.DeclaringType!) || KnownTypes.IsScalar(shared.FieldType)
-            || shared.FieldType == typeof(StringComparer)));
+        || (shared.IsInitOnly && (KnownTypes.IsLibrary(shared.DeclaringType!) || KnownTypes.IsScalar(shared.FieldType)));
 
     private static bool ReadsNoState(MethodBase method, Type owner) =>
         Computation.OnlyComputes(method, owner) || ComputingTypes.Contains(owner) || KnownTypes.IsScalar(owner)
@@ -78,17 +91,15 @@ internal static class ExternalReads
     private static IEnumerable<MethodInfo> OverridesOf(Type type) => KnownTypes.Ancestry(type)
         .Where(static level => !KnownTypes.IsLibrary(level) || level.IsAssignableTo(typeof(IEnumerator)))
         .SelectMany(static level => level.GetMethods(Declared))
-        .Where(static method => method.IsVirtual && !method.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false));
+        .Where(static method => method.IsVirtual && !method.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false)
+            && !SerializerMembers.IsForReading(method));
 
+    // Every getter counts, because serializers differ in the properties that they store and in the attributes that exclude one.
     private static IEnumerable<MethodInfo> SerializingMethodsOf(Type type) => KnownTypes.Ancestry(type)
-        .Where(static level => !KnownTypes.IsLibrary(level))
-        .SelectMany(level => level.GetProperties(Declared).Where(property => IsRestored(property, type))
+        .Where(static level => !KnownTypes.IsLibrary(level) && !SerializerMembers.IsSerializer(level))
+        .SelectMany(static level => level.GetProperties(Declared)
             .Select(static property => property.GetMethod).OfType<MethodInfo>().Concat(level.GetMethods(Declared).Where(IsCallback)))
         .Where(static method => !method.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false));
-
-    private static bool IsRestored(PropertyInfo property, Type type) => !StateMember.IsMarked(property)
-        && (property.CanWrite || type.GetConstructors(Declared).SelectMany(static constructor => constructor.GetParameters())
-            .Any(parameter => property.Name.Equals(parameter.Name, StringComparison.OrdinalIgnoreCase)));
 
     private static bool IsCallback(MethodInfo method) => method.IsDefined(typeof(OnSerializingAttribute))
         || method.Name.StartsWith("ShouldSerialize", StringComparison.Ordinal)

@@ -13,18 +13,17 @@ internal sealed class PartsHash
     private const int MaxDepth = 32;
     private const int MaxObjects = 1 << 20;
 
-    private static readonly ConcurrentDictionary<TypeModel, (bool IsPlain, bool IsConverted)> Types = new();
+    private static readonly ConcurrentDictionary<TypeModel, bool> PlainTypes = new();
 
     private int _objects;
-    private bool _ignoresConverters;
 
     public ulong Value { get; private set; } = 1;
 
     /// <summary>Adds a part. If that returns false, the caller must add the serialized part instead.</summary>
-    public bool TryAdd(object? part, bool ignoresConverters = false)
+    public bool TryAdd(object? part)
     {
         var before = Value;
-        (_objects, _ignoresConverters) = (0, ignoresConverters);
+        _objects = 0;
         if (TryAdd(part, TypeModel.Of(typeof(object)), MaxDepth))
             return true;
         Value = before;
@@ -68,8 +67,7 @@ internal sealed class PartsHash
 
     private bool TryAddContent(object value, TypeModel model, int depth)
     {
-        var (isPlain, isConverted) = Types.GetOrAdd(model, static model => (IsPlain(model), ExternalReads.MayBeInConvertersOf(model.Type)));
-        if (!isPlain || (isConverted && !_ignoresConverters))
+        if (!PlainTypes.GetOrAdd(model, static model => IsPlain(model) && !ExternalReads.MayBeInConvertersOf(model.Type)))
             return false;
 
         // A serializer copies other collections of bytes faster than they can be enumerated.

@@ -1,3 +1,5 @@
+using System.Diagnostics;
+using System.Globalization;
 using System.IO.Compression;
 using System.Reflection;
 using System.Reflection.Emit;
@@ -6,6 +8,7 @@ using System.Text.Json.Serialization;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Serialization;
+using Google.Protobuf;
 using AkkaSerialization = Akka.Serialization.Serialization;
 
 namespace Akka.Smr.StateMachines.Fidelity;
@@ -16,11 +19,9 @@ internal static class SerializerMembers
     private const BindingFlags Declared =
         BindingFlags.Instance | BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
-    // These read only the objects that they are given.
+    // These read only the objects and settings that they are given. Libraries with a global registry of extensions do not belong here.
     private static readonly string[] Libraries =
-    [
-        "System.Text.Json", "Newtonsoft", "Google.Protobuf", "protobuf-net", "MessagePack", "MemoryPack", "Hyperion", "Akka.Serialization",
-    ];
+        ["System.Text.Json", "Newtonsoft.Json", "Google.Protobuf", "Hyperion", "Akka.Serialization.Hyperion"];
 
     private static readonly Type[] WritingTypes =
     [
@@ -29,30 +30,47 @@ internal static class SerializerMembers
         typeof(ILoggingAdapter), typeof(LoggingExtensions), typeof(ActorPath), typeof(IActorRef),
     ];
 
-    private static readonly Type[] SettingTypes = [typeof(Type), typeof(Encoding), typeof(ActorSystem), typeof(ILoggingAdapter)];
+    private static readonly Type[] StatelessTypes =
+        [typeof(MemberInfo), typeof(Assembly), typeof(CultureInfo), typeof(ActorSystem), typeof(ILoggingAdapter)];
 
     /// <summary>Returns true for code that cannot put the actor's state into the output.</summary>
     public static bool IsTrusted(MemberInfo member) => (member as Type ?? member.DeclaringType) is { } owner
-        && (IsOfLibrary(owner) || KnownTypes.IsOwn(owner) || owner.IsAssignableTo(typeof(Google.Protobuf.IMessage))
+        && (IsOfLibrary(owner) || (member is FieldInfo field && HoldsNoState(field.FieldType) && IsAssignedOnce(field))
+            || (IsContext(owner) && member is MethodInfo { IsStatic: false } getter && IsOfKind(getter.ReturnType, "TypeInfo"))
+            || (owner.IsAssignableTo(typeof(IMessage)) && (member is Type || member.IsDefined(typeof(DebuggerNonUserCodeAttribute))))
             || WritingTypes.Contains(owner) || owner.Namespace is "System.Buffers" or "System.Buffers.Binary" or "System.Buffers.Text"
-            || (owner == typeof(AkkaSerialization) && member.Name == nameof(AkkaSerialization.SerializedActorPath))
-            || (member is MethodInfo { IsVirtual: true, Name: "FromBinary" or "ReadJson" or "Read" or "Deserialize" or "get_Identifier" }
-                && IsSerializer(owner)));
+            || (owner == typeof(AkkaSerialization) && member.Name == nameof(AkkaSerialization.SerializedActorPath)));
+
+    /// <summary>Returns true for an override that has no part in the output.</summary>
+    public static bool IsForReading(MethodInfo method) =>
+        method.Name is "FromBinary" or "ReadJson" or "Read" or "BindToType" or "get_Identifier" && IsSerializer(method.DeclaringType!);
 
     /// <summary>Returns true for a serializer, or for a class that extends a library's, such as a converter.</summary>
     public static bool IsSerializer(Type type) => type.IsAssignableTo(typeof(Serializer))
-        || (!IsContext(type) && Supertypes(type).Any(static level => IsOfLibrary(level, "Converter", "Formatter", "Resolver")));
+        || (!IsContext(type) && Supertypes(type).Any(static level => IsOfKind(level, "Converter", "Resolver", "Binder", "Naming")));
 
     /// <summary>Returns true for a class that System.Text.Json has generated.</summary>
     public static bool IsContext(Type? type) => typeof(JsonSerializerContext).IsAssignableFrom(type);
 
-    /// <summary>Returns true for a field with a serializer's configuration, or with its map of manifests.</summary>
-    public static bool IsSetting(FieldInfo field) => Array.Exists(SettingTypes, field.FieldType.IsAssignableTo)
-        || (IsAssignedOnce(field) && (HoldsOptions(field) || KnownTypes.IsScalar(field.FieldType)
-            || (field.FieldType.GenericTypeArguments is [var key, var tag] && key == typeof(Type) && KnownTypes.IsScalar(tag))));
+    /// <summary>Returns true for a type whose instances give trusted code no access to the actor's state.</summary>
+    public static bool HoldsNoState(Type type) => KnownTypes.IsScalar(type) || Array.Exists(StatelessTypes, type.IsAssignableTo);
 
-    /// <summary>Returns the converters that may be in a field with a library's options: those that its initialization names.</summary>
-    public static IEnumerable<Type> ConvertersIn(FieldInfo field) => NamedBy(field, []);
+    /// <summary>
+    /// Returns true for a field with a library's options or an immutable map of manifests, and for a method that uses the global settings
+    /// of Json.NET. <see cref="SerializerReads"/> inspects their values.
+    /// </summary>
+    public static bool IsSetting(MemberInfo member) => member switch
+    {
+        FieldInfo { FieldType: var type } field => (field.IsStatic || IsSerializer(field.DeclaringType!)) && IsAssignedOnce(field)
+            && (IsContext(type) || IsOfKind(type, "Options", "Settings", "Serializer", "TypeInfo") || type.IsAssignableTo(typeof(Encoding))
+                || (KnownTypes.IsImmutableCollection(type) && Array.TrueForAll(type.GenericTypeArguments, HoldsNoState))),
+        MethodBase { DeclaringType: { } owner } method => owner.Assembly == typeof(Newtonsoft.Json.JsonConvert).Assembly
+            && (method.IsStatic || (method.IsConstructor && owner == typeof(Newtonsoft.Json.JsonSerializer))),
+        _ => false,
+    };
+
+    /// <summary>Returns true for a type of a serialization library that is trusted.</summary>
+    public static bool IsOfLibrary(Type type) => Libraries.Contains(type.Assembly.GetName().Name);
 
     /// <summary>Returns the converters that attributes assign to a type and its members, and the attributes that create one.</summary>
     public static IEnumerable<Type> ConvertersOf(Type type) => (IsSerializer(type) ? [] : Supertypes(type))
@@ -67,35 +85,17 @@ internal static class SerializerMembers
             .Select(static argument => argument.Value).OfType<Type>().Append(one.AttributeType))
         .Concat(member.GetCustomAttributes<JsonConverterAttribute>().Select(static derived => derived.ConverterType).OfType<Type>());
 
-    private static IEnumerable<Type> NamedBy(MemberInfo? member, HashSet<MemberInfo> seen) => member switch
-    {
-        not { DeclaringType: not null } => [],
-        _ when !seen.Add(member) || KnownTypes.IsLibrary(member.DeclaringType) || IsTrusted(member) => [],
-        _ when IsContext(member.DeclaringType) => ConvertersOf(member.DeclaringType),
-        FieldInfo field when HoldsOptions(field) || IsSerializer(field.FieldType) =>
-            member.DeclaringType.GetConstructors(Declared).SelectMany(start => NamedInBody(start, seen)),
-        ConstructorInfo when IsSerializer(member.DeclaringType) => [member.DeclaringType],
-        MethodBase method => NamedInBody(method, seen),
-        _ => [],
-    };
-
-    private static IEnumerable<Type> NamedInBody(MethodBase method, HashSet<MemberInfo> seen) =>
-        (MethodCode.Of(method) ?? []).SelectMany(step => NamedBy(step.Member, seen));
-
     // The field of a primary constructor's parameter is never declared read-only.
     private static bool IsAssignedOnce(FieldInfo field) => field.IsInitOnly
-        || (field.Name.EndsWith(">P", StringComparison.Ordinal) && !field.DeclaringType!.GetMethods(Declared)
+        || (field.Name.EndsWith(">P", StringComparison.Ordinal) && !MethodsWithin(field.DeclaringType!)
             .SelectMany(static method => MethodCode.Of(method) ?? [])
             .Any(step => step.Code != OpCodes.Ldfld && step.Member?.HasSameMetadataDefinitionAs(field) == true));
 
-    private static bool HoldsOptions(FieldInfo field) =>
-        IsContext(field.FieldType) || IsOfLibrary(field.FieldType, "Options", "Settings", "Serializer", "Resolver", "TypeInfo");
+    private static IEnumerable<MethodInfo> MethodsWithin(Type type) =>
+        type.GetMethods(Declared).Concat(type.GetNestedTypes(Declared).SelectMany(MethodsWithin));
 
     private static IEnumerable<Type> Supertypes(Type type) => KnownTypes.Ancestry(type).Concat(type.GetInterfaces());
 
-    private static bool IsOfLibrary(Type type, params string[] kinds) =>
+    private static bool IsOfKind(Type type, params string[] kinds) =>
         IsOfLibrary(type) && Array.Exists(kinds, kind => type.Name.Contains(kind, StringComparison.Ordinal));
-
-    private static bool IsOfLibrary(Type type) =>
-        type.Assembly.GetName().Name is { } assembly && Array.Exists(Libraries, library => KnownTypes.IsWithin(assembly, library));
 }

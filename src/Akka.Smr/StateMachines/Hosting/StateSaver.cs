@@ -21,7 +21,7 @@ internal sealed class StateSaver(MachineContext context, StateRollback rollback,
     // True once a proof has failed too late to hash the parts instead.
     private bool _mustHash;
 
-    // True once a snapshot has failed while commands could change its parts.
+    // True once a snapshot has failed while commands could change its parts, or its parts could not be hashed.
     private bool _mustPause;
 
     public void Take(TakeSnapshot request)
@@ -78,8 +78,9 @@ internal sealed class StateSaver(MachineContext context, StateRollback rollback,
         context.Mode = new MachineMode.AwaitingSnapshot();
         if (!_hasWarned)
             context.Log.Warning(
-                "Group {0}: requests wait while its snapshots are written, because an earlier one failed while commands ran. Return "
-                + "copies or immutable objects from Snapshot.",
+                "Group {0}: requests wait while its snapshots are written, because an earlier one failed while commands ran, or because "
+                + "a serializer's output differs on every call. Return copies or immutable objects from Snapshot. If it does, and their "
+                + "serializer reads no state, pass isStable: true.",
                 context.Settings.Name);
         _hasWarned = true;
         return true;
@@ -162,7 +163,7 @@ internal sealed class StateSaver(MachineContext context, StateRollback rollback,
     {
         var clock = context.Actor.System.Scheduler;
         var startedAt = clock.MonotonicClock;
-        taker.DetectChanges();
+        _mustPause = !taker.TryDetectChanges();
         var elapsed = clock.MonotonicClock - startedAt;
         if (_hasWarnedOfHashing || elapsed < context.Settings.RequestTimeout / 4)
             return;

@@ -27,6 +27,7 @@ internal sealed class SnapshotTaker
     private readonly DeclaredSnapshot _declared;
     private readonly PayloadFormatVersion _format;
     private readonly StableView? _proof;
+    private readonly SerializerReads _serializerReads;
 
     // The serialized parts of a view that is not known to be stable, and the hash of all its parts before the next command.
     private readonly PartsHash? _written;
@@ -64,7 +65,8 @@ internal sealed class SnapshotTaker
         var scheduledWork = new ArrayBufferWriter<byte>();
         if (header.HasScheduledWork)
             runner.ScheduledWork.Save(scheduledWork);
-        var (parts, isStable) = declared.TakeView(Encode, proof, codec.MayReadState);
+        _serializerReads = codec.InspectSerializers();
+        var (parts, isStable) = declared.TakeView(Encode, proof, _serializerReads.MayBeIn);
         (ReadsLiveState, _written, _proof) = (!isStable, isStable ? null : new PartsHash(), isStable ? proof : null);
         var frames = Frames(header, sessions.WrittenMemory, scheduledWork.WrittenMemory, runner.Keys.InMemory.Capture(), parts);
         _pieces = new FrameCutter(frames.GetEnumerator(), settings.SnapshotChunkBytes);
@@ -77,7 +79,7 @@ internal sealed class SnapshotTaker
     /// <summary>True while a command could change, undetected, parts that are not serialized yet.</summary>
     public bool ReadsLiveState { get; private set; }
 
-    /// <summary>True after <see cref="DetectChanges"/>.</summary>
+    /// <summary>True after <see cref="TryDetectChanges"/>.</summary>
     public bool DetectsChanges { get; private set; }
 
     /// <summary>True once the state may differ from that of the snapshot's entry.</summary>
@@ -131,19 +133,27 @@ internal sealed class SnapshotTaker
             _ahead.Enqueue(Cut());
     }
 
-    /// <summary>Hashes a second view of the state. Commands may then run: if they change a part, the last piece throws.</summary>
-    public void DetectChanges()
+    /// <summary>
+    /// Hashes a second view of the state. Commands may then run: if they change a part, the last piece throws. Returns false if a part is
+    /// serialized differently each time, as with encryption, so that no hash can show a change.
+    /// </summary>
+    public bool TryDetectChanges()
     {
         DetectsChanges = true;
         using var comparers = ComparerScope.OmitIf(_omitsComparers);
-        var hash = new PartsHash();
+        var (hash, repeated) = (new PartsHash(), new HashSet<Type?>());
         foreach (var (part, _) in _declared.TakeWithOriginals(static _ => []))
         {
-            if (!TryHashFields(hash, part))
-                hash.Add(_codec.Encode(part, _format));
+            if (TryHashFields(hash, part))
+                continue;
+            var bytes = _codec.Encode(part, _format);
+            if (repeated.Add(part?.GetType()) && !bytes.SequenceEqual(_codec.Encode(part, _format)))
+                return false;
+            hash.Add(bytes);
         }
 
         (_expected, ReadsLiveState) = (hash.Value, false);
+        return true;
     }
 
     /// <summary>Releases the user's view of the state.</summary>
@@ -199,7 +209,7 @@ internal sealed class SnapshotTaker
     {
         using var comparers = ComparerScope.OmitIf(_omitsComparers);
         var (codec, bytes) = (_codec, _codec.Encode(part, _format));
-        if (HaveCommandsRun && _proof is { HasBegun: true } && codec.MayReadState(part))
+        if (HaveCommandsRun && _proof is { HasBegun: true } && _serializerReads.MayBeIn(part))
             _proof.Refute();
         if (_written is not null && !TryHashFields(_written, part))
             _written.Add(bytes);
@@ -209,8 +219,7 @@ internal sealed class SnapshotTaker
         return bytes;
     }
 
-    private bool TryHashFields(PartsHash hash, object? part) =>
-        !_codec.MayReadState(part) && (hash.TryAdd(part) || (!_codec.IsRepeatable(part) && hash.TryAdd(part, ignoresConverters: true)));
+    private bool TryHashFields(PartsHash hash, object? part) => !_serializerReads.MayBeIn(part) && hash.TryAdd(part);
 
     private Func<StateLoss?> CheckNow(object? part, byte[] bytes)
     {
@@ -241,6 +250,10 @@ internal sealed class SnapshotTaker
             yield return part;
         }
 
+        if (HaveCommandsRun && _serializerReads.HaveSettingsChanged())
+            throw new InvalidOperationException(
+                "The settings of a serializer changed while the snapshot was written, so it is discarded. "
+                + "Configure serializers before the group starts.");
         if (_expected is { } expected && expected != _written!.Value)
             throw new InvalidOperationException(
                 "The parts of the snapshot changed while it was written, so it is discarded. Requests will wait for the next snapshots. "
