@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Akka.Serialization;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
@@ -12,6 +13,8 @@ namespace Akka.Smr.StateMachines;
 /// <param name="type">The type that the state machine's snapshot declares.</param>
 internal sealed class StateCodec(Akka.Serialization.Serialization serialization, Type type)
 {
+    private readonly ConcurrentDictionary<Serializer, bool> _reconfigured = new();
+
     /// <summary>False if the objects are the product's own, which are not compared with their deserialized copies.</summary>
     public bool IsCompared { get; } = !KnownTypes.IsOwn(type);
 
@@ -73,7 +76,7 @@ internal sealed class StateCodec(Akka.Serialization.Serialization serialization,
             : null;
 
     /// <summary>Begins the inspection of the serializers for one snapshot.</summary>
-    public SerializerReads InspectSerializers() => new(serialization);
+    public SerializerReads InspectSerializers() => new(serialization, _reconfigured);
 
     private byte[]? TryEncodeInFirstFormat(object? part)
     {

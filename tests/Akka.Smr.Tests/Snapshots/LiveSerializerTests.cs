@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using System.Collections.Immutable;
+using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Serialization.Metadata;
 using Akka.Actor;
@@ -20,6 +21,8 @@ public sealed class LiveSerializerTests() : OverlappingSnapshotTest($$"""
     akka.actor.serialization-bindings { "{{typeof(Bound).FullName}}, {{TestAssembly.Name}}" = stamping }
     akka.actor.serializers.configured = "{{typeof(SerializerWithSettings).AssemblyQualifiedName}}"
     akka.actor.serialization-bindings { "{{typeof(Configured).FullName}}, {{TestAssembly.Name}}" = configured }
+    akka.actor.serializers.encrypting = "{{typeof(EncryptingSerializer).AssemblyQualifiedName}}"
+    akka.actor.serialization-bindings { "{{typeof(Secret).FullName}}, {{TestAssembly.Name}}" = encrypting }
     """)
 {
     // These values are serialized differently each time, like encrypted ones.
@@ -37,14 +40,17 @@ public sealed class LiveSerializerTests() : OverlappingSnapshotTest($$"""
     [Theory]
     [InlineData("bound", 0)]
     [InlineData("converted", 0)]
+    [InlineData("encrypted", 1)]
     [InlineData("declared", 1)]
     public void Snapshot_succeeds_without_a_change_or_without_checks(string parts, int step) =>
         Assert.IsType<AppendSnapshot>(EndOfSnapshot(Start(Machine(parts, step))));
 
-    [Fact]
-    public void Serializer_of_a_later_part_fails_a_snapshot_only_if_commands_ran_and_the_next_is_hashed()
+    [Theory]
+    [InlineData("late")]
+    [InlineData("late encrypted")]
+    public void Serializer_of_a_later_part_fails_a_snapshot_only_if_commands_ran_and_the_next_is_hashed(string parts)
     {
-        var replica = Start(Machine("late", step: 0));
+        var replica = Start(Machine(parts, step: 0));
         Assert.NotEmpty(replica.Capture(replica.Apply(Script.Command("increment"))[0].At));
         AssertSnapshotFails(replica, "its serializer");
         Assert.IsType<AppendSnapshot>(EndOfSnapshot(replica));
@@ -55,7 +61,7 @@ public sealed class LiveSerializerTests() : OverlappingSnapshotTest($$"""
     {
         var converters = $"""akka.actor.serialization-settings.json.converters = ["{typeof(StampingConverter).AssemblyQualifiedName}"]""";
         var other = ActorSystem.Create("other", converters);
-        var results = new[] { Sys, other }.Select(static system => new SerializerReads(system.Serialization))
+        var results = new[] { Sys, other }.Select(static system => new SerializerReads(system.Serialization, []))
             .Select(static reads => reads.MayBeIn(Tuple.Create(1))).ToList();
         await other.Terminate();
         Assert.Equal([false, true], results);
@@ -73,11 +79,11 @@ public sealed class LiveSerializerTests() : OverlappingSnapshotTest($$"""
     public void Only_a_serializer_that_may_read_more_than_its_argument_is_suspected(Type type, bool isSuspected)
     {
         var serializer = (Serializer)Activator.CreateInstance(type, Sys)!;
-        Assert.Equal(isSuspected, SerializerReads.IsSuspected(serializer));
+        Assert.Equal(isSuspected, new SerializerReads(Sys.Serialization, []).IsSuspected(serializer));
 
         // The library's caches are now part of the settings.
         serializer.FromBinary<object>(serializer.ToBinary(new Bound(1)));
-        Assert.Equal(isSuspected, SerializerReads.IsSuspected(serializer));
+        Assert.Equal(isSuspected, new SerializerReads(Sys.Serialization, []).IsSuspected(serializer));
     }
 
     [Fact]
@@ -109,9 +115,35 @@ public sealed class LiveSerializerTests() : OverlappingSnapshotTest($$"""
         while (!replica.Probe.ExpectMsg<AppendSnapshot>().IsLast);
     }
 
+    [Fact]
+    public void Changed_key_fails_the_next_piece_and_its_serializer_stays_suspected()
+    {
+        var (replica, at, _) = BeginSnapshot(Start(Machine("encrypted", step: 1)));
+        replica.Probe.ExpectMsg<EntriesApplied>();
+        ((EncryptingSerializer)Sys.Serialization.FindSerializerForType(typeof(Secret))).Key[0]++;
+        replica.Tell(new SnapshotAppended(at));
+        Assert.Contains("settings of a serializer changed", replica.Probe.ExpectMsg<AbandonSnapshot>().Reason);
+        ExpectErrorLogged();
+
+        replica.Tell(new SnapshotAppended(BeginSnapshot(replica).At));
+        Assert.True(replica.Probe.ExpectMsg<AppendSnapshot>().IsAwaited);
+    }
+
+    [Fact]
+    public void Cached_contract_of_an_unrelated_type_raises_no_suspicion()
+    {
+        var serializer = Sys.Serialization.FindSerializerForType(typeof(Configured));
+        serializer.ToBinary(new Converted("key"));
+        Assert.False(new SerializerReads(Sys.Serialization, []).IsSuspected(serializer));
+    }
+
     private static Props Machine(string parts, int step) => Props.Create(() => new Stamps(parts, step));
 
-    internal sealed record Bound(int Key);
+    internal sealed record Bound(int Key, Id Owner = default);
+
+    internal readonly record struct Id(int Number);
+
+    private sealed record Secret;
 
     private sealed record Configured(string Key);
 
@@ -127,7 +159,8 @@ public sealed class LiveSerializerTests() : OverlappingSnapshotTest($$"""
                 "configured" => new Configured("key"),
                 "salted member" => new Converted(Salted),
                 "salted" => new Bound(SaltedKey),
-                "late" when key < 100 => key,
+                "late" or "late encrypted" when key < 100 => key,
+                "encrypted" or "late encrypted" => new Secret(),
                 _ => new Bound(key),
             }).ToImmutableList();
             Command<string>(_ => Shared[0] += step);
@@ -148,7 +181,7 @@ public sealed class LiveSerializerTests() : OverlappingSnapshotTest($$"""
     private abstract class BoundSerializer(ExtendedActorSystem owner) : SerializerWithStringManifest(owner)
     {
         private static readonly FrozenDictionary<Type, string> Manifests =
-            new[] { typeof(Bound), typeof(Configured) }.ToFrozenDictionary(static type => type, static type => type.Name);
+            new[] { typeof(Bound), typeof(Configured), typeof(Secret) }.ToFrozenDictionary(static one => one, static one => one.Name);
 
         private readonly Func<byte[], object> _read = static bytes => new Bound(bytes[0]);
 
@@ -162,7 +195,7 @@ public sealed class LiveSerializerTests() : OverlappingSnapshotTest($$"""
     private sealed class StampingSerializer(ExtendedActorSystem owner) : BoundSerializer(owner)
     {
         public override byte[] ToBinary(object obj) =>
-            [(byte)((Bound)obj).Key, .. BitConverter.GetBytes(obj is Bound(SaltedKey) ? ++Shared[0] : Shared[0])];
+            [(byte)((Bound)obj).Key, .. BitConverter.GetBytes(obj is Bound(SaltedKey, _) ? ++Shared[0] : Shared[0])];
     }
 
     private sealed class SelfContainedSerializer(ExtendedActorSystem owner) : BoundSerializer(owner)
@@ -177,6 +210,24 @@ public sealed class LiveSerializerTests() : OverlappingSnapshotTest($$"""
             writer.Write(TextJson.JsonSerializer.SerializeToUtf8Bytes(obj, Options));
             return bytes.ToArray();
         }
+    }
+
+    private sealed class EncryptingSerializer(ExtendedActorSystem owner) : BoundSerializer(owner)
+    {
+        private readonly NewtonSoftJsonSerializer _inner = new(owner);
+
+        public byte[] Key { get; } = new byte[32];
+
+        public override int Identifier => 7303;
+
+        public override byte[] ToBinary(object obj)
+        {
+            using var aes = Aes.Create();
+            aes.Key = Key;
+            return [.. aes.IV, .. aes.EncryptCbc(_inner.ToBinary(obj), aes.IV)];
+        }
+
+        public override object FromBinary(byte[] bytes, string manifest) => new Secret();
     }
 
     private sealed class SerializerWithField(ExtendedActorSystem owner) : BoundSerializer(owner)

@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
+using System.Globalization;
 using Akka.Actor;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Fidelity;
@@ -118,8 +120,11 @@ public sealed class LiveViewTests : OverlappingSnapshotTest
     }
 
     [Fact]
-    public void Part_with_a_getter_of_a_static_field_is_hashed_in_its_serialized_form() =>
-        Assert.Equal((false, true), (new PartsHash().TryAdd(new SharedGetter()), new PartsHash().TryAdd(new Described(1))));
+    public void Part_whose_code_reads_a_mutable_static_field_is_hashed_in_its_serialized_form()
+    {
+        object[] parts = [new SharedGetter(), new SharedOverride(), new SharedText(), new Described(1)];
+        Assert.Equal([false, false, false, true], parts.Select(static part => new PartsHash().TryAdd(part)));
+    }
 
     [Fact]
     public void Proof_of_a_large_view_runs_in_steps()
@@ -200,7 +205,9 @@ public sealed class LiveViewTests : OverlappingSnapshotTest
 
     private sealed record Described(int Value)
     {
-        public int Doubled => 2 * Value;
+        private static readonly Described Zero = new(0);
+
+        public bool IsZero => this == Zero;
 
         public override string ToString() => $"{Value}";
     }
@@ -209,6 +216,20 @@ public sealed class LiveViewTests : OverlappingSnapshotTest
     {
         [Newtonsoft.Json.JsonIgnore]
         public int Value => Shared[Key];
+    }
+
+    private sealed record SharedOverride
+    {
+        public override string ToString() => $"{Shared[0]}";
+    }
+
+    [TypeConverter(typeof(SharedConverter))]
+    private sealed record SharedText;
+
+    private sealed class SharedConverter : TypeConverter
+    {
+        public override object ConvertTo(ITypeDescriptorContext? context, CultureInfo? culture, object? value, Type destinationType) =>
+            $"{Shared[0]}";
     }
 
     private sealed class SharedComparer : EqualityComparer<object>

@@ -45,9 +45,6 @@ internal static class ExternalReads
         return Reaches(type, [], settings) ? null : [.. settings];
     });
 
-    /// <summary>Returns true if a type's stored content may change while its fields do not.</summary>
-    public static bool MayBeStoredBy(Type type) => SerializingMethodsOf(type).Any(MayBeIn);
-
     /// <summary>Inspects the converters that attributes assign to a type and its members.</summary>
     public static bool MayBeInConvertersOf(Type type) =>
         SerializerMembers.ConvertersOf(type).Any(static converter => SettingsReadBy(converter) is not []);
@@ -62,7 +59,7 @@ internal static class ExternalReads
                 ? MayBeInConvertersOf(type)
                 : SerializerMembers.ConvertersOf(type).Any(converter => Reaches(converter, seen, settings))),
         FieldInfo { IsStatic: false } own => settings is not null && SerializerMembers.IsSerializer(own.DeclaringType!),
-        FieldInfo shared => !IsConstant(shared),
+        FieldInfo shared => !IsConstant(shared, new ImmutableTypes(type => Reaches(type, seen, settings))),
         MethodBase { DeclaringType: { } owner } method when KnownTypes.IsLibrary(owner) => !ReadsNoState(method, owner),
         MethodBase { IsAbstract: true } method => method.IsStatic,
         MethodBase method => seen.Add(method)
@@ -81,11 +78,28 @@ internal static class ExternalReads
     }
 
     // The compiler caches lambdas in static fields.
-    private static bool IsConstant(FieldInfo shared) => shared.DeclaringType!.IsDefined(typeof(CompilerGeneratedAttribute))
-        || (shared.IsInitOnly && (KnownTypes.IsLibrary(shared.DeclaringType!) || KnownTypes.IsScalar(shared.FieldType)));
+    private static bool IsConstant(FieldInfo shared, ImmutableTypes types) =>
+        shared.DeclaringType!.IsDefined(typeof(CompilerGeneratedAttribute)) || (shared.IsInitOnly
+            && (KnownTypes.IsLibrary(shared.DeclaringType!) || (ExactTypeOf(shared) is { } type && types.IsImmutable(type))));
+
+    private static Type? ExactTypeOf(FieldInfo shared)
+    {
+        if (shared.FieldType.IsSealed)
+            return shared.FieldType;
+        try
+        {
+            // A boxed struct can change, through an interface.
+            return shared.GetValue(null)?.GetType() is { IsValueType: false } type ? type : null;
+        }
+        catch (Exception thrown) when (thrown is TargetInvocationException or TypeInitializationException or InvalidOperationException)
+        {
+            return null;
+        }
+    }
 
     private static bool ReadsNoState(MethodBase method, Type owner) =>
         Computation.OnlyComputes(method, owner) || ComputingTypes.Contains(owner) || KnownTypes.IsScalar(owner)
+        || owner.Namespace == "System.Text.RegularExpressions"
         || owner.IsSubclassOf(typeof(MulticastDelegate)) || method.Name == $"get_{nameof(Environment.CurrentManagedThreadId)}";
 
     private static IEnumerable<MethodInfo> OverridesOf(Type type) => KnownTypes.Ancestry(type)

@@ -44,8 +44,7 @@ internal sealed class PartsHash
     {
         TypeKind.Scalar => true,
         TypeKind.Collection => model.Collection.HasCount && (model.Type.IsArray || KnownTypes.IsLibrary(model.Type)),
-        TypeKind.Composite => StateMember.Of(model.Type).All(static member => member is { IsPublic: true, IsTransient: false })
-            && !ExternalReads.MayBeStoredBy(model.Type),
+        TypeKind.Composite => StateMember.Of(model.Type).All(static member => member is { IsPublic: true, IsTransient: false }),
         _ => false,
     };
 
@@ -67,7 +66,7 @@ internal sealed class PartsHash
 
     private bool TryAddContent(object value, TypeModel model, int depth)
     {
-        if (!PlainTypes.GetOrAdd(model, static model => IsPlain(model) && !ExternalReads.MayBeInConvertersOf(model.Type)))
+        if (!PlainTypes.GetOrAdd(model, static model => IsPlain(model) && !ExternalReads.MayBeIn(model.Type)))
             return false;
 
         // A serializer copies other collections of bytes faster than they can be enumerated.

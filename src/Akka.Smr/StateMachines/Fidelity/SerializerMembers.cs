@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
 using System.IO.Compression;
 using System.Reflection;
 using System.Reflection.Emit;
+using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Serialization;
 using Akka.Actor;
@@ -27,11 +29,11 @@ internal static class SerializerMembers
     [
         typeof(Stream), typeof(MemoryStream), typeof(BinaryWriter), typeof(TextWriter), typeof(StringWriter), typeof(StreamWriter),
         typeof(GZipStream), typeof(DeflateStream), typeof(BrotliStream), typeof(Buffer), typeof(MemberInfo), typeof(Util.TypeExtensions),
-        typeof(ILoggingAdapter), typeof(LoggingExtensions), typeof(ActorPath), typeof(IActorRef),
+        typeof(ILoggingAdapter), typeof(LoggingExtensions), typeof(ActorPath), typeof(IActorRef), typeof(TypeConverter),
     ];
 
     private static readonly Type[] StatelessTypes =
-        [typeof(MemberInfo), typeof(Assembly), typeof(CultureInfo), typeof(ActorSystem), typeof(ILoggingAdapter)];
+        [typeof(MemberInfo), typeof(Assembly), typeof(CultureInfo), typeof(ActorSystem), typeof(ILoggingAdapter), typeof(AesGcm)];
 
     /// <summary>Returns true for code that cannot put the actor's state into the output.</summary>
     public static bool IsTrusted(MemberInfo member) => (member as Type ?? member.DeclaringType) is { } owner
@@ -39,14 +41,16 @@ internal static class SerializerMembers
             || (IsContext(owner) && member is MethodInfo { IsStatic: false } getter && IsOfKind(getter.ReturnType, "TypeInfo"))
             || (owner.IsAssignableTo(typeof(IMessage)) && (member is Type || member.IsDefined(typeof(DebuggerNonUserCodeAttribute))))
             || WritingTypes.Contains(owner) || owner.Namespace is "System.Buffers" or "System.Buffers.Binary" or "System.Buffers.Text"
+            || owner.Namespace == "System.Security.Cryptography"
+            || (member.Name is "ToBinary" or "Manifest" && KnownTypes.IsLibrary(owner) && IsSerializer(owner))
             || (owner == typeof(AkkaSerialization) && member.Name == nameof(AkkaSerialization.SerializedActorPath)));
 
     /// <summary>Returns true for an override that has no part in the output.</summary>
-    public static bool IsForReading(MethodInfo method) =>
-        method.Name is "FromBinary" or "ReadJson" or "Read" or "BindToType" or "get_Identifier" && IsSerializer(method.DeclaringType!);
+    public static bool IsForReading(MethodInfo method) => IsSerializer(method.DeclaringType!)
+        && method.Name is "FromBinary" or "ReadJson" or "Read" or "ConvertFrom" or "BindToType" or "get_Identifier";
 
     /// <summary>Returns true for a serializer, or for a class that extends a library's, such as a converter.</summary>
-    public static bool IsSerializer(Type type) => type.IsAssignableTo(typeof(Serializer))
+    public static bool IsSerializer(Type type) => type.IsAssignableTo(typeof(Serializer)) || type.IsAssignableTo(typeof(TypeConverter))
         || (!IsContext(type) && Supertypes(type).Any(static level => IsOfKind(level, "Converter", "Resolver", "Binder", "Naming")));
 
     /// <summary>Returns true for a class that System.Text.Json has generated.</summary>
@@ -56,13 +60,14 @@ internal static class SerializerMembers
     public static bool HoldsNoState(Type type) => KnownTypes.IsScalar(type) || Array.Exists(StatelessTypes, type.IsAssignableTo);
 
     /// <summary>
-    /// Returns true for a field with a library's options or an immutable map of manifests, and for a method that uses the global settings
-    /// of Json.NET. <see cref="SerializerReads"/> inspects their values.
+    /// Returns true for a field with a library's options, an inner serializer, a key or an immutable map of manifests, and for a method
+    /// that uses the global settings of Json.NET. <see cref="SerializerReads"/> inspects their values.
     /// </summary>
     public static bool IsSetting(MemberInfo member) => member switch
     {
         FieldInfo { FieldType: var type } field => (field.IsStatic || IsSerializer(field.DeclaringType!)) && IsAssignedOnce(field)
             && (IsContext(type) || IsOfKind(type, "Options", "Settings", "Serializer", "TypeInfo") || type.IsAssignableTo(typeof(Encoding))
+                || type.IsAssignableTo(typeof(Serializer)) || type == typeof(byte[])
                 || (KnownTypes.IsImmutableCollection(type) && Array.TrueForAll(type.GenericTypeArguments, HoldsNoState))),
         MethodBase { DeclaringType: { } owner } method => owner.Assembly == typeof(Newtonsoft.Json.JsonConvert).Assembly
             && (method.IsStatic || (method.IsConstructor && owner == typeof(Newtonsoft.Json.JsonSerializer))),
@@ -76,7 +81,13 @@ internal static class SerializerMembers
     public static IEnumerable<Type> ConvertersOf(Type type) => (IsSerializer(type) ? [] : Supertypes(type))
         .Where(static level => !KnownTypes.IsLibrary(level))
         .SelectMany(static level => level.GetMembers(Declared).Where(static member => member is PropertyInfo or FieldInfo).Append(level))
-        .SelectMany(TypesInAttributesOf).Where(IsSerializer);
+        .SelectMany(TypesInAttributesOf).Concat(TypeConvertersOf(type)).Where(IsSerializer);
+
+    // Json.NET writes such a type as a string.
+    private static IEnumerable<Type> TypeConvertersOf(Type type) => KnownTypes.IsLibrary(type) || IsSerializer(type)
+        ? []
+        : TypeDescriptor.GetAttributes(type).OfType<TypeConverterAttribute>().Select(static attribute => attribute.ConverterTypeName)
+            .Where(static name => name.Length > 0).Select(name => Type.GetType(name) ?? type.Assembly.GetType(name)).OfType<Type>();
 
     private static IEnumerable<Type> TypesInAttributesOf(MemberInfo member) => member.CustomAttributes
         .Where(static attribute => KnownTypes.Ancestry(attribute.AttributeType).Any(IsOfLibrary))

@@ -18,9 +18,6 @@ internal sealed class StableView(int visitsPerStep)
     // Ends the proof for cyclic objects.
     private const int MaxDepth = 64;
 
-    // The values of recursive and deeper types are inspected one by one.
-    private const int MaxTypeDepth = 6;
-
     // An object whose proof takes more visits is remembered, because many others may share it.
     private const int MaxRepeatedVisits = 16;
 
@@ -28,6 +25,7 @@ internal sealed class StableView(int visitsPerStep)
     private const long StepsAtOnce = 8;
 
     private static readonly ConcurrentDictionary<Type, Shape> Shapes = new();
+    private static readonly ImmutableTypes Types = new(ExternalReads.MayBeIn);
 
     private readonly HashSet<object> _proven = new(ReferenceEqualityComparer.Instance);
     private readonly Stack<(IEnumerator Items, Type Declared, int Depth)> _deferred = [];
@@ -70,39 +68,15 @@ internal sealed class StableView(int visitsPerStep)
 
     private static Shape ShapeOf(Type type)
     {
-        var isWritable = type.IsValueType && !KnownTypes.IsScalar(type) && !HasReadOnlyFields(type);
-        if (IsImmutable(type, MaxTypeDepth))
+        var isWritable = type.IsValueType && !KnownTypes.IsScalar(type) && !ImmutableTypes.HasReadOnlyFields(type);
+        if (Types.IsImmutable(type))
             return new Shape(isWritable, [], null);
         if (KnownTypes.IsImmutableCollection(type))
-            return new Shape(false, null, TypeModel.Of(type).Collection, HasImmutableItems(type, MaxTypeDepth));
-        if (!(type.IsValueType || HasReadOnlyFields(type) || IsIterator(type)) || HasOtherSource(type))
+            return new Shape(false, null, TypeModel.Of(type).Collection, Types.HasImmutableItems(type));
+        if (!(type.IsValueType || ImmutableTypes.HasReadOnlyFields(type) || IsIterator(type)) || Types.HasOtherSource(type))
             return new Shape(false, null, null);
-        return new Shape(isWritable, [.. StateMember.Of(type).Where(static member => !HoldsImmutable(member.Type, MaxTypeDepth))], null);
+        return new Shape(isWritable, [.. StateMember.Of(type).Where(static member => !Types.HoldsImmutable(member.Type))], null);
     }
-
-    /// <summary>Returns true if all instances of exactly this type are deeply immutable. A struct changes only with its holder.</summary>
-    private static bool IsImmutable(Type type, int depth)
-    {
-        if (HasOtherSource(type))
-            return false;
-        if (KnownTypes.IsScalar(type) || type == typeof(Google.Protobuf.ByteString))
-            return true;
-        if (KnownTypes.IsHandle(type))
-            return !type.IsAssignableTo(typeof(Delegate)) && !type.IsAssignableTo(typeof(Exception));
-        return depth > 0 && (KnownTypes.IsImmutableCollection(type)
-            ? !TypeModel.Of(type).Collection.IsSet && HasImmutableItems(type, depth)
-            : (type.IsValueType || HasReadOnlyFields(type))
-                && StateMember.FieldsOf(type).All(field => HoldsImmutable(field.FieldType, depth - 1)));
-    }
-
-    private static bool HasImmutableItems(Type collection, int depth) =>
-        HoldsImmutable(KnownTypes.Implemented(collection, typeof(IEnumerable<>))!.GenericTypeArguments[0], depth - 1);
-
-    private static bool HoldsImmutable(Type declared, int depth) => declared.IsSealed && IsImmutable(declared, depth);
-
-    private static bool HasOtherSource(Type type) => KnownTypes.HasHiddenMemory(type) || ExternalReads.MayBeIn(type);
-
-    private static bool HasReadOnlyFields(Type type) => !type.IsArray && StateMember.FieldsOf(type).All(static field => field.IsInitOnly);
 
     // Only its own enumeration writes the fields of an iterator.
     private static bool IsIterator(Type type) => type.IsAssignableTo(typeof(IEnumerator))

@@ -66,7 +66,7 @@ internal sealed class SnapshotTaker
         if (header.HasScheduledWork)
             runner.ScheduledWork.Save(scheduledWork);
         _serializerReads = codec.InspectSerializers();
-        var (parts, isStable) = declared.TakeView(Encode, proof, _serializerReads.MayBeIn);
+        var (parts, isStable) = declared.TakeView(Encode, proof, part => _serializerReads.MayBeIn(part));
         (ReadsLiveState, _written, _proof) = (!isStable, isStable ? null : new PartsHash(), isStable ? proof : null);
         var frames = Frames(header, sessions.WrittenMemory, scheduledWork.WrittenMemory, runner.Keys.InMemory.Capture(), parts);
         _pieces = new FrameCutter(frames.GetEnumerator(), settings.SnapshotChunkBytes);
@@ -79,7 +79,7 @@ internal sealed class SnapshotTaker
     /// <summary>True while a command could change, undetected, parts that are not serialized yet.</summary>
     public bool ReadsLiveState { get; private set; }
 
-    /// <summary>True after <see cref="TryDetectChanges"/>.</summary>
+    /// <summary>True after <see cref="TryDetectChanges"/>, unless a serializer's settings have failed the snapshot.</summary>
     public bool DetectsChanges { get; private set; }
 
     /// <summary>True once the state may differ from that of the snapshot's entry.</summary>
@@ -168,6 +168,14 @@ internal sealed class SnapshotTaker
                 "The snapshot is discarded, because a command may have changed a part. It has a mutable object among many immutable ones, "
                 + "or its serializer may read more than the part. "
                 + "The next snapshots are hashed first. If no command changes a part, pass isStable: true to Snapshot.");
+        if (HaveCommandsRun && !ReadsLiveState && _serializerReads.HaveSettingsChanged(inspectsAll: isLast))
+        {
+            DetectsChanges = false;
+            throw new InvalidOperationException(
+                "The settings of a serializer changed while the snapshot was written, so it is discarded. The next snapshots are hashed "
+                + "first. If no command changes a part, and the serializer reads no state, pass isStable: true to Snapshot.");
+        }
+
         ReadsLiveState &= !isLast;
         var (enforce, checks) = (_enforce, _unverified);
         _unverified = [];
@@ -209,7 +217,7 @@ internal sealed class SnapshotTaker
     {
         using var comparers = ComparerScope.OmitIf(_omitsComparers);
         var (codec, bytes) = (_codec, _codec.Encode(part, _format));
-        if (HaveCommandsRun && _proof is { HasBegun: true } && _serializerReads.MayBeIn(part))
+        if (_proof is { HasBegun: true } && _serializerReads.MayBeIn(part, HaveCommandsRun) && HaveCommandsRun)
             _proof.Refute();
         if (_written is not null && !TryHashFields(_written, part))
             _written.Add(bytes);
@@ -250,13 +258,10 @@ internal sealed class SnapshotTaker
             yield return part;
         }
 
-        if (HaveCommandsRun && _serializerReads.HaveSettingsChanged())
-            throw new InvalidOperationException(
-                "The settings of a serializer changed while the snapshot was written, so it is discarded. "
-                + "Configure serializers before the group starts.");
         if (_expected is { } expected && expected != _written!.Value)
             throw new InvalidOperationException(
-                "The parts of the snapshot changed while it was written, so it is discarded. Requests will wait for the next snapshots. "
+                "The parts of the snapshot changed while it was written, or their serializer's output is random, so it is discarded. "
+                + "Requests will wait for the next snapshots. "
                 + "To avoid that, return copies or immutable objects from Snapshot. If it does, and their serializer reads no state, "
                 + "pass isStable: true.");
     }
