@@ -218,7 +218,9 @@ public sealed class TopicsClient
     private Source<ConsumedRecord, NotUsed> Open(string topic, TopicPosition? from, bool isLive, bool skipsTombstones)
     {
         Names.CheckTopic(topic);
-        var position = from is null ? TopicPosition.Start : new TopicPosition(from.TopicId, from.Offsets.ToDictionary());
+        var position = from is null
+            ? TopicPosition.Start
+            : new TopicPosition(from.TopicId, from.Offsets.ToDictionary()) { Compaction = from.Compaction.ToDictionary() };
         return SourceOf<ConsumedRecord>(
             cancellation => new TopicReader(Gateway, topic).Read(position, isLive, skipsTombstones, cancellation));
     }

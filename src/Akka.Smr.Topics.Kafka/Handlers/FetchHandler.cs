@@ -67,6 +67,7 @@ internal sealed class FetchHandler(ListenerContext listener, CancellationToken d
     {
         var wait = Math.Clamp(request.MaxWaitMs, 0, MaxWaitMs);
         var maxBytes = Math.Clamp(request.MaxBytes, 1, listener.Settings.MaxRequestBytes);
+        request.Positions.ForEach(_losses.Prepare);
         var fetched = await listener.Topics.Records
             .Fetch(request.Positions, maxBytes, request.MinBytes, TimeSpan.FromMilliseconds(wait), disconnected).ConfigureAwait(false);
         foreach (var (i, position) in request.Positions.Index())

@@ -18,6 +18,10 @@ internal sealed class LossDetector
 
     private readonly Dictionary<(string Topic, int Partition), Read> _lastReads = [];
 
+    /// <summary>Adds to a fetch what the store needs for <see cref="Check"/>.</summary>
+    public void Prepare(PartitionPosition position) =>
+        position.CompactedTo = _lastReads.GetValueOrDefault((position.Topic, position.Partition)).Mark.Highest;
+
     /// <summary>Describes the loss that a fetch reveals, or returns null. A repetition of that fetch passes.</summary>
     public string? Check(PartitionPosition position, FetchedPartition fetched)
     {
@@ -30,7 +34,9 @@ internal sealed class LossDetector
             && offset <= last.Next;
         var loss = fetched.Gap is { } gap && offset < gap.To - TailOffsets && last.ReportedAt != offset
             ? $"It has read records from offset {gap.From} on, which a restore, recovery, promotion or the topic's deletion has lost."
-            : continues && fetched.TombstonesRemovedTo > Math.Max(offset, last.CompactedAtStart)
+            : continues && fetched.IsCompactionUndone
+                ? "A restore, recovery or promotion has brought back records that it has skipped as compacted. Read from the start."
+            : continues && last.Mark.HasMissedTombstones(offset, fetched)
                 ? "Tombstones have expired before it read them. Raise delete.retention.ms."
                 : null;
 
@@ -44,7 +50,7 @@ internal sealed class LossDetector
         {
             First = continues ? last.First : offset,
             Next = next,
-            CompactedAtStart = continues && loss is null ? last.CompactedAtStart : fetched.CompactedTo,
+            Mark = (continues && loss is null ? last.Mark : CompactionMark.Unread).After(fetched, hasAdvanced: next > offset),
             ReportedAt = loss is null ? last.ReportedAt : offset,
         };
         return loss;
@@ -52,7 +58,7 @@ internal sealed class LossDetector
 
     /// <param name="First">The offset at which the client has begun to read without a jump.</param>
     /// <param name="Next">The offset after the last reply.</param>
-    /// <param name="CompactedAtStart">Tombstones before this offset have deleted only records that the client has not seen.</param>
+    /// <param name="Mark">The progress of the compaction during that read.</param>
     /// <param name="ReportedAt">The offset of the last fetch that was refused.</param>
-    private readonly record struct Read(long First, long Next, long CompactedAtStart, long? ReportedAt);
+    private readonly record struct Read(long First, long Next, CompactionMark Mark, long? ReportedAt);
 }

@@ -30,11 +30,11 @@ internal sealed class Assignment(TopicsGateway gateway, TopicEntry topic, Heartb
         await gateway.Retry(() => gateway.Execute<Ack>(begin, cancellation), cancellation).ConfigureAwait(false);
         var stored = await gateway.Retry(() => gateway.Consumers.Offsets(member.Group, cancellation), cancellation).ConfigureAwait(false);
         var offsets = stored.Where(one => one.TopicId == topic.Id).ToDictionary(static one => one.Partition);
-        var cursor = new TopicCursor(gateway, topic);
+        var cursor = new TopicCursor(gateway, topic) { IsOfGroup = true };
         foreach (var partition in partitions)
         {
             var own = offsets.GetValueOrDefault(partition);
-            cursor.Add(partition, own?.Offset >= 0 ? own.Offset : null, compactedAtStart: own?.Offset > 0 ? own.CompactedAtStart : null);
+            cursor.Add(partition, own?.Offset >= 0 ? own.Offset : null, mark: own?.Offset > 0 ? new(own.CompactedAtStart, 0) : null);
         }
 
         return (cursor, offsets.ToDictionary(static one => one.Key, static one => one.Value.Offset));

@@ -18,12 +18,15 @@ internal sealed class TopicCursor(TopicsGateway gateway, TopicEntry topic)
     /// <inheritdoc cref="ConsumedRecord.Starts" />
     public IReadOnlyDictionary<int, long>? Starts { get; init; }
 
+    /// <summary>True if the offsets are a group's. A fork moves those back together with the compaction.</summary>
+    public bool IsOfGroup { get; init; }
+
     /// <summary>The number of partitions that have not reached their end.</summary>
     public int Count => _places.Count;
 
     /// <summary>Adds a partition. Without an offset, it is read from its oldest record.</summary>
-    public void Add(int partition, long? offset, long end = long.MaxValue, long? compactedAtStart = null) =>
-        _places.Add(new Place(partition, end) { Offset = offset ?? 0, IsFixed = offset is not null, CompactedAtStart = compactedAtStart });
+    public void Add(int partition, long? offset, long end = long.MaxValue, CompactionMark? mark = null) => _places.Add(
+        new Place(partition, end) { Offset = offset ?? 0, IsFixed = offset is not null, Mark = mark ?? CompactionMark.Unread });
 
     /// <summary>Returns the next records, or none after a short wait.</summary>
     public async Task<List<ConsumedRecord>> Next(CancellationToken cancellation)
@@ -60,8 +63,14 @@ internal sealed class TopicCursor(TopicsGateway gateway, TopicEntry topic)
     private static DateTimeOffset TimeOf(BatchRecord record) =>
         DateTimeOffset.FromUnixTimeMilliseconds(Math.Min(record.Timestamp, MaxTimestamp));
 
-    private PartitionPosition PositionOf(Place place) =>
-        new() { Topic = topic.Name, TopicId = topic.Id, Partition = place.Partition, Offset = place.Offset };
+    private PartitionPosition PositionOf(Place place) => new()
+    {
+        Topic = topic.Name,
+        TopicId = topic.Id,
+        Partition = place.Partition,
+        Offset = place.Offset,
+        CompactedTo = place.Mark.Highest,
+    };
 
     private async Task<List<(Place, FetchedPartition)>> Fetch(TimeSpan wait, CancellationToken cancellation)
     {
@@ -80,7 +89,7 @@ internal sealed class TopicCursor(TopicsGateway gateway, TopicEntry topic)
     /// <summary>Batches may expand greatly, so those beyond the room are left for the next fetch.</summary>
     private void Decode(Place place, FetchedPartition fetched, List<ConsumedRecord> records, ref long room)
     {
-        place.CompactedAtStart ??= fetched.CompactedTo;
+        place.Mark = place.Mark.After(fetched, hasAdvanced: fetched.Batches.Count > 0);
         place.IsFixed = true;
 
         // A record before the end may have been replaced by one after it. The reader would otherwise miss that key.
@@ -99,6 +108,7 @@ internal sealed class TopicCursor(TopicsGateway gateway, TopicEntry topic)
                     record.Headers.Count == 0 ? [] : [.. record.Headers.Select(static one => new TopicHeader(one.Name, one.Value))])
                 {
                     TopicId = topic.Id,
+                    Compaction = place.Mark,
                     Starts = Starts,
                 });
             }
@@ -109,8 +119,11 @@ internal sealed class TopicCursor(TopicsGateway gateway, TopicEntry topic)
     {
         return fetched.Error switch
         {
-            // A tombstone that was compacted before the first fetch has removed only records that this cursor never saw.
-            ErrorCode.None when fetched.TombstonesRemovedTo > Math.Max(place.Offset, place.CompactedAtStart ?? long.MaxValue) => Failure(
+            ErrorCode.None or ErrorCode.RecordsLost when fetched.IsCompactionUndone && !IsOfGroup => Failure(
+                TopicError.RecordsLost,
+                "a restore, recovery or promotion has lost records, and brought back those that they had replaced by compaction. Undo "
+                + "what was derived from the partition, and read from the start"),
+            ErrorCode.None when place.Mark.HasMissedTombstones(place.Offset, fetched) => Failure(
                 TopicError.TombstonesExpired,
                 "tombstones have expired unread. Read from the start, with SetOffsets for a group, and raise TombstoneRetention. To "
                 + "ignore the deletions, pass skipExpiredTombstones, or --skip-expired-tombstones to the tool"),
@@ -140,6 +153,6 @@ internal sealed class TopicCursor(TopicsGateway gateway, TopicEntry topic)
         /// <summary>False while the reader takes whatever record is the oldest.</summary>
         public bool IsFixed { get; set; }
 
-        public long? CompactedAtStart { get; set; }
+        public CompactionMark Mark { get; set; }
     }
 }

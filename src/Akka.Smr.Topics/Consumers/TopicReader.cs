@@ -25,12 +25,14 @@ internal sealed class TopicReader(TopicsGateway gateway, string topic)
 
         var starts = details.Partitions.Index().Where(static one => one.Item.Start > 0)
             .ToDictionary(static one => one.Index, static one => one.Item.Start);
-        var (cursor, from) = (new TopicCursor(gateway, details.Topic) { Starts = starts }, position.Offsets);
+        var cursor = new TopicCursor(gateway, details.Topic) { Starts = position.TopicId == 0 && starts.Count > 0 ? starts : null };
+        var from = position.Offsets;
         foreach (var number in Enumerable.Range(0, details.Topic.Partitions).Union(from.Keys))
         {
             var end = isLive ? long.MaxValue : details.Partitions.ElementAtOrDefault(number)?.End ?? long.MaxValue;
             var isFixed = from.TryGetValue(number, out var offset) || position.TopicId != 0;
-            cursor.Add(number, isFixed ? offset : null, end, offset > 0 && !skipsTombstones ? 0 : null);
+            var mark = offset > 0 ? position.Compaction.GetValueOrDefault(number) : CompactionMark.Unread;
+            cursor.Add(number, isFixed ? offset : null, end, skipsTombstones ? mark with { Lowest = long.MaxValue } : mark);
         }
 
         for (var describedAt = gateway.Clock.Now; cursor.Count > 0;)

@@ -19,6 +19,11 @@ public sealed record ConsumedRecord(
     /// <summary>The key, decoded as UTF-8.</summary>
     public string? KeyText => Key is null ? null : Encoding.UTF8.GetString(Key);
 
-    /// <summary>The offsets at which the reader has begun in the partitions whose first records were already deleted.</summary>
-    internal IReadOnlyDictionary<int, long>? Starts { get; init; }
+    /// <summary>The reader's mark in this partition, for <see cref="TopicPosition.After"/>.</summary>
+    public CompactionMark Compaction { get; init; }
+
+    /// <summary>
+    /// The offsets at which a new reader has begun in partitions that no longer start at zero, for <see cref="TopicPosition.After"/>.
+    /// </summary>
+    public IReadOnlyDictionary<int, long>? Starts { get; init; }
 }

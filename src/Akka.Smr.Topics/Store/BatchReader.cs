@@ -83,6 +83,7 @@ internal sealed class BatchReader(TopicTables tables)
             CompactedTo = row.CompactedTo,
             TombstonesRemovedTo = row.TombstonesRemovedTo,
             Gap = partition.GapAround(position.Offset),
+            IsCompactionUndone = partition.GapAround(position.CompactedTo) is not null,
         };
     }
 }

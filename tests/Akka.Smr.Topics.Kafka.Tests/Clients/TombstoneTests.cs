@@ -45,6 +45,23 @@ public sealed class TombstoneTests
         }
     }
 
+    [Fact]
+    public void Fetch_is_refused_once_if_a_fork_has_undone_the_compaction_under_which_it_has_read()
+    {
+        var (losses, position) = (new LossDetector(), new Protos.PartitionPosition { Offset = 1 });
+        var batch = ByteString.CopyFrom(BatchWriter.Write([new BatchRecord(0, 0, [1], [1], [])]));
+        Assert.Null(losses.Check(new(), new() { CompactedTo = 9, Batches = { batch } }));
+
+        Assert.Contains("skipped as compacted", FetchAfterFork(), StringComparison.Ordinal);
+        Assert.Null(FetchAfterFork());
+
+        string? FetchAfterFork()
+        {
+            losses.Prepare(position);
+            return losses.Check(position, new() { CompactedTo = 5, IsCompactionUndone = position.CompactedTo > 5 });
+        }
+    }
+
     [Theory]
     [InlineData(0, 1, true)]
     [InlineData(9, 1, false)]

@@ -1,0 +1,69 @@
+using System.Text.Json;
+using Akka.Smr.Topics.Tests.Support;
+using Xunit;
+
+namespace Akka.Smr.Topics.Tests;
+
+/// <summary>A reader resumes in a compacted topic from a stored position.</summary>
+public sealed class CompactedPositionTests
+{
+    private static readonly TopicOptions Compacted =
+        new() { Compact = true, CompactionLag = TimeSpan.FromSeconds(2), TombstoneRetention = TimeSpan.FromSeconds(10) };
+
+    [Fact]
+    public void Expired_tombstone_fails_only_a_reader_that_may_have_seen_its_key() => Run(static topics =>
+    {
+        topics.Create(options: Compacted);
+        topics.Send("a", "gone");
+        Delete(topics, "gone", partition: 0);
+        var position = After(topics.Records());
+        Assert.Empty(topics.Records(position));
+
+        Delete(topics, "a", partition: 0);
+        Assert.Equal(TopicError.TombstonesExpired, Assert.Throws<TopicException>(() => topics.Records(position)).Error);
+    });
+
+    [Fact]
+    public void Expired_tombstone_in_an_unread_partition_that_starts_above_zero_is_no_failure() => Run(static topics =>
+    {
+        topics.Create(topic: "earlier");
+        topics.Lose(Fork.Restore, static () => { });
+        topics.Create(partitions: 2, options: Compacted);
+        topics.Send([new TopicRecord("t", "a", []) { Partition = 0 }]);
+        var position = After(topics.Records());
+        Delete(topics, "gone", partition: 1);
+
+        Assert.Equal([0, 1], position.Offsets.Keys);
+        Assert.Empty(topics.Records(position));
+    });
+
+    [Fact]
+    public void Fork_that_brings_a_replaced_record_back_fails_only_a_reader_that_has_skipped_it() => Run(static topics =>
+    {
+        topics.Create(options: Compacted);
+        topics.Send("a", "b");
+        topics.RunFor(5);
+        var (early, late) = (After(topics.Records()), TopicPosition.Start);
+        topics.Lose(Fork.Restore, () =>
+        {
+            topics.Send("a");
+            topics.RunFor(5);
+            late = After(topics.Records().Take(1));
+        });
+
+        Assert.Equal(early.Offsets, late.Offsets);
+        Assert.Empty(topics.Records(early));
+        Assert.Equal(TopicError.RecordsLost, Assert.Throws<TopicException>(() => topics.Records(late)).Error);
+    });
+
+    private static void Delete(TopicsWorld topics, string key, int partition)
+    {
+        topics.Send([new TopicRecord("t", key, null) { Partition = partition }]);
+        topics.RunFor(15);
+    }
+
+    private static TopicPosition After(IEnumerable<ConsumedRecord> records) =>
+        records.Aggregate(TopicPosition.Start, static (position, record) => Copy(position.After(Copy(record))));
+
+    private static T Copy<T>(T value) => JsonSerializer.Deserialize<T>(JsonSerializer.Serialize(value))!;
+}
