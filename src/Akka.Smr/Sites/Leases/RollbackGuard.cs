@@ -41,9 +41,9 @@ internal sealed class RollbackGuard(SiteLease lease, SiteTerms terms, ILoggingAd
         if (sentAt <= _last?.ReceivedAt)
             return;
 
-        // The link distrusts a wiped third site anyway.
-        var isWiped = state is { IsSettled: false, PreviousDuration.Ticks: 0 };
-        if (terms.Version > 0 && (index < (_last?.Index ?? (isWiped ? 0 : _mark.Index)) || answer.Term < _last?.Term))
+        // A standby may accept a wiped third site. The primary must remember that loss, because the old volumes can still return.
+        var isNew = role != SiteRole.Primary && IsWiped(state);
+        if (terms.Version > 0 && (index < (_last?.Index ?? (isNew ? 0 : _mark.Index)) || answer.Term < _last?.Term))
         {
             _lostAt = answer.ReceivedAt;
             log.Error("{0}", Lost);
@@ -60,8 +60,11 @@ internal sealed class RollbackGuard(SiteLease lease, SiteTerms terms, ILoggingAd
     public string? Obstacle(SiteView view, LeaseState state) =>
         view.Role != SiteRole.Primary || lease.IsHeld || terms.Version == 0 || state.Record?.Term > view.Record.Term ? null
         : state.Record?.Term < view.Record.Term ? Outdated
-        : _lostAt is not null ? Lost
+        : _lostAt is not null && !IsWiped(state) ? Lost
         : null;
+
+    /// <summary>Returns true until a register's first claim is settled. The link does that only after the standby has answered.</summary>
+    public static bool IsWiped(LeaseState state) => state is { IsSettled: false, PreviousDuration.Ticks: 0 };
 
     private sealed record Answer(TimeSpan SentAt, TimeSpan ReceivedAt, long Index, long Term);
 }

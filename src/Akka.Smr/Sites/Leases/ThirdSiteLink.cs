@@ -46,6 +46,10 @@ internal sealed class ThirdSiteLink(IActorContext context, SiteContext site, Sit
         }
 
         _answeredAt = _lease.Now.Monotonic;
+
+        // A rollback can unsettle the same claim again, and its wait then starts anew.
+        if (state.IsSettled)
+            _unsettled = default;
         var (view, held) = (site.View, state.Record);
         _guard.OnAnswered(answered.SentAt.Monotonic, answered.Result.Index, state, view.Role);
         SetProblem(LeaseFence.Conflict(site.Settings, terms.Group, view.Record, state) ?? _guard.Obstacle(view, state)
@@ -71,7 +75,7 @@ internal sealed class ThirdSiteLink(IActorContext context, SiteContext site, Sit
     /// after that grant makes its claim in this register. Without agreed terms, no promotion has relied on the lease.
     /// </summary>
     private bool MayHideOtherPrimary(LeaseState state) =>
-        state is { IsSettled: false, PreviousDuration.Ticks: 0 } && terms.Version > 0 && site.View.Role == SiteRole.Primary && IsDue(state)
+        RollbackGuard.IsWiped(state) && terms.Version > 0 && site.View.Role == SiteRole.Primary && IsDue(state)
         && !_lease.IsHeld && !(_lease.End?.Monotonic > _unsettled.SeenAt + terms.Length);
 
     private bool IsDue(LeaseState state) =>

@@ -84,6 +84,21 @@ public sealed class RolledBackThirdSiteTests
         Assert.Equal(5, ThirdSite.Read(it.Sites).RetiredVersion);
     });
 
+    [Fact]
+    public void Restarted_primary_that_has_met_it_wiped_takes_no_lease_from_its_old_volumes() => Run(static (it, rollBack) =>
+    {
+        it.Sites.Crash([.. West, .. East, "t1"]);
+        it.Sites.World["t1"].Disk.Wipe();
+        it.Sites.Start("t1");
+        it.Deploy(East, "", seconds: 12);
+        it.Sites.Crash(East);
+        rollBack();
+        it.Deploy(East, "", seconds: 20);
+
+        Assert.False(it.Ledger.Increment("e1").IsDone);
+        Assert.Contains("has lost data", it.Problems("e1"), StringComparison.Ordinal);
+    });
+
     private static void PromoteUnnoticed(Deployment it)
     {
         it.CutOff(East);
