@@ -1,3 +1,4 @@
+using Akka.Event;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Sites.Leases;
 
@@ -47,6 +48,7 @@ internal sealed class Promotion(SiteCalls calls)
             var (decision, groups) = (rules.Decision, rules.Groups.ToList());
             plan = PlanOf(rules);
             picture = await _takeover.Decide(picture, decision).ConfigureAwait(false);
+            LogWarnings(plan);
             if (!options.OtherSiteIsStopped)
                 await _lease.WaitOut(picture).ConfigureAwait(false);
             calls.Report($"founding {groups.Count} groups.");
@@ -54,7 +56,7 @@ internal sealed class Promotion(SiteCalls calls)
         }
 
         await _takeover.Finish(picture, options).ConfigureAwait(false);
-        return new PromotionReport { Site = Settings.Name, IsConsistent = plan.HasConsistentCut, CutAt = plan.CutAt, Groups = plan.Groups };
+        return ReportOf(plan);
     }
 
     private async Task<PromotionReport> ContinueAlone(SitePicture picture, PromotionPlan plan, PromotionOptions options)
@@ -68,8 +70,21 @@ internal sealed class Promotion(SiteCalls calls)
 
         calls.Report($"continuing without {Settings.OtherName}.");
         await _takeover.Begin(picture, SiteChange.Promotion, isOnlyStep: true).ConfigureAwait(false);
-        return new PromotionReport { Site = Settings.Name, IsConsistent = plan.HasConsistentCut };
+        LogWarnings(plan);
+        return ReportOf(plan);
     }
+
+    private static PromotionReport ReportOf(PromotionPlan plan) => new()
+    {
+        Site = plan.Site,
+        IsConsistent = plan.HasConsistentCut,
+        CutAt = plan.CutAt,
+        Groups = plan.Groups,
+        Warnings = plan.Warnings,
+    };
+
+    private void LogWarnings(PromotionPlan plan) =>
+        calls.System.Log.Warning("The site {0} is being promoted. {1}", plan.Site, string.Join(' ', plan.Warnings));
 
     private PromotionPlan PlanOf(PromotionRules rules) => rules.ToPlan(rules.Obstacle ?? _takeover.MissingRegion(rules.Groups));
 

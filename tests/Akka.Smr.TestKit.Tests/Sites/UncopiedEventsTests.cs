@@ -36,6 +36,12 @@ public sealed class UncopiedEventsTests
                 .Where(static group => group.AppliedIndex > 0).Select(static group => group.IsCopying);
             Assert.Equal([true], loaded.Distinct());
             Assert.Contains("published events", string.Join(' ', sites.Await(sites.Site("w1").InspectPromotion()).Warnings));
+            if (change == "restart")
+                return;
+
+            sites.World["w1"].Disk.ReadLatency = Latency.Of(TimeSpan.FromMilliseconds(1));
+            var options = new PromotionOptions { OtherSiteIsStopped = true, AcceptInconsistentCut = true };
+            Assert.Contains("published events", string.Join(' ', sites.Await(sites.Site("w1").Promote(options)).Warnings));
         },
         $"{Alone}\n" + "akka.smr { site.retain-for = 0 s, group.raft { snapshot-after-entries = 20, trailing-entries = 5 } }");
 }

@@ -67,4 +67,7 @@ public sealed record PromotionReport
 
     /// <inheritdoc cref="PromotionPlan.Groups" />
     public IReadOnlyList<PromotedGroup> Groups { get; init; } = [];
+
+    /// <summary>The warnings of the plan that this call has carried out, such as lost events. They are also logged.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
 }
