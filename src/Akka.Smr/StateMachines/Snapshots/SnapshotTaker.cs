@@ -172,8 +172,9 @@ internal sealed class SnapshotTaker
         {
             DetectsChanges = false;
             throw new InvalidOperationException(
-                "The settings of a serializer changed while the snapshot was written, so it is discarded. The next snapshots are hashed "
-                + "first. If no command changes a part, and the serializer reads no state, pass isStable: true to Snapshot.");
+                "The settings of a serializer changed while the snapshot was written, so it is discarded. A reused buffer counts as one. "
+                + "The next snapshots are hashed first. "
+                + "If no command changes a part, and the serializer reads no state, pass isStable: true to Snapshot.");
         }
 
         ReadsLiveState &= !isLast;
