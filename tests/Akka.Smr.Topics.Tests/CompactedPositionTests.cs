@@ -56,6 +56,41 @@ public sealed class CompactedPositionTests
         Assert.Equal(TopicError.RecordsLost, Assert.Throws<TopicException>(() => topics.Records(late)).Error);
     });
 
+    [Fact]
+    public void Processor_reads_its_page_again_if_a_fork_brings_a_skipped_record_back() => Run(members: 3, script: static topics =>
+    {
+        topics.Create(options: Compacted);
+        topics.Create(topic: "out");
+        topics.Send("a", "b");
+        topics.Await(topics.Client.SetOffsets("t", "copy", new Dictionary<int, long> { [0] = 0 }));
+        var (forked, hasBegun) = (new TaskCompletionSource(), false);
+        topics.Lose(Fork.Restore, () =>
+        {
+            topics.Send("a");
+            topics.RunFor(5);
+            _ = topics.On("p2").ProcessAsync("t", "copy", async record =>
+            {
+                hasBegun = true;
+                await forked.Task.ConfigureAwait(false);
+                return [new TopicRecord("out", record.Key, record.Value)];
+            });
+            topics.Until(() => hasBegun);
+        });
+
+        forked.SetResult();
+        topics.Eventually(() => topics.Values("out").Contains("b"));
+        Assert.Equal(["a", "b"], topics.Values("out"));
+    });
+
+    [Fact]
+    public void Default_serializer_of_Akka_keeps_a_position() => Run(static topics =>
+    {
+        var position = TopicPosition.Start.After(new("t", 1, 2, default, null, null, []) { TopicId = 3, Compaction = new(4, 5) });
+        var serializer = topics.World["n1"].System.Serialization.FindSerializerFor(position);
+        var copy = serializer.FromBinary<TopicPosition>(serializer.ToBinary(position));
+        Assert.Equal(JsonSerializer.Serialize(position), JsonSerializer.Serialize(copy));
+    });
+
     private static void Delete(TopicsWorld topics, string key, int partition)
     {
         topics.Send([new TopicRecord("t", key, null) { Partition = partition }]);

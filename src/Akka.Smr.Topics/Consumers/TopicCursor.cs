@@ -18,7 +18,7 @@ internal sealed class TopicCursor(TopicsGateway gateway, TopicEntry topic)
     /// <inheritdoc cref="ConsumedRecord.Starts" />
     public IReadOnlyDictionary<int, long>? Starts { get; init; }
 
-    /// <summary>True if the offsets are a group's. A fork moves those back together with the compaction.</summary>
+    /// <summary>True if the offsets are a group's. A fork moves those back with the compaction, and refuses older commits.</summary>
     public bool IsOfGroup { get; init; }
 
     /// <summary>The number of partitions that have not reached their end.</summary>
@@ -119,7 +119,7 @@ internal sealed class TopicCursor(TopicsGateway gateway, TopicEntry topic)
     {
         return fetched.Error switch
         {
-            ErrorCode.None or ErrorCode.RecordsLost when fetched.IsCompactionUndone && !IsOfGroup => Failure(
+            _ when fetched.IsCompactionUndone && (!IsOfGroup || fetched.Error == ErrorCode.RecordsLost) => Failure(
                 TopicError.RecordsLost,
                 "a restore, recovery or promotion has lost records, and brought back those that they had replaced by compaction. Undo "
                 + "what was derived from the partition, and read from the start"),

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Newtonsoft.Json;
 
 namespace Akka.Smr.Topics;
 
@@ -8,12 +9,13 @@ namespace Akka.Smr.Topics;
 /// The next offset to read in each partition. With a topic id, the reader needs all records of the other partitions, and fails if any
 /// were deleted. Without one, it reads them from their oldest record.
 /// </param>
-public sealed record TopicPosition(long TopicId, IReadOnlyDictionary<int, long> Offsets)
+public sealed record TopicPosition(long TopicId, [property: JsonProperty(IsReference = false)] IReadOnlyDictionary<int, long> Offsets)
 {
     /// <summary>The position of a reader that has read nothing.</summary>
     public static TopicPosition Start { get; } = new(0, ImmutableSortedDictionary<int, long>.Empty);
 
     /// <summary>Tells which expired tombstones and lost records of a compacted topic concern the reader, for each partition.</summary>
+    [JsonProperty(IsReference = false)] // Akka's serializer cannot read an immutable dictionary that has a reference id.
     public IReadOnlyDictionary<int, CompactionMark> Compaction { get; init; } = ImmutableSortedDictionary<int, CompactionMark>.Empty;
 
     /// <summary>Returns the position after a record that was read from this one.</summary>

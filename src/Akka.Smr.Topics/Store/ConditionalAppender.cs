@@ -18,11 +18,13 @@ internal sealed class ConditionalAppender(TopicTables tables, ApplyContext apply
         var input = tables.FindPartition(command.Next.Topic, command.Next.Partition);
         if (OffsetTable.Check(command.Next, input) is not ErrorCode.None and var error)
             return new Ack { Error = error };
-        if (offsets.OffsetOf(command.Group, input!) != command.Expected)
+        if (input!.GapAround(command.CompactedTo) is not null)
+            return new Ack { Error = ErrorCode.RecordsLost };
+        if (offsets.OffsetOf(command.Group, input) != command.Expected)
             return new Ack { Error = ErrorCode.PositionMoved };
         if (appender.AppendAll(command.Batches) is { } refusal)
             return refusal;
-        offsets.Move(command.Group, input!, command.Next);
+        offsets.Move(command.Group, input, command.Next);
         NoteOutputs(command.Next.Topic, command.Batches);
         return new Ack();
     }
