@@ -12,6 +12,9 @@ namespace Akka.Smr.Sites;
 /// </summary>
 internal sealed class CutRound(SiteSettings settings) : TimerActor
 {
+    /// <summary>The other site recognizes this text, also from nodes of earlier versions.</summary>
+    public const string Busy = "another cut is in progress.";
+
     private static readonly TimeSpan SearchInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly RandomSource _random = RandomSource.For(Context.System, "cuts");
@@ -35,7 +38,7 @@ internal sealed class CutRound(SiteSettings settings) : TimerActor
         switch (message)
         {
             case Start start when _caller is not null:
-                start.Caller.Answer(Results.Rejected(SmrRejection.Overloaded, "another cut is in progress."));
+                start.Caller.Answer(Results.Rejected(SmrRejection.Overloaded, Busy));
                 break;
             case Start start:
                 OnStart(start);

@@ -12,6 +12,8 @@ namespace Akka.Smr.Sites;
 internal sealed class SiteCalls(
     SmrClient anchor, Func<string, SmrClient?> clients, IProgress<string>? progress, CancellationToken cancellationToken)
 {
+    private static readonly TimeSpan BusyDelay = TimeSpan.FromMilliseconds(20);
+
     public ActorSystem System => anchor.System;
 
     public SiteContext Site { get; } = SiteContext.Of(anchor.System);
@@ -72,16 +74,23 @@ internal sealed class SiteCalls(
     public async Task<SiteReport> AskPrimary(SiteRequest request, SitePicture picture)
     {
         var problem = $"No node of {Settings.OtherName} has answered.";
-        foreach (var node in picture.Others.Concat(picture.Others))
+        for (var (end, delay) = (Now + (2 * Settings.Timeout), TimeSpan.Zero); ; delay = BusyDelay)
         {
-            if (await Ask(request, [node.Address], default).ConfigureAwait(false) is not [var report])
-                continue;
-            if (report.Problem is null)
-                return report;
-            problem = report.Problem;
-        }
+            var isBusy = false;
+            foreach (var node in picture.Others.Concat(picture.Others))
+            {
+                if (await Ask(request, [node.Address], delay).ConfigureAwait(false) is not [var report])
+                    continue;
+                if (report.Problem is null)
+                    return report;
+                problem = report.Problem;
+                isBusy |= problem.EndsWith(CutRound.Busy, StringComparison.Ordinal);
+            }
 
-        throw Unavailable(problem);
+            // The standby's periodic cut may still be running.
+            if (!isBusy || Now >= end)
+                throw Unavailable(problem);
+        }
     }
 
     /// <summary>Returns the driver of a group's recovery. It needs no proxy of that group on this node.</summary>

@@ -1,3 +1,6 @@
+using Akka.Actor;
+using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Sites;
 using Akka.Smr.TestKit.Tests.Recovery;
 using Xunit;
 using static Akka.Smr.TestKit.Tests.Sites.SiteWorld;
@@ -27,6 +30,25 @@ public sealed class SwitchOverTests
         sites.AwaitNotes([.. East, .. West], [1, 2, 3, 4, 5]);
         var events = sites.Until(() => sites["w3"].ReadEvents(0), static events => events.Count == 5);
         Assert.Equal([1, 2, 3, 4, 5], events.Select(static published => published.Sequence));
+    });
+
+    [Fact]
+    public void Switch_over_waits_for_a_cut_in_progress() => Run(1, sites =>
+    {
+        sites.Write("e1", 1, 1);
+        sites.AwaitCaughtUp("w1");
+        sites.Link.Delay(Latency.Of(TimeSpan.FromMilliseconds(1)));
+        var switchOver = sites.Site("w1").SwitchOver();
+
+        // A cut of a group that does not exist keeps a node busy until its deadline.
+        foreach (var system in East.Select(node => (ExtendedActorSystem)sites.World[node].System))
+        {
+            SitePeers.At(system, system.Provider.DefaultAddress.ToString())
+                .Tell(SiteCalls.CutRequest(SiteContext.Of(system).View.Record, null, []) with { Groups = ["absent"] });
+        }
+
+        sites.Await(switchOver);
+        Assert.Equal([1], sites.Read("w1"));
     });
 
     [Fact]
