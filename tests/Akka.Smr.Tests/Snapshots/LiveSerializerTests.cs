@@ -73,6 +73,7 @@ public sealed class LiveSerializerTests() : OverlappingSnapshotTest($$"""
     [InlineData(typeof(SerializerWithSettings), false)]
     [InlineData(typeof(HyperionSerializer), false)]
     [InlineData(typeof(SerializerWithField), true)]
+    [InlineData(typeof(SerializerWithConverter), true)]
     [InlineData(typeof(SerializerWithMutableMap), true)]
     [InlineData(typeof(SerializerWithReassignedType), true)]
     [InlineData(typeof(SerializerWithModifier), true)]
@@ -235,6 +236,13 @@ public sealed class LiveSerializerTests() : OverlappingSnapshotTest($$"""
         public List<byte> Stamps { get; } = [0];
 
         public override byte[] ToBinary(object obj) => [Stamps[0]];
+    }
+
+    private sealed class SerializerWithConverter(ExtendedActorSystem owner) : BoundSerializer(owner)
+    {
+        private readonly JsonSerializerSettings _settings = new() { Converters = [new StampingConverter()] };
+
+        public override byte[] ToBinary(object obj) => Encoding.UTF8.GetBytes(JsonConvert.SerializeObject(obj, _settings));
     }
 
     private sealed class SerializerWithMutableMap(ExtendedActorSystem owner) : BoundSerializer(owner)
