@@ -83,10 +83,7 @@ internal sealed class PromotionRules
             if (Groups.Select(group => ConflictIn(group.Name)).OfType<string>().FirstOrDefault() is { } conflict)
                 return conflict;
 
-            var loading =
-                _picture.Replicas.Where(static group => group.Any(static one => one.Replica is { IsLoading: true, Problem: null }))
-                .Select(static group => group.Key).ToList();
-            if (!IsConsistent && loading.Count > 0)
+            if (AwaitedGroups is [_, ..] loading)
                 return $"Replicas of {SitePicture.List(loading)} are still reading their storage. Inspect again in a moment.";
             return Groups.Any() ? null
                 : $"The site {_settings.Name} has no data. Start its groups and regions if they are not running. If they have copied "
@@ -95,6 +92,12 @@ internal sealed class PromotionRules
     }
 
     private bool HasCut => _wanted.Cut is not null && _lacking.Count == 0;
+
+    /// <summary>The groups that delay the promotion, because replicas that are reading their storage may complete the cut.</summary>
+    private List<string> AwaitedGroups => IsConsistent
+        ? []
+        : [.. _picture.Replicas.Where(static group => group.Any(static one => one.Replica is { IsLoading: true, Problem: null }))
+            .Select(static group => group.Key)];
 
     private List<string> Newer => [.. Groups.Select(static group => group.Name).Where(group => _wanted.Cut?.Find(group) is null)];
 
@@ -158,7 +161,7 @@ internal sealed class PromotionRules
         if (HasCut && !IsConsistent)
             yield return $"{Inconsistency} They would keep their whole logs, and may have commands whose causes in other groups are lost.";
         var empty = _picture.Replicas.Where(static group => group.Key == group.First().Replica.Owner).Select(static group => group.Key)
-            .Union(_lacking.Select(static position => position.Name)).Except(promoted).ToList();
+            .Union(_lacking.Select(static position => position.Name)).Except(promoted).Except(AwaitedGroups).ToList();
         if (empty.Count > 0)
             yield return $"This site has no data of {SitePicture.List(empty)}. Whatever the primary had in them is lost.";
         if (promoted.FindAll(group =>

@@ -28,6 +28,25 @@ public sealed class PromotionTests
     });
 
     [Fact]
+    public void Plan_does_not_report_a_loading_group_as_lost() => Run(1, sites =>
+    {
+        sites.Write("e1", 1, 1);
+        sites.AwaitNotes(West, [1]);
+        sites.Crash([.. East, .. West]);
+        Array.ForEach(West, node => sites.World[node].Disk.ReadLatency = Latency.Of(TimeSpan.FromSeconds(3)));
+        sites.Start(West);
+        sites.AwaitRole(West, SiteRole.Standby);
+
+        var plan = sites.Await(sites.Site("w1").InspectPromotion());
+
+        Assert.Contains("still reading their storage", plan.Obstacle, StringComparison.Ordinal);
+        Assert.DoesNotContain(plan.Warnings, static warning => warning.Contains("no data", StringComparison.Ordinal));
+        sites.Until(() => sites.Site("w1").InspectPromotion(), static later => later.Obstacle is null);
+        sites.Await(sites.Site("w1").Promote(Confirmed));
+        Assert.Equal([1], sites.Read("w1"));
+    });
+
+    [Fact]
     public void Promotion_without_the_confirmation_or_without_a_majority_changes_nothing() => Run(2, sites =>
     {
         sites.Write("e1", 1, 1);
