@@ -46,7 +46,7 @@ internal static class ExternalReads
     });
 
     /// <summary>Inspects the converters that attributes assign to a type and its members.</summary>
-    public static bool MayBeInConvertersOf(Type type) =>
+    private static bool MayBeInConvertersOf(Type type) =>
         SerializerMembers.ConvertersOf(type).Any(static converter => SettingsReadBy(converter) is not []);
 
     // The settings are collected in a serializer's code, and are null elsewhere.
