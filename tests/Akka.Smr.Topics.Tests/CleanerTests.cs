@@ -12,9 +12,6 @@ namespace Akka.Smr.Topics.Tests;
 
 public sealed class CleanerTests
 {
-    private static readonly TopicOptions Compacted =
-        new() { Compact = true, CompactionLag = TimeSpan.FromSeconds(2), TombstoneRetention = TimeSpan.FromSeconds(10) };
-
     [Fact]
     public void Batch_with_extreme_timestamps_is_compacted_in_steps_with_pauses() => Run(static topics =>
     {

@@ -7,9 +7,6 @@ namespace Akka.Smr.Topics.Tests;
 /// <summary>A reader resumes in a compacted topic from a stored position.</summary>
 public sealed class CompactedPositionTests
 {
-    private static readonly TopicOptions Compacted =
-        new() { Compact = true, CompactionLag = TimeSpan.FromSeconds(2), TombstoneRetention = TimeSpan.FromSeconds(10) };
-
     [Fact]
     public void Expired_tombstone_fails_only_a_reader_that_may_have_seen_its_key() => Run(static topics =>
     {

@@ -36,7 +36,7 @@ internal sealed class LossDetector
             ? $"It has read records from offset {gap.From} on, which a restore, recovery, promotion or the topic's deletion has lost."
             : continues && fetched.IsCompactionUndone
                 ? "A restore, recovery or promotion has brought back records that it has skipped as compacted. Read from the start."
-            : continues && last.Mark.HasMissedTombstones(offset, fetched)
+            : continues && last.Mark.HasMissedTombstones(offset, fetched.TombstonesRemovedTo)
                 ? "Tombstones have expired before it read them. Raise delete.retention.ms."
                 : null;
 

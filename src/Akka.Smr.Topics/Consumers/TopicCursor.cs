@@ -123,7 +123,7 @@ internal sealed class TopicCursor(TopicsGateway gateway, TopicEntry topic)
                 TopicError.RecordsLost,
                 "a restore, recovery or promotion has lost records, and brought back those that they had replaced by compaction. Undo "
                 + "what was derived from the partition, and read from the start"),
-            ErrorCode.None when place.Mark.HasMissedTombstones(place.Offset, fetched) => Failure(
+            ErrorCode.None when place.Mark.HasMissedTombstones(place.Offset, fetched.TombstonesRemovedTo) => Failure(
                 TopicError.TombstonesExpired,
                 "tombstones have expired unread. Read from the start, with SetOffsets for a group, and raise TombstoneRetention. To "
                 + "ignore the deletions, pass skipExpiredTombstones, or --skip-expired-tombstones to the tool"),

@@ -13,5 +13,5 @@ public readonly record struct CompactionMark(long Lowest, long Highest)
     internal CompactionMark After(FetchedPartition fetched, bool hasAdvanced) =>
         new(Math.Min(Lowest, fetched.CompactedTo), hasAdvanced ? Math.Max(Highest, fetched.CompactedTo) : Highest);
 
-    internal bool HasMissedTombstones(long offset, FetchedPartition fetched) => fetched.TombstonesRemovedTo > Math.Max(offset, Lowest);
+    internal bool HasMissedTombstones(long offset, long removedTo) => removedTo > Math.Max(offset, Lowest);
 }

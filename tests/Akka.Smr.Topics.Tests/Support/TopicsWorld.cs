@@ -27,6 +27,9 @@ internal sealed class TopicsWorld(SimulatedWorld world, string[] members, string
         snapshot-plugin-id = "akka.persistence.snapshot-store.simulated"
         """;
 
+    public static readonly TopicOptions Compacted =
+        new() { Compact = true, CompactionLag = TimeSpan.FromSeconds(2), TombstoneRetention = TimeSpan.FromSeconds(10) };
+
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(90);
 
     public SimulatedWorld World => world;

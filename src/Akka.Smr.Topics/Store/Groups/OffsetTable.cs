@@ -104,8 +104,9 @@ internal sealed class OffsetTable(TopicTables tables, GroupTable groups)
                 (offset.Topic, offset.TopicId, offset.Partition) = (topic.Name, topic.Id, key.Partition);
                 offset.Lag = partition.Count(Math.Max(offset.Offset, partition.Row.Start), partition.Row.End);
                 offset.Missed = offset.Offset < 0 ? 0 : partition.Count(offset.Offset, partition.Row.Start);
+                var mark = CompactionMark.Unread with { Lowest = offset.CompactedAtStart };
                 offset.HasMissedTombstones =
-                    offset.Offset > 0 && partition.Row.TombstonesRemovedTo > Math.Max(offset.Offset, offset.CompactedAtStart);
+                    offset.Offset > 0 && mark.HasMissedTombstones(offset.Offset, partition.Row.TombstonesRemovedTo);
                 page.Offsets.Add(offset);
                 page.HasMore = (bytes += offset.CalculateSize()) > Limits.PageBytes;
                 if (page.HasMore)
