@@ -73,10 +73,9 @@ internal sealed class SiteCalls(
     /// <summary>Asks one node of the other site after another, until one has executed a step.</summary>
     public async Task<SiteReport> AskPrimary(SiteRequest request, SitePicture picture)
     {
-        var problem = $"No node of {Settings.OtherName} has answered.";
         for (var (end, delay) = (Now + (2 * Settings.Timeout), TimeSpan.Zero); ; delay = BusyDelay)
         {
-            var isBusy = false;
+            var (problem, isBusy) = ($"No node of {Settings.OtherName} has answered.", false);
             foreach (var node in picture.Others.Concat(picture.Others))
             {
                 if (await Ask(request, [node.Address], delay).ConfigureAwait(false) is not [var report])

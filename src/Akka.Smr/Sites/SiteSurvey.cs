@@ -17,7 +17,7 @@ internal sealed record SiteSurveyRequest(SiteRequest Message, IReadOnlyList<stri
 
 /// <summary>Executes one <see cref="SiteSurveyRequest"/>.</summary>
 internal sealed class SiteSurvey(SiteSurveyRequest request, SiteSettings settings)
-    : Survey<string>(request.Caller, settings.Timeout / 3, settings.Timeout, request.Delay)
+    : Survey<string>(request.Caller, RetryInterval(request, settings), settings.Timeout, request.Delay)
 {
     private readonly Dictionary<string, (SiteReport Report, TimeSpan At)> _reports = new(StringComparer.Ordinal);
 
@@ -37,6 +37,10 @@ internal sealed class SiteSurvey(SiteSurveyRequest request, SiteSettings setting
     }
 
     protected override object Conclude() => request.Addresses.Where(_reports.ContainsKey).Select(Aged).ToList();
+
+    /// <summary>A request for a cut is sent once, because a node that is still taking the cut would refuse the copy.</summary>
+    private static TimeSpan RetryInterval(SiteSurveyRequest request, SiteSettings settings) =>
+        request.Message.Step == SiteStep.TakeCut ? 2 * settings.Timeout : settings.Timeout / 3;
 
     /// <summary>Adds the time for which the survey has waited for other nodes to the lags in a node's report.</summary>
     private SiteReport Aged(string address)

@@ -41,6 +41,7 @@ internal sealed class SwitchOver(SiteCalls calls)
             calls.Report($"checking that the standby keeps up with {Settings.OtherName}.");
             (picture, _) = await CatchUp(picture, "Nothing has changed.").ConfigureAwait(false);
             await calls.AskPrimary(new SiteRequest(1, SiteStep.Prepare, picture.Record), picture).ConfigureAwait(false);
+            ThrowIfSuperseded(picture);
         }
 
         calls.Report($"stopping the commands at {Settings.OtherName}.");
@@ -98,6 +99,7 @@ internal sealed class SwitchOver(SiteCalls calls)
         }
         catch (SmrRejectedException failed)
         {
+            ThrowIfSuperseded(picture);
             throw SiteCalls.Unavailable($"{failed.Message} {consequence}");
         }
 
@@ -112,6 +114,7 @@ internal sealed class SwitchOver(SiteCalls calls)
             own = await calls.Update(
                 new SiteRequest(1, SiteStep.Update, picture.Record), own.Own.Select(static report => report.Address), PollInterval)
                 .ConfigureAwait(false);
+            Takeover.ThrowIfSuperseded(picture.Record, own.Record);
         }
     }
 
@@ -151,6 +154,7 @@ internal sealed class SwitchOver(SiteCalls calls)
         {
             if ((await recovery.Survey(request, addresses, HasMoved, needsOnlyOne: true).ConfigureAwait(false)).Exists(HasMoved))
                 return;
+            ThrowIfSuperseded(picture);
         }
 
         throw SiteCalls.Unavailable($"The group {group} has not moved. It needs a majority of its replicas at each site. {Interrupted}");
@@ -158,6 +162,8 @@ internal sealed class SwitchOver(SiteCalls calls)
         bool HasMoved(SurvivorReport report) => report is { IsLeader: true, Configuration: { IsJoint: false, Intent: null } members }
             && target.Find(report.Self.Identity) is not null && IdentitiesOf(members).SequenceEqual(IdentitiesOf(target));
     }
+
+    private void ThrowIfSuperseded(SitePicture picture) => Takeover.ThrowIfSuperseded(picture.Record, calls.Site.View.Record);
 
     private static IEnumerable<Identity> IdentitiesOf(Members members) => members.Members.ToArray().Select(static one => one.Identity);
 }

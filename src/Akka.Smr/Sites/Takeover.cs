@@ -17,6 +17,13 @@ internal sealed class Takeover(SiteCalls calls)
 
     private SiteSettings Settings => calls.Settings;
 
+    /// <summary>Ends a call that has seen a later call's record. With that record's term, it would pass every check of the nodes.</summary>
+    public static void ThrowIfSuperseded(SiteRecord own, SiteRecord seen)
+    {
+        if (seen.Term > own.Term)
+            throw SiteCalls.Unavailable("Another promotion or switch-over has taken over. Wait for it, and check the status of the sites.");
+    }
+
     /// <summary>Returns the reason why this node cannot finish a change for these groups; null if it can.</summary>
     public string? MissingRegion(IEnumerable<(string Name, string Owner)> groups) =>
         CutService.OwnersOf(groups).Regions.FirstOrDefault(region => !calls.Site.Participants.ContainsKey(region)) is { } missing
@@ -51,7 +58,12 @@ internal sealed class Takeover(SiteCalls calls)
                 _ => null,
             },
         };
-        return await Store(new SiteRequest(1, SiteStep.Update, next), before).ConfigureAwait(false);
+
+        // A reversal has only one possible decision. Without it, a repeated call would wait for a cut of groups that have not left.
+        var decision = before.Role == SiteRole.HandingOver && change == SiteChange.SwitchOver
+            ? new SiteDecision(term, null, KeepsWholeLogs: true)
+            : null;
+        return await Store(new SiteRequest(1, SiteStep.Update, next) { Decision = decision }, before).ConfigureAwait(false);
     }
 
     /// <summary>Makes a majority of this site store the decision.</summary>
@@ -122,8 +134,7 @@ internal sealed class Takeover(SiteCalls calls)
     private async Task<SitePicture> Store(SiteRequest request, SitePicture before)
     {
         var picture = await calls.Update(request, before.Addresses).ConfigureAwait(false);
-        if (picture.Record.Term != request.Record.Term)
-            throw SiteCalls.Unavailable("Another promotion or switch-over has taken over. Wait for it, and check the status of the sites.");
+        ThrowIfSuperseded(request.Record, picture.Record);
         return picture.OwnMinority is { } minority ? throw SiteCalls.Unavailable($"{minority} Then call again.") : picture;
     }
 }
