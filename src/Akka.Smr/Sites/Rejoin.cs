@@ -44,7 +44,10 @@ internal sealed class Rejoin(SiteCalls calls)
             IsRejoined = true,
             DiscardEpoch = cut.Groups.Select(static position => position.Group.Epoch).Append(picture.Record.DiscardEpoch).Max(),
         };
-        await calls.Update(new SiteRequest(1, SiteStep.Update, record), picture.Addresses).ConfigureAwait(false);
+        var stored = await calls.Update(new SiteRequest(1, SiteStep.Update, record), picture.Addresses).ConfigureAwait(false);
+        Takeover.ThrowIfSuperseded(record, stored.Record);
+        if (!stored.Addresses.Any())
+            throw SiteCalls.Unavailable($"No node has confirmed that {own} rejoins. Check their storage, and call again.");
     }
 
     /// <summary>Returns the groups and regions of which this site has data, and none that has a common origin with the primary's.</summary>

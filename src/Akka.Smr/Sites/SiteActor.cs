@@ -202,8 +202,8 @@ internal sealed class SiteActor : TimerActor, IDisposable
             Inventory = new SiteInventory { IsUnconfirmed = true },
         };
 
-        // A node that takes itself for the primary asks first, because the other site may have been promoted while it was down.
-        if (stored is not null && stored.Record.RoleOf(Settings.Name) != SiteRole.Primary)
+        // A node that may serve asks first, because the other site may have been promoted while it was down.
+        if (stored is not null && !stored.Record.MayServe(Settings.Name))
             ConfirmRole();
         SendHellos();
     }
@@ -302,7 +302,7 @@ internal sealed class SiteActor : TimerActor, IDisposable
         if (_isRoleKnown)
             return;
         _isRoleKnown = true;
-        if (isOverdue && _state!.Record.RoleOf(Settings.Name) == SiteRole.Primary && _peers.UnheardAtOtherSite.Any())
+        if (isOverdue && _state!.Record.MayServe(Settings.Name) && _peers.UnheardAtOtherSite.Any())
         {
             _log.Warning(
                 "Site {0}: this node starts as part of the primary without an answer from {1}. If {2} was promoted meanwhile, stop this "

@@ -37,10 +37,10 @@ internal sealed class SitePeers(ExtendedActorSystem system, SiteSettings setting
 
     /// <summary>
     /// Returns true if a message from a node that knows its role confirms the role that a record gives to this node. Any node may have
-    /// missed a promotion, and a majority may have lost it with a disk. So a node of the primary must have heard the whole other site. An
+    /// missed a promotion, and a majority may have lost it with a disk. So a node that may serve must have heard the whole other site. An
     /// unlisted node has only proxies, and follows any listed one.
     /// </summary>
-    public bool Confirms(string sender, SiteRecord record) => record.RoleOf(settings.Name) != SiteRole.Primary
+    public bool Confirms(string sender, SiteRecord record) => !record.MayServe(settings.Name)
         || (settings.Nodes.Any(node => node.Address == OwnAddress) ? !UnheardAtOtherSite.Any() : Listed.Contains(sender));
 
     public SiteHello? LastHelloOf(string address) => _heard.GetValueOrDefault(address).Hello;

@@ -41,7 +41,6 @@ internal sealed class SwitchOver(SiteCalls calls)
             calls.Report($"checking that the standby keeps up with {Settings.OtherName}.");
             (picture, _) = await CatchUp(picture, "Nothing has changed.").ConfigureAwait(false);
             await calls.AskPrimary(new SiteRequest(1, SiteStep.Prepare, picture.Record), picture).ConfigureAwait(false);
-            ThrowIfSuperseded(picture);
         }
 
         calls.Report($"stopping the commands at {Settings.OtherName}.");

@@ -15,13 +15,15 @@ internal sealed class Takeover(SiteCalls calls)
     // The low bits of a term are the position of the calling node, so that no two nodes choose the same term.
     private const int NodeBits = 8;
 
+    private const long PromotionLeadMilliseconds = 3_600_000;
+
     private SiteSettings Settings => calls.Settings;
 
     /// <summary>Ends a call that has seen a later call's record. With that record's term, it would pass every check of the nodes.</summary>
     public static void ThrowIfSuperseded(SiteRecord own, SiteRecord seen)
     {
         if (seen.Term > own.Term)
-            throw SiteCalls.Unavailable("Another promotion or switch-over has taken over. Wait for it, and check the status of the sites.");
+            throw Superseded();
     }
 
     /// <summary>Returns the reason why this node cannot finish a change for these groups; null if it can.</summary>
@@ -38,12 +40,9 @@ internal sealed class Takeover(SiteCalls calls)
     /// <param name="isOnlyStep">True if no group has to change, so that this step also finishes the change.</param>
     public async Task<SitePicture> Begin(SitePicture before, SiteChange change, bool isOnlyStep = false)
     {
-        var (record, own) = (before.Record, ((Actor.ExtendedActorSystem)calls.System).Provider.DefaultAddress.ToString());
-
-        // The clock orders two changes that know nothing of each other.
-        var position = Settings.Nodes.Concat(Settings.OtherNodes).Select(static node => node.Address).Order(StringComparer.Ordinal)
-            .TakeWhile(address => address != own).Count();
-        var term = (Math.Max((record.Term >> NodeBits) + 1, calls.System.Scheduler.Now.ToUnixTimeMilliseconds()) << NodeBits) + position;
+        // The term is chosen before the check, so that a call that begins after the check has a higher one.
+        var (record, term) = (before.Record, TermAfter(before.Record, change));
+        await RequireCurrent(before, change).ConfigureAwait(false);
         var next = new SiteRecord(term, Settings.Name, change)
         {
             FirstTerm = record.Primary == Settings.Name && !record.IsComplete ? record.FirstTerm : term,
@@ -111,6 +110,33 @@ internal sealed class Takeover(SiteCalls calls)
                 $"This node has not started {SitePicture.List(elsewhere)}. All other groups have resumed. Call ResumeAfterRestore for "
                 + "those on a node that runs them.");
         }
+    }
+
+    private static SmrRejectedException Superseded() =>
+        SiteCalls.Unavailable("Another promotion or switch-over has taken over. Wait for it, and check the status of the sites.");
+
+    /// <summary>
+    /// The clock orders two changes that know nothing of each other. A switch-over would undo a promotion that it has missed, so its clock
+    /// is set back, and it takes the smaller step if the record is ahead of the clock.
+    /// </summary>
+    private long TermAfter(SiteRecord record, SiteChange change)
+    {
+        var own = ((Actor.ExtendedActorSystem)calls.System).Provider.DefaultAddress.ToString();
+        var position = Settings.Nodes.Concat(Settings.OtherNodes).Select(static node => node.Address).Order(StringComparer.Ordinal)
+            .TakeWhile(address => address != own).Count();
+        var (last, now) = (record.Term >> NodeBits, calls.System.Scheduler.Now.ToUnixTimeMilliseconds());
+        var next = change == SiteChange.SwitchOver ? Math.Max(last + 1, now - PromotionLeadMilliseconds) : Math.Max(last + 2, now);
+        return (next << NodeBits) + position;
+    }
+
+    /// <summary>Throws if the picture is outdated. It ages while its survey waits for a silent node, or while the process pauses.</summary>
+    private async Task RequireCurrent(SitePicture before, SiteChange change)
+    {
+        var current = await Store(new SiteRequest(1, SiteStep.Update, before.Record), before).ConfigureAwait(false);
+        if (current.Record.IsComplete != before.Record.IsComplete)
+            throw Superseded();
+        if (change == SiteChange.SwitchOver && current.OtherMinority is { } minority)
+            throw SiteCalls.Unavailable($"{minority} Then call again.");
     }
 
     private static (string[] Groups, string[] Regions) OwnersOf(SitePicture picture) =>

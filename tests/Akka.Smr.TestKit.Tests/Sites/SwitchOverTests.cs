@@ -67,54 +67,6 @@ public sealed class SwitchOverTests
         },
         "akka.smr.site { timeout = 300 ms, heartbeat-interval = 100 ms, cut-interval = 1 s }");
 
-    /// <summary>The reversal begins before the final cut, or while the standby copies the last command.</summary>
-    [Theory]
-    [InlineData(0)]
-    [InlineData(500)]
-    public void Switch_over_that_is_reversed_while_it_catches_up_stops(int milliseconds) => Run(1, sites =>
-    {
-        sites.Write("e1", 1, 1);
-        sites.AwaitCaughtUp("w1");
-        var forward = sites.Site("w1").SwitchOver();
-        sites.AwaitRole(West, SiteRole.TakingOver);
-        Array.ForEach(West, node => sites.World[node].Disk.Stall());
-        var late = sites["e1"].Execute<int>(new Note(2));
-        sites.AwaitRole(East, SiteRole.HandingOver);
-        sites.World.RunFor(TimeSpan.FromMilliseconds(milliseconds));
-        sites.World["e3"].Disk.WriteLatency = Latency.Of(TimeSpan.FromMilliseconds(500));
-
-        var back = sites.Site("e1").SwitchOver();
-        sites.AwaitRole(["e1"], SiteRole.TakingOver);
-        sites.World.RunFor(TimeSpan.FromMilliseconds(100));
-        Array.ForEach(West, node => sites.World[node].Disk.Resume());
-
-        Assert.Contains("has taken over", sites.Rejection(forward), StringComparison.Ordinal);
-        sites.Await(back);
-        Assert.True(sites.Await(late).IsDone);
-        sites.Write("e1", 3, 1);
-        sites.AwaitNotes([.. East, .. West], [1, 2, 3]);
-    });
-
-    [Fact]
-    public void Interrupted_reversal_can_be_repeated() => Run(1, sites =>
-    {
-        sites.Write("e1", 1, 1);
-        sites.AwaitCaughtUp("w1");
-        foreach (var (caller, others) in new[] { ("w1", East), ("e1", West) })
-        {
-            using var cancellation = new CancellationTokenSource();
-            _ = sites.Site(caller).SwitchOver(cancellationToken: cancellation.Token);
-            sites.AwaitRole([caller], SiteRole.TakingOver);
-            cancellation.Cancel();
-            sites.AwaitRole(others, SiteRole.HandingOver);
-        }
-
-        sites.Await(sites.Site("e2").SwitchOver());
-
-        sites.Write("e1", 2, 1);
-        sites.AwaitNotes([.. East, .. West], [1, 2]);
-    });
-
     [Fact]
     public void Command_that_waits_for_a_leader_is_rejected_once_its_site_hands_over() => Run(4, sites =>
     {

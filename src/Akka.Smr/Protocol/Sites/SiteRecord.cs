@@ -14,7 +14,7 @@ internal enum SiteChange : byte
 /// States which site is the primary. Every node of both sites stores it, and nodes merge theirs whenever they talk. Only an operator's call
 /// raises the term.
 /// </summary>
-/// <param name="Term">Identifies that call. The later call has the higher term.</param>
+/// <param name="Term">Identifies that call. It is higher than every term that the call has seen.</param>
 /// <param name="Primary">The site that is the primary, or is becoming it.</param>
 /// <param name="Change">How it has become the primary.</param>
 internal sealed record SiteRecord(long Term, string Primary, SiteChange Change)
@@ -65,6 +65,9 @@ internal sealed record SiteRecord(long Term, string Primary, SiteChange Change)
         (false, SiteChange.Promotion, _) when !IsRejoined => SiteRole.Halted,
         _ => SiteRole.Standby,
     };
+
+    /// <summary>Returns true if a site's groups may have leaders that answer clients. In a switch-over, both sites' may.</summary>
+    public bool MayServe(string site) => RoleOf(site) is SiteRole.Primary or SiteRole.TakingOver or SiteRole.HandingOver;
 
     /// <summary>Returns true if a site was promoted and has no standby yet. No site can replace it, so it needs no lease.</summary>
     public bool ServesWithoutLease(string site) => site == Primary && Change == SiteChange.Promotion && !IsRejoined;

@@ -82,7 +82,7 @@ internal sealed class LeaseKeeper : TimerActor
     }
 
     // During a switch-over both sites answer linearizable reads.
-    private static bool Serves(SiteRole role) => role is SiteRole.Primary or SiteRole.TakingOver or SiteRole.HandingOver;
+    private bool Serves(SiteView view) => view.Role != SiteRole.Starting && view.Record.MayServe(_site.Settings.Name);
 
     private void OnView()
     {
@@ -91,7 +91,7 @@ internal sealed class LeaseKeeper : TimerActor
             return;
         if (_record is null || terms != _terms)
             Adopt(terms);
-        if (_record is null || !Serves(_record.RoleOf(_site.Settings.Name)))
+        if (_record is null || !_record.MayServe(_site.Settings.Name))
             _warnAt = _lease.Now.Monotonic + _site.Settings.Timeout;
         (_record, _renewAt) = (view.Record, TimeSpan.MinValue);
         OnTick();
@@ -116,7 +116,7 @@ internal sealed class LeaseKeeper : TimerActor
         var heartbeat = _site.Settings.HeartbeatInterval;
         Timers.StartSingleTimer(Signal.Tick, heartbeat < Interval ? heartbeat : Interval);
         var now = _lease.Now;
-        if (now.Monotonic >= _renewAt || (Serves(_site.View.Role) && LeaseEnd.Left(_lease.End, now) < Length / 2))
+        if (now.Monotonic >= _renewAt || (Serves(_site.View) && LeaseEnd.Left(_lease.End, now) < Length / 2))
             Renew();
     }
 
@@ -128,7 +128,7 @@ internal sealed class LeaseKeeper : TimerActor
         // The standby reads too, so that its status shows whether a promotion could use the lease.
         _thirdSite?.Read();
         _rounds.RemoveAll(round => round.SentAt.Monotonic + Length <= now.Monotonic);
-        if (!Serves(view.Role))
+        if (!Serves(view))
             return;
 
         // The clock numbers the rounds, so that a restarted actor does not take an old grant for a new one.
@@ -150,7 +150,7 @@ internal sealed class LeaseKeeper : TimerActor
     private void OnRequest(LeaseRequest request)
     {
         var view = _site.View;
-        if (view.Role == SiteRole.Starting || view.Record.Term > request.Term || !Serves(view.Record.RoleOf(request.Site)))
+        if (view.Role == SiteRole.Starting || view.Record.Term > request.Term || !view.Record.MayServe(request.Site))
             return;
         var isOwnSite = request.Site == _site.Settings.Name;
         var length = isOwnSite ? LeaseEnd.Left(_granted, _lease.Now)
@@ -178,7 +178,7 @@ internal sealed class LeaseKeeper : TimerActor
 
     private void Extend(Instant sentAt, TimeSpan length, bool isGranted)
     {
-        if (!Serves(_site.View.Role))
+        if (!Serves(_site.View))
             return;
         var (end, now) = (LeaseEnd.After(sentAt, length < Length ? length : Length), _lease.Now);
         if (isGranted)
@@ -189,7 +189,7 @@ internal sealed class LeaseKeeper : TimerActor
 
     private void Report()
     {
-        var serves = Serves(_site.View.Role);
+        var serves = Serves(_site.View);
         var isMissing = serves && !_lease.IsHeld;
         _lease.Problem = isMissing ? $"{Missing} {_thirdSite?.Problem}".TrimEnd() : _thirdSite?.Problem;
         if (isMissing == _isMissing || (isMissing && _lease.Now.Monotonic < _warnAt))

@@ -1,0 +1,125 @@
+using Akka.Smr.TestKit.Tests.Recovery;
+using Xunit;
+using static Akka.Smr.TestKit.Tests.Sites.SiteWorld;
+
+namespace Akka.Smr.TestKit.Tests.Sites;
+
+/// <summary>A switch-over or promotion begins before an earlier one has finished.</summary>
+public sealed class OverlappingCallTests
+{
+    private static readonly PromotionOptions WholeLogs = new() { OtherSiteIsStopped = true, AcceptInconsistentCut = true };
+
+    /// <summary>The reversal begins before the final cut, or while the standby copies the last command.</summary>
+    [Theory]
+    [InlineData(0)]
+    [InlineData(500)]
+    public void Switch_over_that_is_reversed_while_it_catches_up_stops(int milliseconds) => Run(1, sites =>
+    {
+        sites.Write("e1", 1, 1);
+        sites.AwaitCaughtUp("w1");
+        var forward = sites.Site("w1").SwitchOver();
+        sites.AwaitRole(West, SiteRole.TakingOver);
+        Array.ForEach(West, node => sites.World[node].Disk.Stall());
+        var late = sites["e1"].Execute<int>(new Note(2));
+        sites.AwaitRole(East, SiteRole.HandingOver);
+        sites.World.RunFor(TimeSpan.FromMilliseconds(milliseconds));
+        sites.World["e3"].Disk.WriteLatency = Latency.Of(TimeSpan.FromMilliseconds(500));
+
+        var back = sites.Site("e1").SwitchOver();
+        sites.AwaitRole(["e1"], SiteRole.TakingOver);
+        sites.World.RunFor(TimeSpan.FromMilliseconds(100));
+        Array.ForEach(West, node => sites.World[node].Disk.Resume());
+
+        Assert.Contains("has taken over", sites.Rejection(forward), StringComparison.Ordinal);
+        sites.Await(back);
+        Assert.True(sites.Await(late).IsDone);
+        sites.Write("e1", 3, 1);
+        sites.AwaitNotes([.. East, .. West], [1, 2, 3]);
+    });
+
+    [Fact]
+    public void Interrupted_reversal_can_be_repeated() => Run(1, sites =>
+    {
+        InterruptSwitchOvers(sites, "w1", "e1");
+
+        sites.Await(sites.Site("e2").SwitchOver());
+
+        sites.Write("e1", 2, 1);
+        sites.AwaitNotes([.. East, .. West], [1, 2]);
+    });
+
+    /// <summary>The pause begins while the replies to its first or second survey are in transit. Its clock is ahead.</summary>
+    [Theory]
+    [InlineData(150)]
+    [InlineData(350)]
+    public void Paused_reversal_does_not_undo_a_promotion(int milliseconds) => Run(1, sites =>
+    {
+        InterruptSwitchOvers(sites, "w1");
+        sites.Link.Delay(Latency.Of(TimeSpan.FromMilliseconds(100)));
+        sites.World["e1"].Clock.Skew(TimeSpan.FromMinutes(10));
+        var back = sites.Site("e1").SwitchOver();
+        sites.World.RunFor(TimeSpan.FromMilliseconds(milliseconds));
+        sites.World["e1"].Pause();
+        sites.Await(sites.Site("w1").Promote(WholeLogs));
+        sites.Write("w1", 2, 1);
+
+        sites.World["e1"].Resume();
+
+        Assert.Contains("has taken over", sites.Rejection(back), StringComparison.Ordinal);
+        sites.AwaitRole(East, SiteRole.Halted);
+        Assert.Equal([1, 2], sites.Read("w1"));
+    });
+
+    [Fact]
+    public void Second_promotion_does_not_stop_the_site_that_the_first_has_promoted() => Run(1, sites =>
+    {
+        sites.Write("e1", 1, 1);
+        sites.AwaitNotes(West, [1]);
+        sites.Crash(East);
+        var first = sites.Site("w1").Promote(Confirmed);
+        sites.World.RunFor(TimeSpan.FromMilliseconds(1500));
+
+        var second = sites.Site("w2").Promote(Confirmed);
+
+        Assert.Contains("has taken over", sites.Rejection(second), StringComparison.Ordinal);
+        sites.Await(first);
+        sites.Write("w3", 2, 1);
+        Assert.Equal([1, 2], sites.Read("w1"));
+    });
+
+    [Theory]
+    [InlineData("w1")]
+    [InlineData("w1", "e1")]
+    public void Site_that_crashed_in_a_switch_over_asks_the_other_before_it_answers(params string[] callers) => Run(1, sites =>
+    {
+        InterruptSwitchOvers(sites, callers);
+        sites.Crash(East);
+        sites.Await(sites.Site("w1").Promote(WholeLogs));
+        sites.Write("w1", 2, 1);
+        var late = sites.Link.Partition();
+
+        sites.Start(East);
+        var query = sites["e1"].Query<int[]>(new GetNotes());
+        sites.World.RunFor(TimeSpan.FromSeconds(2));
+
+        Assert.Equal(SiteRole.Starting, sites.Site("e1").Role);
+        late.Heal();
+        sites.AwaitRole(East, SiteRole.Halted);
+        Assert.False(sites.Await(query).IsDone);
+    });
+
+    /// <summary>Writes the first note. Each caller then begins a switch-over, which is cancelled after its first step.</summary>
+    private static void InterruptSwitchOvers(SiteWorld sites, params string[] callers)
+    {
+        sites.Write("e1", 1, 1);
+        sites.AwaitCaughtUp("w1");
+        foreach (var caller in callers)
+        {
+            using var cancellation = new CancellationTokenSource();
+            _ = sites.Site(caller).SwitchOver(cancellationToken: cancellation.Token);
+            sites.AwaitRole([caller], SiteRole.TakingOver);
+            cancellation.Cancel();
+            sites.AwaitRole(East.Contains(caller) ? West : East, SiteRole.HandingOver);
+        }
+    }
+}
