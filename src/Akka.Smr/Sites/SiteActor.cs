@@ -234,7 +234,8 @@ internal sealed class SiteActor : TimerActor, IDisposable
     private void OnRequest(SiteRequest request)
     {
         var (requester, self, record) = (Sender, Self, _state!.Record.Merge(request.Record));
-        var state = _state with { Record = record };
+        var reserved = record.Term == request.Record.Term ? request.ReservedTerm : 0;
+        var state = _state with { Record = record, ReservedTerm = Math.Max(_state.ReservedTerm, reserved) };
         if (record.Term == request.Record.Term && record.Primary == Settings.Name && !record.IsComplete)
             state = state with { Decision = request.Decision ?? state.Decision };
 
@@ -306,7 +307,7 @@ internal sealed class SiteActor : TimerActor, IDisposable
         {
             _log.Warning(
                 "Site {0}: this node starts as part of the primary without an answer from {1}. If {2} was promoted meanwhile, stop this "
-                + "node, because the commands that it acknowledges will be lost.",
+                + "node, because the commands that it acknowledges will be lost, and its answers are outdated.",
                 Settings.Name, SitePicture.List(_peers.UnheardAtOtherSite), Settings.OtherName);
         }
 

@@ -31,6 +31,9 @@ internal sealed class SitePicture
 
     public SiteRecord Record { get; }
 
+    /// <summary>The highest term that a call has used or reserved.</summary>
+    public long HighestTerm => Own.Concat(Others).Select(static report => report.State.ReservedTerm).Append(Record.Term).Max();
+
     public SiteRole Role => Record.RoleOf(_settings.Name);
 
     /// <summary>This site's replicas, by group name.</summary>

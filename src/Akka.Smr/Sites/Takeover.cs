@@ -15,8 +15,6 @@ internal sealed class Takeover(SiteCalls calls)
     // The low bits of a term are the position of the calling node, so that no two nodes choose the same term.
     private const int NodeBits = 8;
 
-    private const long PromotionLeadMilliseconds = 3_600_000;
-
     private SiteSettings Settings => calls.Settings;
 
     /// <summary>Ends a call that has seen a later call's record. With that record's term, it would pass every check of the nodes.</summary>
@@ -40,9 +38,8 @@ internal sealed class Takeover(SiteCalls calls)
     /// <param name="isOnlyStep">True if no group has to change, so that this step also finishes the change.</param>
     public async Task<SitePicture> Begin(SitePicture before, SiteChange change, bool isOnlyStep = false)
     {
-        // The term is chosen before the check, so that a call that begins after the check has a higher one.
-        var (record, term) = (before.Record, TermAfter(before.Record, change));
-        await RequireCurrent(before, change).ConfigureAwait(false);
+        var (record, term) = (before.Record, TermAfter(before));
+        await Reserve(term, before, change).ConfigureAwait(false);
         var next = new SiteRecord(term, Settings.Name, change)
         {
             FirstTerm = record.Primary == Settings.Name && !record.IsComplete ? record.FirstTerm : term,
@@ -62,7 +59,8 @@ internal sealed class Takeover(SiteCalls calls)
         var decision = before.Role == SiteRole.HandingOver && change == SiteChange.SwitchOver
             ? new SiteDecision(term, null, KeepsWholeLogs: true)
             : null;
-        return await Store(new SiteRequest(1, SiteStep.Update, next) { Decision = decision }, before).ConfigureAwait(false);
+        var begun = await Store(new SiteRequest(1, SiteStep.Update, next) { Decision = decision }, before).ConfigureAwait(false);
+        return begun.HighestTerm > term ? throw Superseded() : begun;
     }
 
     /// <summary>Makes a majority of this site store the decision.</summary>
@@ -115,25 +113,24 @@ internal sealed class Takeover(SiteCalls calls)
     private static SmrRejectedException Superseded() =>
         SiteCalls.Unavailable("Another promotion or switch-over has taken over. Wait for it, and check the status of the sites.");
 
-    /// <summary>
-    /// The clock orders two changes that know nothing of each other. A switch-over would undo a promotion that it has missed, so its clock
-    /// is set back, and it takes the smaller step if the record is ahead of the clock.
-    /// </summary>
-    private long TermAfter(SiteRecord record, SiteChange change)
+    /// <summary>The clock orders two changes that have no node in common, or only nodes of version 1.1.0.</summary>
+    private long TermAfter(SitePicture picture)
     {
         var own = ((Actor.ExtendedActorSystem)calls.System).Provider.DefaultAddress.ToString();
         var position = Settings.Nodes.Concat(Settings.OtherNodes).Select(static node => node.Address).Order(StringComparer.Ordinal)
             .TakeWhile(address => address != own).Count();
-        var (last, now) = (record.Term >> NodeBits, calls.System.Scheduler.Now.ToUnixTimeMilliseconds());
-        var next = change == SiteChange.SwitchOver ? Math.Max(last + 1, now - PromotionLeadMilliseconds) : Math.Max(last + 2, now);
-        return (next << NodeBits) + position;
+        var now = calls.System.Scheduler.Now.ToUnixTimeMilliseconds();
+        return (Math.Max((picture.HighestTerm >> NodeBits) + 1, now) << NodeBits) + position;
     }
 
-    /// <summary>Throws if the picture is outdated. It ages while its survey waits for a silent node, or while the process pauses.</summary>
-    private async Task RequireCurrent(SitePicture before, SiteChange change)
+    /// <summary>
+    /// Makes the nodes store the term, so that no call with a lower one gets past <see cref="Begin"/>. Throws if the picture is outdated:
+    /// it ages while its survey waits for a silent node, or while the process pauses.
+    /// </summary>
+    private async Task Reserve(long term, SitePicture before, SiteChange change)
     {
-        var current = await Store(new SiteRequest(1, SiteStep.Update, before.Record), before).ConfigureAwait(false);
-        if (current.Record.IsComplete != before.Record.IsComplete)
+        var current = await Store(new SiteRequest(1, SiteStep.Update, before.Record) { ReservedTerm = term }, before).ConfigureAwait(false);
+        if (current.HighestTerm > term || current.Record.IsComplete != before.Record.IsComplete)
             throw Superseded();
         if (change == SiteChange.SwitchOver && current.OtherMinority is { } minority)
             throw SiteCalls.Unavailable($"{minority} Then call again.");

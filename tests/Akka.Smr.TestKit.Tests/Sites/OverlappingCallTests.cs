@@ -1,3 +1,4 @@
+using Akka.Smr.Protocol.Sites;
 using Akka.Smr.TestKit.Tests.Recovery;
 using Xunit;
 using static Akka.Smr.TestKit.Tests.Sites.SiteWorld;
@@ -24,11 +25,12 @@ public sealed class OverlappingCallTests
         sites.AwaitRole(East, SiteRole.HandingOver);
         sites.World.RunFor(TimeSpan.FromMilliseconds(milliseconds));
         sites.World["e3"].Disk.WriteLatency = Latency.Of(TimeSpan.FromMilliseconds(500));
+        sites.World["w1"].Pause();
+        Array.ForEach(West, node => sites.World[node].Disk.Resume());
 
         var back = sites.Site("e1").SwitchOver();
-        sites.AwaitRole(["e1"], SiteRole.TakingOver);
-        sites.World.RunFor(TimeSpan.FromMilliseconds(100));
-        Array.ForEach(West, node => sites.World[node].Disk.Resume());
+        sites.AwaitRole(["w2", "w3"], SiteRole.HandingOver);
+        sites.World["w1"].Resume();
 
         Assert.Contains("has taken over", sites.Rejection(forward), StringComparison.Ordinal);
         sites.Await(back);
@@ -68,6 +70,33 @@ public sealed class OverlappingCallTests
         Assert.Contains("has taken over", sites.Rejection(back), StringComparison.Ordinal);
         sites.AwaitRole(East, SiteRole.Halted);
         Assert.Equal([1, 2], sites.Read("w1"));
+    });
+
+    [Fact]
+    public void Promotion_stops_if_a_reversal_has_reserved_a_later_term() => Run(1, sites =>
+    {
+        InterruptSwitchOvers(sites, "w1");
+        sites.Link.Delay(Latency.Of(TimeSpan.FromMilliseconds(100)));
+        var promotion = sites.Site("w1").Promote(WholeLogs);
+        PauseOnceReserved("w1", "e2");
+        var back = sites.Site("e1").SwitchOver();
+        PauseOnceReserved("e1", "w2");
+
+        sites.World["w1"].Resume();
+
+        Assert.Contains("has taken over", sites.Rejection(promotion), StringComparison.Ordinal);
+        sites.World["e1"].Resume();
+        sites.Await(back);
+        sites.Write("e1", 2, 1);
+        sites.AwaitNotes([.. East, .. West], [1, 2]);
+
+        void PauseOnceReserved(string caller, string peer)
+        {
+            var site = SiteContext.Of(sites.World[peer].System);
+            var before = site.Stored!.ReservedTerm;
+            sites.World.RunUntil(() => site.Stored!.ReservedTerm > before, Long);
+            sites.World[caller].Pause();
+        }
     });
 
     [Fact]

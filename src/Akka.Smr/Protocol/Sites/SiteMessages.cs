@@ -18,6 +18,10 @@ internal sealed record SiteState(SiteRecord Record) : ISmrMessage
     /// <summary>The decision of the change that makes this site the primary; null if it was not made yet.</summary>
     public SiteDecision? Decision { get; init; }
 
+    /// <summary>The highest term that a call has reserved while it knew this node's record; zero in a state of version 1.1.0.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long ReservedTerm { get; init; }
+
     /// <summary>The groups and regions that the node knows to exist; null in a state of version 1.1.0.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public SiteInventory? Inventory { get; init; }
@@ -116,6 +120,10 @@ internal sealed record SiteRequest(long Id, SiteStep Step, SiteRecord Record) : 
     /// <summary>True to request <see cref="SiteReport.Settings"/>. Version 1.1.0 ignores it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool WantsSettings { get; init; }
+
+    /// <summary>The term with which the sender is about to replace the record. Version 1.1.0 ignores it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long ReservedTerm { get; init; }
 
     /// <summary>A decision, which the node stores unless it knows of a later term.</summary>
     public SiteDecision? Decision { get; init; }
