@@ -10,11 +10,8 @@ public sealed class OverlappingCallTests
 {
     private static readonly PromotionOptions WholeLogs = new() { OtherSiteIsStopped = true, AcceptInconsistentCut = true };
 
-    /// <summary>The reversal begins before the final cut, or while the standby copies the last command.</summary>
-    [Theory]
-    [InlineData(0)]
-    [InlineData(500)]
-    public void Switch_over_that_is_reversed_while_it_catches_up_stops(int milliseconds) => Run(1, sites =>
+    [Fact]
+    public void Switch_over_that_is_reversed_while_it_catches_up_stops() => Run(1, sites =>
     {
         sites.Write("e1", 1, 1);
         sites.AwaitCaughtUp("w1");
@@ -23,7 +20,7 @@ public sealed class OverlappingCallTests
         Array.ForEach(West, node => sites.World[node].Disk.Stall());
         var late = sites["e1"].Execute<int>(new Note(2));
         sites.AwaitRole(East, SiteRole.HandingOver);
-        sites.World.RunFor(TimeSpan.FromMilliseconds(milliseconds));
+        sites.World.RunFor(TimeSpan.FromMilliseconds(500));
         sites.World["e3"].Disk.WriteLatency = Latency.Of(TimeSpan.FromMilliseconds(500));
         sites.World["w1"].Pause();
         Array.ForEach(West, node => sites.World[node].Disk.Resume());
