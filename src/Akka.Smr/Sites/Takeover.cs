@@ -110,8 +110,8 @@ internal sealed class Takeover(SiteCalls calls)
         }
     }
 
-    private static SmrRejectedException Superseded() =>
-        SiteCalls.Unavailable("Another promotion or switch-over has taken over. Wait for it, and check the status of the sites.");
+    private static SmrRejectedException Superseded() => SiteCalls.Unavailable(
+        "Another promotion or switch-over has taken over. Wait for it, and check the status of the sites. If it fails too, call again.");
 
     /// <summary>The clock orders two changes that have no node in common, or only nodes of version 1.1.0.</summary>
     private long TermAfter(SitePicture picture)
