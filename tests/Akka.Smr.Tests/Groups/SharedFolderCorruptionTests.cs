@@ -9,7 +9,10 @@ using Xunit;
 namespace Akka.Smr.Tests.Groups;
 
 /// <summary>Corrupts the folder of a stopped node, whose groups have no other member.</summary>
+/// <remarks>It runs alone, because the start of 100 groups can delay other tests by seconds.</remarks>
 [Trait("Category", "Slow")]
+[CollectionDefinition(nameof(SharedFolderCorruptionTests), DisableParallelization = true)]
+[Collection(nameof(SharedFolderCorruptionTests))]
 public sealed class SharedFolderCorruptionTests : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);

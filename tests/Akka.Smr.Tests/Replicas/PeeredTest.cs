@@ -9,7 +9,7 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Tests.Replicas;
 
 /// <summary>
-/// Base class for tests of a replica n1 with two peers, n2 and n3, that the test plays. No election timeout fires during a test.
+/// Base class for tests of a replica n1 with two peers, n2 and n3, that the test plays. No election or read times out during a test.
 /// </summary>
 public abstract class PeeredTest : ReplicaTest
 {
@@ -37,6 +37,7 @@ public abstract class PeeredTest : ReplicaTest
             HeartbeatInterval = TimeSpan.FromMilliseconds(100),
             ElectionTimeoutMin = TimeSpan.FromHours(1),
             ElectionTimeoutMax = TimeSpan.FromHours(1) + TimeSpan.FromSeconds(1),
+            ReadTimeout = TimeSpan.FromMinutes(1),
         },
     };
 
