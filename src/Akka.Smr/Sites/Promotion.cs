@@ -51,7 +51,7 @@ internal sealed class Promotion(SiteCalls calls)
             LogWarnings(plan);
             if (!options.OtherSiteIsStopped)
                 await _lease.WaitOut(picture).ConfigureAwait(false);
-            Takeover.ThrowIfSuperseded(picture.Record, calls.Site.View.Record);
+            _takeover.ThrowIfSuperseded(picture);
             calls.Report($"founding {groups.Count} groups.");
             await Task.WhenAll(groups.Select(group => Found(group.Name, decision, picture))).ConfigureAwait(false);
         }

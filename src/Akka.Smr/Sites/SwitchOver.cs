@@ -98,7 +98,7 @@ internal sealed class SwitchOver(SiteCalls calls)
         }
         catch (SmrRejectedException failed)
         {
-            ThrowIfSuperseded(picture);
+            _takeover.ThrowIfSuperseded(picture);
             throw SiteCalls.Unavailable($"{failed.Message} {consequence}");
         }
 
@@ -153,7 +153,7 @@ internal sealed class SwitchOver(SiteCalls calls)
         {
             if ((await recovery.Survey(request, addresses, HasMoved, needsOnlyOne: true).ConfigureAwait(false)).Exists(HasMoved))
                 return;
-            ThrowIfSuperseded(picture);
+            _takeover.ThrowIfSuperseded(picture);
         }
 
         throw SiteCalls.Unavailable($"The group {group} has not moved. It needs a majority of its replicas at each site. {Interrupted}");
@@ -161,8 +161,6 @@ internal sealed class SwitchOver(SiteCalls calls)
         bool HasMoved(SurvivorReport report) => report is { IsLeader: true, Configuration: { IsJoint: false, Intent: null } members }
             && target.Find(report.Self.Identity) is not null && IdentitiesOf(members).SequenceEqual(IdentitiesOf(target));
     }
-
-    private void ThrowIfSuperseded(SitePicture picture) => Takeover.ThrowIfSuperseded(picture.Record, calls.Site.View.Record);
 
     private static IEnumerable<Identity> IdentitiesOf(Members members) => members.Members.ToArray().Select(static one => one.Identity);
 }

@@ -24,6 +24,9 @@ internal sealed class Takeover(SiteCalls calls)
             throw Superseded();
     }
 
+    /// <summary>Ends a call if its own node has stored a later call's record.</summary>
+    public void ThrowIfSuperseded(SitePicture picture) => ThrowIfSuperseded(picture.Record, calls.Site.View.Record);
+
     /// <summary>Returns the reason why this node cannot finish a change for these groups; null if it can.</summary>
     public string? MissingRegion(IEnumerable<(string Name, string Owner)> groups) =>
         CutService.OwnersOf(groups).Regions.FirstOrDefault(region => !calls.Site.Participants.ContainsKey(region)) is { } missing

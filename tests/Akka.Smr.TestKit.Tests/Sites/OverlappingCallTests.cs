@@ -8,7 +8,7 @@ namespace Akka.Smr.TestKit.Tests.Sites;
 /// <summary>A switch-over or promotion begins before an earlier one has finished.</summary>
 public sealed class OverlappingCallTests
 {
-    private static readonly PromotionOptions WholeLogs = new() { OtherSiteIsStopped = true, AcceptInconsistentCut = true };
+    private static readonly PromotionOptions WholeLogs = Confirmed with { AcceptInconsistentCut = true };
 
     [Fact]
     public void Switch_over_that_is_reversed_while_it_catches_up_stops() => Run(1, sites =>
