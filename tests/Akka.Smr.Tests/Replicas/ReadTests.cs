@@ -64,12 +64,17 @@ public sealed class ReadTests : PeeredTest
         N2.Acknowledge(2, change);
         Assert.True(asker.ExpectMsg<AdministrationDone>(TimeSpan.FromSeconds(20)).Succeeded);
 
-        Assert.False(Ask(replica, ReadConsistency.Lease).HasMessages);
-        var beat = N2.FishBody<Heartbeat>(beat => beat is { Commit.Value: 2, Round: > 0 });
-        N2.Send(2, new HeartbeatResponse(session, beat.Round, new LogIndex(2), terms.Duration.Ticks, 1));
+        // The round that confirms the first read also grants the lease.
+        var first = Ask(replica, ReadConsistency.Lease);
+        Assert.False(first.HasMessages);
+        while (!first.HasMessages)
+        {
+            var beat = N2.FishBody<Heartbeat>(beat => beat is { Commit.Value: 2, Round: > 0 });
+            N2.Send(2, new HeartbeatResponse(session, beat.Round, new LogIndex(2), terms.Duration.Ticks, 1));
+        }
 
         // No heartbeat round is answered from here on.
-        AwaitAssert(() => Assert.Equal(new Total(0), Value<Total>(ReplyTo(Ask(replica, ReadConsistency.Lease)))), TimeSpan.FromSeconds(20));
+        Assert.Equal(new Total(0), Value<Total>(ReplyTo(Ask(replica, ReadConsistency.Lease))));
         Assert.False(Ask(replica).HasMessages);
     }
 
