@@ -97,12 +97,16 @@ internal sealed class EventTable(JournalTables tables, OffsetMarks marks, BlobTa
     private int RemoveUpTo(string persistenceId, long mark, int limit)
     {
         var work = 0;
-        foreach (var (_, offset) in tables.Offsets.Scan((persistenceId, 0), (persistenceId, mark + 1), limit))
+        foreach (var ((_, number), offset) in tables.Offsets.Scan((persistenceId, 0), (persistenceId, mark + 1), limit))
         {
             var tags = Remove(Numbers.FromRow(offset));
             work += 1 + (marks.AreStored ? tags / TagsPerEvent : 0);
-            if (work >= limit)
-                break;
+            if (work < limit)
+                continue;
+
+            // This changes no row. The next step skips a removed range at once, but would read each single removal since the checkpoint.
+            tables.Offsets.RemoveRange((persistenceId, 0), (persistenceId, number + 1));
+            break;
         }
 
         return work;
