@@ -82,7 +82,7 @@ internal sealed class JournalClient
 
     /// <summary>
     /// Executes a snapshot or a deletion unless the journal has lost what its actor knows. The state machine checks that atomically, but
-    /// only in version 2. A new journal, and one that is restored from a backup of version 1, serves commands before it has switched.
+    /// only in version 2. A journal stays in version 1 until every member has confirmed the switch.
     /// </summary>
     public async Task<object?> ExecuteUnlessLost(IMessage command, string persistenceId, Fence? known)
     {

@@ -61,6 +61,12 @@ internal sealed class JournalForks(JournalWorld journal) : IDisposable
     /// <summary>Starts all members with empty storage, from a backup or, if the name is empty, without one.</summary>
     public void Restore(string backup, string at = "0")
     {
+        BeginRestore(backup, at);
+        Settle();
+    }
+
+    public void BeginRestore(string backup, string at = "0")
+    {
         Array.ForEach(JournalWorld.Members, name => journal.World[name].Kill());
         foreach (var node in JournalWorld.Members.Select(name => journal.World[name]))
         {
@@ -68,8 +74,6 @@ internal sealed class JournalForks(JournalWorld journal) : IDisposable
             node.Reconfigure(ConfigurationFactory.ParseString($"akka.smr.groups.journal.restore-at = \"{at}\""));
             ReplicatedJournal.Get(node.Restart(wiped: true));
         }
-
-        Settle();
     }
 
     /// <summary>Waits until a proxy reaches the journal, and its members have had the time to agree on their version.</summary>

@@ -181,7 +181,7 @@ internal sealed class ScheduledWorkDriver(
         // An entry for which no timer is due changes nothing but the cluster time.
         if (needsCheckpoint)
             ProposeTimerEntries(1);
-        else if (due > _inflightTimerEntries && !versions.KeepsTablesUnchanged)
+        else if (due > _inflightTimerEntries && !versions.HoldsCommands)
             ProposeTimerEntries(due - _inflightTimerEntries);
     }
 

@@ -45,7 +45,7 @@ internal sealed class ReplicaComponents
             Machine.Tell(start with { AwaitsStoredEvents = true }, host.Me);
         }
 
-        Versions = new VersionNegotiator(incarnation, Machine);
+        Versions = new VersionNegotiator(incarnation, Machine, isNew: startup.State.Entries is []);
         Requests = new CommandHandler(incarnation, Machine, stateMachine, waiters, Versions);
         LeaderFailureDetector = new LeaderFailureDetector(incarnation);
         Membership = new MembershipStatus(incarnation, startup, duplicateGroups, LeaderFailureDetector);

@@ -90,7 +90,7 @@ internal sealed class CommandAdmission
             return;
         }
 
-        if (IsPaused || _versions.KeepsTablesUnchanged)
+        if (IsPaused || _versions.HoldsCommands)
             return;
 
         // A state machine that has not started yet triggers another attempt when it has.

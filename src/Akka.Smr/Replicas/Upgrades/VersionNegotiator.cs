@@ -13,13 +13,20 @@ namespace Akka.Smr.Replicas.Upgrades;
 /// the log. It cannot be undone. The leader waits for a member that is down, unless its own code cannot run the active version.
 /// A member supports a version that converts the state only after its <see cref="UpgradeTrial"/> has passed.
 /// </summary>
-internal sealed class VersionNegotiator(IReplicaIncarnation incarnation, IActorRef machine) : ReplicaComponent
+/// <param name="incarnation">The replica.</param>
+/// <param name="machine">The state machine's actor.</param>
+/// <param name="isNew">True if the replica has started with an empty log, as after a bootstrap or a restore.</param>
+internal sealed class VersionNegotiator(IReplicaIncarnation incarnation, IActorRef machine, bool isNew) : ReplicaComponent
 {
     // The log is read in portions, because reading it at once would copy all of it.
     private const int PortionEntries = 4096;
 
+    // The answer of a member whose state machine has not started, or is trying the upgrade. Like an old version, it delays the switch.
+    private const int NotKnownYet = 0;
+
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan InitialHold = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan NewGroupHold = TimeSpan.FromSeconds(3);
 
     private readonly ReplicaContext _host = incarnation.Host;
     private readonly Dictionary<Identity, int> _newestOf = [];
@@ -29,10 +36,13 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation, IActorR
     private bool _mayRenameTable;
     private bool _awaitsLastTrial;
     private string? _lastWait;
-    private int _ownNewest = 1;
+    private int _ownNewest = NotKnownYet;
     private int _announced = 1;
     private bool _canRun = true;
     private TimeSpan _leadsSince;
+
+    // Set once a new replica has both a state machine and a leader.
+    private TimeSpan? _newUntil;
 
     // The index of the last version change in the log that was recovered at start-up; zero once that no longer matters.
     private LogIndex _recorded;
@@ -41,7 +51,7 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation, IActorR
     // impossible.
     private LogIndex _termStart;
 
-    /// <summary>Raised when <see cref="IsChanging"/> or <see cref="KeepsTablesUnchanged"/> may have become false.</summary>
+    /// <summary>Raised when <see cref="IsChanging"/> or <see cref="HoldsCommands"/> may have become false.</summary>
     public event Action? HoldMayHaveEnded;
 
     /// <summary>The active version.</summary>
@@ -53,12 +63,8 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation, IActorR
     /// </summary>
     public bool IsChanging => _announced > ActiveVersion || _trial.IsRunning;
 
-    /// <summary>
-    /// True while the leader holds back commands and timers, which could write the first row of a table that the next version replaces.
-    /// It does so until the last trial covers the whole log, and at the start of its term, so that a new group switches first.
-    /// </summary>
-    public bool KeepsTablesUnchanged =>
-        _mayRenameTable && NeedsTrial && !_trial.HasFailed && (_awaitsLastTrial || _host.Clock < _leadsSince + InitialHold);
+    /// <summary>True while the leader holds back commands and timers, so that they run in the next version.</summary>
+    public bool HoldsCommands => Newest > ActiveVersion && !_trial.HasFailed && (KeepsTablesUnchanged || AwaitsFirstAnswers);
 
     /// <summary>
     /// True if the recovered log contains a version change that this replica has not applied yet. Until then, its state machine's handled
@@ -80,6 +86,16 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation, IActorR
 
     private bool NeedsTrial => _nextConversion <= Newest;
 
+    /// <summary>
+    /// A command could write the first row of a table that the next version replaces. The leader prevents that at the start of its term,
+    /// and until the last trial covers the whole log.
+    /// </summary>
+    private bool KeepsTablesUnchanged => _mayRenameTable && NeedsTrial && (_awaitsLastTrial || _host.Clock < _leadsSince + InitialHold);
+
+    /// <summary>A new group begins in an old version, with that version's faults. It runs it only for a member that may need it.</summary>
+    private bool AwaitsFirstAnswers =>
+        _host.Clock < _newUntil && _newestOf.Values.All(newest => newest == NotKnownYet || newest > ActiveVersion);
+
     private ReplicaTimer CheckTimer => field ??= new(incarnation, OnCheckDue);
 
     public override void Register(ComponentRoutes routes)
@@ -88,6 +104,8 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation, IActorR
         routes.On<SupportedVersionResponse>(OnAnswer);
         routes.From<UpgradeTried>(machine, OnTried);
     }
+
+    public override void OnLeaderKnown() => BeginHoldIfNew();
 
     public override void OnLeaderReady() => CheckForUpgrade();
 
@@ -103,6 +121,7 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation, IActorR
             _trial.Reset();
         (_nextConversion, _mayRenameTable) = (started.NextConversion, started.MayRenameTable);
         (ActiveVersion, _ownNewest, _canRun) = (started.Version, started.Newest, started.Reader is not null);
+        BeginHoldIfNew();
         CheckForUpgrade();
     }
 
@@ -116,6 +135,12 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation, IActorR
         _leadsSince = _host.Clock;
         _termStart = incarnation.Core.LastEntry.Index;
         _announced = Math.Max(ActiveVersion, LastChange().Version);
+    }
+
+    private void BeginHoldIfNew()
+    {
+        if (isNew && _ownNewest != NotKnownYet && incarnation.Core.Leader != Identity.None)
+            _newUntil ??= _host.Clock + NewGroupHold;
     }
 
     /// <summary>Returns the newest version in the unapplied part of the log, and its index; zeros if there is none.</summary>
@@ -170,7 +195,7 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation, IActorR
 
     private void ReportSupport()
     {
-        var supported = NeedsTrial && !_trial.HasPassed ? ActiveVersion : Newest;
+        var supported = !NeedsTrial || _trial.HasPassed ? Newest : _trial.HasFailed ? ActiveVersion : NotKnownYet;
         _asker?.Tell(new SupportedVersionResponse(incarnation.Core.Group, incarnation.Self, supported), _host.Me);
     }
 
@@ -199,7 +224,7 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation, IActorR
                 _host.Peers.Tell(member.Identity, request, _host.Me);
         }
 
-        CheckTimer.Start(_canRun && !KeepsTablesUnchanged ? Interval : _host.Settings.Raft.HeartbeatInterval);
+        CheckTimer.Start(_canRun && !HoldsCommands ? Interval : _host.Settings.Raft.HeartbeatInterval);
         Decide();
     }
 
