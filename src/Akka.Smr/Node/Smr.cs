@@ -55,7 +55,7 @@ public sealed class Smr : IExtension
         var node = Settings.NodeName.Length > 0 ? Settings.NodeName : MemberList.NameOf(system.Provider.DefaultAddress);
         MessageCompressor.Of(system).Start(Settings, negotiator, new CompressionMetrics(node));
         ShutdownTasks.Register(system, _guardian);
-        Site = SiteActor.Start(system, FindClient);
+        Site = SiteStartup.Start(system, FindClient);
         LeaseGroup.StartKeeper(system);
         ArchiveScheduler.Start(system, ArchiveSubject.OfCluster(this), Settings.Backup.ToSchedule(), node);
         BackupScheduler.StartForCluster(system, Settings.Backup, node, Backup);

@@ -67,6 +67,8 @@ internal sealed class PromotionRules
 
             if (_picture.OwnMinority is { } minority)
                 return minority;
+            if (_picture is { Record.IsContested: true, OtherMinority: null })
+                return SiteRecord.ContestedText;
             if (_picture is { Role: SiteRole.Halted, Record.IsFinished: true, OtherMinority: null })
             {
                 return $"{_settings.OtherName} has replaced this site and is running, so this promotion would lose all its commands since "

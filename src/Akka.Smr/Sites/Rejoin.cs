@@ -13,6 +13,8 @@ internal sealed class Rejoin(SiteCalls calls)
         var (picture, own, other) = (await calls.Inspect().ConfigureAwait(false), calls.Settings.Name, calls.Settings.OtherName);
         if (picture.Role is not (SiteRole.Halted or SiteRole.Standby))
             throw SiteCalls.Refused($"The site {own} has the role {picture.Role}. Only a halted site or a standby can rejoin.");
+        if (picture.Record.IsContested)
+            throw SiteCalls.Refused(SiteRecord.ContestedText);
         if (!picture.Record.IsFinished)
             throw SiteCalls.Refused($"{other} has not finished becoming the primary, so {own} keeps its data. Repeat that call first.");
         if (picture.LossAtPrimary is { } loss)

@@ -1,13 +1,10 @@
 using Akka.Actor;
-using Akka.Configuration;
 using Akka.Event;
 using Akka.Smr.Clients;
 using Akka.Smr.Clients.Recovery;
-using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Runtime;
 using Akka.Smr.Sites.Leases;
-using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Scrubbing;
 using Akka.Smr.Storage.Snapshots;
 
@@ -57,38 +54,9 @@ internal sealed class SiteActor : TimerActor, IDisposable
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
+    private static DateTimeOffset UtcNow => Context.System.Scheduler.Now;
+
     private SiteSettings Settings => _site.Settings;
-
-    /// <summary>
-    /// Starts the actor if the node belongs to a site. Throws a <see cref="ConfigurationException"/> for unsuitable settings.
-    /// </summary>
-    /// <param name="system">The actor system.</param>
-    /// <param name="clients">Returns the client of a group that was started on this node, or null.</param>
-    public static SiteClient Start(ExtendedActorSystem system, Func<string, SmrClient?> clients)
-    {
-        var (settings, own) = (SiteContext.Of(system).Settings, system.Provider.DefaultAddress);
-        if (!settings.IsEnabled)
-            return new SiteClient(system, calls: null);
-        var defaults = GroupSettings.Create(GroupPaths.Site, system.Settings.Config);
-        var listed = settings.Nodes.FirstOrDefault(node => node.Address == own.ToString());
-        var node = listed?.Name ?? (defaults.NodeName.Length > 0 ? defaults.NodeName : MemberList.NameOf(own));
-        if (settings.OtherNodes.FirstOrDefault(other => other.Address == own.ToString() || other.Name == defaults.NodeName) is { } foreign)
-        {
-            throw new ConfigurationException(
-                $"akka.smr.site.name = \"{settings.Name}\", but akka.smr.site.nodes lists this node in {settings.OtherName}, as "
-                + $"{foreign.Name}. Set the name of this node's own site.");
-        }
-
-        // The store is an instance of its own, like that of a group.
-        defaults = defaults with { StorageName = "" };
-        if (settings.SnapshotPluginId.Length > 0)
-            defaults = defaults with { SnapshotPluginId = settings.SnapshotPluginId };
-        defaults = PluginInstances.DeclareAndValidateStore(system, SiteStorage.UseDataFolder(system, defaults));
-        var actor = system.SystemActorOf(
-            Props.Create(() => new SiteActor(defaults, node)).OnDispatcher(SmrDispatchers.Replicas), GroupPaths.Site);
-        var anchor = new SmrClient(GroupPaths.Site, actor, system);
-        return new SiteClient(system, (progress, cancellationToken) => new SiteCalls(anchor, clients, progress, cancellationToken));
-    }
 
     public void Dispose() => _cuts.Dispose();
 
@@ -121,7 +89,7 @@ internal sealed class SiteActor : TimerActor, IDisposable
                 break;
             case SiteReport { Id: InventoryKeeper.RequestId } report when _state is not null:
                 _inventory.OnReport(report);
-                Update(_state with { Record = _state.Record.Merge(report.State.Record) });
+                Update(_state with { Record = PromotionOrder.Merge(_state.Record, report.State.Record, UtcNow) });
                 break;
             case ActorIdentity answer when _state is not null:
                 Update(_agreement.OnProbed(_state, answer));
@@ -221,7 +189,8 @@ internal sealed class SiteActor : TimerActor, IDisposable
         }
 
         _peers.Record(address, hello);
-        var (record, isSettled) = (_state!.Record.Merge(hello.Record), !hello.IsStarting || _peers.HaveAllAnswered);
+        var record = PromotionOrder.Merge(_state!.Record, hello.Record, UtcNow, hello.SentAt);
+        var isSettled = !hello.IsStarting || _peers.HaveAllAnswered;
         if (isSettled && record.Term == 0 && (hello.Site != Settings.Name || _peers.HaveAllAnswered))
             record = record with { IsAgreed = true };
         Update(_agreement.OnHello(_lists.OnHello(_state with { Record = record }, address, hello), address, hello));
@@ -233,7 +202,7 @@ internal sealed class SiteActor : TimerActor, IDisposable
 
     private void OnRequest(SiteRequest request)
     {
-        var (requester, self, record) = (Sender, Self, _state!.Record.Merge(request.Record));
+        var (requester, self, record) = (Sender, Self, PromotionOrder.Merge(_state!.Record, request.Record, UtcNow));
         var reserved = record.Term == request.Record.Term ? request.ReservedTerm : 0;
         var state = _state with { Record = record, ReservedTerm = Math.Max(_state.ReservedTerm, reserved) };
         if (record.Term == request.Record.Term && record.Primary == Settings.Name && !record.IsComplete)
@@ -336,7 +305,11 @@ internal sealed class SiteActor : TimerActor, IDisposable
         if (view.Record == before.Record && role == before.Role)
             return;
         _fault = null;
-        if (role != before.Role)
+        if (state.Record.IsContested)
+        {
+            Report(SiteRecord.ContestedText);
+        }
+        else if (role != before.Role)
         {
             _log.Write(
                 role == SiteRole.Halted ? LogLevel.ErrorLevel : LogLevel.InfoLevel, "Site {0} has the role {1}. The primary is {2}.",
@@ -386,6 +359,7 @@ internal sealed class SiteActor : TimerActor, IDisposable
         return new SiteHello(Settings.Name, _state!.Record, groups, regions)
         {
             EntryVersion = Raft.Log.EntryCodec.Version,
+            SentAt = _state.Record.HasNoStandby ? UtcNow : null,
             IsStarting = !_isRoleKnown || _store.HasFailed,
             Held = _state.Record.RoleOf(Settings.Name) == SiteRole.Primary ? _state.Inventory?.Held : null,
         };

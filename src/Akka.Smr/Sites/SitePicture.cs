@@ -43,7 +43,7 @@ internal sealed class SitePicture
     public SiteCut? Cut => CutOf(Own);
 
     /// <summary>The latest decision of the current change that a node of this site has stored.</summary>
-    public SiteDecision? Decision => Own.Select(static report => report.State.Decision)
+    public SiteDecision? Decision => Record.IsContested ? null : Own.Select(static report => report.State.Decision)
         .Where(decision => Record.Primary == _settings.Name && decision?.Term >= Record.FirstTerm).MaxBy(static decision => decision!.Term);
 
     /// <summary>Explains why too few of this site's nodes have answered to decide anything; null if a majority has.</summary>
@@ -128,7 +128,11 @@ internal sealed class SitePicture
     private IEnumerable<string> ProblemsOf(IReadOnlyList<SiteReport> standby, bool isFollowing)
     {
         var (primary, other) = (Record.Primary, Record.Primary == _settings.Name ? _settings.OtherName : _settings.Name);
-        if (!Record.IsFinished)
+        if (Record.IsContested)
+        {
+            yield return SiteRecord.ContestedText;
+        }
+        else if (!Record.IsFinished)
         {
             yield return Record.Change == SiteChange.Promotion
                 ? $"The promotion of {primary} has not finished. If it is not running, call SiteClient.Promote at {primary} again."

@@ -12,9 +12,6 @@ namespace Akka.Smr.Sites;
 /// </remarks>
 internal sealed class Takeover(SiteCalls calls)
 {
-    // The low bits of a term are the position of the calling node, so that no two nodes choose the same term.
-    private const int NodeBits = 8;
-
     private SiteSettings Settings => calls.Settings;
 
     /// <summary>Ends a call that has seen a later call's record. With that record's term, it would pass every check of the nodes.</summary>
@@ -41,7 +38,8 @@ internal sealed class Takeover(SiteCalls calls)
     /// <param name="isOnlyStep">True if no group has to change, so that this step also finishes the change.</param>
     public async Task<SitePicture> Begin(SitePicture before, SiteChange change, bool isOnlyStep = false)
     {
-        var (record, term) = (before.Record, TermAfter(before));
+        var now = calls.System.Scheduler.Now;
+        var (record, term) = (before.Record, TermAfter(before, now.ToUnixTimeMilliseconds()));
         await Reserve(term, before, change).ConfigureAwait(false);
         var next = new SiteRecord(term, Settings.Name, change)
         {
@@ -57,6 +55,7 @@ internal sealed class Takeover(SiteCalls calls)
                 _ => null,
             },
         };
+        next = PromotionOrder.Begin(next, record, now);
 
         // A reversal has only one possible decision. Without it, a repeated call would wait for a cut of groups that have not left.
         var decision = before.Role == SiteRole.HandingOver && change == SiteChange.SwitchOver
@@ -117,13 +116,12 @@ internal sealed class Takeover(SiteCalls calls)
         "Another promotion or switch-over has taken over. Wait for it, and check the status of the sites. If it fails too, call again.");
 
     /// <summary>The clock orders two changes that have no node in common, or only nodes of version 1.1.0.</summary>
-    private long TermAfter(SitePicture picture)
+    private long TermAfter(SitePicture picture, long now)
     {
         var own = ((Actor.ExtendedActorSystem)calls.System).Provider.DefaultAddress.ToString();
         var position = Settings.Nodes.Concat(Settings.OtherNodes).Select(static node => node.Address).Order(StringComparer.Ordinal)
             .TakeWhile(address => address != own).Count();
-        var now = calls.System.Scheduler.Now.ToUnixTimeMilliseconds();
-        return (Math.Max((picture.HighestTerm >> NodeBits) + 1, now) << NodeBits) + position;
+        return (Math.Max((picture.HighestTerm >> PromotionOrder.NodeBits) + 1, now) << PromotionOrder.NodeBits) + position;
     }
 
     /// <summary>
@@ -161,6 +159,8 @@ internal sealed class Takeover(SiteCalls calls)
     {
         var picture = await calls.Update(request, before.Addresses).ConfigureAwait(false);
         ThrowIfSuperseded(request.Record, picture.Record);
+        if (picture.Record.IsContested && !before.Record.IsContested)
+            throw SiteCalls.Refused(SiteRecord.ContestedText);
         return picture.OwnMinority is { } minority ? throw SiteCalls.Unavailable($"{minority} Then call again.") : picture;
     }
 }

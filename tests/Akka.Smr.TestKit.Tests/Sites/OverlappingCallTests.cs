@@ -139,13 +139,6 @@ public sealed class OverlappingCallTests
     {
         sites.Write("e1", 1, 1);
         sites.AwaitCaughtUp("w1");
-        foreach (var caller in callers)
-        {
-            using var cancellation = new CancellationTokenSource();
-            _ = sites.Site(caller).SwitchOver(cancellationToken: cancellation.Token);
-            sites.AwaitRole([caller], SiteRole.TakingOver);
-            cancellation.Cancel();
-            sites.AwaitRole(East.Contains(caller) ? West : East, SiteRole.HandingOver);
-        }
+        Array.ForEach(callers, sites.InterruptSwitchOver);
     }
 }

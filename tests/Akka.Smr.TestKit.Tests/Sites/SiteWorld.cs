@@ -105,6 +105,16 @@ internal sealed class SiteWorld
         Link.Heal();
     }
 
+    /// <summary>Begins a switch-over, and cancels it after its first step.</summary>
+    public void InterruptSwitchOver(string caller)
+    {
+        using var cancellation = new CancellationTokenSource();
+        _ = Site(caller).SwitchOver(cancellationToken: cancellation.Token);
+        AwaitRole([caller], SiteRole.TakingOver);
+        cancellation.Cancel();
+        AwaitRole(East.Contains(caller) ? West : East, SiteRole.HandingOver);
+    }
+
     /// <summary>Writes consecutive numbers, and returns the index of the last.</summary>
     public long Write(string node, int from, int count, int padding = 0, string group = Notes)
     {

@@ -19,6 +19,12 @@ internal enum SiteChange : byte
 /// <param name="Change">How it has become the primary.</param>
 internal sealed record SiteRecord(long Term, string Primary, SiteChange Change)
 {
+    /// <summary>Explains a contested record, with the remedy.</summary>
+    public const string ContestedText =
+        "Both sites have halted and keep their data. Each was promoted while the other was stopped, and a clock was wrong, so it is "
+        + "unknown which promotion was later. Correct the clocks, and stop the site whose commands you give up. Then call "
+        + "SiteClient.Promote at the other, with OtherSiteIsStopped and AcceptInconsistentCut. Wipe the stopped site before it rejoins.";
+
     /// <summary>The term of the first call, if the change was interrupted and repeated.</summary>
     public long FirstTerm { get; init; }
 
@@ -52,12 +58,33 @@ internal sealed record SiteRecord(long Term, string Primary, SiteChange Change)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? HaltedEpoch { get; init; }
 
+    /// <summary>For a promotion, the term of the last other change that it has seen; null if that is unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? KnownTerm { get; init; }
+
+    /// <summary>The term of a promotion of the other site that this one has replaced, and may not have seen; zero for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long RivalTerm { get; init; }
+
+    /// <summary>True if the term of this promotion or of its rival may not be the time of its call.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasClockFault { get; init; }
+
+    /// <summary>True if the other site may have been promoted later than the primary. Neither site serves then.</summary>
+    [JsonIgnore]
+    public bool IsContested => IsComplete && HasNoStandby && RivalTerm > KnownTerm && HasClockFault;
+
+    /// <summary>True from a promotion until the other site rejoins.</summary>
+    [JsonIgnore]
+    public bool HasNoStandby => Change == SiteChange.Promotion && !IsRejoined;
+
     public static SiteRecord Initial(string primary) => new(0, primary, SiteChange.Initial) { IsComplete = true, IsFinished = true };
 
     public long DiscardEpochOf(string site) => site == Primary ? PrimaryDiscardEpoch : DiscardEpoch;
 
     public SiteRole RoleOf(string site) => (site == Primary, Change, IsComplete) switch
     {
+        _ when IsContested => SiteRole.Halted,
         (true, _, true) => SiteRole.Primary,
         (true, SiteChange.SwitchOver, false) => SiteRole.TakingOver,
         (true, _, false) => SiteRole.Promoting,
@@ -70,7 +97,10 @@ internal sealed record SiteRecord(long Term, string Primary, SiteChange Change)
     public bool MayServe(string site) => RoleOf(site) is SiteRole.Primary or SiteRole.TakingOver or SiteRole.HandingOver;
 
     /// <summary>Returns true if a site was promoted and has no standby yet. No site can replace it, so it needs no lease.</summary>
-    public bool ServesWithoutLease(string site) => site == Primary && Change == SiteChange.Promotion && !IsRejoined;
+    public bool ServesWithoutLease(string site) => site == Primary && HasNoStandby && !IsContested;
+
+    /// <summary>Returns the members that version 1.1.0 has. The third site's replicas must store the same in every version.</summary>
+    public SiteRecord ForThirdSite() => this with { HaltedEpoch = null, KnownTerm = null, RivalTerm = 0, HasClockFault = false };
 
     /// <summary>
     /// Combines two records. The result does not depend on their order, unless they disagree about the primary of one term.
@@ -87,5 +117,8 @@ internal sealed record SiteRecord(long Term, string Primary, SiteChange Change)
             DiscardEpoch = Math.Max(DiscardEpoch, other.DiscardEpoch),
             PrimaryDiscardEpoch = Math.Max(PrimaryDiscardEpoch, other.PrimaryDiscardEpoch),
             HaltedEpoch = HaltedEpoch ?? other.HaltedEpoch,
+            KnownTerm = KnownTerm ?? other.KnownTerm,
+            RivalTerm = Math.Max(RivalTerm, other.RivalTerm),
+            HasClockFault = HasClockFault || other.HasClockFault,
         };
 }

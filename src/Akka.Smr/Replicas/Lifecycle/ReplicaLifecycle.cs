@@ -127,9 +127,10 @@ internal sealed class ReplicaLifecycle
             return false;
         Halt(
             stored,
-            $"The site {primary} was promoted, so this site has halted. It keeps its data, which may include commands that {primary} "
-            + "lacks. Copy its storage if you need them. Then make this site the standby with SiteClient.Rejoin. "
-            + SiteInventory.DescribeRestore(Host.SiteSettings));
+            Host.Site.Record.IsContested ? SiteRecord.ContestedText
+            : $"The site {primary} was promoted, so this site has halted. It keeps its data, which may include commands that {primary} "
+                + "lacks. Copy its storage if you need them. Then make this site the standby with SiteClient.Rejoin. "
+                + SiteInventory.DescribeRestore(Host.SiteSettings));
         return true;
     }
 

@@ -74,7 +74,7 @@ internal sealed class LeaseFence(SiteCalls calls, SiteLease lease)
         // Only this check is binding: a node that stores new terms from now on also tells the primary of the promotion.
         if (Reliable(picture, out var obstacle) is not { Terms: var terms } third)
             throw SiteCalls.Refused($"{Unusable} {obstacle}");
-        var claim = ProxyApi.Idempotent(new ClaimLease(picture.Record, terms.Duration));
+        var claim = ProxyApi.Idempotent(new ClaimLease(picture.Record.ForThirdSite(), terms.Duration));
         var result = await ClientOf(third).Execute<LeaseState>(claim, calls.CancellationToken).ConfigureAwait(false);
         calls.CancellationToken.ThrowIfCancellationRequested();
         if (result.Value is not { } state)

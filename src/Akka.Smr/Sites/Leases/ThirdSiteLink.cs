@@ -66,7 +66,7 @@ internal sealed class ThirdSiteLink(IActorContext context, SiteContext site, Sit
         if (state.RetiredVersion < _guard.RetiredVersion)
             Write(new RetireLeaseTerms(_guard.RetiredVersion));
         else if (view.Role == SiteRole.Primary)
-            Maintain(state, view.Record);
+            Maintain(state, view.Record.ForThirdSite());
         return held?.Primary == site.Settings.Name && state.IsSettled && _guard.AllowsGrant ? state.Duration - terms.MaxDrift : null;
     }
 

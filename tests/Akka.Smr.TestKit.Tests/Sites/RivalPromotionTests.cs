@@ -1,0 +1,106 @@
+using Akka.Smr.TestKit.Tests.Recovery;
+using Xunit;
+using static Akka.Smr.TestKit.Tests.Sites.SiteWorld;
+
+namespace Akka.Smr.TestKit.Tests.Sites;
+
+/// <summary>After an interrupted switch-over, west and then east are promoted, each while the other is stopped.</summary>
+public sealed class RivalPromotionTests
+{
+    private const string Contested = "Both sites have halted";
+
+    private static readonly PromotionOptions WholeLogs = Confirmed with { AcceptInconsistentCut = true };
+    private static readonly TimeSpan Error = TimeSpan.FromMinutes(1);
+
+    public enum ClockFault
+    {
+        None,
+        AheadInSwitchOver,
+        AheadInFirstPromotion,
+        AheadSinceFirstPromotion,
+        BehindInSecondPromotion,
+    }
+
+    [Fact]
+    public void Later_promotion_continues_if_the_clocks_are_right() => Run(1, sites =>
+    {
+        PromoteBoth(sites, ClockFault.None);
+
+        sites.Start(West);
+
+        sites.AwaitRole(West, SiteRole.Halted);
+        sites.Write("e1", 4, 1);
+        Assert.Equal([1, 3, 4], sites.Read("e1"));
+    });
+
+    [Theory]
+    [InlineData(ClockFault.AheadInSwitchOver, true)]
+    [InlineData(ClockFault.AheadInFirstPromotion, true)]
+    [InlineData(ClockFault.AheadInFirstPromotion, false)]
+    [InlineData(ClockFault.AheadSinceFirstPromotion, true)]
+    [InlineData(ClockFault.BehindInSecondPromotion, false)]
+    public void Both_sites_halt_until_one_is_promoted_again_if_a_clock_was_wrong(ClockFault fault, bool keepsEast) => Run(1, sites =>
+    {
+        PromoteBoth(sites, fault);
+
+        sites.Start(West);
+
+        Assert.False(sites.Await(sites["w1"].Query<int[]>(new GetNotes())).IsDone);
+        sites.AwaitRole([.. East, .. West], SiteRole.Halted);
+        foreach (var node in new[] { "e1", "w1" })
+        {
+            Assert.StartsWith(Contested, sites.Await(sites.Site(node).Status()).Problems[0], StringComparison.Ordinal);
+            Assert.Contains(Contested, sites.Await(sites[node].Execute<int>(new Note(9))).Detail, StringComparison.Ordinal);
+            Assert.Contains(Contested, sites.Rejection(sites.Site(node).Rejoin(discardLostCommands: true)), StringComparison.Ordinal);
+            Assert.Contains(Contested, sites.Rejection(sites.Site(node).Promote(WholeLogs)), StringComparison.Ordinal);
+        }
+
+        var (kept, givenUp) = keepsEast ? (East, West) : (West, East);
+        sites.Crash([.. East, .. West]);
+        sites.Start(kept);
+        sites.AwaitRole(kept, SiteRole.Halted);
+        Promote(sites, kept[0]);
+        sites.Write(kept[0], 4, 1);
+        sites.Wipe(givenUp);
+        sites.Start(givenUp);
+        sites.AwaitRole(givenUp, SiteRole.Halted);
+        sites.Await(sites.Site(givenUp[0]).Rejoin(discardLostCommands: true));
+        sites.AwaitNotes([.. East, .. West], [1, keepsEast ? 3 : 2, 4]);
+    });
+
+    private static void Promote(SiteWorld sites, string node)
+    {
+        sites.Until(() => sites.Site(node).InspectPromotion(), static plan => plan.Obstacle is null);
+        sites.Await(sites.Site(node).Promote(WholeLogs));
+    }
+
+    private static void PromoteBoth(SiteWorld sites, ClockFault fault)
+    {
+        sites.Write("e1", 1, 1);
+        sites.AwaitCaughtUp("w1");
+        SkewIf(fault == ClockFault.AheadInSwitchOver, West, Error);
+        sites.InterruptSwitchOver("w1");
+        SkewIf(fault == ClockFault.AheadInSwitchOver, West, TimeSpan.Zero);
+
+        sites.Crash(East);
+        SkewIf(fault is ClockFault.AheadInFirstPromotion or ClockFault.AheadSinceFirstPromotion, West, Error);
+        Promote(sites, "w1");
+        sites.Write("w1", 2, 1);
+        SkewIf(fault == ClockFault.AheadInFirstPromotion, West, TimeSpan.Zero);
+
+        sites.Crash(West);
+        sites.Start(East);
+        sites.AwaitRole(East, SiteRole.HandingOver);
+        SkewIf(fault == ClockFault.BehindInSecondPromotion, East, -Error);
+        Promote(sites, "e1");
+        sites.Write("e1", 3, 1);
+        SkewIf(fault == ClockFault.BehindInSecondPromotion, East, TimeSpan.Zero);
+
+        // Afterwards no term is in the future.
+        if (fault != ClockFault.AheadInFirstPromotion)
+            sites.World.RunFor(Error);
+
+        void SkewIf(bool applies, string[] nodes, TimeSpan offset) =>
+            Array.ForEach(applies ? nodes : [], node => sites.World[node].Clock.Skew(offset));
+    }
+}
