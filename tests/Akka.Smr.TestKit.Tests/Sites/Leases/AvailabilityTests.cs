@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Xunit;
 using static Akka.Smr.TestKit.Tests.Sites.Leases.SimulatedSites;
 
@@ -141,6 +142,20 @@ public sealed class AvailabilityTests
         }
 
         Assert.DoesNotContain(sites.Warnings, static line => line.Text.Contains("The site's lease", StringComparison.Ordinal));
+    });
+
+    [Fact]
+    public void Third_site_stores_only_the_members_that_version_1_1_knows() => Run(static ledger =>
+    {
+        var sites = ledger.Sites;
+        sites.Crash(East);
+
+        sites.Await(sites.Site("w1").Promote(new PromotionOptions()));
+
+        ThirdSite.Await(sites, static state => state.Record is { Primary: "west", IsFinished: true });
+        Assert.Subset(
+            new HashSet<string> { "Term", "Primary", "Change", "FirstTerm", "IsComplete", "IsFinished", "IsRejoined", "DiscardEpoch" },
+            JsonSerializer.SerializeToElement(ThirdSite.Read(sites).Record).EnumerateObject().Select(static one => one.Name).ToHashSet());
     });
 
     [Fact]
