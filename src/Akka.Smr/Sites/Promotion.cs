@@ -115,7 +115,7 @@ internal sealed class Promotion(SiteCalls calls)
 
     private async Task Found(string group, SiteDecision decision, SitePicture picture)
     {
-        var recovery = calls.RecoveryOf(group, decision.KeepsWholeLogs ? null : decision.Cut?.Find(group));
+        var recovery = calls.RecoveryOf(group, decision.KeepsWholeLogs ? null : decision.Cut?.Find(group), picture.Record.HaltedEpoch ?? 0);
         var survivors = await recovery.Inspect([.. picture.AddressesOf(group)], discovers: false).ConfigureAwait(false);
 
         // An earlier call has founded the successor, or an interrupted switch-over has moved the group here.

@@ -93,8 +93,8 @@ internal sealed class SiteCalls(
     }
 
     /// <summary>Returns the driver of a group's recovery. It needs no proxy of that group on this node.</summary>
-    public GroupRecovery RecoveryOf(string group, CutPosition? cut = null) =>
-        new(anchor.For(group), progress, cancellationToken) { Cut = cut };
+    public GroupRecovery RecoveryOf(string group, CutPosition? cut = null, long haltedEpoch = 0) =>
+        new(anchor.For(group), progress, cancellationToken) { Cut = cut, HaltedEpoch = haltedEpoch };
 
     private async Task<List<SiteReport>> Ask(SiteRequest request, IEnumerable<string> addresses, TimeSpan delay)
     {

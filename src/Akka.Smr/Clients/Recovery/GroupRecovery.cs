@@ -30,6 +30,9 @@ internal sealed class GroupRecovery(SmrClient client, IProgress<string>? progres
     /// <summary>For a promotion, the position up to which the successor keeps the log; null to keep all of it.</summary>
     public CutPosition? Cut { get; init; }
 
+    /// <summary>The epoch up to which the replicas of a promoted site stay halted. The successor gets a higher one.</summary>
+    public long HaltedEpoch { get; init; }
+
     public async Task<SurvivorSet> Inspect(IReadOnlyList<string> addresses, bool discovers) => new(
         client.Group, await Survey(_inspect, addresses, IsKnown, discovers: discovers).ConfigureAwait(false), Cut);
 
@@ -92,11 +95,11 @@ internal sealed class GroupRecovery(SmrClient client, IProgress<string>? progres
         var description = $"{string.Join(' ', participants)};{string.Join(' ', members)}";
         var round = SnapshotDigest.Of(Encoding.UTF8.GetBytes(description)) | 1;
         var highest = survivors.All.Max(static report => Math.Max(report.Group.Epoch, report.Fence.Epoch));
-        var isShared = highest > survivors.Epoch && survivors.All.All(report => report.Group.Epoch < highest
+        var isShared = highest > Math.Max(survivors.Epoch, HaltedEpoch) && survivors.All.All(report => report.Group.Epoch < highest
             && (report.Fence.Epoch < highest || report.Fence.Round == round));
         if (isOvertaken && !isShared && survivors.All.All(report => report.Group.Epoch < highest))
             throw Unavailable("another recovery with other survivors or members has taken over. Inspect the survivors again.");
-        var epoch = isShared ? highest : GroupEpochs.AfterRecovery(highest, client.System.Scheduler.Now);
+        var epoch = isShared ? highest : GroupEpochs.AfterRecovery(highest, client.System.Scheduler.Now, HaltedEpoch);
         return _inspect with { Step = RecoveryStep.Fence, Successor = survivors.Source!.Group with { Epoch = epoch }, Round = round };
     }
 

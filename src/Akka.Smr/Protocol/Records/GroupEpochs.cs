@@ -20,9 +20,9 @@ internal static class GroupEpochs
     /// <summary>Returns the epoch of a group that is restored from a backup of this epoch. It is never zero.</summary>
     public static long AfterRestore(long epoch) => (RestoreCount(epoch) % (Restores - 1)) + 1;
 
-    /// <summary>Returns the epoch of a successor, given the highest epoch that any survivor knows.</summary>
-    public static long AfterRecovery(long epoch, DateTimeOffset now) =>
-        (Math.Max((epoch / Restores) + 1, now.ToUnixTimeMilliseconds()) * Restores) + RestoreCount(epoch);
+    /// <summary>Returns the epoch of a successor, given the highest epoch that any survivor knows, and one that it must exceed.</summary>
+    public static long AfterRecovery(long epoch, DateTimeOffset now, long above = 0) =>
+        (Math.Max((Math.Max(epoch, above) / Restores) + 1, now.ToUnixTimeMilliseconds()) * Restores) + RestoreCount(epoch);
 
     /// <summary>Returns true if a recovery has replaced the other group with this one.</summary>
     public static bool Succeeds(this GroupId group, GroupId other) =>
