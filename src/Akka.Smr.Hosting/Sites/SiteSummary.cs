@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Akka.Actor;
+using Akka.Smr.Protocol.Sites;
 
 namespace Akka.Smr.Hosting.Sites;
 
@@ -14,7 +15,7 @@ internal sealed record SiteSummary(string Name, string Other, [property: JsonIgn
     public string Role => NameOf(Kind);
 
     /// <summary>Explains what the role means for requests, with the remedy; null at the primary.</summary>
-    public string? Detail => Kind switch
+    public string? Detail => Contest ?? Kind switch
     {
         SiteRole.Primary => null,
         SiteRole.Standby => $"Site {Name} is the standby of {Other}. It serves only local reads and event streams.",
@@ -30,6 +31,8 @@ internal sealed record SiteSummary(string Name, string Other, [property: JsonIgn
     [JsonIgnore]
     public bool HasNoMembers => Kind is SiteRole.Standby or SiteRole.Promoting or SiteRole.TakingOver or SiteRole.Halted;
 
+    private string? Contest { get; init; }
+
     /// <summary>Returns null if there are no sites, or if each site runs the group, region or shard for itself.</summary>
     public static SiteSummary? Of(ActorSystem system, string name)
     {
@@ -39,7 +42,7 @@ internal sealed record SiteSummary(string Name, string Other, [property: JsonIgn
 
     /// <summary>Returns null if there are no sites.</summary>
     public static SiteSummary? Of(ActorSystem system) => Smr.Get(system).Site is { Settings.IsEnabled: true } site
-        ? new SiteSummary(site.Settings.Name, site.Settings.OtherName, site.Role)
+        ? new SiteSummary(site.Settings.Name, site.Settings.OtherName, site.Role) { Contest = SiteContext.Of(system).View.Contest }
         : null;
 
     public static string NameOf(SiteRole role) => JsonNamingPolicy.SnakeCaseLower.ConvertName(role.ToString());

@@ -42,9 +42,8 @@ internal sealed class SiteGate(ActorSystem system, GroupSettings group)
     private string Describe(SiteView view)
     {
         var (own, primary) = (_site!.Settings.Name, view.Record.Primary);
-        return view.Role switch
+        return view.Contest ?? view.Role switch
         {
-            _ when view.Record.IsContested => SiteRecord.ContestedText,
             SiteRole.Halted => $"The site {own} has halted, because {primary} was promoted. Send the request to {primary}.",
             SiteRole.HandingOver => $"The site {own} is switching over to {primary}. Send the request to {primary}.",
             SiteRole.Promoting => $"The site {own} is being promoted. Send the request again when that has completed.",

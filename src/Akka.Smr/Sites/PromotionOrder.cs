@@ -35,7 +35,10 @@ internal static class PromotionOrder
 
         // The third site and nodes of version 1.1.0 pass a record on without its known term, which a later merge adds.
         var (known, highest) = (record.KnownTerm ?? 0, Math.Max(record.RivalTerm, rival));
-        return !record.HasNoStandby || highest <= known ? record : record with
+
+        // A clock that goes wrong after both nodes have learned of the rival says nothing about the promotions.
+        var isFirstMeeting = own.Term != heard.Term || Math.Min(own.RivalTerm, heard.RivalTerm) < highest;
+        return !record.HasNoStandby || highest <= known || !isFirstMeeting ? record : record with
         {
             RivalTerm = highest,
             HasClockFault = record.HasClockFault || (rival > known && lower.HasClockFault) || IsAhead(record.Term, now)

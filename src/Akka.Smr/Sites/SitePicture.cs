@@ -43,7 +43,7 @@ internal sealed class SitePicture
     public SiteCut? Cut => CutOf(Own);
 
     /// <summary>The latest decision of the current change that a node of this site has stored.</summary>
-    public SiteDecision? Decision => Record.IsContested ? null : Own.Select(static report => report.State.Decision)
+    public SiteDecision? Decision => Role == SiteRole.Halted ? null : Own.Select(static report => report.State.Decision)
         .Where(decision => Record.Primary == _settings.Name && decision?.Term >= Record.FirstTerm).MaxBy(static decision => decision!.Term);
 
     /// <summary>Explains why too few of this site's nodes have answered to decide anything; null if a majority has.</summary>

@@ -7,7 +7,7 @@ namespace Akka.Smr.TestKit.Tests.Sites;
 /// <summary>After an interrupted switch-over, west and then east are promoted, each while the other is stopped.</summary>
 public sealed class RivalPromotionTests
 {
-    private const string Contested = "Both sites have halted";
+    private const string Contested = "Neither site serves";
 
     private static readonly PromotionOptions WholeLogs = Confirmed with { AcceptInconsistentCut = true };
     private static readonly TimeSpan Error = TimeSpan.FromMinutes(1);
@@ -22,13 +22,16 @@ public sealed class RivalPromotionTests
     }
 
     [Fact]
-    public void Later_promotion_continues_if_the_clocks_are_right() => Run(1, sites =>
+    public void Later_promotion_continues_if_a_clock_goes_wrong_only_after_the_sites_have_met() => Run(1, sites =>
     {
         PromoteBoth(sites, ClockFault.None);
 
         sites.Start(West);
 
         sites.AwaitRole(West, SiteRole.Halted);
+        sites.World.RunFor(TimeSpan.FromSeconds(3));
+        sites.World["w3"].Clock.Skew(TimeSpan.FromHours(1));
+        sites.World.RunFor(TimeSpan.FromSeconds(3));
         sites.Write("e1", 4, 1);
         Assert.Equal([1, 3, 4], sites.Read("e1"));
     });
@@ -68,13 +71,43 @@ public sealed class RivalPromotionTests
         sites.AwaitNotes([.. East, .. West], [1, keepsEast ? 3 : 2, 4]);
     });
 
+    [Fact]
+    public void Interrupted_promotion_with_a_wrong_clock_cannot_be_repeated_while_its_rival_is_up() => Run(1, sites =>
+    {
+        PromoteBoth(sites, ClockFault.AheadInFirstPromotion, interruptsFirst: true);
+
+        sites.Start(West);
+
+        sites.AwaitRole(East, SiteRole.Halted);
+        sites.AwaitStatus("w1", static status => status.Problems[0].StartsWith(Contested, StringComparison.Ordinal));
+        Assert.Contains(Contested, sites.Rejection(sites.Site("w1").Promote(WholeLogs)), StringComparison.Ordinal);
+    });
+
+    [Fact]
+    public void Halted_site_is_promoted_although_its_groups_have_different_epochs_in_the_future() => Run(
+        1,
+        sites =>
+        {
+            sites.World.Network.Across(["w1"], ["w2"], ["w3"]).Delay(Latency.Between(TimeSpan.Zero, TimeSpan.FromMilliseconds(20)));
+            PromoteBoth(sites, ClockFault.AheadInFirstPromotion);
+            sites.Start(West);
+            sites.AwaitRole(West, SiteRole.Halted);
+            sites.Crash(East);
+
+            Promote(sites, "w1");
+
+            sites.Write("w1", 4, 1, group: Copies);
+            Assert.Equal([1, 2], sites.Read("w1"));
+        },
+        groups: [Notes, Copies]);
+
     private static void Promote(SiteWorld sites, string node)
     {
         sites.Until(() => sites.Site(node).InspectPromotion(), static plan => plan.Obstacle is null);
         sites.Await(sites.Site(node).Promote(WholeLogs));
     }
 
-    private static void PromoteBoth(SiteWorld sites, ClockFault fault)
+    private static void PromoteBoth(SiteWorld sites, ClockFault fault, bool interruptsFirst = false)
     {
         sites.Write("e1", 1, 1);
         sites.AwaitCaughtUp("w1");
@@ -84,8 +117,17 @@ public sealed class RivalPromotionTests
 
         sites.Crash(East);
         SkewIf(fault is ClockFault.AheadInFirstPromotion or ClockFault.AheadSinceFirstPromotion, West, Error);
-        Promote(sites, "w1");
-        sites.Write("w1", 2, 1);
+        if (interruptsFirst)
+        {
+            _ = sites.Site("w1").Promote(WholeLogs);
+            sites.AwaitRole(West, SiteRole.Promoting);
+        }
+        else
+        {
+            Promote(sites, "w1");
+            sites.Write("w1", 2, 1);
+        }
+
         SkewIf(fault == ClockFault.AheadInFirstPromotion, West, TimeSpan.Zero);
 
         sites.Crash(West);

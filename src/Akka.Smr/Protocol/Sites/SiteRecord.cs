@@ -21,9 +21,10 @@ internal sealed record SiteRecord(long Term, string Primary, SiteChange Change)
 {
     /// <summary>Explains a contested record, with the remedy.</summary>
     public const string ContestedText =
-        "Both sites have halted and keep their data. Each was promoted while the other was stopped, and a clock was wrong, so it is "
+        "Neither site serves, and both keep their data. Each was promoted while the other was stopped, and a clock was wrong, so it is "
         + "unknown which promotion was later. Correct the clocks, and stop the site whose commands you give up. Then call "
-        + "SiteClient.Promote at the other, with OtherSiteIsStopped and AcceptInconsistentCut. Wipe the stopped site before it rejoins.";
+        + "SiteClient.Promote at the other, with PromotionOptions.OtherSiteIsStopped and PromotionOptions.AcceptInconsistentCut. Wipe "
+        + "the stopped site before it rejoins.";
 
     /// <summary>The term of the first call, if the change was interrupted and repeated.</summary>
     public long FirstTerm { get; init; }
@@ -72,7 +73,7 @@ internal sealed record SiteRecord(long Term, string Primary, SiteChange Change)
 
     /// <summary>True if the other site may have been promoted later than the primary. Neither site serves then.</summary>
     [JsonIgnore]
-    public bool IsContested => IsComplete && HasNoStandby && RivalTerm > KnownTerm && HasClockFault;
+    public bool IsContested => HasNoStandby && RivalTerm > KnownTerm && HasClockFault;
 
     /// <summary>True from a promotion until the other site rejoins.</summary>
     [JsonIgnore]
@@ -84,7 +85,7 @@ internal sealed record SiteRecord(long Term, string Primary, SiteChange Change)
 
     public SiteRole RoleOf(string site) => (site == Primary, Change, IsComplete) switch
     {
-        _ when IsContested => SiteRole.Halted,
+        (true, _, true) when IsContested => SiteRole.Halted,
         (true, _, true) => SiteRole.Primary,
         (true, SiteChange.SwitchOver, false) => SiteRole.TakingOver,
         (true, _, false) => SiteRole.Promoting,

@@ -41,6 +41,9 @@ internal sealed record SiteView(SiteRole Role, SiteRecord Record) : ILocalMessag
     /// <inheritdoc cref="SiteRecord.IsRejoined" />
     public bool IsRejoined => Record.IsRejoined;
 
+    /// <summary>Explains why neither site serves, with the remedy; null unless the record is contested.</summary>
+    public string? Contest => Record.IsContested ? SiteRecord.ContestedText : null;
+
     /// <summary>True if this site's data is a primary's. A site that is becoming the primary without a cut was one before.</summary>
     public bool HasPrimaryData =>
         this is { Role: SiteRole.Primary or SiteRole.HandingOver } or { Role: SiteRole.Promoting or SiteRole.TakingOver, Cut: null };

@@ -127,8 +127,8 @@ internal sealed class ReplicaLifecycle
             return false;
         Halt(
             stored,
-            Host.Site.Record.IsContested ? SiteRecord.ContestedText
-            : $"The site {primary} was promoted, so this site has halted. It keeps its data, which may include commands that {primary} "
+            Host.Site.Contest
+            ?? $"The site {primary} was promoted, so this site has halted. It keeps its data, which may include commands that {primary} "
                 + "lacks. Copy its storage if you need them. Then make this site the standby with SiteClient.Rejoin. "
                 + SiteInventory.DescribeRestore(Host.SiteSettings));
         return true;
