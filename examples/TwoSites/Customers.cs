@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Http.Json;
+using System.Net.Sockets;
 
 namespace TwoSites;
 
@@ -90,7 +91,7 @@ internal sealed class Customers(Layout layout) : IDisposable
                     return (response, site);
                 response.Dispose();
             }
-            catch (HttpRequestException)
+            catch (Exception failure) when (failure is HttpRequestException or SocketException)
             {
                 // The node is down.
             }

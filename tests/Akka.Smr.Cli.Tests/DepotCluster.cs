@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net.Http.Json;
+using System.Net.Sockets;
 using System.Text.Json;
 using Akka.Smr.Cluster.Tests;
 using Depot;
@@ -85,7 +86,7 @@ internal sealed class DepotCluster(string hocon = "") : IAsyncDisposable
             using var response = await _http.PostAsync($"{SiteOf(node)}/{path}", null, cancellationToken);
             return response.IsSuccessStatusCode ? await response.Content.ReadFromJsonAsync<long>(cancellationToken) : null;
         }
-        catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException)
+        catch (Exception failure) when (failure is HttpRequestException or SocketException or OperationCanceledException)
         {
             return null;
         }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Akka.Smr.Cluster.Tests;
@@ -99,7 +100,7 @@ internal sealed class TemplateNodes(bool hasAggregates, ITestOutputHelper output
             using var response = await _http.GetAsync($"{UrlOf(node)}/healthz/primary");
             return await response.Content.ReadAsStringAsync();
         }
-        catch (HttpRequestException)
+        catch (Exception failure) when (failure is HttpRequestException or SocketException)
         {
             return null;
         }

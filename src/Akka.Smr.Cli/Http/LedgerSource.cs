@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Akka.Smr.Cli.Commands;
 using Akka.Smr.Ledger.Verification;
 
@@ -16,7 +17,7 @@ internal sealed class LedgerSource(Invocation call, string nameOrUrl) : ILedgerS
         {
             return await new HttpLedgerSource(_http ??= call.CreateAnonymousClient(), url).Fetch(path, maxBytes, cancellationToken);
         }
-        catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException)
+        catch (Exception failure) when (failure is HttpRequestException or SocketException or OperationCanceledException)
         {
             cancellationToken.ThrowIfCancellationRequested();
             throw new CommandException(ExitCode.Unavailable, $"Cannot read {path} from {url.Authority}: {NodeApi.ReasonOf(failure)}");

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Security;
+using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
@@ -206,8 +207,10 @@ internal sealed class NodeApi : IDisposable
     private async Task<JsonNode> Read(HttpResponseMessage response) =>
         Parse(await response.Content.ReadAsStringAsync(_cancellation)) ?? throw NotThisApi(response);
 
+    // HttpClient does not wrap the SocketException of a connection that is reset as soon as it is established.
     private bool IsTransportFailure(Exception failure) =>
-        failure is HttpRequestException or IOException or OperationCanceledException && !_cancellation.IsCancellationRequested;
+        failure is HttpRequestException or SocketException or IOException or OperationCanceledException
+        && !_cancellation.IsCancellationRequested;
 
     public static string ReasonOf(Exception failure) =>
         failure is OperationCanceledException ? "it timed out." : $"{failure.GetBaseException().Message.TrimEnd('.')}.";

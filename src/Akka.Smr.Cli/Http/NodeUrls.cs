@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
@@ -70,7 +71,7 @@ internal sealed class NodeUrls
             return JsonNode.Parse(await http.GetStringAsync(new Uri(url, "groups"), limit.Token)) is JsonObject view
                 && view["groups"] is JsonArray groups && !groups.Any(static group => group.Is("healthy"));
         }
-        catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException or JsonException)
+        catch (Exception failure) when (failure is HttpRequestException or SocketException or OperationCanceledException or JsonException)
         {
             cancellation.ThrowIfCancellationRequested();
             return false;
@@ -92,7 +93,7 @@ internal sealed class NodeUrls
             using var response = await http.GetAsync(new Uri(url, "regions"), limit.Token);
             return (int)response.StatusCode >= 500 ? $"it answers with status {(int)response.StatusCode}." : null;
         }
-        catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException)
+        catch (Exception failure) when (failure is HttpRequestException or SocketException or OperationCanceledException)
         {
             cancellation.ThrowIfCancellationRequested();
             return NodeApi.ReasonOf(failure);

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net.Http.Json;
+using System.Net.Sockets;
 using System.Text;
 using System.Text.Json.Nodes;
 using Akka.Smr.Coordination.Etcd.Tests.Comparison;
@@ -80,7 +81,7 @@ internal sealed class EtcdNode : IAsyncDisposable
             using var response = await Http.PostAsJsonAsync($"{ClientUrl}/v3/{method}", request);
             return response.IsSuccessStatusCode ? await response.Content.ReadFromJsonAsync<JsonNode>() : null;
         }
-        catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException)
+        catch (Exception failure) when (failure is HttpRequestException or SocketException or OperationCanceledException)
         {
             return null;
         }

@@ -1,4 +1,5 @@
 using System.Net.Http.Json;
+using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Xunit;
@@ -81,7 +82,7 @@ public sealed partial class LauncherTests
             using var response = await http.PostAsJsonAsync(url + "/v1/cmd", new { op = "put", key = "greeting", value = "hello" });
             return response.IsSuccessStatusCode;
         }
-        catch (HttpRequestException)
+        catch (Exception failure) when (failure is HttpRequestException or SocketException)
         {
             return false;
         }
@@ -93,7 +94,7 @@ public sealed partial class LauncherTests
         {
             return (await http.GetFromJsonAsync<JsonElement>(url + "/v1/kv/greeting")).GetProperty("value").GetString();
         }
-        catch (HttpRequestException)
+        catch (Exception failure) when (failure is HttpRequestException or SocketException)
         {
             return null;
         }

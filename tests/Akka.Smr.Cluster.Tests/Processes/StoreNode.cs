@@ -1,4 +1,5 @@
 using System.Net.Http.Json;
+using System.Net.Sockets;
 using System.Text.Json;
 
 namespace Akka.Smr.Cluster.Tests.Processes;
@@ -63,7 +64,7 @@ internal sealed class StoreNode(string name, int httpPort, int akkaPort, string 
         {
             return await Http.GetFromJsonAsync<Status>($"{Url}/v1/status", StoreResponse.Json);
         }
-        catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException)
+        catch (Exception failure) when (failure is HttpRequestException or SocketException or OperationCanceledException)
         {
             return null;
         }
@@ -75,7 +76,7 @@ internal sealed class StoreNode(string name, int httpPort, int akkaPort, string 
         {
             return await Http.GetFromJsonAsync<Digest>($"{Url}/v1/digest", StoreResponse.Json);
         }
-        catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException)
+        catch (Exception failure) when (failure is HttpRequestException or SocketException or OperationCanceledException)
         {
             return null;
         }
@@ -128,7 +129,7 @@ internal sealed class StoreNode(string name, int httpPort, int akkaPort, string 
         {
             return StoreResponse.NotSent;
         }
-        catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException)
+        catch (Exception failure) when (failure is HttpRequestException or SocketException or OperationCanceledException)
         {
             return StoreResponse.Lost;
         }
