@@ -42,9 +42,10 @@ public sealed class NewJournalTests
 
     private static string VersionLimit(int version) => $"akka.smr.groups.journal.state-machine-version-limit = {version}";
 
-    /// <summary>Pauses a member as soon as another one leads.</summary>
+    /// <summary>Pauses a member as soon as another one leads. The latency keeps it from answering before that.</summary>
     private static SimulatedNode PauseOneMember(JournalWorld journal)
     {
+        journal.World.Network.All.Delay(Latency.Of(TimeSpan.FromMilliseconds(5)));
         string? leader;
         while ((leader = Array.Find(JournalWorld.Members, Leads)) is null)
             journal.World.RunFor(TimeSpan.FromMilliseconds(1));

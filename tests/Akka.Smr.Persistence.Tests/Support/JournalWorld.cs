@@ -24,6 +24,7 @@ internal sealed class JournalWorld
               actor.provider = remote
               persistence.journal.plugin = "akka.persistence.journal.smr"
               persistence.snapshot-store.plugin = "akka.persistence.snapshot-store.smr"
+              smr.random-seed = "{{world.Seed}}"
               smr.groups.journal {
                 members = [{{string.Join(", ", Members.Select(name => $"\"{name}=akka.tcp://sim@{name}:2552\""))}}]
                 journal-plugin-id = "akka.persistence.journal.simulated"
