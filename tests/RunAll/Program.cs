@@ -12,17 +12,26 @@ using var build = Process.Start(new ProcessStartInfo("dotnet", ["build", "Akka.S
 })!;
 await build.WaitForExitAsync();
 
-var total = build.ExitCode != 0
-    ? TestCounts.OneFailure
-    : (await Task.WhenAll(TestRun.All.GroupBy(static run => run.IsBackground).Select(RunInTurn))).Aggregate(TestCounts.Sum);
+var total = build.ExitCode != 0 ? TestCounts.OneFailure : await RunTests();
 Console.WriteLine(total);
 return total.Failed == 0 ? 0 : 1;
 
-// Tests of real processes time out if another project competes with them at equal priority.
-static async Task<TestCounts> RunInTurn(IEnumerable<TestRun> runs)
+static async Task<TestCounts> RunTests()
 {
-    var counts = default(TestCounts);
+    var groups = await Task.WhenAll(TestRun.All.GroupBy(static run => run.IsBackground).Select(RunInTurn));
+    var results = groups.SelectMany(static group => group).ToList();
+
+    // A terminal or a build server may keep only the end of the output.
+    foreach (var line in results.SelectMany(static result => result.DescribeFailures()))
+        Console.WriteLine(line);
+    return results.Select(static result => result.Counts).Aggregate(TestCounts.Sum);
+}
+
+// Tests of real processes time out if another project competes with them at equal priority.
+static async Task<List<RunResult>> RunInTurn(IEnumerable<TestRun> runs)
+{
+    List<RunResult> results = [];
     foreach (var run in runs)
-        counts = TestCounts.Sum(counts, await run.Execute());
-    return counts;
+        results.Add(await run.Execute());
+    return results;
 }

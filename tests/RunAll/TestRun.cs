@@ -19,7 +19,7 @@ internal sealed record TestRun(string Project, bool IsBackground, string? Filter
         select run;
 
     /// <summary>Runs the tests, and then prints their output at once, so that the lines of two runs do not mix.</summary>
-    public async Task<TestCounts> Execute()
+    public async Task<RunResult> Execute()
     {
         var command = Command();
         var start = new ProcessStartInfo(command[0], command.Skip(1)) { RedirectStandardOutput = true, RedirectStandardError = true };
@@ -31,7 +31,7 @@ internal sealed record TestRun(string Project, bool IsBackground, string? Filter
         var output = string.Concat(await Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync()));
         await process.WaitForExitAsync();
         Console.WriteLine(output);
-        return TestCounts.Of(output, process.ExitCode);
+        return new(Project, output, TestCounts.Of(output, process.ExitCode));
     }
 
     private static TestRun[] RunsOf(string project) => project switch
