@@ -67,8 +67,9 @@ public sealed class ReadTests : PeeredTest
         // The round that confirms the first read also grants the lease.
         var first = Ask(replica, ReadConsistency.Lease);
         Assert.False(first.HasMessages);
-        while (!first.HasMessages)
+        for (var rounds = 0; !first.HasMessages; rounds++)
         {
+            Assert.True(rounds < 1000, "The confirmed read was not answered.");
             var beat = N2.FishBody<Heartbeat>(beat => beat is { Commit.Value: 2, Round: > 0 });
             N2.Send(2, new HeartbeatResponse(session, beat.Round, new LogIndex(2), terms.Duration.Ticks, 1));
         }
