@@ -91,7 +91,7 @@ internal sealed class RegionArchive(Smr smr, string region)
         var plan = await ValueOf(smr.Region(region).Plan(cancellation), cancellation).ConfigureAwait(false);
         if (!plan.IsFounded)
             throw new SmrRejectedException(SmrRejection.Unavailable, $"The region \"{region}\" has not started yet. Try again later.");
-        return plan.Groups.Skip(1).Where(static group => !group.IsUnused).Select(static group => group.Number).Except(plan.AbandonedShards)
+        return plan.Shards.Where(static group => !group.IsUnused).Select(static group => group.Number).Except(plan.AbandonedShards)
             .ToDictionary(static number => number, number => _groups.ClientOf(number, plan));
     }
 

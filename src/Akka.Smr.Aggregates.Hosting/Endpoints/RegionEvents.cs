@@ -20,7 +20,7 @@ internal sealed class RegionEvents(ActorSystem system, string name, RegionInspec
         var given = query.After is { } text ? ParsePositions(text) : null;
 
         // The target of a split publishes events before the plan counts it as used. The stream reaches them when the split is complete.
-        var shards = plan.Groups.Skip(1).Where(group => !group.IsUnused || (!query.Follow && plan.IsHandingOver(group.Number)))
+        var shards = plan.Shards.Where(group => !group.IsUnused || (!query.Follow && plan.IsHandingOver(group.Number)))
             .Select(static group => group.Number).ToList();
         var ranges = shards.Select(shard => inspector.FeedRange(plan, shard, query.Last, http.RequestAborted));
         var feeds = shards.Zip(await Task.WhenAll(ranges).ConfigureAwait(false)).ToDictionary();

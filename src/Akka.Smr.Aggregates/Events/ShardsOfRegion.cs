@@ -82,7 +82,7 @@ internal sealed class ShardsOfRegion
 
     // The group of an unused shard may never be bootstrapped.
     public static IEnumerable<int> Used(RegionPlan plan) =>
-        plan.Groups.Skip(1).Where(static group => !group.IsUnused).Select(static group => group.Number).Except(plan.AbandonedShards);
+        plan.Shards.Where(static group => !group.IsUnused).Select(static group => group.Number).Except(plan.AbandonedShards);
 }
 
 /// <summary>The shards that a plan has added, and those that it has abandoned.</summary>

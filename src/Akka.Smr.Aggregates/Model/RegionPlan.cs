@@ -28,7 +28,7 @@ public sealed record RegionPlan : IRegionMessage
     /// <summary>
     /// The groups, sorted by number. Group 0, the coordinator group, stores this plan and has no aggregates; the others are the shards. A
     /// region without shards is still waiting for its initial nodes. A shard that was merged into another remains without slices: it keeps
-    /// its events and is reused by the next split.
+    /// its events and is reused by the next split. The numbers can have gaps, so a number is not an index into this list.
     /// </summary>
     public IReadOnlyList<RegionGroup> Groups { get; init; } = [];
 
@@ -80,6 +80,12 @@ public sealed record RegionPlan : IRegionMessage
     [JsonInclude]
     [OmittedWhileEmpty]
     internal IReadOnlyList<string> NodesWithOtherPlan { get; init; } = [];
+
+    /// <summary>The groups other than group 0. This is no list, because their numbers can have gaps; see <see cref="Find(int)"/>.</summary>
+    internal IEnumerable<RegionGroup> Shards => Groups.Where(static group => group.Number > 0);
+
+    /// <summary>The highest number of a group.</summary>
+    internal int LastNumber => Groups.Max(static group => group.Number);
 
     /// <summary>The initial shard count.</summary>
     internal int InitialShards => FoundedWith > 0 ? FoundedWith : Groups.Count - 1;

@@ -20,7 +20,7 @@ internal static class BootstrapRecords
         var plan = state.Plan;
         if (plan.RecordsBootstraps)
             return state;
-        var known = plan.Groups.Skip(1)
+        var known = plan.Shards
             .Where(shard => state.Growth?.Loads.ContainsKey(shard.Number) == true || HasHandedOver(plan, shard));
         return state with
         {

@@ -23,7 +23,7 @@ internal static class LeaderBalancer
     {
         var leads = plan.Nodes.Where(node => liveness(node) == NodeLiveness.Available).ToDictionary(
             static node => node.Name, static _ => 0L, StringComparer.Ordinal);
-        foreach (var group in plan.Groups.Skip(1))
+        foreach (var group in plan.Shards)
         {
             if (leads.TryGetValue(group.Members[0], out var led))
                 leads[group.Members[0]] = led + WeightOf(group);
@@ -33,7 +33,7 @@ internal static class LeaderBalancer
 
         // An unavailable node cannot lead, so any available member is preferred to it.
         var changed = new Dictionary<int, RegionGroup>();
-        foreach (var group in plan.Groups.Skip(1).Where(static group => !group.IsMoving).OrderByDescending(WeightOf))
+        foreach (var group in plan.Shards.Where(static group => !group.IsMoving).OrderByDescending(WeightOf))
         {
             var first = group.Members[0];
             var next = group.Members.Where(leads.ContainsKey).MinBy(member => leads[member]);
@@ -73,7 +73,7 @@ internal static class LeaderBalancer
 
         // Shards with the fewest choices go first. A shard without slices gets no requests, so it does not count.
         var inUse = plan.Slices.ToHashSet();
-        var shards = plan.Groups.Skip(1)
+        var shards = plan.Shards
             .Select(group => (
                 group.Number, Choices: group.Members.Where(name => name != group.Leaving && leads.ContainsKey(name)).ToList()))
             .Where(static shard => shard.Choices.Count > 0).OrderBy(static shard => shard.Choices.Count);

@@ -36,7 +36,7 @@ internal sealed class MoveScheduler(ReplicatedEffects effects, ApplyContext appl
 
     public PlanState StartMove(PlanState state, Move move)
     {
-        var group = state.Plan.Groups.First(group => group.Number == move.Group);
+        var group = state.Plan.Find(move.Group)!;
         var target = state.Plan.Find(move.To)!;
         effects.Run(new AddReplica(move.Group, target.Name, target.Address, state.Plan.AddressesOf(group)));
         return state with { Plan = state.Plan.With(group with { Joining = move.To, Leaving = move.From }) };

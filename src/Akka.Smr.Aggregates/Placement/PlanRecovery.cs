@@ -153,7 +153,7 @@ internal sealed class PlanRecovery(StateMachineApi api, ApplyContext apply, Move
             {
                 Able = growth.Able,
                 LastHandover = lastHandover,
-                LastShard = Math.Max(growth.LastShard, state.Plan.Groups[^1].Number),
+                LastShard = Math.Max(growth.LastShard, state.Plan.LastNumber),
             },
         });
     }

@@ -14,7 +14,7 @@ internal static class RestoredPlan
 
     /// <summary>Returns the shards that can have data. The group of any other shard may never have been bootstrapped.</summary>
     public static IEnumerable<RegionGroup> ShardsOf(RegionPlan plan) =>
-        plan.Groups.Skip(1).Where(group => !group.IsUnused || plan.IsHandingOver(group.Number));
+        plan.Shards.Where(group => !group.IsUnused || plan.IsHandingOver(group.Number));
 
     /// <summary>Encodes the part of a plan that a backup keeps.</summary>
     public static byte[] Save(RegionPlan plan) => PackedPlan.PageOf(
@@ -33,8 +33,8 @@ internal static class RestoredPlan
     public static PlanState Restore(PlanState state, BackupSeed backup, DateTimeOffset now)
     {
         var saved = PackedPlan.Read(backup.Plan);
-        var lastShard = saved.AbandonedShards.Append(saved.Groups[^1].Number).Max();
-        var fresh = state.Plan with { Groups = [state.Plan.Groups[0]] };
+        var lastShard = saved.AbandonedShards.Append(saved.LastNumber).Max();
+        var fresh = state.Plan with { Groups = [state.Plan.Find(0)!] };
         var placed = InitialPlacement.Place(fresh, saved.Groups.Select(static group => group.Number), fresh.Nodes)
             .Zip(saved.Groups, static (group, old) => group with { IsUnused = old.IsUnused, IsRestored = true });
         return state with

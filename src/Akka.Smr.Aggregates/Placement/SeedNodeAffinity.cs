@@ -20,7 +20,7 @@ internal static class SeedNodeAffinity
     /// <param name="node">The requesting node.</param>
     public static MoveMember? Of(RegionPlan plan, IReadOnlyList<string> listed, string node)
     {
-        var coordinator = plan.Groups[0];
+        var coordinator = plan.Find(0)!;
         if (coordinator.IsMoving || coordinator.Members.Count(listed.Contains) >= MinSeedMembers
             || !listed.Except(coordinator.Members).Contains(node) || plan.Find(node) is not { IsLeaving: false } returning)
             return null;

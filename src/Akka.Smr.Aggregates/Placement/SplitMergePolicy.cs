@@ -150,7 +150,7 @@ internal sealed class SplitMergePolicy(PlanState state, TimeSpan now)
     }
 
     private RegionGroup? FindEmptyShard() =>
-        Plan.Groups.Skip(1).FirstOrDefault(
+        Plan.Shards.FirstOrDefault(
             group => !Plan.Slices.Contains(group.Number) && !Plan.IsHandingOver(group.Number) && IsHealthy(group.Number));
 
     private bool IsHealthy(int shard) =>

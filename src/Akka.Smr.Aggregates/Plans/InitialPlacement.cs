@@ -28,7 +28,7 @@ internal static class InitialPlacement
         var members = nodes.ToDictionary(
             static node => node.Name, node => plan.Groups.Count(group => group.Members.Contains(node.Name)), StringComparer.Ordinal);
         var first = nodes.ToDictionary(
-            static node => node.Name, node => plan.Groups.Skip(1).Count(group => group.Members[0] == node.Name), StringComparer.Ordinal);
+            static node => node.Name, node => plan.Shards.Count(group => group.Members[0] == node.Name), StringComparer.Ordinal);
         foreach (var number in numbers)
         {
             var chosen = new List<RegionNode>();

@@ -90,7 +90,7 @@ internal sealed record PlanState(RegionPlan Plan, [property: JsonPropertyName("T
     /// <summary>Creates the initial placement once the required number of nodes has registered, all with the same backup.</summary>
     private static RegionPlan TryBootstrap(RegionPlan plan, NodeHeartbeat node)
     {
-        var coordinator = plan.Groups.Count > 0 ? plan.Groups[0] : new RegionGroup(0, []);
+        var coordinator = plan.Find(0) ?? new RegionGroup(0, []);
         if (node.IsCoordinatorMember && !coordinator.Members.Contains(node.Name))
             coordinator = coordinator with { Members = [.. coordinator.Members, node.Name] };
         plan = plan with { Groups = [coordinator] };

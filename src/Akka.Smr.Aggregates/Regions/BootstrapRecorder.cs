@@ -36,7 +36,7 @@ internal sealed class BootstrapRecorder(IActorRef region, RegionGroups groups, I
 
         // Requests reach the new shard of a split only by redirects, and the handover records that shard before it moves a slice.
         _unrecorded.Clear();
-        _unrecorded.UnionWith(plan.Groups.Skip(1).Where(shard => !shard.IsUnused && BootstrapRecords.AwaitsRecord(plan, shard))
+        _unrecorded.UnionWith(plan.Shards.Where(shard => !shard.IsUnused && BootstrapRecords.AwaitsRecord(plan, shard))
             .Select(static shard => shard.Number).Except(_recorded));
     }
 

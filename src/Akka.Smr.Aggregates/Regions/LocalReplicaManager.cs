@@ -198,7 +198,7 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
     {
         if (plan.ReplicatesDecisions && !before.ReplicatesDecisions)
         {
-            foreach (var shard in plan.Groups.Skip(1).Select(group => groups.NameOf(group.Number)).Where(smr.HasReplica))
+            foreach (var shard in plan.Shards.Select(group => groups.NameOf(group.Number)).Where(smr.HasReplica))
                 groups.Node.RequestDecisions(shard);
         }
         else if (!plan.ReplicatesDecisions && plan.IsFounded && !before.IsFounded)

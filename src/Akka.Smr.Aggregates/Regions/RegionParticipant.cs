@@ -22,7 +22,7 @@ internal sealed class RegionParticipant(SmrClient coordinator, RegionGroups grou
         var (shards, omitted) = await ShardsWithData.Read(groups, plan, cancellationToken).ConfigureAwait(false);
         var parameters = JsonSerializer.Serialize(new ShardParameters(plan.InitialShards, plan.ReplicatesDecisions));
         var seeds = groups.Settings.CoordinatorMembers.Select(static member => member.Address);
-        var first = new ScopedGroup(groups.NameOf(0), plan.IsFounded ? AddressesOf(plan.Groups[0]) : [.. seeds.Union(plan.AddressesOf(0))]);
+        var first = new ScopedGroup(groups.NameOf(0), plan.IsFounded ? AddressesOf(plan.Find(0)!) : [.. seeds.Union(plan.AddressesOf(0))]);
         var others = shards.Where(shard => !plan.AbandonedShards.Contains(shard.Number))
             .Select(shard => new ScopedGroup(groups.NameOf(shard.Number), AddressesOf(shard)) { Parameters = parameters });
         return new SiteScope(omitted.Count == 0 ? plan.Version : HashOf($"{plan.Version} {string.Join(' ', omitted.Select(TextOf))}"),

@@ -39,7 +39,7 @@ internal sealed class RegionRecovery(
             throw new SmrRejectedException(SmrRejection.Unavailable, $"The plan of the region \"{Region}\" can't be read: {read.Detail}");
 
         var plan = _calls.Plan = read.Value ?? new RegionPlan();
-        var shards = await Task.WhenAll(plan.Groups.Skip(1).Select(async group => new ShardRecoveryPlan(
+        var shards = await Task.WhenAll(plan.Shards.Select(async group => new ShardRecoveryPlan(
             group.Number,
             await _calls.ClientOf(group.Number, []).InspectSurvivors(addresses, cancellationToken).ConfigureAwait(false))))
             .ConfigureAwait(false);
@@ -119,7 +119,7 @@ internal sealed class RegionRecovery(
             return;
 
         var begun = await _calls.Execute<RecoveryState>(0, new BeginRecovery()).ConfigureAwait(false);
-        int[] shards = [.. _calls.Plan.Groups.Skip(1).Select(static group => group.Number).Except(_calls.Plan.AbandonedShards)];
+        int[] shards = [.. _calls.Plan.Shards.Select(static group => group.Number).Except(_calls.Plan.AbandonedShards)];
         if (shards.Length == 0)
             throw _calls.Unavailable("this site has none of its shards. Restore a backup.");
         progress?.Report($"{Region}: stopping the handovers of {shards.Length} shards.");
@@ -273,7 +273,7 @@ internal sealed class RegionRecovery(
         var plan = _calls.Plan;
 
         // A site that was the primary before may have shards that start only with the plan.
-        var absent = plan.Groups.Skip(1).Where(shard => !members.ContainsKey(shard.Number)
+        var absent = plan.Shards.Where(shard => !members.ContainsKey(shard.Number)
             && (plan.AddressesOf(shard).Any(groups.Standby!.IsOfOtherSite) || (shard.IsUnused && !plan.IsHandingOver(shard.Number))))
             .ToList();
 

@@ -54,7 +54,7 @@ internal sealed class PartialTransactionWatch(ActorSystem system, RegionGroups g
         List<Question> open = [];
         if (others.Count == 0)
             return open;
-        foreach (var shard in plan.Groups.Skip(1).Where(group => !group.IsUnused && group.Members.Contains(groups.Settings.NodeName)))
+        foreach (var shard in plan.Shards.Where(group => !group.IsUnused && group.Members.Contains(groups.Settings.NodeName)))
         {
             var read = await groups.ClientOf(shard.Number, plan).Query<Holdings>(new GetHoldings(), ReadConsistency.Local)
                 .ConfigureAwait(false);

@@ -23,7 +23,7 @@ internal sealed class SuspendedLockSweep(IActorRef region, RegionSettings settin
             return;
         }
 
-        foreach (var shard in plan.Groups.Skip(1).Where(group => !group.IsUnused && group.Members.Contains(settings.NodeName)))
+        foreach (var shard in plan.Shards.Where(group => !group.IsUnused && group.Members.Contains(settings.NodeName)))
         {
             var query = new SmrQuery(new GetTransactions(), ReadConsistency.Local);
             shardOf(shard.Number).Submit(query, MessageKind.Query, new ActorCompletion(region, new Sweep(shard.Number)));

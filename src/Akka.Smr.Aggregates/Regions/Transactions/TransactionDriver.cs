@@ -287,7 +287,7 @@ internal sealed class TransactionDriver(RegionExtension regions, string node) : 
     {
         if (regions.Find(aggregate.Region)?.Metrics.Plan is not { IsFounded: true } plan)
             return;
-        var members = plan.Groups[ShardOf(aggregate)].Members;
+        var members = plan.Find(ShardOf(aggregate))?.Members ?? [];
         foreach (var other in plan.Nodes.Where(other => other.Name != node && !other.IsAddressWithheld && members.Contains(other.Name)))
             _system.ActorSelection(AuditActor.PathAt(other.Address)).Tell(new ResolveLock(aggregate.Region, part), ActorRefs.NoSender);
     }
