@@ -33,6 +33,10 @@ internal static class CorruptMinority
         run.Wait(4);
         run.Health.Settle();
         run.Health.AwaitReplication();
+
+        // The status rightly reports lease settings that differ between nodes.
+        if (LeaseRunbooks.CompleteDeployment(run))
+            run.Health.Settle();
         run.Health.AwaitStandby(allowsProblems: false);
         return true;
     }

@@ -6,7 +6,7 @@ namespace Akka.Smr.Product.Simulation.Actions;
 /// <summary>Changes the site lease, and promotes the standby of a primary that is only cut off.</summary>
 internal static class LeaseRunbooks
 {
-    /// <summary>Deploys other terms to one site, to some nodes or to all. The rest follows only at the end of the run.</summary>
+    /// <summary>Deploys other terms to one site, to some nodes or to all. The rest follows when a check needs it.</summary>
     public static bool Change(ProductRun run, SeededRandom random)
     {
         var fleet = run.Fleet;
@@ -20,11 +20,13 @@ internal static class LeaseRunbooks
         return true;
     }
 
-    public static void CompleteDeployment(ProductRun run)
+    /// <summary>Restarts the nodes that have earlier lease settings. Returns false if there are none.</summary>
+    public static bool CompleteDeployment(ProductRun run)
     {
         var outdated = run.Fleet.Hosts.FindAll(host => run.Fleet[host].Lease != run.Fleet.Lease);
         outdated.ForEach(host => run.Fleet[host].Lease = run.Fleet.Lease);
         run.Fleet.Start(outdated);
+        return outdated.Count > 0;
     }
 
     /// <summary>Promotes without the confirmation. That may be refused, but if it succeeds, the old primary must have stopped.</summary>

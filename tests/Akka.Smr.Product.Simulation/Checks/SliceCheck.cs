@@ -17,7 +17,7 @@ internal static class SliceCheck
             return $"{region} is not at rest: {string.Join(", ", plan.Handovers)} {plan}";
         if (run.Fleet.Standbys.Find(host => plan.Find(host.Name) is not null) is { } foreign)
             return $"The plan of {region} lists {foreign}.";
-        foreach (var shard in plan.Groups.Skip(1).Where(static group => !group.IsUnused).Select(static group => group.Number))
+        foreach (var shard in plan.Shards.Where(static group => !group.IsUnused).Select(static group => group.Number))
         {
             var held = run.Admin.Done(
                 "read a shard's slices",
