@@ -30,6 +30,7 @@ internal static class SimulatedConfiguration
             default-dispatcher.type = {{NameOf<LoopDispatcherConfigurator>()}}
             internal-dispatcher.type = {{NameOf<LoopDispatcherConfigurator>()}}
           }
+          smr.low-latency-gc = off
           smr.dispatchers {
             replicas.type = {{NameOf<LoopDispatcherConfigurator>()}}
             compute.type = {{NameOf<LoopDispatcherConfigurator>()}}

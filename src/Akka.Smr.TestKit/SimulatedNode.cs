@@ -2,8 +2,8 @@ using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Remote;
+using Akka.Smr.StateMachines.Speculation;
 using Akka.Smr.Storage.Disks;
-using Akka.Smr.Storage.Ownership;
 using Akka.Smr.Storage.Tables;
 using Akka.Smr.TestKit.Loop;
 using Akka.Smr.TestKit.Network;
@@ -78,7 +78,7 @@ public sealed class SimulatedNode
         AkkaRandomSeeder.Seed(new SeededRandom(_loop.Seed, $"node {Name} {_starts}").NextUInt64());
         var config = new MergedConfig(_releaseConfig ?? _config);
         var setup = _setup.And(BootstrapSetup.Create().WithConfig(config)).And(new TableStorageSetup(Disk.Tables))
-            .And(new StoredIdsSetup(id => Disk.Snapshots.Rows.Of(id).Count > 0)).And(new DiskSpaceSetup(() => Disk.Space));
+            .And(new ComputeClockSetup(new ComputeClock())).And(new DiskSpaceSetup(() => Disk.Space));
         System = _process.Start(() => ActorSystem.Create(_systemName, setup));
         return System;
     }

@@ -44,7 +44,7 @@ public sealed class Smr : IExtension
         SmrSettingsValidator.Check(Settings);
         SettingsWarnings.Log(system);
         DotNettyTls.Monitor(system);
-        if (Settings.LowLatencyGc && system.Scheduler is not ISimulatedScheduler && !SmrGarbageCollection.UseLowLatency())
+        if (Settings.LowLatencyGc && !SmrGarbageCollection.UseLowLatency())
             system.Log.Warning("akka.smr.low-latency-gc has no effect without concurrent collection. Set System.GC.Concurrent to true.");
         UnreachableNodeLogLimiter.Install(system, Settings.UnreachableLogInterval);
         _guardian = system.SystemActorOf(SmrGuardian.Props(Settings).OnDispatcher(SmrDispatchers.Replicas), GroupPaths.Guardian);

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Text.RegularExpressions;
 using Akka.Actor;
 using Akka.Event;
-using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Observability;
 
@@ -38,7 +37,7 @@ internal sealed partial class UnreachableNodeLogLimiter : MinimalActorRef
     public static void Install(ExtendedActorSystem system, TimeSpan interval)
     {
         if (interval == TimeSpan.Zero || system.Settings.ProviderSelectionType is ProviderSelection.Local
-            || system.Scheduler is ISimulatedScheduler || system.SystemGuardian is not ActorRefWithCell guardian)
+            || system.SystemGuardian is not ActorRefWithCell guardian)
             return;
         IActorRef[] loggers = [.. guardian.Children.Where(static child => LoggerName().IsMatch(child.Path.Name))];
         if (loggers.Length == 0)

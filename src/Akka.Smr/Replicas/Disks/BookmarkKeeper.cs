@@ -3,7 +3,6 @@ using Akka.Persistence;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Journal;
-using Akka.Smr.Storage.Ownership;
 using Akka.Smr.Storage.Scrubbing;
 using Akka.Smr.Storage.Sqlite;
 
@@ -20,8 +19,6 @@ internal sealed class BookmarkKeeper(IReplicaIncarnation incarnation)
     private StorageParts? _stored;
     private TimeSpan _saveAt;
 
-    private bool MayBeStored => _stored is not null || StoredIdsSetup.MayContain(_host.Context.System, _id);
-
     // The UTC time at which the replica's clock was zero.
     private long ClockOrigin => _host.Context.System.Scheduler.Now.UtcTicks - _host.Clock.Ticks;
 
@@ -29,11 +26,7 @@ internal sealed class BookmarkKeeper(IReplicaIncarnation incarnation)
         incarnation, () => _host.Context.ActorOnSameDispatcher(ScrubBookmark.ReaderProps(_host.Settings, _id)));
 
     /// <summary>Has the stored bookmark sent to the replica, once its start has stopped competing for the disk.</summary>
-    public void ReadSoon()
-    {
-        if (MayBeStored)
-            ReadTimer.Start(3 * Interval);
-    }
+    public void ReadSoon() => ReadTimer.Start(3 * Interval);
 
     /// <summary>Returns a bookmark's time on the replica's clock.</summary>
     public TimeSpan TimeOf(ScrubBookmark bookmark) => new(bookmark.UncheckedSince - ClockOrigin);
@@ -51,8 +44,7 @@ internal sealed class BookmarkKeeper(IReplicaIncarnation incarnation)
 
     public void Delete()
     {
-        if (MayBeStored)
-            Send(new DeleteSnapshots(_id, SnapshotSelectionCriteria.Latest));
+        Send(new DeleteSnapshots(_id, SnapshotSelectionCriteria.Latest));
         _stored = null;
     }
 

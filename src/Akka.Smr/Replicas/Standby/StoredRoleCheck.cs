@@ -28,10 +28,8 @@ internal sealed class StoredRoleCheck(ReplicaContext host, Action<string> fail)
             Finish(null);
         else if (_site.Settings.IsEnabled)
             CheckLocalGroup();
-        else if (_roles.ReaderFor(host.Settings) is { } reader)
-            reader.Tell(new StoredRoleReader.Read(), host.Me);
         else
-            Finish(null);
+            _roles.ReaderFor(host.Settings).Tell(new StoredRoleReader.Read(), host.Me);
     }
 
     /// <summary>Handles a message of a pending check. Returns false for any other message.</summary>

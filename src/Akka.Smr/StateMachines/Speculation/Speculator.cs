@@ -3,7 +3,6 @@ using Akka.Event;
 using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Sessions;
-using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines.Tables;
 using Akka.Smr.StateMachines.Watchdog;
 
@@ -19,8 +18,6 @@ internal sealed class Speculator(StateMachineVersions versions, GroupSettings se
     private const int ComputationsPerThread = 16;
     private const int OverheadBytes = 256;
 
-    // Handlers take no time in a simulation.
-    private readonly TimeSpan _minCost = actor.System.Scheduler is ISimulatedScheduler ? TimeSpan.Zero : settings.MinComputeTime;
     private readonly ComputeWorkers _workers = new(actor, settings);
     private readonly HotRows _hot = new();
 
@@ -130,12 +127,12 @@ internal sealed class Speculator(StateMachineVersions versions, GroupSettings se
         if (_handlers is null)
         {
             _handlers = [.. versions.CurrentOrNull?.Definition.Handlers.SplitHandlers ?? []];
-            Array.ForEach(_handlers, handler => handler.Clock = actor.System.Scheduler);
+            Array.ForEach(_handlers, handler => handler.Clock = ComputeClockSetup.ClockOf(actor.System));
         }
 
         foreach (var handler in _handlers)
         {
-            if (handler.Cost >= _minCost)
+            if (handler.Cost >= settings.MinComputeTime)
                 return true;
         }
 
@@ -148,7 +145,7 @@ internal sealed class Speculator(StateMachineVersions versions, GroupSettings se
         {
             var bytes = OverheadBytes + body.Length;
             var handler = versions.Current.Commands.ReadAhead(entry, body, out var command);
-            if (handler is not SplitHandler split || split.Cost < _minCost)
+            if (handler is not SplitHandler split || split.Cost < settings.MinComputeTime)
                 return handler is null ? null : new Prepared(entry.Id, bytes) { Command = command };
 
             // The reads of a hot row are still validated, which shows when it has stopped changing.

@@ -167,8 +167,7 @@ internal sealed class EraserActor(GroupSettings settings, SurvivorReport? leader
         foreach (var step in Corruption is null ? bounds.Select(upTo => DeleteEvents(id, upTo)) : ReplaceEvents(id, null))
             yield return step;
         yield return DeleteUpTo(JournalIds.Mark(Settings, storage));
-        if (StoredIdsSetup.MayContain(Context.System, JournalIds.Scrub(Settings, storage)))
-            yield return DeleteUpTo(JournalIds.Scrub(Settings, storage));
+        yield return DeleteUpTo(JournalIds.Scrub(Settings, storage));
     }
 
     private IEnumerable<Action> Snapshots(SnapshotIds ids)

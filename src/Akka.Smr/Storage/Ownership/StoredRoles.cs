@@ -1,26 +1,14 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
-using Akka.Actor.Setup;
 using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Journal;
 
 namespace Akka.Smr.Storage.Ownership;
 
-/// <summary>Tells whether a simulated snapshot store has a persistence id. A call to the store would change the run of each seed.</summary>
-internal sealed class StoredIdsSetup(Func<string, bool> contains) : Setup
-{
-    /// <summary>Returns false only if the store is simulated, and lacks the id.</summary>
-    public static bool MayContain(ActorSystem system, string id) =>
-        system.Settings.Setup.Get<StoredIdsSetup>() is not { HasValue: true } ids || ids.Value.Contains(id);
-
-    public bool Contains(string id) => contains(id);
-}
-
 /// <summary>Starts the actors that keep the role of a node's site discoverable from its groups' storage, one for each storage.</summary>
 internal sealed class StoredRoles(ExtendedActorSystem system) : IExtension
 {
     private readonly ConcurrentDictionary<string, Lazy<IActorRef>> _actors = new(StringComparer.Ordinal);
-    private readonly StoredIdsSetup? _ids = system.Settings.Setup.Get<StoredIdsSetup>() is { HasValue: true } ids ? ids.Value : null;
     private readonly ConcurrentDictionary<string, bool> _isBinding = new(StringComparer.Ordinal);
     private int _count;
 
@@ -29,18 +17,11 @@ internal sealed class StoredRoles(ExtendedActorSystem system) : IExtension
 
     public static StoredRoles Of(ActorSystem system) => system.WithExtension<StoredRoles, Provider>();
 
-    /// <summary>On a node without sites: returns the reader for a group's storage; null if that is known to have no role.</summary>
-    public IActorRef? ReaderFor(GroupSettings settings) =>
-        _ids is null || _ids.Contains(JournalIds.SiteRole(settings.NodeName)) || _ids.Contains(JournalIds.SiteRoleCopy(settings))
-            ? Start(settings, Props.Create(() => new StoredRoleReader(settings)))
-            : null;
+    /// <summary>On a node without sites: returns the reader for a group's storage.</summary>
+    public IActorRef ReaderFor(GroupSettings settings) => Start(settings, Props.Create(() => new StoredRoleReader(settings)));
 
     /// <summary>On a node of a site: ensures that a group's storage has the role or a copy of it.</summary>
-    public void KeepIn(GroupSettings settings)
-    {
-        if (_ids?.Contains(JournalIds.SiteRole(settings.NodeName)) != true)
-            Start(settings, Props.Create(() => new StoredRoleCopier(settings)));
-    }
+    public void KeepIn(GroupSettings settings) => Start(settings, Props.Create(() => new StoredRoleCopier(settings)));
 
     /// <summary>Records the state of one copy for <see cref="AreBinding"/>.</summary>
     public void Record(string id, bool isBinding) => _isBinding[id] = isBinding;
