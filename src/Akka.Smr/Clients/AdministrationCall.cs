@@ -9,7 +9,7 @@ namespace Akka.Smr.Clients;
 /// redirects to the leader, and retries within <c>request-timeout</c> while there is no leader. A read-only request is retried when there
 /// is no reply. A change is resent only after a replica has confirmed that it did not apply it, and so is never tried blindly on replicas
 /// that may be down. If a replica names no leader, for example because it is waiting to be added, all replicas are asked whether they are
-/// the leader. A membership change may take long, so the call checks regularly that the leader still works on one.
+/// the leader. A membership change may take long, so the call checks regularly that the leader still works on it.
 /// </summary>
 internal sealed class AdministrationCall : ReplicaCall
 {
@@ -81,7 +81,7 @@ internal sealed class AdministrationCall : ReplicaCall
                 CheckProgress();
                 break;
             case StatusReport report when !_request.IsReadOnly:
-                if (report.Status.IsLeader() && report.Status.IntendedMembers.Count > 0)
+                if (report.Status.IsLeader() && IsPartOf(report.Status.IntendedMembers))
                     _checksWithoutProgress = 0;
                 break;
             case StatusReport or DigestAnswer or LogDescription or BackupPart or FilesPurged:
@@ -124,13 +124,17 @@ internal sealed class AdministrationCall : ReplicaCall
     {
         if (_checksWithoutProgress++ == MaxChecksWithoutProgress)
         {
-            Finish(Unanswered($"The replica at {_target} has neither answered nor reported a change in progress."));
+            Finish(Unanswered($"The replica at {_target} has neither answered nor reported this change in progress."));
             return;
         }
 
         _replicas.At(_target!)?.Tell(GetStatus.Instance, Self);
         ScheduleCheck();
     }
+
+    /// <summary>Returns true if the change in progress may include this request. Another change must not hide that it was lost.</summary>
+    private bool IsPartOf(IReadOnlyList<GroupMember> intended) => intended.Count > 0 && _request.Message is ChangeMembership change
+        && intended.Any(member => member.Name == change.Name) != (change.Step == MembershipStep.Remove);
 
     private void OnDone(AdministrationDone done)
     {

@@ -234,6 +234,7 @@ internal sealed class ReplicaIncarnation : IReplicaIncarnation
                 break;
             case EffectKind.ConfigurationInForce:
                 _components.Membership.OnConfigurationChanged(effect.Configuration, effect.Index);
+                _components.MemberChanges.OnConfigurationChanged();
                 break;
             case EffectKind.LeaderReady:
                 _hasBecomeReady = true;

@@ -18,6 +18,10 @@ internal sealed class AdminRequests(IReplicaIncarnation incarnation) : ReplicaCo
     private readonly ReplicaContext _host = incarnation.Host;
     private readonly SortedDictionary<long, IActorRef> _requesters = [];
     private readonly HashSet<long> _quorumChanges = [];
+
+    // The requests whose change was amended. The core has forgotten them, and they get the outcome of the change in progress.
+    private readonly Queue<long> _amended = new();
+    private bool _isAmending;
     private IActorRef? _shutdownRequester;
     private bool _awaitsSuccessor;
 
@@ -34,6 +38,15 @@ internal sealed class AdminRequests(IReplicaIncarnation incarnation) : ReplicaCo
     }
 
     public bool IsAwaited(long number) => _requesters.ContainsKey(number);
+
+    /// <summary>Replaces the change that waits for its learners with an equivalent one. Its requesters keep waiting.</summary>
+    public void Amend(MembershipIntent intent)
+    {
+        // The core decides a forced request within the step. It still requires a live majority for the joint configuration.
+        _isAmending = true;
+        incarnation.Step(Input.ChangeRequested(incarnation.NextNumber(), intent, force: true));
+        _isAmending = false;
+    }
 
     /// <summary>Starts a leadership transfer. With an empty name, the core chooses the member.</summary>
     public void Transfer(string to, IActorRef requester) =>
@@ -60,8 +73,41 @@ internal sealed class AdminRequests(IReplicaIncarnation incarnation) : ReplicaCo
     /// <param name="isCorrecting">Whether the leader's own change is in progress. It ends soon, so a refused change may be retried.</param>
     public void Answer(in Effect effect, bool isCorrecting)
     {
-        var isQuorumChange = _quorumChanges.Remove(effect.Waiter);
-        if (!_requesters.Remove(effect.Waiter, out var requester))
+        if (_isAmending && effect is { Kind: EffectKind.ChangeDone, Outcome: ChangeOutcome.Abandoned })
+        {
+            _amended.Enqueue(effect.Waiter);
+            return;
+        }
+
+        while (effect is { Kind: EffectKind.ChangeDone, Outcome: not ChangeOutcome.Refused } && _amended.TryDequeue(out var earlier))
+            Answer(earlier, effect, isCorrecting);
+        Answer(effect.Waiter, effect, isCorrecting);
+    }
+
+    /// <summary>Lets a pending shutdown proceed, now that the new leader is known.</summary>
+    public override void OnLeaderKnown()
+    {
+        if (_awaitsSuccessor)
+            ConfirmShutdown();
+    }
+
+    /// <summary>Replies to all pending requests when the incarnation ends.</summary>
+    public override void Stop()
+    {
+        foreach (var requester in _requesters.Values)
+        {
+            if (!requester.Equals(_shutdownRequester))
+                requester.Tell(new AdministrationDone(false, true, $"The replica has stopped. {OutcomeHint}", null), _host.Me);
+        }
+
+        ConfirmShutdown();
+        _requesters.Clear();
+    }
+
+    private void Answer(long number, in Effect effect, bool isCorrecting)
+    {
+        var isQuorumChange = _quorumChanges.Remove(number);
+        if (!_requesters.Remove(number, out var requester))
             return;
         if (requester.Equals(_shutdownRequester))
         {
@@ -89,26 +135,6 @@ internal sealed class AdminRequests(IReplicaIncarnation incarnation) : ReplicaCo
             _ => throw new InvalidOperationException($"An unknown outcome: {effect.Outcome}."),
         };
         requester.Tell(done, _host.Me);
-    }
-
-    /// <summary>Lets a pending shutdown proceed, now that the new leader is known.</summary>
-    public override void OnLeaderKnown()
-    {
-        if (_awaitsSuccessor)
-            ConfirmShutdown();
-    }
-
-    /// <summary>Replies to all pending requests when the incarnation ends.</summary>
-    public override void Stop()
-    {
-        foreach (var requester in _requesters.Values)
-        {
-            if (!requester.Equals(_shutdownRequester))
-                requester.Tell(new AdministrationDone(false, true, $"The replica has stopped. {OutcomeHint}", null), _host.Me);
-        }
-
-        ConfirmShutdown();
-        _requesters.Clear();
     }
 
     private void DescribeLog(GetLog request)

@@ -21,6 +21,7 @@ internal sealed class MemberChanges(IReplicaIncarnation incarnation, AdminReques
 {
     private readonly ReplicaContext _host = incarnation.Host;
     private readonly SortedDictionary<string, PendingAddition> _adding = new(StringComparer.Ordinal);
+    private readonly LearnerWatch _learners = new(incarnation);
 
     // The request id of the leader's own change, which updates the addresses of moved members or sets the session limits.
     private long _correction;
@@ -46,7 +47,10 @@ internal sealed class MemberChanges(IReplicaIncarnation incarnation, AdminReques
     {
         CorrectAddressesLater();
         AgreeOnSessionsLater();
+        _learners.Start();
     }
+
+    public void OnConfigurationChanged() => _learners.Start();
 
     public override void Stop() => FailPendingAdditions("The replica has stopped.", tryAgain: false);
 
@@ -197,14 +201,24 @@ internal sealed class MemberChanges(IReplicaIncarnation incarnation, AdminReques
             && _adding.GetValueOrDefault(name)?.Deadline > _host.Clock + (2 * _host.Settings.IntroductionInterval))
             return;
         if (!_adding.Remove(name, out var adding))
-            return;
-        var own = incarnation.Core.Group;
-        if (Validate(hello, adding.Change.Step) is { } error)
+            ReplaceWipedLearner(hello);
+        else if ((Validate(hello, adding.Change.Step) ?? ForeignStorageError(hello)) is { } error)
             Refuse(adding.ReplyTo, error);
-        else if (hello.Group == default || hello.Group == own)
-            RequestChange(adding.Change, hello.Self, adding.ReplyTo);
         else
-            Refuse(adding.ReplyTo, ForeignStorageError(name, hello.Group, own));
+            RequestChange(adding.Change, hello.Self, adding.ReplyTo);
+    }
+
+    /// <summary>Continues an addition with the node's new storage. The lost storage has never belonged to a voter.</summary>
+    private void ReplaceWipedLearner(BootstrapHello hello)
+    {
+        if (_learners.FindWiped(hello) is not { } wiped)
+            return;
+        var step = wiped.IsWitness ? MembershipStep.AddWitness : MembershipStep.Add;
+        if ((Validate(hello, step) ?? ForeignStorageError(hello) ?? VotersWithoutLease.RefusalOf(hello.Self, _host)) is not null)
+            return;
+        var intended = incarnation.Core.Configuration!.Intended;
+        var fresh = hello.Self with { Role = wiped.Role, Priority = wiped.Priority };
+        adminRequests.Amend(intended with { Members = [.. intended.Members.Select(member => member == wiped ? fresh : member)] });
     }
 
     private void CorrectAddresses()
@@ -345,9 +359,10 @@ internal sealed class MemberChanges(IReplicaIncarnation incarnation, AdminReques
     }
 
     /// <summary>A node with another group's storage would ignore all messages of this group, and neither side would notice.</summary>
-    private static string ForeignStorageError(string name, GroupId theirs, GroupId own) =>
-        $"The storage of {name} belongs to another group of this name, {theirs}, but this group is {own}. "
-        + $"Stop that node, wipe its disk, start it with bootstrap = join, and add it again.";
+    private string? ForeignStorageError(BootstrapHello hello) => hello.Group == default || hello.Group == incarnation.Core.Group
+        ? null
+        : $"The storage of {MemberNames.NameOf(hello.Self)} belongs to another group of this name, {hello.Group}, but this group is "
+            + $"{incarnation.Core.Group}. Stop that node, wipe its disk, start it with bootstrap = join, and add it again.";
 
     /// <summary>A member that is being added, and the message of the timer that asks again for its identity.</summary>
     public sealed record PendingAddition(ChangeMembership Change, Address Address, IActorRef ReplyTo, TimeSpan Deadline) : ILocalMessage;

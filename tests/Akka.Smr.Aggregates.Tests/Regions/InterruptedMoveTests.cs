@@ -1,0 +1,98 @@
+using Akka.Smr.TestKit;
+using Xunit;
+
+namespace Akka.Smr.Aggregates.Tests.Regions;
+
+/// <summary>A replica move must not wait for the timeout of a membership change, which is a minute. Runs on simulated nodes.</summary>
+[Trait("Clock", "Virtual")]
+[Trait("Category", "Slow")]
+public sealed class InterruptedMoveTests
+{
+    private static readonly TimeSpan Soon = TimeSpan.FromSeconds(25);
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Move_completes_soon_after_its_target_is_wiped(bool restartsLeader) => SimulatedWorld.Run(1, world =>
+    {
+        var move = new Move(world);
+        move.KillTargetWhileItCatchesUp();
+        if (restartsLeader)
+            move.Region.Start(move.Leader);
+
+        move.Region.Start(move.Target, wiped: true);
+
+        move.Region.Until(plan => plan.Find(1) is { IsMoving: false } shard && shard.Members.Contains(move.Target), Soon);
+        Assert.True(move.Region.StatusOf(1, move.Target).IsHealthy);
+    });
+
+    [Fact]
+    public void Change_that_waits_for_a_wiped_learner_is_reported_as_done() => SimulatedWorld.Run(2, world =>
+    {
+        var move = new Move(world);
+        move.KillTargetWhileItCatchesUp();
+        var promotion = move.ShardOn(move.Leader).PromoteMember(move.Target);
+        world.RunFor(TimeSpan.FromSeconds(1));
+        Assert.False(promotion.IsCompleted);
+
+        move.Region.Start(move.Target, wiped: true);
+
+        Assert.True(world.RunUntil(promotion, Soon).IsDone);
+    });
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Lost_membership_change_ends_soon(bool isAnotherInProgress) => SimulatedWorld.Run(3, world =>
+    {
+        var move = new Move(world);
+        if (isAnotherInProgress)
+            move.KillTargetWhileItCatchesUp();
+        var link = world.Network.OneWay(move.Source, move.Leader).Partition();
+
+        var removal = move.ShardOn(move.Source).RemoveMember(move.Source);
+        world.RunFor(TimeSpan.FromMilliseconds(50));
+        link.Reset().Heal();
+
+        Assert.Equal(SmrOutcome.Unknown, world.RunUntil(removal, Soon).Outcome);
+    });
+
+    /// <summary>The move of a follower of shard 1 to the fourth node.</summary>
+    private sealed class Move
+    {
+        private readonly SimulatedWorld _world;
+
+        public Move(SimulatedWorld world)
+        {
+            (_world, Region) = (world, new SimulatedRegion(world, 4, "replace-after = 1 h").StartAll());
+            Region.RunAdmin(static region => region.PauseRebalancing());
+            var members = Region.Until(static plan => !plan.IsMoving, Soon).Find(1)!.Members;
+            Leader = members.Single(member => Region.StatusOf(1, member).Leader == member);
+            (Source, Target) = (members.First(member => member != Leader), Region.Nodes.Except(members).Single());
+        }
+
+        public SimulatedRegion Region { get; }
+
+        public string Leader { get; }
+
+        public string Source { get; }
+
+        public string Target { get; }
+
+        public SmrClient ShardOn(string node) => Smr.Get(_world[node].System).Client("orders.1");
+
+        public void KillTargetWhileItCatchesUp()
+        {
+            _world.Network.Around(Target).Delay(Latency.Of(TimeSpan.FromMilliseconds(50)));
+            Region.RunAdmin(region => region.Move(1, Source, Target));
+            for (var end = _world.Now + Soon; Region.StatusOf(1, Leader).IntendedMembers.Count == 0;)
+            {
+                Assert.True(_world.Now < end, "The move has not started.");
+                _world.RunFor(TimeSpan.FromMilliseconds(10));
+            }
+
+            Region.Kill(Target);
+            _world.RunFor(TimeSpan.FromMilliseconds(100));
+        }
+    }
+}
