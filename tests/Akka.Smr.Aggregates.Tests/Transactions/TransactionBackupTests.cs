@@ -50,6 +50,39 @@ public sealed class TransactionBackupTests : IDisposable
     }
 
     [Fact]
+    public void Region_with_gaps_in_its_shard_numbers_commits_and_resolves_a_lock_through_another_member()
+    {
+        SimulatedWorld.Run(1, world =>
+        {
+            var bank = new AccountRegions(world);
+            bank.Fill(30, Ann, Abe);
+            bank.Await(bank.On().Region(Orders).Backup(PathOf("gaps")));
+        });
+
+        SimulatedWorld.Run(2, world =>
+        {
+            var bank = new AccountRegions(world, From("gaps"), vault: "");
+            bank.Nodes.RunAdmin(static admin => admin.ResumeAfterRestore());
+            bank.Nodes.RunAdmin(static admin => admin.Split(1));
+            var plan = bank.Nodes.Until(static plan => !plan.IsMoving, Long);
+            var shard = plan.Slices[Model.Slices.Of(Abe)];
+            Assert.True(shard > plan.Groups.Count);
+            bank.Commit(bank.Transfer(Ann, Abe, 5));
+            bank.Commit(bank.On().Transaction().Execute(Orders, Abe, new Withdraw(1)).Execute(Vault, Bob, new Deposit(1)));
+
+            // The shard's leader cannot reach the home, which is on n3.
+            bank.Nodes.RunAdmin(static admin => admin.PauseRebalancing());
+            bank.Nodes.RunAdmin(_ => bank.On().Client($"{Orders}.{shard}").TransferLeadership("n1"));
+            bank.Lock(Abe, new Withdraw(10), new Protocol.Transactions.AggregateAddress(Vault, Bob), 3).Commit(new Deposit(10));
+            world.Network.Between("n1", "n3").Partition();
+            world.RunFor(TimeSpan.FromSeconds(20));
+
+            Assert.Equal("n1", bank.Nodes.StatusOf(shard, "n1").Leader);
+            Assert.Equal(25, bank.Nodes.Ask<int>(Abe, new Deposit(1)));
+        });
+    }
+
+    [Fact]
     public void Regions_that_share_transactions_are_saved_together_and_resume_only_from_the_same_moment()
     {
         static AggregateTransaction Transfer(AccountRegions bank) =>
