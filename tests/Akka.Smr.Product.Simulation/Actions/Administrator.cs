@@ -69,37 +69,18 @@ internal sealed class Administrator(ProductRun run)
 
     public RegionPlan PlanOf(string region) => Done("read the plan", host => host.Smr.Region(region).Plan());
 
-    /// <summary>Adds a server to each group outside regions of which it is no working voter.</summary>
-    public void AddToGroups(Host server) => AddToGroups(server, givesUp: static () => false);
-
-    /// <summary>Adds a server after a promotion. A repeated call supersedes one that crashed in the first, which must be wiped.</summary>
-    public void AddToPromotedGroups(Host server, Fork promotion)
-    {
-        AddToGroups(server, IsSuperseded);
-        if (!IsSuperseded())
-            return;
-        run.Fleet.Wipe(server);
-        run.Fleet[server].Joins = true;
-        run.Fleet.Start(server);
-
-        // A region that was adding the node starts again only after a minute.
-        run.Wait(run.Regions.Count > 0 ? 25 : 0);
-        AddToGroups(server);
-
-        bool IsSuperseded() => promotion.WasInterrupted && run.Fleet[server].SupersededAt > promotion.EndedAt;
-    }
-
-    private void AddToGroups(Host server, Func<bool> givesUp)
+    /// <summary>Adds a server to each group outside regions of which it is no working voter, unless it must be wiped first.</summary>
+    public void AddToGroups(Host server)
     {
         var (isWitness, address) = (run.Fleet[server].IsWitness, run.Fleet.AddressOf(server));
         foreach (var group in run.Groups)
         {
             Until("add a member", () =>
             {
-                if (givesUp())
-                    return null;
                 if (Try(server, host => host.Smr.Status(group), out var own) is null && own is { IsHealthy: true, Leader: not null }
                     && own.Members.Any(member => member.Name == server.Name && member.Kind == (isWitness ? "witness" : "voter")))
+                    return null;
+                if (own is not null && SupersededNodes.MustBeWiped(run, own))
                     return null;
                 return Try(Any(), host => Add(host.Smr.Client(group)), out var added)
                     ?? (added.IsDone ? null : $"{group}, {server}: {added.Detail} Its status: {own?.Role} {own?.Fault}");

@@ -1,3 +1,4 @@
+using Akka.Smr.Aggregates;
 using Akka.Smr.Product.Simulation.Machines;
 using Akka.Smr.Product.Simulation.Runner;
 using Akka.Smr.TestKit.Storage;
@@ -7,7 +8,8 @@ namespace Akka.Smr.Product.Simulation.Actions;
 /// <summary>Ways to lose one server's disk, each followed by the runbook "A disk is lost".</summary>
 internal static class LostDisk
 {
-    public static bool Wipe(ProductRun run, SeededRandom random) => Lose(run, random, static _ => { });
+    /// <summary>Wipes a server, if possible while a replica moves to it.</summary>
+    public static bool Wipe(ProductRun run, SeededRandom random) => Lose(run, random, host => StartMoveTo(run, host));
 
     /// <summary>Changes or removes a stored row, or deletes a table file. The node must not serve wrong data.</summary>
     public static bool Corrupt(ProductRun run, SeededRandom random) => Lose(run, random, host =>
@@ -57,6 +59,25 @@ internal static class LostDisk
         run.Health.AwaitService(run.Fleet.Client);
         RunDamaged(run, random, host);
     });
+
+    /// <summary>Moves a group that a server lacks to that server, and returns when the group's status shows the change.</summary>
+    private static void StartMoveTo(ProductRun run, Host target)
+    {
+        if (run.Regions is not [var region, ..]
+            || run.Admin.PlanOf(region).Groups.LastOrDefault(group => !group.Needs(target.Name)) is not { } moved)
+            return;
+        var member = run.Fleet.Primaries.First(host => host.Name == moved.Members[0]);
+        _ = member.Smr.Region(region).Move(moved.Number, moved.Members[^1], target.Name);
+        for (var end = run.World.Now + TimeSpan.FromSeconds(3); run.World.Now < end; run.Wait(0.005))
+        {
+            if (run.Admin.Try(member, host => host.Smr.Status($"{region}.{moved.Number}"), out var status) is null
+                && status.IntendedMembers.Count > 0)
+            {
+                run.Count("target of a move wiped");
+                return;
+            }
+        }
+    }
 
     private static void RunDamaged(ProductRun run, SeededRandom random, Host host)
     {

@@ -1,5 +1,6 @@
 using Akka.Smr.Aggregates;
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Model.Health;
 using Akka.Smr.Product.Simulation.Runner;
 
 namespace Akka.Smr.Product.Simulation.Actions;
@@ -40,18 +41,12 @@ internal static class LostMajority
 
         // With a commit quorum, a surviving leader would continue until its restart.
         fleet.Start([.. replaced, .. survivors.Where(_ => leaves || run.Plan.Layout.HasCommitQuorum || random.Chance(0.3))]);
-        run.Wait(2);
         foreach (var group in run.Groups)
             RecoverGroup(run, random, fork, group, survivors);
         RecoverRegions(run, fork, survivors);
         fork.EndedAt = run.World.Now;
         run.Admin.Resume(random);
         Readmit(run, random, [.. lost.Except(replaced)]);
-
-        // A former member may learn that it is superseded only when a region places the group on its node again.
-        if (survivors.Count > 1)
-            run.Health.AwaitAllButSuperseded();
-        survivors.FindAll(host => fleet[host].SupersededInRegionAt > fork.StartedAt).ForEach(host => WipeFormerMember(run, host));
         SiteRunbooks.RejoinIfAdvised(run);
         run.CompleteFork(fork);
         return true;
@@ -104,6 +99,11 @@ internal static class LostMajority
 
     private static void RecoverGroup(ProductRun run, SeededRandom random, Fork fork, string group, List<Host> survivors)
     {
+        survivors.ForEach(survivor => run.Admin.Call(
+            "report the lost majority",
+            host => host.Smr.Status(group),
+            static status => status is { Leader: null, Role: not RoleNames.Recovering } ? null : $"{status.Node} is {status.Role}.",
+            [survivor]));
         var plan = run.Admin.Call(
             "inspect survivors",
             host => host.Smr.Client(group).InspectSurvivors(),
@@ -115,15 +115,6 @@ internal static class LostMajority
         run.Faults.AwaitEnd();
     }
 
-    /// <summary>A survivor may have a replica that had moved away. The recovery supersedes it, and the node must then be wiped.</summary>
-    private static void WipeFormerMember(ProductRun run, Host survivor)
-    {
-        run.Health.AwaitAllButSuperseded();
-        run.Fleet.Wipe(survivor);
-        run.Fleet.Start(survivor);
-        run.Admin.AddToGroups(survivor);
-    }
-
     /// <summary>Lets one old member return with its data, which must halt it. Then wipes the old members, and adds all nodes.</summary>
     private static void Readmit(ProductRun run, SeededRandom random, List<Host> old)
     {
@@ -132,8 +123,11 @@ internal static class LostMajority
             run.Fleet.Start(old[0]);
             run.Groups.ForEach(group => run.Health.AwaitFault(old[..1], group, ReplicaFault.Superseded));
 
-            // A shard may be replacing a lost voter with this node, and needs it for its majority until that voter is removed.
-            run.Wait(run.Regions.Count > 0 ? 5 : 0);
+            // A region may meanwhile place a shard on this node.
+            run.Fleet.Wipe(old[1..]);
+            run.Fleet.Start(old[1..]);
+            old = old[..1];
+            run.Admin.Call("spare the old member", run.Health.Survey, groups => SupersededNodes.WhyNeeded(old[0], groups));
         }
 
         run.Fleet.Wipe(old);

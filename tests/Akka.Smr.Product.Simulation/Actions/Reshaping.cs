@@ -1,6 +1,5 @@
 using Akka.Smr.Aggregates;
 using Akka.Smr.Aggregates.Placement;
-using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Product.Simulation.Runner;
 
 namespace Akka.Smr.Product.Simulation.Actions;
@@ -59,8 +58,9 @@ internal static class Reshaping
         var isStarted = false;
         foreach (var region in run.Regions)
         {
-            if (run.Admin.Any() is { IsRunning: true } host && RegionExtension.Find(host.System, region)?.Plan is { IsFounded: true } plan
-                && change(host.Smr.Region(region), plan) is { } call)
+            var host = run.Admin.Any();
+            if (run.Admin.Try(host, own => own.Smr.Region(region).Plan(), out var read) is null
+                && read is { IsDone: true, Value: { IsFounded: true } plan } && change(host.Smr.Region(region), plan) is { } call)
                 isStarted |= run.Admin.Try(host, _ => call, out var result) is null && result.IsDone;
         }
 

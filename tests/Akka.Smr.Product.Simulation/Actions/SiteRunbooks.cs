@@ -74,7 +74,6 @@ internal static class SiteRunbooks
         var second = run.BeginFork(ForkKind.Promotion, keptBefore);
         fleet.Wipe(fleet.Primaries);
         Promote(run, random, second, isHalted: true);
-        WipeSuperseded(run);
         FailBack(run, random, second);
         return true;
     }
@@ -109,7 +108,7 @@ internal static class SiteRunbooks
         run.Admin.Until("promote", () =>
         {
             var refusal = run.Admin.Try(run.Admin.Any(standbys), host => host.Smr.Site.Promote(options), out report);
-            fork.WasInterrupted |= refusal is not null && !isHalted;
+            fork.MayMissNodes |= refusal is not null || isHalted;
             if ((isHalted || standbys.Count == 1)
                 && refusal?.Contains(nameof(options.AcceptInconsistentCut), StringComparison.Ordinal) == true)
                 options = options with { AcceptInconsistentCut = true, AcceptLossOfShards = [.. Enumerable.Range(1, 9999)] };
@@ -137,7 +136,7 @@ internal static class SiteRunbooks
         run.Faults.AwaitEnd();
         for (var times = random.Pick([1, 1, 2]); times > 0; times--)
             run.Admin.Do("resume the site", static host => host.Smr.Site.Resume());
-        run.Fleet.Primaries.ForEach(server => run.Admin.AddToPromotedGroups(server, fork));
+        run.Fleet.Primaries.ForEach(run.Admin.AddToGroups);
         run.World.Network.All.Heal();
         AwaitHalt(run, old);
         run.Faults.MayInterrupt(old, random, 1);
@@ -169,17 +168,6 @@ internal static class SiteRunbooks
         run.Wait(10, () => writes.TrueForAll(static write => write.IsCompleted));
         var isAcknowledged = writes.Exists(static write => write is { IsCompleted: true, Result: true });
         run.Require(!isAcknowledged, check, $"The site {servers[0].Site} has acknowledged a command.");
-    }
-
-    /// <summary>A halted node that has missed the promotion keeps its data, and can be added only with empty storage.</summary>
-    private static void WipeSuperseded(ProductRun run)
-    {
-        run.Faults.AwaitEnd();
-        run.Wait(6);
-        var missed = run.Fleet.Primaries.FindAll(server => run.Groups.Exists(group =>
-            run.Admin.Call("status", host => host.Smr.Status(group), null, [server]).FaultKind == ReplicaFault.Superseded));
-        run.Fleet.Wipe(missed);
-        run.Fleet.Start(missed);
     }
 
     private static void AwaitHalt(ProductRun run, List<Host> old)

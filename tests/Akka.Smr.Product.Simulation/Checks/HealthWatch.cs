@@ -1,6 +1,7 @@
 using Akka.Smr.Aggregates;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Model.Health;
+using Akka.Smr.Product.Simulation.Actions;
 using Akka.Smr.Product.Simulation.Runner;
 
 namespace Akka.Smr.Product.Simulation.Checks;
@@ -28,17 +29,18 @@ internal sealed class HealthWatch(ProductRun run)
         AwaitStandby();
     }
 
+    /// <summary>Waits until the faults have ended and the primary is healthy. Wipes a superseded node if its status says so.</summary>
     public SurveyedGroup[] AwaitPrimary()
     {
         run.Faults.AwaitEnd();
-        return run.Admin.Call("become healthy", Survey, groups => groups.Select(ProblemOf).FirstOrDefault(problem => problem is not null));
+        var groups = run.Admin.Call("become healthy", Survey, seen => SupersededNodes.FindWipeable(run, seen) is null
+            ? seen.Select(ProblemOf).FirstOrDefault(static problem => problem is not null)
+            : null);
+        if (SupersededNodes.FindWipeable(run, groups) is not { } superseded)
+            return groups;
+        SupersededNodes.Replace(run, superseded);
+        return AwaitPrimary();
     }
-
-    /// <summary>Waits until all groups are healthy, except those that wait for a superseded replica to join.</summary>
-    public void AwaitAllButSuperseded() => run.Admin.Call("become healthy", Survey, groups => groups
-        .Where(static group => !group.Seen.Statuses.Any(status =>
-            status.FaultKind == ReplicaFault.Superseded && status.Node == group.Seen.Placement?.Joining))
-        .Select(ProblemOf).FirstOrDefault(static problem => problem is not null));
 
     /// <summary>Waits until every replica of the primary has everything that was acknowledged before the returned time.</summary>
     public TimeSpan AwaitReplication()

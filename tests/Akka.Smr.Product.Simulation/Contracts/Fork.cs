@@ -23,7 +23,7 @@ internal sealed class Fork(ForkKind kind, TimeSpan startedAt)
     public TimeSpan? EndedAt { get; set; }
 
     /// <summary>True if the operator had to repeat the promotion of a standby that had not halted.</summary>
-    public bool WasInterrupted { get; set; }
+    public bool MayMissNodes { get; set; }
 
     /// <summary>
     /// The fork loses no write that was acknowledged before this time: the call of the backup, the reported cut, or the last time at which

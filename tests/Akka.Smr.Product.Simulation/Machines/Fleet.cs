@@ -138,7 +138,7 @@ internal sealed class Fleet(ProductRun run)
             Stop(host);
             run.Note($"wipe {host}");
             host.Node.Disk.Wipe();
-            this[host].IsSuspect = false;
+            (this[host].IsSuspect, this[host].WipedAt) = (false, run.World.Now);
         }
     }
 
@@ -165,10 +165,6 @@ internal sealed class Fleet(ProductRun run)
             ReplicaFault.MachineFailed when fault.Detail.Contains(Faults.DiskFaults.ReadError, StringComparison.Ordinal) => true,
             _ => this[host].IsSuspect,
         };
-        if (fault.Kind == ReplicaFault.Superseded)
-            this[host].SupersededAt = run.World.Now;
-        if (fault.Kind == ReplicaFault.Superseded && !run.Groups.Contains(fault.Group))
-            this[host].SupersededInRegionAt = run.World.Now;
         run.Count($"replica fault {fault.Kind}");
         if (!isExplained)
             run.Fail($"unexpected {fault.Kind}", $"{fault.Group} on {host}: {fault.Detail}");

@@ -17,11 +17,8 @@ internal sealed class Installation(string member, LeaseChoice lease)
     /// <summary>The node's name in groups. A clone has that of its source.</summary>
     public string Member => member;
 
-    /// <summary>The time at which a replica of a region last reported that a successor has left it out.</summary>
-    public TimeSpan? SupersededInRegionAt { get; set; }
-
-    /// <summary>The same time for any replica.</summary>
-    public TimeSpan? SupersededAt { get; set; }
+    /// <summary>The time at which the operator last wiped the disk.</summary>
+    public TimeSpan WipedAt { get; set; }
 
     /// <summary>True for a witness of the groups outside regions. It has full replicas of regions.</summary>
     public bool IsWitness { get; init; }
