@@ -22,6 +22,12 @@ public sealed class PlanTests
         from plan in Drawn from workload in plan.Workloads from action in plan.Actions select (workload, action.Name)));
 
     [Fact]
+    public void At_least_a_third_of_the_plans_have_three_runbooks_or_more() => Assert.InRange(
+        Drawn.Count(static plan => plan.Actions.Count(static action => ActionCatalog.Find(action.Name).Class == ActionClass.Runbook) >= 3),
+        Drawn.Count / 3,
+        Drawn.Count);
+
+    [Fact]
     public void Shrinking_keeps_only_what_the_same_check_needs_to_fail()
     {
         var failed = Run(Plan.Parse("5/4+3+lease/a,b,c/kill:1,split:2,crash:3,pause:4,restore:5,idle:6"));

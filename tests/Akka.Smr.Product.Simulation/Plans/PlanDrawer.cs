@@ -15,6 +15,10 @@ internal sealed class PlanDrawer(ulong seed, IReadOnlyList<string>? only)
     private const int FixedSeeds = 30;
     private const int WorkloadsOfFixedSeeds = 7;
 
+    // The regular run must be short. The soak looks for faults that need the remains of earlier runbooks.
+    private static readonly int[] LaterRoundsOfFixedSeeds = [0, 0, 0, 0, 1, 2];
+    private static readonly int[] LaterRounds = [0, 1, 1, 2, 3, 5];
+
     private static readonly string[] WorkloadsWithRegions = ["decisions", "erasure", "transactions"];
 
     private readonly SeededRandom _random = new(seed, "plan");
@@ -59,7 +63,7 @@ internal sealed class PlanDrawer(ulong seed, IReadOnlyList<string>? only)
         var (faults, changes) = (Subset(layout, ActionClass.Fault, 4), Subset(layout, ActionClass.Change, 2));
         List<ActionKind> runbooks = [.. Subset(layout, ActionClass.Runbook, 4), .. first.Where(kind => kind.Class == ActionClass.Runbook)];
         List<List<ActionKind>> choices = [];
-        for (var rounds = _random.Pick([0, 0, 0, 0, 1, 2]); rounds > 0; rounds--)
+        for (var rounds = _random.Pick(seed <= FixedSeeds ? LaterRoundsOfFixedSeeds : LaterRounds); rounds > 0; rounds--)
         {
             for (var small = 1 + _random.Next(4); small > 0; small--)
                 choices.Add(_random.Chance(0.65) ? faults : changes);
