@@ -29,6 +29,9 @@ public sealed class SimulatedNetwork
     /// <summary>Outdated DNS records: a new connection to a key reaches the endpoint that is its value.</summary>
     internal Dictionary<SimulatedEndpoint, SimulatedEndpoint> Misdirected { get; } = [];
 
+    /// <summary>Is called with each frame that is delivered for the second time.</summary>
+    internal Action<ArrivedFrame>? Repeated { get; set; }
+
     /// <summary>Both directions between two nodes.</summary>
     public Links Between(string one, string other) => new(this, [Find(one, other), Find(other, one)]);
 

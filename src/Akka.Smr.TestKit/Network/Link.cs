@@ -29,7 +29,7 @@ internal sealed class Link(SimulatedNode from, SimulatedNode to, ulong seed)
 }
 
 /// <summary>A message from another node as it was delivered.</summary>
-internal readonly record struct ArrivedFrame(Incarnation From, Incarnation To, ByteString Frame);
+internal readonly record struct ArrivedFrame(Incarnation From, Incarnation To, ByteString Frame, long SentAt);
 
 /// <summary>A host and port on which a process can listen.</summary>
 internal readonly record struct SimulatedEndpoint(string Host, int Port)

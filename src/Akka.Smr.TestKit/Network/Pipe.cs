@@ -17,6 +17,8 @@ internal readonly record struct Segment(SegmentKind Kind, ByteString? Frame)
     public static readonly Segment Open = new(SegmentKind.Open, null);
     public static readonly Segment End = new(SegmentKind.End, null);
     public static readonly Segment Reset = new(SegmentKind.Reset, null);
+
+    public long SentAt { get; init; }
 }
 
 /// <summary>
@@ -34,7 +36,7 @@ internal sealed class Pipe(Connection connection, Link link) : LoopEvent(TraceKi
     private static readonly long RetransmissionDelay = TimeSpan.FromMilliseconds(200).Ticks;
 
     private readonly Queue<(Segment Segment, long Arrival)> _inFlight = new();
-    private readonly Queue<ByteString> _arrived = new();
+    private readonly Queue<Segment> _arrived = new();
     private long _lastArrival;
     private long _stalls;
     private bool _scheduled;
@@ -86,7 +88,7 @@ internal sealed class Pipe(Connection connection, Link link) : LoopEvent(TraceKi
         }
 
         _lastArrival = Math.Max(_lastArrival, Loop.Now + latency);
-        _inFlight.Enqueue((segment, _lastArrival));
+        _inFlight.Enqueue((segment with { SentAt = Loop.Now }, _lastArrival));
         if (_stalled && _inFlight.Count == 1)
             AwaitTimeout();
         Schedule();
@@ -117,10 +119,10 @@ internal sealed class Pipe(Connection connection, Link link) : LoopEvent(TraceKi
     {
         _broken = true;
         _inFlight.Clear();
-        while (mayDuplicate && _arrived.TryDequeue(out var frame))
+        while (mayDuplicate && _arrived.TryDequeue(out var segment))
         {
             if (link.Random.Chance(link.Duplication))
-                link.Duplicates.Enqueue(new ArrivedFrame(Source.Process!, Destination.Process!, frame));
+                link.Duplicates.Enqueue(new ArrivedFrame(Source.Process!, Destination.Process!, segment.Frame!, segment.SentAt));
         }
     }
 
@@ -193,7 +195,7 @@ internal sealed class Pipe(Connection connection, Link link) : LoopEvent(TraceKi
             case SegmentKind.Frame:
                 Destination.Receive(segment.Frame!);
                 if (segment.Frame!.Length > 0 && segment.Frame[0] == MessageTag)
-                    OnMessageDelivered(segment.Frame);
+                    OnMessageDelivered(segment);
                 break;
             case SegmentKind.End:
                 Destination.Out.Break(mayDuplicate: false);
@@ -206,7 +208,7 @@ internal sealed class Pipe(Connection connection, Link link) : LoopEvent(TraceKi
     }
 
     /// <summary>Records a delivered message, and delivers any pending duplicates from an earlier connection.</summary>
-    private void OnMessageDelivered(ByteString message)
+    private void OnMessageDelivered(Segment message)
     {
         if (link.Duplication > 0)
         {
@@ -221,6 +223,7 @@ internal sealed class Pipe(Connection connection, Link link) : LoopEvent(TraceKi
             if (repeat.From != Source.Process || repeat.To != Destination.Process)
                 continue;
             Loop.CountFault("message repeated");
+            connection.Network.Repeated?.Invoke(repeat);
             Destination.Receive(repeat.Frame);
         }
     }

@@ -14,6 +14,9 @@ internal interface IRun
     /// <summary>The forks so far, oldest first. Each is listed before it loses anything, and only the last can be unfinished.</summary>
     IReadOnlyList<Fork> Forks { get; }
 
+    /// <summary>The commands that the network has delivered twice.</summary>
+    List<Oracle.RepeatedCommand> RepeatedCommands { get; }
+
     /// <summary>The highest <see cref="Host.Release"/> that every server has, and that will not be rolled back.</summary>
     int Release { get; }
 

@@ -41,9 +41,6 @@ internal sealed class Attempt(Operation operation, string node, TimeSpan sentAt)
 
     public TimeSpan SentAt => sentAt;
 
-    /// <summary>The number of frames that the network had delivered twice when the attempt was sent.</summary>
-    public long EarlierDuplicates { get; init; }
-
     public TimeSpan AnsweredAt { get; set; } = TimeSpan.MaxValue;
 
     /// <summary>The position among the log's sends and answers. Times cannot order those of one instant.</summary>

@@ -28,14 +28,12 @@ internal sealed class ClientLog(IRun run, IReadOnlyList<Part> parts)
     /// <summary>The time at which a write was last acknowledged.</summary>
     public TimeSpan LastWriteAt { get; private set; }
 
-    private long Duplicates => run.World.Faults.GetValueOrDefault("message repeated");
-
     /// <summary>
     /// Returns true if a rejection rules out an effect. That relies on Akka.Remote, which delivers a message at most once. The simulated
     /// network can deliver a request again after the replica that refused it has become the leader.
     /// </summary>
     public bool IsRejectedForGood(Attempt attempt) => attempt.Answer.Outcome == SmrOutcome.Rejected
-        && (attempt.Answer.Rejection != SmrRejection.NoLeader || attempt.EarlierDuplicates == Duplicates);
+        && (attempt.Answer.Rejection != SmrRejection.NoLeader || !run.RepeatedCommands.Exists(command => command.BelongsTo(attempt)));
 
     /// <summary>Returns the histories as far as they are known now.</summary>
     public Histories Histories() => new(run.Forks, parts);
@@ -46,7 +44,6 @@ internal sealed class ClientLog(IRun run, IReadOnlyList<Part> parts)
             Operations.Add(operation);
         operation.Attempts.Add(new Attempt(operation, node, run.World.Now)
         {
-            EarlierDuplicates = Duplicates,
             Sender = (node, starts),
             SentPosition = ++_position,
         });
@@ -66,6 +63,8 @@ internal sealed class ClientLog(IRun run, IReadOnlyList<Part> parts)
         (attempt.AnsweredAt, attempt.AnsweredPosition, attempt.Answer) = (run.World.Now, ++_position, answer);
         Acknowledged += answer.IsDone ? 1 : 0;
         LastWriteAt = answer.IsDone && operation.IsWrite ? run.World.Now : LastWriteAt;
+        if (operation.IsWrite && run.RepeatedCommands.Exists(command => command.BelongsTo(attempt)))
+            run.Count("command repeated before its answer");
         run.Count($"answer {(answer.IsFinal ? answer.Outcome : answer)}");
         if (answer.Rejection is SmrRejection.TooLarge or SmrRejection.NotSerializable or SmrRejection.InvalidKey)
             run.Fail(Violations.UnexpectedError, $"{operation}: {answer.Detail}");

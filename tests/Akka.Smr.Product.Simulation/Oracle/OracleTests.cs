@@ -202,6 +202,39 @@ public sealed class OracleTests
         Assert.Equal(passes, model.Difference([new(A, [1, 2, 3])]) is null);
     }
 
+    [Theory]
+    [InlineData(2, true, true)]
+    [InlineData(2, false, false)]
+    [InlineData(1, true, false)]
+    public void Reader_may_mix_histories_only_across_shards_and_before_a_lost_position(int shard, bool hasLostPosition, bool passes)
+    {
+        var model = new ReadModel(_run, _run.Log, "reader");
+        Write(A, 1);
+        model.Add(A, 1, shard: 1);
+        Restore(keptBefore: TimeSpan.Zero);
+        Write(A, 2);
+        model.Add(A, 2, shard);
+        model.Discard(hasLostPosition);
+        Read(A, 2);
+        Assert.Equal(passes, Verdict() is null);
+    }
+
+    [Theory]
+    [InlineData("n1", 0, "a", true)]
+    [InlineData("n2", 0, "a", false)]
+    [InlineData("n1", -1, "a", false)]
+    [InlineData("n1", 1, "a", false)]
+    [InlineData("n1", 0, "b", false)]
+    public void Command_without_a_leader_may_take_effect_only_if_it_was_repeated(string node, int secondsLater, string list, bool passes)
+    {
+        Write(A, 1);
+        var attempt = _run.Log.Sent(Append(A, 2), "n1");
+        _run.Log.Answered(attempt, new Answer(SmrOutcome.Rejected) { Rejection = SmrRejection.NoLeader });
+        _run.RepeatedCommands.Add(new(node, attempt.SentAt + TimeSpan.FromSeconds(secondsLater), Encoding.UTF8.GetBytes(list)));
+        Read(A, 1, 2);
+        Assert.Equal(passes, Verdict() is null);
+    }
+
     [Fact]
     public void Search_finds_erased_data_in_journals_snapshots_and_tables()
     {
@@ -252,6 +285,8 @@ public sealed class OracleTests
         public string Primary => "";
 
         public IReadOnlyList<Fork> Forks { get; set; } = [];
+
+        public List<RepeatedCommand> RepeatedCommands { get; } = [];
 
         public int Release => 0;
 

@@ -10,8 +10,8 @@ internal sealed class ReadModel(IRun run, ClientLog log, string name, bool start
     private readonly Dictionary<ListId, List<int>> _lists = [];
     private readonly Dictionary<ListId, int> _shards = [];
 
-    // After a fork, one shard may deliver before another reports a lost position. If a list continues in another shard, an error may
-    // therefore come only after events of two histories. Without an error, the list must still end as the final one.
+    // An unavailable shard must not block a region's stream. So after a fork, one shard may deliver before another reports a lost position,
+    // and a list that continues in another shard may have events of two histories. Only that report excuses them.
     private readonly Dictionary<ListId, int> _lengthsBeforeMove = [];
 
     public bool StartsLate => startsLate;
@@ -36,8 +36,10 @@ internal sealed class ReadModel(IRun run, ClientLog log, string name, bool start
          select $"{name} has {list.Key} = [{string.Join(' ', read)}], but the list is [{string.Join(' ', list.Value)}].").FirstOrDefault();
 
     /// <summary>Ends the model after an error. The events before the error must still be those of some history.</summary>
-    public void Discard()
+    public void Discard(bool hasLostPosition)
     {
+        if (!hasLostPosition)
+            _lengthsBeforeMove.Clear();
         if (!startsLate)
         {
             log.StaleReads.AddRange(_lists.Select(list => new StaleRead(

@@ -2,6 +2,7 @@ using Akka.Smr.Product.Simulation.Actions;
 using Akka.Smr.Product.Simulation.Checks;
 using Akka.Smr.Product.Simulation.Faults;
 using Akka.Smr.Product.Simulation.Machines;
+using Akka.Smr.Product.Simulation.Oracle;
 using Akka.Smr.Product.Simulation.Plans;
 using Akka.Smr.Product.Simulation.Workloads;
 
@@ -27,6 +28,7 @@ internal sealed class ProductRun : IRun
                 ?? throw new FormatException($"There is no workload '{name}'.");
         }
 
+        world.Network.Repeated = frame => RepeatedCommands.AddRange(RepeatedCommand.In(frame));
         world.Trace.Logged = (node, text) =>
         {
             if (log is not null && !text.Contains("/endpointManager", StringComparison.Ordinal))
@@ -65,6 +67,8 @@ internal sealed class ProductRun : IRun
     public List<Fork> Forks { get; } = [];
 
     IReadOnlyList<Fork> IRun.Forks => Forks;
+
+    public List<RepeatedCommand> RepeatedCommands { get; } = [];
 
     public IReadOnlyList<Host> Hosts => Fleet.Hosts;
 

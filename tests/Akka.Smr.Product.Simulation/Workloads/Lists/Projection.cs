@@ -102,7 +102,7 @@ internal sealed class Projection(ClientPool clients, string name, Func<Host, obj
         var isLost = failure is SmrInvalidPositionException or SmrCommandFailedException && MayHaveLostPosition();
         if (!isTrimmed && !isLost)
             clients.Run.Fail(Violations.UnexpectedError, $"{name} has failed after {_last?.Position}: {failure}");
-        _model.Discard();
+        _model.Discard(isLost);
         (_model, _last) = (new ReadModel(clients.Run, clients.Log, name, startsLate: isTrimmed), null);
     }
 

@@ -1,0 +1,50 @@
+using System.Text;
+using Akka.Actor;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Serialization;
+using Akka.Smr.TestKit.Network;
+
+namespace Akka.Smr.Product.Simulation.Oracle;
+
+/// <summary>A proxy's command that the network has delivered twice.</summary>
+/// <param name="Node">The proxy's node.</param>
+/// <param name="SentAt">The time at which the proxy sent it.</param>
+/// <param name="Payload">The serialized command.</param>
+internal sealed record RepeatedCommand(string Node, TimeSpan SentAt, ReadOnlyMemory<byte> Payload)
+{
+    /// <summary>Returns the commands in a frame of Akka.Remote.</summary>
+    public static IEnumerable<RepeatedCommand> In(ArrivedFrame frame)
+    {
+        // AkkaProtocolMessage.payload, AckAndEnvelopeContainer.envelope, RemoteEnvelope.message
+        var message = Field(Field(Field(frame.Frame.Memory, 1), 2), 2);
+        var serializer = new SmrSerializer((ExtendedActorSystem)frame.To.Node.System);
+        string[] manifests =
+            [serializer.Manifest(new CommandBatch([])), serializer.Manifest(new MessageBatch([])), CompressedMessageCodec.Manifest];
+        return Requests(Field(message, 1).ToArray(), Encoding.UTF8.GetString(Field(message, 3).Span))
+            .Select(request => new RepeatedCommand(frame.From.Node.Name, new TimeSpan(frame.SentAt), request.Payload));
+
+        IEnumerable<Request> Requests(byte[] bytes, string manifest) =>
+            (manifests.Contains(manifest) ? serializer.FromBinary(bytes, manifest) : null) switch
+            {
+                CommandBatch commands => commands.Requests,
+                MessageBatch batch => batch.Messages.SelectMany(inner => Requests(inner.Message, inner.Manifest)),
+                _ => [],
+            };
+    }
+
+    /// <summary>Returns true if the attempt's node sent this command during the attempt, and to one of its lists.</summary>
+    public bool BelongsTo(Attempt attempt) => Node == attempt.Sender.Node && SentAt >= attempt.SentAt && SentAt <= attempt.AnsweredAt
+        && attempt.Operation.Steps.Any(step => Payload.Span.IndexOf(Encoding.UTF8.GetBytes(step.List.Name)) >= 0);
+
+    private static ReadOnlyMemory<byte> Field(ReadOnlyMemory<byte> message, int number)
+    {
+        for (var reader = new ProtoReader(message); reader.Next();)
+        {
+            if (reader.Field == number)
+                return reader.Bytes();
+        }
+
+        return default;
+    }
+}
