@@ -22,7 +22,7 @@ internal sealed class Fork(ForkKind kind, TimeSpan startedAt)
     /// <summary>Every write or linearizable read that is sent after this time reaches the new history. Null while unfinished.</summary>
     public TimeSpan? EndedAt { get; set; }
 
-    /// <summary>True if the operator had to repeat the promotion of a standby that had not halted.</summary>
+    /// <summary>True for a promotion that was repeated, or is that of a halted site. It supersedes nodes that are down.</summary>
     public bool MayMissNodes { get; set; }
 
     /// <summary>
