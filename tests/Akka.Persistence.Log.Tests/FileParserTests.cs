@@ -3,7 +3,7 @@ using Akka.Persistence.Log.Snapshots;
 using Akka.Persistence.Log.Storage;
 using CsCheck;
 using Xunit;
-using static Akka.Smr.Raft.Tests.Parsers.ParserCheck;
+using static Akka.Smr.TestSupport.Parsers.ParserCheck;
 
 namespace Akka.Persistence.Log.Tests;
 

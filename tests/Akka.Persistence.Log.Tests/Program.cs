@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using Akka.Persistence.Log.Events;
 using Akka.Persistence.Log.FileSystem;
@@ -17,17 +16,14 @@ namespace Akka.Persistence.Log.Tests;
 /// </summary>
 internal static class Program
 {
-    public static Process Start(params string[] args) =>
-        Process.Start(new ProcessStartInfo("dotnet", [typeof(Program).Assembly.Location, .. args]) { RedirectStandardOutput = true })!;
+    public static ChildProcess Start(params string[] args) =>
+        new ProcessLauncher("dotnet", [typeof(Program).Assembly.Location, .. args]).Start();
 
     /// <summary>Runs this program under a wrapper command, if any, and returns its output.</summary>
     public static async Task<string> Run(string[] wrapper, params string[] args)
     {
         string[] command = [.. wrapper, "dotnet", typeof(Program).Assembly.Location, .. args];
-        using var child = Process.Start(new ProcessStartInfo(command[0], command[1..]) { RedirectStandardOutput = true })!;
-        var output = await child.StandardOutput.ReadToEndAsync();
-        await child.WaitForExitAsync();
-        return output.Trim();
+        return (await new ProcessLauncher(command[0], command[1..]).Run()).StandardOutput.Trim();
     }
 
     public static void Main(string[] args)

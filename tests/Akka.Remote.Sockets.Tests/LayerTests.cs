@@ -1,5 +1,3 @@
-using Akka.Smr.Tests;
-
 namespace Akka.Remote.Sockets.Tests;
 
 /// <summary>Enforces the layers that docs/internals/architecture.md describes.</summary>

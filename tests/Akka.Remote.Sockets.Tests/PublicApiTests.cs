@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Akka.Hosting;
-using Akka.Smr.Tests;
 
 namespace Akka.Remote.Sockets.Tests;
 

@@ -1,7 +1,6 @@
 using Akka.Event;
 using Akka.Persistence.Query;
 using Akka.Smr.Aggregates.History.Archiving;
-using Akka.Smr.Cluster.Tests;
 using Akka.Streams;
 using Akka.Streams.Dsl;
 using Xunit;

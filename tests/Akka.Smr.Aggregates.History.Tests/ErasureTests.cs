@@ -1,6 +1,4 @@
 using Akka.Persistence.Query;
-using Akka.Smr.Cluster.Tests;
-using Akka.Smr.Raft.Tests;
 using Akka.Streams.Dsl;
 using Xunit;
 

@@ -5,7 +5,6 @@ using Akka.Cluster.Sharding;
 using Akka.Configuration;
 using Akka.Persistence.Query;
 using Akka.Smr.Aggregates.Placement;
-using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Persistence;
 using Akka.Streams;
 using Akka.Streams.Dsl;

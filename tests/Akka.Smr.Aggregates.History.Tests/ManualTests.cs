@@ -5,7 +5,6 @@ using Akka.Cluster.Sharding;
 using Akka.Hosting;
 using Akka.Persistence.Query;
 using Akka.Smr.Aggregates.Hosting;
-using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Persistence.Hosting;
 using Akka.Streams;
 using Akka.Streams.Dsl;

@@ -1,7 +1,5 @@
 using Akka.Actor;
 using Akka.Persistence.Query;
-using Akka.Smr.Cluster.Tests;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.History.Tests;

@@ -6,7 +6,6 @@ using Akka.Persistence;
 using Akka.Persistence.Query;
 using Akka.Persistence.Sql;
 using Akka.Persistence.Sql.Query;
-using Akka.Smr.Cluster.Tests;
 using Akka.Streams;
 using Akka.Streams.Dsl;
 using Microsoft.Data.Sqlite;

@@ -14,10 +14,9 @@ using Akka.Smr.Aggregates.Shards;
 using Akka.Smr.Aggregates.Tests.Placement;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Raft.Tests.Parsers;
 using CsCheck;
 using Xunit;
-using static Akka.Smr.Raft.Tests.Parsers.ParserCheck;
+using static Akka.Smr.TestSupport.Parsers.ParserCheck;
 
 namespace Akka.Smr.Aggregates.Tests;
 

@@ -9,7 +9,6 @@ using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Testing;
 using Akka.Smr.Aggregates.Tests.Examples;
 using Akka.Smr.Aggregates.Tests.Handovers;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.StateMachines;
 using Akka.Smr.TestKit;
 using Xunit;

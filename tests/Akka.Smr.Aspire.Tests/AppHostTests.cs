@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Akka.Smr.Cluster.Tests;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using Aspire.Hosting.Testing;

@@ -5,7 +5,6 @@ using Akka.Persistence.Log;
 using Akka.Smr.Benchmarks.Reports;
 using Akka.Smr.Benchmarks.Standby;
 using Akka.Smr.Byzantine;
-using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Ledger.Verification;
 using Akka.Smr.Retries;
 using Akka.Smr.StateMachines;

@@ -5,7 +5,6 @@ using Akka.Configuration;
 using Akka.Persistence.Log;
 using Akka.Smr.Benchmarks.Reports;
 using Akka.Smr.Benchmarks.Standby;
-using Akka.Smr.Cluster.Tests;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Benchmarks;

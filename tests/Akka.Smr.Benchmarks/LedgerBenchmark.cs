@@ -3,7 +3,6 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence.Log;
 using Akka.Smr.Benchmarks.Reports;
-using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Ledger;
 using Akka.Smr.Ledger.Verification;
 using Akka.Smr.Retries;

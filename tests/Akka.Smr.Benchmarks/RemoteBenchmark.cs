@@ -31,8 +31,7 @@ internal static class RemoteBenchmark
 
         var transport = new Options(args, "transport").Text("transport") ?? "dotnetty";
         using var peer = StartPeer(transport);
-        var address = Address.Parse(
-            await peer.StandardOutput.ReadLineAsync() ?? throw new InvalidOperationException("the peer did not start"));
+        var address = Address.Parse(await peer.ReadLine());
         var system = ActorSystem.Create("bench", Config(transport));
         var (sink, echo) = (RefTo(system, address, "sink"), RefTo(system, address, "echo"));
 
@@ -42,7 +41,6 @@ internal static class RemoteBenchmark
         await Report("ping-pong, 64 in flight", RoundTripsTogether, () => PingPong(system, echo, RoundTripsTogether, 64));
 
         await system.Terminate();
-        peer.Kill();
     }
 
     private static Config Config(string transport) => ConfigurationFactory.ParseString($$"""
@@ -58,13 +56,13 @@ internal static class RemoteBenchmark
         {{string.Join('\n', NodeConfiguration.Transport(transport))}}
         """);
 
-    private static Process StartPeer(string transport)
+    private static ChildProcess StartPeer(string transport)
     {
         var program = Environment.ProcessPath!;
         var arguments = new List<string> { "remote", Serve, transport };
         if (Path.GetFileNameWithoutExtension(program) == "dotnet")
             arguments.Insert(0, typeof(RemoteBenchmark).Assembly.Location);
-        return Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardInput = true })!;
+        return new ProcessLauncher(program, arguments).StartForBenchmark();
     }
 
     /// <summary>The second process. It exits when its standard input closes, so it never outlives the first.</summary>

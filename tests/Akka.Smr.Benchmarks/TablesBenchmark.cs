@@ -46,26 +46,16 @@ internal static class TablesBenchmark
     private static async Task<string> RunStage(string folder, int mebibytes, int rowBytes, int heap)
     {
         string[] arguments = [typeof(TablesBenchmark).Assembly.Location, "tables", "--folder", folder, "--node", Text(mebibytes)];
-        using var node = Process.Start(new ProcessStartInfo("dotnet", [.. arguments, "--row-bytes", Text(rowBytes)])
+        using var node = new ProcessLauncher("dotnet", [.. arguments, "--row-bytes", Text(rowBytes)])
         {
-            RedirectStandardOutput = true,
             Environment = { ["DOTNET_GCHeapHardLimit"] = ((long)heap << 20).ToString("x", CultureInfo.InvariantCulture) },
-        })!;
-        try
+        }.StartForBenchmark();
+        while (true)
         {
-            while (await node.StandardOutput.ReadLineAsync() is { } line)
-            {
-                if (line.StartsWith('='))
-                    return line[1..];
-                Console.Error.WriteLine(line);
-            }
-
-            throw new InvalidOperationException("The node ended without a result.");
-        }
-        finally
-        {
-            node.Kill();
-            await node.WaitForExitAsync();
+            var line = await node.ReadLine(Timeout.InfiniteTimeSpan);
+            if (line.StartsWith('='))
+                return line[1..];
+            Console.Error.WriteLine(line);
         }
 
         static string Text(int number) => number.ToString(CultureInfo.InvariantCulture);

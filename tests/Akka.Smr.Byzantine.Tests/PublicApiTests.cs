@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Akka.Smr.Ledger.Byzantine;
-using Akka.Smr.Tests;
 using Xunit;
 
 namespace Akka.Smr.Byzantine.Tests;

@@ -1,4 +1,3 @@
-using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Protocol.Backups;
 using Xunit;
 

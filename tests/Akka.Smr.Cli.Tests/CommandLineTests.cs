@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Text.RegularExpressions;
 using Akka.Smr.Cli.Http;
 using Akka.Smr.Cli.Output;
-using Akka.Smr.Cluster.Tests;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -14,7 +13,7 @@ namespace Akka.Smr.Cli.Tests;
 /// <summary>Tests invalid command lines, the exit codes of failed requests, and the reference page.</summary>
 public sealed class CommandLineTests
 {
-    private static string Page => File.ReadAllText(Path.Combine(Tool.Root, "docs", "reference", "cli.md"));
+    private static string Page => File.ReadAllText(Repository.PathOf("docs/reference/cli.md"));
 
     [Theory]
     [InlineData("stats", "smr --help")]

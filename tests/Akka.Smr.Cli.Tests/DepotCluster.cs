@@ -1,10 +1,8 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Net.Http.Json;
 using System.Net.Sockets;
 using System.Text.Json;
-using Akka.Smr.Cluster.Tests;
-using Depot;
+using Bank.Depot;
 using Microsoft.AspNetCore.Builder;
 
 namespace Akka.Smr.Cli.Tests;
@@ -16,7 +14,7 @@ internal sealed class DepotCluster(string hocon = "") : IAsyncDisposable
 
     private readonly int[] _ports = FreePorts.Take(2 * MaxNodes);
     private readonly Dictionary<int, WebApplication> _hosts = [];
-    private readonly Dictionary<int, Process> _processes = [];
+    private readonly Dictionary<int, ChildProcess> _processes = [];
     private readonly ConcurrentQueue<string> _log = new();
     private readonly HttpClient _http = new() { Timeout = Polling.DefaultTimeout };
 
@@ -49,28 +47,21 @@ internal sealed class DepotCluster(string hocon = "") : IAsyncDisposable
 
     public void StartProcess(int node, string more = "")
     {
-        var start = new ProcessStartInfo("dotnet", [Tool.Built("tests", "Depot"), JsonSerializer.Serialize(SettingsOf(node, more))])
+        var settings = JsonSerializer.Serialize(SettingsOf(node, more));
+        _processes[node] = new ProcessLauncher("dotnet", Tool.Built("tests", "Bank"), "depot", settings)
         {
-            WorkingDirectory = Folder,
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        var process = _processes[node] = Process.Start(start.ForShortRun())!;
-        process.OutputDataReceived += (_, line) => _log.Enqueue($"n{node}: {line.Data}");
-        process.ErrorDataReceived += (_, line) => _log.Enqueue($"n{node}: {line.Data}");
-        process.BeginOutputReadLine();
-        process.BeginErrorReadLine();
+            Folder = Folder,
+            IsShortRun = true,
+            OnLine = (_, line) => _log.Enqueue($"n{node}: {line.Text}"),
+        }.Start();
     }
 
     /// <summary>Kills the processes of some nodes.</summary>
     public async Task Kill(params int[] nodes)
     {
-        foreach (var node in nodes)
-            _processes[node].Kill();
+        await Task.WhenAll(nodes.Select(node => _processes[node].Kill()));
         foreach (var node in nodes)
         {
-            await _processes[node].WaitForExitAsync();
             _processes[node].Dispose();
             _processes.Remove(node);
         }

@@ -1,10 +1,9 @@
 using Akka.Actor;
 using Akka.Hosting;
 using Akka.Smr.Cli.Http;
-using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Hosting;
 using Akka.Smr.StateMachines;
-using Depot;
+using Bank.Depot;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;

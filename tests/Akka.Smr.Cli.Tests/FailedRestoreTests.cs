@@ -1,4 +1,3 @@
-using Akka.Smr.Cluster.Tests;
 using Xunit;
 
 namespace Akka.Smr.Cli.Tests;

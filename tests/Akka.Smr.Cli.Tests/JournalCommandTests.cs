@@ -4,10 +4,9 @@ using Akka.Hosting;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
 using Akka.Smr.Cli.Http;
-using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Hosting;
 using Akka.Smr.Persistence.Hosting;
-using Depot;
+using Bank.Depot;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
@@ -51,7 +50,7 @@ public sealed class JournalCommandTests : IDisposable
             (await smr.Run("journal", Id)).Expect(ExitCode.Success).Lines,
             static line => Assert.Equal("The highest number is 5. The events up to 1 are deleted.", line),
             static line => Assert.Matches("^snapshot #5 .*Z  System.String  \"state\"$", line),
-            static line => Assert.Matches(@"^event #2 .*Z  offset 2  \[money\]  Depot.Add  {""Number"":7}$", line),
+            static line => Assert.Matches(@"^event #2 .*Z  offset 2  \[money\]  Bank.Depot.Add  {""Number"":7}$", line),
             static line => Assert.Matches("^event #3 .*not shown", line),
             static line => Assert.Matches("^event #4 .*serializer 1 .*\"Name\":\"raw\"", line),
             static line => Assert.Matches("^event #5 .*\"last\"", line));

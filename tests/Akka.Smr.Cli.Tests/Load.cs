@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Akka.Smr.Cluster.Tests;
 
 namespace Akka.Smr.Cli.Tests;
 

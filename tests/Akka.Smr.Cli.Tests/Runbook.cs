@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Akka.Smr.Cluster.Tests;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -30,7 +29,7 @@ internal sealed partial class Runbook
     /// <summary>The values of the variables in the commands, such as <c>$EAST</c>.</summary>
     public Dictionary<string, string> Variables { get; init; } = [];
 
-    public static string SectionOf(string page, string heading) => File.ReadAllText(Path.Combine(Tool.Root, "docs", "operations", page))
+    public static string SectionOf(string page, string heading) => File.ReadAllText(Repository.PathOf($"docs/operations/{page}"))
         .Split("\n## ").Single(part => part.StartsWith($"{heading}\n", StringComparison.Ordinal));
 
     public static IEnumerable<string> CommandsIn(string section) =>

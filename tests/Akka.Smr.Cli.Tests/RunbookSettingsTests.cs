@@ -3,7 +3,7 @@ using Akka.Hosting;
 using Akka.Smr.Aggregates;
 using Akka.Smr.Aggregates.Hosting;
 using Akka.Smr.Hosting;
-using Depot;
+using Bank.Depot;
 using Microsoft.Extensions.DependencyInjection;
 using Xunit;
 

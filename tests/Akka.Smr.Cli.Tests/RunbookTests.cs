@@ -3,7 +3,6 @@ using System.Text.Json.Nodes;
 using Akka.Smr.Cli.Commands;
 using Akka.Smr.Cli.Http;
 using Akka.Smr.Cli.Output;
-using Akka.Smr.Cluster.Tests;
 using Xunit;
 using Xunit.Abstractions;
 

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 using Akka.Smr.Cli.Http;
-using Akka.Smr.Cluster.Tests;
 using Xunit;
 
 namespace Akka.Smr.Cli.Tests;
@@ -171,7 +170,7 @@ public sealed class RunningNodeTests(ThreeNodes nodes) : IClassFixture<ThreeNode
 
         var view = await _smr.Json("aggregate orders", Id);
 
-        Assert.Equal((Id, 2, "Depot.History"), (view.Text("id"), view.Number("sequence"), view.Text("type")));
+        Assert.Equal((Id, 2, "Bank.Depot.History"), (view.Text("id"), view.Number("sequence"), view.Text("type")));
         Assert.Equal("""{"Numbers":[5,7],"Ballast":""}""", view["state"]!.ToJsonString());
         Assert.Equal("reminder", view.Items("timers").Single().Text("key"));
         Assert.InRange(TimeSpan.FromMilliseconds(view.Items("timers")[0].Number("due_in_ms")!.Value).TotalHours, 1.5, 2);

@@ -5,7 +5,7 @@ using Akka.Hosting;
 using Akka.Smr.Aggregates.Hosting;
 using Akka.Smr.Cli.Http;
 using Akka.Smr.Hosting;
-using Depot;
+using Bank.Depot;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;

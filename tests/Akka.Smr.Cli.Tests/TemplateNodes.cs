@@ -1,9 +1,7 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Akka.Smr.Cluster.Tests;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -15,10 +13,10 @@ namespace Akka.Smr.Cli.Tests;
 /// </summary>
 internal sealed class TemplateNodes(bool hasAggregates, ITestOutputHelper output) : IAsyncDisposable
 {
-    private static readonly string AppConf = Path.Combine(Tool.Root, "src", "Akka.Smr.Templates", "content", "smr", "SmrApp", "app.conf");
+    private static readonly string AppConf = Repository.PathOf("src/Akka.Smr.Templates/content/smr/SmrApp/app.conf");
 
     private readonly Dictionary<string, int[]> _ports = [];
-    private readonly Dictionary<string, Process> _processes = [];
+    private readonly Dictionary<string, ChildProcess> _processes = [];
     private readonly HttpClient _http = new() { Timeout = Polling.DefaultTimeout };
 
     /// <summary>The working directory of all nodes and of the tool.</summary>
@@ -39,29 +37,25 @@ internal sealed class TemplateNodes(bool hasAggregates, ITestOutputHelper output
         {
             Members = new[] { EntryOf(node) },
             Node = new { Host = "127.0.0.1", Port = PortsOf(node)[0], DataFolder = $"data/{node}" },
-            Smr = new { Depot.DepotApp.Token },
+            Smr = new { Bank.Depot.DepotApp.Token },
             Logging = new { LogLevel = new { Default = "Warning" } },
         };
         await File.WriteAllTextAsync(Path.Combine(Folder, "appsettings.json"), JsonSerializer.Serialize(settings));
         await File.WriteAllTextAsync(Path.Combine(Folder, "app.conf"), await File.ReadAllTextAsync(AppConf) + shared);
         var program = Tool.Built("tests", hasAggregates ? "TemplateAggregates" : "TemplateActor");
-        var start = new ProcessStartInfo("dotnet", [program, $"--urls={UrlOf(node)}"])
-        {
-            WorkingDirectory = Folder,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
+        List<string> arguments = [program, $"--urls={UrlOf(node)}"];
         if (own is not null)
         {
             await File.WriteAllTextAsync(Path.Combine(Folder, $"{node}.conf"), own);
-            start.ArgumentList.Add($"--Node:Settings={node}.conf");
+            arguments.Add($"--Node:Settings={node}.conf");
         }
 
-        var process = _processes[node] = Process.Start(start.ForShortRun())!;
-        process.OutputDataReceived += (_, line) => output.WriteLine($"{node}: {line.Data}");
-        process.ErrorDataReceived += (_, line) => output.WriteLine($"{node}: {line.Data}");
-        process.BeginOutputReadLine();
-        process.BeginErrorReadLine();
+        var process = _processes[node] = new ProcessLauncher("dotnet", arguments)
+        {
+            Folder = Folder,
+            IsShortRun = true,
+            OnLine = (_, line) => output.WriteLine($"{node}: {line.Text}"),
+        }.Start();
         await Polling.Until($"{node} has started", () => Probe(node), role => role is not null || process.HasExited);
         Assert.False(process.HasExited, $"{node} has exited.");
     }
@@ -69,9 +63,7 @@ internal sealed class TemplateNodes(bool hasAggregates, ITestOutputHelper output
     public async Task Kill(string node)
     {
         _processes.Remove(node, out var process);
-        process!.Kill();
-        await process.WaitForExitAsync();
-        process.Dispose();
+        await process!.DisposeAsync();
     }
 
     public void LoseDisk(string node) => Directory.Delete(Path.Combine(Folder, "data", node), recursive: true);

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Akka.Smr.Cluster.Tests;
 using Xunit;
 using Xunit.Abstractions;
 

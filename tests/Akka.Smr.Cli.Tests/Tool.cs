@@ -1,11 +1,7 @@
-using System.Diagnostics;
-using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Akka.Smr.Aggregates.Tests.Examples;
 using Akka.Smr.Cli.Output;
-using Akka.Smr.Cluster.Tests;
-using Depot;
+using Bank.Depot;
 using Xunit;
 
 namespace Akka.Smr.Cli.Tests;
@@ -14,8 +10,6 @@ namespace Akka.Smr.Cli.Tests;
 /// <param name="Url">The value of SMR_URL.</param>
 internal sealed record Tool(string? Url = null)
 {
-    public static string Root { get; } = Path.GetFullPath(Path.Combine(Path.GetDirectoryName(SourceFile())!, "..", ".."));
-
     public string? Token { get; init; } = DepotApp.Token;
 
     /// <summary>The operator's answer to a prompt; null if there is no terminal.</summary>
@@ -23,7 +17,8 @@ internal sealed record Tool(string? Url = null)
 
     /// <summary>Returns the path of a program with precompiled assemblies. Those in <c>tests</c> are built that way.</summary>
     public static string Built(string folder, string project) => folder == "tests"
-        ? Path.Combine(Root, folder, project, "bin", new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name, "net10.0", $"{project}.dll")
+        ? Path.Combine(
+            Repository.Root, folder, project, "bin", new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name, "net10.0", $"{project}.dll")
         : ExampleProgram.Install(folder, project);
 
     /// <summary>Runs a command line whose arguments are separated by spaces. Further arguments may contain spaces.</summary>
@@ -43,30 +38,16 @@ internal sealed record Tool(string? Url = null)
 
     public async Task<Outcome> RunProcess(string line, string folder)
     {
-        var start = new ProcessStartInfo("dotnet", [Built("src", "Akka.Smr.Cli"), .. Split(line)])
+        var result = await new ProcessLauncher("dotnet", [Built("src", "Akka.Smr.Cli"), .. Split(line)])
         {
-            WorkingDirectory = folder,
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
+            Folder = folder,
+            IsShortRun = true,
             Environment = { ["SMR_URL"] = Url, ["SMR_TOKEN"] = Token },
-        };
-        using var process = Process.Start(start.ForShortRun())!;
-        try
-        {
-            var (output, error) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
-            await process.WaitForExitAsync().WaitAsync(3 * Polling.DefaultTimeout);
-            return new Outcome(line, (ExitCode)process.ExitCode, await output, await error);
-        }
-        finally
-        {
-            process.Kill();
-        }
+        }.Run(3 * Polling.DefaultTimeout);
+        return new Outcome(line, (ExitCode)result.ExitCode, result.StandardOutput, result.StandardError);
     }
 
     private static string[] Split(string line) => line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
-
-    private static string SourceFile([CallerFilePath] string path = "") => path;
 
     private string? Variable(string name) => name switch { "SMR_URL" => Url, "SMR_TOKEN" => Token, _ => null };
 }

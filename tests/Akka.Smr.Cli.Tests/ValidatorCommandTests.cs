@@ -1,11 +1,10 @@
 using Akka.Actor;
 using Akka.Hosting;
 using Akka.Smr.Byzantine;
-using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Hosting;
 using Akka.Smr.Ledger.Verification;
 using Akka.Smr.StateMachines;
-using Depot;
+using Bank.Depot;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Logging;

@@ -1,4 +1,3 @@
-using Akka.Smr.Tests;
 using Xunit;
 
 namespace Akka.Smr.Coordination.Tests;

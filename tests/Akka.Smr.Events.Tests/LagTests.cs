@@ -1,7 +1,6 @@
 using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Smr.Cluster.Tests;
 using Akka.Streams;
 using Xunit;
 

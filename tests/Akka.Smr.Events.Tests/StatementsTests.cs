@@ -1,4 +1,3 @@
-using Akka.Smr.Cluster.Tests;
 using Statements;
 using Xunit;
 
@@ -16,7 +15,7 @@ public sealed class StatementsTests : IAsyncLifetime
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("smr-statements-");
 
     // The three members, followed by the reader.
-    private readonly ExampleProcess[] _processes = new ExampleProcess[Reader + 1];
+    private readonly ChildProcess[] _processes = new ChildProcess[Reader + 1];
     private Akka.Actor.ActorSystem _here = null!;
 
     private SmrClient Client => Smr.Get(_here).Client(Statements.Node.Group);
@@ -61,7 +60,7 @@ public sealed class StatementsTests : IAsyncLifetime
         await Until(() => Sums().Sum(line => line.Lines) >= 2 * payments);
         Assert.Equal(balances.Cents, Sums().ToDictionary(line => line.Account, line => line.Cents));
         Assert.Equal(2 * payments, Sums().Sum(line => line.Lines));
-        Assert.False(_processes[Reader].HasEnded, _processes[Reader].Output);
+        Assert.False(_processes[Reader].HasExited, _processes[Reader].Describe());
     }
 
     /// <summary>Retries until the payment is acknowledged. The session ensures that it is applied once.</summary>
@@ -107,8 +106,15 @@ public sealed class StatementsTests : IAsyncLifetime
         Start(process);
     }
 
-    private void Start(int process) =>
-        _processes[process] = new ExampleProcess(_ports, _folder.FullName, process == Reader ? ["read"] : ["member", $"{process + 1}"]);
+    private void Start(int process)
+    {
+        string[] arguments = process == Reader ? ["read"] : ["member", $"{process + 1}"];
+        _processes[process] = new ProcessLauncher("dotnet", [Path.Combine(AppContext.BaseDirectory, "Statements.dll"), .. arguments])
+        {
+            IsShortRun = true,
+            Environment = { ["PORTS"] = string.Join(' ', _ports), ["DATA"] = _folder.FullName },
+        }.Start();
+    }
 
     private List<(string Account, long Lines, long Cents)> Sums()
     {
@@ -120,6 +126,6 @@ public sealed class StatementsTests : IAsyncLifetime
     {
         for (var deadline = DateTime.UtcNow + WaitTimeout; !condition(); await Task.Delay(50))
             Assert.True(
-                DateTime.UtcNow < deadline, $"The read model does not come to have all payments. It said: {_processes[Reader].Output}");
+                DateTime.UtcNow < deadline, $"The read model does not come to have all payments. {_processes[Reader].Describe()}");
     }
 }

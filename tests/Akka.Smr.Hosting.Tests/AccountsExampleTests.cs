@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Http.Json;
 using Accounts;
 using Akka.Actor;
-using Akka.Smr.Cluster.Tests;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Xunit;

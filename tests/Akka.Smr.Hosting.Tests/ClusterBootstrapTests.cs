@@ -8,7 +8,6 @@ using Akka.Http.Dsl;
 using Akka.Management;
 using Akka.Management.Cluster.Bootstrap;
 using Akka.Management.Dsl;
-using Akka.Smr.Cluster.Tests;
 using Ceen.Httpd;
 using Microsoft.Extensions.Hosting;
 using Xunit;

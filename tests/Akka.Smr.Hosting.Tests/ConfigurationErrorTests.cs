@@ -4,7 +4,6 @@ using Akka.Cluster.Hosting;
 using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Remote.Hosting;
-using Akka.Smr.Cluster.Tests;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Xunit;
 

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Remote.Hosting;
-using Akka.Smr.Cluster.Tests;
 using Xunit;
 
 namespace Akka.Smr.Hosting.Tests;

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Observability;
 using Xunit;
 

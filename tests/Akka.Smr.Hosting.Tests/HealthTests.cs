@@ -1,8 +1,6 @@
 using Akka.Actor;
 using Akka.Hosting;
 using Akka.Remote;
-using Akka.Smr.Cluster.Tests;
-using Akka.Smr.Raft.Tests;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Xunit;
 

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Akka.Smr.Tests;
 using Xunit;
 
 namespace Akka.Smr.Hosting.Tests;

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Smr.Cluster.Tests;
 using Xunit;
 
 namespace Akka.Smr.Hosting.Tests;

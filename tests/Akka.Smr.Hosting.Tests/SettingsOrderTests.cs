@@ -4,7 +4,6 @@ using Akka.Configuration.Hocon;
 using Akka.Hosting;
 using Akka.Persistence.Hosting;
 using Akka.Remote.Hosting;
-using Akka.Smr.Cluster.Tests;
 using Xunit;
 
 namespace Akka.Smr.Hosting.Tests;

@@ -3,7 +3,6 @@ using Akka.Cluster.Hosting;
 using Akka.Coordination;
 using Akka.Event;
 using Akka.Hosting;
-using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Coordination.Leases;
 using Xunit;
 

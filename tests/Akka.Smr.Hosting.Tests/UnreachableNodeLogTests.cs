@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Hosting;
-using Akka.Smr.Cluster.Tests;
 using Microsoft.Extensions.Logging;
 using Xunit;
 using LogLevel = Microsoft.Extensions.Logging.LogLevel;

@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Akka.Smr.Ledger.Hosting;
 using Akka.Smr.Ledger.Verification;
-using Akka.Smr.Tests;
 using Xunit;
 
 namespace Akka.Smr.Ledger.Tests;

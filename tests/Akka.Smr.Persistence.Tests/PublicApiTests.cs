@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Akka.Smr.Persistence.Hosting;
-using Akka.Smr.Tests;
 using Xunit;
 
 namespace Akka.Smr.Persistence.Tests;

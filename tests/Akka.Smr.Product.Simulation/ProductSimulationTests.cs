@@ -1,8 +1,6 @@
-using System.Diagnostics;
 using Akka.Smr.Product.Simulation.Plans;
 using Akka.Smr.Product.Simulation.Runner;
 using Akka.Smr.Product.Simulation.Workloads;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -45,14 +43,13 @@ public sealed class ProductSimulationTests(ITestOutputHelper output)
     public async Task Plan_has_the_same_trace_in_another_process()
     {
         var plan = $"1/2/{string.Join(',', WorkloadCatalog.All.Select(static workload => workload.Name))}/split:1,crash:1,restore:1";
-        using var child = Process.Start(
-            new ProcessStartInfo("dotnet", [typeof(Program).Assembly.Location, "--plan", plan]) { RedirectStandardOutput = true })!;
-        var there = child.StandardOutput.ReadToEndAsync();
+        using var child = new ProcessLauncher("dotnet", typeof(Program).Assembly.Location, "--plan", plan).Start();
 
         var here = PlanRunner.Run(Plan.Parse(plan));
 
         Assert.Null(here.Failure);
-        Assert.Contains($"Trace {here.TraceHash:x16}, {here.Steps} steps", await there, StringComparison.Ordinal);
+        await child.WaitForExit(Timeout.InfiniteTimeSpan);
+        Assert.Contains($"Trace {here.TraceHash:x16}, {here.Steps} steps", child.StandardOutput, StringComparison.Ordinal);
     }
 
     private Campaign AssertPass(IEnumerable<Plan> plans)

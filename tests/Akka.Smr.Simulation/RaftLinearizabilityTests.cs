@@ -1,5 +1,4 @@
 using Akka.Smr.Simulation.Linearizability;
-using Akka.Smr.Simulation.World;
 using Xunit;
 
 namespace Akka.Smr.Simulation;

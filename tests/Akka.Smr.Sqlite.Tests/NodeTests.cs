@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence.Log;
-using Akka.Smr.Sqlite.Tests.Files;
 using Akka.Smr.Sqlite.Tests.Groups;
 using Akka.Smr.Sqlite.Tests.Machines;
 using Akka.Smr.StateMachines;

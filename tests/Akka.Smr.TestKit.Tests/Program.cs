@@ -16,14 +16,8 @@ internal static class Program
     /// <summary>Runs a seed in another process and returns its output.</summary>
     public static async Task<string> RunInChildProcess(ulong seed)
     {
-        var start = new ProcessStartInfo("dotnet", [typeof(Program).Assembly.Location, seed.ToString(CultureInfo.InvariantCulture)])
-        {
-            RedirectStandardOutput = true,
-        };
-        using var child = Process.Start(start)!;
-        var output = await child.StandardOutput.ReadToEndAsync();
-        await child.WaitForExitAsync();
-        return output.Trim();
+        var child = new ProcessLauncher("dotnet", typeof(Program).Assembly.Location, seed.ToString(CultureInfo.InvariantCulture));
+        return (await child.Run(Timeout.InfiniteTimeSpan)).StandardOutput.Trim();
     }
 
     public static void Main(string[] args)

@@ -1,4 +1,3 @@
-using Akka.Smr.Raft.Tests.Parsers;
 using Akka.Smr.Topics.Clients;
 using Akka.Smr.Topics.Protos;
 using Akka.Smr.Topics.Tests.Support;

@@ -3,7 +3,6 @@ using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Hosting;
-using Akka.Persistence.Log.Tests;
 using Akka.Smr.Hosting;
 using Akka.Smr.Topics.Hosting;
 using Akka.Smr.Topics.Model;

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
 using Akka.Actor;
-using Akka.Persistence.Log.Tests;
 using Akka.Streams;
 using Akka.Streams.Dsl;
 using Xunit;
@@ -18,24 +17,12 @@ public sealed class LargeTopicTests(ITestOutputHelper output)
     public async Task Topic_of_ten_times_the_heap_limit_is_written_compacted_and_read()
     {
         using var folder = new TemporaryFolder();
-        var start = new ProcessStartInfo("dotnet", [typeof(LargeTopicTests).Assembly.Location, folder.Path, "1024"])
+        var result = await new ProcessLauncher("dotnet", [typeof(LargeTopicTests).Assembly.Location, folder.Path, "1024"])
         {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
             Environment = { ["DOTNET_GCHeapHardLimit"] = $"{HeapBytes:x}" },
-        };
-        using var process = Process.Start(start)!;
-        try
-        {
-            var printed = Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
-            output.WriteLine(string.Concat(await printed.WaitAsync(TimeSpan.FromMinutes(8))));
-            await process.WaitForExitAsync();
-            Assert.Equal(0, process.ExitCode);
-        }
-        finally
-        {
-            process.Kill();
-        }
+        }.Run(TimeSpan.FromMinutes(8));
+        output.WriteLine(result.Output);
+        Assert.Equal(0, result.ExitCode);
     }
 
     /// <summary>Writes each key twice, and compacts only then. The arguments are a folder and the size of a value.</summary>

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Akka.Smr.Tests;
 using Akka.Smr.Topics.Hosting;
 using Xunit;
 

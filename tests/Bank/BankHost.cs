@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Configuration;
 using Akka.Persistence.Log;
 using Akka.Persistence.Sql;
 using Akka.Smr;
@@ -8,19 +7,17 @@ using Akka.Smr.Deployment;
 namespace Bank;
 
 /// <summary>A minimal host. It loads the given HOCON files, highest priority first, and contains no code for groups or signals.</summary>
-internal static class Program
+internal static class BankHost
 {
     private const int Blockers = 10_000;
 
-    private static async Task Main(string[] files)
+    public static async Task Run(string[] files)
     {
         // On Linux, .NET delivers socket completions, including heartbeats, through its thread pool unless this is set before the first
         // socket is opened.
         Environment.SetEnvironmentVariable("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", "1");
 
-        var config = files.Select(file => ConfigurationFactory.ParseString(File.ReadAllText(file))).Aggregate(
-            (over, under) => over.WithFallback(under));
-        config = config.WithFallback(SmrDefaults.Config).WithFallback(SqlPersistence.DefaultConfiguration).WithFallback(
+        var config = HoconFiles.Read(files).WithFallback(SmrDefaults.Config).WithFallback(SqlPersistence.DefaultConfiguration).WithFallback(
             LogPersistence.DefaultConfig);
         var system = ActorSystem.Create("bank", DurableSqlite.Setup(config));
         new Thread(BlockThreadPoolOnInput) { IsBackground = true }.Start();

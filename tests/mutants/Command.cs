@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using Akka.Smr.TestSupport.Processes;
 
 namespace Akka.Smr.Mutants;
 
@@ -9,20 +9,18 @@ internal static class Command
     public static (int? ExitCode, string Output) Run(
         string program, IEnumerable<string> arguments, TimeSpan timeout, IReadOnlyDictionary<string, string>? environment = null)
     {
-        var start = new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
+        var start = new ProcessLauncher(program, arguments);
         foreach (var (name, value) in environment ?? new Dictionary<string, string>())
             start.Environment[name] = value;
 
-        using var process = Process.Start(start) ?? throw new InvalidOperationException($"{program} cannot be started.");
-        var output = process.StandardOutput.ReadToEndAsync();
-        var errors = process.StandardError.ReadToEndAsync();
-        if (!process.WaitForExit(timeout))
+        try
         {
-            process.Kill(entireProcessTree: true);
-            process.WaitForExit();
+            var result = start.Run(timeout).GetAwaiter().GetResult();
+            return (result.ExitCode, result.Output);
+        }
+        catch (TimeoutException)
+        {
             return (null, "");
         }
-
-        return (process.ExitCode, output.Result + errors.Result);
     }
 }

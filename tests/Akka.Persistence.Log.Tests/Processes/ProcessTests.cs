@@ -26,12 +26,10 @@ public sealed class ProcessTests : IDisposable
         {
             using var worker = Program.Start("work", _folder.Path, $"{seed}", $"{done}", format);
             for (var lines = random.Next(1, 100); lines > 0; lines--)
-                done = int.Parse((await worker.StandardOutput.ReadLineAsync())!, CultureInfo.InvariantCulture);
-            worker.Kill();
+                await worker.ReadLine();
+            await worker.Kill();
             // Operations that the worker reported before it was killed also count.
-            foreach (var line in (await worker.StandardOutput.ReadToEndAsync()).Split('\n', StringSplitOptions.RemoveEmptyEntries))
-                done = int.Parse(line, CultureInfo.InvariantCulture);
-            await worker.WaitForExitAsync();
+            done = int.Parse(worker.Output[^1], CultureInfo.InvariantCulture);
 
             var model = Operation.From(seed).Take(done).Aggregate(Model.Empty, static (before, operation) => before.After(operation));
             var next = model.After(Operation.From(seed).ElementAt(done));
@@ -53,10 +51,9 @@ public sealed class ProcessTests : IDisposable
         try
         {
             await folder.Events.HighestOf("p");
-            using var second = Program.Start("work", _folder.Path, "1", "0", format);
             Assert.Contains(
                 "give each node a folder of its own: akka.persistence.log.folder",
-                await second.StandardOutput.ReadToEndAsync(),
+                await Program.Run([], "work", _folder.Path, "1", "0", format),
                 StringComparison.Ordinal);
         }
         finally
@@ -69,8 +66,7 @@ public sealed class ProcessTests : IDisposable
     public async Task Writes_complete_while_the_thread_pool_is_blocked()
     {
         using var blocked = Program.Start("blocked", _folder.Path);
-        Assert.Equal("50 of 50", await blocked.StandardOutput.ReadLineAsync());
-        blocked.Kill();
+        Assert.Equal("50 of 50", await blocked.ReadLine());
     }
 
     private string Find(string format)

@@ -7,8 +7,7 @@ public sealed class StraceTheoryAttribute : TheoryAttribute
 {
     public StraceTheoryAttribute()
     {
-        var folders = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator);
-        if (!OperatingSystem.IsLinux() || !folders.Any(static folder => File.Exists(Path.Combine(folder, "strace"))))
+        if (!OperatingSystem.IsLinux() || Programs.Find("strace") is null)
             Skip = "This test needs Linux and strace on PATH.";
     }
 }

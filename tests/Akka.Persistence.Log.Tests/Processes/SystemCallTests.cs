@@ -1,7 +1,6 @@
 using Akka.Persistence.Log.FileSystem;
 using Akka.Persistence.Log.Folders;
 using Akka.Persistence.Log.Tests.Workloads;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Persistence.Log.Tests.Processes;

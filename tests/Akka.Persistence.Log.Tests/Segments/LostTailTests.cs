@@ -2,7 +2,6 @@ using Akka.Persistence.Log.Events;
 using Akka.Persistence.Log.Folders;
 using Akka.Persistence.Log.Segments;
 using Akka.Persistence.Log.Tests.Disks;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Persistence.Log.Tests.Segments;

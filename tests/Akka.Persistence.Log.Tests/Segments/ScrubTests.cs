@@ -2,7 +2,6 @@ using Akka.Persistence.Log.Events;
 using Akka.Persistence.Log.Storage;
 using Akka.Persistence.Log.Tests.Disks;
 using Akka.Persistence.Log.Tests.Workloads;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Persistence.Log.Tests.Segments;

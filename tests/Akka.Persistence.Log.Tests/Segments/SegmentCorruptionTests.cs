@@ -3,7 +3,6 @@ using Akka.Persistence.Log.Folders;
 using Akka.Persistence.Log.Segments;
 using Akka.Persistence.Log.Storage;
 using Akka.Persistence.Log.Tests.Disks;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Persistence.Log.Tests.Segments;

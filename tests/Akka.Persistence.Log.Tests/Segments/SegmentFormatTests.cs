@@ -6,7 +6,7 @@ using Akka.Persistence.Log.Storage;
 using Akka.Persistence.Log.Tests.Disks;
 using CsCheck;
 using Xunit;
-using static Akka.Smr.Raft.Tests.Parsers.ParserCheck;
+using static Akka.Smr.TestSupport.Parsers.ParserCheck;
 
 namespace Akka.Persistence.Log.Tests.Segments;
 

@@ -1,6 +1,5 @@
 using Akka.Persistence.Log.Events;
 using Akka.Persistence.Log.Tests.Disks;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Persistence.Log.Tests.Segments;

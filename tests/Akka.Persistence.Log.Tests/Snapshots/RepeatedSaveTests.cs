@@ -1,6 +1,5 @@
 using Akka.Persistence.Log.Folders;
 using Akka.Persistence.Log.Tests.Contracts;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Persistence.Log.Tests.Snapshots;

@@ -1,7 +1,6 @@
 using Akka.Persistence.Log.FileSystem;
 using Akka.Persistence.Log.Tests.Contracts;
 using Akka.Persistence.Log.Tests.Processes;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Persistence.Log.Tests.Snapshots;

@@ -1,5 +1,4 @@
 using Akka.Smr.Aggregates.Testing;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Decisions;

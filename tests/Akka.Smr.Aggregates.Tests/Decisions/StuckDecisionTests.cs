@@ -2,8 +2,6 @@ using Akka.Actor;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Tests.Regions;
-using Akka.Smr.Cluster.Tests;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Decisions;

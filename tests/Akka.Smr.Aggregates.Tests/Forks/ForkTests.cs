@@ -8,7 +8,6 @@ using Akka.Smr.Events;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines.Snapshots;
 using Xunit;

@@ -6,7 +6,6 @@ using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Tests.Examples;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Handovers;

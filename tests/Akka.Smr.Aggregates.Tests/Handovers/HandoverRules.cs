@@ -6,7 +6,6 @@ using Akka.Smr.Aggregates.Tests.Examples;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Sessions;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Handovers;

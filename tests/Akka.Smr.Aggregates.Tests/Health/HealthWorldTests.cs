@@ -1,7 +1,6 @@
 using Akka.Smr.Aggregates.Tests.Regions;
 using Akka.Smr.Model.Health;
 using Akka.Smr.Observability;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.TestKit;
 using Xunit;
 

@@ -5,7 +5,6 @@ using Akka.Remote.Hosting;
 using Akka.Smr.Aggregates.Hosting;
 using Akka.Smr.Aggregates.Tests.Manual;
 using Akka.Smr.Aggregates.Tests.Regions;
-using Akka.Smr.Cluster.Tests;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Xunit;

@@ -2,7 +2,6 @@ using System.Text.RegularExpressions;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Aggregates.Tests.Regions;
-using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Hosting;
 using Akka.Smr.Hosting.Tests.Dashboard;
 using Xunit;

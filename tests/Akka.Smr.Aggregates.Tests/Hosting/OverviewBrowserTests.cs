@@ -6,7 +6,6 @@ using Akka.Configuration;
 using Akka.Smr.Aggregates.Hosting.Endpoints;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Tests.Regions;
-using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Hosting;
 using Akka.Smr.Hosting.Tests.Dashboard;
 using Microsoft.Playwright;

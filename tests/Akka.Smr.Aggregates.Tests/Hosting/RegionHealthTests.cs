@@ -4,7 +4,6 @@ using Akka.Remote;
 using Akka.Remote.Hosting;
 using Akka.Smr.Aggregates.Hosting;
 using Akka.Smr.Aggregates.Tests.Regions;
-using Akka.Smr.Cluster.Tests;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;

@@ -5,7 +5,6 @@ using Akka.Hosting;
 using Akka.Remote.Hosting;
 using Akka.Smr.Aggregates.Hosting;
 using Akka.Smr.Aggregates.Tests.Regions;
-using Akka.Smr.Cluster.Tests;
 using Microsoft.Extensions.Hosting;
 using Xunit;
 

@@ -4,7 +4,6 @@ using System.Text.Json.Nodes;
 using Akka.Smr.Aggregates.Hosting;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Aggregates.Tests.Regions;
-using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Hosting.Tests.Dashboard;
 using Microsoft.AspNetCore.Builder;
 using Xunit;

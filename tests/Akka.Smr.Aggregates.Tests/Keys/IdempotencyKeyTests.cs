@@ -3,7 +3,6 @@ using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Tests.Examples;
 using Akka.Smr.Aggregates.Tests.Transactions;
 using Akka.Smr.Protocol.Keys;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.TestKit;
 using Xunit;
 using static Akka.Smr.Aggregates.Tests.Transactions.AccountRegions;

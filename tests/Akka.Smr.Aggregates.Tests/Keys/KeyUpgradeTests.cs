@@ -3,7 +3,6 @@ using Akka.Configuration;
 using Akka.Smr.Aggregates.Tests.Examples;
 using Akka.Smr.Aggregates.Tests.Regions;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.TestKit;
 using Xunit;
 using static Akka.Smr.Aggregates.Tests.Transactions.AccountRegions;

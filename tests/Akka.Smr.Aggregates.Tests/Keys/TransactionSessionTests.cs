@@ -8,7 +8,6 @@ using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Aggregates.Tests.Examples;
 using Akka.Smr.Aggregates.Tests.Transactions;
 using Akka.Smr.Protocol.Keys;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.TestKit;
 using Xunit;
 using static Akka.Smr.Aggregates.Tests.Transactions.AccountRegions;

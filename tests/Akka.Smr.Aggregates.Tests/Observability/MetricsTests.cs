@@ -4,7 +4,6 @@ using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Configuration;
 using Akka.Smr.Aggregates.Tests.Regions;
-using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Events;
 using Akka.Smr.Observability;
 using Akka.Streams;

@@ -1,7 +1,6 @@
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Protocol.Serialization;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Placement;

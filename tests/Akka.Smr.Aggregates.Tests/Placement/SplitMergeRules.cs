@@ -2,7 +2,6 @@ using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Regions;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Placement;

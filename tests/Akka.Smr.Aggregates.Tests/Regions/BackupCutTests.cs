@@ -1,6 +1,5 @@
 using Akka.Configuration;
 using Akka.Smr.Aggregates.Protocol;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.TestKit;
 using Xunit;
 using static Akka.Smr.Aggregates.Tests.Regions.RecoverySteps;

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Configuration;
 using Akka.Smr.Aggregates.Regions;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.TestKit;
 using Akka.Smr.TestKit.Tests.Clones;
 using Xunit;

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Configuration;
-using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Model.Settings;
 using Xunit;
 

@@ -4,7 +4,6 @@ using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Protocol;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.StateMachines;
 using Akka.Smr.TestKit;
 using Xunit;

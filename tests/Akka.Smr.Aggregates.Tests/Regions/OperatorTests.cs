@@ -1,5 +1,4 @@
 using Akka.Smr.Aggregates.Placement;
-using Akka.Smr.Cluster.Tests;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;

@@ -1,6 +1,5 @@
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Routing;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;

@@ -5,7 +5,6 @@ using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Testing;
 using Akka.Smr.Protocol.Backups;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.TestKit;
 using Xunit;
 

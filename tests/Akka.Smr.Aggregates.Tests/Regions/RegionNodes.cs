@@ -3,7 +3,6 @@ using Akka.Cluster.Sharding;
 using Akka.Configuration;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
-using Akka.Smr.Cluster.Tests;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
@@ -63,7 +62,7 @@ internal sealed class RegionNodes : IAsyncDisposable
 
     /// <summary>Waits until the plan satisfies the predicate.</summary>
     public async Task<RegionPlan> Until(string node, Predicate<RegionPlan> isRight) =>
-        (await Cluster.Tests.Polling.Until(
+        (await Polling.Until(
             "the plan is right", async () => new Seen(await Plan(node)), seen => isRight(seen.Plan), DefaultTimeout)).Plan;
 
     public Task Kill(string node) => _systems.Remove(node, out var system) ? system.Terminate() : Task.CompletedTask;

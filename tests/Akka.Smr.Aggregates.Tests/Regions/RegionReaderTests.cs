@@ -5,7 +5,6 @@ using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Events;
 using Akka.Smr.Events.Tests;
-using Akka.Smr.Raft.Tests;
 using Akka.Streams;
 using Akka.Streams.Dsl;
 using Xunit;

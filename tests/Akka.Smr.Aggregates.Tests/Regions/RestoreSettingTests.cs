@@ -1,7 +1,6 @@
 using Akka.Configuration;
 using Akka.Smr.Aggregates.Tests.Sites;
 using Akka.Smr.Observability;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.TestKit;
 using Xunit;
 

@@ -9,7 +9,6 @@ using Akka.Smr.Aggregates.Tests.Sites;
 using Akka.Smr.Aggregates.Tests.Transactions;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.TestKit;
 using Xunit;
 

@@ -1,6 +1,5 @@
 using Akka.Configuration;
 using Akka.Smr.Aggregates.Model;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.Replicas;
 using Akka.Smr.Runtime;
 using Akka.Smr.TestKit;

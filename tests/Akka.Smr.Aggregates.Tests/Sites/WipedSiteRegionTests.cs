@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.TestKit;
 using Xunit;
 using static Akka.Smr.Aggregates.Tests.Sites.SiteSteps;

@@ -4,7 +4,6 @@ using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Aggregates.Tests.Manual;
-using Akka.Smr.Cluster.Tests;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Transactions;

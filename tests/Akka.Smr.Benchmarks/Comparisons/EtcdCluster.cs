@@ -1,9 +1,7 @@
-using System.Diagnostics;
 using System.Globalization;
 using Akka.Smr.Benchmarks.Load;
 using Akka.Smr.Benchmarks.Nodes;
 using Akka.Smr.Benchmarks.Reports;
-using Akka.Smr.Cluster.Tests;
 
 namespace Akka.Smr.Benchmarks.Comparisons;
 
@@ -28,13 +26,9 @@ internal sealed class EtcdCluster : IRival
 
     public string What => RowNames.EtcdWrites;
 
-    private static bool IsInstalled => (Environment.GetEnvironmentVariable("PATH") ?? "")
-        .Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
-        .Any(folder => File.Exists(Path.Combine(folder, Program)));
-
     public static async Task<EtcdCluster> Start(string parentFolder)
     {
-        if (!IsInstalled)
+        if (Programs.Find(Program) is null)
             throw new FileNotFoundException("there is no program `etcd` on the path");
         var cluster = new EtcdCluster(new Processes(parentFolder), [.. FreePorts.Take(2 * Nodes).Select(At)]);
         try
@@ -73,7 +67,7 @@ internal sealed class EtcdCluster : IRival
             "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer,
             "--initial-cluster", string.Join(',', _peers.Select((each, at) => $"{NameOf(at)}={Shown(each)}")),
         ];
-        _processes.Start(new ProcessStartInfo(Program, words));
+        _processes.Start(new ProcessLauncher(Program, words));
     }
 
     private async Task WaitUntilItServes()

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Akka.Smr.Benchmarks.Load;
-using Akka.Smr.Cluster.Tests;
 
 namespace Akka.Smr.Benchmarks.Nodes;
 

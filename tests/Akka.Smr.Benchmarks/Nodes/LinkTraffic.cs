@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Text.RegularExpressions;
 
@@ -27,14 +26,8 @@ internal readonly partial record struct LinkTraffic(double Payload, double Packe
     {
         var ends = nodes.Select(
             node => string.Create(CultureInfo.InvariantCulture, $"sport = :{node.Options.Port} or dport = :{node.Options.Port}"));
-        var start = new ProcessStartInfo(
-            "ss", ["-tinHO", "state", "established", $"( {string.Join(" or ", ends)} )"])
-        { RedirectStandardOutput = true };
-        using var process = Process.Start(start)!;
-        var text = await process.StandardOutput.ReadToEndAsync();
-        await process.WaitForExitAsync();
-        if (process.ExitCode != 0)
-            throw new InvalidOperationException($"ss ended with {process.ExitCode}.");
+        var result = await new ProcessLauncher("ss", "-tinHO", "state", "established", $"( {string.Join(" or ", ends)} )").Run();
+        var text = result.EnsureSuccess().StandardOutput;
         return new LinkTraffic(Sum(BytesSent(), text), Sum(PacketsSent(), text));
     }
 

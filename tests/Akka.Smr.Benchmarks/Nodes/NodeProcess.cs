@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.Json;
 
 namespace Akka.Smr.Benchmarks.Nodes;
@@ -12,9 +11,9 @@ internal sealed class NodeProcess : IDisposable
 
     private static readonly TimeSpan AnswerTime = TimeSpan.FromMinutes(6);
     private readonly SemaphoreSlim _requestLock = new(1);
-    private readonly Process _process;
+    private readonly ChildProcess _process;
 
-    private NodeProcess(NodeOptions options, Process process) => (Options, _process) = (options, process);
+    private NodeProcess(NodeOptions options, ChildProcess process) => (Options, _process) = (options, process);
 
     public NodeOptions Options { get; }
 
@@ -24,24 +23,10 @@ internal sealed class NodeProcess : IDisposable
     public int ExitCode => _process.ExitCode;
 
     /// <summary>The CPU time of all its threads.</summary>
-    public TimeSpan Cpu
-    {
-        get
-        {
-            _process.Refresh();
-            return _process.TotalProcessorTime;
-        }
-    }
+    public TimeSpan Cpu => _process.ProcessorTime;
 
     /// <summary>Its memory in bytes.</summary>
-    public long WorkingSet
-    {
-        get
-        {
-            _process.Refresh();
-            return _process.WorkingSet64;
-        }
-    }
+    public long WorkingSet => _process.Memory;
 
     /// <summary>The size of its files in bytes.</summary>
     public long DiskBytes => new DirectoryInfo(Options.Folder).EnumerateFiles().Sum(file => file.Exists ? file.Length : 0);
@@ -54,9 +39,7 @@ internal sealed class NodeProcess : IDisposable
         string[] dll = Path.GetFileNameWithoutExtension(program) == "dotnet" ? [typeof(NodeProcess).Assembly.Location] : [];
         if (options.Build is { } build)
             (program, dll) = ("dotnet", [build]);
-        var start = new ProcessStartInfo(
-            program, [.. dll, Program, .. options.ToArguments()])
-        { RedirectStandardInput = true, RedirectStandardOutput = true };
+        var start = new ProcessLauncher(program, [.. dll, Program, .. options.ToArguments()]);
         return new NodeProcess(options, processes.Start(start));
     }
 
@@ -66,10 +49,8 @@ internal sealed class NodeProcess : IDisposable
         await _requestLock.WaitAsync();
         try
         {
-            await _process.StandardInput.WriteLineAsync(JsonSerializer.Serialize(request));
-            await _process.StandardInput.FlushAsync();
-            var answer = await _process.StandardOutput.ReadLineAsync().WaitAsync(AnswerTime);
-            return JsonSerializer.Deserialize<T>(answer ?? throw new InvalidOperationException($"Node {Options.Name} has ended."))!;
+            _process.WriteLine(JsonSerializer.Serialize(request));
+            return JsonSerializer.Deserialize<T>(await _process.ReadLine(AnswerTime))!;
         }
         finally
         {
@@ -80,33 +61,23 @@ internal sealed class NodeProcess : IDisposable
     public Task<NodeStatus> Status() => Ask<NodeStatus>(new NodeRequest(Verb.Status));
 
     /// <summary>Kills the process. This resembles a power failure, except that the page cache survives.</summary>
-    public async Task Kill()
-    {
-        _process.Kill();
-        await _process.WaitForExitAsync();
-    }
+    public Task Kill() => _process.Kill();
 
     /// <summary>Suspends all threads of the process for a while. Its connections stay open.</summary>
     public async Task Pause(TimeSpan time)
     {
-        await Signal("STOP");
+        _process.Pause();
         await Task.Delay(time);
-        await Signal("CONT");
+        _process.Resume();
     }
 
     /// <summary>Shuts the node down gracefully, so that it first transfers its leaderships.</summary>
     public async Task Leave()
     {
-        _process.StandardInput.Close();
-        await _process.WaitForExitAsync();
+        _process.CloseInput();
+        await _process.WaitForExit(AnswerTime);
     }
 
     /// <summary>Releases this handle. The process itself is stopped together with the others.</summary>
     public void Dispose() => _requestLock.Dispose();
-
-    private async Task Signal(string name)
-    {
-        using var kill = Process.Start("sh", ["-c", $"kill -{name} {Id}"]);
-        await kill.WaitForExitAsync();
-    }
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Runtime.InteropServices;
 
 namespace Akka.Smr.Benchmarks.Nodes;
@@ -9,7 +8,6 @@ namespace Akka.Smr.Benchmarks.Nodes;
 /// </summary>
 internal sealed class Processes : IDisposable
 {
-    private static readonly TimeSpan EndingTime = TimeSpan.FromSeconds(30);
     private static readonly PosixSignal[] Endings = [PosixSignal.SIGINT, PosixSignal.SIGTERM, PosixSignal.SIGHUP, PosixSignal.SIGQUIT];
     private static readonly HashSet<Processes> Open = [];
 
@@ -17,7 +15,7 @@ internal sealed class Processes : IDisposable
         [.. Endings.Select(signal => PosixSignalRegistration.Create(signal, End))];
 
     private readonly Lock _gate = new();
-    private readonly List<Process> _all = [];
+    private readonly List<ChildProcess> _all = [];
     private bool _isDisposed;
 
     static Processes() => AppDomain.CurrentDomain.ProcessExit += static (_, _) => DisposeAll();
@@ -34,12 +32,12 @@ internal sealed class Processes : IDisposable
     public string Folder { get; }
 
     /// <summary>Starts a process. Throws <see cref="ObjectDisposedException"/> after disposal.</summary>
-    public Process Start(ProcessStartInfo start)
+    public ChildProcess Start(ProcessLauncher start)
     {
         lock (_gate)
         {
             ObjectDisposedException.ThrowIf(_isDisposed, this);
-            var process = Process.Start(start)!;
+            var process = start.StartForBenchmark();
             _all.Add(process);
             return process;
         }
@@ -54,11 +52,11 @@ internal sealed class Processes : IDisposable
                 return;
             _isDisposed = true;
             foreach (var process in _all)
-                process.Kill(entireProcessTree: true);
+                process.KillTree();
 
             // A process that is still running could write into the folder while it is being deleted.
             foreach (var process in _all)
-                process.WaitForExit(EndingTime);
+                process.Dispose();
             Directory.Delete(Folder, recursive: true);
         }
 

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
 using Akka.Smr.Benchmarks.Nodes;
-using Akka.Smr.Cluster.Tests;
 
 namespace Akka.Smr.Benchmarks.Standby;
 
@@ -78,11 +77,7 @@ internal sealed class Sites : IDisposable
             var threads = standby.Threads.Cast<ProcessThread>().Where(static thread => thread.CurrentPriority != LowestPriority).ToList();
             if (threads.Count == 0)
                 return;
-            using var renice = Process.Start(new ProcessStartInfo(
-                "renice", [Text(LowestPriority), "-p", .. threads.Select(static thread => Text(thread.Id))])
-            { RedirectStandardOutput = true })!;
-            await renice.StandardOutput.ReadToEndAsync();
-            await renice.WaitForExitAsync();
+            await new ProcessLauncher("renice", [Text(LowestPriority), "-p", .. threads.Select(static thread => Text(thread.Id))]).Run();
         }
 
         throw new InvalidOperationException("renice has not lowered the standby's priority. Pass --control-runs 0 to omit the controls.");

@@ -11,7 +11,7 @@ internal abstract class BrokerCluster(string parentFolder) : IAsyncDisposable
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(40);
 
     private readonly Processes _processes = new(parentFolder);
-    private string? _lastOutput;
+    private readonly List<ChildProcess> _started = [];
 
     protected string Folder => _processes.Folder;
 
@@ -27,13 +27,7 @@ internal abstract class BrokerCluster(string parentFolder) : IAsyncDisposable
         return ValueTask.CompletedTask;
     }
 
-    protected void Run(ProcessStartInfo start)
-    {
-        start.RedirectStandardOutput = true;
-        var process = _processes.Start(start);
-        process.OutputDataReceived += (_, line) => _lastOutput = string.IsNullOrWhiteSpace(line.Data) ? _lastOutput : line.Data;
-        process.BeginOutputReadLine();
-    }
+    protected void Run(ProcessLauncher start) => _started.Add(_processes.Start(start));
 
     protected async Task<T> WhenStarted<T>(Func<Task<T>> attempt)
     {
@@ -46,7 +40,8 @@ internal abstract class BrokerCluster(string parentFolder) : IAsyncDisposable
             catch (Exception failure)
             {
                 if (clock.Elapsed > StartTimeout)
-                    throw new TimeoutException($"{GetType().Name} has not started. Its last output: {_lastOutput}", failure);
+                    throw new TimeoutException(
+                        $"{GetType().Name} has not started.\n{string.Join('\n', _started.Select(static one => one.Describe()))}", failure);
             }
         }
     }

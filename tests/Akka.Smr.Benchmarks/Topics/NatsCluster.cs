@@ -1,5 +1,3 @@
-using System.Diagnostics;
-using Akka.Smr.Cluster.Tests;
 using NATS.Client.Core;
 using NATS.Client.JetStream;
 using NATS.Client.JetStream.Models;
@@ -19,7 +17,7 @@ internal sealed class NatsCluster(string parentFolder) : BrokerCluster(parentFol
         foreach (var (port, route) in ports.Zip(routes))
         {
             var path = Path.Combine(Folder, $"{port}");
-            Run(new ProcessStartInfo("nats-server", [
+            Run(new ProcessLauncher("nats-server", [
                 "--name", $"{port}", "--addr", "127.0.0.1", "--port", $"{port}", "--jetstream", "--store_dir", path, "--log", $"{path}.log",
                 "--cluster_name", Subject, "--cluster", route, "--routes", string.Join(',', routes)]));
         }

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-using Akka.Smr.Cluster.Tests;
 using RabbitMQ.Client;
 
 namespace Akka.Smr.Benchmarks.Topics;
@@ -18,7 +16,7 @@ internal sealed class RabbitCluster(string parentFolder) : BrokerCluster(parentF
     public override async Task Start(int clients)
     {
         var names = FreePorts.Take(1)[0];
-        Run(new ProcessStartInfo("epmd", ["-address", "127.0.0.1", "-port", $"{names}"]));
+        Run(new ProcessLauncher("epmd", ["-address", "127.0.0.1", "-port", $"{names}"]));
         for (var node = 0; node < Nodes; node++)
         {
             // One after another, so that each finds the cluster of the first.
@@ -57,7 +55,7 @@ internal sealed class RabbitCluster(string parentFolder) : BrokerCluster(parentF
             cluster_formation.classic_config.nodes.1 = r0@localhost
             cluster_formation.classic_config.nodes.2 = r{node}@localhost
             """);
-        Run(new ProcessStartInfo(File.Exists(DebianProgram) ? DebianProgram : "rabbitmq-server")
+        Run(new ProcessLauncher(File.Exists(DebianProgram) ? DebianProgram : "rabbitmq-server")
         {
             Environment =
             {

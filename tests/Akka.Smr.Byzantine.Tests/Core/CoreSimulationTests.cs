@@ -1,5 +1,4 @@
 using Akka.Smr.Byzantine.Consensus;
-using Akka.Smr.Simulation.Specification;
 using Xunit;
 
 namespace Akka.Smr.Byzantine.Tests.Core;

@@ -2,7 +2,6 @@ using System.Diagnostics.Metrics;
 using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Smr.Byzantine.Tests.Support;
-using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Retries;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;

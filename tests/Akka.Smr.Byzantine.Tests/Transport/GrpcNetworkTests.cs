@@ -6,7 +6,6 @@ using Akka.Actor;
 using Akka.Smr.Byzantine.Chain;
 using Akka.Smr.Byzantine.Tests.Support;
 using Akka.Smr.Byzantine.Transport;
-using Akka.Smr.Cluster.Tests;
 using Google.Protobuf;
 using Xunit;
 

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Akka.Smr.Cli.Http;
-using Akka.Smr.Cluster.Tests;
 using Xunit;
 using Xunit.Abstractions;
 

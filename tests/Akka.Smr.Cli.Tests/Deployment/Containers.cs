@@ -1,6 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
-using Akka.Smr.Cluster.Tests;
 
 namespace Akka.Smr.Cli.Tests.Deployment;
 
@@ -26,13 +24,9 @@ internal sealed class Containers
             bench.Write(file, File.ReadAllText(Path.Combine(Template, "SmrApp", file)));
     }
 
-    public static string Template { get; } = Path.Combine(Tool.Root, "src", "Akka.Smr.Templates", "content", "smr");
+    public static string Template { get; } = Repository.PathOf("src/Akka.Smr.Templates/content/smr");
 
-    public static async Task<int> ExitCodeOf(Process process)
-    {
-        await process.WaitForExitAsync().WaitAsync(2 * Polling.DefaultTimeout);
-        return process.ExitCode;
-    }
+    public static Task<int> ExitCodeOf(ChildProcess process) => process.WaitForExit(2 * Polling.DefaultTimeout);
 
     public string AddressOf(string host) => _addresses[host];
 
@@ -44,7 +38,7 @@ internal sealed class Containers
     }
 
     /// <summary>Starts a process. Its volumes are below the folder that has the host's name.</summary>
-    public Process Start(string host, IEnumerable<string> line, Dictionary<string, string> variables, List<string> mounts)
+    public ChildProcess Start(string host, IEnumerable<string> line, Dictionary<string, string> variables, List<string> mounts)
     {
         mounts.ForEach(mount => Directory.CreateDirectory(Translate(mount)));
         return _bench.Start(

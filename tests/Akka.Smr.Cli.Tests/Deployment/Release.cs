@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
@@ -7,8 +6,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Akka.Smr.Cli.Http;
-using Akka.Smr.Cluster.Tests;
-using Depot;
+using Bank.Depot;
 using Xunit;
 
 namespace Akka.Smr.Cli.Tests.Deployment;
@@ -23,7 +21,7 @@ internal sealed class Release : IDisposable
     private const string Domain = "bank-pods.shop.svc.cluster.local";
 
     private readonly Dictionary<string, string> _tls = TlsSecret.For(Service, $"*.{Domain}");
-    private readonly ConcurrentDictionary<int, Process> _pods = [];
+    private readonly ConcurrentDictionary<int, ChildProcess> _pods = [];
     private readonly int[] _ports = FreePorts.Take(3);
     private readonly Workbench _bench;
     private readonly Containers _containers;
@@ -80,9 +78,7 @@ internal sealed class Release : IDisposable
     /// <summary>Kills all pods at once, and starts them at new addresses.</summary>
     public async Task Reschedule()
     {
-        foreach (var pod in _pods.Values)
-            pod.Kill();
-        await Task.WhenAll(_pods.Values.Select(Containers.ExitCodeOf));
+        await Task.WhenAll(_pods.Values.Select(static pod => pod.Kill()));
         await Task.WhenAll(Running.Select(Start));
     }
 
@@ -147,7 +143,7 @@ internal sealed class Release : IDisposable
     private async Task Stop(int ordinal)
     {
         _pods.Remove(ordinal, out var pod);
-        await _bench.Run("sh -c", $"kill -TERM {pod!.Id}");
+        pod!.Terminate();
         Assert.Equal(0, await Containers.ExitCodeOf(pod));
     }
 
@@ -167,7 +163,7 @@ internal sealed class Release : IDisposable
         }
     }
 
-    private Process Run(string host, JsonNode pod, string zone)
+    private ChildProcess Run(string host, JsonNode pod, string zone)
     {
         var container = pod.Items("containers").Single();
         Dictionary<string, string> variables = [];

@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Text.Json.Nodes;
-using Akka.Smr.Cluster.Tests;
 using Xunit;
 using Xunit.Abstractions;
 using YamlDotNet.Serialization;
@@ -13,9 +11,9 @@ internal sealed class Workbench(ITestOutputHelper output) : IDisposable
 {
     public const string RequiredValues = "--set toolImage=smr,tokenSecret=token,tlsSecret=tls";
 
-    private readonly ConcurrentStack<Process> _processes = [];
+    private readonly ConcurrentStack<ChildProcess> _processes = [];
 
-    public static string Chart { get; } = Path.Combine(Tool.Root, "src", "charts", "akka-smr");
+    public static string Chart { get; } = Repository.PathOf("src/charts/akka-smr");
 
     public string Folder { get; } = Directory.CreateTempSubdirectory("smr-deployment-").FullName;
 
@@ -29,23 +27,18 @@ internal sealed class Workbench(ITestOutputHelper output) : IDisposable
     }
 
     /// <summary>Starts a program whose output goes to the test's.</summary>
-    public Process Start(string label, string[] line, IEnumerable<KeyValuePair<string, string>>? variables = null)
+    public ChildProcess Start(string label, string[] line, IEnumerable<KeyValuePair<string, string>>? variables = null)
     {
-        var process = Launch(line, variables ?? []);
-        process.OutputDataReceived += (_, text) => output.WriteLine($"{label}: {text.Data}");
-        process.ErrorDataReceived += (_, text) => output.WriteLine($"{label}: {text.Data}");
-        process.BeginOutputReadLine();
-        process.BeginErrorReadLine();
+        var process = Launcher(line, variables ?? [], (_, printed) => output.WriteLine($"{label}: {printed.Text}")).Start();
+        _processes.Push(process);
         return process;
     }
 
     /// <summary>Runs a command line whose arguments are separated by spaces. Further arguments may contain spaces.</summary>
     public async Task<(int Code, string Out, string Error)> Try(string line, params string[] more)
     {
-        var process = Launch([.. line.Split(' '), .. more], []);
-        var (text, error) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
-        await process.WaitForExitAsync().WaitAsync(Polling.DefaultTimeout);
-        return (process.ExitCode, await text, await error);
+        var result = await Launcher([.. line.Split(' '), .. more], []).Run();
+        return (result.ExitCode, result.StandardOutput, result.StandardError);
     }
 
     public async Task<string> Run(string line, params string[] more)
@@ -73,23 +66,14 @@ internal sealed class Workbench(ITestOutputHelper output) : IDisposable
     public void Dispose()
     {
         while (_processes.TryPop(out var process))
-        {
-            process.Kill();
-            process.WaitForExit();
             process.Dispose();
-        }
-
         Directory.Delete(Folder, recursive: true);
     }
 
-    private Process Launch(string[] line, IEnumerable<KeyValuePair<string, string>> variables)
+    private ProcessLauncher Launcher(
+        string[] line, IEnumerable<KeyValuePair<string, string>> variables, Action<ChildProcess, OutputLine>? onLine = null)
     {
-        var start = new ProcessStartInfo(line[0], line[1..])
-        {
-            WorkingDirectory = Folder,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
+        var start = new ProcessLauncher(line[0], line[1..]) { Folder = Folder, IsShortRun = true, OnLine = onLine };
         foreach (var inherited in start.Environment.Keys.Except(["PATH", "DOTNET_ROOT"]).ToList())
             start.Environment.Remove(inherited);
         start.Environment["HOME"] = Folder;
@@ -97,8 +81,6 @@ internal sealed class Workbench(ITestOutputHelper output) : IDisposable
         start.Environment["DOCKER_HOST"] = $"unix://{Folder}/no-engine.sock";
         foreach (var (name, value) in variables)
             start.Environment[name] = value;
-        var process = Process.Start(start.ForShortRun())!;
-        _processes.Push(process);
-        return process;
+        return start;
     }
 }

@@ -1,6 +1,5 @@
 using Akka.Smr.Cli.Http;
-using Akka.Smr.Cluster.Tests;
-using Depot;
+using Bank.Depot;
 using Xunit;
 
 namespace Akka.Smr.Cli.Tests.Server;
@@ -33,7 +32,7 @@ public sealed class LedgerCommandTests : IDisposable
             (await Run("prove ledger 2 ./copy ./second --policy ./policy")).Expect(ExitCode.Refused, "0 to 1");
             (await Run("prove ledger 1 ./copy ./second --policy ./policy")).Expect(ExitCode.Success);
             Assert.Equal(2, (await Run($"audit {PublicUrl} --policy ./policy --save ./last --json")).Json.Number("size"));
-            await server.Terminate();
+            server.Terminate();
             await server.ExpectExit(0);
         }
 
@@ -56,12 +55,12 @@ public sealed class LedgerCommandTests : IDisposable
     private Task<Outcome> Run(string line) => new Tool($"http://127.0.0.1:{_ports[1]}/smr")
         .Run("ledger", [.. line.Split(' ').Select(word => word is ['.', '/', .. var name] ? PathOf(name) : word)]);
 
-    private async Task<RunningProgram> Serve(string data, params string[] more)
+    private async Task<ChildProcess> Serve(string data, params string[] more)
     {
         var server = RunningProgram.Smr(
             ["serve", "--data", PathOf(data), $"--peer-port={_ports[0]}", $"--http-port={_ports[1]}", $"--etcd-port={_ports[2]}", .. more],
             ("SMR_LEDGER_POLICY", PathOf("policy")), ("SMR_LEDGER_KEYS", PathOf("n1.key")), ("SMR_TOKEN", DepotApp.Token));
-        await server.Expect("Listening.");
+        await server.WaitForLine("Listening.");
         await new Tool($"http://127.0.0.1:{_ports[1]}/smr").Run("status --wait --timeout 60");
         return server;
     }

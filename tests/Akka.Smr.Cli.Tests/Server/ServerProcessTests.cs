@@ -3,9 +3,7 @@ using System.Net;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Akka.Smr.Cli.Http;
-using Akka.Smr.Cluster.Tests;
-using Akka.Smr.Coordination.Etcd.Tests.Authentication;
-using Depot;
+using Bank.Depot;
 using Xunit;
 
 namespace Akka.Smr.Cli.Tests.Server;
@@ -26,34 +24,35 @@ public sealed class ServerProcessTests : IDisposable
             "dev", "--json", "--data", _folder.FullName, $"--peer-port={peer[0]}", $"--http-port={web[0]}", $"--etcd-port={etcd[0]}",
             $"--kafka-port={kafka[0]}",
         ]);
-        await dev.Expect("\"leads\"");
-        using var wallets = new RunningProgram(
+        await dev.WaitForLine("\"leads\"");
+        using var wallets = RunningProgram.Start(
             "dotnet", [Tool.Built("examples", "Wallets"), "server"], ("PORTS", string.Join(' ', FreePorts.Take(1).Concat(peer))));
-        await wallets.Expect("Depositing");
+        await wallets.WaitForLine("Depositing");
         await Etcdctl("OK", etcd, "put", "shop", "open");
 
         foreach (var group in new[] { "coordination", "journal" })
         {
-            await dev.Type($"kill {group}");
-            var killed = Assert.Single(JsonNode.Parse(await dev.Expect("\"leads\""))!.AsArray(), node => node!.Text("state") == "down");
+            dev.WriteLine($"kill {group}");
+            var nodes = JsonNode.Parse(await dev.WaitForLine("\"leads\""))!.AsArray();
+            var killed = Assert.Single(nodes, node => node!.Text("state") == "down");
             await Etcdctl("open", etcd, "get", "shop");
-            await dev.Type($"start {killed!.Text("name")}");
-            await dev.Expect("\"leads\"");
+            dev.WriteLine($"start {killed!.Text("name")}");
+            await dev.WaitForLine("\"leads\"");
         }
 
-        await wallets.Type("");
-        await wallets.Expect("the sums match");
+        wallets.WriteLine("");
+        await wallets.WaitForLine("the sums match");
         await wallets.ExpectExit(0);
         using var http = new HttpClient { DefaultRequestHeaders = { Host = "rebound.invalid" } };
         Assert.Equal(HttpStatusCode.MisdirectedRequest, (await http.GetAsync($"http://127.0.0.1:{web[0]}/smr/backup")).StatusCode);
-        await dev.Type("quit");
+        dev.WriteLine("quit");
         await dev.ExpectExit(0);
 
         // A member that is no longer listed does not start as a proxy.
         using var unlisted = RunningProgram.Smr(
             ["serve", "--data", Path.Combine(_folder.FullName, "n2"), .. NodeOptions(FreePorts.Take(3))[2..]],
             ("SMR_MEMBERS", $"n1=127.0.0.1:{peer[0]}"));
-        await unlisted.Expect("belongs to the member n2");
+        await unlisted.WaitForLine("belongs to the member n2");
         await unlisted.ExpectExit((int)ExitCode.Usage);
     }
 
@@ -64,7 +63,7 @@ public sealed class ServerProcessTests : IDisposable
         var (tls, first, second) = (files.WriteNodeFolder(), FreePorts.Take(3), FreePorts.Take(3));
         using var n1 = Serve(first);
         using var n2 = Serve(second);
-        await Task.WhenAll(n1.Expect("Listening."), n2.Expect("Listening."));
+        await Task.WhenAll(n1.WaitForLine("Listening."), n2.WaitForLine("Listening."));
         var url = $"https://127.0.0.1:{first[1]}";
 
         (await new Tool($"{url}/smr").Run("status --wait --timeout 60 --ca-file", files.Authority)).Expect(ExitCode.Success, "orders");
@@ -80,10 +79,10 @@ public sealed class ServerProcessTests : IDisposable
             Regex.Matches(metrics, """akka_certificate_remaining_seconds\{.*listener="(\w+)".*\} (\d+)""")
                 .Select(static one => $"{one.Groups[1]} {long.Parse(one.Groups[2].Value, CultureInfo.InvariantCulture) / 86_400}").Order());
 
-        await n1.Terminate();
+        n1.Terminate();
         await n1.ExpectExit(0);
 
-        RunningProgram Serve(int[] ports) => RunningProgram.Smr(
+        ChildProcess Serve(int[] ports) => RunningProgram.Smr(
             ["serve", "--journals", "orders", .. NodeOptions(ports)],
             ("SMR_MEMBERS", $"n1=127.0.0.1:{first[0]},n2=127.0.0.1:{second[0]}"),
             ("SMR_TLS", tls),
@@ -98,7 +97,7 @@ public sealed class ServerProcessTests : IDisposable
 
         using var node = RunningProgram.Smr(["serve", "--config", file, .. NodeOptions(FreePorts.Take(3))]);
 
-        Assert.Contains("request-timeout", await node.Expect("The server cannot start"), StringComparison.Ordinal);
+        Assert.Contains("request-timeout", await node.WaitForLine("The server cannot start"), StringComparison.Ordinal);
         await node.ExpectExit((int)ExitCode.Usage);
     }
 
@@ -112,7 +111,7 @@ public sealed class ServerProcessTests : IDisposable
 
         using var node = RunningProgram.Smr(["serve", "--config", file, "--tls", files.WriteNodeFolder(), .. NodeOptions(ThreePorts())]);
 
-        await node.Expect("has no effect with DotNetty");
+        await node.WaitForLine("has no effect with DotNetty");
         await node.ExpectExit((int)ExitCode.Usage);
     }
 
@@ -123,9 +122,9 @@ public sealed class ServerProcessTests : IDisposable
     private static async Task Etcdctl(string expected, int[] ports, params string[] arguments)
     {
         var endpoints = string.Join(',', ports.Select(static port => $"127.0.0.1:{port}"));
-        using var client = new RunningProgram(
+        using var client = RunningProgram.Start(
             "etcdctl", ["--endpoints", endpoints, "--dial-timeout=60s", "--command-timeout=60s", .. arguments], ("ETCDCTL_API", "3"));
-        await client.Expect(expected);
+        await client.WaitForLine(expected);
         await client.ExpectExit(0);
     }
 
@@ -137,10 +136,6 @@ public sealed class ServerProcessTests : IDisposable
 
     private sealed class EtcdctlFactAttribute : FactAttribute
     {
-        public EtcdctlFactAttribute()
-        {
-            var folders = Environment.GetEnvironmentVariable("PATH")?.Split(Path.PathSeparator) ?? [];
-            Skip = folders.Any(static folder => File.Exists(Path.Combine(folder, "etcdctl"))) ? null : "etcdctl is not on the PATH.";
-        }
+        public EtcdctlFactAttribute() => Skip = Programs.Etcdctl is null ? "etcdctl is not on the PATH." : null;
     }
 }

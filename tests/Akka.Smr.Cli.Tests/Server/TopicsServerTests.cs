@@ -1,9 +1,7 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using Akka.Smr.Aggregates.Tests.Examples;
 using Akka.Smr.Cli.Http;
-using Akka.Smr.Cluster.Tests;
-using Depot;
+using Bank.Depot;
 using Xunit;
 
 namespace Akka.Smr.Cli.Tests.Server;
@@ -26,7 +24,7 @@ public sealed class TopicsServerTests : IDisposable
         using var node = RunningProgram.Smr(
             ["serve", .. new[] { "http", "peer", "etcd", "kafka" }.Zip(ports, static (name, port) => $"--{name}-port={port}")],
             ("SMR_DATA", _folder.FullName), ("SMR_TOKEN", DepotApp.Token), ("SMR_READ_ONLY_TOKEN", $"read-{DepotApp.Token}"));
-        await node.Expect($"Kafka: 127.0.0.1:{ports[3]}");
+        await node.WaitForLine($"Kafka: 127.0.0.1:{ports[3]}");
         var tool = new Tool($"http://127.0.0.1:{ports[0]}/smr");
         var viewer = tool with { Token = $"read-{DepotApp.Token}" };
         (await tool.Run("status --wait")).Expect(ExitCode.Success, "topics");
@@ -34,7 +32,7 @@ public sealed class TopicsServerTests : IDisposable
         await tool.Json("topics create pay --partitions 2 --compact --retention-hours 3");
         (await tool.Run("topics create pay")).Expect(ExitCode.Refused, "exists with 2 partitions");
         await (tool with { Typed = "ann=1\nann=2=é\n" }).Json("topics produce pay --key-separator", "=");
-        Assert.Matches(@"Arguments: \[\]", await node.Expect("topics/produce ended"));
+        Assert.Matches(@"Arguments: \[\]", await node.WaitForLine("topics/produce ended"));
         (await (tool with { Typed = "3" }).Run("topics produce pay")).Expect(ExitCode.Refused, "give every record a key");
         Assert.Equal(["1", "2=é"], (await tool.Run("topics consume pay --json")).Lines.Select(ValueOf));
         (await tool.Run("topics consume pay --from 2020-01-01T00:00:00Z --skip-expired-tombstones"))

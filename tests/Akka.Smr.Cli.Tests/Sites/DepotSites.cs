@@ -1,9 +1,8 @@
 using System.Net;
 using System.Net.Http.Json;
 using Akka.Hosting;
-using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Hosting;
-using Depot;
+using Bank.Depot;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;

@@ -1,6 +1,5 @@
 using System.Net;
 using Akka.Smr.Cli.Http;
-using Akka.Smr.Cluster.Tests;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Xunit;
 using Xunit.Abstractions;

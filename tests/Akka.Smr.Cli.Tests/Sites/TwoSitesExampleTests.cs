@@ -1,4 +1,3 @@
-using Akka.Smr.Aggregates.Tests.Examples;
 using Xunit;
 using Xunit.Abstractions;
 

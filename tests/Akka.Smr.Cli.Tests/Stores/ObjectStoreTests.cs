@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Node;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Backups.Stores;

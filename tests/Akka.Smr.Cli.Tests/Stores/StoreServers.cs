@@ -1,6 +1,3 @@
-using System.Collections.Concurrent;
-using System.Diagnostics;
-using Akka.Smr.Cluster.Tests;
 using Amazon.S3;
 using Azure.Storage.Blobs;
 using Azure.Storage.Sas;
@@ -15,13 +12,12 @@ public sealed class StoreServers : IAsyncLifetime
     private const string Secret = "dummysecretdummysecret00";
     private const string Loopback = "127.0.0.1";
 
-    private static readonly string? Weed = Find("weed");
-    private static readonly string? Azurite = Find("azurite-blob");
+    private static readonly string? Weed = Programs.Find("weed");
+    private static readonly string? Azurite = Programs.Find("azurite-blob");
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("smr-stores-");
     private readonly int[] _ports = FreePorts.Take(9);
-    private readonly List<Process> _processes = [];
-    private readonly ConcurrentQueue<string> _log = new();
+    private readonly List<ChildProcess> _processes = [];
 
     public static string? Missing =>
         Weed is null || Azurite is null ? "This test needs weed (SeaweedFS) and azurite-blob (Azurite) on PATH." : null;
@@ -96,17 +92,9 @@ public sealed class StoreServers : IAsyncLifetime
     public async Task DisposeAsync()
     {
         foreach (var process in _processes)
-        {
-            process.Kill();
-            await process.WaitForExitAsync();
-            process.Dispose();
-        }
-
+            await process.DisposeAsync();
         _folder.Delete(recursive: true);
     }
-
-    private static string? Find(string program) => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator)
-        .Select(folder => Path.Combine(folder, program)).FirstOrDefault(File.Exists);
 
     private string ConnectionString(string secret) =>
         $"DefaultEndpointsProtocol=http;AccountName=dummy;AccountKey={secret};{BlobEndpoint}";
@@ -121,25 +109,16 @@ public sealed class StoreServers : IAsyncLifetime
 
     private Task<Exception> Retry(Func<Task> request) => Polling.Until("a server answers", () => Record.ExceptionAsync(request), failure =>
     {
-        Assert.False(_processes.Exists(static process => process.HasExited), string.Join('\n', _log.TakeLast(30)));
+        if (_processes.Find(static process => process.HasExited) is { } exited)
+            Assert.Fail(exited.Describe());
         return failure is null;
     });
 
-    private void Start(string program, string arguments)
+    private void Start(string program, string arguments) => _processes.Add(new ProcessLauncher(program, arguments.Split(' '))
     {
-        var process = Process.Start(new ProcessStartInfo(program, arguments)
-        {
-            WorkingDirectory = _folder.FullName,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            Environment = { ["AZURITE_ACCOUNTS"] = $"dummy:{Secret}", ["APPLICATION_INSIGHTS_NO_STATSBEAT"] = "true" },
-        })!;
-        _processes.Add(process);
-        process.OutputDataReceived += (_, line) => _log.Enqueue(line.Data ?? "");
-        process.ErrorDataReceived += (_, line) => _log.Enqueue(line.Data ?? "");
-        process.BeginOutputReadLine();
-        process.BeginErrorReadLine();
-    }
+        Folder = _folder.FullName,
+        Environment = { ["AZURITE_ACCOUNTS"] = $"dummy:{Secret}", ["APPLICATION_INSIGHTS_NO_STATSBEAT"] = "true" },
+    }.Start());
 }
 
 /// <summary>A theory that is skipped without the servers.</summary>

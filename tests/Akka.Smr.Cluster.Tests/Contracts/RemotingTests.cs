@@ -4,7 +4,6 @@ using Akka.Actor;
 using Akka.Remote;
 using Akka.Smr.Cluster.Tests.Deployments;
 using Akka.Smr.Cluster.Tests.Processes;
-using Akka.Smr.Raft.Tests;
 using Bank;
 using Xunit;
 

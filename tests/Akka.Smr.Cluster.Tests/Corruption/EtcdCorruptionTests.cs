@@ -1,4 +1,3 @@
-using Akka.Smr.Coordination.Etcd.Tests.Comparison;
 using Xunit;
 using Xunit.Abstractions;
 

@@ -1,10 +1,7 @@
-using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Net.Http.Json;
 using System.Net.Sockets;
 using System.Text;
 using System.Text.Json.Nodes;
-using Akka.Smr.Coordination.Etcd.Tests.Comparison;
 
 namespace Akka.Smr.Cluster.Tests.Corruption;
 
@@ -14,14 +11,13 @@ internal sealed class EtcdNode : IAsyncDisposable
     private static readonly HttpClient Http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = TimeSpan.FromSeconds(2) };
 
     private readonly int[] _ports = FreePorts.Take(2);
-    private readonly ConcurrentQueue<string> _output = new();
-    private Process? _process;
+    private ChildProcess? _process;
 
     public string Folder { get; } = Directory.CreateTempSubdirectory("smr-etcd-").FullName;
 
     public bool HasExited => _process!.HasExited;
 
-    public IEnumerable<string> Output => _output;
+    public IEnumerable<string> Output => _process!.Output;
 
     private string Name => $"n{_ports[0]}";
 
@@ -37,10 +33,7 @@ internal sealed class EtcdNode : IAsyncDisposable
             "--listen-peer-urls", PeerUrl, "--initial-advertise-peer-urls", PeerUrl,
             "--initial-cluster", string.Join(',', cluster.Select(static node => $"{node.Name}={node.PeerUrl}")), .. options,
         ];
-        _output.Clear();
-        _process = Process.Start(new ProcessStartInfo(Programs.Etcd!, arguments) { RedirectStandardError = true })!;
-        _process.ErrorDataReceived += (_, line) => _output.Enqueue(line.Data ?? "");
-        _process.BeginErrorReadLine();
+        _process = new ProcessLauncher(Programs.Etcd!, arguments).Start();
     }
 
     public async Task<bool> IsLeader() =>
@@ -62,10 +55,8 @@ internal sealed class EtcdNode : IAsyncDisposable
 
     public async Task Kill()
     {
-        using var process = _process;
-        _process = null;
-        process?.Kill();
-        await (process?.WaitForExitAsync() ?? Task.CompletedTask);
+        if (_process is not null)
+            await _process.DisposeAsync();
     }
 
     public async ValueTask DisposeAsync()

@@ -31,7 +31,7 @@ public sealed class BlockedPoolTests
 
         foreach (var process in new[] { first, second, third })
         {
-            await process.WriteLine("block");
+            process.WriteLine("block");
             await Polling.Until("its pool is blocked", () => process.Output.Contains("blocked"));
         }
 

@@ -55,7 +55,7 @@ public sealed class DeploymentTests
         await Polling.Until("the process leads", () => Lead(nodes, "n1"), leads => leads);
         var before = await nodes.AwaitLeader();
 
-        await process.Terminate();
+        process.Terminate();
 
         Assert.Equal(0, await process.WaitForExit(Polling.DefaultTimeout));
         var after = await Polling.Until("another one leads", nodes.AwaitLeader, all => all.Leader != "n1");

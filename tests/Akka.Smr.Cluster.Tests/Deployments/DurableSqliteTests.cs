@@ -1,6 +1,5 @@
 using Akka.Configuration;
 using Akka.Smr.Deployment;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.Storage.Sqlite;
 using LinqToDB;
 using LinqToDB.Data;
@@ -173,10 +172,5 @@ public sealed class DurableSqliteTests : IDisposable
         using var command = connection.CreateCommand();
         command.CommandText = statement;
         return command.ExecuteScalar();
-    }
-
-    private sealed class LinuxFactAttribute : FactAttribute
-    {
-        public LinuxFactAttribute() => Skip = OperatingSystem.IsLinux() ? null : "This test needs Linux.";
     }
 }

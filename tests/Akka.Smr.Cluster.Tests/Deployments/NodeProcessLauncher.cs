@@ -8,7 +8,7 @@ internal sealed class NodeProcessLauncher(DeployedNodes nodes, string files) : I
     private readonly List<TemporaryFile> _written = [];
 
     /// <summary>Starts a node. The given HOCON overrides all other configuration.</summary>
-    public StoreProcess Start(int i, string extraConfig = "")
+    public ChildProcess Start(int i, string extraConfig = "")
     {
         TemporaryFile[] own = [new TemporaryFile(extraConfig), new TemporaryFile(nodes.NodeConfigOf(i))];
         _written.AddRange(own);

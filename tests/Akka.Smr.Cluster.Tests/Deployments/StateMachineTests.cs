@@ -1,5 +1,3 @@
-using Akka.Smr.Cluster.Tests.Processes;
-using Akka.Smr.Raft.Tests;
 using Bank;
 using Xunit;
 
@@ -20,7 +18,7 @@ public sealed class StateMachineTests
         await using var nodes = new DeployedNodes(Files);
         using var launcher = new NodeProcessLauncher(nodes, Files);
         var client = nodes.Observe();
-        var processes = new StoreProcess[3];
+        var processes = new ChildProcess[3];
         try
         {
             for (var i = 0; i < 3; i++)
@@ -57,7 +55,7 @@ public sealed class StateMachineTests
         }
         finally
         {
-            foreach (var process in processes.OfType<StoreProcess>())
+            foreach (var process in processes.OfType<ChildProcess>())
                 await process.DisposeAsync();
             ledger.Delete(recursive: true);
         }

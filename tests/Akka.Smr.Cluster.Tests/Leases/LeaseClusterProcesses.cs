@@ -15,7 +15,7 @@ internal sealed class LeaseClusterProcesses : IAsyncDisposable
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("akka-smr-leases-");
     private readonly List<TemporaryFile> _configFiles = [];
-    private readonly List<StoreProcess> _nodes = [];
+    private readonly List<ChildProcess> _nodes = [];
     private readonly int[] _ports;
 
     public LeaseClusterProcesses(int count)
@@ -24,17 +24,14 @@ internal sealed class LeaseClusterProcesses : IAsyncDisposable
         for (var i = 0; i < count; i++)
         {
             _configFiles.Add(new TemporaryFile(NodeConfigOf(i)));
-            _nodes.Add(new StoreProcess(
-                new FileInfo(Path.Combine(AppContext.BaseDirectory, "Vault.dll")),
-                null,
-                [_folder.FullName, _configFiles[i].Path, .. Files.Split(' ').Select(DeployedNodes.PathOf)]));
+            _nodes.Add(StoreProcess.Vault(_folder.FullName, [_configFiles[i].Path, .. Files.Split(' ').Select(DeployedNodes.PathOf)]));
         }
     }
 
-    public StoreProcess this[int i] => _nodes[i];
+    public ChildProcess this[int i] => _nodes[i];
 
     /// <summary>Waits until all nodes are Up and one runs the singleton, and returns that node.</summary>
-    public async Task<StoreProcess> AwaitUp()
+    public async Task<ChildProcess> AwaitUp()
     {
         foreach (var node in _nodes)
             await AwaitOutput(node, static line => line == "up");
@@ -48,7 +45,7 @@ internal sealed class LeaseClusterProcesses : IAsyncDisposable
         foreach (var (side, far) in new[] { (one, other), (other, one) })
         {
             foreach (var i in side)
-                await _nodes[i].WriteLine(string.Join(' ', far.Select(AddressOf)));
+                _nodes[i].WriteLine(string.Join(' ', far.Select(AddressOf)));
         }
 
         foreach (var i in one.Concat(other))
@@ -59,7 +56,7 @@ internal sealed class LeaseClusterProcesses : IAsyncDisposable
     /// Pauses a node while it has no lock on the singletons' storage. A process that is paused during a write would keep the lock, and no
     /// other node could ever write.
     /// </summary>
-    public async Task PauseBetweenWrites(StoreProcess node)
+    public async Task PauseBetweenWrites(ChildProcess node)
     {
         await using var storage = new SqliteConnection($"Data Source={Path.Combine(_folder.FullName, "storage.db")};Pooling=False");
         await storage.OpenAsync();
@@ -67,11 +64,11 @@ internal sealed class LeaseClusterProcesses : IAsyncDisposable
         exclusive.CommandText = "BEGIN EXCLUSIVE";
         exclusive.CommandTimeout = (int)Polling.DefaultTimeout.TotalSeconds;
         await exclusive.ExecuteNonQueryAsync();
-        await node.Pause();
+        node.Pause();
     }
 
     /// <summary>Waits until a node prints a matching line, and returns the line.</summary>
-    public static async Task<string> AwaitOutput(StoreProcess node, Predicate<string> matches)
+    public static async Task<string> AwaitOutput(ChildProcess node, Predicate<string> matches)
     {
         await Polling.Until(
             "it has said so", () => Task.FromResult(node.Output), output => output.Any(line => matches(line)), TimeSpan.FromMinutes(4));
@@ -86,7 +83,7 @@ internal sealed class LeaseClusterProcesses : IAsyncDisposable
     }
 
     /// <summary>Returns true if the node's latest singleton message reports that the singleton is running.</summary>
-    public static bool RunsSingleton(StoreProcess node) =>
+    public static bool RunsSingleton(ChildProcess node) =>
         node.Output.LastOrDefault(
             line => line.StartsWith("alone", StringComparison.Ordinal) || line.StartsWith("stopped", StringComparison.Ordinal))?[0] == 'a';
 

@@ -1,4 +1,3 @@
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Leases;
@@ -47,7 +46,7 @@ public sealed class SplitTests
 
         // The paused singleton still exists. No lease can prevent that.
         Assert.Contains(others.SelectMany(node => node.Output), line => line.StartsWith("twice", StringComparison.Ordinal));
-        await holder.Resume();
+        holder.Resume();
 
         await LeaseClusterProcesses.AwaitOutput(holder, line => line.StartsWith("refused", StringComparison.Ordinal));
         Assert.DoesNotContain(others.SelectMany(node => node.Output), line => line.StartsWith("refused", StringComparison.Ordinal));

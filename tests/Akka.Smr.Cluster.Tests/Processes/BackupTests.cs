@@ -1,4 +1,3 @@
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Processes;
@@ -42,7 +41,7 @@ public sealed class BackupTests
 
     private static async Task Fetch(StoreNode node, string file)
     {
-        await using var backup = new StoreProcess("backup", new Uri(node.Url).Authority, file);
+        await using var backup = StoreProcess.Start("backup", new Uri(node.Url).Authority, file);
         await Polling.Until("it has ended", () => backup.HasExited);
         Assert.True(new FileInfo(file).Length > 0, string.Join('\n', backup.Output));
     }

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using Akka.Smr.Raft.Tests;
 using Microsoft.Data.Sqlite;
 using Xunit;
 
@@ -39,7 +38,7 @@ public sealed class ExitCodeTests
         var leader = await group.AwaitLeader(group.Nodes);
         await StoreGroup.Execute(leader, new { op = "put", key = "k", value = "v" });
 
-        await leader.Process.Terminate();
+        leader.Process.Terminate();
 
         Assert.Equal(0, await leader.Process.WaitForExit(Polling.DefaultTimeout));
         var others = group.Nodes.Where(node => node != leader).ToArray();
@@ -55,7 +54,7 @@ public sealed class ExitCodeTests
     [InlineData("--fly")]
     public async Task Invalid_command_line_exits_with_code_2(params string[] words)
     {
-        await using var process = new StoreProcess(words);
+        await using var process = StoreProcess.Start(words);
 
         Assert.Equal(2, await process.WaitForExit(Polling.DefaultTimeout));
         Assert.NotEmpty(process.Output);
@@ -71,7 +70,7 @@ public sealed class ExitCodeTests
         try
         {
             var akka = $"127.0.0.1:{FreePorts.Take(1)[0]}";
-            await using var process = new StoreProcess(
+            await using var process = StoreProcess.Start(
                 "--node", "n1", "--http", http, "--akka", akka, "--data", folder.FullName, "--peers", $"n1={akka}");
 
             Assert.Equal(2, await process.WaitForExit(Polling.DefaultTimeout));

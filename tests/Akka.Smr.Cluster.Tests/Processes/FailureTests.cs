@@ -1,5 +1,4 @@
 using System.Net;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Processes;
@@ -162,14 +161,14 @@ public sealed class FailureTests(ReusedGroup reused) : IClassFixture<ReusedGroup
 
     private static async Task PauseFor(StoreNode node, TimeSpan time)
     {
-        await node.Process.Pause();
+        node.Process.Pause();
         try
         {
             await Elapsed.After(time);
         }
         finally
         {
-            await node.Process.Resume();
+            node.Process.Resume();
         }
     }
 }

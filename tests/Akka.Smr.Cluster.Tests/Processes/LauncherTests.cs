@@ -19,19 +19,19 @@ public sealed partial class LauncherTests
         using var http = new HttpClient();
         try
         {
-            await using (var first = new StoreProcess("--data", folder.FullName))
+            await using (var first = StoreProcess.Start("--data", folder.FullName))
             {
                 var url = await FirstUrl(first);
                 await Polling.Until("it takes a value", () => Put(http, url), done => done);
-                await first.Terminate("INT");
+                first.Interrupt();
                 Assert.Equal(0, await first.WaitForExit(Polling.DefaultTimeout));
             }
 
-            await using var second = new StoreProcess("--data", folder.FullName);
+            await using var second = StoreProcess.Start("--data", folder.FullName);
             var again = await FirstUrl(second);
             await Polling.Until("it has the value", () => Get(http, again), value => value == "hello");
             Assert.Contains(second.Output, line => line.Contains(folder.FullName, StringComparison.Ordinal));
-            await second.Terminate();
+            second.Terminate();
             Assert.Equal(0, await second.WaitForExit(Polling.DefaultTimeout));
         }
         finally
@@ -57,7 +57,7 @@ public sealed partial class LauncherTests
                     Directory.CreateDirectory(journal);
             }
 
-            await using var launcher = new StoreProcess("--data", folder.FullName);
+            await using var launcher = StoreProcess.Start("--data", folder.FullName);
 
             Assert.Equal(exitCode, await launcher.WaitForExit(Polling.DefaultTimeout));
             Assert.Contains(launcher.Output, line => line.Contains($"ended with {exitCode}", StringComparison.Ordinal));
@@ -69,7 +69,7 @@ public sealed partial class LauncherTests
     }
 
     /// <summary>Waits until the launcher shows a leader, and returns the first URL that it printed.</summary>
-    private static async Task<string> FirstUrl(StoreProcess launcher)
+    private static async Task<string> FirstUrl(ChildProcess launcher)
     {
         await Polling.Until("it shows a leader", () => launcher.Output.Any(line => LeaderLine().IsMatch(line)));
         return launcher.Output.Select(line => Url().Match(line)).First(match => match.Success).Value;

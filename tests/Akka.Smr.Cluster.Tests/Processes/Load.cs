@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
 using Akka.Smr.Simulation.Linearizability;
-using Akka.Smr.Simulation.World;
 using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Processes;

@@ -1,4 +1,3 @@
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Processes;
@@ -20,13 +19,13 @@ public sealed class LongPauseTests
         var leader = await group.AwaitLeader(group.Nodes);
         var other = group.Nodes.First(node => node != leader);
 
-        await leader.Process.Pause();
+        leader.Process.Pause();
         var pauseOver = Elapsed.After(PauseDuration);
         await StoreGroup.Execute(other, new { op = "put", key = "k", value = "w" });
         // Requests to the paused node block until the client's timeout, so throughput is lower.
         await load.AwaitProgress(20);
         await pauseOver;
-        await leader.Process.Resume();
+        leader.Process.Resume();
 
         // Its first read after resuming must not be stale.
         Assert.Equal("w", await StoreGroup.Read(leader, "k"));
@@ -53,10 +52,10 @@ public sealed class LongPauseTests
         await using var group = await StoreGroup.Start("--config", config.Path);
         var paused = group["n3"];
         await Polling.Until("all are in the cluster", () => group.Nodes.All(node => node.Process.Output.Contains("up in the cluster")));
-        await paused.Process.Pause();
+        paused.Process.Pause();
         await Polling.Until("the others have removed it", () => group.Nodes.SelectMany(node => node.Process.Output).Any(
             line => line.Contains("Leader is removing", StringComparison.Ordinal) && line.Contains(paused.Akka, StringComparison.Ordinal)));
-        await paused.Process.Resume();
+        paused.Process.Resume();
 
         Assert.Equal(5, await paused.Process.WaitForExit(Polling.DefaultTimeout));
         group.StartNode(paused);

@@ -1,5 +1,4 @@
 using System.Net;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Processes;

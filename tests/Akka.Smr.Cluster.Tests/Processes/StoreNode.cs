@@ -12,8 +12,9 @@ internal sealed class StoreNode(string name, int httpPort, int akkaPort, string 
         new SocketsHttpHandler { ConnectTimeout = TimeSpan.FromSeconds(2) })
     { Timeout = TimeSpan.FromSeconds(12) };
 
-    private Func<StoreProcess>? _start;
-    private StoreProcess? _process;
+    private readonly Lock _restartGate = new();
+    private Func<ChildProcess>? _start;
+    private ChildProcess? _process;
 
     public string Name => name;
 
@@ -34,7 +35,7 @@ internal sealed class StoreNode(string name, int httpPort, int akkaPort, string 
     /// </summary>
     public string? ToleratedExitMessage { get; set; }
 
-    public StoreProcess Process
+    public ChildProcess Process
     {
         get
         {
@@ -45,7 +46,7 @@ internal sealed class StoreNode(string name, int httpPort, int akkaPort, string 
 
     public void Start(string peers, params IEnumerable<string> extraOptions)
     {
-        _start = () => new StoreProcess(
+        _start = () => StoreProcess.Start(
             Program,
             HeapBytes,
         [
@@ -107,6 +108,8 @@ internal sealed class StoreNode(string name, int httpPort, int akkaPort, string 
 
     private void RestartAfterToleratedExit()
     {
+        // Concurrent clients would otherwise start two processes on one folder.
+        using var alone = _restartGate.EnterScope();
         if (_process is { HasExited: true } ended && ToleratedExitMessage is { } words
             && ended.Output.Any(line => line.Contains(words, StringComparison.Ordinal)))
             _process = _start!();

@@ -1,5 +1,4 @@
 using Akka.Smr.Cluster.Tests.Processes;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Released;
@@ -22,7 +21,7 @@ public sealed class MarketUpgradeTests : IDisposable
     [Fact]
     public async Task Folders_and_backups_open_after_a_crash()
     {
-        await using var check = new StoreProcess(ShopProcess.Market, null, ["check", _folder.FullName, string.Join(',', _ports)]);
+        await using var check = StoreProcess.Start(ShopProcess.Market, null, ["check", _folder.FullName, string.Join(',', _ports)]);
 
         var exitCode = await check.WaitForExit(2 * Polling.DefaultTimeout);
         Assert.True(exitCode == 0 && check.Output.Contains("0 differences"), string.Join('\n', check.Output));

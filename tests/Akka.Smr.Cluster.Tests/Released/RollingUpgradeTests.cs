@@ -3,7 +3,6 @@ using System.Net;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Cluster.Tests.Processes;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Released;
@@ -40,7 +39,7 @@ public sealed class RollingUpgradeTests
         foreach (var node in group.Nodes)
         {
             await load.AwaitProgress(20);
-            await node.Process.Terminate();
+            node.Process.Terminate();
             Assert.Equal(0, await node.Process.WaitForExit(Polling.DefaultTimeout));
             node.Program = StoreProcess.CurrentBuild;
             group.StartNode(node);

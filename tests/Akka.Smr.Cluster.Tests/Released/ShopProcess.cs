@@ -8,7 +8,7 @@ internal sealed class ShopProcess(string folder, int[] ports, int number) : IAsy
 {
     private const string ReplyPrefix = "reply ";
 
-    private StoreProcess? _process;
+    private ChildProcess? _process;
 
     /// <summary>The program as it was built with the tests.</summary>
     public static FileInfo Current { get; } = new(Path.Combine(AppContext.BaseDirectory, "released.dll"));
@@ -17,18 +17,18 @@ internal sealed class ShopProcess(string folder, int[] ports, int number) : IAsy
     public static FileInfo Market { get; } =
         new(Current.FullName.Replace(typeof(ShopProcess).Assembly.GetName().Name!, "Market", StringComparison.Ordinal));
 
-    private StoreProcess Process => _process ?? throw new InvalidOperationException($"n{number} is not running.");
+    private ChildProcess Process => _process ?? throw new InvalidOperationException($"n{number} is not running.");
 
     private string[] Replies => [.. Process.Output.Where(line => line.StartsWith(ReplyPrefix, StringComparison.Ordinal))];
 
     public void Start(FileInfo program) =>
-        _process = new StoreProcess(program, null, ["node", folder, string.Join(',', ports), $"{number}"]);
+        _process = StoreProcess.Start(program, null, ["node", folder, string.Join(',', ports), $"{number}"]);
 
     /// <summary>Executes a command and returns its reply. The node checks the results itself, and ends if one is wrong.</summary>
     public async Task<string> Run(string command)
     {
         var before = Replies.Length;
-        await Process.WriteLine(command);
+        Process.WriteLine(command);
         await Polling.Until($"n{number} replies to \"{command}\"", () => Process.HasExited || Replies.Length > before);
         if (Process.HasExited)
             Assert.Fail(
@@ -40,7 +40,7 @@ internal sealed class ShopProcess(string folder, int[] ports, int number) : IAsy
     /// <summary>Stops the node by a coordinated shutdown.</summary>
     public async Task Stop()
     {
-        await Process.WriteLine("stop");
+        Process.WriteLine("stop");
         Assert.Equal(0, await Process.WaitForExit(Polling.DefaultTimeout));
         await DisposeAsync();
     }

@@ -1,5 +1,4 @@
 using Akka.Smr.Cluster.Tests.Processes;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Released;
@@ -21,7 +20,7 @@ public sealed class ShopUpgradeTests : IDisposable
     {
         ReleasedVersion.UnpackFolders(version, _folder.FullName);
 
-        await using var check = new StoreProcess(ShopProcess.Current, null, ["check", _folder.FullName, string.Join(',', _ports)]);
+        await using var check = StoreProcess.Start(ShopProcess.Current, null, ["check", _folder.FullName, string.Join(',', _ports)]);
 
         var exitCode = await check.WaitForExit(Polling.DefaultTimeout);
         Assert.True(exitCode == 0 && check.Output.Contains("0 differences"), string.Join('\n', check.Output));

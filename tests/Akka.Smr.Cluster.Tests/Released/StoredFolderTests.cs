@@ -1,5 +1,4 @@
 using Akka.Smr.Cluster.Tests.Processes;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Released;

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Systems;

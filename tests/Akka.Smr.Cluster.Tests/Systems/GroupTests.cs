@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Smr.Raft.Membership;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Systems;

@@ -1,7 +1,6 @@
 using System.Net;
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Coordination.Etcd.Protos;
 using Akka.Smr.Coordination.Etcd.Tests.Nodes;
 using Akka.Smr.Coordination.Protos;

@@ -1,6 +1,5 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
-using Akka.Remote.Sockets.Tests.Support;
 using Akka.Shared.Listeners;
 using Xunit;
 

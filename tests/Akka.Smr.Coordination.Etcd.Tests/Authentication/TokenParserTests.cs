@@ -2,7 +2,6 @@ using System.Text;
 using Akka.Configuration;
 using Akka.Smr.Coordination.Etcd.Authentication;
 using Akka.Smr.Coordination.Etcd.Settings;
-using Akka.Smr.Raft.Tests.Parsers;
 using CsCheck;
 using Grpc.Core;
 using Xunit;

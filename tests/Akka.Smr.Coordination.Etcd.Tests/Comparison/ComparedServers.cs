@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
-using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Coordination.Etcd.Protos;
 using Akka.Smr.Coordination.Etcd.Tests.Nodes;
 using Akka.Smr.Coordination.Protos;

@@ -23,10 +23,10 @@ public class InteractiveTests(ComparedServers servers)
     public Task Watch_several_from_standard_input() => Both(static async (server, next) =>
     {
         await using var watch = new Etcdctl(server, "watch", "-i");
-        await watch.WriteInput($"watch i/a --rev={next}\n");
+        watch.WriteInput($"watch i/a --rev={next}\n");
         await Etcdctl.Run(server, ["put", "i/a", "one"]);
         await watch.Until("one");
-        await watch.WriteInput($"watch i/b i/d --rev={next} --prev-kv\n");
+        watch.WriteInput($"watch i/b i/d --rev={next} --prev-kv\n");
         await Etcdctl.Run(server, ["put", "i/c", "two"]);
         await watch.Until("two");
         await Etcdctl.Run(server, ["del", "i/a"]);

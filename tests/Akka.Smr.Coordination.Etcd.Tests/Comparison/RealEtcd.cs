@@ -1,13 +1,10 @@
-using System.Diagnostics;
-using Akka.Smr.Cluster.Tests;
-
 namespace Akka.Smr.Coordination.Etcd.Tests.Comparison;
 
 /// <summary>A real etcd process with its own folder and its own loopback ports.</summary>
 internal sealed class RealEtcd : IAsyncDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("smr-etcd-").FullName;
-    private readonly Process _process;
+    private readonly ChildProcess _process;
 
     public RealEtcd()
     {
@@ -21,19 +18,14 @@ internal sealed class RealEtcd : IAsyncDisposable
             "--listen-client-urls", clients, "--advertise-client-urls", clients,
             "--listen-peer-urls", peers, "--initial-advertise-peer-urls", peers, "--initial-cluster", $"real={peers}",
         ];
-        _process = Process.Start(
-            new ProcessStartInfo(Programs.Etcd!, arguments) { RedirectStandardError = true, RedirectStandardOutput = true })!;
-        _process.BeginErrorReadLine();
-        _process.BeginOutputReadLine();
+        _process = new ProcessLauncher(Programs.Etcd!, arguments).Start();
     }
 
     public Uri Address { get; }
 
     public async ValueTask DisposeAsync()
     {
-        _process.Kill();
-        await _process.WaitForExitAsync();
-        _process.Dispose();
+        await _process.DisposeAsync();
         Directory.Delete(_folder, recursive: true);
     }
 }

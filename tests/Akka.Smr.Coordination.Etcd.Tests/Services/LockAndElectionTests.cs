@@ -1,5 +1,4 @@
 using System.Globalization;
-using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Coordination.Etcd.Protos;
 using Akka.Smr.Coordination.Etcd.Tests.Comparison;
 using Akka.Smr.Coordination.Etcd.Tests.Nodes;

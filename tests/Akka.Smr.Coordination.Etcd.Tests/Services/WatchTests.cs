@@ -1,4 +1,3 @@
-using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Coordination.Etcd.Protos;
 using Akka.Smr.Coordination.Etcd.Tests.Comparison;
 using Akka.Smr.Coordination.Protos;

@@ -1,7 +1,6 @@
 using System.Threading.Channels;
 using Akka.Actor;
 using Akka.Event;
-using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Coordination.Etcd.Authentication;
 using Akka.Smr.Coordination.Etcd.Protos;
 using Akka.Smr.Coordination.Etcd.Server;

@@ -4,7 +4,6 @@ using Akka.Smr.Coordination.Keys;
 using Akka.Smr.Coordination.Protos;
 using Akka.Smr.Coordination.Tests.Store;
 using Akka.Smr.Coordination.Tests.Support;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.TestKit;
 using Google.Protobuf;
 using Xunit;

@@ -1,7 +1,6 @@
 using Akka.Configuration;
 using Akka.Event;
 using Akka.Smr.Coordination.Leases;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Leases;

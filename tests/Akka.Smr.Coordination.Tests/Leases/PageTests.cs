@@ -4,7 +4,6 @@ using Akka.Actor;
 using Akka.Cluster.SBR;
 using Akka.Configuration;
 using Akka.Coordination;
-using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Coordination.Leases;
 using Xunit;
 

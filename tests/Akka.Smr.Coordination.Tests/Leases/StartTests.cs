@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Coordination;
-using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Coordination.Leases;
 using Xunit;
 

@@ -1,6 +1,5 @@
 using Akka.Smr.Coordination.Locks;
 using Akka.Smr.Coordination.Tests.Simulated;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.TestKit;
 using Xunit;
 

@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Smr.Coordination.Tests.Simulated;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Manual;

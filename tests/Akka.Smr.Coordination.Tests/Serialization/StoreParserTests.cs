@@ -6,7 +6,7 @@ using Akka.Smr.Coordination.Services;
 using CsCheck;
 using Google.Protobuf;
 using Xunit;
-using static Akka.Smr.Raft.Tests.Parsers.ParserCheck;
+using static Akka.Smr.TestSupport.Parsers.ParserCheck;
 
 namespace Akka.Smr.Coordination.Tests.Serialization;
 

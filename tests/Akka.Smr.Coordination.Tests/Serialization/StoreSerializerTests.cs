@@ -5,7 +5,6 @@ using Akka.Configuration;
 using Akka.Smr.Coordination.Model;
 using Akka.Smr.Coordination.Protos;
 using Akka.Smr.Coordination.Serialization;
-using Akka.Smr.Raft.Tests.Parsers;
 using CsCheck;
 using Google.Protobuf;
 using Xunit;

@@ -2,7 +2,6 @@ using Akka.Configuration;
 using Akka.Smr.Coordination.Keys;
 using Akka.Smr.Coordination.Sessions;
 using Akka.Smr.Coordination.Tests.Support;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.TestKit;
 using Xunit;
 

@@ -2,7 +2,6 @@ using System.Buffers;
 using Akka.Smr.Coordination.Model;
 using Akka.Smr.Coordination.Protos;
 using Akka.Smr.Coordination.Store;
-using Akka.Smr.Raft.Tests;
 using Google.Protobuf;
 using Xunit;
 using static Akka.Smr.Coordination.Tests.Store.UnreplicatedStore;

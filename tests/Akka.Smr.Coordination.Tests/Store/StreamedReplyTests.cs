@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Smr.Coordination.Model;
 using Akka.Smr.Coordination.Protos;
 using Akka.Smr.Coordination.Store;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.StateMachines;
 using Akka.Smr.TestKit;
 using Google.Protobuf;

@@ -1,7 +1,6 @@
 using Akka.Event;
 using Akka.Smr.Coordination.Protos;
 using Akka.Smr.Coordination.Store;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Store;

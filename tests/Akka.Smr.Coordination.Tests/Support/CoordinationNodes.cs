@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Smr.Cluster.Tests;
 using Akka.Smr.TestKit.InProcess;
 using Xunit;
 

@@ -4,7 +4,6 @@ using Akka.Smr.Coordination.Protos;
 using Akka.Smr.Coordination.Services;
 using Akka.Smr.Coordination.Sessions;
 using Akka.Smr.Coordination.Tests.Simulated;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.WaitQueues;

@@ -1,6 +1,5 @@
 using Akka.Smr.Coordination.Keys;
 using Akka.Smr.Coordination.Tests.Simulated;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.WaitQueues;

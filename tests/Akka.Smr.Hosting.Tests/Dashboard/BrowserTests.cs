@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Akka.Smr.Cluster.Tests;
 using Microsoft.Playwright;
 using Xunit;
 

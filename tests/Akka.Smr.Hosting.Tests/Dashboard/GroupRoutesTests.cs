@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using Akka.Smr.Cluster.Tests;
 using Xunit;
 
 namespace Akka.Smr.Hosting.Tests.Dashboard;

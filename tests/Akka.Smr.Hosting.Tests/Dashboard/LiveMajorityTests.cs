@@ -1,8 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
-using Akka.Smr.Cluster.Tests;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Smr.Hosting.Tests.Dashboard;

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Smr.Cluster.Tests;
 
 namespace Akka.Smr.Hosting.Tests.Dashboard;
 

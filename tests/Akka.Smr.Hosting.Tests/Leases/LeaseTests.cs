@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Akka.Cluster.SBR;
 using Akka.Coordination;
-using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Coordination.Leases;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Xunit;

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Aggregates;
 using Akka.Smr.Aggregates.History.Tests;
-using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Ledger.Verification;
 using Akka.Smr.Product.Simulation.Machines;
 using Akka.Smr.Retries;

@@ -1,7 +1,4 @@
-using System.Diagnostics;
 using System.Net;
-using Akka.Smr.Aggregates.Tests.Examples;
-using Akka.Smr.Cluster.Tests;
 using AuditedBank;
 using Xunit;
 
@@ -62,13 +59,11 @@ public sealed class RunningClusterTests
     private static async Task<string> RunGo(string[] arguments)
     {
         var program = Path.Combine(AppContext.BaseDirectory, "Outside", "check.go");
-        using var go = Process.Start(new ProcessStartInfo("go", ["run", program, .. arguments])
+        var result = await new ProcessLauncher("go", ["run", program, .. arguments])
         {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
             Environment = { ["GO111MODULE"] = "off", ["GOPATH"] = GoPath, ["GOCACHE"] = Path.Combine(AppContext.BaseDirectory, "go") },
-        })!;
-        return string.Concat(await Task.WhenAll(go.StandardOutput.ReadToEndAsync(), go.StandardError.ReadToEndAsync()));
+        }.Run(TimeSpan.FromMinutes(8));
+        return result.Output;
     }
 
     private sealed class GoFactAttribute : FactAttribute

@@ -1,7 +1,6 @@
 using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Persistence.Log.Tests;
 using Akka.Smr.Ledger.Clients;
 using Akka.Smr.Ledger.Store;
 using Akka.Smr.Ledger.Verification;

@@ -1,5 +1,4 @@
 using Akka.Configuration;
-using Akka.Persistence.Log.Tests;
 using Akka.Smr.Ledger.Verification;
 using Xunit;
 

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Hosting;
 using Akka.Persistence;
-using Akka.Persistence.Log.Tests;
 using Akka.Persistence.Query;
 using Akka.Smr.Hosting;
 using Akka.Smr.Persistence.Hosting;

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence.Journal;
-using Akka.Persistence.Log.Tests;
 using Akka.Persistence.Query;
 using Akka.Smr.Persistence.Tests.Support;
 using Xunit;

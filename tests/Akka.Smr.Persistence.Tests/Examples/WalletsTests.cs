@@ -1,4 +1,3 @@
-using Akka.Smr.Aggregates.Tests.Examples;
 using Xunit;
 
 namespace Akka.Smr.Persistence.Tests.Examples;

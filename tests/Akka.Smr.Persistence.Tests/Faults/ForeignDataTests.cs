@@ -4,7 +4,6 @@ using Akka.Persistence;
 using Akka.Smr.Persistence.Protos;
 using Akka.Smr.Persistence.Serialization;
 using Akka.Smr.Persistence.Tests.Support;
-using Akka.Smr.Raft.Tests;
 using Google.Protobuf;
 using Xunit;
 

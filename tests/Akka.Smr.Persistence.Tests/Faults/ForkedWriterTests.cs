@@ -1,7 +1,6 @@
 using Akka.Persistence.Query;
 using Akka.Smr.Persistence.Protos;
 using Akka.Smr.Persistence.Tests.Support;
-using Akka.Smr.Raft.Tests;
 using Google.Protobuf;
 using Xunit;
 

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Persistence;
 using Akka.Smr.Persistence.Tests.Support;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Smr.Persistence.Tests.Faults;

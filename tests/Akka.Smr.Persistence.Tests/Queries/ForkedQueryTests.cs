@@ -1,5 +1,4 @@
 using Akka.Persistence.Journal;
-using Akka.Persistence.Log.Tests;
 using Akka.Persistence.Query;
 using Akka.Smr.Persistence.Tests.Support;
 using Akka.Streams.Dsl;

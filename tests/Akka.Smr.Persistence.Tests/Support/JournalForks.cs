@@ -1,5 +1,4 @@
 using Akka.Configuration;
-using Akka.Persistence.Log.Tests;
 using Akka.Smr.Persistence.Clients;
 
 namespace Akka.Smr.Persistence.Tests.Support;

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Persistence.Log.Tests;
 using Akka.Persistence.Query;
 using Akka.Streams;
 using Akka.Streams.Dsl;

@@ -3,7 +3,7 @@ using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Raft.Snapshots;
 using CsCheck;
-using static Akka.Smr.Raft.Tests.Parsers.ParserCheck;
+using static Akka.Smr.TestSupport.Parsers.ParserCheck;
 
 namespace Akka.Smr.Raft.Tests.Parsers;
 

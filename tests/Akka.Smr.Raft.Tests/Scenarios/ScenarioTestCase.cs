@@ -7,7 +7,7 @@ namespace Akka.Smr.Raft.Tests.Scenarios;
 /// <summary>
 /// Marks the method that plays one transcript; each file becomes a test of its own, with the traits that its header names.
 /// </summary>
-[XunitTestCaseDiscoverer("Akka.Smr.Raft.Tests.Scenarios.ScenarioDiscoverer", TestAssembly.Name)]
+[XunitTestCaseDiscoverer("Akka.Smr.Raft.Tests.Scenarios.ScenarioDiscoverer", "Akka.Smr.Raft.Tests")]
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class ScenarioAttribute : Xunit.FactAttribute;
 

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 using Xunit.Abstractions;
 

@@ -1,5 +1,3 @@
-using Akka.Smr.Simulation.World;
-
 namespace Akka.Smr.Simulation.Linearizability;
 
 /// <summary>The semantics of one key of the store, shared by the replicas' state machines and the linearizability check.</summary>

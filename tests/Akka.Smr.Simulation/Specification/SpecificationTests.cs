@@ -80,7 +80,7 @@ public sealed class SpecificationTests(ITestOutputHelper output) : IDisposable
     {
         if (Environment.GetEnvironmentVariable("SMR_TRACES") is not { Length: > 0 } path)
             return;
-        var target = Directory.CreateDirectory(SpecChecker.InRepository(path));
+        var target = Directory.CreateDirectory(Repository.PathOf(path));
         foreach (var file in Directory.EnumerateFiles(_folder))
             File.Copy(file, Path.Combine(target.FullName, Path.GetFileName(file)), overwrite: true);
     }

@@ -1,9 +1,7 @@
 using Akka.Actor;
-using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.Storage.Cleanup;
 using Akka.Smr.Storage.Tables;
 using Xunit;

@@ -1,6 +1,5 @@
 using System.Buffers;
 using Akka.Actor;
-using Akka.Smr.Sqlite.Tests.Files;
 using Akka.Smr.Sqlite.Tests.Machines;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Feeds;

@@ -1,6 +1,4 @@
 using Akka.Actor;
-using Akka.Smr.Raft.Tests;
-using Akka.Smr.Sqlite.Tests.Files;
 using Akka.Smr.Sqlite.Tests.Machines;
 using Akka.Smr.Storage.Tables;
 using Akka.Smr.TestKit;

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Smr.Sqlite.Tests.Files;
 using Akka.Smr.Sqlite.Tests.Machines;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Tables;

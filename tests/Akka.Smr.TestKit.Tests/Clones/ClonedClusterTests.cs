@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.TestKit.Tests.Recovery;
 using Akka.Smr.TestKit.Tests.Sites;
 using Xunit;

@@ -3,8 +3,6 @@ using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Remote.Sockets;
-using Akka.Smr.Cluster.Tests;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Smr.TestKit.Tests.Clones;

@@ -1,4 +1,3 @@
-using Akka.Smr.Raft.Tests;
 using Xunit;
 using static Akka.Smr.TestKit.Tests.Clones.CloneWorld;
 

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 using static Akka.Smr.TestKit.Tests.Recovery.RecoveryWorld;
 

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.Storage.Cleanup;
 using Xunit;
 using static Akka.Smr.TestKit.Tests.Recovery.RecoveryWorld;

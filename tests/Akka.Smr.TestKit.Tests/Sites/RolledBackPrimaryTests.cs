@@ -1,4 +1,3 @@
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.TestKit.Tests.Recovery;
 using Xunit;
 using static Akka.Smr.TestKit.Tests.Sites.SiteWorld;

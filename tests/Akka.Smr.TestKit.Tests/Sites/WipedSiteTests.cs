@@ -1,5 +1,4 @@
 using Akka.Configuration;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.TestKit.Tests.Recovery;
 using Xunit;
 using static Akka.Smr.TestKit.Tests.Sites.SiteWorld;

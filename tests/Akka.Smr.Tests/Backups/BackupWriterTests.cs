@@ -1,6 +1,4 @@
-using System.Diagnostics;
 using Akka.Smr.Clients;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Smr.Tests.Backups;
@@ -22,8 +20,7 @@ public sealed class BackupWriterTests : IDisposable
         await File.WriteAllTextAsync(file, Previous);
 
         // A named pipe accepts the writes, and fsync on it fails.
-        using (var mkfifo = Process.Start("mkfifo", [$"{file}.part"]))
-            await mkfifo.WaitForExitAsync();
+        (await new ProcessLauncher("mkfifo", $"{file}.part").Run()).EnsureSuccess();
 
         var failure = await Assert.ThrowsAsync<IOException>(() => Write(file));
 
@@ -94,9 +91,4 @@ public sealed class BackupWriterTests : IDisposable
         stream.WriteByte(1);
         return Task.FromResult(new BackupInfo { Id = "" });
     });
-
-    private sealed class LinuxFactAttribute : FactAttribute
-    {
-        public LinuxFactAttribute() => Skip = OperatingSystem.IsLinux() ? null : "This test needs Linux.";
-    }
 }

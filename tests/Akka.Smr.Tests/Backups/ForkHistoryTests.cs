@@ -1,6 +1,5 @@
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Membership;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Scheduling;
 using Akka.Smr.StateMachines.Snapshots;

@@ -3,7 +3,6 @@ using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Tests.Feeds;
 using Akka.Smr.Tests.Scheduling;

@@ -1,5 +1,4 @@
 using Akka.Smr.Clients;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Smr.Tests.Clients;

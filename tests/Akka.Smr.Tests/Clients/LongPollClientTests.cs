@@ -3,7 +3,6 @@ using Akka.Configuration;
 using Akka.Remote;
 using Akka.Smr.Clients;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Raft.Tests;
 using Akka.TestKit;
 using Xunit;
 

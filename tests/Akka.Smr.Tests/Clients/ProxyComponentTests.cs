@@ -2,7 +2,6 @@ using Akka.Smr.Clients;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Sessions;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.Runtime;
 using Xunit;
 

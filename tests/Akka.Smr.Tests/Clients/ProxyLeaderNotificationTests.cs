@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Remote;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Smr.Tests.Clients;

@@ -1,5 +1,4 @@
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.Tests.StateMachines.Fidelity;
 using Xunit;
 

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Clients;
 using Akka.Smr.Raft.Sessions;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Smr.Tests.Clients;

@@ -6,7 +6,6 @@ using Akka.Dispatch;
 using Akka.Remote;
 using Akka.Smr.Node;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Tests.Groups;

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Clients;
 using Akka.Smr.Node;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.Replicas.Membership;
 using Xunit;
 

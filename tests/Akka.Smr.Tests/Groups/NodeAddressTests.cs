@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Smr.Model.Settings;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.Runtime;
 using Xunit;
 

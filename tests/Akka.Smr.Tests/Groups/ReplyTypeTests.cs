@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.StateMachines;
 using Xunit;
 

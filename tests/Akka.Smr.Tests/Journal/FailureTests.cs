@@ -1,5 +1,4 @@
 using Akka.Persistence;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Tests.Support;
 using Xunit;

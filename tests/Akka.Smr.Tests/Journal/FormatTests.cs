@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Akka.Persistence;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Tests.Support;
 using Xunit;

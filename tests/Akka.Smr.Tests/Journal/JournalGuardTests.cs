@@ -1,5 +1,4 @@
 using Akka.Configuration;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.Storage.Journal;
 using Xunit;
 

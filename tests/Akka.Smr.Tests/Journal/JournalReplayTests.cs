@@ -2,7 +2,6 @@ using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Storage;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Tests.Serialization;
 using Xunit;

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence.Journal;
 using Akka.Persistence.Log;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Tests.Groups;

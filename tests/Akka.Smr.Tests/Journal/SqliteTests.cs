@@ -1,7 +1,6 @@
 using System.Runtime.Serialization;
 using Akka.Event;
 using Akka.Persistence;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Sqlite;
 using Microsoft.Data.Sqlite;

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Storage;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Tests.Support;
 using Akka.TestKit;

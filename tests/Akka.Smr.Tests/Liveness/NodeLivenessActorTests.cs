@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.Runtime;
 using Akka.Smr.Transport.Liveness;
 using Xunit;

@@ -5,7 +5,7 @@ using Akka.Smr.Raft.Tests.Parsers;
 using Akka.Smr.Tests.Serialization;
 using CsCheck;
 using Xunit;
-using static Akka.Smr.Raft.Tests.Parsers.ParserCheck;
+using static Akka.Smr.TestSupport.Parsers.ParserCheck;
 
 namespace Akka.Smr.Tests.Parsers;
 

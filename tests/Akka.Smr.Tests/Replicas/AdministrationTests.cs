@@ -4,7 +4,6 @@ using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Messages;
 using Akka.Smr.Raft.Sessions;
-using Akka.Smr.Raft.Tests;
 using Akka.TestKit;
 using Xunit;
 

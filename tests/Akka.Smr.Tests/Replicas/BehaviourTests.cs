@@ -5,7 +5,6 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Messages;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.Tests.Support;
 using Akka.TestKit;
 using Xunit;

@@ -1,7 +1,6 @@
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.Replicas.Membership;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines.Fidelity;

@@ -5,7 +5,6 @@ using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Messages;
 using Akka.Smr.Raft.Sessions;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;

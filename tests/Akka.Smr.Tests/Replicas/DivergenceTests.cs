@@ -3,7 +3,6 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Messages;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;

@@ -3,7 +3,6 @@ using Akka.Smr.Clients;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Sessions;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;

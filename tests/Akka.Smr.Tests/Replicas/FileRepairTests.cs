@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence.Log;
 using Akka.Persistence.Sql;
-using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
 using Microsoft.Data.Sqlite;

@@ -5,7 +5,6 @@ using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Messages;
 using Akka.Smr.Raft.Snapshots;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 using Envelope = Akka.Smr.Raft.Messages.Envelope;
 

@@ -2,7 +2,6 @@ using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Messages;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.Tests.Support;
 using Xunit;
 

@@ -1,4 +1,3 @@
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.Replicas.Durability;
 using Xunit;
 

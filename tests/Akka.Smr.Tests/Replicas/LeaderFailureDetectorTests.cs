@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Remote;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Messages;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.Replicas.Membership;
 using Xunit;
 

@@ -2,7 +2,6 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Messages;
-using Akka.Smr.Raft.Tests;
 using Akka.TestKit;
 using Xunit;
 

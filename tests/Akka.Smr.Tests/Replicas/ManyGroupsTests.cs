@@ -1,4 +1,3 @@
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.Replicas.Membership;
 using Akka.Smr.Tests.Support;
 using Xunit;

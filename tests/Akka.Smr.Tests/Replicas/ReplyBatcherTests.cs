@@ -1,7 +1,6 @@
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.Replicas;
 using Akka.Smr.Transport.Batching;
 using Xunit;

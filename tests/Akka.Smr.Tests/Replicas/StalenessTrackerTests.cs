@@ -1,6 +1,5 @@
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.Replicas.Requests;
 using Xunit;
 

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.Storage.Ownership;
 using Akka.Smr.Tests.Support;
 using Xunit;

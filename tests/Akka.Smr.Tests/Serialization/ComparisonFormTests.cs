@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.Storage.Feeds;
 using Xunit;
 

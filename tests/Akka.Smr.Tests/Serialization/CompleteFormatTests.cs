@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.StateMachines.Snapshots;

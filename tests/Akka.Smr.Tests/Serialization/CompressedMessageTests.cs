@@ -5,7 +5,6 @@ using Akka.Configuration;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Raft.Tests.Parsers;
 using Akka.Smr.Serialization;
 using CsCheck;
 using Google.Protobuf;

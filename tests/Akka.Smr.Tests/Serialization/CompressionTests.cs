@@ -1,6 +1,5 @@
 using System.IO.Compression;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Raft.Tests.Parsers;
 using CsCheck;
 using Xunit;
 

@@ -6,7 +6,6 @@ using Akka.Smr.Clients;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.StateMachines;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Serialization;

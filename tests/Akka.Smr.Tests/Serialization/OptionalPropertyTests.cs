@@ -3,7 +3,6 @@ using System.ComponentModel;
 using Akka.Actor;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.StateMachines;
 using Newtonsoft.Json;
 using Xunit;

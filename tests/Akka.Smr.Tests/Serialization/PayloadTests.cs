@@ -1,7 +1,6 @@
 using System.Text;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Smr.Tests.Serialization;

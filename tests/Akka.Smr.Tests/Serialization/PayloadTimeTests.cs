@@ -1,6 +1,5 @@
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Smr.Tests.Serialization;

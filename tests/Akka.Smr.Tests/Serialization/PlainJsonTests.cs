@@ -1,7 +1,6 @@
 using System.Collections;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.StateMachines.Fidelity;
 using Xunit;
 

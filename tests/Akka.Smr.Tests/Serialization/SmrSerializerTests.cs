@@ -3,8 +3,6 @@ using Akka.Actor;
 using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
-using Akka.Smr.Raft.Tests;
-using Akka.Smr.Raft.Tests.Parsers;
 using Akka.Smr.Serialization;
 using CsCheck;
 using Google.Protobuf;

@@ -4,7 +4,6 @@ using Akka.Actor;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.Serialization;
 using Xunit;
 

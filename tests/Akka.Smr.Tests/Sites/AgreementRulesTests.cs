@@ -1,5 +1,4 @@
 using Akka.Smr.Protocol.Sites;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.Sites.Leases;
 using Xunit;
 

@@ -1,4 +1,3 @@
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.StateMachines.Snapshots;
 using Xunit;
 

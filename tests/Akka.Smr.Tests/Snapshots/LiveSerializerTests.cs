@@ -18,11 +18,11 @@ namespace Akka.Smr.Tests.Snapshots;
 /// <summary>Snapshots whose parts are immutable, but whose serializer or converter adds something that commands change.</summary>
 public sealed class LiveSerializerTests() : OverlappingSnapshotTest($$"""
     akka.actor.serializers.stamping = "{{typeof(StampingSerializer).AssemblyQualifiedName}}"
-    akka.actor.serialization-bindings { "{{typeof(Bound).FullName}}, {{TestAssembly.Name}}" = stamping }
+    akka.actor.serialization-bindings { "{{typeof(Bound).FullName}}, Akka.Smr.Tests" = stamping }
     akka.actor.serializers.configured = "{{typeof(SerializerWithSettings).AssemblyQualifiedName}}"
-    akka.actor.serialization-bindings { "{{typeof(Configured).FullName}}, {{TestAssembly.Name}}" = configured }
+    akka.actor.serialization-bindings { "{{typeof(Configured).FullName}}, Akka.Smr.Tests" = configured }
     akka.actor.serializers.encrypting = "{{typeof(EncryptingSerializer).AssemblyQualifiedName}}"
-    akka.actor.serialization-bindings { "{{typeof(Secret).FullName}}, {{TestAssembly.Name}}" = encrypting }
+    akka.actor.serialization-bindings { "{{typeof(Secret).FullName}}, Akka.Smr.Tests" = encrypting }
     """)
 {
     // These values are serialized differently each time, like encrypted ones.

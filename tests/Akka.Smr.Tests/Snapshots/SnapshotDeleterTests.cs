@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Records;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.Storage.Snapshots;
 using Xunit;
 

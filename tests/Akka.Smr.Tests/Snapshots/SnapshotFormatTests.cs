@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.Storage.Snapshots;
 using Akka.Smr.Tests.Support;
 using Xunit;

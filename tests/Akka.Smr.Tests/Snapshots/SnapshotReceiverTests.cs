@@ -3,7 +3,6 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.Storage.Snapshots;
 using Akka.TestKit;
 using Xunit;

@@ -1,5 +1,4 @@
 using Akka.Smr.Raft.Log;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Snapshots;
 using Akka.Smr.Tests.StateMachines;

@@ -4,7 +4,6 @@ using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.Serialization;
 using Akka.Smr.Storage.Snapshots;
 using Akka.TestKit;

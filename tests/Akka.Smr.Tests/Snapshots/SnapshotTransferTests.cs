@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Snapshots;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.Storage.Snapshots;
 using Akka.TestKit;
 using Xunit;

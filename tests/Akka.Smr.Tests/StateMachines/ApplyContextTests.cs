@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.StateMachines;
 using Xunit;
 

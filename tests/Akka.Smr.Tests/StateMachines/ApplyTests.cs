@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.StateMachines;
 using Xunit;
 

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Snapshots;
 using Xunit;

@@ -4,7 +4,6 @@ using Akka.Serialization;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.StateMachines;
 using Xunit;
 

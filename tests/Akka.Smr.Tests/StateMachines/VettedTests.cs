@@ -2,7 +2,6 @@ using System.Text;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Sessions;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.StateMachines;
 using Xunit;
 

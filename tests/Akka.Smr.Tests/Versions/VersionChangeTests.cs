@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Tests.StateMachines;
 using Xunit;

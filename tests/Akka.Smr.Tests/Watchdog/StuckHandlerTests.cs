@@ -3,7 +3,6 @@ using Akka.Actor;
 using Akka.Smr.Model.Health;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.Replicas.Lifecycle;
 using Akka.Smr.Runtime;
 using Akka.Smr.Tests.Replicas;

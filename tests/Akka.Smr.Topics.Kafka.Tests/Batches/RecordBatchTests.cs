@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Akka.Smr.Raft.Tests.Parsers;
 using Akka.Smr.Topics.Batches;
 using CsCheck;
 using Xunit;

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Topics.Kafka.Tests.Support;
 using Akka.Streams;
 using Akka.Streams.Dsl;

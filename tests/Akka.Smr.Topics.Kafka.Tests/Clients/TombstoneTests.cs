@@ -1,4 +1,3 @@
-using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Topics.Batches;
 using Akka.Smr.Topics.Kafka.Handlers;
 using Akka.Smr.Topics.Kafka.Tests.Support;

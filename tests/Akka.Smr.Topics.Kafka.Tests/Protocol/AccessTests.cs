@@ -1,5 +1,4 @@
 using Akka.Configuration;
-using Akka.Smr.Coordination.Etcd.Tests.Authentication;
 using Akka.Smr.Topics.Kafka.Settings;
 using Akka.Smr.Topics.Kafka.Tests.Support;
 using Akka.Smr.Topics.Kafka.Wire;
@@ -72,7 +71,7 @@ public sealed class AccessTests(KafkaNode node) : IClassFixture<KafkaNode>, IDis
     [Fact]
     public void Clients_are_directed_to_the_advertised_address()
     {
-        var port = Cluster.Tests.FreePorts.Take(1)[0];
+        var port = FreePorts.Take(1)[0];
         node.Listen($"port = {port}, advertised-address = \"{node.Server}\"");
         using var admin = Admin($"127.0.0.1:{port}");
         Assert.Equal([node.Server], admin.GetMetadata(TimeLimit).Brokers.Select(static one => $"{one.Host}:{one.Port}"));

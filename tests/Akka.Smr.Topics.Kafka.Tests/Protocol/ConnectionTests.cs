@@ -1,5 +1,4 @@
 using Akka.Event;
-using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Topics.Batches;
 using Akka.Smr.Topics.Kafka.Connections;
 using Akka.Smr.Topics.Kafka.Handlers;

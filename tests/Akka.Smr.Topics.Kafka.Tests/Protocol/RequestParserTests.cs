@@ -1,6 +1,5 @@
 using Akka.Event;
 using Akka.Shared.Listeners;
-using Akka.Smr.Raft.Tests.Parsers;
 using Akka.Smr.Topics.Batches;
 using Akka.Smr.Topics.Kafka.Handlers;
 using Akka.Smr.Topics.Kafka.Settings;

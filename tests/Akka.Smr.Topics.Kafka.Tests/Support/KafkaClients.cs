@@ -1,4 +1,3 @@
-using Akka.Smr.Cluster.Tests;
 using Confluent.Kafka;
 
 namespace Akka.Smr.Topics.Kafka.Tests.Support;

@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
-using Akka.Smr.Cluster.Tests;
 using Akka.Smr.Topics.Kafka.Wire;
 using Xunit;
 

@@ -1,6 +1,5 @@
 using System.Text;
 using Akka.Configuration;
-using Akka.Persistence.Log.Tests;
 using Akka.Smr.TestKit;
 using Akka.Smr.Topics.Batches;
 using Akka.Smr.Topics.Clients;

@@ -9,7 +9,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
-namespace Depot;
+namespace Bank.Depot;
 
 /// <summary>The settings of a node. <c>Hocon</c> overrides the application's own.</summary>
 public sealed record DepotNode(string Name, int Port, int HttpPort, string[] Members, string Folder, string Hocon);
@@ -42,6 +42,15 @@ public static class DepotApp
             return Ask(actors.Get<Order>(), new ShardingEnvelope(id, command));
         });
         return app;
+    }
+
+    internal static async Task Run(DepotNode node)
+    {
+        await using var app = Build(node);
+        await app.StartAsync();
+
+        // The input closes when the test process ends, however it ends.
+        await Console.In.ReadToEndAsync();
     }
 
     private static async Task<IResult> Ask(IActorRef target, object message)

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Akka.Smr.Aggregates;
 using Akka.Smr.StateMachines;
 
-namespace Depot;
+namespace Bank.Depot;
 
 /// <summary>Appends a number. The reply is the command's log index.</summary>
 public sealed record Add(int Number);

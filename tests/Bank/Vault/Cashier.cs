@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Coordination.Leases;
 
-namespace Vault;
+namespace Bank.Vault;
 
 /// <summary>
 /// Writes repeatedly to a storage that only one instance may use at a time. It deliberately never checks whether it still holds its lease.

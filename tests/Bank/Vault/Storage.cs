@@ -1,6 +1,6 @@
 using Microsoft.Data.Sqlite;
 
-namespace Vault;
+namespace Bank.Vault;
 
 /// <summary>A storage that records the highest fencing token that it has seen, and rejects writes with a lower one.</summary>
 internal sealed class Storage

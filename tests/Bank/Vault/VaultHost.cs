@@ -1,27 +1,25 @@
 using Akka.Actor;
 using Akka.Cluster.Tools.Singleton;
-using Akka.Configuration;
 using Akka.Persistence.Log;
 using Akka.Remote;
 using Akka.Remote.Transport;
 using Akka.Smr;
 
-namespace Vault;
+namespace Bank.Vault;
 
 /// <summary>
 /// A host with one cluster singleton. Its arguments are the folder that all nodes share, and HOCON files, highest priority first. Each line
 /// of input lists node addresses from which this node is partitioned immediately: traffic is dropped in both directions, and no connection
 /// is closed.
 /// </summary>
-internal static class Program
+internal static class VaultHost
 {
-    private static async Task Main(string[] args)
+    public static async Task Run(string folder, string[] files)
     {
-        var config = args.Skip(1).Select(file => ConfigurationFactory.ParseString(File.ReadAllText(file))).Aggregate(
-            (over, under) => over.WithFallback(under));
+        var config = HoconFiles.Read(files);
         using var system = ActorSystem.Create("bank", config.WithFallback(SmrDefaults.Config).WithFallback(LogPersistence.DefaultConfig));
         system.ActorOf(
-            ClusterSingletonManager.Props(Props.Create(() => new Cashier(args[0])), ClusterSingletonManagerSettings.Create(system)),
+            ClusterSingletonManager.Props(Props.Create(() => new Cashier(folder)), ClusterSingletonManagerSettings.Create(system)),
             "cashier");
         Akka.Cluster.Cluster.Get(system).RegisterOnMemberUp(() => Console.WriteLine("up"));
         new Thread(() => PartitionOnInput(system)) { IsBackground = true }.Start();

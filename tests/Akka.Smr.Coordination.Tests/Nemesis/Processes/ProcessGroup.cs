@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Smr.Cluster.Tests;
 using Akka.Smr.TestKit;
 using Xunit;
 
@@ -14,7 +13,7 @@ internal sealed class ProcessGroup : IAsyncDisposable
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("akka-smr-tests-");
     private readonly int[] _ports = FreePorts.Take(Members + 1);
-    private readonly NodeProcess?[] _processes = new NodeProcess?[Members];
+    private readonly ChildProcess?[] _processes = new ChildProcess?[Members];
     private readonly ActorSystem _system;
     private readonly List<Task> _clients = [];
     private readonly List<Watcher> _watchers = [];
@@ -46,9 +45,21 @@ internal sealed class ProcessGroup : IAsyncDisposable
 
     public ProcessLockMonitor LockMonitor { get; }
 
-    public void Start(int member) => _processes[member] = new NodeProcess(
-        [$"{member}", string.Join(',', _ports.Take(Members)), Path.Combine(_folder.FullName, $"n{member + 1}")], (process, line) =>
-            LockMonitor.OnOutput($"n{member + 1}", process, line));
+    public void Start(int member)
+    {
+        var name = $"n{member + 1}";
+        string[] arguments = [$"{member}", string.Join(',', _ports.Take(Members)), Path.Combine(_folder.FullName, name)];
+        _processes[member]?.Dispose();
+        _processes[member] = new ProcessLauncher("dotnet", [typeof(NodeProgram).Assembly.Location, .. arguments])
+        {
+            IsShortRun = true,
+            OnLine = (process, line) =>
+            {
+                if (!line.IsError)
+                    LockMonitor.OnOutput(name, process, line.Text);
+            },
+        }.Start();
+    }
 
     public Task Kill(int member) => _processes[member]!.Kill();
 

@@ -50,7 +50,7 @@ internal sealed class ProcessLockMonitor(RunRecords records)
     }
 
     /// <summary>Handles a line of output from a process.</summary>
-    public void OnOutput(string name, NodeProcess process, string line)
+    public void OnOutput(string name, ChildProcess process, string line)
     {
         var words = line.Split(' ');
         lock (_lock)

@@ -1,5 +1,3 @@
-using Akka.Smr.Cluster.Tests;
-using Akka.Smr.Raft.Tests;
 using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Nemesis.Processes;

@@ -1,4 +1,3 @@
-using Akka.Smr.Raft.Tests;
 using Xunit;
 using static Akka.Smr.TestKit.Tests.Sites.Leases.Deployment;
 using static Akka.Smr.TestKit.Tests.Sites.Leases.SimulatedSites;

@@ -1,4 +1,3 @@
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.Storage.Ownership;
 using Xunit;
 using static Akka.Smr.TestKit.Tests.Sites.Leases.Deployment;

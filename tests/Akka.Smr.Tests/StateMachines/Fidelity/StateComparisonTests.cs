@@ -5,7 +5,6 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Akka.Actor;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Fidelity;
 using Google.Protobuf;

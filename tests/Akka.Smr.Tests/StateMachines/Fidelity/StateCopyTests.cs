@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Collections.Frozen;
 using System.Collections.Immutable;
 using Akka.Actor;
-using Akka.Smr.Raft.Tests;
 using Akka.Smr.StateMachines.Fidelity;
 using Newtonsoft.Json.Linq;
 using Xunit;
