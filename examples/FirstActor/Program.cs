@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Event;
 using Akka.Smr;
 using Akka.Smr.StateMachines;
 
@@ -12,7 +13,11 @@ await nodes[0].Terminate();
 Console.WriteLine(await accounts[1].Ask<Balance>(new Deposit(5), TimeSpan.FromSeconds(30)));
 Console.WriteLine(await accounts[2].Ask<Balance>(new GetBalance(), TimeSpan.FromSeconds(30)));
 
-static ActorSystem Start(int port) => ActorSystem.Create("bank", ConfigurationFactory.ParseString($$"""
+// This program stops its nodes on purpose, so it hides Akka.Remote's warning that they are unreachable.
+static ActorSystem Start(int port) => ActorSystem.Create("bank", BootstrapSetup.Create().WithConfig(ConfigOf(port))
+    .And(new LogFilterBuilder().ExcludeMessageContaining("Tried to associate with unreachable remote address").Build()));
+
+static Config ConfigOf(int port) => ConfigurationFactory.ParseString($$"""
     akka {
       loglevel = WARNING
       actor.provider = remote
@@ -26,7 +31,7 @@ static ActorSystem Start(int port) => ActorSystem.Create("bank", ConfigurationFa
         "n1=akka.tcp://bank@127.0.0.1:4051", "n2=akka.tcp://bank@127.0.0.1:4052", "n3=akka.tcp://bank@127.0.0.1:4053"
       ]
     }
-    """).WithFallback(SmrDefaults.Config));
+    """).WithFallback(SmrDefaults.Config);
 
 public sealed record Deposit(decimal Amount);
 public sealed record GetBalance;
