@@ -115,7 +115,7 @@ public sealed class RestoringTests : MachineTest
     private Replica AwaitBackup(Replica replica, long last)
     {
         var founding = new EntryId(new LogIndex(RestoreIndexGap.StartIndexAfter(last)), new Term(1));
-        replica.Tell(new RestoreSnapshot(MetaOf(founding), replica.Probe.Ref));
+        replica.Tell(new RestoreSnapshot(MetaOf(founding), replica.Self));
         Assert.Equal(new BackupAwaited(0, null), replica.Probe.ExpectMsg<BackupAwaited>());
         Assert.True(replica.Probe.ExpectMsg<MachineStarted>().AwaitsBackup);
         replica.Probe.ExpectMsg<EntriesApplied>();

@@ -97,7 +97,7 @@ public sealed class FeedTests : MachineTest
         var pieces = paper.Capture(at);
 
         var other = Open();
-        other.Tell(new RestoreSnapshot(MetaOf(at, pieces.Sum(piece => piece.Length)), other.Probe.Ref));
+        other.Tell(new RestoreSnapshot(MetaOf(at, pieces.Sum(piece => piece.Length)), other.Self));
         other.Serve(at, pieces);
         var restored = other.Probe.ExpectMsg<EntriesApplied>().Feed!;
 

@@ -152,7 +152,7 @@ public sealed class UnknownMemberTests : ChangedTypesTest
         var piece = Assert.Single(old.Capture(at));
 
         var refusing = Start(Props.Create<Keeper<Second>>());
-        refusing.Tell(new RestoreSnapshot(MetaOf(at, piece.Length), refusing.Probe.Ref));
+        refusing.Tell(new RestoreSnapshot(MetaOf(at, piece.Length), refusing.Self));
         refusing.Serve(at, [InPlace(piece, nameof(Second))]);
         var cause = refusing.ExpectFailed().Cause;
         Assert.IsNotType<CorruptSnapshotException>(cause);

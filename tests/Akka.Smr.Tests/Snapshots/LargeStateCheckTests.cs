@@ -19,7 +19,7 @@ public sealed class LargeStateCheckTests : MachineTest
         var replica = Start(Props.Create(() => new Parts()));
         replica.Apply(Script.Command(new Add("", fault)));
 
-        replica.Tell(new TakeSnapshot(MetaOf(Script.All[^1].Id), replica.Probe.Ref) { IsOptional = true });
+        replica.Tell(new TakeSnapshot(MetaOf(Script.All[^1].Id), replica.Self) { IsOptional = true });
 
         Assert.Contains(expected, replica.Probe.ExpectMsg<AppendSnapshot>().ReadBack!(), StringComparison.Ordinal);
     }

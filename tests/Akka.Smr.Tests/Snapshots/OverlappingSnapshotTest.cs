@@ -30,7 +30,7 @@ public abstract class OverlappingSnapshotTest(string config = "") : MachineTest(
     private protected (Replica Replica, EntryId At, AppendSnapshot Piece) BeginSnapshot(Replica replica)
     {
         var at = replica.Apply(Script.Command("increment"))[0].At;
-        replica.Tell(new TakeSnapshot(MetaOf(at), replica.Probe.Ref));
+        replica.Tell(new TakeSnapshot(MetaOf(at), replica.Self));
         replica.Tell(new ApplyEntries(new[] { Script.Command("increment") }, WantReplies: false));
         return (replica, at, replica.Probe.ExpectMsg<AppendSnapshot>());
     }

@@ -49,7 +49,7 @@ public sealed class SnapshotRestorerTests : MachineTest
         var at = Script.All[^1].Id;
         var pieces = first.Capture(at);
         var second = StartLedger(_spy);
-        second.Tell(new RestoreSnapshot(MetaOf(at, pieces.Sum(piece => piece.Length)), second.Probe.Ref));
+        second.Tell(new RestoreSnapshot(MetaOf(at, pieces.Sum(piece => piece.Length)), second.Self));
         second.Serve(at, pieces, between: _ => second.Tell(new ApplyEntries(new[] { Script.Command(new Add("a", 1)) }, WantReplies: true)));
         Assert.Equal(at.Index, second.Probe.ExpectMsg<EntriesApplied>().UpTo);
         for (var i = 1; i <= pieces.Count; i++)
@@ -68,12 +68,12 @@ public sealed class SnapshotRestorerTests : MachineTest
         var newerPieces = first.Capture(newer);
 
         var second = StartLedger(_spy);
-        second.Tell(new RestoreSnapshot(MetaOf(older, olderPieces.Sum(piece => piece.Length)), second.Probe.Ref));
+        second.Tell(new RestoreSnapshot(MetaOf(older, olderPieces.Sum(piece => piece.Length)), second.Self));
         second.Probe.ExpectMsg<ReadSnapshot>();
         second.Tell(new SnapshotRead(older, 0, olderPieces[0], false));
         second.Probe.ExpectMsg<ReadSnapshot>();
         second.Tell(new ApplyEntries(new[] { Script.All[(int)older.Index.Value] }, WantReplies: true));
-        second.Tell(new RestoreSnapshot(MetaOf(newer, newerPieces.Sum(piece => piece.Length)), second.Probe.Ref));
+        second.Tell(new RestoreSnapshot(MetaOf(newer, newerPieces.Sum(piece => piece.Length)), second.Self));
         second.Tell(new SnapshotRead(older, 1, olderPieces[1], false));
         second.Serve(newer, newerPieces);
         Assert.Equal(newer.Index, second.Probe.ExpectMsg<EntriesApplied>().UpTo);
@@ -85,7 +85,7 @@ public sealed class SnapshotRestorerTests : MachineTest
     {
         var replica = StartLedger(_spy);
         Run(replica, 3);
-        replica.Tell(new RestoreSnapshot(MetaOf(EntryId.Zero), replica.Probe.Ref));
+        replica.Tell(new RestoreSnapshot(MetaOf(EntryId.Zero), replica.Self));
         Assert.Equal(0, replica.Probe.ExpectMsg<EntriesApplied>().UpTo.Value);
         Assert.Equal(new Sum(0), replica.Value(new Get("key-00")));
         Assert.Equal(0, replica.Digest().AppliedIndex);
@@ -116,7 +116,7 @@ public sealed class SnapshotRestorerTests : MachineTest
     {
         var replica = StartLedger(_spy);
         var at = new EntryId(new LogIndex(7), new Term(2));
-        replica.Tell(new RestoreSnapshot(MetaOf(at, 100), replica.Probe.Ref));
+        replica.Tell(new RestoreSnapshot(MetaOf(at, 100), replica.Self));
         replica.Probe.ExpectMsg<ReadSnapshot>();
         replica.Tell(new SnapshotUnreadable(at, new SnapshotReadFailure("piece 3 is missing", isDamage)));
         var cause = replica.ExpectFailed().Cause;
@@ -128,7 +128,7 @@ public sealed class SnapshotRestorerTests : MachineTest
     {
         var replica = StartLedger(_spy);
         var length = Math.Max(bytes.Length, 1);
-        replica.Tell(new RestoreSnapshot(MetaOf(at, length), replica.Probe.Ref));
+        replica.Tell(new RestoreSnapshot(MetaOf(at, length), replica.Self));
         replica.Probe.ExpectMsg<ReadSnapshot>();
         replica.Tell(new SnapshotRead(at, 0, bytes, IsLast: true));
         Assert.IsType<InvalidDataException>(replica.ExpectFailed().Cause);

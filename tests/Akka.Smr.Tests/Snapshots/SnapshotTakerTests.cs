@@ -39,7 +39,7 @@ public sealed class SnapshotTakerTests : MachineTest
         var replica = StartLedger(_spy);
         Run(replica, 100);
         var before = _spy.PartsSaved;
-        replica.Tell(new TakeSnapshot(MetaOf(Script.All[^1].Id), replica.Probe.Ref));
+        replica.Tell(new TakeSnapshot(MetaOf(Script.All[^1].Id), replica.Self));
         replica.Probe.ExpectMsg<AppendSnapshot>();
         replica.Digest();
         Assert.InRange(_spy.PartsSaved - before, 1, 3);
@@ -54,9 +54,9 @@ public sealed class SnapshotTakerTests : MachineTest
         var pieces = first.Capture(at);
         Run(first, 1);
         var later = Script.All[^1].Id;
-        first.Tell(new TakeSnapshot(MetaOf(later), first.Probe.Ref));
+        first.Tell(new TakeSnapshot(MetaOf(later), first.Self));
         first.Probe.ExpectMsg<AppendSnapshot>();
-        first.Tell(new RestoreSnapshot(MetaOf(at, pieces.Sum(piece => piece.Length)), first.Probe.Ref));
+        first.Tell(new RestoreSnapshot(MetaOf(at, pieces.Sum(piece => piece.Length)), first.Self));
         Assert.Equal(later, first.Probe.ExpectMsg<AbandonSnapshot>().Id);
         first.Serve(at, pieces);
         Assert.Equal(at.Index, first.Probe.ExpectMsg<EntriesApplied>().UpTo);
@@ -67,7 +67,7 @@ public sealed class SnapshotTakerTests : MachineTest
     {
         var replica = StartLedger(_spy);
         Run(replica, 2);
-        replica.Tell(new TakeSnapshot(MetaOf(Script.All[0].Id), replica.Probe.Ref));
+        replica.Tell(new TakeSnapshot(MetaOf(Script.All[0].Id), replica.Self));
         Assert.Equal(Script.All[0].Id, replica.Probe.ExpectMsg<AbandonSnapshot>().Id);
     }
 
@@ -77,7 +77,7 @@ public sealed class SnapshotTakerTests : MachineTest
         var replica = Start(Props.Create(() => new Unsteady()));
         replica.Apply(Script.Command(new Add("a", 1)));
         var at = Script.All[^1].Id;
-        replica.Tell(new TakeSnapshot(MetaOf(at), replica.Probe.Ref));
+        replica.Tell(new TakeSnapshot(MetaOf(at), replica.Self));
         Assert.Equal("not now", replica.Probe.ExpectMsg<AbandonSnapshot>().Reason);
         ExpectErrorLogged();
         Assert.Equal(new Sum(2), replica.Reply(Script.Command(new Add("a", 1))));

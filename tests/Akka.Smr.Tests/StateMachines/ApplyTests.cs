@@ -76,8 +76,8 @@ public sealed class ApplyTests : MachineTest
         _replica.Tell(new ApplyEntries(new[] { Script.Noop() }, WantReplies: true));
         _replica.ExpectFailed();
         _replica.Tell(new ApplyEntries(new[] { Script.All[0] }, WantReplies: true));
-        _replica.Tell(new ComputeDigest(_replica.Probe.Ref));
-        _replica.Machine.Tell(new Identify(1), _replica.Probe.Ref);
+        _replica.Tell(new ComputeDigest(_replica.Self));
+        _replica.Machine.Tell(new Identify(1), _replica.Self);
         _replica.Probe.ExpectMsg<ActorIdentity>();
     }
 

@@ -62,8 +62,8 @@ public abstract class MachineTest : Akka.TestKit.Xunit2.TestKit
     internal Replica Create(Props machine)
     {
         var probe = CreateTestProbe();
-        Sys.ActorOf(Props.Create(() => new MachineParent(machine, probe.Ref)));
-        return new Replica(this, probe, probe.ExpectMsg<MachineParent.Created>().Machine);
+        var parent = Sys.ActorOf(Props.Create(() => new MachineParent(machine, probe.Ref)));
+        return new Replica(this, probe, parent, probe.ExpectMsg<MachineParent.Created>().Machine);
     }
 
     /// <summary>Applies the given number of commands to a ledger.</summary>
@@ -84,13 +84,16 @@ public abstract class MachineTest : Akka.TestKit.Xunit2.TestKit
             default, length, 0);
 
     /// <summary>A state machine and the probe that plays its replica.</summary>
-    internal sealed class Replica(MachineTest test, TestProbe probe, IActorRef machine)
+    internal sealed class Replica(MachineTest test, TestProbe probe, IActorRef parent, IActorRef machine)
     {
         public TestProbe Probe => probe;
 
+        /// <summary>The address for replies. A reply straight to the probe could overtake a report that the parent forwards.</summary>
+        public IActorRef Self => parent;
+
         public IActorRef Machine => machine;
 
-        public void Tell(object message) => machine.Tell(message, probe.Ref);
+        public void Tell(object message) => machine.Tell(message, Self);
 
         /// <summary>Applies entries and returns their outcomes.</summary>
         public Outcome[] Apply(params Entry[] entries)
@@ -126,7 +129,7 @@ public abstract class MachineTest : Akka.TestKit.Xunit2.TestKit
 
         public StateDigest Digest()
         {
-            Tell(new ComputeDigest(probe.Ref));
+            Tell(new ComputeDigest(Self));
             return probe.ExpectMsg<DigestAnswer>().Digest;
         }
 
@@ -136,7 +139,7 @@ public abstract class MachineTest : Akka.TestKit.Xunit2.TestKit
         public List<byte[]> Capture(EntryId at, Action<int>? between = null)
         {
             var pieces = new List<byte[]>();
-            Tell(new TakeSnapshot(MetaOf(at), probe.Ref));
+            Tell(new TakeSnapshot(MetaOf(at), Self));
             for (var append = NextPiece(at, pieces); !append.IsLast; append = NextPiece(at, pieces))
             {
                 between?.Invoke(pieces.Count);
@@ -149,7 +152,7 @@ public abstract class MachineTest : Akka.TestKit.Xunit2.TestKit
         /// <summary>Restores a complete snapshot.</summary>
         public void Restore(EntryId at, IReadOnlyList<byte[]> pieces, Action<int>? between = null)
         {
-            Tell(new RestoreSnapshot(MetaOf(at, pieces.Sum(piece => piece.Length)), probe.Ref));
+            Tell(new RestoreSnapshot(MetaOf(at, pieces.Sum(piece => piece.Length)), Self));
             Serve(at, pieces, between);
             var restored = new EntriesApplied(at.Index, default, default) { Confirmed = at.Index, IsRestored = true };
             Assert.Equal(restored, probe.ExpectMsg<EntriesApplied>());

@@ -93,7 +93,7 @@ public sealed class UnreadableStateTests() : MachineTest(OneWaySerializer.Config
         var at = Script.All[^1].Id;
         var pieces = replica.Capture(at);
         var next = Start(Props.Create(() => new UnreadableStateMachine("")));
-        next.Tell(new RestoreSnapshot(MetaOf(at, pieces.Sum(piece => piece.Length)), next.Probe.Ref));
+        next.Tell(new RestoreSnapshot(MetaOf(at, pieces.Sum(piece => piece.Length)), next.Self));
         next.Serve(at, pieces);
 
         var cause = next.ExpectFailed().Cause;
@@ -123,7 +123,7 @@ public sealed class UnreadableStateTests() : MachineTest(OneWaySerializer.Config
         Assert.Equal(new Sum(3), second.Reply(Script.Command(new Add("", 2))));
 
         // The log is the only source of the state, so no snapshot may replace it.
-        second.Tell(new TakeSnapshot(MetaOf(Script.All[^1].Id), second.Probe.Ref));
+        second.Tell(new TakeSnapshot(MetaOf(Script.All[^1].Id), second.Self));
         Assert.Contains("nothing replaces the log", second.Probe.ExpectMsg<AbandonSnapshot>().Reason, StringComparison.Ordinal);
     }
 
@@ -131,7 +131,7 @@ public sealed class UnreadableStateTests() : MachineTest(OneWaySerializer.Config
     private static string? ReadBackErrorAfter(Replica replica, Raft.Log.Entry entry)
     {
         replica.Apply(entry);
-        replica.Tell(new TakeSnapshot(MetaOf(entry.Id), replica.Probe.Ref));
+        replica.Tell(new TakeSnapshot(MetaOf(entry.Id), replica.Self));
         for (var append = replica.Probe.ExpectMsg<AppendSnapshot>(); ; append = replica.Probe.ExpectMsg<AppendSnapshot>())
         {
             if (append.ReadBack!() is var error && (append.IsLast || error is not null))

@@ -95,7 +95,7 @@ public sealed class VersionChangeTests : MachineTest
         old.Restore(before, first);
         Assert.Equal(new SumOf(10), old.Value(new GetSum()));
         var other = Start(Props.Create<SecondPurse>());
-        other.Tell(new RestoreSnapshot(MetaOf(Script.All[^1].Id, second.Sum(piece => piece.Length)), other.Probe.Ref));
+        other.Tell(new RestoreSnapshot(MetaOf(Script.All[^1].Id, second.Sum(piece => piece.Length)), other.Self));
         other.Serve(Script.All[^1].Id, second);
         Assert.Equal(2, other.Probe.ExpectMsg<MachineStarted>().Version);
         other.Probe.ExpectMsg<EntriesApplied>();

@@ -102,7 +102,7 @@ public sealed class LossyStateTests : MachineTest
         replica.Probe.ExpectMsg<SerializationLossFound>();
         replica.Probe.ExpectMsg<MachineStarted>();
 
-        replica.Tell(new RestoreSnapshot(MetaOf(EntryId.Zero), replica.Probe.Ref));
+        replica.Tell(new RestoreSnapshot(MetaOf(EntryId.Zero), replica.Self));
         replica.Probe.ExpectMsg<EntriesApplied>();
 
         Assert.Equal(lines, replica.Value(new Get("")));
@@ -164,7 +164,7 @@ public sealed class LossyStateTests : MachineTest
         var replica = Create(Props.Create<Names>());
         replica.Probe.IgnoreMessages(static message => message is SerializationLossFound or MachineStarted);
         replica.Tell(new StartMachine(Settings) { Group = GroupOf(isNew) });
-        replica.Tell(new RestoreSnapshot(MetaOf(default), replica.Probe.Ref));
+        replica.Tell(new RestoreSnapshot(MetaOf(default), replica.Self));
         replica.Probe.ExpectMsg<EntriesApplied>();
 
         Assert.Equal(isNew, replica.Value("A"));
@@ -185,7 +185,7 @@ public sealed class LossyStateTests : MachineTest
     private Func<string?> Snapshot(Replica replica, bool isOptional = false, PayloadFormatVersion format = PayloadFormatVersion.Second)
     {
         var (at, pieces) = (Script.All[^1].Id, new List<AppendSnapshot>());
-        replica.Tell(new TakeSnapshot(MetaOf(at), replica.Probe.Ref) { FormatVersion = format, IsOptional = isOptional });
+        replica.Tell(new TakeSnapshot(MetaOf(at), replica.Self) { FormatVersion = format, IsOptional = isOptional });
         pieces.Add(replica.Probe.ExpectMsg<AppendSnapshot>());
         while (!pieces[^1].IsLast)
         {

@@ -103,7 +103,7 @@ public sealed class SpeculationTests : MachineTest
     public void Result_of_an_earlier_version_is_not_used()
     {
         var replica = Start(threads: 2, Props.Create<SecondPricing>(_seen));
-        replica.Tell(new RestoreSnapshot(MetaOf(EntryId.Zero), replica.Probe));
+        replica.Tell(new RestoreSnapshot(MetaOf(EntryId.Zero), replica.Self));
         replica.Probe.ExpectMsg<EntriesApplied>();
         Entry[] entries = [Script.Write(EntryKind.MachineVersion, VersionChange.Encode(2)), Script.Command(new Price(2))];
         replica.Tell(new EntriesAppended(entries));
@@ -115,7 +115,7 @@ public sealed class SpeculationTests : MachineTest
     public void Snapshot_ends_the_wait_for_a_worker()
     {
         Machine.Tell(new ApplyEntries(Append(started: 2, new Price(2, Quirk: "blocks"), new Price(4)), WantReplies: true));
-        Machine.Tell(new RestoreSnapshot(MetaOf(EntryId.Zero), Machine.Probe));
+        Machine.Tell(new RestoreSnapshot(MetaOf(EntryId.Zero), Machine.Self));
         Assert.True(Machine.Probe.ExpectMsg<EntriesApplied>().IsRestored);
         _seen.Release.SetResult();
         Assert.Equal(1, LastReply(new LogScript(Sys).Command(new Price(4))));
@@ -125,7 +125,7 @@ public sealed class SpeculationTests : MachineTest
     public void Requests_wait_with_a_batch_for_its_worker()
     {
         Machine.Tell(new ApplyEntries(Append(started: 1, new Price(2, Quirk: "blocks")), WantReplies: true));
-        Machine.Tell(new ComputeDigest(Machine.Probe));
+        Machine.Tell(new ComputeDigest(Machine.Self));
         Append(started: 2, new Price(4));
         _seen.Release.SetResult();
 
