@@ -9,6 +9,7 @@ internal sealed class Node(string config) : TestKit.Xunit2.TestKit(Configuration
         akka {
           loglevel = ERROR
           test.single-expect-default = 20 s
+          test.filter-leeway = 20 s
           persistence.publish-plugin-commands = on
           persistence.journal-plugin-fallback.replay-filter.mode = fail
           actor {

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Configuration;
 using Akka.Remote;
 using Akka.Smr.Clients;
 using Akka.Smr.Protocol.Messages;
@@ -9,7 +8,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Clients;
 
 /// <summary>Tests how the long-poll client selects a replica.</summary>
-public sealed class LongPollClientTests : Akka.TestKit.Xunit2.TestKit
+public sealed class LongPollClientTests : ActorSystemTest
 {
     private static readonly GroupSettings Settings =
         new() { Name = "g", RequestTimeout = TimeSpan.FromMinutes(1), RetryInterval = TimeSpan.FromMilliseconds(50) };
@@ -17,8 +16,7 @@ public sealed class LongPollClientTests : Akka.TestKit.Xunit2.TestKit
     private readonly TestProbe _first;
     private readonly TestProbe _second;
 
-    public LongPollClientTests()
-        : base(ConfigurationFactory.ParseString("akka.test.single-expect-default = 30s")) =>
+    public LongPollClientTests() =>
             (_first, _second) = (CreateTestProbe(), CreateTestProbe());
 
     [Fact]

@@ -9,7 +9,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Clients;
 
 /// <summary>Base class for tests of a proxy with fake replicas. A test fails if an error is logged.</summary>
-public abstract class ProxyTest : PollingTest
+public abstract class ProxyTest : ActorSystemTest
 {
     protected static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(100);
 
@@ -23,7 +23,6 @@ public abstract class ProxyTest : PollingTest
         akka.actor.provider = remote
         akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
         akka.log-dead-letters = off
-        akka.test.single-expect-default = 30 s
         """);
 
     private readonly Dictionary<string, FakeReplica> _replicas = [];

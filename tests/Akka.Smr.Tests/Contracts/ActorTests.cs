@@ -8,7 +8,7 @@ namespace Akka.Smr.Tests.Contracts;
 /// <summary>
 /// Pins undocumented behavior of Akka.NET actors that the plugin relies on. These tests fail if a new version changes it.
 /// </summary>
-public class ActorTests() : Akka.TestKit.Xunit2.TestKit("""
+public class ActorTests() : ActorSystemTest("""
     akka.loglevel = WARNING
     apart { type = ForkJoinDispatcher, dedicated-thread-pool.thread-count = 1 }
     """)

@@ -8,7 +8,7 @@ namespace Akka.Smr.Tests.Contracts;
 /// <summary>
 /// Pins undocumented behavior of Akka.Persistence that the plugin relies on. These tests fail if a new version changes it.
 /// </summary>
-public class PersistenceTests() : Akka.TestKit.Xunit2.TestKit($$"""
+public class PersistenceTests() : ActorSystemTest($$"""
     akka.loglevel = WARNING
     akka.persistence.journal.plugin = "{{FaultyJournal.PluginId}}"
     akka.persistence.snapshot-store.plugin = "akka.persistence.snapshot-store.inmem"

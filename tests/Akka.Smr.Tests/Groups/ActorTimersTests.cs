@@ -6,7 +6,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Groups;
 
 /// <summary>Tests the per-actor timers.</summary>
-public sealed class ActorTimersTests() : Akka.TestKit.Xunit2.TestKit(
+public sealed class ActorTimersTests() : ActorSystemTest(
     $"akka {{ loglevel = WARNING, scheduler.implementation = \"{typeof(TestScheduler).AssemblyQualifiedName}\" }}")
 {
     private const string End = "end";

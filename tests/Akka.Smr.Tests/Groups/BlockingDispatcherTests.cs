@@ -7,7 +7,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Groups;
 
 /// <summary>Tests the dispatcher that replicas run on.</summary>
-public sealed class BlockingDispatcherTests : Akka.TestKit.Xunit2.TestKit
+public sealed class BlockingDispatcherTests : ActorSystemTest
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
 

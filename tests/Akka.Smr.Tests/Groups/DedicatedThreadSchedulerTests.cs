@@ -6,7 +6,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Groups;
 
 /// <summary>Tests the scheduler that replicas and proxies use.</summary>
-public sealed class DedicatedThreadSchedulerTests() : Akka.TestKit.Xunit2.TestKit("akka.loglevel = WARNING")
+public sealed class DedicatedThreadSchedulerTests() : ActorSystemTest("akka.loglevel = WARNING")
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(1);

@@ -6,7 +6,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Groups;
 
 /// <summary>Tests that different spellings of a node's address are normalized to the one that the node uses.</summary>
-public sealed class NodeAddressTests() : Akka.TestKit.Xunit2.TestKit("""
+public sealed class NodeAddressTests() : ActorSystemTest("""
     akka.actor.provider = remote
     akka.remote.dot-netty.tcp { hostname = "LocalHost", port = 0 }
     """)

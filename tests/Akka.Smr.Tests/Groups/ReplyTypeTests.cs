@@ -5,7 +5,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Groups;
 
 /// <summary>Tests that a caller receives the handler's return value with its original type.</summary>
-public sealed class ReplyTypeTests() : Akka.TestKit.Xunit2.TestKit(Storage)
+public sealed class ReplyTypeTests() : ActorSystemTest(Storage)
 {
     private const string Storage = """
         akka.loglevel = WARNING

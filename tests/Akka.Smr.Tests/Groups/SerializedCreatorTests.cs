@@ -5,7 +5,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Groups;
 
 /// <summary>With <c>serialize-creators</c>, Akka.NET tries to serialize Props. The plugin's Props never leave their node.</summary>
-public sealed class SerializedCreatorTests() : Akka.TestKit.Xunit2.TestKit("""
+public sealed class SerializedCreatorTests() : ActorSystemTest("""
     akka.loglevel = WARNING
     akka.actor { serialize-creators = on, serialize-messages = on }
     akka.persistence.journal { plugin = "akka.persistence.journal.inmem", inmem.replay-filter.mode = fail }

@@ -6,7 +6,7 @@ using static Akka.Smr.Tests.Groups.StartTests;
 namespace Akka.Smr.Tests.Groups;
 
 /// <summary>Tests that no actor of the plugin runs on the .NET thread pool, which the application may block.</summary>
-public class SmrDispatchersTests() : Akka.TestKit.Xunit2.TestKit("""
+public class SmrDispatchersTests() : ActorSystemTest("""
     akka.loglevel = WARNING
     akka.persistence.journal { plugin = "akka.persistence.journal.inmem", inmem.replay-filter.mode = fail }
     akka.persistence.snapshot-store.plugin = "akka.persistence.snapshot-store.inmem"

@@ -9,7 +9,7 @@ namespace Akka.Smr.Tests.Groups;
 /// <summary>
 /// Tests node shutdown: replicas first hand over leadership within a timeout, and the actors stop before the system does.
 /// </summary>
-public class SmrGuardianTests() : Akka.TestKit.Xunit2.TestKit("akka { loglevel = WARNING, actor.serialize-messages = on }")
+public class SmrGuardianTests() : ActorSystemTest("akka { loglevel = WARNING, actor.serialize-messages = on }")
 {
     [Fact]
     public void Hand_over_completes_when_all_replicas_are_ready_to_leave()

@@ -6,7 +6,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Groups;
 
 /// <summary>Tests starting groups and proxies: each starts once and immediately, and an invalid start throws.</summary>
-public class StartTests() : Akka.TestKit.Xunit2.TestKit(Storage)
+public class StartTests() : ActorSystemTest(Storage)
 {
     private const string Storage = """
         akka.loglevel = WARNING

@@ -10,7 +10,7 @@ namespace Akka.Smr.Tests.Groups;
 /// Tests a group in an application that also uses Akka.Persistence. Neither affects the other, regardless of start order.
 /// </summary>
 [Trait("Category", "Slow")]
-public sealed class StorageTests : Akka.TestKit.Xunit2.TestKit
+public sealed class StorageTests : ActorSystemTest
 {
     private const string Common = """
         akka.loglevel = OFF

@@ -5,7 +5,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Journal;
 
 /// <summary>Tests the storage configurations that are refused at startup.</summary>
-public sealed class JournalGuardTests : Akka.TestKit.Xunit2.TestKit
+public sealed class JournalGuardTests : ActorSystemTest
 {
     private const string Good = """
         akka.persistence {

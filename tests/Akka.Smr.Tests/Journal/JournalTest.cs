@@ -18,11 +18,10 @@ namespace Akka.Smr.Tests.Journal;
 /// serialized here: the journal actors' messages never leave the process, and Akka.NET's journals do not support the setting (they lose the
 /// failures that they send to themselves, and one of them crashes). Events still go through their serializer.
 /// </summary>
-public abstract class JournalTest : PollingTest
+public abstract class JournalTest : ActorSystemTest
 {
     private const string Defaults = """
         akka.loglevel = WARNING
-        akka.test.single-expect-default = 30 s
         akka.actor {
           serializers.smr = "Akka.Smr.Serialization.SmrSerializer, Akka.Smr"
           serialization-bindings {

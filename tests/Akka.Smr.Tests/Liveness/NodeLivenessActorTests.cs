@@ -11,7 +11,7 @@ namespace Akka.Smr.Tests.Liveness;
 /// Tests the notifications that quiesced replicas get about their leaders. The node's liveness actor probes itself in place of a second
 /// node.
 /// </summary>
-public sealed class NodeLivenessActorTests : Akka.TestKit.Xunit2.TestKit
+public sealed class NodeLivenessActorTests : ActorSystemTest
 {
     private static readonly SmrSettings Quick =
         new() { PulseInterval = TimeSpan.FromMilliseconds(10), PulseTimeout = TimeSpan.FromMilliseconds(30) };
@@ -19,7 +19,7 @@ public sealed class NodeLivenessActorTests : Akka.TestKit.Xunit2.TestKit
 
     public NodeLivenessActorTests()
         : base(
-            ConfigurationFactory.ParseString("akka.test.single-expect-default = 30 s\nakka.actor.serialize-messages = on")
+            ConfigurationFactory.ParseString("akka.actor.serialize-messages = on")
                 .WithFallback(SmrSettings.Reference))
     {
     }

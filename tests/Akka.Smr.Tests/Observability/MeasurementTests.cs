@@ -11,7 +11,7 @@ namespace Akka.Smr.Tests.Observability;
 /// <summary>
 /// Tests what a single-member group publishes to the meter "Akka.Smr", the activity source "Akka.Smr" and the event stream.
 /// </summary>
-public class MeasurementTests() : Akka.TestKit.Xunit2.TestKit("""
+public class MeasurementTests() : ActorSystemTest("""
     akka.loglevel = WARNING
     akka.actor.serialize-messages = on
     akka.persistence.journal { plugin = "akka.persistence.journal.inmem", inmem.replay-filter.mode = fail }

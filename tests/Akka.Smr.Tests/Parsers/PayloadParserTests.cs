@@ -13,7 +13,7 @@ using static Akka.Smr.TestSupport.Parsers.ParserCheck;
 namespace Akka.Smr.Tests.Parsers;
 
 /// <summary>Property tests of the payloads of log entries.</summary>
-public sealed class PayloadParserTests : Akka.TestKit.Xunit2.TestKit
+public sealed class PayloadParserTests : ActorSystemTest
 {
     private static readonly Gen<EffectResult> EffectResults = Gen.Select(
         Gen.Long, Gen.Int, Gen.Byte.Array[1, 20], static (index, ordinal, command) =>

@@ -7,7 +7,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Replicas;
 
 /// <summary>Tests that a member's address is the one that it last sent from, until a newer configuration gives a different one.</summary>
-public sealed class PeerDirectoryTests : Akka.TestKit.Xunit2.TestKit
+public sealed class PeerDirectoryTests : ActorSystemTest
 {
     private const string Here = "akka.tcp://s@here:1";
     private const string There = "akka.tcp://s@there:1";

@@ -19,7 +19,7 @@ namespace Akka.Smr.Tests.Replicas;
 /// Base class for tests of a replica and its child actors, on a journal and a snapshot store with fault injection. A test fails if an
 /// unexpected error is logged or an expected one is not.
 /// </summary>
-public abstract class ReplicaTest : PollingTest
+public abstract class ReplicaTest : ActorSystemTest
 {
     private protected const string Name = "bank";
 
@@ -28,7 +28,6 @@ public abstract class ReplicaTest : PollingTest
 
     private const string Defaults = """
         akka.loglevel = WARNING
-        akka.test.single-expect-default = 30 s
         akka.log-dead-letters = off
         akka.actor.serialize-messages = on
         akka.coordinated-shutdown.run-by-clr-shutdown-hook = off

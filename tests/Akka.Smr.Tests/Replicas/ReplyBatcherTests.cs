@@ -8,7 +8,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Replicas;
 
 /// <summary>Tests that the replies to one proxy from one mailbox run are batched, and that each batch fits in a frame.</summary>
-public sealed class ReplyBatcherTests : Akka.TestKit.Xunit2.TestKit
+public sealed class ReplyBatcherTests : ActorSystemTest
 {
     [Fact]
     public void Each_proxy_gets_its_own_answers_once()

@@ -13,7 +13,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Scheduling;
 
 /// <summary>Tests the execution of effects on the leader. The test plays the replica and controls each worker.</summary>
-public sealed class EffectExecutorTests : Akka.TestKit.Xunit2.TestKit
+public sealed class EffectExecutorTests : ActorSystemTest
 {
     private const int MaxBytes = 2000;
     private static readonly TimeSpan Short = TimeSpan.FromMilliseconds(20);
@@ -22,7 +22,7 @@ public sealed class EffectExecutorTests : Akka.TestKit.Xunit2.TestKit
     private EffectOptions _options = new() { RetryInterval = Short, MaxRetryInterval = Short, MaxAttempts = 3 };
 
     public EffectExecutorTests()
-        : base(ConfigurationFactory.ParseString("akka.loglevel = ERROR\nakka.test.single-expect-default = 30 s"))
+        : base(ConfigurationFactory.ParseString("akka.loglevel = ERROR"))
     {
         _replica = CreateTestProbe();
         _work = CreateTestProbe();

@@ -10,7 +10,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Serialization;
 
 /// <summary>With restricted payload types, a client's request instantiates only declared and listed types.</summary>
-public sealed class AllowedTypesTests() : Akka.TestKit.Xunit2.TestKit($$"""
+public sealed class AllowedTypesTests() : ActorSystemTest($$"""
     akka.loglevel = WARNING
     akka.smr.allowed-payload-types = ["{{typeof(Listed).FullName}}", "Akka.Smr.Tests.Scheduling.*"]
     """)

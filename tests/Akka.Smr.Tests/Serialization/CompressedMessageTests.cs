@@ -13,7 +13,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Serialization;
 
 /// <summary>Tests the wire format of compressed messages, and their settings.</summary>
-public sealed class CompressedMessageTests : Akka.TestKit.Xunit2.TestKit
+public sealed class CompressedMessageTests : ActorSystemTest
 {
     private const int FrameBytes = 40_000;
 

@@ -11,7 +11,7 @@ namespace Akka.Smr.Tests.Serialization;
 /// 3204).
 /// </summary>
 [Hazard(66)]
-public sealed class PayloadRefTests() : Akka.TestKit.Xunit2.TestKit(Remote)
+public sealed class PayloadRefTests() : ActorSystemTest(Remote)
 {
     private static readonly Config Remote = ConfigurationFactory.ParseString(
         """

@@ -6,7 +6,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Serialization;
 
 /// <summary>Tests that user objects of any kind round-trip unchanged on any node.</summary>
-public sealed class PayloadTests() : Akka.TestKit.Xunit2.TestKit("akka.loglevel = WARNING")
+public sealed class PayloadTests() : ActorSystemTest("akka.loglevel = WARNING")
 {
     private static readonly PayloadUse[] Uses = [PayloadUse.Request, PayloadUse.Reply, PayloadUse.State];
 

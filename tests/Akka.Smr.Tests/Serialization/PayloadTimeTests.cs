@@ -10,7 +10,7 @@ namespace Akka.Smr.Tests.Serialization;
 [Hazard(66)]
 [CollectionDefinition(nameof(PayloadTimeTests), DisableParallelization = true)]
 [Collection(nameof(PayloadTimeTests))]
-public sealed class PayloadTimeTests() : Akka.TestKit.Xunit2.TestKit("akka.loglevel = WARNING")
+public sealed class PayloadTimeTests() : ActorSystemTest("akka.loglevel = WARNING")
 {
     private static readonly DateTime Noon = new(2024, 7, 1, 12, 0, 0);
 

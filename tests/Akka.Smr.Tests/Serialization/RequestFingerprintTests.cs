@@ -8,7 +8,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Serialization;
 
 [Hazard(107)]
-public sealed class RequestFingerprintTests : Akka.TestKit.Xunit2.TestKit
+public sealed class RequestFingerprintTests : ActorSystemTest
 {
     [Fact]
     public void Fingerprint_survives_added_renamed_and_widened_members_but_not_another_value()

@@ -14,7 +14,7 @@ namespace Akka.Smr.Tests.Serialization;
 
 /// <summary>Tests the guarantees of the plugin's serializer.</summary>
 [Trait("Category", "Slow")]
-public sealed class SmrSerializerTests : Akka.TestKit.Xunit2.TestKit
+public sealed class SmrSerializerTests : ActorSystemTest
 {
     private readonly SmrSerializer _serializer;
 

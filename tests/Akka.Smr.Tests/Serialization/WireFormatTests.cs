@@ -15,7 +15,7 @@ namespace Akka.Smr.Tests.Serialization;
 /// run with SMR_REWRITE=1, which only appends.
 /// </summary>
 [Hazard(60)]
-public sealed class WireFormatTests : Akka.TestKit.Xunit2.TestKit
+public sealed class WireFormatTests : ActorSystemTest
 {
     private static readonly string File = Path.Combine(Path.GetDirectoryName(SourceFile())!, "Forms.txt");
 

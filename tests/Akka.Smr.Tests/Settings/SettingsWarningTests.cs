@@ -8,7 +8,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Settings;
 
 /// <summary>Settings that are valid but probably unintended get a warning that names them.</summary>
-public sealed class SettingsWarningTests() : Akka.TestKit.Xunit2.TestKit(Settings)
+public sealed class SettingsWarningTests() : ActorSystemTest(Settings)
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 

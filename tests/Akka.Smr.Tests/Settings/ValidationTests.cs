@@ -9,7 +9,7 @@ namespace Akka.Smr.Tests.Settings;
 /// <summary>
 /// Tests that an invalid setting is refused at startup with its key and the valid values, and that boundary values are accepted.
 /// </summary>
-public class ValidationTests() : Akka.TestKit.Xunit2.TestKit(Basis)
+public class ValidationTests() : ActorSystemTest(Basis)
 {
     private const string Basis = """
         akka.loglevel = WARNING

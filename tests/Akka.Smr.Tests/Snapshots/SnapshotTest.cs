@@ -14,7 +14,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Snapshots;
 
 /// <summary>Base class for tests that use a snapshot store. A test fails if an error is logged.</summary>
-public abstract class SnapshotTest : PollingTest
+public abstract class SnapshotTest : ActorSystemTest
 {
     private protected const int PieceBytes = 100;
 
@@ -27,7 +27,6 @@ public abstract class SnapshotTest : PollingTest
             "Akka.Smr.Protocol.ISmrMessage, Akka.Smr" = smr
           }
         }
-        akka.test.single-expect-default = 20s
         """;
 
     private protected static readonly GroupId Group = new(new Guid(7, 0, 0, 1, 2, 3, 4, 5, 6, 7, 8), 1);

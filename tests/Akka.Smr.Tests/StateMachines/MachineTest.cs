@@ -18,12 +18,12 @@ namespace Akka.Smr.Tests.StateMachines;
 /// <summary>
 /// Base class for tests that play the replica and the snapshot store of a state machine. A test fails if an error is logged.
 /// </summary>
-public abstract class MachineTest : Akka.TestKit.Xunit2.TestKit
+public abstract class MachineTest : ActorSystemTest
 {
     private readonly TestProbe _errors;
 
     protected MachineTest(string config = "")
-        : base(ConfigurationFactory.ParseString(config + "\nakka.actor.serialize-messages = on\nakka.test.single-expect-default = 30 s"))
+        : base(ConfigurationFactory.ParseString(config + "\nakka.actor.serialize-messages = on"))
     {
         _errors = CreateTestProbe();
         Sys.EventStream.Subscribe(_errors.Ref, typeof(Error));

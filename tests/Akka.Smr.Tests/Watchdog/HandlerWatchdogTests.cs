@@ -13,14 +13,13 @@ using Xunit;
 namespace Akka.Smr.Tests.Watchdog;
 
 /// <summary>Tests the watchdog in virtual time. The test itself plays the state machine's actor.</summary>
-public sealed class HandlerWatchdogTests : Akka.TestKit.Xunit2.TestKit
+public sealed class HandlerWatchdogTests : ActorSystemTest
 {
     private readonly HandlerWatch _watch = new();
     private readonly ManualScheduler _time;
     private readonly TestProbe _parent;
 
     public HandlerWatchdogTests()
-        : base("akka.test.single-expect-default = 30 s")
     {
         _time = new ManualScheduler(Log);
         _parent = CreateTestProbe();

@@ -8,7 +8,7 @@ using Xunit;
 namespace Akka.Smr.Tests.StateMachines.Fidelity;
 
 /// <summary>Messages that count as plain are never read back, so each kind must really survive every format that is written.</summary>
-public sealed class PlainDataTests : Akka.TestKit.Xunit2.TestKit
+public sealed class PlainDataTests : ActorSystemTest
 {
     [Fact]
     public void Plain_values_survive_every_format_after_the_first()

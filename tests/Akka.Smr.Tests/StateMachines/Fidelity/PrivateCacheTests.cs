@@ -8,7 +8,7 @@ namespace Akka.Smr.Tests.StateMachines.Fidelity;
 
 /// <summary>Tests which unmarked private fields count as caches.</summary>
 [Hazard(91)]
-public sealed class PrivateCacheTests : Akka.TestKit.Xunit2.TestKit
+public sealed class PrivateCacheTests : ActorSystemTest
 {
     [Fact]
     public void Fields_that_methods_compute_again_are_no_loss()

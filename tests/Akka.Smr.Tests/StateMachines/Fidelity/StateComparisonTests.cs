@@ -16,7 +16,7 @@ using Proto = Akka.Smr.Protocol.Serialization.Proto;
 namespace Akka.Smr.Tests.StateMachines.Fidelity;
 
 [Hazard(91)]
-public sealed class StateComparisonTests : Akka.TestKit.Xunit2.TestKit
+public sealed class StateComparisonTests : ActorSystemTest
 {
     [Fact]
     public void States_that_survive_serialization_have_no_loss_and_keep_their_fingerprint()

@@ -14,7 +14,6 @@ public sealed class SpeculationTests : MachineTest
 
     public SpeculationTests()
         : base("""
-            akka.test.filter-leeway = 30 s
             akka.smr.dispatchers.compute {
               type = "Akka.Smr.Runtime.BlockingDispatcherConfigurator, Akka.Smr"
               dedicated-thread-pool.thread-count = 8
