@@ -39,8 +39,8 @@ public sealed class AdministrationTests : ProxyTest
     [Fact]
     public void Status_request_without_a_local_replica_moves_on_to_a_replica_that_responds()
     {
-        var status = Client(Proxy(ShortTimeouts, _local, _n1)).Status();
-        Assert.IsType<GetStatus>(_local.Next(TimeSpan.FromSeconds(5)));
+        var status = Client(Proxy(ShortTimeouts with { RequestTimeout = Group.RequestTimeout }, _local, _n1)).Status();
+        Assert.IsType<GetStatus>(_local.Next(FakeReplica.WaitTimeout));
         Answer<GetStatus>(_n1, new StatusReport(SomeStatus));
 
         Assert.Equal(SomeStatus.Node, Within(status).Node);
@@ -208,7 +208,7 @@ public sealed class AdministrationTests : ProxyTest
     {
         var proxy = ProxyWithLocalReplica(_local, ShortTimeouts with { RetryInterval = TimeSpan.FromMilliseconds(20) });
         var result = Client(proxy).RemoveMember("n2");
-        Assert.IsType<ChangeMembership>(_local.Next(TimeSpan.FromSeconds(5)));
+        Assert.IsType<ChangeMembership>(_local.Next(FakeReplica.WaitTimeout));
         Assert.Null(_local.Next(Soon));
         Sys.Stop(proxy);
 
@@ -217,7 +217,7 @@ public sealed class AdministrationTests : ProxyTest
 
     private static T Answer<T>(FakeReplica replica, object answer)
     {
-        var question = Assert.IsAssignableFrom<T>(replica.Next(TimeSpan.FromSeconds(5)));
+        var question = Assert.IsAssignableFrom<T>(replica.Next(FakeReplica.WaitTimeout));
         replica.Tell(answer);
         return question;
     }

@@ -143,8 +143,10 @@ public sealed class BoundedQueryTests : ProxyTest
     [Fact]
     public void Rejection_names_the_bound_if_no_replica_is_fresh_enough()
     {
+        Clock.Pause();
         var result = Client(ProxyWithLocalReplica(_local, ShortTimeouts, _n1)).Query<Total>(new Get("x"), ReadBound.AtLeast(8));
         _local.Reply(_local.Queries().Requests, ReplyKind.TooOld);
+        ResumeClock();
 
         Assert.Equal((SmrOutcome.Rejected, SmrRejection.StateTooOld), (Within(result).Outcome, Within(result).Rejection));
         Assert.Contains("a state that goes up to index 8 of the log", Within(result).Detail, StringComparison.Ordinal);

@@ -20,7 +20,7 @@ public sealed class DescriptionTests : ProxyTest
     public void Requests_wait_until_the_group_is_described()
     {
         _n1.DescribesGroup = false;
-        var proxy = Proxy(ShortTimeouts, _n1);
+        var proxy = Proxy(ShortTimeouts with { RequestTimeout = Group.RequestTimeout }, _n1);
         proxy.Tell(new Add(1), TestActor);
         Assert.Null(_n1.Next(Soon));
 
@@ -52,10 +52,14 @@ public sealed class DescriptionTests : ProxyTest
     [Hazard(22)]
     public void Request_without_a_timely_description_is_rejected_with_the_fault_and_replicas_stay_known()
     {
+        Clock.Pause();
         _n1.Handled = [];
         _n1.Fault = "The replica is Stopped: its disk is damaged.";
         var (proxy, other) = (Proxy(ShortTimeouts, _n1), Replica("n2"));
-        var refused = Within(Client(proxy).Execute<Total>(new Add(1)));
+        var waiting = Client(proxy).Execute<Total>(new Add(1));
+        _n1.Describe(proxy);
+        AdvanceClock(ShortTimeouts.RequestTimeout);
+        var refused = Within(waiting);
         Assert.Equal((SmrOutcome.Rejected, SmrRejection.NoLeader), (refused.Outcome, refused.Rejection));
         Assert.Contains("its disk is damaged", refused.Detail, StringComparison.Ordinal);
 
@@ -97,13 +101,11 @@ public sealed class DescriptionTests : ProxyTest
     [Hazard(22)]
     public void Rejection_by_a_halted_replica_includes_its_fault()
     {
+        Clock.Pause();
         _n1.Fault = "Two groups have met.";
         var refused = Client(Proxy(ShortTimeouts, _n1)).Execute<Total>(new Add(1));
-        while (!refused.IsCompleted)
-        {
-            if (_n1.Next(TimeSpan.FromMilliseconds(20)) is CommandBatch batch)
-                _n1.Refuse(batch.Requests, RefusalReason.Halted);
-        }
+        _n1.Refuse(_n1.Commands(), RefusalReason.Halted);
+        AdvanceClock(ShortTimeouts.RequestTimeout);
 
         Assert.Equal((SmrOutcome.Rejected, SmrRejection.Unavailable), (Within(refused).Outcome, Within(refused).Rejection));
         Assert.Contains("Two groups have met.", Within(refused).Detail, StringComparison.Ordinal);

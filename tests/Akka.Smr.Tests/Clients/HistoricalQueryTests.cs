@@ -43,10 +43,12 @@ public sealed class HistoricalQueryTests : ProxyTest
     [Fact]
     public void Overloaded_or_lagging_replica_is_retried()
     {
+        Clock.Pause();
         var result = Client(Proxy(ShortBackoff with { RetryInterval = TimeSpan.FromSeconds(1) }, _n1, _n2))
             .Query<Total>(new Get("x"), Then);
         _n1.Refuse([ExpectQuery(_n1).Request], RefusalReason.Overloaded);
         ReplyToNextQuery(_n2, ReplyKind.TooOld, at: 4);
+        ResumeClock();
         _n1.ReplyWith(ExpectQuery(_n1).Request, new Total(3));
 
         Assert.Equal(new Total(3), Within(result).Value);
@@ -68,7 +70,8 @@ public sealed class HistoricalQueryTests : ProxyTest
     [Fact]
     public void Index_that_no_replica_has_reached_is_rejected_with_the_current_log_index()
     {
-        var result = Client(Proxy(ShortTimeouts with { RequestTimeout = TimeSpan.FromMilliseconds(101) }, _n1))
+        Clock.Pause();
+        var result = Client(Proxy(ShortTimeouts with { RequestTimeout = ShortTimeouts.RetryInterval / 2 }, _n1))
             .Query<Total>(new Get("x"), Then);
         ReplyToNextQuery(_n1, ReplyKind.TooOld, at: 4);
 

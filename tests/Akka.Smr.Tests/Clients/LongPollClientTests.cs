@@ -16,7 +16,8 @@ public sealed class LongPollClientTests : ActorSystemTest
     private readonly TestProbe _first;
     private readonly TestProbe _second;
 
-    public LongPollClientTests() =>
+    public LongPollClientTests()
+        : base(PausableScheduler.Selection) =>
             (_first, _second) = (CreateTestProbe(), CreateTestProbe());
 
     [Fact]
@@ -32,6 +33,7 @@ public sealed class LongPollClientTests : ActorSystemTest
     [Fact]
     public void Last_serving_replica_is_tried_first_unless_there_is_a_local_replica()
     {
+        Clock.Pause();
         var reader = Open();
         var caller = Read(reader, 0, isOwn: false);
         Refuse(_first);
@@ -57,10 +59,14 @@ public sealed class LongPollClientTests : ActorSystemTest
     [Fact]
     public void Read_is_retried_and_finally_fails_if_no_replica_can_serve_it()
     {
-        var caller = Read(Open(Settings with { RequestTimeout = TimeSpan.FromSeconds(1) }), 0);
+        Clock.Pause();
+        var reader = Open(Settings with { RequestTimeout = TimeSpan.FromSeconds(1) });
+        var caller = Read(reader, 0);
         Refuse(_first);
         Refuse(_second);
+        RunBetweenMessages(reader, () => Clock.Advance(Settings.RetryInterval));
         _first.ExpectMsg<ReadEvents>();
+        Clock.Resume();
         Assert.Contains("can serve its events", caller.ExpectMsg<string>(), StringComparison.Ordinal);
     }
 

@@ -183,6 +183,7 @@ public sealed class OwnSessionTests : ProxyTest
     [Fact]
     public void A_command_that_was_only_refused_moves_to_the_new_session()
     {
+        Clock.Pause();
         var proxy = Proxy(ShortBackoff with { MaxBatchRequests = 1 }, _n1);
         proxy.Tell(new Add(0), TestActor);
         _n1.Complete(_n1.Commands());
@@ -191,6 +192,7 @@ public sealed class OwnSessionTests : ProxyTest
         var (one, two) = (_n1.Commands(), _n1.Commands());
         _n1.Refuse(one, RefusalReason.Overloaded, retryAfter: TimeSpan.FromMilliseconds(50));
         _n1.Reply(two, ReplyKind.SessionExpired);
+        ResumeClock();
 
         for (var i = 0; i < 2; i++)
         {
@@ -206,9 +208,12 @@ public sealed class OwnSessionTests : ProxyTest
     [Hazard(40)]
     public void Expired_session_makes_the_outcome_of_an_in_doubt_command_unknown()
     {
+        Clock.Pause();
         var result = Client(Proxy(ShortTimeouts, _n1, _n2)).Execute<Total>(new Add(1));
         _n1.Commands();
+        AdvanceClock(ShortTimeouts.RetryInterval);
         _n2.Reply(_n2.Commands(), ReplyKind.SessionExpired);
+        ResumeClock();
 
         Assert.Equal((SmrOutcome.Unknown, UnknownReason.SessionExpired), (Within(result).Outcome, Within(result).Unknown));
         Assert.Null(_n2.Next(Soon));
@@ -219,11 +224,14 @@ public sealed class OwnSessionTests : ProxyTest
     [Hazard(42)]
     public void Abandoned_in_doubt_command_is_below_the_next_low_water_mark()
     {
+        Clock.Pause();
         var proxy = Proxy(ShortTimeouts, _n1);
         var client = Client(proxy);
         var lost = client.Execute<Total>(new Add(1));
         var copies = _n1.Commands();
+        ResumeClock();
         Assert.Equal(SmrOutcome.Unknown, Within(lost).Outcome);
+        Clock.Pause();
 
         var next = client.Execute<Total>(new Add(2));
         Request request;

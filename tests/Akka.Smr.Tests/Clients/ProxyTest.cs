@@ -27,9 +27,10 @@ public abstract class ProxyTest : ActorSystemTest
 
     private readonly Dictionary<string, FakeReplica> _replicas = [];
     private readonly TestProbe _errors;
+    private IActorRef _lastProxy = ActorRefs.Nobody;
 
     protected ProxyTest()
-        : base(Settings)
+        : base(Settings.WithFallback(PausableScheduler.Selection))
     {
         _errors = CreateTestProbe();
         Sys.EventStream.Subscribe(_errors.Ref, typeof(Error));
@@ -53,7 +54,7 @@ public abstract class ProxyTest : ActorSystemTest
         Sessions = new SessionOptions { WindowCommands = 64 },
     };
 
-    /// <summary><see cref="Group"/> with short timeouts, for tests of unresponsive replicas.</summary>
+    /// <summary><see cref="Group"/> with short timeouts. A test pauses the clock for the steps that must precede them.</summary>
     internal static GroupSettings ShortTimeouts { get; } = Group with
     {
         RequestTimeout = TimeSpan.FromSeconds(1.5),
@@ -79,8 +80,16 @@ public abstract class ProxyTest : ActorSystemTest
     internal IActorRef ProxyWithLocalReplica(FakeReplica? local, GroupSettings settings, params FakeReplica[] members)
     {
         var listed = settings with { Members = [.. members.Select(m => new MemberAddress(m.Address, m.Address))] };
-        return Sys.ActorOf(GroupProxy.Props(listed, local?.Ref, address => _replicas.GetValueOrDefault(address)?.Ref, bound => bound / 2));
+        _lastProxy = Sys.ActorOf(
+            GroupProxy.Props(listed, local?.Ref, address => _replicas.GetValueOrDefault(address)?.Ref, bound => bound / 2));
+        return _lastProxy;
     }
+
+    /// <summary>Advances the paused clock once the proxy has processed its messages.</summary>
+    internal void AdvanceClock(TimeSpan time) => RunBetweenMessages(_lastProxy, () => Clock.Advance(time));
+
+    /// <summary>Resumes the paused clock once the proxy has processed its messages.</summary>
+    internal void ResumeClock() => RunBetweenMessages(_lastProxy, Clock.Resume);
 
     internal SmrClient Client(IActorRef proxy) => new("g", proxy, Sys);
 

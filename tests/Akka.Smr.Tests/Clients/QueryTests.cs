@@ -82,10 +82,12 @@ public sealed class QueryTests : ProxyTest
     [Fact]
     public void Unresponsive_local_replica_is_skipped()
     {
+        Clock.Pause();
         var proxy = ProxyWithLocalReplica(_local, ShortTimeouts, _n1);
         DiscoverLeader(proxy);
         proxy.Tell(new Get("x"), TestActor);
         _local.Queries();
+        AdvanceClock(ShortTimeouts.RetryInterval);
         _n1.ReplyWith(_n1.Queries().Requests.Single(), new Total(5));
 
         ExpectMsg(new Total(5));
@@ -96,22 +98,19 @@ public sealed class QueryTests : ProxyTest
     [InlineData(RefusalReason.Halted)]
     public void Local_replica_that_refuses_is_skipped_temporarily(RefusalReason reason)
     {
+        Clock.Pause();
         var proxy = ProxyWithLocalReplica(_local, ShortTimeouts, _n1);
         DiscoverLeader(proxy);
         proxy.Tell(new Get("x"), TestActor);
         _local.Refuse(_local.Queries().Requests, reason);
+        AdvanceClock(ShortTimeouts.RetryInterval / 2);
         _n1.ReplyWith(_n1.Queries().Requests.Single(), new Total(5));
         ExpectMsg(new Total(5));
 
         // The local replica is tried again after a delay.
-        AwaitAssert(
-            () =>
-            {
-                proxy.Tell(new Get("x"), ActorRefs.NoSender);
-                Assert.IsType<QueryBatch>(_local.Next(TimeSpan.FromMilliseconds(20)));
-            },
-            TimeSpan.FromSeconds(5),
-            TimeSpan.FromMilliseconds(20));
+        AdvanceClock(ShortTimeouts.RetryInterval);
+        proxy.Tell(new Get("x"), ActorRefs.NoSender);
+        _local.Queries();
     }
 
     [Fact]
@@ -144,8 +143,10 @@ public sealed class QueryTests : ProxyTest
     [Hazard(42)]
     public void A_query_without_an_answer_is_rejected_and_never_unknown()
     {
+        Clock.Pause();
         var result = Client(Proxy(ShortTimeouts, _n1)).Query<Total>(new Get("x"));
         _n1.Queries();
+        ResumeClock();
 
         Assert.Equal((SmrOutcome.Rejected, SmrRejection.NoLeader), (Within(result).Outcome, Within(result).Rejection));
     }

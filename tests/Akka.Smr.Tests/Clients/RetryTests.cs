@@ -106,13 +106,16 @@ public sealed class RetryTests : ProxyTest
     [Hazard(23)]
     public void Unanswered_command_is_retried_elsewhere_with_the_same_session_and_sequence_number()
     {
+        Clock.Pause();
         Proxy(ShortTimeouts, _n1, _n2).Tell(new Add(3), TestActor);
         var lost = FakeReplica.Read(_n1.Commands().Single());
+        AdvanceClock(ShortTimeouts.RetryInterval);
         var again = _n2.Commands();
 
         var command = FakeReplica.Read(again.Single());
         Assert.Equal((lost.SessionId, lost.Sequence), (command.SessionId, command.Sequence));
         _n2.Complete(again);
+        ResumeClock();
         ExpectMsg(new Total(6));
         ExpectNoMsg(Soon);
     }
@@ -120,13 +123,16 @@ public sealed class RetryTests : ProxyTest
     [Fact]
     public void Late_reply_to_an_earlier_attempt_completes_the_command()
     {
+        Clock.Pause();
         Proxy(ShortTimeouts, _n1, _n2).Tell(new Add(3), TestActor);
         var late = _n1.Commands();
+        AdvanceClock(ShortTimeouts.RetryInterval);
         var again = _n2.Commands();
         _n1.Complete(late);
         ExpectMsg(new Total(6));
 
         _n2.Complete(again);
+        ResumeClock();
         ExpectNoMsg(Soon);
     }
 
@@ -148,8 +154,10 @@ public sealed class RetryTests : ProxyTest
     [Hazard(42)]
     public void Command_unanswered_until_the_timeout_has_an_unknown_outcome()
     {
+        Clock.Pause();
         var result = Client(Proxy(ShortTimeouts, _n1)).Execute<Total>(new Add(3));
         _n1.Commands();
+        ResumeClock();
 
         Assert.Equal((SmrOutcome.Unknown, UnknownReason.TimedOut), (Within(result).Outcome, Within(result).Unknown));
     }
@@ -159,9 +167,12 @@ public sealed class RetryTests : ProxyTest
     [Hazard(42)]
     public void Refusals_after_an_unanswered_attempt_leave_the_outcome_unknown()
     {
+        Clock.Pause();
         var result = Client(Proxy(ShortTimeouts, _n1, _n2)).Execute<Total>(new Add(3));
         _n1.Commands();
-        RefuseUntilDone(result, RefusalReason.NotLeader, _n2, _n1);
+        AdvanceClock(ShortTimeouts.RetryInterval);
+        _n2.Refuse(_n2.Commands(), RefusalReason.NotLeader);
+        RefuseRetriesAndTimeOut(RefusalReason.NotLeader, _n1, _n2);
 
         Assert.Equal(SmrOutcome.Unknown, Within(result).Outcome);
     }
@@ -170,14 +181,14 @@ public sealed class RetryTests : ProxyTest
     [Hazard(23)]
     public void Command_is_rejected_once_late_refusals_account_for_every_attempt()
     {
-        // Long enough for one retry timeout and then for the refusals, even on a slow machine.
-        var settings = Group with { RequestTimeout = TimeSpan.FromSeconds(3), RetryInterval = TimeSpan.FromSeconds(1.5) };
-        var result = Client(Proxy(settings, _n1, _n2)).Execute<Total>(new Add(3));
+        Clock.Pause();
+        var result = Client(Proxy(ShortTimeouts, _n1, _n2)).Execute<Total>(new Add(3));
         var late = _n1.Commands();
+        AdvanceClock(ShortTimeouts.RetryInterval);
         var second = _n2.Commands();
         _n1.Refuse(late, RefusalReason.NotLeader);
         _n2.Refuse(second, RefusalReason.NotLeader);
-        RefuseUntilDone(result, RefusalReason.NotLeader, _n2, _n1);
+        RefuseRetriesAndTimeOut(RefusalReason.NotLeader, _n1, _n2);
 
         Assert.Equal((SmrOutcome.Rejected, SmrRejection.NoLeader), (Within(result).Outcome, Within(result).Rejection));
     }
@@ -189,9 +200,12 @@ public sealed class RetryTests : ProxyTest
     [InlineData(ReplyKind.SessionTableFull)]
     internal void Rejection_of_a_retry_leaves_the_outcome_of_an_unanswered_attempt_unknown(ReplyKind kind)
     {
+        Clock.Pause();
         var result = Client(Proxy(ShortTimeouts, _n1, _n2)).Execute<Total>(new Add(3), "s", 1);
         _n1.Commands();
+        AdvanceClock(ShortTimeouts.RetryInterval);
         _n2.Reply(_n2.Commands(), kind, "no");
+        ResumeClock();
 
         Assert.Equal((SmrOutcome.Unknown, UnknownReason.TimedOut), (Within(result).Outcome, Within(result).Unknown));
     }
@@ -202,9 +216,10 @@ public sealed class RetryTests : ProxyTest
     [InlineData(RefusalReason.StorageStalled, SmrRejection.Unavailable)]
     public void Command_refused_until_the_timeout_is_rejected(RefusalReason reason, SmrRejection rejection)
     {
-        // Long enough for three refusals on a slow machine, but no longer than the backoff after the third.
-        var result = Client(Proxy(ShortBackoff with { RequestTimeout = ShortBackoff.RetryInterval }, _n1, _n2)).Execute<Total>(new Add(3));
-        RefuseUntilDone(result, reason, _n1, _n2);
+        Clock.Pause();
+        var result = Client(Proxy(ShortTimeouts, _n1, _n2)).Execute<Total>(new Add(3));
+        _n1.Refuse(_n1.Commands(), reason);
+        RefuseRetriesAndTimeOut(reason, reason == RefusalReason.Overloaded ? _n1 : _n2, _n1);
 
         Assert.Equal((SmrOutcome.Rejected, rejection), (Within(result).Outcome, Within(result).Rejection));
         Assert.Equal(rejection == SmrRejection.Overloaded, Within(result).RetryAfter > TimeSpan.Zero);
@@ -237,8 +252,15 @@ public sealed class RetryTests : ProxyTest
     [Fact]
     public void Circular_leader_hints_are_retried_with_backoff()
     {
+        Clock.Pause();
         var result = Client(Proxy(ShortTimeouts, _n1, _n2)).Execute<Total>(new Add(3));
-        var asked = 0;
+        _n1.Refuse(_n1.Commands(), RefusalReason.NotLeader, _n2.Address);
+        _n2.Refuse(_n2.Commands(), RefusalReason.NotLeader, _n1.Address);
+        _n1.Refuse(_n1.Commands(), RefusalReason.NotLeader, _n2.Address);
+        AdvanceClock(ShortTimeouts.RetryInterval);
+        _n2.Refuse(_n2.Commands(), RefusalReason.NotLeader, _n1.Address);
+        ResumeClock();
+        var asked = 4;
         while (!result.IsCompleted)
         {
             foreach (var (replica, other) in new[] { (_n1, _n2), (_n2, _n1) })
@@ -255,18 +277,15 @@ public sealed class RetryTests : ProxyTest
         Assert.InRange(asked, 4, 60);
     }
 
-    // The third refusal asks for a retry after one hour, so the proxy uses its maximum backoff. Unless the proxy also has short timeouts,
-    // that delay outlasts the request. The request therefore does not time out while in flight to a replica that is slow to refuse it.
-    private static void RefuseUntilDone(Task result, RefusalReason reason, params FakeReplica[] replicas)
+    // A quarter of the retry interval covers each of the first backoff delays. The request then times out with no attempt in flight.
+    private void RefuseRetriesAndTimeOut(RefusalReason reason, params FakeReplica[] replicas)
     {
-        var refusals = 0;
-        while (!result.IsCompleted)
+        foreach (var replica in replicas)
         {
-            foreach (var replica in replicas)
-            {
-                if (replica.Next(TimeSpan.FromMilliseconds(5)) is CommandBatch batch)
-                    replica.Refuse(batch.Requests, reason, retryAfter: ++refusals < 3 ? default : TimeSpan.FromHours(1));
-            }
+            AdvanceClock(ShortTimeouts.RetryInterval / 4);
+            replica.Refuse(replica.Commands(), reason);
         }
+
+        AdvanceClock(ShortTimeouts.RequestTimeout);
     }
 }
