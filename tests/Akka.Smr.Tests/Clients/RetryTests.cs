@@ -241,8 +241,9 @@ public sealed class RetryTests : ProxyTest
     {
         var proxy = Proxy(Group, _n1);
         proxy.Tell(new Add(3), TestActor);
-        _n1.Refuse(_n1.Commands(), RefusalReason.Overloaded, retryAfter: TimeSpan.FromMilliseconds(300));
+        var first = _n1.Commands();
         var before = Sys.Scheduler.MonotonicClock;
+        _n1.Refuse(first, RefusalReason.Overloaded, retryAfter: TimeSpan.FromMilliseconds(300));
         _n1.Complete(_n1.Commands());
 
         Assert.True(Sys.Scheduler.MonotonicClock - before >= TimeSpan.FromMilliseconds(200));
