@@ -26,7 +26,8 @@ public class ClusterJoinFallbackTests : ClusterNodes
     [Fact]
     public async Task Leader_joins_the_existing_cluster_of_the_other_members()
     {
-        ActorSystem[] nodes = [StartNode(), StartNode()];
+        // The first seed node forms its own cluster if no other has answered within this timeout.
+        ActorSystem[] nodes = [StartNode("akka.cluster.seed-node-timeout = 30 s"), StartNode()];
         ClusterOf(nodes[1]).Join(ClusterOf(nodes[1]).SelfAddress);
         await UpOf(nodes[1]);
 
