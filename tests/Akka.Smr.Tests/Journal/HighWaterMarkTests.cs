@@ -6,7 +6,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Journal;
 
 /// <summary>Tests the high-water mark with a snapshot store that loses it or fails.</summary>
-public sealed class HighWaterMarkTests : JournalTest
+public sealed class HighWaterMarkTests() : JournalTest(PausableScheduler.Selection)
 {
     [Fact]
     [Hazard("44a")]
@@ -64,12 +64,14 @@ public sealed class HighWaterMarkTests : JournalTest
     [Hazard(48)]
     public void Mark_save_timeout_fails_the_journal()
     {
+        Clock.Pause();
         Settings = Settings with { JournalWriteTimeout = TimeSpan.FromMilliseconds(100) };
         var (journal, _) = StartAndRecover();
         InjectFaults(new StoreFaults { HangSaves = true });
 
         // The first mark is saved immediately or after a delay. In both cases the save never completes.
         Write(journal, First());
+        Clock.Resume();
 
         Assert.Contains("has not answered", ExpectMsg<JournalFailed>(TimeSpan.FromSeconds(10)).Detail, StringComparison.Ordinal);
     }

@@ -90,10 +90,12 @@ public sealed class SnapshotReaderTests : SnapshotTest
     [Fact]
     public void Persistent_store_failure_is_reported_and_is_not_corruption()
     {
-        var store = Store(settings: ShortTimeout);
+        var store = Store();
         var stored = SaveSnapshotBytes(store, Meta(9), Bytes(450));
         Script.Rule = _ => StoreFault.Fails;
         Assert.Contains("the disk is full", ExpectReadFailure(store, stored, isDamage: false), StringComparison.Ordinal);
+        StopAndWait(store);
+        store = Store(settings: ShortTimeout);
         Script.Rule = _ => StoreFault.Hangs;
         Assert.Contains("not answered", ExpectReadFailure(store, stored, isDamage: false), StringComparison.Ordinal);
     }
@@ -102,7 +104,7 @@ public sealed class SnapshotReaderTests : SnapshotTest
     [Hazard(44)]
     public void Row_that_the_store_cannot_decode_is_reported_as_corrupt()
     {
-        var store = Store(settings: ShortTimeout);
+        var store = Store();
         var stored = SaveSnapshotBytes(store, Meta(9), Bytes(450));
         Script.Rule = _ => StoreFault.Garbles;
         Assert.Contains("is corrupt: the bytes are malformed", ExpectReadFailure(store, stored), StringComparison.Ordinal);

@@ -7,7 +7,7 @@ namespace Akka.Smr.Tests.Snapshots;
 
 /// <summary>Tests saving a local snapshot to the store.</summary>
 [Trait("Category", "Slow")]
-public sealed class SnapshotSaverTests : SnapshotTest
+public sealed class SnapshotSaverTests() : SnapshotTest($"{ScriptedSnapshotStore.Config}\n{PausableScheduler.Selection}")
 {
     private const string Nine = "-snap-a1-9";
 
@@ -128,6 +128,7 @@ public sealed class SnapshotSaverTests : SnapshotTest
         Machine.ExpectMsg<SnapshotNotStored>();
         Assert.Contains("not answered", Replica.ExpectMsg<SnapshotNotStored>().Reason, StringComparison.Ordinal);
 
+        Clock.Pause();
         var second = SaveSnapshotBytes(store, Meta(9), Bytes(PieceBytes, 2));
         var rows = Script.RowsOf(Nine).Count;
         Script.Release();
