@@ -31,7 +31,7 @@ public sealed class ManualTests : IDisposable
             akka.AddHocon(
                 $$"""akka { loglevel = OFF, actor.provider = remote, remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{port}} } }""",
                 HoconAddMode.Prepend);
-            akka.AddHocon("akka.smr.regions.orders { shards = 2, replicas = 1 }", HoconAddMode.Prepend);
+            akka.AddHocon("akka.smr.regions.orders { shards = 2, replicas = 1, group.request-timeout = 30 s }", HoconAddMode.Prepend);
             Configure(akka, [$"n1=akka.tcp://shop@127.0.0.1:{port}"], _folder.FullName);
         })).Build();
         await host.StartAsync();

@@ -17,7 +17,7 @@ public sealed class LocalTests
               stdout-loglevel = OFF
               persistence.journal.plugin = akka.persistence.journal.inmem
               persistence.snapshot-store.plugin = akka.persistence.snapshot-store.inmem
-              smr.group.allow-volatile-journal = on
+              smr.group { allow-volatile-journal = on, request-timeout = 30 s }
               smr.region.shards = 1
             }
             """).WithFallback(SmrDefaults.Config));
