@@ -155,7 +155,7 @@ public sealed class ConnectionTests
     [Fact]
     public async Task Shutdown_closes_the_connections_and_frees_the_port()
     {
-        await using var server = await BareTransport.Start();
+        await using var server = await BareTransport.Start($"port = {FreePorts.Take(1)[0]}");
         await using var client = await BareTransport.Start();
         var (outbound, inbound) = (await client.Connect(server.Address), await server.Accept());
 
