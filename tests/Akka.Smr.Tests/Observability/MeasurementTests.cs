@@ -117,7 +117,7 @@ public class MeasurementTests() : ActorSystemTest("""
         var command = Assert.Single(spans, span => span.OperationName == "smr.command");
         Assert.Equal("Done", command.GetTagItem("smr.outcome"));
         Assert.Equal(done.Index, command.GetTagItem("smr.index"));
-        Assert.Contains(spans, span => span.OperationName == "smr.apply" && span.GetTagItem("smr.entries") is > 0);
+        AwaitCondition(() => spans.Any(span => span.OperationName == "smr.apply" && span.GetTagItem("smr.entries") is > 0));
         Assert.Null(Activity.Current);
     }
 
