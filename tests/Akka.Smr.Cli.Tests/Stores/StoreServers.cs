@@ -22,9 +22,11 @@ public sealed class StoreServers : IAsyncLifetime
     public static string? Missing =>
         Weed is null || Azurite is null ? "This test needs weed (SeaweedFS) and azurite-blob (Azurite) on PATH." : null;
 
-    private string S3Endpoint => $"http://{Loopback}:{_ports[0]}";
+    public string S3Endpoint => $"http://{Loopback}:{_ports[0]}";
 
-    private string BlobEndpoint => $"BlobEndpoint=http://{Loopback}:{_ports[8]}/dummy";
+    public string BlobHost => $"http://{Loopback}:{_ports[8]}";
+
+    private string BlobEndpoint => $"BlobEndpoint={BlobHost}/dummy";
 
     /// <summary>Returns a folder that no other test uses.</summary>
     public string NewFolder(string scheme, string bucket = Bucket) => scheme switch
