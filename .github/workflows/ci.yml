@@ -34,7 +34,7 @@ jobs:
           name: test-results-linux
           path: artifacts/test-results
 
-  fast-tests:
+  quick-tests:
     strategy:
       fail-fast: false
       matrix:
@@ -46,7 +46,7 @@ jobs:
       - uses: actions/setup-dotnet@v4
         with:
           global-json-file: global.json
-      - run: dotnet test Akka.Smr.sln -c Release -m:1 -p:Precompile=false --filter 'Category!=Slow'
+      - run: dotnet run --project tests/RunAll -- -p:Precompile=false
       - uses: actions/upload-artifact@v4
         if: failure()
         with:

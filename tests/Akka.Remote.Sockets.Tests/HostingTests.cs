@@ -6,7 +6,6 @@ using Microsoft.Extensions.Hosting;
 
 namespace Akka.Remote.Sockets.Tests;
 
-[Trait("Category", "Slow")]
 public sealed class HostingTests
 {
     [Theory]

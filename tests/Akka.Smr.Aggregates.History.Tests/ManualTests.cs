@@ -16,6 +16,7 @@ using Order = Akka.Smr.Aggregates.History.Tests.Notebook;
 namespace Akka.Smr.Aggregates.History.Tests;
 
 /// <summary>Runs the examples of the manual in a hosted application.</summary>
+[Trait("Category", "Quick")]
 public sealed class ManualTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("smr-history-");

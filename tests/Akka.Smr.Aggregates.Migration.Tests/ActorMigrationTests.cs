@@ -157,6 +157,7 @@ public abstract class ActorMigrationTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Quick")]
     public async Task Skipped_timer_is_listed_or_fails_the_import_on_request()
     {
         _migration.FailOnSkippedTimers = true;

@@ -7,6 +7,7 @@ using Xunit;
 namespace Akka.Smr.Aspire.Tests;
 
 /// <summary>Runs the example's AppHost, with Aspire's orchestrator and dashboard.</summary>
+[Trait("Category", "Slow")]
 public sealed class AppHostTests : IDisposable
 {
     private static readonly string[] Nodes = ["tickets-n1", "tickets-n2", "tickets-n3"];

@@ -12,6 +12,7 @@ public sealed class TemplateRunbookTests(ITestOutputHelper output)
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Quick")]
     public async Task Backup_is_restored_on_an_empty_folder_and_a_forgotten_setting_fails_the_runbook(bool hasAggregates)
     {
         await using var nodes = new TemplateNodes(hasAggregates, output);

@@ -37,6 +37,7 @@ public sealed class StreamTests
     }
 
     [Fact]
+    [Trait("Category", "Quick")]
     public async Task Subscription_resumes_from_its_committed_offset_on_any_node()
     {
         await using var nodes = new Nodes();

@@ -8,6 +8,7 @@ namespace Akka.Smr.Hosting.Tests;
 public sealed class ReplicatedActorTests
 {
     [Fact]
+    [Trait("Category", "Quick")]
     public async Task Three_hosts_replicate_an_actor_and_a_fourth_uses_it_through_a_proxy()
     {
         await using var hosts = new TestHosts(3);

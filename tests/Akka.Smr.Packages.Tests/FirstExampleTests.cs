@@ -46,6 +46,7 @@ public sealed class FirstExampleTests(Feed feed)
         Assert.Equal(
             ["Balance { Value = 10 }", "Balance { Value = 15 }", "Balance { Value = 15 }"],
             said.Split('\n').Where(line => line.StartsWith("Balance", StringComparison.Ordinal)));
+        Assert.DoesNotContain("unreachable remote address", said, StringComparison.Ordinal);
         Assert.Matches(@"Hasty\.cs.* warning SMR0001", said);
     }
 

@@ -9,6 +9,7 @@ namespace Akka.Smr.Packages.Tests;
 /// Seam.txt lists the internal types of Akka.Smr that each compiled package references. Before you add a line, consider an operation on a
 /// listed type. After a deliberate change, run with SMR_REWRITE=1 and review the diff.
 /// </summary>
+[Trait("Category", "Quick")]
 public sealed class SeamTests
 {
     private const string Plugin = "Akka.Smr";

@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.Product.Simulation;
 
+[Trait("Category", "Quick")]
 public sealed class PlanTests
 {
     private static readonly List<Plan> Drawn = [.. Enumerable.Range(1, 800).Select(static seed => Plan.Draw((ulong)seed))];

@@ -9,15 +9,21 @@ namespace Akka.Smr.Product.Simulation;
 /// <summary>Runs the fixed seeds, and the plans that have once failed.</summary>
 public sealed class ProductSimulationTests(ITestOutputHelper output)
 {
+    private const int QuickSeeds = 2;
     private const int RegularSeeds = 30;
     private const int SoakSeeds = 1000;
+
+    [Fact]
+    [Trait("Category", "Quick")]
+    public void First_seeds_pass_all_checks() => AssertPass(Enumerable.Range(1, QuickSeeds).Select(static seed => Plan.Draw((ulong)seed)));
 
     [Fact]
     [Hazard(77)]
     public void Every_seed_passes_all_checks()
     {
         var seeds = Soak.Range(RegularSeeds, SoakSeeds);
-        var campaign = AssertPass(seeds.Select(static seed => Plan.Draw(seed)));
+        var covered = Soak.IsOn || Soak.Chosen is not null ? 0 : QuickSeeds;
+        var campaign = AssertPass(seeds.Skip(covered).Select(static seed => Plan.Draw(seed)));
         if (seeds.Count >= RegularSeeds)
             Assert.All(Enum.GetValues<ForkKind>(), kind => Assert.Contains($"fork: {kind}", campaign.Outcomes, StringComparison.Ordinal));
         if (seeds.Count >= SoakSeeds)

@@ -9,6 +9,7 @@ namespace Akka.Smr.Simulation;
 public sealed class QuorumSimulationTests
 {
     [Fact]
+    [Trait("Category", "Quick")]
     public void Changes_of_the_commit_quorum_and_the_voters_under_faults_lose_nothing() => AssertPass(static run => run.WithCommitQuorum());
 
     [Fact]

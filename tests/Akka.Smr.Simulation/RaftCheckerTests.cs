@@ -9,6 +9,7 @@ using LogMatching = Akka.Smr.Simulation.Checkers.LogMatching;
 namespace Akka.Smr.Simulation;
 
 /// <summary>Gives every checker input that it must accept and input that it must reject.</summary>
+[Trait("Category", "Quick")]
 public sealed class RaftCheckerTests
 {
     private static readonly Identity Me = Disk(0);

@@ -13,6 +13,7 @@ using Xunit;
 namespace Akka.Smr.Simulation;
 
 /// <summary>Verifies that the checks in the safety monitor, and the checks of a whole run, detect violations.</summary>
+[Trait("Category", "Quick")]
 public sealed class RaftSafetyMonitorTests
 {
     private static readonly Identity Me = new(new MemberId(1), new StorageId(1));

@@ -7,6 +7,7 @@ namespace Akka.Smr.TestKit.Tests;
 /// Compares the public API with PublicApi.txt. After a deliberate change, run with SMR_REWRITE=1 and review the diff: a removed or changed
 /// line is a breaking change.
 /// </summary>
+[Trait("Category", "Quick")]
 public class PublicApiTests
 {
     [Fact]

@@ -3,6 +3,7 @@ using Xunit;
 
 namespace Akka.Smr.Topics.Tests;
 
+[Trait("Category", "Slow")]
 public sealed class ConsumerTests
 {
     private const string ShortSessions = "akka.smr.topics.session-timeout = 2 s";

@@ -9,6 +9,7 @@ using Xunit;
 
 namespace Akka.Smr.Topics.Tests;
 
+[Trait("Category", "Slow")]
 public sealed class ExportTests
 {
     private const string RegionSettings = """

@@ -9,6 +9,7 @@ using Xunit;
 namespace Akka.Smr.Topics.Tests;
 
 /// <summary>Topics after a restore, a recovery and a promotion.</summary>
+[Trait("Category", "Slow")]
 public sealed class ForkTests
 {
     [Theory]

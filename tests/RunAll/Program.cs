@@ -1,37 +1,52 @@
-// Builds the solution, runs every test and ends with "N passed, N failed, N skipped". Arguments are passed on to the build.
-using System.Diagnostics;
+// Builds and runs the tests, and ends with "N passed, N failed, N skipped". "--help" lists the options.
 using RunAll;
+
+if (args is ["--help" or "-h"])
+{
+    Console.WriteLine(Options.Usage);
+    return 0;
+}
 
 // The compiler and the build run for minutes at most, so profiling them costs more than it gains.
 Environment.SetEnvironmentVariable("DOTNET_TieredPGO", "0");
+Environment.SetEnvironmentVariable("DOTNET_EnableWriteXorExecute", "0");
 Environment.SetEnvironmentVariable("DOTNET_CLI_UI_LANGUAGE", "en");
 
-using var build = Process.Start(new ProcessStartInfo("dotnet", ["build", "Akka.Smr.sln", "-c", "Release", "-nodeReuse:false", .. args])
-{
-    Environment = { ["DOTNET_EnableWriteXorExecute"] = "0" },
-})!;
-await build.WaitForExitAsync();
+// A test host at low priority can take minutes to start.
+Environment.SetEnvironmentVariable("VSTEST_CONNECTION_TIMEOUT", "900");
 
-var total = build.ExitCode != 0 ? TestCounts.OneFailure : await RunTests();
-Console.WriteLine(total);
-return total.Failed == 0 ? 0 : 1;
-
-static async Task<TestCounts> RunTests()
+try
 {
-    var groups = await Task.WhenAll(TestRun.All.GroupBy(static run => run.IsBackground).Select(RunInTurn));
-    var results = groups.SelectMany(static group => group).ToList();
+    var total = await Run(Options.Parse(args));
+    Console.WriteLine(total);
+    return total.Failed == 0 ? 0 : 1;
+}
+catch (UsageException error)
+{
+    Console.Error.WriteLine(error.Message);
+    return 2;
+}
+
+static async Task<TestCounts> Run(Options options)
+{
+    var solution = new Solution(Environment.CurrentDirectory);
+    var selected = options.ChangedSince is { } commit
+        ? solution.AffectedBy(await ChangedFiles.Since(commit))
+        : options.Names is [] ? solution.Projects : [.. options.Names.Select(solution.TestProjectNamed).Distinct()];
+    if (selected is [])
+    {
+        Console.WriteLine($"No file has changed since {options.ChangedSince}.");
+        return default;
+    }
+
+    List<Project> tests = [.. selected.Where(static project => project.IsTest)];
+    using var progress = new Progress();
+    if (options.Builds && !await Build.Run(options.BuildsOnlyTests ? tests : selected, options, progress))
+        return TestCounts.OneFailure;
+    var results = await new Schedule(tests, options, progress).Run();
 
     // A terminal or a build server may keep only the end of the output.
     foreach (var line in results.SelectMany(static result => result.DescribeFailures()))
         Console.WriteLine(line);
-    return results.Select(static result => result.Counts).Aggregate(TestCounts.Sum);
-}
-
-// Tests of real processes time out if another project competes with them at equal priority.
-static async Task<List<RunResult>> RunInTurn(IEnumerable<TestRun> runs)
-{
-    List<RunResult> results = [];
-    foreach (var run in runs)
-        results.Add(await run.Execute());
-    return results;
+    return results.Select(static result => result.Counts).Aggregate(default(TestCounts), TestCounts.Sum);
 }

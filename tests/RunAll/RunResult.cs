@@ -1,7 +1,7 @@
 namespace RunAll;
 
 /// <summary>The output and the counts of a finished <see cref="TestRun"/>.</summary>
-internal sealed record RunResult(string Project, string Output, TestCounts Counts)
+internal sealed record RunResult(string Name, string Output, TestCounts Counts)
 {
     private const int LinesPerFailure = 20;
     private const int MaxLineLength = 300;
@@ -15,7 +15,7 @@ internal sealed record RunResult(string Project, string Output, TestCounts Count
         var lines = reports is []
             ? LinesOf(Output).TakeLast(LinesPerFailure)
             : reports.SelectMany(static report => LinesOf($"  Failed {report}").Take(LinesPerFailure));
-        return [$"Failures in {Project}:", .. lines];
+        return [$"Failures in {Name}:", .. lines];
     }
 
     private static IEnumerable<string> LinesOf(string text) =>

@@ -10,6 +10,7 @@ using static Akka.Smr.Aggregates.Tests.Sites.TwoSites;
 namespace Akka.Smr.Aggregates.Tests.Keys;
 
 /// <summary>Idempotency keys of a region with a standby. Runs on simulated nodes.</summary>
+[Trait("Category", "Slow")]
 public sealed class StandbyKeyTests
 {
     private const string Orders = "orders";

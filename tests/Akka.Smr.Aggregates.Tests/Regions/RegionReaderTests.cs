@@ -12,6 +12,7 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
 /// <summary>Readers of a region of two shards with trimmed events, unreadable events and invalid positions.</summary>
+[Trait("Category", "Slow")]
 public sealed class RegionReaderTests : IAsyncLifetime
 {
     private const string Region = "notes";

@@ -8,6 +8,7 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
 /// <summary>A step of a replica move runs after the joining node has become the leader. Its effect lists only the other members.</summary>
+[Trait("Category", "Slow")]
 public sealed class RepeatedMoveTests
 {
     [Theory]

@@ -10,6 +10,7 @@ using static Akka.Smr.Aggregates.Tests.Transactions.AccountRegions;
 namespace Akka.Smr.Aggregates.Tests.Transactions;
 
 /// <summary>A shard with a member that cannot read the messages of transactions. Runs on simulated nodes.</summary>
+[Trait("Category", "Slow")]
 public sealed class MixedVersionTests
 {
     [Fact]

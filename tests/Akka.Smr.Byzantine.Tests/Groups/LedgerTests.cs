@@ -48,6 +48,7 @@ public sealed class LedgerTests
     });
 
     [Fact]
+    [Trait("Category", "Quick")]
     public void Faulty_member_can_neither_choose_the_first_policy_nor_vote_as_another() => Run(static group =>
     {
         group.Network.Filter = static (from, _, frame) => from is "m1" or "m2" or "m3" ? null : frame;

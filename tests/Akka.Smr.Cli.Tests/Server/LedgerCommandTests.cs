@@ -5,7 +5,6 @@ using Xunit;
 namespace Akka.Smr.Cli.Tests.Server;
 
 /// <summary>Runs <c>smr ledger</c> against the ledger of <c>smr serve</c>.</summary>
-[Trait("Category", "Slow")]
 [Collection(TestCollections.Processes)]
 public sealed class LedgerCommandTests : IDisposable
 {

@@ -10,6 +10,7 @@ namespace Akka.Smr.Cluster.Tests.Processes;
 public sealed class FailureTests(ReusedGroup reused) : IClassFixture<ReusedGroup>
 {
     [Fact]
+    [Trait("Category", "Quick")]
     public async Task History_is_linearizable_when_leader_and_follower_are_killed_under_load()
     {
         var group = await reused.Start();

@@ -9,6 +9,7 @@ namespace Akka.Smr.Coordination.Etcd.Tests.Services;
 
 /// <summary>Tests KV requests that etcdctl cannot send.</summary>
 [Collection(ComparedServers.Name)]
+[Trait("Category", "Quick")]
 public class KvTests(ComparedServers servers)
 {
     [Theory, MemberData(nameof(ComparedServers.Each), MemberType = typeof(ComparedServers))]

@@ -7,6 +7,7 @@ using Change = Akka.Smr.Coordination.Protos.Event;
 
 namespace Akka.Smr.Coordination.Etcd.Tests.Watches;
 
+[Trait("Category", "Quick")]
 public class FragmentsTests
 {
     [Fact]

@@ -12,6 +12,7 @@ using static Akka.Smr.Ledger.Tests.Support.LedgerWorld;
 namespace Akka.Smr.Ledger.Tests.Groups;
 
 /// <summary>Follows a group that runs on the client node, and a region.</summary>
+[Trait("Category", "Slow")]
 public sealed class AuditTrailTests
 {
     private const string Source = "source";

@@ -9,6 +9,7 @@ using static Akka.Smr.Ledger.Tests.Support.LedgerWorld;
 namespace Akka.Smr.Ledger.Tests.Groups;
 
 /// <summary>Starts second histories in every way. <see cref="SignatureWatch"/> checks each signature meanwhile.</summary>
+[Trait("Category", "Slow")]
 public sealed class OriginTests
 {
     [Theory]

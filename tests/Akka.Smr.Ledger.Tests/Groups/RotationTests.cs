@@ -5,6 +5,7 @@ using static Akka.Smr.Ledger.Tests.Support.LedgerWorld;
 namespace Akka.Smr.Ledger.Tests.Groups;
 
 /// <summary>Tests changes of the policy.</summary>
+[Trait("Category", "Slow")]
 public sealed class RotationTests
 {
     [Fact]

@@ -9,6 +9,7 @@ using static Akka.Smr.Ledger.Tests.Support.LedgerWorld;
 namespace Akka.Smr.Ledger.Tests.Groups;
 
 /// <summary>Tests endorsement, validation and the auditor's replay.</summary>
+[Trait("Category", "Slow")]
 public sealed class TransactionTests
 {
     [Theory]

@@ -6,6 +6,7 @@ using Xunit;
 namespace Akka.Smr.Persistence.Tests.Faults;
 
 /// <summary>A new journal begins in version 1 of its state machine, which does not fence snapshots.</summary>
+[Trait("Category", "Slow")]
 public sealed class NewJournalTests
 {
     [Theory]

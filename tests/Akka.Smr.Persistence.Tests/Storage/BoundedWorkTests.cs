@@ -8,6 +8,7 @@ using Xunit;
 namespace Akka.Smr.Persistence.Tests.Storage;
 
 /// <summary>Tests that one actor's large request is handled in steps.</summary>
+[Trait("Category", "Slow")]
 public sealed class BoundedWorkTests
 {
     [Fact]

@@ -4,6 +4,7 @@ using Xunit;
 namespace Akka.Smr.Product.Simulation.Oracle;
 
 /// <summary>Gives the oracle one wrong history for each check, and the similar histories that it must accept.</summary>
+[Trait("Category", "Quick")]
 public sealed class OracleTests
 {
     private static readonly ListId A = new("group", "a");

@@ -3,6 +3,7 @@ using Xunit;
 namespace Akka.Smr.TestKit.Tests.Linearizability;
 
 /// <summary>Checks call histories of a custom model: a counter that is incremented and read.</summary>
+[Trait("Category", "Quick")]
 public sealed class CallHistoryTests
 {
     private readonly CallHistory<int, int, int> _history = new(0, static (sum, raise) => (sum + raise, sum + raise));

@@ -7,6 +7,7 @@ using Xunit;
 namespace Akka.Smr.TestKit.Tests.Runtime;
 
 /// <summary>Tests the actors of one node on the event loop: ordering, virtual time, randomness and error reporting.</summary>
+[Trait("Category", "Quick")]
 public class LoopTests
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);

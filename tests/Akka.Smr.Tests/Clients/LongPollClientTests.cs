@@ -17,8 +17,7 @@ public sealed class LongPollClientTests : ActorSystemTest
     private readonly TestProbe _second;
 
     public LongPollClientTests()
-        : base(PausableScheduler.Selection) =>
-            (_first, _second) = (CreateTestProbe(), CreateTestProbe());
+        : base(PausableScheduler.Selection) => (_first, _second) = (CreateTestProbe(), CreateTestProbe());
 
     [Fact]
     [Hazard(60)]

@@ -13,6 +13,7 @@ public sealed class AdminTests(KafkaNode node) : IClassFixture<KafkaNode>, IDisp
     private readonly IAdminClient _admin = Admin(node.Server);
 
     [Fact]
+    [Trait("Category", "Quick")]
     public async Task Topic_is_created_configured_extended_and_deleted()
     {
         var topic = new TopicSpecification { Name = "a", Configs = new() { ["cleanup.policy"] = "compact", ["segment.ms"] = "1" } };

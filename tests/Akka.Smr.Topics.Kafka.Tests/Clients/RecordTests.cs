@@ -37,6 +37,7 @@ public sealed class RecordTests(KafkaNode node) : IClassFixture<KafkaNode>
     }
 
     [Fact]
+    [Trait("Category", "Quick")]
     public async Task Seek_by_time_finds_the_first_later_record_within_a_batch_with_unordered_timestamps()
     {
         var partition = new TopicPartition(await node.NewTopic(), 0);

@@ -1,0 +1,68 @@
+namespace RunAll;
+
+/// <summary>The command line. <see cref="Usage"/> describes each option.</summary>
+internal sealed record Options
+{
+    public const string Usage = """
+        Usage: dotnet run --project tests/RunAll -- [PROJECT...] [OPTION...]
+
+        Builds and runs the quick tests of all test projects, or of the named ones, such as Topics or Akka.Smr.Tests.
+
+          --all               Also runs the slow tests.
+          --lint              Builds with the linters.
+          --changed [COMMIT]  Runs only the projects that are affected by the changes since COMMIT. The default is HEAD.
+          --repeat N          Runs the quick tests N times, every second time beside a busy loop.
+          --no-build          Uses the last build.
+
+        An option with one dash, such as -p:Precompile=false, is passed on to the build.
+        """;
+
+    public IReadOnlyList<string> Names { get; private init; } = [];
+
+    public IReadOnlyList<string> BuildArguments { get; private init; } = [];
+
+    public bool IncludesSlow { get; private init; }
+
+    public bool Lints { get; private init; }
+
+    public bool Builds { get; private init; } = true;
+
+    public string? ChangedSince { get; private init; }
+
+    public int Rounds { get; private init; } = 1;
+
+    /// <summary>True if the build leaves out the projects that no test uses, such as the benchmarks.</summary>
+    public bool BuildsOnlyTests => !IncludesSlow && !Lints && ChangedSince is null;
+
+    public static Options Parse(IEnumerable<string> arguments)
+    {
+        var (options, rest) = (new Options(), new Queue<string>(arguments));
+        while (rest.TryDequeue(out var argument))
+        {
+            options = argument switch
+            {
+                "--all" => options with { IncludesSlow = true },
+                "--lint" => options with { Lints = true },
+                "--no-build" => options with { Builds = false },
+                "--changed" => options with { ChangedSince = TakeValue() ?? "HEAD" },
+                "--repeat" => options with { Rounds = RoundsOf(TakeValue()) },
+                ['-', '-', ..] => throw new UsageException($"The option {argument} is unknown.\n\n{Usage}"),
+                ['-', ..] => options with { BuildArguments = [.. options.BuildArguments, argument] },
+                _ => options with { Names = [.. options.Names, argument] },
+            };
+        }
+
+        return options switch
+        {
+            { ChangedSince: not null, Names: not [] } => throw new UsageException("--changed selects the projects. Omit it or the names."),
+            { Lints: true, Builds: false } => throw new UsageException("The linters run in the build. Omit --lint or --no-build."),
+            _ => options,
+        };
+
+        string? TakeValue() => rest.TryPeek(out var next) && !next.StartsWith('-') ? rest.Dequeue() : null;
+    }
+
+    private static int RoundsOf(string? text) => int.TryParse(text, out var rounds) && rounds > 0
+        ? rounds
+        : throw new UsageException($"--repeat needs a number of at least 1, but got \"{text}\".");
+}
