@@ -37,7 +37,8 @@ public sealed class InterruptedMoveTests
 
         move.Region.Start(move.Target, wiped: true);
 
-        Assert.True(world.RunUntil(promotion, Soon).IsDone);
+        var result = world.RunUntil(promotion, Soon);
+        Assert.True(result.IsDone, result.Detail);
     });
 
     [Theory]
@@ -66,9 +67,14 @@ public sealed class InterruptedMoveTests
         {
             (_world, Region) = (world, new SimulatedRegion(world, 4, "replace-after = 1 h").StartAll());
             Region.RunAdmin(static region => region.PauseRebalancing());
-            var members = Region.Until(static plan => !plan.IsMoving, Soon).Find(1)!.Members;
+            var plan = Region.Until(static plan => !plan.IsMoving, Soon);
+            var members = plan.Find(1)!.Members;
             Leader = members.Single(member => Region.StatusOf(1, member).Leader == member);
             (Source, Target) = (members.First(member => member != Leader), Region.Nodes.Except(members).Single());
+
+            // A new leader of group 0 would start the move again.
+            var coordinator = plan.Find(0)!.Members.First(member => member != Target && member != Leader);
+            Region.RunAdmin(_ => Smr.Get(world[coordinator].System).Client("orders.0").TransferLeadership(coordinator));
         }
 
         public SimulatedRegion Region { get; }
