@@ -22,7 +22,17 @@ internal static class Build
                 "build", FilterFile, "-c", "Release", "-nodeReuse:false", "-p:ShouldUnsetParentConfigurationAndPlatform=false",
                 $"-p:Lint={(options.Lints ? "true" : "false")}", $"-p:PrecompileAll={(options.IncludesSlow ? "true" : "false")}",
                 .. options.BuildArguments,
-            ]))!;
+            ])
+        {
+            // The compiler allocates heavily, and needs throughput rather than short pauses or a small heap. The size is 64 MiB.
+            Environment =
+            {
+                ["DOTNET_gcConcurrent"] = "0",
+                ["DOTNET_GCDynamicAdaptationMode"] = "0",
+                ["DOTNET_GCgen0size"] = "4000000",
+                ["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0",
+            },
+        })!;
         await build.WaitForExitAsync();
         progress.Report(build.ExitCode == 0 ? "The build has succeeded." : "The build has failed.");
         return build.ExitCode == 0;
