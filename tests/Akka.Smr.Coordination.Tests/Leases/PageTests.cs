@@ -67,8 +67,8 @@ public sealed partial class PageTests
     [Fact]
     public void Documented_fencing_code_matches_the_tested_storage()
     {
-        var storage = File.ReadAllText(Path.Combine(Top, "tests/Vault/Storage.cs")) + File.ReadAllText(
-            Path.Combine(Top, "tests/Vault/Cashier.cs"));
+        var storage = File.ReadAllText(Path.Combine(Top, "tests/Bank/Vault/Storage.cs")) + File.ReadAllText(
+            Path.Combine(Top, "tests/Bank/Vault/Cashier.cs"));
         Assert.Contains(Sql().Match(Page).Groups[1].Value, storage, StringComparison.Ordinal);
         Assert.Contains("SmrLease.Guarding(Context)?.FencingToken", Page, StringComparison.Ordinal);
         Assert.Contains("SmrLease.Guarding(Context)?.FencingToken", storage, StringComparison.Ordinal);
