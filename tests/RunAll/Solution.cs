@@ -7,7 +7,7 @@ internal sealed class Solution(string root)
 {
     public const string FileName = "Akka.Smr.sln";
 
-    // It checks the links, hazards and mutants of the whole repository.
+    // It checks the links, public types, hazards and mutants of the whole repository.
     private const string RepositoryChecks = "Akka.Smr.Raft.Tests";
 
     public IReadOnlyList<Project> Projects { get; } =

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 using Xunit;
 
-namespace Akka.Smr.Tests;
+namespace Akka.Smr.Raft.Tests;
 
 /// <summary>Checks the public types of all packages. It reads their sources, because no test project references them all.</summary>
 public partial class PublicTypeTests
