@@ -45,7 +45,7 @@ internal sealed record Options
                 "--lint" => options with { Lints = true },
                 "--no-build" => options with { Builds = false },
                 "--changed" => options with { ChangedSince = TakeValue() ?? "HEAD" },
-                "--repeat" => options with { Rounds = RoundsOf(TakeValue()) },
+                "--repeat" => options with { Rounds = RoundsOf(rest.TryDequeue(out var count) ? count : "") },
                 ['-', '-', ..] => throw new UsageException($"The option {argument} is unknown.\n\n{Usage}"),
                 ['-', ..] => options with { BuildArguments = [.. options.BuildArguments, argument] },
                 _ => options with { Names = [.. options.Names, argument] },
@@ -56,13 +56,15 @@ internal sealed record Options
         {
             { ChangedSince: not null, Names: not [] } => throw new UsageException("--changed selects the projects. Omit it or the names."),
             { Lints: true, Builds: false } => throw new UsageException("The linters run in the build. Omit --lint or --no-build."),
+            { BuildArguments: [var first, ..], Builds: false } =>
+                throw new UsageException($"{first} would be passed to the build. Omit it or --no-build."),
             _ => options,
         };
 
         string? TakeValue() => rest.TryPeek(out var next) && !next.StartsWith('-') ? rest.Dequeue() : null;
     }
 
-    private static int RoundsOf(string? text) => int.TryParse(text, out var rounds) && rounds > 0
+    private static int RoundsOf(string text) => int.TryParse(text, out var rounds) && rounds > 0
         ? rounds
         : throw new UsageException($"--repeat needs a number of at least 1, but got \"{text}\".");
 }

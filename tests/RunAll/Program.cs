@@ -1,7 +1,7 @@
 // Builds and runs the tests, and ends with "N passed, N failed, N skipped". "--help" lists the options.
 using RunAll;
 
-if (args is ["--help" or "-h"])
+if (args.Any(static argument => argument is "--help" or "-h"))
 {
     Console.WriteLine(Options.Usage);
     return 0;

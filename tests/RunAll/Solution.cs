@@ -17,10 +17,10 @@ internal sealed class Solution(string root)
             .OrderBy(static project => project.Name, StringComparer.Ordinal),
     ];
 
-    /// <summary>Finds a test project by its folder or its name. The name can omit "Akka.Smr." and ".Tests".</summary>
+    /// <summary>Finds a test project by its path or its name. The name can omit "Akka.Smr." and ".Tests".</summary>
     public Project TestProjectNamed(string name)
     {
-        var given = Path.GetFileName(Path.TrimEndingDirectorySeparator(name));
+        var given = Path.GetFileName(Path.TrimEndingDirectorySeparator(name)).Replace(".csproj", "");
         string[] forms = [given, $"{given}.Tests", $"Akka.Smr.{given}", $"Akka.Smr.{given}.Tests"];
         var tests = Projects.Where(static project => project.IsTest).ToList();
         return tests.Find(project => forms.Contains(project.Name, StringComparer.OrdinalIgnoreCase)) ?? throw new UsageException(
@@ -47,9 +47,9 @@ internal sealed class Solution(string root)
     private IEnumerable<Project> BuiltFrom(string file)
     {
         if (file.StartsWith("docs/", StringComparison.Ordinal) || file.EndsWith(".md", StringComparison.Ordinal))
-            return [];
+            return Projects.Where(project => project.Includes(file));
 
-        // Other projects use these folders through a .props file, which Project does not read.
+        // Other projects use this folder through a .props file, which Project does not read.
         var isImported = file.StartsWith("src/Akka.Smr.Templates/", StringComparison.Ordinal);
         return isImported || !Projects.Any(project => project.Contains(file))
             ? Projects

@@ -21,6 +21,7 @@ public sealed class OptionsTests
     [InlineData("--repeat 0", "at least 1")]
     [InlineData("Topics --changed", "Omit it or the names")]
     [InlineData("--lint --no-build", "Omit --lint or --no-build")]
+    [InlineData("--no-build -all", "Omit it or --no-build")]
     public void Mistake_is_refused_with_its_remedy(string line, string remedy) =>
         Assert.Contains(remedy, Assert.Throws<UsageException>(() => Options.Parse(line.Split(' '))).Message, StringComparison.Ordinal);
 }

@@ -16,6 +16,7 @@ public sealed class SelectionTests
     [InlineData("examples/Orders/New.cs", "Aggregates", "Topics")]
     [InlineData("tests/Akka.Smr.Ledger.Tests/New.cs", "Ledger Raft", "Topics Cli")]
     [InlineData("docs/guides/ledger.md", "Ledger Raft", "Topics Cluster")]
+    [InlineData("src/Akka.Smr.Analyzers/AnalyzerReleases.Shipped.md", "Analyzers", "Akka.Remote.Sockets")]
     public void Change_selects_the_projects_that_reference_link_or_read_the_file(string file, string selected, string omitted)
     {
         var affected = Solution.AffectedBy([file]);
