@@ -212,6 +212,7 @@ public sealed class OracleTests
         var model = new ReadModel(_run, _run.Log, "reader");
         Write(A, 1);
         model.Add(A, 1, shard: 1);
+        Write(A, 1, 3);
         Restore(keptBefore: TimeSpan.Zero);
         Write(A, 2);
         model.Add(A, 2, shard);
