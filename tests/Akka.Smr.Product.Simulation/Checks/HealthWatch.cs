@@ -29,17 +29,22 @@ internal sealed class HealthWatch(ProductRun run)
         AwaitStandby();
     }
 
-    /// <summary>Waits until the faults have ended and the primary is healthy. Wipes a superseded node if its status says so.</summary>
+    /// <summary>Waits until the faults have ended and the primary is healthy. Follows the advice of a superseded node.</summary>
     public SurveyedGroup[] AwaitPrimary()
     {
         run.Faults.AwaitEnd();
-        var groups = run.Admin.Call("become healthy", Survey, seen => SupersededNodes.FindWipeable(run, seen) is null
-            ? seen.Select(ProblemOf).FirstOrDefault(static problem => problem is not null)
-            : null);
-        if (SupersededNodes.FindWipeable(run, groups) is not { } superseded)
+        var groups = run.Admin.Call("become healthy", Survey, Problem);
+        if (SupersededNodes.FindWipeable(run, groups) is { } superseded)
+            SupersededNodes.Replace(run, superseded);
+        else if (run.Admin.FindAddable(groups) is { } waiting)
+            run.Admin.AddToGroups(waiting);
+        else
             return groups;
-        SupersededNodes.Replace(run, superseded);
         return AwaitPrimary();
+
+        string? Problem(SurveyedGroup[] seen) => (SupersededNodes.FindWipeable(run, seen) ?? run.Admin.FindAddable(seen)) is null
+            ? seen.Select(ProblemOf).FirstOrDefault(static problem => problem is not null)
+            : null;
     }
 
     /// <summary>Waits until every replica of the primary has everything that was acknowledged before the returned time.</summary>
