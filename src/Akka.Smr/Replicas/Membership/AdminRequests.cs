@@ -40,12 +40,16 @@ internal sealed class AdminRequests(IReplicaIncarnation incarnation) : ReplicaCo
     public bool IsAwaited(long number) => _requesters.ContainsKey(number);
 
     /// <summary>Replaces the change that waits for its learners with an equivalent one. Its requesters keep waiting.</summary>
-    public void Amend(MembershipIntent intent)
+    /// <returns>The correlation id of the new change.</returns>
+    public long Amend(MembershipIntent intent)
     {
+        var number = Track(ActorRefs.Nobody);
+
         // The core decides a forced request within the step. It still requires a live majority for the joint configuration.
         _isAmending = true;
-        incarnation.Step(Input.ChangeRequested(incarnation.NextNumber(), intent, force: true));
+        incarnation.Step(Input.ChangeRequested(number, intent, force: true));
         _isAmending = false;
+        return number;
     }
 
     /// <summary>Starts a leadership transfer. With an empty name, the core chooses the member.</summary>

@@ -23,7 +23,7 @@ internal sealed class MemberChanges(IReplicaIncarnation incarnation, AdminReques
     private readonly SortedDictionary<string, PendingAddition> _adding = new(StringComparer.Ordinal);
     private readonly LearnerWatch _learners = new(incarnation);
 
-    // The request id of the leader's own change, which updates the addresses of moved members or sets the session limits.
+    // The request id of the leader's own change, which updates addresses, replaces a wiped learner or sets the session limits.
     private long _correction;
 
     /// <summary>True if the change in progress is the leader's own, which finishes soon.</summary>
@@ -218,7 +218,7 @@ internal sealed class MemberChanges(IReplicaIncarnation incarnation, AdminReques
             return;
         var intended = incarnation.Core.Configuration!.Intended;
         var fresh = hello.Self with { Role = wiped.Role, Priority = wiped.Priority };
-        adminRequests.Amend(intended with { Members = [.. intended.Members.Select(member => member == wiped ? fresh : member)] });
+        _correction = adminRequests.Amend(intended with { Members = [.. intended.Members.Select(one => one == wiped ? fresh : one)] });
     }
 
     private void CorrectAddresses()
