@@ -102,11 +102,11 @@ public sealed class ChartTests(ITestOutputHelper output) : IDisposable
         // Nothing runs the job here, so it is a drain that never finishes.
         await _bench.Refuses("pre-upgrade", "helm upgrade bank --reuse-values --timeout=1s --set replicas=3", Workbench.Chart);
         await _bench.Refuses("Error", "helm rollback bank 1 --timeout=1s");
-        Assert.Equal("5", await _bench.Run(Replicas));
-        Assert.Equal("5", await _bench.Run("kubectl get configmap bank -o jsonpath={.data.replicas}"));
+        Assert.Equal("5\n", await _bench.Run(Replicas));
+        Assert.Equal("5\n", await _bench.Run("kubectl get configmap bank -o jsonpath={.data.replicas}"));
 
         await _bench.Run("helm rollback bank 1 --no-hooks --force-conflicts");
-        Assert.Equal("3", await _bench.Run(Replicas));
+        Assert.Equal("3\n", await _bench.Run(Replicas));
     }
 
     public void Dispose() => _bench.Dispose();
