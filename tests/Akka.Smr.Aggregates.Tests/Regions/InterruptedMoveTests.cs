@@ -41,6 +41,22 @@ public sealed class InterruptedMoveTests
         Assert.True(result.IsDone, result.Detail);
     });
 
+    [Fact]
+    public void Change_is_not_refused_while_the_leader_replaces_a_wiped_learner() => SimulatedWorld.Run(2, world =>
+    {
+        var move = new Move(world);
+        move.KillTargetWhileItCatchesUp();
+        world.RunFor(TimeSpan.FromSeconds(3));
+        world.Network.All.Delay(Latency.Of(TimeSpan.FromMilliseconds(20)));
+        var before = move.Region.StatusOf(1, move.Leader).LastLogIndex;
+        move.Region.Start(move.Target, wiped: true);
+        move.UntilLeader(status => status.LastLogIndex > before);
+
+        var result = world.RunUntil(move.ShardOn(move.Leader).ChangePriority(move.Leader, 2), Soon);
+
+        Assert.True(result.IsDone, result.Detail);
+    });
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -87,16 +103,17 @@ public sealed class InterruptedMoveTests
 
         public SmrClient ShardOn(string node) => Smr.Get(_world[node].System).Client("orders.1");
 
+        public void UntilLeader(Func<GroupStatus, bool> condition)
+        {
+            for (var end = _world.Now + Soon; !condition(Region.StatusOf(1, Leader)); _world.RunFor(TimeSpan.FromMilliseconds(10)))
+                Assert.True(_world.Now < end, "The leader has not reached the expected status.");
+        }
+
         public void KillTargetWhileItCatchesUp()
         {
             _world.Network.Around(Target).Delay(Latency.Of(TimeSpan.FromMilliseconds(50)));
             Region.RunAdmin(region => region.Move(1, Source, Target));
-            for (var end = _world.Now + Soon; Region.StatusOf(1, Leader).IntendedMembers.Count == 0;)
-            {
-                Assert.True(_world.Now < end, "The move has not started.");
-                _world.RunFor(TimeSpan.FromMilliseconds(10));
-            }
-
+            UntilLeader(static status => status.IntendedMembers.Count > 0);
             Region.Kill(Target);
             _world.RunFor(TimeSpan.FromMilliseconds(100));
         }
