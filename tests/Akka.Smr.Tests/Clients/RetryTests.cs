@@ -278,6 +278,26 @@ public sealed class RetryTests : ProxyTest
         Assert.InRange(asked, 4, 60);
     }
 
+    [Fact]
+    public void Proxy_leaves_a_silent_replica_although_its_backoff_has_reached_the_request_timeout()
+    {
+        Clock.Pause();
+        var client = Client(Proxy(Group with { RequestTimeout = 2 * Group.RetryInterval }, _n1, _n2));
+        var lost = client.Execute<Total>(new Add(1));
+        _n1.Commands();
+        AdvanceClock(Group.RetryInterval);
+        _n2.Commands();
+        AdvanceClock(Group.RetryInterval);
+        Assert.Equal(SmrOutcome.Unknown, Within(lost).Outcome);
+
+        var next = client.Execute<Total>(new Add(2));
+        _n2.Commands();
+        AdvanceClock(1.9 * Group.RetryInterval);
+
+        _n1.Complete(_n1.Commands());
+        Assert.True(Within(next).IsDone);
+    }
+
     // A quarter of the retry interval covers each of the first backoff delays. The request then times out with no attempt in flight.
     private void RefuseRetriesAndTimeOut(RefusalReason reason, params FakeReplica[] replicas)
     {

@@ -28,7 +28,6 @@ internal sealed class ErasureWorkload : RegionWorkload
     public override string Settings(Host host) => $"""
         {base.Settings(host)}
         akka.smr.regions.{Region}.history = {Journal}
-        akka.smr.persistence.journals = [{Journal}]
         akka.smr.groups.{Journal}.tables.overlay-bytes = {PerNode(host, "overlay", 4096, 1 << 20)}
         """;
 
