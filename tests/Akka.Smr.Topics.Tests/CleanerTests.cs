@@ -10,6 +10,7 @@ using Xunit;
 
 namespace Akka.Smr.Topics.Tests;
 
+[Trait("Category", "Slow")]
 public sealed class CleanerTests
 {
     [Fact]

@@ -5,6 +5,7 @@ using Xunit;
 namespace Akka.Smr.Topics.Tests;
 
 /// <summary>A reader resumes in a compacted topic from a stored position.</summary>
+[Trait("Category", "Slow")]
 public sealed class CompactedPositionTests
 {
     [Fact]

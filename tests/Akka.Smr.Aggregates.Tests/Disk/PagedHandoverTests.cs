@@ -9,6 +9,7 @@ namespace Akka.Smr.Aggregates.Tests.Disk;
 
 /// <summary>Hands over slices that are many times larger than a chunk, between shards on disk and in memory.</summary>
 [Collection(nameof(OneSystem))]
+[Trait("Category", "Slow")]
 public sealed class PagedHandoverTests(OneSystem one)
 {
     private const int ChunkBytes = 2500;

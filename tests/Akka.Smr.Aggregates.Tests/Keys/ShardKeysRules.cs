@@ -7,6 +7,7 @@ using Xunit;
 namespace Akka.Smr.Aggregates.Tests.Keys;
 
 /// <summary>The expiry and the stored form of a shard's keys.</summary>
+[Trait("Category", "Slow")]
 public sealed class ShardKeysRules
 {
     private readonly ShardKeys _keys = new(disk: new MemoryKeyRows());

@@ -9,6 +9,7 @@ using static Akka.Smr.Coordination.Tests.Store.UnreplicatedStore;
 namespace Akka.Smr.Coordination.Tests.Store;
 
 /// <summary>Tests the store as a replicated state machine.</summary>
+[Trait("Category", "Slow")]
 public sealed class MachineTests
 {
     [Fact]

@@ -9,6 +9,7 @@ using static Akka.Smr.Coordination.Tests.Store.UnreplicatedStore;
 namespace Akka.Smr.Coordination.Tests.Store;
 
 [Hazard(83)]
+[Trait("Category", "Slow")]
 public sealed class RequestBudgetTests
 {
     private static readonly ReplyLimits Limits = new() { InlineBytes = 100_000, TotalBytes = 64 << 20 };

@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Watches;
 
+[Trait("Category", "Slow")]
 public sealed class WatchCompactionTests
 {
     private static readonly WatchOptions WithPrevious = new() { WithPrevious = true };

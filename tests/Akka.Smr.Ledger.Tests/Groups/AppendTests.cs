@@ -10,6 +10,7 @@ using Xunit;
 namespace Akka.Smr.Ledger.Tests.Groups;
 
 /// <summary>Tests appends, proofs and what members refuse to sign.</summary>
+[Trait("Category", "Slow")]
 public sealed class AppendTests
 {
     [Fact]

@@ -8,6 +8,7 @@ namespace Akka.Smr.Raft.Tests.Rules;
 
 /// <summary>A member whose state machine contradicts the log keeps the quorum alive, but does not apply, save or lead.</summary>
 [Hazard(89)]
+[Trait("Category", "Slow")]
 public sealed class DivergenceRules
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);

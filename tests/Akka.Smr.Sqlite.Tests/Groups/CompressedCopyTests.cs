@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.Sqlite.Tests.Groups;
 
+[Trait("Category", "Slow")]
 public sealed class CompressedCopyTests
 {
     [Fact]

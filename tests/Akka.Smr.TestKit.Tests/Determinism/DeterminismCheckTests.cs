@@ -6,7 +6,6 @@ namespace Akka.Smr.TestKit.Tests.Determinism;
 
 /// <summary>Each cause of divergence between replicas is detected, reported and distinguished from the other causes.</summary>
 [Trait("Clock", "Real")]
-[Trait("Category", "Quick")]
 public sealed class DeterminismCheckTests
 {
     private static readonly object[] Words =

@@ -10,6 +10,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Backups;
 
 /// <summary>A group that awaits its backup does not know its feed yet, so it cannot reject a reader's position or subscription.</summary>
+[Trait("Category", "Slow")]
 public sealed class FeedDuringRestoreTests : ReplicaTest
 {
     [Theory]

@@ -14,6 +14,7 @@ namespace Akka.Smr.Tests.Replicas;
 /// <summary>Tests that a replica answers every request in every state, and that a refused request has no effect.</summary>
 [Hazard(9)]
 [Hazard(22)]
+[Trait("Category", "Slow")]
 public sealed class BehaviourTests() : PeeredTest(Unserialized)
 {
     [Fact]

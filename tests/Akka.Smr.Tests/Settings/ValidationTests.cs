@@ -9,6 +9,7 @@ namespace Akka.Smr.Tests.Settings;
 /// <summary>
 /// Tests that an invalid setting is refused at startup with its key and the valid values, and that boundary values are accepted.
 /// </summary>
+[Trait("Category", "Slow")]
 public class ValidationTests() : ActorSystemTest(Basis)
 {
     private const string Basis = """

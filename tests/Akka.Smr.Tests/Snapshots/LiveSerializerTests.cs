@@ -16,6 +16,7 @@ using TextJson = System.Text.Json;
 namespace Akka.Smr.Tests.Snapshots;
 
 /// <summary>Snapshots whose parts are immutable, but whose serializer or converter adds something that commands change.</summary>
+[Trait("Category", "Slow")]
 public sealed class LiveSerializerTests() : OverlappingSnapshotTest($$"""
     akka.actor.serializers.stamping = "{{typeof(StampingSerializer).AssemblyQualifiedName}}"
     akka.actor.serialization-bindings { "{{typeof(Bound).FullName}}, Akka.Smr.Tests" = stamping }

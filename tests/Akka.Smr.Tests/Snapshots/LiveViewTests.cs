@@ -10,6 +10,7 @@ using Xunit;
 namespace Akka.Smr.Tests.Snapshots;
 
 /// <summary>Snapshots in parts whose view would be changed by commands between two pieces.</summary>
+[Trait("Category", "Slow")]
 public sealed class LiveViewTests : OverlappingSnapshotTest
 {
     // The snapshot has more pieces than may be kept in memory.

@@ -5,6 +5,7 @@ using Xunit;
 namespace Akka.Smr.Tests.StateMachines.Fidelity;
 
 /// <summary>Tests the comparison of two states whose types differ. Each pair is compared with either side as the leader.</summary>
+[Trait("Category", "Slow")]
 public sealed class StateOutlineTests : OutlineSamples
 {
     [Fact]
