@@ -235,14 +235,14 @@ internal sealed class JournalFile : IJournalStore
         if (disk.IsEmpty(name))
             return;
         if (disk.IsEmpty(path))
-            throw Database.CorruptionError(path, "it is missing or empty, but its write-ahead log exists");
+            throw Database.Malformed(path, "it is missing or empty, but its write-ahead log exists");
 
         // A process that has the database open would keep writing to the replaced file, and lose those writes.
         using var locked = disk.LockDatabase(path) ?? throw Database.InUse(path);
         if (disk.Read(name) is not { Length: > 0 } log)
             return;
         if (WriteAheadLog.FindCorruption(log) is { } damage)
-            throw Database.CorruptionError(path, damage);
+            throw Database.Malformed(path, damage);
 
         var copy = name + ".copy";
         disk.Write(copy, log, []);
@@ -273,7 +273,7 @@ internal sealed class JournalFile : IJournalStore
                 $"{path} has format {format}, which a newer version has written; this version reads formats up to {FormatMarker.Format}. "
                 + $"Reinstall the newer version.");
         else if (isChecked && database.Run("PRAGMA quick_check(1)") is not "ok" and var problem)
-            throw Database.CorruptionError(path, problem ?? "it cannot be read");
+            throw Database.Malformed(path, problem ?? "it cannot be read");
         if (format == $"{RecentEvents.Format}")
             RecentEvents.MergeAndDrop(database);
     }
@@ -299,7 +299,7 @@ internal sealed class JournalFile : IJournalStore
             var id = all.Text(1);
             var stream = new StreamMetadata(id, all.Integer(0)) { Deleted = all.Integer(2), HighestAtLastDeletion = all.Integer(3) };
             if (all.Integer(4) != stream.Checksum || stream.Number != _streams.Count + 1 || !_streams.TryAdd(id, stream))
-                throw Database.CorruptionError(_path, $"its list of persistence ids is wrong at number {_streams.Count + 1}");
+                throw Database.Malformed(_path, $"its list of persistence ids is wrong at number {_streams.Count + 1}");
         }
     }
 

@@ -75,7 +75,7 @@ internal sealed class Database : IDisposable
         return (code & 0xff) switch
         {
             // The statements are fixed and valid, so SQLITE_ERROR means that the schema is corrupt.
-            raw.SQLITE_CORRUPT or raw.SQLITE_NOTADB or raw.SQLITE_ERROR => Malformed(detail),
+            raw.SQLITE_CORRUPT or raw.SQLITE_NOTADB or raw.SQLITE_ERROR => Malformed(_file, detail),
             raw.SQLITE_FULL => new IOException($"{_file} cannot grow: {detail}. Free some space on its disk."),
             raw.SQLITE_BUSY => InUse(_file),
             _ => new IOException($"{_file} cannot be used: {detail}."),
@@ -93,18 +93,18 @@ internal sealed class Database : IDisposable
             + "If the node is a member of an Akka.Smr group, then add it to the group again, and never start it from an old copy of the "
             + "folder. Otherwise you can restore such a copy.");
 
+    /// <summary>The error for a database that is unusable as a whole. Akka.Smr starts no repair, which would write to it.</summary>
+    public static InvalidDataException Malformed(string file, string what)
+    {
+        var error = CorruptionError(file, what);
+        error.Data["Akka.Persistence.Log.Malformed"] = true;
+        return error;
+    }
+
     public void Dispose()
     {
         foreach (var statement in _statements)
             statement.Dispose();
         _connection.Dispose();
-    }
-
-    /// <summary>Akka.Smr reads the key, and starts no repair: that would have to write to the same file.</summary>
-    private InvalidDataException Malformed(string detail)
-    {
-        var error = CorruptionError(_file, detail);
-        error.Data["Akka.Persistence.Log.Malformed"] = true;
-        return error;
     }
 }

@@ -110,6 +110,9 @@ public class JournalCorruptionTests
         }
         catch (Exception failure) when (failure is IOException or InvalidDataException or RefusedException)
         {
+            // Unlike a refused event, this affects the whole file. Without the key, a replica would wait forever for its repair.
+            if (failure is InvalidDataException)
+                Assert.True(failure.Data.Contains("Akka.Persistence.Log.Malformed"), failure.Message);
             return failure.Message;
         }
     }
