@@ -52,7 +52,10 @@ public sealed class InterruptedMoveTests
         move.Region.Start(move.Target, wiped: true);
         move.UntilLeader(status => status.LastLogIndex > before);
 
-        var result = world.RunUntil(move.ShardOn(move.Leader).ChangePriority(move.Leader, 2), Soon);
+        // Otherwise the retry could meet the next change of the move.
+        move.Region.Kill(move.Target);
+
+        var result = world.RunUntil(move.ShardOn(move.Leader).RemoveMember(move.Target), Soon);
 
         Assert.True(result.IsDone, result.Detail);
     });
