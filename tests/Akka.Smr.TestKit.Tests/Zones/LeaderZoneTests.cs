@@ -250,7 +250,9 @@ public sealed class LeaderZoneTests
             var group = new ZoneWorld(world, "a1 b1 c1", $"raft.sleep-after = 300 ms\n{InA}");
             group.AwaitLeaderIn('a');
             group.Kill("a1");
-            world.RunFor(Seconds(15));
+
+            // A replica reads its scrub's bookmark once, 30 s after its start.
+            world.RunFor(Seconds(35));
             var steps = ReplicaSteps();
             Assert.NotEqual(0, steps);
 
@@ -259,7 +261,7 @@ public sealed class LeaderZoneTests
             Assert.Equal(steps, ReplicaSteps());
             group.Start("a1");
             group.AwaitLeaderIn('a', seconds: 30);
-            world.RunFor(Seconds(10));
+            world.RunFor(Seconds(35));
             steps = ReplicaSteps();
             group.AssertLeaderStays(60);
             Assert.Equal((steps, true), (ReplicaSteps(), group.StatusOf("a1").IsAsleep));
