@@ -10,6 +10,7 @@ namespace Akka.Smr.TestKit.Tests.Sites;
 /// <summary>An old primary starts, and hears from a node that has missed the promotion before it hears from the others.</summary>
 public sealed class ReturningPrimaryTests
 {
+    // The timeout, after which a primary serves without an answer, outlasts the partition and the reconnection.
     [Theory]
     [InlineData("w3", false)]
     [InlineData("e3", false)]
@@ -39,7 +40,7 @@ public sealed class ReturningPrimaryTests
 
         sites.AwaitRole(["e1", "e2"], SiteRole.Halted);
         Assert.False(sites.Await(write).IsDone);
-    });
+    }, "akka.smr.site.timeout = 5 s");
 
     [Fact]
     public void Slow_read_of_the_stored_role_does_not_use_up_the_wait_for_the_other_site() => Run(3, sites =>
