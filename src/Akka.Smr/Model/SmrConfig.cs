@@ -17,7 +17,7 @@ public static partial class SmrConfig
     /// </list>
     /// </summary>
     /// <param name="hocon">The text. It may contain any settings, not only those of this plugin.</param>
-    /// <exception cref="ConfigurationException">The text has a fault. The message gives the line.</exception>
+    /// <exception cref="FormatException">The text has a fault. The message gives the line.</exception>
     public static Config Parse(string hocon) => Parse(hocon, Environment.GetEnvironmentVariable, hasOtherReaders: true);
 
     /// <summary>Parses a text with the given environment.</summary>

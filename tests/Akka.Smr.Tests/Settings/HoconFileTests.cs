@@ -77,7 +77,7 @@ public sealed class HoconFileTests
     [InlineData("akka.smr.topics.kafka.users.shop = ${?UNSET}", 1, "would need no password")]
     public void Fault_that_would_drop_or_misplace_settings_is_refused_with_its_line(string text, int line, string words)
     {
-        var message = Assert.Throws<ConfigurationException>(() => Parse(text)).Message;
+        var message = Assert.Throws<FormatException>(() => Parse(text)).Message;
 
         Assert.StartsWith($"Line {line} ", message);
         Assert.Contains(words, message);
@@ -120,7 +120,7 @@ public sealed class HoconFileTests
     [InlineData("Akka.smr.zone = x", "akka")]
     [InlineData("loglevel = DEBUG", "akka.loglevel")]
     public void Missing_prefix_is_refused_if_no_application_reads_the_text(string text, string intended) => Assert.EndsWith(
-        $"Write {intended} instead.", Assert.Throws<ConfigurationException>(() => Parse(text, hasOtherReaders: false)).Message);
+        $"Write {intended} instead.", Assert.Throws<FormatException>(() => Parse(text, hasOtherReaders: false)).Message);
 
     [Theory]
     [InlineData("shop.port = 1")]

@@ -90,7 +90,7 @@ public sealed class TextParserProperties
         {
             var error = Record.Exception(() => SmrConfig.Parse(text, static name => name == "SET" ? "v" : null, true).ToString());
             if (error is not null)
-                Assert.StartsWith("Line ", Assert.IsType<ConfigurationException>(error).Message);
+                Assert.StartsWith("Line ", Assert.IsType<FormatException>(error).Message);
         });
     }
 

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Akka.Configuration;
 
 namespace Akka.Smr.Model.HoconFiles;
 
@@ -243,11 +242,11 @@ internal sealed partial class HoconScanner(HoconText text)
 
     private bool IsAt(string expected) => _text.AsSpan(_at).StartsWith(expected, StringComparison.Ordinal);
 
-    private ConfigurationException Unexpected() => IsAtEnd
+    private FormatException Unexpected() => IsAtEnd
         ? Error(_at - 1, "the text ends in the middle of a key. Complete the setting, or remove it.")
         : Error(_at, $"{Next} is not allowed here. If it is part of a key or a value, put that in double quotes.");
 
-    private ConfigurationException Error(int position, string problem) => _runawayQuote is { } quote
+    private FormatException Error(int position, string problem) => _runawayQuote is { } quote
         ? text.Error(quote, "the string is not closed on this line, so it would contain the following lines. Add the missing \".")
         : text.Error(position, problem);
 

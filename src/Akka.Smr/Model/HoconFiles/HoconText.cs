@@ -1,5 +1,4 @@
 using System.Text;
-using Akka.Configuration;
 
 namespace Akka.Smr.Model.HoconFiles;
 
@@ -26,7 +25,7 @@ internal sealed class HoconText(string text)
     /// <summary>Returns the column at which the text of a position's line starts.</summary>
     public int IndentOf(int position) => text.AsSpan(position - ColumnOf(position)).IndexOfAnyExcept(' ', '\t');
 
-    public ConfigurationException Error(int position, string problem) => new(Describe(position, problem));
+    public FormatException Error(int position, string problem) => new(Describe(position, problem));
 
     public void Warn(int position, string problem) => Warnings.Add(Describe(position, problem));
 
