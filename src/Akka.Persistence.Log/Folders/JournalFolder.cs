@@ -76,22 +76,15 @@ internal sealed class JournalFolder(string path, IDisk disk, string? vfsName = n
     /// <param name="warn">Receives a message if the last write to a segment is discarded.</param>
     public IJournalStore Open(JournalOptions options, Action<string>? log = null, Action<string>? warn = null)
     {
-        var format = FindFormat();
-        if ((format ?? options.Format) == JournalFormat.Sqlite)
+        try
         {
-            if (!options.Migrates)
-                return OpenSqlite(options.IsChecked);
-            log?.Invoke($"Migrating the journal in {path} from SQLite to segments. Requests wait until that is complete.");
-            Migrate(options.SegmentBytes, static (_, _) => { });
-            log?.Invoke($"The journal in {path} is migrated to segments.");
+            return OpenInItsFormat(options, log, warn);
         }
-        else if (format is null)
+        catch (InvalidDataException corrupt)
         {
-            _segments.Replace(_segments.PendingManifest, new Manifest(Guid.NewGuid(), []).ToBytes());
-            WriteMarker();
+            Database.MarkMalformed(corrupt);
+            throw;
         }
-
-        return OpenSegments(options.SegmentBytes, mayLackDurableMarker: format == JournalFormat.Segments, warn);
     }
 
     /// <summary>Opens a journal of the format <see cref="JournalFormat.Segments"/> for reading. Changes no file.</summary>
@@ -130,6 +123,26 @@ internal sealed class JournalFolder(string path, IDisk disk, string? vfsName = n
 
         disk.FlushFolder(path);
         WriteMarker();
+    }
+
+    private IJournalStore OpenInItsFormat(JournalOptions options, Action<string>? log, Action<string>? warn)
+    {
+        var format = FindFormat();
+        if ((format ?? options.Format) == JournalFormat.Sqlite)
+        {
+            if (!options.Migrates)
+                return OpenSqlite(options.IsChecked);
+            log?.Invoke($"Migrating the journal in {path} from SQLite to segments. Requests wait until that is complete.");
+            Migrate(options.SegmentBytes, static (_, _) => { });
+            log?.Invoke($"The journal in {path} is migrated to segments.");
+        }
+        else if (format is null)
+        {
+            _segments.Replace(_segments.PendingManifest, new Manifest(Guid.NewGuid(), []).ToBytes());
+            WriteMarker();
+        }
+
+        return OpenSegments(options.SegmentBytes, mayLackDurableMarker: format == JournalFormat.Segments, warn);
     }
 
     private JournalFile OpenSqlite(bool isChecked)

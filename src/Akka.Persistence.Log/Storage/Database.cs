@@ -93,10 +93,12 @@ internal sealed class Database : IDisposable
             + "If the node is a member of an Akka.Smr group, then add it to the group again, and never start it from an old copy of the "
             + "folder. Otherwise you can restore such a copy.");
 
-    /// <summary>The error for a database that is unusable as a whole. Akka.Smr starts no repair, which would write to it.</summary>
-    public static InvalidDataException Malformed(string file, string what)
+    /// <summary>The error for a database that is unusable as a whole.</summary>
+    public static InvalidDataException Malformed(string file, string what) => MarkMalformed(CorruptionError(file, what));
+
+    /// <summary>Marks an error as affecting the whole journal. Akka.Smr then starts no repair, which would write to it.</summary>
+    public static InvalidDataException MarkMalformed(InvalidDataException error)
     {
-        var error = CorruptionError(file, what);
         error.Data["Akka.Persistence.Log.Malformed"] = true;
         return error;
     }

@@ -243,8 +243,10 @@ public sealed class SegmentCorruptionTests
         {
             return Refused;
         }
-        catch (InvalidDataException)
+        catch (InvalidDataException failure)
         {
+            // Without this mark, a replica would wait for a repair that the journal cannot store.
+            Assert.True(failure.Data.Contains("Akka.Persistence.Log.Malformed"), failure.Message);
             Assert.Equal((before, steps), (disk.Fingerprint(), disk.Steps));
             return Refused;
         }

@@ -17,7 +17,7 @@ internal static class JournalLoss
     /// <summary>True if a write was refused, without any effect, because the disk is full.</summary>
     public static bool IsDiskFull(Exception failure) => Find(failure, DiskFullKey) is true;
 
-    /// <summary>True if the structure of a journal in the SQLite format is corrupt, so that it cannot store a repair.</summary>
+    /// <summary>True if the structure of the journal is corrupt, so that it cannot store a repair.</summary>
     public static bool IsMalformed(Exception failure) => Find(failure, MalformedKey) is true;
 
     private static object? Find(Exception failure, string key) =>
