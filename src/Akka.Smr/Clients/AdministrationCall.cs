@@ -131,7 +131,13 @@ internal sealed class AdministrationCall : ReplicaCall
 
     /// <summary>Returns true if the change in progress may include this request. Another change must not hide that it was lost.</summary>
     private bool IsPartOf(IReadOnlyList<GroupMember> intended) => intended.Count > 0 && _request.Message is ChangeMembership change
-        && intended.Any(member => member.Name == change.Name) != (change.Step == MembershipStep.Remove);
+        && (intended.FirstOrDefault(member => member.Name == change.Name), change.Step) switch
+        {
+            (var member, MembershipStep.Remove) => member is null,
+            (var member, MembershipStep.ChangePriority) => member?.Priority == change.Priority,
+            (var member, MembershipStep.Promote) => (member?.WitnessVote ?? member?.Kind) is not (null or MemberKinds.Learner),
+            (var member, _) => member is not null,
+        };
 
     private void OnDone(AdministrationDone done)
     {

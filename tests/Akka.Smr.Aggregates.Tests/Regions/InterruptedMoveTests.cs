@@ -61,20 +61,22 @@ public sealed class InterruptedMoveTests
     });
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void Lost_membership_change_ends_soon(bool isAnotherInProgress) => SimulatedWorld.Run(3, world =>
+    [InlineData(false, true)]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    public void Lost_membership_change_ends_soon(bool isAnotherInProgress, bool isRemoval) => SimulatedWorld.Run(3, world =>
     {
         var move = new Move(world);
         if (isAnotherInProgress)
             move.KillTargetWhileItCatchesUp();
         var link = world.Network.OneWay(move.Source, move.Leader).Partition();
 
-        var removal = move.ShardOn(move.Source).RemoveMember(move.Source);
+        var shard = move.ShardOn(move.Source);
+        var change = isRemoval ? shard.RemoveMember(move.Source) : shard.ChangePriority(move.Source, 2);
         world.RunFor(TimeSpan.FromMilliseconds(50));
         link.Reset().Heal();
 
-        Assert.Equal(SmrOutcome.Unknown, world.RunUntil(removal, Soon).Outcome);
+        Assert.Equal(SmrOutcome.Unknown, world.RunUntil(change, Soon).Outcome);
     });
 
     /// <summary>The move of a follower of shard 1 to the fourth node.</summary>
