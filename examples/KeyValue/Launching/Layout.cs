@@ -45,20 +45,20 @@ internal sealed record Layout(IReadOnlyList<NodeEndpoints> Nodes)
         }
     }
 
-    /// <summary>Finds free ports. All stay bound until the last is found, so that they are distinct.</summary>
-    private static int[] FreePorts(int count)
+    /// <summary>Finds free ports below the ephemeral range, where no outgoing connection takes one while its node is down.</summary>
+    private static int[] FreePorts(int count) => [.. Enumerable.Range(10_000, 10_000).Shuffle().Where(IsFree).Take(count)];
+
+    private static bool IsFree(int port)
     {
-        var listeners = Enumerable.Range(0, count).Select(_ => new TcpListener(IPAddress.Loopback, 0)).ToArray();
+        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            foreach (var listener in listeners)
-                listener.Start();
-            return listeners.Select(listener => ((IPEndPoint)listener.LocalEndpoint).Port).ToArray();
+            socket.Bind(new IPEndPoint(IPAddress.Loopback, port));
+            return true;
         }
-        finally
+        catch (SocketException)
         {
-            foreach (var listener in listeners)
-                listener.Dispose();
+            return false;
         }
     }
 
