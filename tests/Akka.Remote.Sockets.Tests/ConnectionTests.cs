@@ -87,8 +87,9 @@ public sealed class ConnectionTests
     public async Task Connection_with_a_listener_outlives_the_connection_timeout()
     {
         await using var server = await BareTransport.Start("connection-timeout = 2 s");
+        var accepted = server.AcceptOnArrival();
         using var client = await server.Dial();
-        var link = await server.Accept();
+        var link = await accepted;
 
         // The timeout has passed when a later connection without a listener is closed.
         using var later = await server.Dial();

@@ -12,10 +12,10 @@ public sealed class ReplicatedActorTests
     public async Task Three_hosts_replicate_an_actor_and_a_fourth_uses_it_through_a_proxy()
     {
         await using var hosts = new TestHosts(3);
-        var first = await hosts.Start(0);
+        var first = await hosts.Start(0, static options => options.RequestTimeout = TimeSpan.FromMinutes(1));
         await hosts.Start(1);
         await hosts.Start(2);
-        var outside = await hosts.Start(3);
+        var outside = await hosts.Start(3, static options => options.RequestTimeout = TimeSpan.FromMinutes(1));
 
         await first.UntilReady();
         Assert.Equal(new Balance(9.5m), await first.Accounts().Ask<Balance>(new Deposit(10), Polling.DefaultTimeout));

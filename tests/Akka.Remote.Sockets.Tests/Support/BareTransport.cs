@@ -12,6 +12,7 @@ internal sealed class BareTransport : IAssociationEventListener, IAsyncDisposabl
 {
     private readonly Inbox<AssociationHandle> _accepted = new();
     private readonly ActorSystem _system;
+    private TaskCompletionSource<Link>? _nextLink;
 
     private BareTransport(string settings, DotNettySslSetup? tls, string closeTimeout)
     {
@@ -60,6 +61,10 @@ internal sealed class BareTransport : IAssociationEventListener, IAsyncDisposabl
 
     public async Task<Link> Accept() => new(await NextHandle());
 
+    /// <summary>Gives the next connection its listener on the accepting thread, so that a slow test cannot miss the timeout.</summary>
+    public Task<Link> AcceptOnArrival() =>
+        (_nextLink = new TaskCompletionSource<Link>(TaskCreationOptions.RunContinuationsAsynchronously)).Task.WaitAsync(Waiting.Limit);
+
     /// <summary>Connects a plain socket to this transport.</summary>
     public async Task<Socket> Dial()
     {
@@ -68,7 +73,14 @@ internal sealed class BareTransport : IAssociationEventListener, IAsyncDisposabl
         return socket;
     }
 
-    public void Notify(IAssociationEvent ev) => _accepted.Add(((InboundAssociation)ev).Association);
+    public void Notify(IAssociationEvent ev)
+    {
+        var handle = ((InboundAssociation)ev).Association;
+        if (Interlocked.Exchange(ref _nextLink, null) is { } next)
+            next.SetResult(new Link(handle));
+        else
+            _accepted.Add(handle);
+    }
 
     public async ValueTask DisposeAsync()
     {

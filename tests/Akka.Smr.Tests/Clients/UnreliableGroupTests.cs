@@ -33,19 +33,21 @@ public sealed class UnreliableGroupTests : ProxyTest
             Sessions = new SessionOptions { WindowCommands = 64 },
             Members = [.. addresses.Select(a => new MemberAddress(a, a))],
         };
+        var step = TimeSpan.FromMilliseconds(10);
+        Clock.Pause();
         var proxy = Sys.ActorOf(
             GroupProxy.Props(settings, null, address => replicas[Array.IndexOf(addresses, address)], new Random(seed).Next));
         var callers = Enumerable.Range(0, Requests).Select(_ => new CountingCaller()).ToArray();
         for (var i = 0; i < Requests; i++)
             proxy.Tell(new ClientRequest(new Add(i), MessageKind.Command, callers[i]), ActorRefs.NoSender);
 
-        AwaitCondition(() => callers.All(c => c.Answers > 0), TimeSpan.FromSeconds(20));
+        AdvanceUntil(() => callers.All(c => c.Answers > 0));
         group.FaultsDisabled = true;
-        var last = Within(Client(proxy).Execute<Total>(new Add(Requests)));
+        var last = Execute(new Add(Requests));
 
         // The last fault may have expired the session. The outcome is then unknown if a slow reply has caused a second attempt.
         if (last.Unknown == UnknownReason.SessionExpired)
-            last = Within(Client(proxy).Execute<Total>(new Add(Requests + 1)));
+            last = Execute(new Add(Requests + 1));
         Assert.True(last.IsDone, $"{last}");
 
         Assert.Equal(group.Run.Distinct().Order(), group.Run);
@@ -59,10 +61,28 @@ public sealed class UnreliableGroupTests : ProxyTest
             Assert.True(result.Outcome == SmrOutcome.Unknown || result.IsDone == run.Contains(i), $"{i} was told {result}");
         }
 
-        // The number that succeed in time depends on the machine. A few batches succeed on any machine; without them the test proves
-        // nothing.
+        // Without a few successful batches, the test proves nothing.
         var done = callers.Count(c => c.Result.IsDone);
         Assert.True(done > Requests / 30, $"{done} were done.");
+
+        SmrResult<Total> Execute(Add command)
+        {
+            var result = Client(proxy).Execute<Total>(command);
+            AdvanceUntil(() => result.IsCompleted);
+            return Within(result);
+        }
+
+        // The clock moves only after every actor has run, so a busy machine causes no timeouts.
+        void AdvanceUntil(Func<bool> isDone) => AwaitCondition(
+            () =>
+            {
+                foreach (var actor in replicas.Append(proxy))
+                    Within(actor.Ask<ActorIdentity>(new Identify(0)));
+                Clock.Advance(step);
+                return isDone();
+            },
+            Polling.DefaultTimeout,
+            step);
     }
 
     private sealed class CountingCaller : RequestCompletion
