@@ -51,6 +51,7 @@ internal sealed record Options
                 "--changed" => options with { ChangedSince = TakeValue() ?? "HEAD" },
                 "--repeat" => options with { Rounds = RoundsOf(rest.TryDequeue(out var count) ? count : "") },
                 ['-', '-', ..] => throw new UsageException($"The option {argument} is unknown.\n\n{Usage}"),
+                "-v" or "-p" => throw new UsageException($"Write a build option and its value as one argument: {argument}:VALUE."),
                 ['-', ..] => options with { BuildArguments = [.. options.BuildArguments, argument] },
                 _ => options with { Names = [.. options.Names, argument] },
             };

@@ -18,6 +18,7 @@ Environment.SetEnvironmentVariable("DOTNET_TC_CallCountThreshold", "4000");
 // A test host at low priority can take minutes to start.
 Environment.SetEnvironmentVariable("VSTEST_CONNECTION_TIMEOUT", "900");
 
+using var termination = Children.KillOnTermination();
 try
 {
     var total = await Run(Options.Parse(args));

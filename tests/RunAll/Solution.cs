@@ -12,18 +12,20 @@ internal sealed class Solution(string root)
 
     public IReadOnlyList<Project> Projects { get; } =
     [
-        .. Regex.Matches(File.ReadAllText(Path.Combine(root, FileName)), @"[^""]+\.csproj")
+        .. Regex.Matches(File.ReadAllText(Path.Combine(root, FileName)), @"[^""]+\.[cf]sproj")
             .Select(file => new Project(root, file.Value.Replace('\\', '/')))
             .OrderBy(static project => project.Name, StringComparer.Ordinal),
     ];
 
-    /// <summary>Finds a test project by its path or its name. The name can omit "Akka.Smr." and ".Tests".</summary>
+    /// <summary>Finds a test project by its path or its name. The name can omit ".Tests", and its first parts if it stays unique.</summary>
     public Project TestProjectNamed(string name)
     {
         var given = Path.GetFileName(Path.TrimEndingDirectorySeparator(name)).Replace(".csproj", "");
         string[] forms = [given, $"{given}.Tests", $"Akka.Smr.{given}", $"Akka.Smr.{given}.Tests"];
         var tests = Projects.Where(static project => project.IsTest).ToList();
-        return tests.Find(project => forms.Contains(project.Name, StringComparer.OrdinalIgnoreCase)) ?? throw new UsageException(
+        var named = tests.Find(project => forms.Contains(project.Name, StringComparer.OrdinalIgnoreCase));
+        var ending = tests.FindAll(project => project.Name.EndsWith($".{given}.Tests", StringComparison.OrdinalIgnoreCase));
+        return named ?? (ending is [var only] ? only : null) ?? throw new UsageException(
             $"No test project is named \"{name}\". Choose from:\n  {string.Join("\n  ", tests.Select(static project => project.Name))}");
     }
 

@@ -17,6 +17,7 @@ public sealed class OptionsTests
 
     [Theory]
     [InlineData("--al", "--al is unknown")]
+    [InlineData("-v q", "-v:VALUE")]
     [InlineData("--repeat", "needs a number")]
     [InlineData("--repeat 0", "at least 1")]
     [InlineData("Topics --changed", "Omit it or the names")]

@@ -15,6 +15,7 @@ public sealed class SelectionTests
     [InlineData("src/Akka.Smr.TestKit/Linearizability/New.cs", "TestKit Simulation", "Akka.Remote.Sockets")]
     [InlineData("examples/Orders/New.cs", "Aggregates", "Topics")]
     [InlineData("tests/Akka.Smr.Ledger.Tests/New.cs", "Ledger Raft", "Topics Cli")]
+    [InlineData("tests/Akka.Smr.Corpus.FSharp/Orders.fs", "Corpus", "Sockets Kafka")]
     [InlineData("docs/guides/ledger.md", "Ledger Raft", "Topics Cluster")]
     [InlineData("src/Akka.Smr.Analyzers/AnalyzerReleases.Shipped.md", "Analyzers", "Akka.Remote.Sockets")]
     public void Change_selects_the_projects_that_reference_link_or_read_the_file(string file, string selected, string omitted)
