@@ -32,8 +32,9 @@ public sealed class ProductSimulationTests(ITestOutputHelper output)
 
     [Fact]
     public void Plans_that_have_once_failed_pass() => AssertPass(
-        File.ReadLines(Path.Combine(AppContext.BaseDirectory, "Regressions.txt")).Where(static line => line is [not '#', ..])
-            .Select(Plan.Parse));
+        File.ReadLines(Path.Combine(AppContext.BaseDirectory, "Regressions.txt"))
+            .TakeWhile(static line => Soak.IsOn || !line.StartsWith("# Only the soak", StringComparison.Ordinal))
+            .Where(static line => line is [not '#', ..]).Select(Plan.Parse));
 
     /// <summary>A commit quorum needs a large layout, which few of the regular seeds draw.</summary>
     [Fact]

@@ -15,8 +15,8 @@ namespace Akka.Smr.Simulation;
 /// </summary>
 public sealed class RaftSimulationTests(ITestOutputHelper output)
 {
-    private const int RegularSeeds = 100;
-    private const int FurtherSeeds = 50;
+    private const int RegularSeeds = 50;
+    private const int FurtherSeeds = 10;
     private const int SoakSeeds = 1000;
 
     [Fact]

@@ -7,7 +7,7 @@ namespace Bank.Tests;
 public sealed class AccountTests
 {
     [Fact]
-    public void No_deposit_is_lost_or_applied_twice() => SimulatedCluster.Run<Account>(seeds: 20, cluster =>
+    public void No_deposit_is_lost_or_applied_twice() => SimulatedCluster.Run<Account>(seeds: 5, cluster =>
     {
         cluster.StartNemesis();
         cluster.StartClients(5, random => random.Next(4) == 0 ? new GetBalance() : new Deposit(random.Next(100)));

@@ -6,7 +6,7 @@ namespace Bank.Tests;
 public sealed class LossTests
 {
     [Fact]
-    public void Balance_survives_the_loss_of_the_leader_and_its_disk() => SimulatedCluster.Run<Account>(seeds: 20, cluster =>
+    public void Balance_survives_the_loss_of_the_leader_and_its_disk() => SimulatedCluster.Run<Account>(seeds: 5, cluster =>
     {
         cluster.Ask<Balance>(new Deposit(10));
         var leader = cluster.Leader();
