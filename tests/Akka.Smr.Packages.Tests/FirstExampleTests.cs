@@ -16,29 +16,13 @@ public sealed class FirstExampleTests(Feed feed)
         }
         """;
 
-    private static string Example => File.ReadAllText(Path.Combine(Feed.Root, "examples", "FirstActor", "Program.cs"));
-
-    [Fact]
-    public void Getting_started_shows_the_whole_program() =>
-        Assert.Contains($"```csharp\n{Example}```", Read("docs/getting-started.md"), StringComparison.Ordinal);
-
-    [Theory]
-    [InlineData("README.md")]
-    [InlineData("src/Akka.Smr/README.md")]
-    [InlineData("docs/guides/state-machines.md")]
-    public void Page_shows_the_actor_of_the_program(string page)
-    {
-        var actor = Example[Example.IndexOf("public sealed record", StringComparison.Ordinal)..];
-        Assert.Contains($"```csharp\n{actor}```", Read(page), StringComparison.Ordinal);
-    }
-
     [Fact]
     public async Task Example_built_from_the_packages_keeps_working_after_a_node_leaves()
     {
         var folder = feed.NewFolder("Bank");
         await Cli.Run(folder, "new", "console");
         await Cli.Run(folder, "add", "package", "Akka.Smr", "--version", feed.Version);
-        await File.WriteAllTextAsync(Path.Combine(folder, "Program.cs"), Example);
+        await File.WriteAllTextAsync(Path.Combine(folder, "Program.cs"), FirstExamplePageTests.Example);
         await File.WriteAllTextAsync(Path.Combine(folder, "Hasty.cs"), Hasty);
 
         var said = await Cli.Run(folder, "run");
@@ -49,6 +33,4 @@ public sealed class FirstExampleTests(Feed feed)
         Assert.DoesNotContain("unreachable remote address", said, StringComparison.Ordinal);
         Assert.Matches(@"Hasty\.cs.* warning SMR0001", said);
     }
-
-    private static string Read(string page) => File.ReadAllText(Path.Combine(Feed.Root, page));
 }

@@ -47,6 +47,7 @@ public sealed partial class PageTests
     }
 
     [Fact]
+    [Trait("Category", "Quick")]
     public void Documented_defaults_match_the_reference_configuration()
     {
         var section = SmrLease.DefaultConfiguration.GetConfig(SmrLease.ConfigPath);
@@ -56,6 +57,7 @@ public sealed partial class PageTests
     }
 
     [Fact]
+    [Trait("Category", "Quick")]
     public void Deployment_configuration_matches_the_package_defaults()
     {
         var deployment = ConfigurationFactory.ParseString(File.ReadAllText(Path.Combine(Top, "hocon/leases.conf")))
@@ -65,6 +67,7 @@ public sealed partial class PageTests
     }
 
     [Fact]
+    [Trait("Category", "Quick")]
     public void Documented_fencing_code_matches_the_tested_storage()
     {
         var storage = File.ReadAllText(Path.Combine(Top, "tests/Bank/Vault/Storage.cs")) + File.ReadAllText(

@@ -14,6 +14,7 @@ public sealed class RecipePagesTests
     [Theory]
     [InlineData("locks.md", nameof(NightlyReport), nameof(GuardedStorage), nameof(PriceList), nameof(Mainframe), nameof(Importer), nameof(Simulation), nameof(Thumbnails))]
     [InlineData("services.md", nameof(Shop), nameof(Balancer), nameof(ShopEndpoint))]
+    [Trait("Category", "Quick")]
     public void The_pages_show_the_code_that_is_run(string page, params string[] samples)
     {
         var text = File.ReadAllText(Path.Combine(Folder(), "..", "..", "..", "docs", "guides", "coordination", page));

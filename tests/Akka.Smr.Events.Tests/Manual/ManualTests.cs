@@ -23,6 +23,7 @@ public sealed class ManualTests
     }
 
     [Fact]
+    [Trait("Category", "Quick")]
     public void The_manual_shows_the_code_that_is_run()
     {
         var manual = File.ReadAllText(Path.Combine(Folder(), "..", "..", "..", "docs", "guides", "events.md"));

@@ -66,6 +66,7 @@ public sealed class LeaseTests
     }
 
     [Fact]
+    [Trait("Category", "Quick")]
     public void The_page_shows_the_code_that_is_run()
     {
         var page = File.ReadAllText(Path.Combine(Folder(), "../../../docs/guides/coordination/leases.md"));

@@ -67,6 +67,7 @@ public class TransferManualTests
     }
 
     [Fact]
+    [Trait("Category", "Quick")]
     public void Examples_are_the_code_that_runs_here()
     {
         var page = File.ReadAllText(

@@ -11,6 +11,7 @@ public sealed class ManualTests
     [Theory]
     [InlineData("Shop.cs")]
     [InlineData("ShopV2.cs")]
+    [Trait("Category", "Quick")]
     public void Manual_shows_the_code_that_is_run(string file)
     {
         var code = File.ReadAllText(Path.Combine(Folder(), file)).Split(".Manual;\n\n")[1];

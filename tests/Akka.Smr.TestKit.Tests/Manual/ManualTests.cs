@@ -46,6 +46,7 @@ public sealed class ManualTests
     });
 
     [Fact]
+    [Trait("Category", "Quick")]
     public void The_manual_shows_the_code_that_is_run()
     {
         string[] pages = ["timers-and-effects.md", "versioning.md"];

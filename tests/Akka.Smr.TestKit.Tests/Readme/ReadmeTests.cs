@@ -10,6 +10,7 @@ public sealed partial class ReadmeTests
     private const string LinkedExample = "WorldTests.cs";
 
     [Fact]
+    [Trait("Category", "Quick")]
     public void Every_example_is_a_file_that_is_compiled_and_run()
     {
         var page = File.ReadAllText(Path.Combine(Folder(), "..", "..", "..", "docs", "guides", "testing.md"));

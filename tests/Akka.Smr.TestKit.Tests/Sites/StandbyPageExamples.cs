@@ -9,6 +9,7 @@ namespace Akka.Smr.TestKit.Tests.Sites;
 public sealed class StandbyPageExamples
 {
     [Fact]
+    [Trait("Category", "Quick")]
     public void Manual_shows_the_code_that_is_compiled()
     {
         var code = File.ReadAllText(ThisFile()).Replace("\n        ", "\n", StringComparison.Ordinal);
@@ -18,6 +19,7 @@ public sealed class StandbyPageExamples
     }
 
     [Fact]
+    [Trait("Category", "Quick")]
     public void Settings_in_the_manual_are_valid() =>
         Assert.Equal(3, SmrSettings.Create(ConfigurationFactory.ParseString(Blocks("hocon")[0])).Site.OtherNodes.Count);
 

@@ -14,6 +14,7 @@ public sealed class SerializationPageTests : ChangedTypesTest
         Read([2, .. """{"$type":"Billing.Funds, Akka.Smr.Tests","Sum":"700","Nickname":"savings"}"""u8, (byte)'\n']));
 
     [Fact]
+    [Trait("Category", "Quick")]
     public void Page_shows_the_compiled_example()
     {
         var code = File.ReadAllText(ThisFile());
