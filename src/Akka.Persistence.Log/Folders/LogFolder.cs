@@ -28,7 +28,8 @@ internal sealed class LogFolder : IDisposable
     {
         (Path, _disk, Faults) = (path, disk, new DiskFaults(warn));
         Events = new EventLog(OpenJournal, Faults);
-        Snapshots = new SnapshotFolder(System.IO.Path.Combine(path, "snapshots"), disk, LockFolder, Faults);
+        Snapshots = new SnapshotFolder(
+            System.IO.Path.Combine(path, "snapshots"), disk, LockFolder, Faults, System.IO.Path.Combine(path, "snapshots.reserve"));
 
         IJournalStore OpenJournal()
         {

@@ -42,7 +42,7 @@ internal sealed class SegmentFiles : IDisposable
     {
         (_folder, _manifestPath, _journal, _segments, Capacity) = (folder, manifestPath, journal, segments, capacity);
         Background = new BackgroundWork(folder.Schedule, folder.Faults);
-        _reserve = new SpaceReserve(folder, IsCommitted ? capacity : 0);
+        _reserve = new SpaceReserve(folder.Disk, folder.Reserve, IsCommitted ? capacity : 0);
         _supply = new SegmentSupply(folder, journal, capacity, Background, _reserve);
         _summarize = SegmentSummary.Collect(_entries);
     }

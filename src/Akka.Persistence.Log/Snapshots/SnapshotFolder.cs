@@ -17,11 +17,16 @@ internal sealed class SnapshotFolder
     // What a verification counts for each file and folder besides its content, so that many small ones also end a step.
     private const int BytesPerAccess = 4096;
 
+    // Small snapshots, such as high-water marks, replace each other. The reserve lets that continue on a full disk.
+    private const int MaxSmallBytes = 64 << 10;
+    private const int ReserveBytes = 448 << 10;
+
     private readonly string _path;
     private readonly IDisk _disk;
     private readonly Action _open;
     private readonly DiskFaults _faults;
     private readonly SnapshotListings _listings;
+    private readonly SpaceReserve? _reserve;
     private readonly StorageThread<Action> _thread;
 
     // The folders whose visible entries are known to be durable.
@@ -29,16 +34,19 @@ internal sealed class SnapshotFolder
 
     // The persistence ids of the folders that this run has used. A corrupt file cannot tell its id.
     private readonly Dictionary<string, string> _ids = new(StringComparer.Ordinal);
+    private bool _hasSaved;
 
     /// <summary>Starts the folder's thread.</summary>
     /// <param name="path">The path of the folder.</param>
     /// <param name="disk">The file system.</param>
     /// <param name="open">Called before each request. Throws if the folder cannot be locked.</param>
     /// <param name="faults">Counts failed saves and corrupt files.</param>
-    public SnapshotFolder(string path, IDisk disk, Action open, DiskFaults? faults = null)
+    /// <param name="reserve">The file that reserves space for small snapshots; null for none.</param>
+    public SnapshotFolder(string path, IDisk disk, Action open, DiskFaults? faults = null, string? reserve = null)
     {
         (_path, _disk, _open, _faults) = (path, disk, open, faults ?? new DiskFaults());
         _listings = new SnapshotListings(disk);
+        _reserve = reserve is null ? null : new SpaceReserve(disk, reserve, ReserveBytes);
         _thread = new StorageThread<Action>(
             "akka-persistence-snapshots", static requests => requests.ForEach(static request => request()), static () => { });
     }
@@ -53,10 +61,13 @@ internal sealed class SnapshotFolder
         _ids[folder] = snapshot.Id;
         try
         {
-            _disk.CreateFolder(folder);
-            _disk.Write(Unfinished, snapshot.Head(), snapshot.Payload.Bytes);
-            _flushed.Remove(folder);
-            _disk.Move(Unfinished, FileOf(folder, snapshot.SequenceNr));
+            if (!_hasSaved)
+                _reserve?.Reclaim();
+            _hasSaved = true;
+            if (_reserve is not null && snapshot.Payload.Bytes.Length <= MaxSmallBytes)
+                _reserve.Run(Write);
+            else
+                Write();
             _listings.OnSaved(folder, snapshot.SequenceNr);
             Flush(folder);
             return true;
@@ -69,6 +80,14 @@ internal sealed class SnapshotFolder
             if (DiskErrors.IsFull(failure) && !_disk.IsEmpty(Unfinished))
                 _disk.Delete(Unfinished);
             throw;
+        }
+
+        void Write()
+        {
+            _disk.CreateFolder(folder);
+            _disk.Write(Unfinished, snapshot.Head(), snapshot.Payload.Bytes);
+            _flushed.Remove(folder);
+            _disk.Move(Unfinished, FileOf(folder, snapshot.SequenceNr));
         }
     });
 
@@ -278,6 +297,8 @@ internal sealed class SnapshotFolder
             _listings.OnDeleted(folder, number);
         }
 
+        if (_reserve is { IsDepleted: true })
+            _reserve.Reclaim();
         Flush(folder);
     }
 

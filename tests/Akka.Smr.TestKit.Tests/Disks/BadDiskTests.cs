@@ -57,6 +57,23 @@ public sealed class BadDiskTests
     });
 
     [Fact]
+    public void First_command_after_another_program_has_filled_the_volumes_is_rejected() => SimulatedWorld.Run(6, world =>
+    {
+        var group = new ZoneWorld(world, "a1 b1 b2");
+        group.Write("a1");
+        world.RunFor(Seconds(10));
+        Array.ForEach(Nodes, node => SetFree(world, node, 0));
+
+        Assert.Equal(SmrRejection.Overloaded, group.Await(group["a1"].Execute<int>(new Increment())).Rejection);
+        Assert.Equal(1, group.Await(group["b1"].Query<Counted>(new GetCount())).Value!.Count);
+        Assert.True(group.Await(Smr.Get(world["b2"].System).Backup(Stream.Null)).Groups[0].IsConfirmed);
+
+        Array.ForEach(Nodes, node => SetFree(world, node, 5000));
+        world.RunFor(Seconds(3));
+        group.Write("a1");
+    });
+
+    [Fact]
     public void Full_member_trims_its_log_answers_retries_and_needs_more_than_the_reserve_to_resume() => SimulatedWorld.Run(2, world =>
     {
         var group = new ZoneWorld(world, "a1", "disk-reserve = 1000 MiB");

@@ -15,7 +15,7 @@ namespace Akka.Smr.Replicas.Disks;
 
 /// <summary>
 /// Acts on the <see cref="DiskHealth"/>. A leader hands over to a member with better storage, and refuses commands unless it and a quorum
-/// have space. The journal's writes drive the checks, so with healthy disks there is no timer and no message.
+/// have space. Commands and the journal's writes drive the checks, so with healthy disks there is no timer and no message.
 /// </summary>
 internal sealed class DiskGuard(
     IReplicaIncarnation incarnation,
@@ -54,6 +54,7 @@ internal sealed class DiskGuard(
     public override void OnStarted()
     {
         writer.Written += OnWritten;
+        requests.Admission.Capacity.RefreshDisk = BeforeCommands;
         successors.StatusReceived += OnStatus;
     }
 
@@ -95,6 +96,18 @@ internal sealed class DiskGuard(
         if (snapshots.IsTaking)
             _disk.UsesReserveUntil = _host.Clock + SnapshotDeletionTime;
         _disk.Refresh();
+    }
+
+    /// <summary>Another program may have filled the volume since the last write.</summary>
+    private void BeforeCommands()
+    {
+        if (_host.Clock < _checkAt || requests.Admission.Capacity.FullDisk is not null)
+            return;
+        Refresh();
+        if (!IsFull)
+            return;
+        UpdateRefusal();
+        Timer.Post();
     }
 
     private void OnWritten(TimeSpan duration)

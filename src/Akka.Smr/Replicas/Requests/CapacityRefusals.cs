@@ -17,6 +17,9 @@ internal sealed class CapacityRefusals(GroupSettings settings)
     /// <summary>The reason to reject commands that would make the group retain more memory.</summary>
     public MemoryShortage? FullMemory { get; set; }
 
+    /// <summary>Updates <see cref="FullDisk"/> before a batch of commands is admitted.</summary>
+    public Action? RefreshDisk { get; set; }
+
     private (ReasonCode, string)? OfArchive => ArchiveBacklog is { } text ? (ReasonCode.ArchiveBacklog, text) : null;
 
     private (ReasonCode, string)? OfDisk => FullDisk is { } text ? (ReasonCode.FullDisk, text) : null;

@@ -103,6 +103,7 @@ internal sealed class CommandAdmission
             return;
         }
 
+        Capacity.RefreshDisk?.Invoke();
         AdmitCandidates();
         if (_proposals.Count > 0)
             _incarnation.Step(Input.Proposed(TakeProposals()));

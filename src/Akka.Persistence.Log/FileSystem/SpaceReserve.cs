@@ -1,11 +1,10 @@
-using Akka.Persistence.Log.FileSystem;
+namespace Akka.Persistence.Log.FileSystem;
 
-namespace Akka.Persistence.Log.Segments;
-
-/// <summary>A file of zeros whose space lets the journal open, delete and compact on a full disk. Any thread may use it.</summary>
-/// <param name="folder">The folder.</param>
-/// <param name="capacity">The size of new segments; 0 for no reserve.</param>
-internal sealed class SpaceReserve(SegmentFolder folder, int capacity)
+/// <summary>A file of zeros whose space lets essential writes succeed on a full disk. Any thread may use it.</summary>
+/// <param name="disk">The file system.</param>
+/// <param name="path">The file.</param>
+/// <param name="capacity">The space that it holds besides that for a small file; 0 for no reserve.</param>
+internal sealed class SpaceReserve(IDisk disk, string path, int capacity)
 {
     private static readonly byte[] Zeros = new byte[64 << 10];
 
@@ -15,15 +14,15 @@ internal sealed class SpaceReserve(SegmentFolder folder, int capacity)
     /// <summary>True from a lack of space until the reserve is complete again.</summary>
     public bool IsDepleted => _isDepleted;
 
-    private int ManifestBytes => Math.Min(capacity, Zeros.Length);
+    private int SmallFileBytes => Math.Min(capacity, Zeros.Length);
 
-    /// <summary>Reserves space for a manifest. A journal with a single segment needs no more.</summary>
-    public void FillMinimum() => GrowTo(ManifestBytes);
+    /// <summary>Reserves space for a small file. A journal with a single segment needs only that, for its manifest.</summary>
+    public void FillMinimum() => GrowTo(SmallFileBytes);
 
-    /// <summary>Reserves space for a manifest and a segment. Throws if the disk lacks it, and keeps what it got.</summary>
+    /// <summary>Reserves all of the space. Throws if the disk lacks it, and keeps what it got.</summary>
     public void Fill()
     {
-        GrowTo(ManifestBytes + capacity);
+        GrowTo(SmallFileBytes + capacity);
         _isDepleted = false;
     }
 
@@ -38,7 +37,7 @@ internal sealed class SpaceReserve(SegmentFolder folder, int capacity)
         {
             lock (_gate)
             {
-                folder.Disk.Delete(folder.Reserve);
+                disk.Delete(path);
                 try
                 {
                     operation();
@@ -51,8 +50,8 @@ internal sealed class SpaceReserve(SegmentFolder folder, int capacity)
         }
     }
 
-    /// <summary>Takes the unused space back, before whatever has filled the disk does.</summary>
-    private void Reclaim()
+    /// <summary>Takes as much of the space as is free, before whatever has filled the disk does.</summary>
+    public void Reclaim()
     {
         try
         {
@@ -60,7 +59,7 @@ internal sealed class SpaceReserve(SegmentFolder folder, int capacity)
         }
         catch (IOException failure) when (DiskErrors.IsFull(failure))
         {
-            // The rest is reserved when a segment has been deleted.
+            // The rest is reserved when a file has been deleted.
         }
     }
 
@@ -72,7 +71,6 @@ internal sealed class SpaceReserve(SegmentFolder folder, int capacity)
         {
             try
             {
-                var (disk, path) = (folder.Disk, folder.Reserve);
                 using var file = disk.IsEmpty(path) ? disk.CreateFile(path) : disk.Open(path, FileAccess.ReadWrite);
                 for (var offset = file.Length; offset < length; offset += Zeros.Length)
                     file.Write(Zeros.AsSpan(0, (int)Math.Min(Zeros.Length, length - offset)), offset);
