@@ -17,6 +17,8 @@ internal sealed class AzureObjectClient(BackupUrl url) : IObjectClient
 
     private readonly BlobContainerClient _container = Connect(url, Environment.GetEnvironmentVariable(Variable));
 
+    public int? EqualPartBytes => null;
+
     public async Task<(IEnumerable<string> Keys, string? Next)> List(string prefix, string? page, CancellationToken cancellationToken)
     {
         var listed = await _container.GetBlobsByHierarchyAsync(BlobTraits.None, BlobStates.None, "/", prefix, cancellationToken)
@@ -25,17 +27,14 @@ internal sealed class AzureObjectClient(BackupUrl url) : IObjectClient
         return (keys, listed.ContinuationToken is { Length: > 0 } next ? next : null);
     }
 
-    public async Task<(long Length, string ETag)> Describe(string key, CancellationToken cancellationToken)
+    public async Task<ObjectVersion> Read(string key, string? eTag, long offset, Memory<byte> buffer, CancellationToken cancellationToken)
     {
-        var found = (await Blob(key).GetPropertiesAsync(null, cancellationToken).ConfigureAwait(false)).Value;
-        return (found.ContentLength, found.ETag.ToString("H"));
-    }
-
-    public async Task Read(string key, string eTag, long offset, Memory<byte> buffer, CancellationToken cancellationToken)
-    {
-        var options = new BlobDownloadOptions { Range = new(offset, buffer.Length), Conditions = new() { IfMatch = new ETag(eTag) } };
+        var conditions = eTag is null ? null : new BlobRequestConditions { IfMatch = new ETag(eTag) };
+        var options = new BlobDownloadOptions { Range = new(offset, buffer.Length), Conditions = conditions };
         using var response = (await Blob(key).DownloadStreamingAsync(options, cancellationToken).ConfigureAwait(false)).Value;
-        await response.Content.ReadExactlyAsync(buffer, cancellationToken).ConfigureAwait(false);
+        var version = ObjectVersion.Of(response.Details.ContentRange, response.Details.ContentLength, response.Details.ETag.ToString("H"));
+        await response.Content.ReadExactlyAsync(version.Limit(buffer, offset), cancellationToken).ConfigureAwait(false);
+        return version;
     }
 
     public Task Put(string key, Stream content, bool overwrite, CancellationToken cancellationToken) =>
@@ -65,9 +64,15 @@ internal sealed class AzureObjectClient(BackupUrl url) : IObjectClient
 
     // The later lines of a message quote the response, which can contain a signature.
     public (HttpStatusCode Status, string Text)? ResponseIn(Exception failure) => failure is RequestFailedException { Status: > 0 } error
-        ? (error.ErrorCode == "BlobAlreadyExists" ? HttpStatusCode.PreconditionFailed : (HttpStatusCode)error.Status,
-            $"{error.ErrorCode ?? ((HttpStatusCode)error.Status).ToString()}: {error.Message.Split('\r', '\n')[0]}")
+        ? (StatusOf(error), $"{error.ErrorCode ?? ((HttpStatusCode)error.Status).ToString()}: {error.Message.Split('\r', '\n')[0]}")
         : null;
+
+    private static HttpStatusCode StatusOf(RequestFailedException error) => error.ErrorCode switch
+    {
+        "BlobAlreadyExists" => HttpStatusCode.PreconditionFailed,
+        "BlobArchived" or "BlobBeingRehydrated" => HttpStatusCode.Locked,
+        _ => (HttpStatusCode)error.Status,
+    };
 
     /// <summary>Uses the connection string unless the URL names another account. It sends no request.</summary>
     private static BlobContainerClient Connect(BackupUrl url, string? connectionString)

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Backups.Stores;
@@ -11,7 +12,15 @@ namespace Akka.Smr.Backups.S3;
 /// <summary>A bucket of Amazon S3 or a compatible service. The SDK finds the credentials, and any setting that the URL lacks.</summary>
 internal sealed class S3ObjectClient(BackupUrl url) : IObjectClient, IDisposable
 {
+    // Cloudflare R2 refuses to complete an upload whose parts differ in size. This size allows objects of 312 GiB.
+    private const string R2Domain = ".r2.cloudflarestorage.com";
+    private const int R2PartBytes = 32 << 20;
+
     private readonly AmazonS3Client _s3 = new(ConfigOf(url));
+
+    public int? EqualPartBytes => url.Option("part-mib") is { } size ? int.Parse(size, CultureInfo.InvariantCulture) << 20
+        : _s3.Config.ServiceURL?.Contains(R2Domain, StringComparison.OrdinalIgnoreCase) == true ? R2PartBytes
+        : null;
 
     public async Task<(IEnumerable<string> Keys, string? Next)> List(string prefix, string? page, CancellationToken cancellationToken)
     {
@@ -20,18 +29,14 @@ internal sealed class S3ObjectClient(BackupUrl url) : IObjectClient, IDisposable
         return ((listed.S3Objects ?? []).Select(static item => item.Key), listed.IsTruncated == true ? listed.NextContinuationToken : null);
     }
 
-    public async Task<(long Length, string ETag)> Describe(string key, CancellationToken cancellationToken)
-    {
-        var found = await _s3.GetObjectMetadataAsync(url.Bucket, key, cancellationToken).ConfigureAwait(false);
-        return (found.ContentLength, found.ETag);
-    }
-
-    public async Task Read(string key, string eTag, long offset, Memory<byte> buffer, CancellationToken cancellationToken)
+    public async Task<ObjectVersion> Read(string key, string? eTag, long offset, Memory<byte> buffer, CancellationToken cancellationToken)
     {
         var range = new ByteRange(offset, offset + buffer.Length - 1);
         var request = new GetObjectRequest { BucketName = url.Bucket, Key = key, EtagToMatch = eTag, ByteRange = range };
         using var response = await _s3.GetObjectAsync(request, cancellationToken).ConfigureAwait(false);
-        await response.ResponseStream.ReadExactlyAsync(buffer, cancellationToken).ConfigureAwait(false);
+        var version = ObjectVersion.Of(response.ContentRange, response.ContentLength, response.ETag);
+        await response.ResponseStream.ReadExactlyAsync(version.Limit(buffer, offset), cancellationToken).ConfigureAwait(false);
+        return version;
     }
 
     public Task Put(string key, Stream content, bool overwrite, CancellationToken cancellationToken) => _s3.PutObjectAsync(
@@ -88,9 +93,10 @@ internal sealed class S3ObjectClient(BackupUrl url) : IObjectClient, IDisposable
         return (listed.MultipartUploads ?? []).Select(static upload => (upload.Key, upload.UploadId));
     }
 
-    // The response to a HEAD request has no body, and the SDK then describes that instead of the error.
+    // If a response has no body, the SDK describes that instead of the error.
     public (HttpStatusCode Status, string Text)? ResponseIn(Exception failure) => failure is AmazonS3Exception { StatusCode: > 0 } error
-        ? (error.StatusCode, error.ErrorCode == error.StatusCode.ToString() ? error.ErrorCode : $"{error.ErrorCode}: {error.Message}")
+        ? (error.ErrorCode == "InvalidObjectState" ? HttpStatusCode.Locked : error.StatusCode,
+            error.ErrorCode == error.StatusCode.ToString() ? error.ErrorCode : $"{error.ErrorCode}: {error.Message}")
         : null;
 
     public void Dispose() => _s3.Dispose();

@@ -175,7 +175,15 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The newest good backup of {{ $labels.smr_group }} is {{ $value | humanizeDuration }} old."
-          description: The nodes log the reason why a scheduled backup failed.
+          description: The nodes' logs and smr status name the cause. An age of decades means that no node can read the directory.
+
+      - alert: SmrBackupFailing
+        expr: max by (smr_group, smr_kind) (smr_backup_failing) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The scheduled backups of {{ $labels.smr_group }} fail, or their directory is unreadable."
+          description: The nodes' logs and smr status name the cause.
 
       - alert: SmrArchiveLagging
         expr: min by (smr_group, smr_kind) (smr_archive_lag_seconds) > 3 * max by (smr_group, smr_kind) (smr_archive_interval_seconds) + 30

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Backups;
+using Akka.Smr.Protocol.Backups.Stores;
 
 namespace Akka.Smr.Cli.Commands;
 
@@ -19,7 +20,8 @@ internal static class ArchiveCommand
             if (ArchiveFolder.At(call.Get(path)) is not { } folder || ArchiveHistory.AllIn(folder) is not [_, ..] histories)
                 throw new CommandException(ExitCode.Refused, $"The path has no segments. {ArchiveFolder.Naming}");
 
-            var (backups, ranges, problems) = (folder.Backups(), new List<TimeRange>(), new List<string>());
+            var unreadable = new List<string>();
+            var (backups, ranges, problems) = (folder.Backups(unreadable), new List<TimeRange>(), new List<string>());
             foreach (var history in histories)
             {
                 var own = history.Ranges(backups);
@@ -36,7 +38,7 @@ internal static class ArchiveCommand
                 problems.AddRange(await Verify(call, folder, histories));
             var state = time is null ? null : Describe(RestorePoint.Find(call.Get(path), time));
             call.Result = problems.Count == 0 ? ExitCode.Success : ExitCode.Unhealthy;
-            call.Printer.Result(new { Ranges = ranges, At = state, Problems = problems }, () =>
+            call.Printer.Result(new { Ranges = ranges, At = state, Problems = problems, UnreadableBackups = unreadable }, () =>
             {
                 call.Printer.Table(
                     ["History", "From", "To", "Segments"],
@@ -47,6 +49,7 @@ internal static class ArchiveCommand
                     call.Printer.Table(["Group", "Last index"], state.Indexes.Select(static one => new object?[] { one.Key, one.Value }));
                 }
 
+                unreadable.ForEach(failure => call.Printer.Line($"Skipped a backup. {failure}"));
                 problems.ForEach(problem => call.Printer.Line($"Problem: {problem}"));
                 if (call.Get(verify) && problems.Count == 0)
                     call.Printer.Line("The archive is intact.");
@@ -71,22 +74,29 @@ internal static class ArchiveCommand
             var files = histories.SelectMany(static history => history.Segments).Select(one => (Location: folder.LocationOf(one), one.Id))
                 .Concat(folder.BackupLocations().Select(static location => (Location: location, Id: ""))).ToList();
             var problems = new List<string>();
-            foreach (var (done, (location, id)) in files.Index())
+            foreach (var (done, problem) in folder.ReadEach(files, file => Check(file.Location, file.Id, call.Cancellation)).Index())
             {
-                report(done, files.Count);
-                try
-                {
-                    if (!SmrBackups.Verify(location, progress: null, call.Cancellation).Id.StartsWith(id, StringComparison.Ordinal))
-                        problems.Add($"{location} has the content of another file.");
-                }
-                catch (Exception unreadable) when (unreadable is InvalidDataException or FileNotFoundException)
-                {
-                    problems.Add($"{location}: {unreadable.Message}");
-                }
+                report(done + 1, files.Count);
+                if (problem is not null)
+                    problems.Add(problem);
             }
 
             return problems;
         }));
+
+    private static string? Check(string location, string id, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return SmrBackups.Verify(location, progress: null, cancellationToken).Id.StartsWith(id, StringComparison.Ordinal)
+                ? null
+                : $"{location} has the content of another file.";
+        }
+        catch (Exception unreadable) when (BackupStores.IsUnusableFile(unreadable))
+        {
+            return $"{location}: {unreadable.Message}";
+        }
+    }
 
     private sealed record TimeRange(string History, string From, string To, long Segments);
 

@@ -231,6 +231,12 @@ public sealed record GroupStatus
     /// <summary>The reason why an archive of the group is overdue or unusable, as this node sees it; null if none is.</summary>
     public string? ArchiveWarning { get; init; }
 
+    /// <summary>The reason why the group's scheduled backups fail or are overdue, as this node sees it; null if they are current.</summary>
+    public string? BackupWarning { get; init; }
+
+    /// <summary>The step of the restore that this replica is running, such as "replaying entry 5 of 90"; null if it runs none.</summary>
+    public string? RestoreProgress { get; init; }
+
     /// <summary>True on a node of the primary site that acknowledges nothing, because it does not hold the site's lease.</summary>
     internal bool LacksSiteLease { get; init; }
 

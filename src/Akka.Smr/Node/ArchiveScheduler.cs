@@ -41,7 +41,7 @@ internal sealed class ArchiveScheduler : TimerActor, IDisposable
     {
         (_subject, _settings, _progress) = (subject, settings, new ArchiveProgress(null, _clock.MonotonicClock));
         _metrics = new ArchiveMetrics(subject.Target.Name, subject.Kind, node, Interval, () => Lag);
-        _archives.Register(subject.Target, target => subject.Except.Contains(target.Name) ? null : Warning());
+        _archives.ArchiveWarnings.Register(subject.Target, subject.Except, Warning);
     }
 
     private TimeSpan Interval => _settings.ArchiveInterval;
@@ -194,8 +194,9 @@ internal sealed class ArchiveScheduler : TimerActor, IDisposable
                 if (segment.Gap is { } cause)
                 {
                     _log.Warning(
-                        "The archive of {0} cannot restore the times between {1} and {2}, because {3}.", _subject.Target.Name,
-                        Timestamps.Show(head!.Time), Timestamps.Show(segment.Written!.Time), cause);
+                        "The archive of {0} cannot restore the times between {1} and {2} from its history {3}, because {4}.",
+                        _subject.Target.Name, Timestamps.Show(head!.Time), Timestamps.Show(segment.Written!.Time), $"{head.History:x8}",
+                        cause);
                 }
             }
         }

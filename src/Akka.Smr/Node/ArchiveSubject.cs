@@ -48,6 +48,10 @@ internal sealed record ArchiveSubject(
         var groups = Roots().OrderBy(static group => group.Group, StringComparer.Ordinal);
         var replies = await Task.WhenAll(groups.Select(group => BackupSource.Identify(group, segment, cancellationToken)))
             .ConfigureAwait(false);
+
+        // A group may start before the cut, and a history without ids would be shared by all clusters.
+        if (replies.Length == 0)
+            throw new SmrRejectedException(SmrRejection.Unavailable, "This node runs no group or region that is to be archived.");
         var ids = Encoding.UTF8.GetBytes($"{Kind} {string.Join(' ', replies.Select(static reply => reply.Group))}");
         return new ArchiveIdentity(
             BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(ids)) | 1, string.Join(' ', replies.Select(static reply => reply.Token)),

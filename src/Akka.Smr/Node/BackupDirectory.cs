@@ -23,9 +23,10 @@ internal sealed class BackupDirectory(string name, bool isRegion, BackupSettings
 
     /// <summary>
     /// Takes a backup if one is due and no other node is taking it, verifies it, and deletes the oldest ones. Returns the number of files
-    /// that are exempt from deletion, or null if it took no backup.
+    /// that are exempt from deletion and the error of a failed deletion, or null if it took no backup.
     /// </summary>
-    public async Task<int?> BackUpIfDue(DateTimeOffset now, Func<string, IReadOnlyList<string>, Task> backUp)
+    public async Task<(int Exempt, string? Failure)?> BackUpIfDue(
+        DateTimeOffset now, Func<string, IReadOnlyList<string>, Task> backUp)
     {
         var exclusive = _store is FolderStore ? TryLock() : await new ScheduleLease(_store, name, clock).TryAcquire().ConfigureAwait(false);
         if (exclusive is null)
@@ -46,8 +47,9 @@ internal sealed class BackupDirectory(string name, bool isRegion, BackupSettings
         {
             SmrBackups.Verify(_store.LocationOf(file));
         }
-        catch
+        catch (Exception failure) when (failure is not ObjectChangedException)
         {
+            // An object that has changed stays, because it is the backup of another node that had the lease too.
             _store.Delete(file);
             throw;
         }
@@ -66,25 +68,42 @@ internal sealed class BackupDirectory(string name, bool isRegion, BackupSettings
             .SelectMany(static state => state.Manifest.Groups.Select(group => state.Manifest.RegionOf(group.Name) ?? group.Name)),
     ];
 
-    private int Rotate(SavedState? written, IEnumerable<string> earlier)
+    private (int Exempt, string? Failure) Rotate(SavedState? written, IEnumerable<string> earlier)
     {
-        var others = earlier.Select(file => (File: file, State: StateOf(file))).ToList();
+        string? failure = null;
+        List<(string File, SavedState? State)> others = [];
+        Try(() => others = [.. earlier.Select(file => (file, StateOf(file)))]);
         others.RemoveAll(other => IsOfOtherSchedule(other.State));
-        var readable = others.Select(static other => other.State).OfType<SavedState>().ToList();
-        var replaceable = written is null ? [] : BackupRetention.ReplaceableBy(written, readable);
-        foreach (var (file, _) in others.Where(other => replaceable.Contains(other.State!)).Skip(settings.Keep - 1))
-            _store.Delete(file);
-        return others.Count - replaceable.Count;
+        if (written is null)
+            return (others.Count, failure);
+        var replaceable = BackupRetention.ReplaceableBy(written, [.. others.Select(static other => other.State).OfType<SavedState>()]);
+
+        // A retention lock on one file must not keep the older ones.
+        foreach (var surplus in BackupRetention.Surplus([written, .. replaceable], settings.Keep))
+            Try(() => _store.Delete(others.Find(other => other.State == surplus).File));
+        return (others.Count - replaceable.Count, failure);
+
+        void Try(Action step)
+        {
+            try
+            {
+                step();
+            }
+            catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
+            {
+                failure = failed.Message;
+            }
+        }
     }
 
-    /// <summary>Returns null if the file is corrupt or does not exist.</summary>
+    /// <summary>Returns null if the file is corrupt, gone, or refused by the store.</summary>
     private SavedState? StateOf(string file)
     {
         try
         {
             return new SavedState(BackupArchive.Open(_store.LocationOf(file)).Manifest);
         }
-        catch (Exception unreadable) when (unreadable is InvalidDataException or FileNotFoundException)
+        catch (Exception unreadable) when (BackupStores.IsUnusableFile(unreadable))
         {
             return null;
         }

@@ -17,4 +17,11 @@ internal static class BackupRetention
         // An idle source is an ancestor of its clone, and still rotates its identical backups.
         return ancestors.FindAll(backup => !rivals.Exists(backup.IsAncestorOf) || written.IsAncestorOf(backup));
     }
+
+    /// <summary>
+    /// Returns the backups to delete, given the new one and then those that it may replace, newest first. If a group was removed and added
+    /// again, the archive continues it from a backup before its removal. That one stays until the oldest kept backup has the group.
+    /// </summary>
+    public static IEnumerable<SavedState> Surplus(List<SavedState> backups, int keep) =>
+        backups.Skip(keep).Where(backup => backup.Manifest.Parts().IsSubsetOf(backups[keep - 1].Manifest.Parts()));
 }

@@ -17,9 +17,6 @@ internal sealed class BackupScheduler : TimerActor, IDisposable
     // No group or region can have this name, so their schedules may use the same directory.
     private const string ClusterName = "_cluster";
 
-    // The delay before the first attempt and after a failure. The directory is read this often for the backups of other nodes.
-    private static readonly TimeSpan MaxCheckInterval = TimeSpan.FromMinutes(1);
-
     // The delay while another node or schedule has the lock, or the file name of this second.
     private static readonly TimeSpan BusyInterval = TimeSpan.FromSeconds(1);
 
@@ -32,31 +29,45 @@ internal sealed class BackupScheduler : TimerActor, IDisposable
     private readonly Func<string, BackupOptions, CancellationToken, Task<BackupInfo>> _backUp;
     private readonly BackupDirectory _directory;
     private readonly BackupMetrics _metrics;
+    private readonly IScheduler _clock = Context.System.Scheduler;
+    private readonly SiteContext _site = SiteContext.Of(Context.System);
+    private readonly IReadOnlyList<string> _except;
+    private volatile BackupHealth _health;
     private int _reportedExemptFiles;
 
-    public BackupScheduler(GroupSettings settings, Func<string, BackupOptions, CancellationToken, Task<BackupInfo>> backUp)
+    public BackupScheduler(
+        GroupSettings settings, IReadOnlyList<string> except, Func<string, BackupOptions, CancellationToken, Task<BackupInfo>> backUp)
     {
-        (_settings, _backUp) = (settings, backUp);
+        (_settings, _except, _backUp, _health) = (settings, except, backUp, new BackupHealth(settings.Backup, _clock.Now));
         var isRegion = settings.Region.Length > 0;
         var kind = isRegion ? "region" : settings.Name == ClusterName ? "cluster" : "group";
         var origins = new BackupOrigins(Context.System, _stopped.Token);
-        _directory = new BackupDirectory(settings.Name, isRegion, settings.Backup, Context.System.Scheduler, origins);
-        _metrics = new BackupMetrics(settings.Name, kind, settings.NodeName, settings.Backup.Interval, Context.System.Scheduler);
+        _directory = new BackupDirectory(settings.Name, isRegion, settings.Backup, _clock, origins);
+        _metrics = new BackupMetrics(
+            settings.Name, kind, settings.NodeName, settings.Backup.Interval, () => _health.AgeAt(_clock.Now),
+            () => IsPrimary && _health.IsFailing);
+        ArchiveContext.Of(Context.System).BackupWarnings
+            .Register(RestoreTarget.Of(settings), except, () => IsPrimary ? _health.WarningAt(_clock.Now, settings.Name) : null);
     }
 
-    private TimeSpan CheckInterval => _settings.Backup.Interval < MaxCheckInterval ? _settings.Backup.Interval : MaxCheckInterval;
+    // The delay before the first attempt and after a failure.
+    private TimeSpan CheckInterval => new(Math.Min(_settings.Backup.Interval.Ticks, BackupHealth.MaxCheckInterval.Ticks));
+
+    private bool IsPrimary => _site.ViewFor(_settings.Owner).TakesCommands;
 
     /// <summary>Starts the schedule of a group or region, if its settings name a directory.</summary>
     /// <param name="system">The actor system.</param>
     /// <param name="actorName">The name of the actor.</param>
     /// <param name="settings">The settings, with the name of the group or region.</param>
     /// <param name="backUp">Writes a backup to a file.</param>
+    /// <param name="except">See <see cref="BackupOptions.Except"/>.</param>
     public static void Start(
         ExtendedActorSystem system, string actorName, GroupSettings settings,
-        Func<string, BackupOptions, CancellationToken, Task<BackupInfo>> backUp)
+        Func<string, BackupOptions, CancellationToken, Task<BackupInfo>> backUp, IReadOnlyList<string>? except = null)
     {
+        except ??= [];
         if (settings.Backup.Directory.Length > 0)
-            system.SystemActorOf(Props.Create(() => new BackupScheduler(settings, backUp)), actorName);
+            system.SystemActorOf(Props.Create(() => new BackupScheduler(settings, except, backUp)), actorName);
     }
 
     /// <summary>Starts the schedule of the whole cluster, if its settings name a directory.</summary>
@@ -66,7 +77,7 @@ internal sealed class BackupScheduler : TimerActor, IDisposable
     {
         Start(
             system, "smr-cluster-backups", new GroupSettings { Name = ClusterName, NodeName = node, Backup = settings.ToSchedule() },
-            (file, options, stopped) => backUp(file, options with { Except = settings.Except }, stopped));
+            backUp, settings.Except);
     }
 
     public void Dispose()
@@ -75,7 +86,7 @@ internal sealed class BackupScheduler : TimerActor, IDisposable
         _stopped.Dispose();
     }
 
-    protected override void PreStart() => _ = Check(Self, Context.System.Scheduler.Now, mayBackUp: false, _stopped.Token);
+    protected override void PreStart() => _ = Check(Self, _clock.Now, mayBackUp: false, _stopped.Token);
 
     protected override void PostStop()
     {
@@ -88,9 +99,8 @@ internal sealed class BackupScheduler : TimerActor, IDisposable
         switch (message)
         {
             case Signal.CheckDue:
-                var isPrimary = SiteContext.Of(Context.System).ViewFor(_settings.Owner).TakesCommands;
                 var isForeign = ArchiveContext.Of(Context.System).IsForeign(RestoreTarget.Of(_settings));
-                _ = Check(Self, Context.System.Scheduler.Now, mayBackUp: isPrimary && !isForeign, _stopped.Token);
+                _ = Check(Self, _clock.Now, mayBackUp: IsPrimary && !isForeign, _stopped.Token);
                 break;
             case Checked result:
                 OnChecked(result);
@@ -110,6 +120,9 @@ internal sealed class BackupScheduler : TimerActor, IDisposable
                 _settings.Name, _settings.Backup.Directory, CheckInterval.TotalSeconds, failure);
         }
 
+        if (result.DeletionFailure is { } cause)
+            _log.Warning("The backup of {0} was taken, but older files stay until a later one can delete them: {1}", _settings.Name, cause);
+
         if (result.ExemptFiles > _reportedExemptFiles)
         {
             _reportedExemptFiles = result.ExemptFiles;
@@ -120,43 +133,56 @@ internal sealed class BackupScheduler : TimerActor, IDisposable
                 _settings.Backup.Directory, result.ExemptFiles, _settings.Name);
         }
 
-        if (result.Newest is { } newest)
-            _metrics.Record(newest);
-        var untilDue = result.IsBusy ? BusyInterval : result.Newest + _settings.Backup.Interval - Context.System.Scheduler.Now;
+        _health = result.Health;
+        var untilDue = result.IsBusy ? BusyInterval : result.Newest + _settings.Backup.Interval - _clock.Now;
         Timers.StartSingleTimer(Signal.CheckDue, untilDue is { Ticks: > 0 } due && due < CheckInterval ? due : CheckInterval);
     }
 
-    // Runs outside the actor after its first await, so it uses no mutable field. Checks do not overlap.
+    // Runs outside the actor after its first await, so it changes no field. Checks do not overlap.
     private async Task Check(IActorRef self, DateTimeOffset now, bool mayBackUp, CancellationToken stopped)
     {
         // A store that does not answer must not keep the actor from stopping.
         if (BackupUrl.IsUrl(_settings.Backup.Directory))
             await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        var result = new Checked(null, null);
+        var result = new Checked(_health, Newest: null);
         try
         {
-            result = result with { Newest = await _directory.Newest(now, asksLeaders: mayBackUp).ConfigureAwait(false) };
-            if (mayBackUp && !(now - result.Newest < _settings.Backup.Interval))
-            {
-                result = await _directory.BackUpIfDue(now, BackUp).ConfigureAwait(false) is { } exempt
-                    ? result with { Newest = now, ExemptFiles = exempt }
-                    : result with { IsBusy = true };
-                if (!result.IsBusy && _settings.Backup is { ArchiveInterval.Ticks: > 0 } schedule)
-                {
-                    var archive = new ArchiveFolder(schedule.Directory, RestoreTarget.Of(_settings));
-                    await ArchiveRetention.Apply(archive, schedule, stopped).ConfigureAwait(false);
-                }
-            }
+            var newest = await _directory.Newest(now, asksLeaders: mayBackUp).ConfigureAwait(false);
+            result = new Checked(result.Health.OnRead(newest), newest);
+            result = mayBackUp && !(now - newest < _settings.Backup.Interval)
+                ? await BackUp(result, now, stopped).ConfigureAwait(false)
+                : result with { Health = result.Health.OnSucceeded() };
         }
         catch (Exception failure)
         {
-            result = result with { Failure = failure.Message };
+            result = result with { Health = result.Health.OnFailed(failure), Failure = failure.Message };
         }
 
         if (!stopped.IsCancellationRequested)
             self.Tell(result, ActorRefs.NoSender);
+    }
 
-        Task BackUp(string file, IReadOnlyList<string> previous) => _backUp(file, Options with { PreviousParts = previous }, stopped);
+    private async Task<Checked> BackUp(Checked before, DateTimeOffset now, CancellationToken stopped)
+    {
+        if (await _directory.BackUpIfDue(now, Write).ConfigureAwait(false) is not var (exempt, undeleted))
+            return before with { IsBusy = true };
+        try
+        {
+            if (_settings.Backup is { ArchiveInterval.Ticks: > 0 } schedule)
+            {
+                var archive = new ArchiveFolder(schedule.Directory, RestoreTarget.Of(_settings));
+                await ArchiveRetention.Apply(archive, schedule, stopped).ConfigureAwait(false);
+            }
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            undeleted = failure.Message;
+        }
+
+        return new Checked(before.Health.OnRead(now).OnSucceeded(), now) { ExemptFiles = exempt, DeletionFailure = undeleted };
+
+        Task Write(string file, IReadOnlyList<string> previous) =>
+            _backUp(file, Options with { Except = _except, PreviousParts = previous }, stopped);
     }
 
     private enum Signal
@@ -164,5 +190,14 @@ internal sealed class BackupScheduler : TimerActor, IDisposable
         CheckDue,
     }
 
-    private sealed record Checked(DateTimeOffset? Newest, string? Failure, int ExemptFiles = 0, bool IsBusy = false) : ILocalMessage;
+    private sealed record Checked(BackupHealth Health, DateTimeOffset? Newest) : ILocalMessage
+    {
+        public string? Failure { get; init; }
+
+        public string? DeletionFailure { get; init; }
+
+        public int ExemptFiles { get; init; }
+
+        public bool IsBusy { get; init; }
+    }
 }

@@ -50,8 +50,9 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
         if (_groups.Count + _regions.Count == 0)
             throw Rejected("This node has started no group or region, or BackupOptions.Except names all of them.");
 
-        // A survey waits for silent nodes, which would delay every segment.
-        if (Segment?.Parent is not null)
+        // A survey waits for silent nodes, which would delay every segment. And when a rolling update removes a group, the nodes without it
+        // must already archive the rest by the time that it loses its majority.
+        if (Segment is { StartsArchive: false })
             return await Write(BackupManifest.Cluster, destination).ConfigureAwait(false);
 
         var members = await Task.WhenAll(_groups.Select(group => ClusterInventory.MembersOf(smr.Client(group), cancellationToken)))

@@ -1,11 +1,12 @@
 using System.Globalization;
+using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Smr.Protocol.Backups.Stores;
 
 namespace Akka.Smr.Node;
 
 /// <summary>
-/// Takes the place of a schedule's file lock in an object store. The holder keeps an empty object that is named after a recent time. The
+/// Takes the place of a schedule's file lock in an object store. The holder keeps a small object that is named after a recent time. The
 /// lease only avoids duplicate backups, so a wrong clock or a missed renewal loses no data.
 /// </summary>
 internal sealed class ScheduleLease(IBackupStore store, string name, IScheduler clock) : IAsyncDisposable
@@ -14,6 +15,7 @@ internal sealed class ScheduleLease(IBackupStore store, string name, IScheduler 
     private static readonly TimeSpan RenewalInterval = TimeSpan.FromSeconds(30);
 
     private readonly string _prefix = $"{name}.lock-";
+    private readonly byte[] _holder = RandomNumberGenerator.GetBytes(16);
     private readonly TaskCompletionSource _released = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task _holding = Task.CompletedTask;
 
@@ -33,6 +35,9 @@ internal sealed class ScheduleLease(IBackupStore store, string name, IScheduler 
             return null;
         }
 
+        // Without conditional writes, several nodes can have written the marker of one second.
+        if (!IsOwn(own))
+            return null;
         others.ForEach(expired => TryDelete(expired.Name));
         _holding = Hold(own);
         return this;
@@ -74,7 +79,24 @@ internal sealed class ScheduleLease(IBackupStore store, string name, IScheduler 
     private async Task<string?> TryMark()
     {
         var marker = _prefix + Now.ToString(CultureInfo.InvariantCulture);
-        return await store.Create(marker, overwrite: false, static _ => Task.CompletedTask, default).ConfigureAwait(false) ? marker : null;
+        return await store.Create(marker, overwrite: false, Fill, default).ConfigureAwait(false) ? marker : null;
+
+        Task Fill(Stream stream) => stream.WriteAsync(_holder).AsTask();
+    }
+
+    private bool IsOwn(string marker)
+    {
+        try
+        {
+            using var stream = store.OpenRead(marker);
+            var holder = new byte[_holder.Length];
+            return holder.AsSpan(0, stream.ReadAtLeast(holder, holder.Length, throwOnEndOfStream: false)).SequenceEqual(_holder);
+        }
+        catch (IOException failure)
+        {
+            // A duplicate backup is better than none.
+            return failure is not FileNotFoundException;
+        }
     }
 
     private List<(string Name, bool IsValid)> Markers()

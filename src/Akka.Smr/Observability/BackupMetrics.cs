@@ -1,5 +1,4 @@
 using System.Diagnostics.Metrics;
-using Akka.Actor;
 
 namespace Akka.Smr.Observability;
 
@@ -9,31 +8,30 @@ internal sealed class BackupMetrics : IDisposable
     private static readonly GaugeSet<BackupMetrics> Schedules = new();
 
     private readonly KeyValuePair<string, object?>[] _tags;
-    private readonly ITimeProvider _clock;
     private readonly TimeSpan _interval;
-    private long _newestUtcTicks;
+    private readonly Func<TimeSpan> _age;
+    private readonly Func<bool> _isFailing;
 
-    public BackupMetrics(string name, string kind, string node, TimeSpan interval, ITimeProvider clock)
+    public BackupMetrics(string name, string kind, string node, TimeSpan interval, Func<TimeSpan> age, Func<bool> isFailing)
     {
-        (_tags, _interval, _clock) = ([new("smr.group", name), new("smr.node", node), new("smr.kind", kind)], interval, clock);
-        _newestUtcTicks = clock.Now.UtcTicks;
+        _tags = [new("smr.group", name), new("smr.node", node), new("smr.kind", kind)];
+        (_interval, _age, _isFailing) = (interval, age, isFailing);
         Schedules.Add(this);
     }
-
-    private TimeSpan Age => new(Math.Max(0, _clock.Now.UtcTicks - Volatile.Read(ref _newestUtcTicks)));
 
     public static void CreateGauges(Meter meter)
     {
         meter.CreateObservableGauge(
-            "smr.backup.age", static () => Observe(static schedule => schedule.Age), "s",
-            "The age of the newest scheduled backup, or the time since the schedule started if there is none.");
+            "smr.backup.age", static () => Observe(static schedule => schedule._age()), "s",
+            "The age of the newest scheduled backup, or else of the schedule. It counts from 1970 until the store has been read.");
         meter.CreateObservableGauge(
             "smr.backup.interval", static () => Observe(static schedule => schedule._interval), "s",
             "The interval of the backup schedule.");
+        meter.CreateObservableGauge(
+            "smr.backup.failing",
+            static () => Schedules.Sources.Select(static schedule => new Measurement<long>(schedule._isFailing() ? 1 : 0, schedule._tags)),
+            "", "1 while the scheduled backups fail, or their store is unreadable.");
     }
-
-    /// <summary>Records the time of the newest good backup.</summary>
-    public void Record(DateTimeOffset takenAt) => Volatile.Write(ref _newestUtcTicks, takenAt.UtcTicks);
 
     public void Dispose() => Schedules.Remove(this);
 

@@ -57,11 +57,11 @@ internal sealed record FoundingSource(GroupId Group, SnapshotMeta? Snapshot, IEn
     }
 
     /// <summary>Opens a backup. Throws <see cref="IOException"/> or <see cref="InvalidDataException"/> if it cannot be used.</summary>
-    public static FoundingSource OfBackup(GroupSettings settings, ArchiveContext archives)
+    public static FoundingSource OfBackup(GroupSettings settings, RunningRestores restores)
     {
         var point = RestorePoint.Find(settings.RestoreFrom, settings.RestoreAtTime);
         var index = point.Index ?? (settings.RestoreAt == 0 ? null : settings.RestoreAt);
-        var backup = (point with { Index = index }).Read(settings.Name, archives);
+        var backup = (point with { Index = index }).Read(settings.Name, restores);
         var (snapshot, last) = (backup.Header.Snapshot, backup.Header.Last);
         var at = index ?? last.Value;
         if (at < snapshot.Id.Index.Value || at > last.Value)

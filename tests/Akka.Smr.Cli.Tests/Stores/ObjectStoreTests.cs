@@ -30,6 +30,8 @@ public sealed class ObjectStoreTests(StoreServers servers) : IClassFixture<Store
         Assert.False(await Put(store, "b", large));
 
         Assert.Equal(["a1", "a2"], store.List("a"));
+        using (var empty = store.OpenRead("a1"))
+            Assert.Equal(0, empty.Length);
         using (var file = store.OpenRead("a2"))
         {
             var read = new byte[file.Length];
@@ -84,9 +86,10 @@ public sealed class ObjectStoreTests(StoreServers servers) : IClassFixture<Store
     {
         const string Wrong = "wrongsecretwrongsecret00";
         var store = BackupStores.OfFolder(servers.NewFolder(scheme));
-        await Put(store, "file", [1]);
+        await Put(store, "file", new byte[StoredObject.MinRangeBytes + 1]);
         using var file = store.OpenRead("file");
-        await Put(store, "file", [2], overwrite: true);
+        await Put(store, "file", new byte[StoredObject.MinRangeBytes + 2], overwrite: true);
+        file.Position = StoredObject.MinRangeBytes;
 
         Assert.Contains("written meanwhile", Assert.ThrowsAny<IOException>(() => file.ReadByte()).Message, StringComparison.Ordinal);
         Assert.Matches("(NoSuchBucket|ContainerNotFound).*\"absent\" exists", FailureIn("absent"));
@@ -146,7 +149,7 @@ public sealed class ObjectStoreTests(StoreServers servers) : IClassFixture<Store
         await smr.Json("backup --all --yes --output", url);
         (await smr.Run("backup --all --yes --output", notes)).Expect(ExitCode.Refused, "is not a backup");
         (await smr.Run("verify", url)).Expect(ExitCode.Success, "intact");
-        (await smr.Run("inspect", store.LocationOf("absent"))).Expect(ExitCode.Refused, "NotFound");
+        (await smr.Run("inspect", store.LocationOf("absent"))).Expect(ExitCode.Refused, "Check the path");
         await Polling.Until("a later backup has replaced it", Scheduled, files => files.Count > 0 && !files.Contains(first[0]));
         await cluster.StopHost(1);
         cluster.LoseDisks(1);

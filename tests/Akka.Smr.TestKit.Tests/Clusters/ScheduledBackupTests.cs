@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Akka.Smr.Model.Health;
 using Xunit;
 
 namespace Akka.Smr.TestKit.Tests.Clusters;
@@ -47,6 +48,41 @@ public sealed class ScheduledBackupTests : IDisposable
 
         Assert.Equal(good, Backups);
         Assert.InRange(Ages().Min(), 42, 44);
+    });
+
+    [Fact]
+    public void Failing_store_degrades_the_group_until_a_backup_succeeds() => SimulatedWorld.Run(4, world =>
+    {
+        var blocked = _folder.CreateSubdirectory("paper.lock");
+        var paper = new BackupWorld(world, Schedule);
+        world.RunFor(TimeSpan.FromSeconds(6));
+
+        var members = paper.Await(paper["n1"].Status()).Members;
+        Assert.Equal((HealthLevel.Degraded, 1), (Verdict().Level, Verdict().MayFail));
+        Assert.Equal(3, Verdict().Problems.Count(static problem => problem.Detail!.Contains("paper.lock", StringComparison.Ordinal)));
+        Assert.Contains("paper n2 group 1", Disks.BadDiskTests.Measure("smr.backup.failing"));
+
+        blocked.Delete();
+        world.RunFor(TimeSpan.FromSeconds(12));
+        Assert.Empty(Verdict().Problems);
+
+        GroupVerdict Verdict() =>
+            HealthRules.Judge(new GroupObservation(members, [.. members.Select(member => paper.Await(paper["n1"].StatusOf(member)))]));
+    });
+
+    [Fact]
+    public void Overdue_backup_is_a_warning_from_the_start_of_a_node_until_the_next_backup() => SimulatedWorld.Run(5, world =>
+    {
+        var paper = new BackupWorld(world, Schedule);
+        world.RunFor(TimeSpan.FromSeconds(10));
+        Array.ForEach(["n1", "n2", "n3"], node => world[node].Kill());
+        world.RunFor(TimeSpan.FromSeconds(100));
+        paper.Group.Start();
+        world.RunFor(TimeSpan.FromSeconds(5));
+
+        Assert.Contains("has none from the last 110 s", paper.Await(paper["n1"].Status()).BackupWarning, StringComparison.Ordinal);
+        world.RunFor(TimeSpan.FromSeconds(8));
+        Assert.Null(paper.Await(paper["n1"].Status()).BackupWarning);
     });
 
     [Fact]

@@ -16,11 +16,12 @@ internal sealed class SegmentWriter(
     private const int MaxSegmentsPerCheck = 32;
     private const int MaxSecondsPerCheck = 600;
 
-    /// <summary>The groups of the segment that is continued. Null if there is none or it is unusable, so that all are copied.</summary>
-    public Dictionary<string, ManifestGroup>? Parent { get; } =
-        head is null || (IsCheckDue(folder, head, interval) && ArchiveHistory.IsBroken(folder, history))
-            ? null
-            : folder.ManifestOf(head)?.Groups.ToDictionary(static group => group.Name);
+    // The segment that is continued. Null if there is none or it is unusable, so that all groups are copied.
+    private readonly BackupManifest? _parent =
+        head is null || (IsCheckDue(folder, head, interval) && ArchiveHistory.IsBroken(folder, history)) ? null : folder.ManifestOf(head);
+
+    /// <summary>True if the archive has no segment yet, in any history.</summary>
+    public bool StartsArchive { get; } = head is null && folder.Segments().Count == 0;
 
     /// <inheritdoc cref="ArchiveSegment.IsFinal" />
     public bool IsFinal { get; init; }
@@ -30,6 +31,8 @@ internal sealed class SegmentWriter(
 
     /// <summary>The reason why the times since the previous segment cannot be restored; null if they can.</summary>
     public string? Gap { get; private set; }
+
+    private Dictionary<string, ManifestGroup>? Parent => field ??= _parent?.Groups.ToDictionary(static group => group.Name);
 
     public ArchivePosition PositionOf(string name, Guid attempt)
     {
@@ -55,6 +58,7 @@ internal sealed class SegmentWriter(
         {
             IsFinal = IsFinal,
         };
+        contents = contents with { ArchiveIntervalTicks = interval.Ticks };
         var info = await folder.Write(segment, stream => attempt.Write(stream, contents), cancellationToken).ConfigureAwait(false);
         Written = segment;
         return info;
@@ -76,9 +80,9 @@ internal sealed class SegmentWriter(
             return "a group was recovered or restored";
         if (contents.Region is null)
             return sources[0].IsIncrement ? null : "the leader has trimmed that part of its log, or changed results were accepted";
-        return time.UtcTicks - Parent.Values.Min(static group => group.ReadHeader().UtcTicks) > 2 * interval.Ticks
-            ? "no cut was taken for more than twice archive-interval, or the leaders' clocks differ"
-            : null;
+        return _parent!.StandsFor(time, interval)
+            ? null
+            : "no cut of these groups was taken for more than twice archive-interval, or the leaders' clocks differ";
     }
 }
 

@@ -42,13 +42,14 @@ internal static class HealthRules
             + "resolves, and that its port is reachable."));
         List<HealthProblem> problems =
         [
-            .. seen.Statuses.DistinctBy(static status => status.Node).Where(static status => status.Fault is not null)
+            .. seen.Statuses.DistinctBy(static status => status.Node)
+                .Where(static status => (status.Fault ?? status.RestoreProgress) is not null)
                 .Select(MemberProblems.OfReplica).OfType<HealthProblem>(),
             .. silent,
         ];
         var advice = problems.Count == 0
             ? "The group is bootstrapping, or this node is waiting to be added to it."
-            : string.Join(' ', problems.Select(static problem => $"{problem.Member}: {problem.Detail}"));
+            : string.Join(' ', problems.Select(static one => one.Detail is null ? one.Text : $"{one.Member}: {one.Detail}"));
         return new GroupVerdict(HealthLevel.Unavailable, -1, null, "No members are known yet.", advice, [.. problems, NoLeader]);
     }
 

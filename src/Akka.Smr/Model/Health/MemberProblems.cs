@@ -30,6 +30,7 @@ internal sealed class MemberProblems
     {
         { FaultKind: not ReplicaFault.None } => new(status.Node, ProblemKind.Fault, status.FaultKind.ToString(), status.Fault),
         { Fault: not null } => new(status.Node, ProblemKind.Fault, "out of service", status.Fault),
+        { RestoreProgress: { } step } => new(status.Node, ProblemKind.Starting, $"is restoring ({step})"),
         { IsHealthy: false } => new(status.Node, ProblemKind.Starting, "is starting"),
         _ => null,
     };

@@ -21,7 +21,7 @@ internal static class ReplicaConditions
         status.PartialTransactions ?? (status.SnapshotFault is { } reason ? $"The snapshot failed: {reason}" : null)
         ?? status.Storage?.Repair ?? status.Storage?.Corruption ?? status.Storage?.DiskWarning ?? status.Storage?.MemoryWarning
         ?? status.VersionWarning ?? status.CopyWarning ?? status.UpgradeWarning ?? status.ScheduledWorkFault ?? status.SerializationLoss
-        ?? status.RestoreWarning ?? status.ArchiveWarning ?? status.PackageWarning;
+        ?? status.RestoreWarning ?? status.ArchiveWarning ?? status.BackupWarning ?? status.PackageWarning;
 
     /// <summary>Returns true if the replica counts towards a commit. A follower does so even if its state machine has stopped.</summary>
     public static bool Replicates(this GroupStatus status) =>

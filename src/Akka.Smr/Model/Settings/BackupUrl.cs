@@ -12,13 +12,15 @@ namespace Akka.Smr.Model.Settings;
 internal sealed record BackupUrl(string Root, string Key, string Query)
 {
     private const string AzureHost = @"[a-z0-9.-]+\.blob\.(core\.(windows\.net|usgovcloudapi\.net|chinacloudapi\.cn)|storage\.azure\.net)";
-    private const string S3Option = @"(region=[\w-]+|endpoint=https?://([\w.-]+|\[[0-9a-f:]+\])(:\d{1,5})?/?)";
+    private const string S3Option =
+        @"(region=[\w-]+|part-mib=([5-9]|[1-9][0-9]{1,2})|endpoint=https?://([\w.-]+|\[[0-9a-f:]+\])(:\d{1,5})?/?)";
     private const string KeyForm = "(/(?<key>[^?#&]*))?";
 
-    private const string Form = $@"^((?<root>s3://[\w.-]+){KeyForm}(?<query>\?{S3Option}(&{S3Option})?)?"
+    private const string Form = $@"^((?<root>s3://[\w.-]+){KeyForm}(?<query>\?{S3Option}(&{S3Option}){{0,2}})?"
         + $@"|(?<root>(azblob:/|https://{AzureHost})/[a-z0-9-]+){KeyForm})\z";
 
-    private const string Invalid = "The URL must be s3://BUCKET/PATH, optionally with ?region=REGION&endpoint=https://HOST:PORT, or "
+    private const string Invalid = "The URL must be s3://BUCKET/PATH, optionally with ?region=REGION&endpoint=https://HOST:PORT and "
+        + "&part-mib=N from 5 to 999, or "
         + "https://ACCOUNT.blob.core.windows.net/CONTAINER/PATH, or azblob://CONTAINER/PATH. It is not shown, because it may hold a "
         + "secret. Pass keys and signatures in the environment, for example in AWS_SECRET_ACCESS_KEY or AZURE_STORAGE_CONNECTION_STRING.";
 

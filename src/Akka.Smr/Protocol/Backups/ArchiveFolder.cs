@@ -18,6 +18,8 @@ internal sealed class ArchiveFolder(string directory, RestoreTarget schedule)
     /// <summary>Names the schedule of the whole cluster.</summary>
     public static RestoreTarget Cluster { get; } = new("_cluster", IsRegion: false);
 
+    public bool IsOfCluster => schedule == Cluster;
+
     private IBackupStore Store =>
         field ??= BackupStores.OfFolder(_backups.LocationOf(schedule.Name + (schedule.IsRegion ? RegionSuffix : GroupSuffix)));
 
@@ -53,6 +55,10 @@ internal sealed class ArchiveFolder(string directory, RestoreTarget schedule)
         }
     }
 
+    /// <summary>Returns a sentence to append to an error that the unreadable <see cref="Backups"/> may explain, if there are any.</summary>
+    public static string DescribeUnreadable(List<string> failures) =>
+        failures.Count == 0 ? "" : $" Of the backups, {failures.Count} could not be read. {failures[^1]}";
+
     /// <summary>Names the empty file which records that a possible clone has archived at the same time as its source.</summary>
     public static string OverlapName(uint source, uint clone) => $"{OverlapPrefix}{source:x8}-{clone:x8}";
 
@@ -85,13 +91,27 @@ internal sealed class ArchiveFolder(string directory, RestoreTarget schedule)
     }
 
     /// <summary>Throws <see cref="InvalidDataException"/> if the file is corrupt, or is not the segment that its name states.</summary>
-    public BackupArchive Open(ArchiveSegment segment) => Reading(LocationOf(segment), Store, store =>
-        new BackupArchive(() => store.OpenRead(segment.Name)) is var file && file.Id.StartsWith(segment.Id, StringComparison.Ordinal)
+    public BackupArchive Open(ArchiveSegment segment, LocalCopies? copies = null) => Reading(LocationOf(segment), Store, store =>
+        new BackupArchive(store.Fetch(segment.Name, copies)) is var file && file.Id.StartsWith(segment.Id, StringComparison.Ordinal)
             ? file
             : throw BackupBlock.Corrupt("its id does not match its name"));
 
-    /// <summary>Returns null if the segment is corrupt or gone.</summary>
-    public BackupManifest? ManifestOf(ArchiveSegment segment) => IfIntact(() => Open(segment))?.Manifest;
+    /// <summary>Returns null if the segment is corrupt, gone, or refused by the store.</summary>
+    public BackupManifest? ManifestOf(ArchiveSegment segment)
+    {
+        try
+        {
+            return Open(segment).Manifest;
+        }
+        catch (Exception failure) when (BackupStores.IsUnusableFile(failure))
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Reads files in order, and from an object store several at a time.</summary>
+    public IEnumerable<TResult> ReadEach<TFile, TResult>(IEnumerable<TFile> files, Func<TFile, TResult> read) =>
+        _backups is FolderStore ? files.Select(read) : ReadAhead.Select(files, read);
 
     /// <summary>Returns the locations of the files that are named like the schedule's backups, oldest first.</summary>
     public IEnumerable<string> BackupLocations() => _backups.List($"{schedule.Name}-")
@@ -99,11 +119,29 @@ internal sealed class ArchiveFolder(string directory, RestoreTarget schedule)
         .Where(static name => name.EndsWith("Z.backup", StringComparison.Ordinal)).Select(_backups.LocationOf);
 
     /// <summary>Opens the readable backups of the schedule, oldest first.</summary>
-    public List<BackupArchive> Backups() =>
-    [
-        .. BackupLocations().Select(static location => IfIntact(() => BackupArchive.Open(location))).OfType<BackupArchive>()
-            .Where(backup => schedule.Name.Equals(backup.Manifest.Region, StringComparison.Ordinal) == schedule.IsRegion),
-    ];
+    /// <param name="failures">Receives the errors of the others. Without it, a failure that may be transient is thrown.</param>
+    public List<BackupArchive> Backups(List<string>? failures = null)
+    {
+        var opened = ReadEach(BackupLocations(), TryOpen).ToList();
+        failures?.AddRange(opened.Select(static one => one.Failure).OfType<string>());
+        return
+        [
+            .. opened.Select(static one => one.File).OfType<BackupArchive>()
+                .Where(backup => schedule.Name.Equals(backup.Manifest.Region, StringComparison.Ordinal) == schedule.IsRegion),
+        ];
+
+        (BackupArchive? File, string? Failure) TryOpen(string location)
+        {
+            try
+            {
+                return (Reading(location, location, BackupArchive.Open), null);
+            }
+            catch (Exception failure) when (BackupStores.IsUnusableFile(failure) || (failure is IOException && failures is not null))
+            {
+                return (null, failure.Message);
+            }
+        }
+    }
 
     public async Task<BackupInfo> Write(ArchiveSegment segment, Func<Stream, Task<BackupInfo>> write, CancellationToken cancellationToken)
     {
@@ -129,16 +167,4 @@ internal sealed class ArchiveFolder(string directory, RestoreTarget schedule)
     }
 
     private static string WithoutEndingSlash(string location) => location.Replace("/?", "?", StringComparison.Ordinal).TrimEnd('/', '\\');
-
-    private static BackupArchive? IfIntact(Func<BackupArchive> open)
-    {
-        try
-        {
-            return open();
-        }
-        catch (Exception unreadable) when (unreadable is InvalidDataException or FileNotFoundException)
-        {
-            return null;
-        }
-    }
 }

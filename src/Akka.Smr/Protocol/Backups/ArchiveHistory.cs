@@ -42,6 +42,11 @@ internal sealed class ArchiveHistory
             .Select(static range => (range[0], range[^1])),
     ];
 
+    /// <summary>Returns true if a whole state precedes a cut, and no segment between them is missing.</summary>
+    public bool HasBase(ArchiveSegment cut, Func<IReadOnlyList<BackupArchive>> backups) =>
+        Runs().First(run => run[^1].Number >= cut.Number) is var own
+        && (own[0].Parent == ArchiveSegment.NoParent || FirstWithBase(own, backups()) <= cut.Number - own[0].Number);
+
     /// <summary>Returns the first readable cut; null if there is none.</summary>
     public SavedState? ReadStart() => StartOf(Segments);
 
@@ -86,7 +91,26 @@ internal sealed class ArchiveHistory
         && ReadStart() is { } start && earlier.ReadStart()?.IsAncestorOf(start) == true;
 
     private SavedState? StartOf(List<ArchiveSegment> run) =>
-        run.Select(_folder.ManifestOf).OfType<BackupManifest>().Select(static cut => new SavedState(cut)).FirstOrDefault();
+        FirstCut(run, static _ => true).Cut is { } cut ? new SavedState(cut) : null;
+
+    /// <summary>
+    /// Finds the cut from which on all are readable and meet a condition. It is usually at the front, where retention leaves one segment
+    /// before a backup. The steps grow, because a lifecycle rule may have moved thousands of old segments to cold storage.
+    /// </summary>
+    private (int Index, BackupManifest? Cut) FirstCut(List<ArchiveSegment> run, Func<BackupManifest, bool> holds)
+    {
+        var (low, high, found) = (0, run.Count, (BackupManifest?)null);
+        while (low < high)
+        {
+            var probe = low + (Math.Min(low, high - low) / 2);
+            if (_folder.ManifestOf(run[probe]) is { } cut && holds(cut))
+                (high, found) = (probe, cut);
+            else
+                low = probe + 1;
+        }
+
+        return (high, found);
+    }
 
     private List<List<ArchiveSegment>> Runs() => Split(Segments, static (previous, next) => !next.Continues(previous));
 
@@ -101,10 +125,8 @@ internal sealed class ArchiveHistory
     {
         if (run[0].Parent == ArchiveSegment.NoParent)
             return 0;
-        if (BaseOf(run, backups) is not { } oldest)
-            return run.Count;
 
-        // The search starts at the front, because retention leaves one segment before the backup.
-        return run.TakeWhile(segment => _folder.ManifestOf(segment) is not { } cut || !oldest.Precedes(cut)).Count();
+        // The backup may have groups that a deployment has added, and that this history lacks.
+        return BaseOf(run, backups) is { } oldest ? FirstCut(run, oldest.PrecedesWhereShared).Index : run.Count;
     }
 }

@@ -6,7 +6,7 @@ namespace Akka.Smr.Protocol.Backups;
 /// The name of a file in an archive. The file holds one cut: for each group, the entries since its parent, or else the whole state. The
 /// names alone show the order, the missing files and the times that can be restored.
 /// </summary>
-/// <param name="History">A hash of the ids of the groups and regions. A fork or a new bootstrap changes it.</param>
+/// <param name="History">A hash of the ids of the groups and regions. A fork, a new bootstrap or another set changes it.</param>
 /// <param name="Number">The position in the history, from 1. Nodes that write at the same time may use a number twice.</param>
 /// <param name="Time">The latest of the leaders' clocks at the cut, rounded up to a millisecond.</param>
 /// <param name="Id">The start of the file's id.</param>

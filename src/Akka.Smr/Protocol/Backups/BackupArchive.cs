@@ -71,7 +71,11 @@ internal sealed class BackupArchive
     public BackupInfo Describe() => Manifest.Describe(Id, Format, _length);
 
     /// <summary>Opens a path or URL. A URL makes this and all reads wait for the network.</summary>
-    public static BackupArchive Open(string location) => new(() => BackupStores.OpenRead(location));
+    public static BackupArchive Open(string location)
+    {
+        var (store, name) = BackupStores.OfFile(location);
+        return new BackupArchive(store.Fetch(name, copies: null));
+    }
 
     /// <summary>Returns a group of the backup of a region or cluster, or the only group of any other backup, whatever its name.</summary>
     public BackupFile Group(string name) => new(

@@ -39,6 +39,10 @@ internal sealed record BackupManifest(long UtcTicks, string? Region, byte[] Plan
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? GroupsOutsideRegions { get; init; }
 
+    /// <summary>The <c>archive-interval</c> of a segment's writer; 0 in a backup, and before version 1.3.0.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long ArchiveIntervalTicks { get; init; }
+
     /// <summary>Returns the region of a shard in this backup; null for any other group.</summary>
     public string? RegionOf(string group) =>
         GroupsOutsideRegions?.Contains(group) != true && group.Split('.') is [var region, _] && PlanOf(region) is not null ? region : null;
@@ -52,20 +56,18 @@ internal sealed record BackupManifest(long UtcTicks, string? Region, byte[] Plan
     /// <summary>Returns the plan of a region; null if the backup does not have that region.</summary>
     public byte[]? PlanOf(string region) => region == Region ? Plan : OtherPlans?.GetValueOrDefault(region);
 
+    /// <summary>Returns the regions, and the groups outside them.</summary>
+    public HashSet<RestoreTarget> Parts() => [.. Groups.Select(PartOf)];
+
+    /// <summary>Returns true if this cut is recent enough to be restored for a later time.</summary>
+    public bool StandsFor(DateTimeOffset time, TimeSpan archiveInterval) =>
+        time.UtcTicks - Groups.Min(static group => group.ReadHeader().UtcTicks) <= 2 * archiveInterval.Ticks;
+
     /// <summary>Returns true if another file has the same or a later state of every region and group in this one.</summary>
-    public bool Precedes(BackupManifest other)
-    {
-        var pairs = Groups.Join(
-                other.Groups, static own => own.Name, static later => later.Name,
-                (own, later) => (Owner: OwnerOf(own), Own: own.ReadHeader(), Later: later.ReadHeader()))
-            .Where(static pair => pair.Own.Snapshot.Group.Id == pair.Later.Snapshot.Group.Id).ToList();
-        return !Groups.Select(OwnerOf).Except(pairs.Select(static pair => pair.Owner)).Any()
-            && pairs.TrueForAll(static pair => PositionOf(pair.Own).CompareTo(PositionOf(pair.Later)) <= 0);
+    public bool Precedes(BackupManifest other) => Precedes(other, Parts());
 
-        string OwnerOf(ManifestGroup group) => RegionOf(group.Name) is { } region ? $"region {region}" : group.Name;
-
-        static (long, long) PositionOf(BackupHeader header) => (header.Snapshot.Group.Epoch, header.Last.Value);
-    }
+    /// <summary>Like <see cref="Precedes(BackupManifest)"/>, but ignores the regions and groups that the other file lacks.</summary>
+    public bool PrecedesWhereShared(BackupManifest other) => Precedes(other, Parts().Intersect(other.Parts()));
 
     public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this, Json);
 
@@ -98,6 +100,21 @@ internal sealed record BackupManifest(long UtcTicks, string? Region, byte[] Plan
         FileBytes = fileBytes,
         Groups = [.. Groups.Select(group => group.Describe() with { Region = RegionOf(group.Name) })],
     };
+
+    private RestoreTarget PartOf(ManifestGroup group) =>
+        RegionOf(group.Name) is { } region ? new(region, IsRegion: true) : new(group.Name, IsRegion: false);
+
+    private bool Precedes(BackupManifest other, IEnumerable<RestoreTarget> required)
+    {
+        var pairs = Groups.Join(
+                other.Groups, static own => own.Name, static later => later.Name,
+                (own, later) => (Part: PartOf(own), Own: own.ReadHeader(), Later: later.ReadHeader()))
+            .Where(static pair => pair.Own.Snapshot.Group.Id == pair.Later.Snapshot.Group.Id).ToList();
+        return !required.Except(pairs.Select(static pair => pair.Part)).Any()
+            && pairs.TrueForAll(static pair => PositionOf(pair.Own).CompareTo(PositionOf(pair.Later)) <= 0);
+
+        static (long, long) PositionOf(BackupHeader header) => (header.Snapshot.Group.Epoch, header.Last.Value);
+    }
 }
 
 /// <summary>The manifest's entry for one group; see <see cref="GroupBackupInfo"/>.</summary>

@@ -13,8 +13,6 @@ namespace Akka.Smr.Protocol.Backups;
 /// <param name="File">That file.</param>
 internal sealed record RestorePoint(string Location, BackupArchive File)
 {
-    private const int MaxListedRanges = 4;
-
     /// <summary>The last index of a single group; null for the end of the file.</summary>
     public long? Index { get; init; }
 
@@ -30,7 +28,7 @@ internal sealed record RestorePoint(string Location, BackupArchive File)
     {
         if (time is { } at)
         {
-            return ArchiveFolder.At(location) is { } folder ? Find(folder, at) : throw new InvalidDataException(
+            return ArchiveFolder.At(location) is { } folder ? new ArchiveSearch(folder, at).Find() : throw new InvalidDataException(
                 $"A time can be restored only from an archive. {ArchiveFolder.Naming} To restore a file, set restore-at = 0.");
         }
 
@@ -56,68 +54,14 @@ internal sealed record RestorePoint(string Location, BackupArchive File)
         BackgroundRead<RestorePoint>.Prepare(location, time, () => Find(location, time));
 
     /// <summary>Returns the data of a group. For a segment, that is an earlier state and the log since then.</summary>
-    public BackupFile Read(string group, ArchiveContext? archives = null)
+    /// <param name="group">The group.</param>
+    /// <param name="restores">Shares and releases the fetched segments. Without it, the garbage collector releases them.</param>
+    public BackupFile Read(string group, RunningRestores? restores = null)
     {
         var own = File.Group(group);
         return File.Format != BackupArchive.SegmentFormat
             ? own
-            : (archives?.ChainOf(this) ?? new ArchiveChain(this)).Read(File.Manifest.Region is null ? File.Manifest.Groups[0].Name : group);
-    }
-
-    private static RestorePoint Find(ArchiveFolder folder, DateTimeOffset time)
-    {
-        var (histories, backups) = (ArchiveHistory.AllIn(folder), folder.Backups());
-        var spanning = histories.FindAll(one => one.Segments.Exists(IsReached) && one.Segments.Exists(segment => segment.Time >= time));
-        if (spanning.Count > 1)
-            throw Ambiguous("several histories were archived then", spanning.Select(history => history.Segments.FindLast(IsReached)!));
-        if (spanning is not [{ Segments: var segments } found])
-            throw NotCovered();
-
-        var at = segments.FindLastIndex(IsReached);
-        var (cut, firstLater) = (segments[at], segments.FindIndex(segment => !IsReached(segment)));
-        if (firstLater >= 0 && firstLater < at)
-            throw Ambiguous("the leaders' clocks have passed it twice", [segments[Math.Max(0, firstLater - 1)], cut]);
-        if (found.PossibleSources(histories, time) is [.., var source])
-            throw Ambiguous("two clusters have shared the archive", [source.Segments[^1], cut], $" {found.DescribeOverlap(source)}");
-        var next = cut.Time == time ? cut : segments[at + 1];
-        if (!found.Ranges(backups).Exists(range => range.First.Number <= cut.Number && next.Number <= range.Last.Number))
-            throw NotCovered();
-
-        var point = new RestorePoint(folder.LocationOf(cut), folder.Open(cut)) { Time = cut.Time };
-        if (next == cut || point.File.Manifest.Region is not null)
-            return point;
-
-        // Every prefix of a single log is consistent, so the time need not be that of a cut.
-        var (following, index, isPassed) = (folder.Open(next), (long?)null, false);
-        foreach (var entry in following.Group("").Entries())
-        {
-            if (entry.UtcTicks > time.UtcTicks)
-                isPassed = true;
-            else
-                index = isPassed ? throw Ambiguous("the leaders' clocks have passed it twice", [cut, next]) : entry.Index.Value;
-        }
-
-        return (index is null ? point : new RestorePoint(folder.LocationOf(next), following) { Index = index }) with { Time = time };
-
-        bool IsReached(ArchiveSegment segment) => segment.Time <= time;
-
-        InvalidDataException Ambiguous(string cause, IEnumerable<ArchiveSegment> candidates, string advice = "") => new(
-            $"The time {Timestamps.Show(time)} is ambiguous, because {cause}. Examine these segments with smr entries, and name one in "
-            + $"restore-from, without a time: {string.Join(", ", candidates.Select(folder.LocationOf))}.{advice}");
-
-        InvalidDataException NotCovered() => new(DescribeMiss(time, [.. histories.SelectMany(history => history.Ranges(backups))]));
-    }
-
-    private static string DescribeMiss(DateTimeOffset time, List<(ArchiveSegment First, ArchiveSegment Last)> ranges)
-    {
-        if (ranges.Count == 0)
-            return $"The archive is empty, or lacks the backups that its segments continue. {ArchiveFolder.Naming}";
-        var place = ranges.TrueForAll(range => range.Last.Time < time) ? "after the end of"
-            : ranges.TrueForAll(range => range.First.Time > time) ? "before the start of"
-            : "in a gap of";
-        var nearest = ranges.OrderBy(range => Math.Max((range.First.Time - time).Ticks, (time - range.Last.Time).Ticks))
-            .Take(MaxListedRanges).OrderBy(static range => range.First.Time)
-            .Select(static range => $"from {Timestamps.Show(range.First.Time)} to {Timestamps.Show(range.Last.Time)}");
-        return $"The time {Timestamps.Show(time)} is {place} the archive. Set restore-at to a time {string.Join(", or ", nearest)}.";
+            : (restores?.ChainOf(this, group) ?? new ArchiveChain(this, new LocalCopies()))
+                .Read(File.Manifest.Region is null ? File.Manifest.Groups[0].Name : group);
     }
 }

@@ -22,6 +22,10 @@ internal sealed class SavedState(BackupManifest manifest)
     /// <inheritdoc cref="LogEnd.Outlasts" />
     public bool Outlasts(SavedState other) => AnyGroup(other, static (own, its) => own.Outlasts(its));
 
+    /// <summary>Returns true if two files share groups, and one continues the other in each of them.</summary>
+    public bool IsOfSameCluster(SavedState other) => AnyGroup(other, static (_, _) => true) && !Outlasts(other) && !other.Outlasts(this)
+        && !AnyGroup(other, static (own, its) => !own.IsPrefixOf(its) && !its.IsPrefixOf(own));
+
     /// <summary>Returns true if a recovery or promotion lies between this file and another.</summary>
     public bool IsSucceededBy(SavedState other) => AnyGroup(other, static (own, its) => its.Group.Succeeds(own.Group));
 

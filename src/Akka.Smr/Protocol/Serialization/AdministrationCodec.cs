@@ -54,6 +54,8 @@ internal static class AdministrationCodec
             RestoreWarning = status.RestoreWarning ?? "",
             LacksSiteLease = status.LacksSiteLease,
             ArchiveWarning = status.ArchiveWarning ?? "",
+            BackupWarning = status.BackupWarning ?? "",
+            RestoreProgress = status.RestoreProgress ?? "",
             PartialTransactions = status.PartialTransactions ?? "",
             Lease = status.Lease?.ToProto(),
             CommitQuorum = status.CommitQuorum,
@@ -161,6 +163,8 @@ internal static class AdministrationCodec
             RestoreWarning = message.RestoreWarning.Length > 0 ? message.RestoreWarning : null,
             LacksSiteLease = message.LacksSiteLease,
             ArchiveWarning = message.ArchiveWarning.Length > 0 ? message.ArchiveWarning : null,
+            BackupWarning = message.BackupWarning.Length > 0 ? message.BackupWarning : null,
+            RestoreProgress = message.RestoreProgress.Length > 0 ? message.RestoreProgress : null,
             PartialTransactions = message.PartialTransactions.Length > 0 ? message.PartialTransactions : null,
         }));
     }

@@ -1,3 +1,4 @@
+using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Transport.Batching;
 
@@ -10,9 +11,12 @@ internal sealed class PhaseResponder(ReplicaLifecycle replica)
 
     private string Stage => replica.Phase.Stage!;
 
+    private GroupStatus Status =>
+        replica.LastStatus with { RestoreProgress = ArchiveContext.Of(Host.Context.System).Restores.ProgressOf(Host.Settings.Name) };
+
     public void Register(MessageRoutes routes)
     {
-        routes.On<GetStatus>(_ => Reply(StatusReports.Report(replica.LastStatus, Host.Health, Stage, leader: null, isRunning: false)));
+        routes.On<GetStatus>(_ => Reply(StatusReports.Report(Status, Host.Health, Stage, leader: null, isRunning: false)));
         routes.On<DescribeGroup>(
             _ => MessageBatcher.Of(Host.Context.System).Tell(Host.Sender, Describe(), Host.Me),
             when: request => request.Group == Host.Settings.Name);

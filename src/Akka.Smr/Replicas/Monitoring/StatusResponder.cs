@@ -17,11 +17,13 @@ internal sealed class StatusResponder(IReplicaIncarnation incarnation, Func<Grou
     {
         scrubber.OnRequest(request);
         var leader = incarnation.Leader?.LeaderName;
+        var (archives, target) = (ArchiveContext.Of(_host.Context.System), RestoreTarget.Of(_host.Settings));
         var status = addComponents(StatusReports.Of(incarnation.Core, _host.Settings).WithLag(incarnation)) with
         {
             OriginIndex = incarnation.Forks.LastGap.After,
-            RestoreWarning = RestoreAudit.Of(_host.Context.System).WarningOf(RestoreTarget.Of(_host.Settings)),
-            ArchiveWarning = ArchiveContext.Of(_host.Context.System).WarningOf(RestoreTarget.Of(_host.Settings)),
+            RestoreWarning = RestoreAudit.Of(_host.Context.System).WarningOf(target),
+            ArchiveWarning = archives.ArchiveWarnings.Of(target),
+            BackupWarning = archives.BackupWarnings.Of(target),
             LacksSiteLease = _host.LacksSiteLease,
         };
         status = request.ChecksLinks ? status.WithLinks(incarnation, leader) : status;

@@ -25,6 +25,7 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
     private const int BatchBytes = 4 << 20;
 
     private readonly HashSet<long> _restoredChunks = [];
+    private readonly RunningRestores _restores = ArchiveContext.Of(Context.System).Restores;
     private SnapshotStoreClient _client = null!;
     private ChunkStore _chunks = null!;
     private IActorRef _store = ActorRefs.Nobody;
@@ -53,7 +54,12 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
         Next();
     }
 
-    protected override void PostStop() => _steps?.Dispose();
+    protected override void PostStop()
+    {
+        _steps?.Dispose();
+        if (!_hasEnded)
+            _restores.End(settings.Name, hasFailed: true);
+    }
 
     protected override void OnReceive(object message)
     {
@@ -109,9 +115,10 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
     /// <summary>Each step starts an operation, and yields the test for the message that completes it.</summary>
     private IEnumerable<Predicate<object>> Steps()
     {
+        Report("opening the backup");
         var source = order.Survivor is var (group, state)
             ? FoundingSource.Of(group, state, order.UpTo)
-            : FoundingSource.OfBackup(settings, ArchiveContext.Of(Context.System));
+            : FoundingSource.OfBackup(settings, _restores);
         var events = new SnapshotIds(settings, self.Storage).Events;
         _client = new SnapshotStoreClient(Context, settings);
         _chunks = new ChunkStore(_client, events, reason => Fail($"Published events could not be stored: {reason}"));
@@ -143,8 +150,10 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
         if (snapshot.Length == 0)
             yield break;
         _store.Tell(new BeginSnapshot(snapshot));
+        var copied = 0L;
         foreach (var piece in backup.SnapshotPieces())
         {
+            Report($"copying the snapshot, {(copied += piece.Length) * 100 / snapshot.Length}%");
             _store.Tell(new AppendSnapshot(snapshot.Id, piece, IsLast: false));
             yield return static message => message is SnapshotAppended;
         }
@@ -159,6 +168,7 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
     {
         if (source.Snapshot is not { } snapshot || !TableMarker.Is(snapshot))
             yield break;
+        var steps = 0;
         foreach (var index in TableImport.Run(TableStorages.For(Context.System, settings), settings, self.Storage, source, order.Group))
         {
             if (source.Backup is { } backup && settings.RestoreAt != 0 && settings.RestoreAt < index)
@@ -168,6 +178,7 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
                     + $"Set restore-at to an index from {index} to {backup.Header.Last}.");
             }
 
+            Report($"importing part {++steps} of the tables");
             EndStep();
             yield return IsEndOfStep;
         }
@@ -178,6 +189,7 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
     {
         if (source.Snapshot is not { } snapshot)
             yield break;
+        Report("loading the snapshot and its events");
         _machine.Tell(new RestoreSnapshot(snapshot, _store));
         yield return static message => message is EntriesApplied;
 
@@ -199,6 +211,7 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
         _machine.Tell(new ExpectResults(Receipt.AllIn([.. source.LaterReceipts])));
         foreach (var batch in BatchesOf(source.Entries))
         {
+            Report($"replaying entry {batch[0].Index.Value} of {source.Highest.Index.Value}");
             _machine.Tell(new ApplyEntries(batch, WantReplies: false));
             yield return message => message is EntriesApplied applied && applied.UpTo == batch[^1].Index;
             yield return Store([]);
@@ -215,6 +228,7 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
             (last, clusterTime, hasCommands) = (_restored.At, _restored.ClusterTimeTicks, true);
         yield return Store([]);
         var request = Describe(source, last.Term, clusterTime) with { UnchangedSince = hasCommands ? null : source.Snapshot?.Id.Index };
+        Report("storing the state");
         _machine.Tell(request);
         yield return static message => message is SuccessorPrepared;
         yield return Store(((SuccessorPrepared)_received!).Closed is { } closed ? [closed] : []);
@@ -314,6 +328,12 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
         }
     }
 
+    private void Report(string progress)
+    {
+        if (order.Survivor is null && !_hasEnded)
+            _restores.Report(settings.Name, progress);
+    }
+
     private void Fail(string reason) => End(new SuccessorNotBuilt(reason));
 
     private void End(ILocalMessage result)
@@ -321,6 +341,7 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
         if (_hasEnded)
             return;
         _hasEnded = true;
+        _restores.End(settings.Name, hasFailed: result is SuccessorNotBuilt);
         Context.Parent.Tell(result);
         Context.Stop(Self);
     }

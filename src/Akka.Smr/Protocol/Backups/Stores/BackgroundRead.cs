@@ -36,8 +36,7 @@ internal static class BackgroundRead<T>
         return (reads.Last ?? throw new IOException("The object store has not answered yet.")).GetAwaiter().GetResult();
     }
 
-    private static Lazy<Task<T>> Start(Func<T> read) =>
-        new(() => Task.Factory.StartNew(read, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default));
+    private static Lazy<Task<T>> Start(Func<T> read) => new(() => ReadAhead.Start(read));
 
     private sealed record Reads(Task<T>? Last, Lazy<Task<T>> Next);
 }

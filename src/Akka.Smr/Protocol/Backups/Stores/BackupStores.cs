@@ -23,6 +23,10 @@ internal static class BackupStores
         return (new FolderStore(Path.GetDirectoryName(file) ?? file), Path.GetFileName(file));
     }
 
+    /// <summary>Returns true if a read has failed because of that one file, so that a retry would not help.</summary>
+    public static bool IsUnusableFile(Exception failure) =>
+        failure is InvalidDataException or FileNotFoundException or UnauthorizedAccessException or RequestRefusedException;
+
     /// <summary>Opens a file as a seekable stream.</summary>
     public static Stream OpenRead(string location)
     {

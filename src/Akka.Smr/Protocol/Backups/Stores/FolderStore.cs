@@ -15,6 +15,8 @@ internal sealed class FolderStore(string folder) : IBackupStore
     public Stream OpenRead(string name) =>
         new FileStream(LocationOf(name), FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete);
 
+    public Func<Stream> Fetch(string name, LocalCopies? copies) => () => OpenRead(name);
+
     public async Task<bool> Create(string name, bool overwrite, Func<Stream, Task> write, CancellationToken cancellationToken)
     {
         var file = Path.GetFullPath(LocationOf(name));

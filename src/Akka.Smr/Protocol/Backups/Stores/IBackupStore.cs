@@ -15,6 +15,11 @@ internal interface IBackupStore
     /// <summary>Opens a seekable stream. Throws <see cref="FileNotFoundException"/> if the file does not exist.</summary>
     Stream OpenRead(string name);
 
+    /// <summary>Returns a call that works like <see cref="OpenRead"/>, and does not download again what this one has downloaded.</summary>
+    /// <param name="name">The file.</param>
+    /// <param name="copies">Receives the whole of an object, if it has room. With null, only the start is kept, in memory.</param>
+    Func<Stream> Fetch(string name, LocalCopies? copies);
+
     /// <summary>
     /// Creates a file, which appears only when it is complete and durable. Returns false if it exists and must not be overwritten. On a
     /// disk, this creates the folder, and completes synchronously if <paramref name="write"/> does.

@@ -8,13 +8,14 @@ namespace Akka.Smr.Protocol.Backups.Stores;
 /// </summary>
 internal interface IObjectClient
 {
+    /// <summary>The size of all parts of an upload but the last; null if the service accepts parts of different sizes.</summary>
+    int? EqualPartBytes { get; }
+
     /// <summary>Lists the keys with a prefix and no slash after it. The token of the first page, and after the last, is null.</summary>
     Task<(IEnumerable<string> Keys, string? Next)> List(string prefix, string? page, CancellationToken cancellationToken);
 
-    Task<(long Length, string ETag)> Describe(string key, CancellationToken cancellationToken);
-
-    /// <summary>Fills a buffer. Fails if the object no longer has the entity tag.</summary>
-    Task Read(string key, string eTag, long offset, Memory<byte> buffer, CancellationToken cancellationToken);
+    /// <summary>Fills a buffer, up to the end of the object. Given an entity tag, it fails if the object no longer has that.</summary>
+    Task<ObjectVersion> Read(string key, string? eTag, long offset, Memory<byte> buffer, CancellationToken cancellationToken);
 
     Task Put(string key, Stream content, bool overwrite, CancellationToken cancellationToken);
 
@@ -35,7 +36,7 @@ internal interface IObjectClient
 
     /// <summary>
     /// Returns the service's response in a failure, with a text that holds no credentials; null if it has not responded. An object that
-    /// must not be overwritten has the status 412.
+    /// must not be overwritten has the status 412, and one in cold storage 423.
     /// </summary>
     (HttpStatusCode Status, string Text)? ResponseIn(Exception failure);
 }

@@ -1,16 +1,11 @@
 namespace Akka.Smr.Protocol.Backups.Stores;
 
 /// <summary>Reads one version of an object in ranges, which grow while the reads are sequential. It holds no connection.</summary>
-internal sealed class ObjectReadStream(ObjectRequests requests) : Stream
+internal sealed class ObjectReadStream(StoredObject stored) : Stream
 {
-    private const int MinRangeBytes = 64 << 10;
-    private const int MaxRangeBytes = 4 << 20;
-    private const int Attempts = 3;
-
-    private readonly (long Length, string ETag) _object = requests.Wait((client, token) => client.Describe(requests.Key, token));
     private byte[] _buffer = [];
+    private ReadOnlyMemory<byte> _range = stored.Start;
     private long _start;
-    private int _count;
 
     public override bool CanRead => true;
 
@@ -18,9 +13,11 @@ internal sealed class ObjectReadStream(ObjectRequests requests) : Stream
 
     public override bool CanWrite => false;
 
-    public override long Length => _object.Length;
+    public override long Length => stored.Length;
 
     public override long Position { get; set; }
+
+    private long End => _start + _range.Length;
 
     public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
 
@@ -28,10 +25,10 @@ internal sealed class ObjectReadStream(ObjectRequests requests) : Stream
     {
         if (Position >= Length || buffer.IsEmpty)
             return 0;
-        if (Position < _start || Position >= _start + _count)
+        if (Position < _start || Position >= End)
             Fetch();
-        var taken = (int)Math.Min(buffer.Length, _start + _count - Position);
-        _buffer.AsSpan((int)(Position - _start), taken).CopyTo(buffer);
+        var taken = (int)Math.Min(buffer.Length, End - Position);
+        _range.Span.Slice((int)(Position - _start), taken).CopyTo(buffer);
         Position += taken;
         return taken;
     }
@@ -49,26 +46,10 @@ internal sealed class ObjectReadStream(ObjectRequests requests) : Stream
 
     private void Fetch()
     {
-        var wanted = Math.Clamp(Position == _start + _count ? 4 * _count : 0, MinRangeBytes, MaxRangeBytes);
+        var wanted = Math.Clamp(Position == End ? 4 * _range.Length : 0, StoredObject.MinRangeBytes, StoredObject.MaxRangeBytes);
         var count = (int)Math.Min(wanted, Length - Position);
-        (_start, _count, _buffer) = (Position, 0, _buffer.Length < count ? new byte[count] : _buffer);
-        requests.Wait((client, token) => Fill(client, _buffer.AsMemory(0, count), token), count);
-        _count = count;
-    }
-
-    private async Task Fill(IObjectClient client, Memory<byte> range, CancellationToken cancellationToken)
-    {
-        for (var attempt = 1; ; attempt++)
-        {
-            try
-            {
-                await client.Read(requests.Key, _object.ETag, _start, range, cancellationToken).ConfigureAwait(false);
-                return;
-            }
-            catch (IOException) when (attempt < Attempts)
-            {
-                // Not every SDK retries a response that ends in its body, and a failure would restart a whole restore.
-            }
-        }
+        (_start, _range, _buffer) = (Position, default, _buffer.Length < count ? new byte[count] : _buffer);
+        stored.Read(_start, _buffer.AsMemory(0, count));
+        _range = _buffer.AsMemory(0, count);
     }
 }

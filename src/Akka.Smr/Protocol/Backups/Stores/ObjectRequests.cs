@@ -18,7 +18,8 @@ internal sealed class ObjectRequests(BackupUrl url, string action)
     public string Key => url.Key;
 
     /// <summary>Sends a request and blocks until it has ended.</summary>
-    public T Wait<T>(Func<IObjectClient, CancellationToken, Task<T>> request) => Send(request, 0, default).GetAwaiter().GetResult();
+    public T Wait<T>(Func<IObjectClient, CancellationToken, Task<T>> request, long bytes = 0) =>
+        Send(request, bytes, default).GetAwaiter().GetResult();
 
     public void Wait(Func<IObjectClient, CancellationToken, Task> request, long bytes) =>
         Send(request, bytes, default).GetAwaiter().GetResult();
@@ -69,14 +70,21 @@ internal sealed class ObjectRequests(BackupUrl url, string action)
         (HttpStatusCode.NotFound, var text) =>
             new FileNotFoundException(Describe(text, $"Check the path, and that \"{url.Bucket}\" exists.")),
         (HttpStatusCode.Forbidden or HttpStatusCode.Unauthorized, var text) =>
-            new IOException(Describe(text, $"Check the credentials, and their permissions for \"{url.Bucket}\".")),
+            new RequestRefusedException(Describe(text, $"Check the credentials, and their permissions for \"{url.Bucket}\".")),
         (HttpStatusCode.PreconditionFailed, _) => new ObjectChangedException(Describe("it was written meanwhile", "Try again.")),
+        (HttpStatusCode.Locked, _) => new RequestRefusedException(Describe(
+            "it is in cold storage", "Restore or rehydrate the object with the service's tools, and check the lifecycle rules.")),
+        ((HttpStatusCode.NotImplemented or HttpStatusCode.BadRequest) and var status, var text) =>
+            new RequestRefusedException(Describe(text, $"The status was {(int)status}.")),
         var (status, text) => new IOException(Describe(text, $"The status was {(int)status}.")),
         null => new IOException(Describe(CauseOf(failure), "Check the endpoint, the network and the credentials.")),
     };
 
     private string Describe(string cause, string remedy) => $"Cannot {action} \"{url}\": {cause.TrimEnd('.', ' ', '\n')}. {remedy}";
 }
+
+/// <summary>The service works, but does not permit or support a request.</summary>
+internal sealed class RequestRefusedException(string message) : IOException(message);
 
 /// <summary>An object was replaced while it was read, or exists and must not be overwritten.</summary>
 internal sealed class ObjectChangedException(string message) : IOException(message);

@@ -25,7 +25,13 @@ internal sealed class ObjectStore(BackupUrl folder) : IBackupStore
         return names;
     }
 
-    public Stream OpenRead(string name) => new ObjectReadStream(new ObjectRequests(folder.Child(name), "read"));
+    public Stream OpenRead(string name) => Fetch(name, copies: null)();
+
+    public Func<Stream> Fetch(string name, LocalCopies? copies)
+    {
+        var stored = new StoredObject(new ObjectRequests(folder.Child(name), "read"), copies);
+        return () => new ObjectReadStream(stored);
+    }
 
     public async Task<bool> Create(string name, bool overwrite, Func<Stream, Task> write, CancellationToken cancellationToken)
     {
@@ -33,7 +39,15 @@ internal sealed class ObjectStore(BackupUrl folder) : IBackupStore
         try
         {
             await write(upload).ConfigureAwait(false);
-            return await upload.Complete(overwrite).ConfigureAwait(false);
+            try
+            {
+                return await upload.Complete(overwrite).ConfigureAwait(false);
+            }
+            catch (RequestRefusedException) when (!overwrite)
+            {
+                // Not every service has conditional writes. The listing misses only a writer at the same moment.
+                return !List(name).Contains(name) && await upload.Complete(overwrite: true).ConfigureAwait(false);
+            }
         }
         finally
         {
@@ -47,10 +61,17 @@ internal sealed class ObjectStore(BackupUrl folder) : IBackupStore
     public void DeleteUnfinished(string prefix, Func<string, bool> matches)
     {
         var requests = new ObjectRequests(folder, "remove the unfinished uploads in");
-        foreach (var (key, upload) in requests.Wait((client, token) => client.ListUploads(_prefix + prefix, token)))
+        try
         {
-            if (key.IndexOf('/', _prefix.Length) < 0 && matches(key[_prefix.Length..]))
-                requests.Wait((client, token) => client.AbortUpload(key, upload, token), bytes: 0);
+            foreach (var (key, upload) in requests.Wait((client, token) => client.ListUploads(_prefix + prefix, token)))
+            {
+                if (key.IndexOf('/', _prefix.Length) < 0 && matches(key[_prefix.Length..]))
+                    requests.Wait((client, token) => client.AbortUpload(key, upload, token), bytes: 0);
+            }
+        }
+        catch (IOException)
+        {
+            // The service or the credentials may lack these requests. The parts are invisible, and the next call tries again.
         }
     }
 }

@@ -3,7 +3,8 @@ namespace Akka.Smr.Protocol.Backups.Stores;
 /// <summary>Uploads an object of unknown length, and buffers one part. Only <see cref="Complete"/> makes the object visible.</summary>
 internal sealed class ObjectUploadStream(ObjectRequests requests, CancellationToken cancellation) : Stream
 {
-    // S3 takes 10,000 parts. Their size doubles after every thousand, up to 512 MiB, so an object may have 2.4 TiB.
+    // S3 takes 10,000 parts. Unless they must be equal, their size doubles after every thousand, so an object may have 2.4 TiB.
+    private const int MaxParts = 10_000;
     private const int FirstPartBytes = 8 << 20;
     private const int PartsPerSize = 1000;
     private const int MaxDoublings = 6;
@@ -13,6 +14,7 @@ internal sealed class ObjectUploadStream(ObjectRequests requests, CancellationTo
     private int _count;
     private long _length;
     private string? _upload;
+    private int? _equalPartBytes;
 
     public override bool CanRead => false;
 
@@ -28,12 +30,12 @@ internal sealed class ObjectUploadStream(ObjectRequests requests, CancellationTo
         set => throw new NotSupportedException();
     }
 
-    private int PartBytes => FirstPartBytes << Math.Min(_parts.Count / PartsPerSize, MaxDoublings);
+    private int PartBytes => _equalPartBytes ?? (FirstPartBytes << Math.Min(_parts.Count / PartsPerSize, MaxDoublings));
 
-    /// <summary>Creates the object. Returns false if it exists and must not be overwritten.</summary>
+    /// <summary>Creates the object. Returns false if it exists and must not be overwritten. A call that fails may be repeated.</summary>
     public async Task<bool> Complete(bool overwrite)
     {
-        if (_upload is not null)
+        if (_upload is not null && _count > 0)
             await PutPart().ConfigureAwait(false);
         try
         {
@@ -66,6 +68,12 @@ internal sealed class ObjectUploadStream(ObjectRequests requests, CancellationTo
 
     public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
+        if (_length == 0)
+        {
+            _equalPartBytes = await requests.Send(static (client, _) => Task.FromResult(client.EqualPartBytes), 0, cancellation)
+                .ConfigureAwait(false);
+        }
+
         while (!buffer.IsEmpty)
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -100,6 +108,12 @@ internal sealed class ObjectUploadStream(ObjectRequests requests, CancellationTo
 
     private async Task PutPart()
     {
+        if (_parts.Count == MaxParts && _equalPartBytes is { } size)
+        {
+            throw new IOException(
+                $"Cannot write \"{requests.Key}\": it exceeds {MaxParts} parts of {size >> 20} MiB. Set a larger part-mib in the URL.");
+        }
+
         _upload ??= await requests.Send((client, token) => client.BeginUpload(requests.Key, token), 0, cancellation).ConfigureAwait(false);
         _parts.Add(await requests
             .Send((client, token) => client.PutPart(requests.Key, _upload, _parts.Count + 1, Buffered(), token), _count, cancellation)
