@@ -36,6 +36,7 @@ var verbs = new SortedDictionary<string, Func<string[], Task>>(StringComparer.Or
     ["raft"] = RaftCoreBenchmark.Run,
     ["recover"] = RecoveryBenchmark.Run,
     ["repair"] = RepairBenchmark.Run,
+    ["restore"] = RestoreBenchmark.Run,
     ["soak"] = SoakBenchmark.Run,
     ["spread"] = SpreadBenchmark.Run,
     ["standby"] = StandbyBenchmark.Run,
