@@ -88,11 +88,17 @@ public sealed class SessionTable
     }
 
     /// <summary>Opens a session whose id is the index of the requesting entry. Never evicts another session to make room.</summary>
-    public SessionVerdict Open(LogIndex index, long clusterTimeTicks)
+    public SessionVerdict Open(LogIndex index, long clusterTimeTicks) => OpenWithReserve(index, clusterTimeTicks, reserve: 0);
+
+    /// <summary>
+    /// Like <see cref="Open"/>, but exceeds <see cref="SessionOptions.MaxSessions"/> while the sessions without a name are fewer than both
+    /// that limit and <paramref name="reserve"/>.
+    /// </summary>
+    public SessionVerdict OpenWithReserve(LogIndex index, long clusterTimeTicks, int reserve)
     {
         if (_byId.ContainsKey(index.Value))
             return SessionVerdict.Invalid;
-        if (_byActivity.Count >= _options.MaxSessions)
+        if (Count >= _options.MaxSessions && Count - _byName.Count >= Math.Min(reserve, _options.MaxSessions))
             return SessionVerdict.TableFull;
         Add(new Session(index.Value, string.Empty) { ActiveAtTicks = clusterTimeTicks });
         return SessionVerdict.Execute;

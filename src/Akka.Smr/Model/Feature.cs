@@ -35,6 +35,9 @@ internal sealed record Feature(string Name, int Level)
     /// <summary>The delegates in the copy of an aggregate's state act on that copy, and not on the original.</summary>
     public static Feature CopiedDelegates { get; } = new("A state that its own delegates read or change", 8);
 
+    /// <summary>A node opens its own session even if named sessions fill the table.</summary>
+    public static Feature ReservedSessions { get; } = new("A reserved session", 8);
+
     /// <summary>One command of the topics' cleaner visits many partitions, and a long retention is applied less often.</summary>
     public static Feature BatchedCleaning { get; } = new("Cleaning several partitions in one command", 8);
 

@@ -171,7 +171,7 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
         if (entry.Kind == EntryKind.Receipt)
             return ApplyReceipt(entry);
         if (entry.Kind == EntryKind.OpenSession)
-            return SessionEntries.Open(Sessions, entry);
+            return SessionEntries.Open(Sessions, entry, Level);
         if (entry.Kind == EntryKind.CloseSession)
             return SessionEntries.Close(Sessions, entry);
         if (entry.Kind == EntryKind.Configuration && ConfigurationCodec.TryDecode(entry.Payload.Span)?.Sessions is { } agreed)

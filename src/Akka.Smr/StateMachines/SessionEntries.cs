@@ -9,6 +9,9 @@ namespace Akka.Smr.StateMachines;
 /// <summary>Computes the outcomes that the session table determines alone, without a handler.</summary>
 internal static class SessionEntries
 {
+    // The number of nodes' own sessions that named ones cannot displace. It determines the replicated state, so it must never change.
+    private const int NodeSessions = 4096;
+
     /// <summary>Returns the outcome of a session command that is not executed at this index.</summary>
     public static Outcome OutcomeWithoutRunning(SessionVerdict verdict, ReadOnlyMemory<byte> recorded, EntryId at)
     {
@@ -56,12 +59,13 @@ internal static class SessionEntries
     public static bool IsFinal(in SessionCommand command, ReplyKind outcome) =>
         outcome != ReplyKind.Refused && (command.SessionId == 0 || outcome is not (ReplyKind.SessionExpired or ReplyKind.OutsideWindow));
 
-    public static Outcome Open(SessionTable sessions, Entry entry) => sessions.Open(entry.Index, entry.ClusterTimeTicks) switch
-    {
-        SessionVerdict.Execute => new Outcome(ReplyKind.Done, entry.Id, UserPayload.NullPayload),
-        SessionVerdict.TableFull => new Outcome(ReplyKind.SessionTableFull, entry.Id, ReadOnlyMemory<byte>.Empty),
-        _ => CommandRunner.TextOutcome(ReplyKind.Invalid, entry.Id, "A session with this id is already open."),
-    };
+    public static Outcome Open(SessionTable sessions, Entry entry, AppliedLevel level) =>
+        sessions.OpenWithReserve(entry.Index, entry.ClusterTimeTicks, level.Has(Feature.ReservedSessions) ? NodeSessions : 0) switch
+        {
+            SessionVerdict.Execute => new Outcome(ReplyKind.Done, entry.Id, UserPayload.NullPayload),
+            SessionVerdict.TableFull => new Outcome(ReplyKind.SessionTableFull, entry.Id, ReadOnlyMemory<byte>.Empty),
+            _ => CommandRunner.TextOutcome(ReplyKind.Invalid, entry.Id, "A session with this id is already open."),
+        };
 
     public static Outcome Close(SessionTable sessions, Entry entry)
     {
