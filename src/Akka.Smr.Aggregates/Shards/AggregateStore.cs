@@ -39,7 +39,10 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int maxActive, 
     public AggregateRows? Rows => OnDisk?.Rows;
 
     /// <summary>The number of aggregates.</summary>
-    public long Count => Rows?.Count ?? _resident.BySlice.Values.Sum(static slice => slice.Count);
+    public long Count => Rows?.Count ?? _resident.Count;
+
+    /// <summary>A cheap estimate of the memory that no setting bounds. It leaves out the states of the active aggregates.</summary>
+    public long BytesInMemory => OnDisk is null ? _resident.PassivatedBytes + (Count * OverheadBytes) + Keys.BytesInMemory : 0;
 
     /// <summary>The number of active aggregates.</summary>
     public int ActiveCount => _resident.ActiveCount;

@@ -27,6 +27,7 @@ internal sealed class AggregatesInMemory(ResidentAggregates resident, AggregateR
     public void Add(string id, byte[] record)
     {
         resident.SliceOf(id).Add(id, record);
+        resident.Count++;
         resident.PassivatedBytes += record.Length;
     }
 

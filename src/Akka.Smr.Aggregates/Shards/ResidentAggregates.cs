@@ -14,6 +14,9 @@ internal sealed class ResidentAggregates(int maxActive, Action<string, Exception
     /// <summary>The total length of the serialized records.</summary>
     public long PassivatedBytes { get; set; }
 
+    /// <summary>The number of aggregates. It is valid only until the shard moves to disk.</summary>
+    public long Count { get; set; }
+
     /// <summary>The next active aggregate to be passivated.</summary>
     public ActiveAggregate? Oldest { get; private set; }
 
@@ -37,6 +40,7 @@ internal sealed class ResidentAggregates(int maxActive, Action<string, Exception
     {
         ref var stored = ref CollectionsMarshal.GetValueRefOrAddDefault(SliceOf(active.Id), active.Id, out _);
         PassivatedBytes -= (stored as byte[])?.Length ?? 0;
+        Count += stored is null ? 1 : 0;
         stored = active;
         Link(active);
         if (ActiveCount > maxActive)
@@ -62,7 +66,7 @@ internal sealed class ResidentAggregates(int maxActive, Action<string, Exception
     public void Clear()
     {
         BySlice.Clear();
-        (_newest, Oldest, ActiveCount, PassivatedBytes) = (null, null, 0, 0);
+        (_newest, Oldest, ActiveCount, Count, PassivatedBytes) = (null, null, 0, 0, 0);
     }
 
     /// <summary>Returns a <see cref="AggregateStore.View()"/> of the given slices.</summary>
@@ -109,6 +113,7 @@ internal sealed class ResidentAggregates(int maxActive, Action<string, Exception
 
     private void Forget(object stored)
     {
+        Count--;
         if (stored is ActiveAggregate active)
             Unlink(active);
         else

@@ -60,6 +60,7 @@ internal sealed class ShardActor : StateMachineBase
             Pending = pending,
         };
         api.DeclareEntity(aggregate, () => store.Count > 0);
+        api.DeclareSize("aggregates and their keys", "Set state = disk for the region, or add nodes.", () => store.BytesInMemory);
         api.DeclareSourceCheck(() => Shard.Handovers.IsSourceChecked);
         _commands = new LoggedCommands(Shard, Publish);
         var queries = new AggregateQueries(Shard);

@@ -22,8 +22,8 @@ internal sealed class MemoryHealth(ReplicaContext host)
     public bool IsLow => _condition != HeapCondition.Healthy;
 
     /// <summary>
-    /// True if this replica has no room to retain more. Keys count together with those of all other groups. A package's state must be large
-    /// by itself, because nearly all its commands would be rejected.
+    /// True if this replica has no room to retain more. Keys and shards count together with those of all other groups. Any other state must
+    /// be large by itself, because nearly all its commands would be rejected.
     /// </summary>
     public bool IsFull { get; private set; }
 
@@ -45,7 +45,8 @@ internal sealed class MemoryHealth(ReplicaContext host)
         var wasLow = IsLow;
         _use = _heap.Measure();
         _condition = _use?.Judge(_condition) ?? HeapCondition.Healthy;
-        IsFull = _condition == HeapCondition.Full && Retained is { } own && _use!.IsLarge(own.State is null ? _use.Retained : own.Bytes);
+        IsFull = _condition == HeapCondition.Full && Retained is { } own
+            && _use!.IsLarge(own.State is null || host.Settings.IsShard ? _use.Retained : own.Bytes);
         if (IsLow)
             _heap.Source.Renew(IsFull ? MaxAgeWhileFull : MaxAgeWhileLow);
         if (IsLow && !wasLow)
@@ -63,7 +64,7 @@ internal sealed class MemoryHealth(ReplicaContext host)
                 : "The states of actors and aggregates, or other objects of the host, take most of it. Make them smaller.";
         }
 
-        var all = $"The idempotency keys and coordination stores of the node's groups take {use.Retained >> 20} MiB.";
+        var all = $"The idempotency keys, shards and coordination stores of the node's groups take {use.Retained >> 20} MiB.";
         return Retained switch
         {
             { State: { } state } own when own.StateBytes >= own.KeyBytes =>

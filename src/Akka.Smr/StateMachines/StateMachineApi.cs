@@ -136,6 +136,10 @@ internal sealed class StateMachineApi(StateMachineBase machine)
         (_definition.Rows!.RecordsIndexes, _definition.UsesRows) = (recordsIndexes, isInUse);
     }
 
+    /// <summary>Declares the size of the state in memory; see <see cref="MeasuredState"/>.</summary>
+    public void DeclareSize(string name, string remedy, Func<long> measure) =>
+        _definition.MeasuredState = new MeasuredState(name, remedy, measure);
+
     /// <summary>Declares how to write the state in a form that is the same on every replica.</summary>
     public void DeclareDigest(Action<IBufferWriter<byte>> write) => _definition.Declare(write);
 

@@ -22,6 +22,46 @@ public sealed class CapacityTests
             Assert.Equal(SmrRejection.TooManySessions, Rejection(region, "a", new SmrCommand(new Add(1), "more", 1))?.Reason);
         });
 
+    [Fact]
+    public void Shard_that_fills_the_heap_rejects_only_new_aggregates_and_new_keys() => SimulatedWorld.Run(1, world =>
+    {
+        var region = WithFullHeap(world, "memory", limit: 1000);
+
+        var rejected = Rejection(region, "new", new Add(1));
+        Assert.Equal(SmrRejection.Overloaded, rejected?.Reason);
+        Assert.Contains("state = disk", rejected!.Message, StringComparison.Ordinal);
+        Assert.Equal(SmrRejection.Overloaded, Rejection(region, "a", new SmrKeyedCommand(new Add(1), "second"))?.Reason);
+        var transaction = Smr.Get(world["n1"].System).Transaction().Execute("orders", "a", new Add(1)).Execute("orders", "b", new Add(1));
+        var result = world.RunUntil(transaction.WithIdempotencyKey("orders", "a", "third").Commit(), TimeSpan.FromMinutes(1));
+        Assert.Equal(SmrOutcome.Rejected, result.Outcome);
+        Assert.Equal([1, 3], [region.Ask<int>("a", new SmrKeyedCommand(new Add(1), "first")), region.Ask<int>("a", new Add(1))]);
+
+        world.RunFor(TimeSpan.FromSeconds(30));
+        Assert.Equal(4, region.Ask<int>("a", new SmrKeyedCommand(new Add(1), "second")));
+        foreach (var node in world.Nodes)
+            node.Heap.Collect(0, 1 << 20);
+        world.RunFor(TimeSpan.FromSeconds(3));
+        Assert.Equal(1, region.Ask<int>("new", new Add(1)));
+    });
+
+    [Theory]
+    [InlineData("disk", 1000)]
+    [InlineData("memory", 1 << 20)]
+    public void Shard_is_not_blocked_by_a_heap_that_the_host_has_filled(string state, int limit) =>
+        SimulatedWorld.Run(1, world => Assert.Null(Rejection(WithFullHeap(world, state, limit), "new", new Add(1))));
+
+    private static SimulatedRegion WithFullHeap(SimulatedWorld world, string state, int limit)
+    {
+        var region = new SimulatedRegion(world, 3, $"shards = 1, state = {state}, group.idempotency-key-retention = 30 s").StartAll();
+        region.Ask<int>("a", new SmrKeyedCommand(new Add(1), "first"));
+        world.RunFor(TimeSpan.FromSeconds(1));
+        foreach (var node in world.Nodes)
+            node.Heap.Collect(limit * 9 / 10, limit);
+        region.Ask<int>("a", new Add(1));
+        world.RunFor(TimeSpan.FromSeconds(1));
+        return region;
+    }
+
     private static SmrRejectedException? Rejection(SimulatedRegion region, string id, object command) =>
         (SmrRejectedException?)Record.Exception(() => region.Ask<int>(id, command));
 }

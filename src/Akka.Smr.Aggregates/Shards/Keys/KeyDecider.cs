@@ -35,6 +35,20 @@ internal sealed class KeyDecider(
 
     public TimeSpan? WaitOf(object command, object prepared) => inner.WaitOf(command, prepared);
 
+    public bool NeedsMemory(object command, object prepared, long clusterTimeTicks)
+    {
+        if (command is not (AggregateCommand { Message: not (ISmrDeletion or EraseAggregate) } or PrepareSteps or CommitSteps or ClaimKey)
+            || (command is not ClaimKey && IsAnsweredByKey(command, prepared, clusterTimeTicks)))
+            return false;
+        if (command is not ClaimKey && ((Prepared)prepared).Before is null)
+            return true;
+
+        // Only new keys remove expired ones.
+        var slice = inner.TargetOf(command)!.Value.Partition;
+        return KeyOf(command) is { } key && shard.Keys.Find(slice, key.Id) is null
+            && !shard.Keys.HasExpiredKey(slice, clusterTimeTicks + shard.Slices.OffsetsOf(slice).Ticks);
+    }
+
     public bool IsAsync(object command) => inner.IsAsync(command);
 
     public IAsyncDecision Start(object command, object prepared, ApplyContext context, CancellationToken cancellationToken) =>

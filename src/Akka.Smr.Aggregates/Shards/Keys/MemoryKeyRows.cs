@@ -11,9 +11,9 @@ internal sealed class MemoryKeyRows : IKeyRows
     // The rows of each slice and kind. No section is empty.
     private readonly Dictionary<int, Section> _sections = [];
 
-    public int Count => _sections.Values.Sum(static section => section.Expiries.Count);
+    public int Count { get; private set; }
 
-    public long Bytes => _sections.Values.Sum(static section => section.Bytes);
+    public long Bytes { get; private set; }
 
     public KeyRow? Find(int slice, KeyRowKind kind, UInt128 id) =>
         _sections.TryGetValue(NumberOf(slice, kind), out var section) && section.Expiries.TryGetValue(id, out var expiry)
@@ -25,17 +25,17 @@ internal sealed class MemoryKeyRows : IKeyRows
         var section = CollectionsMarshal.GetValueRefOrAddDefault(_sections, NumberOf(row.Slice, row.Kind), out _) ??= new Section();
         ref var expiry = ref CollectionsMarshal.GetValueRefOrAddDefault(section.Expiries, row.Id, out var exists);
         if (exists)
-            section.Bytes -= section.Rows.Remove(new KeyRow(row.Slice, row.Kind, expiry, row.Id, []));
+            Account(section, -1, -section.Rows.Remove(new KeyRow(row.Slice, row.Kind, expiry, row.Id, [])));
         expiry = row.ExpiresAt;
         section.Rows.Add(row);
-        section.Bytes += row.Bytes.Length;
+        Account(section, 1, row.Bytes.Length);
     }
 
     public void Remove(KeyRow row)
     {
         var section = _sections[NumberOf(row.Slice, row.Kind)];
         section.Expiries.Remove(row.Id);
-        section.Bytes -= section.Rows.Remove(row);
+        Account(section, -1, -section.Rows.Remove(row));
         if (section.Expiries.Count == 0)
             _sections.Remove(NumberOf(row.Slice, row.Kind));
     }
@@ -51,7 +51,10 @@ internal sealed class MemoryKeyRows : IKeyRows
     public void Drop(int slice)
     {
         for (var kind = KeyRowKind.Key; (int)kind < Kinds; kind++)
-            _sections.Remove(NumberOf(slice, kind));
+        {
+            if (_sections.Remove(NumberOf(slice, kind), out var section))
+                Account(section, -section.Expiries.Count, -section.Bytes);
+        }
     }
 
     /// <summary>Returns all rows in order, without copying them. Later changes do not affect the result.</summary>
@@ -59,6 +62,9 @@ internal sealed class MemoryKeyRows : IKeyRows
         .ToList().Select(static page => new KeyPart(page));
 
     private static int NumberOf(int slice, KeyRowKind kind) => (slice * Kinds) + (int)kind;
+
+    private void Account(Section section, int rows, long bytes) =>
+        (Count, Bytes, section.Bytes) = (Count + rows, Bytes + bytes, section.Bytes + bytes);
 
     private sealed class Section
     {

@@ -75,6 +75,9 @@ internal sealed class ShardKeys(IKeyRows disk)
         }
     }
 
+    /// <summary>Returns true if storing a key in a slice would remove an expired one.</summary>
+    public bool HasExpiredKey(int slice, long now) => IsInUse && First(slice, KeyRowKind.Key, from: 0)?.ExpiresAt <= now;
+
     /// <summary>Removes the oldest expired keys of a slice.</summary>
     public void Expire(int slice, long now)
     {

@@ -20,6 +20,10 @@ internal sealed class CapacityRefusals(GroupSettings settings)
     /// <summary>Updates <see cref="FullDisk"/> before a batch of commands is admitted.</summary>
     public Action? RefreshDisk { get; set; }
 
+    /// <summary>The reason for a shard to reject new aggregates and keys. Only its state machine knows which are new.</summary>
+    public string? OfNewEntities =>
+        FullMemory is { } full ? $"The shard rejects new aggregates and idempotency keys, because memory is short. {full.Cause}" : null;
+
     private (ReasonCode, string)? OfArchive => ArchiveBacklog is { } text ? (ReasonCode.ArchiveBacklog, text) : null;
 
     private (ReasonCode, string)? OfDisk => FullDisk is { } text ? (ReasonCode.FullDisk, text) : null;
@@ -31,7 +35,7 @@ internal sealed class CapacityRefusals(GroupSettings settings)
         : command is ICommandEnvelope { Message: ISmrDeletion } ? OfArchive
         : command is ICommandEnvelope ? OfDisk ?? OfArchive
         : command is ISmrDeletion || MayUseReserve(command) ? null
-        : OfDisk ?? OfMemory(candidate);
+        : OfDisk ?? (settings.IsShard ? null : OfMemory(candidate));
 
     private (ReasonCode, string)? OfMemory(in CommandCandidate candidate) => FullMemory switch
     {

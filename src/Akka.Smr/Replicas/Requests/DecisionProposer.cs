@@ -69,7 +69,7 @@ internal sealed class DecisionProposer(IReplicaIncarnation incarnation, CommandH
         foreach (var (proposal, _) in commands)
             _handedOver.Add(proposal.Waiter);
         _awaitedSince ??= _host.Clock;
-        machine.Tell(new DecideCommands(commands, NextIndex), _host.Me);
+        machine.Tell(new DecideCommands(commands, NextIndex) { MemoryRefusal = requests.Admission.Capacity.OfNewEntities }, _host.Me);
     }
 
     /// <summary>
@@ -95,6 +95,12 @@ internal sealed class DecisionProposer(IReplicaIncarnation incarnation, CommandH
 
         foreach (var waiter in decided.Dropped.Where(_handedOver.Remove))
             requests.Refuse(waiter, RefusalReason.Overloaded);
+        foreach (var (proposal, refusal) in decided.WithoutMemory ?? [])
+        {
+            if (_handedOver.Remove(proposal.Waiter))
+                requests.Decline(proposal, refusal, ReasonCode.FullMemory);
+        }
+
         if (decided.Round == _round)
         {
             foreach (var result in decided.Results)

@@ -33,6 +33,9 @@ internal interface ICommandDecider
     /// </summary>
     TimeSpan? WaitOf(object command, object prepared) => null;
 
+    /// <summary>Returns true if a client's command may add an entity or a key to the memory.</summary>
+    bool NeedsMemory(object command, object prepared, long clusterTimeTicks) => false;
+
     /// <summary>Returns true if a command's handler is asynchronous.</summary>
     bool IsAsync(object command);
 

@@ -82,9 +82,10 @@ internal sealed class ProgressReporter(MachineContext context, TableCheckpoints 
     private RetainedMemory? MeasureRetained()
     {
         var (keys, state) = (_entries.Keys.InMemory, _versions.CurrentOrNull?.Definition.MeasuredState);
-        return keys.Bytes == 0 && state is null
+        var stateBytes = state?.Measure() ?? 0;
+        return keys.Bytes == 0 && stateBytes == 0
             ? null
-            : new RetainedMemory(keys.Count, keys.Bytes, _entries.Keys.ShrinksAt, state, state?.Measure() ?? 0);
+            : new RetainedMemory(keys.Count, keys.Bytes, _entries.Keys.ShrinksAt, state, stateBytes);
     }
 
     /// <summary>

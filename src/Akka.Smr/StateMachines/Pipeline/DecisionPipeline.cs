@@ -46,6 +46,7 @@ internal sealed class DecisionPipeline
     public void Add(DecideCommands request)
     {
         _results.SkipTo(request.NextIndex);
+        _context.MemoryRefusal = request.MemoryRefusal;
         var now = _context.Clock;
         foreach (var (proposal, command) in request.Commands)
             _arrivals.Enqueue(new PendingCommand(_context.NextNumber(), proposal, now) { Command = command });

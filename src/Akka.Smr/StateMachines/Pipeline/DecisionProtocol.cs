@@ -24,7 +24,11 @@ internal sealed record StopDeciding : IPipelineMessage
 /// <summary>To the state machine: decide these commands, which have passed admission.</summary>
 /// <param name="Commands">The proposals as they would be logged, each with its deserialized command if it has one.</param>
 /// <param name="NextIndex">The index of the next entry in the log.</param>
-internal sealed record DecideCommands((Proposal Proposal, object? Command)[] Commands, LogIndex NextIndex) : IPipelineMessage;
+internal sealed record DecideCommands((Proposal Proposal, object? Command)[] Commands, LogIndex NextIndex) : IPipelineMessage
+{
+    /// <summary>The reason to reject those that <see cref="ICommandDecider.NeedsMemory"/> selects; null if there is room.</summary>
+    public string? MemoryRefusal { get; init; }
+}
 
 /// <summary>To the state machine: not all results were logged. All later ones of the same round are ignored.</summary>
 /// <param name="Round">The new round.</param>
@@ -51,6 +55,9 @@ internal sealed record CommandsDecided(long Round, IReadOnlyList<DecidedCommand>
 
     /// <summary>The waiters of the commands that were dropped without a result, and must be refused.</summary>
     public IReadOnlyList<long> Dropped { get; init; } = [];
+
+    /// <summary>The commands that must be rejected for their <see cref="DecideCommands.MemoryRefusal"/>; null for none.</summary>
+    public IReadOnlyList<(Proposal Proposal, string Refusal)>? WithoutMemory { get; init; }
 }
 
 /// <summary>The entries for one command.</summary>

@@ -25,6 +25,9 @@ internal sealed class PipelineContext(
 
     public IScheduler Scheduler { get; } = DedicatedThreadScheduler.Of(actor.System);
 
+    /// <summary>The latest <see cref="DecideCommands.MemoryRefusal"/>.</summary>
+    public string? MemoryRefusal { get; set; }
+
     public DecisionRunner Runner => versions.Current.Decisions!;
 
     public TimeSpan Clock => Scheduler.MonotonicClock;

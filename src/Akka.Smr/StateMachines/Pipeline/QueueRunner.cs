@@ -64,6 +64,13 @@ internal sealed class QueueRunner(
             return true;
         }
 
+        if (context.MemoryRefusal is { } refusal && command is { IsFromClient: true, Handler: null }
+            && context.Runner.Decider.NeedsMemory(message, prepared, context.ClusterTimeTicks))
+        {
+            results.RejectForMemory(command, refusal);
+            return true;
+        }
+
         if (command.Handler is null && context.Runner.Decider.IsAsync(message))
         {
             // The handler may use its state in calls to other systems, so it never gets speculative state.

@@ -1,4 +1,5 @@
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.StateMachines.Decisions;
@@ -30,6 +31,7 @@ internal sealed class ResultsInFlight(
 
     private List<DecidedCommand> _results = [];
     private List<long> _dropped = [];
+    private List<(Proposal, string)>? _withoutMemory;
     private long _round = start.Round;
     private long _lastTicket;
 
@@ -141,6 +143,13 @@ internal sealed class ResultsInFlight(
             _dropped.Add(command.Proposal.Waiter);
     }
 
+    /// <summary>Removes a client's command that needs memory. Its sender does not retry.</summary>
+    public void RejectForMemory(PendingCommand command, string refusal)
+    {
+        Resolve(command);
+        (_withoutMemory ??= []).Add((command.Proposal, refusal));
+    }
+
     /// <summary>Drops a command that this code cannot run.</summary>
     public void Block(PendingCommand command, string reason)
     {
@@ -151,10 +160,11 @@ internal sealed class ResultsInFlight(
     /// <summary>Sends the new results to the replica, with the waiters of the commands that are deferred.</summary>
     public void Flush(List<long> deferred)
     {
-        if (_results.Count > 0 || _dropped.Count > 0 || deferred.Count > 0)
+        if (_results.Count > 0 || _dropped.Count > 0 || deferred.Count > 0 || _withoutMemory is not null)
         {
-            context.Replica.Tell(new CommandsDecided(_round, _results) { Deferred = deferred, Dropped = _dropped }, context.Self);
-            (_results, _dropped) = ([], []);
+            var decided = new CommandsDecided(_round, _results) { Deferred = deferred, Dropped = _dropped, WithoutMemory = _withoutMemory };
+            context.Replica.Tell(decided, context.Self);
+            (_results, _dropped, _withoutMemory) = ([], [], null);
         }
     }
 
