@@ -136,7 +136,7 @@ public sealed record RegionNode(string Name, string Address, string Zone)
     /// <summary>True if the node was dismissed and must give up its replicas.</summary>
     public bool IsLeaving { get; init; }
 
-    /// <summary>The time of the node's last heartbeat, in the cluster time of the coordinator group.</summary>
+    /// <summary>The time of the node's last logged heartbeat, in the cluster time of group 0. An idle region logs none.</summary>
     public TimeSpan HeardAt { get; init; }
 
     /// <summary>Until the region is bootstrapped, the id of the backup that the node restores; empty if it cannot read the file.</summary>

@@ -16,11 +16,13 @@ namespace Akka.Smr.Aggregates.Placement;
 internal sealed class PlacementCoordinator : StateMachineActor<PlanState>
 {
     private readonly MoveScheduler _moves;
+    private readonly StateMachineApi _api;
 
     /// <param name="hasMoved">Tells whether a plan has this node at another address. Only queries may depend on it.</param>
     public PlacementCoordinator(Func<RegionPlan, bool> hasMoved)
         : base(new PlanState(new RegionPlan(), null))
     {
+        _api = new StateMachineApi(this);
         _moves = new MoveScheduler(Effects, Apply);
         Command<NodeHeartbeat>((state, node) => OnHeartbeat(state, node));
         Query<GetPlan>((state, query) => UpdateSince(state, query.Known) with { IsFromMovedNode = hasMoved(state.Plan) });
@@ -73,10 +75,11 @@ internal sealed class PlacementCoordinator : StateMachineActor<PlanState>
 
     private void DeclareRecovery()
     {
-        var recovery = new PlanRecovery(new StateMachineApi(this), Apply, _moves);
+        var recovery = new PlanRecovery(_api, Apply, _moves);
         DeclareSuccession((state, succession) => succession.IsRecovery ? recovery.OnRecovered(state, succession) : state);
         Command<BeginRecovery>((state, _) =>
         {
+            state = state.WithoutPause(Apply.ClusterTime);
             var next = recovery.StopForRecovery(state, (state.Recovery ?? new RecoveryState()) with { BegunAt = Apply.ClusterTime });
             return (next, next.Recovery);
         });
@@ -93,7 +96,15 @@ internal sealed class PlacementCoordinator : StateMachineActor<PlanState>
         Command<AdoptSite>((state, command) => (state.Plan.IsRecovering ? recovery.Adopt(state, command) : state, true));
     }
 
-    private static PlanUpdate UpdateSince(PlanState state, long known) => new(state.Plan.Version > known ? state.Plan : null);
+    private PlanUpdate UpdateSince(PlanState state, long known) =>
+        new(state.Plan.Version > known ? state.Plan : null) { IsPaused = state.IsPaused && IsSettled(state, known) };
+
+    /// <summary>Returns true if a node has the current plan, and nothing waits for the entries of heartbeats.</summary>
+    private bool IsSettled(PlanState state, long known) =>
+        state.Plan is { IsFounded: true, IsMoving: false, IsRecovering: false } plan && plan.Version == known
+        && plan.Nodes.All(node => node.UnconfirmedSince is null
+            && state.LivenessOf(node, Apply.ClusterTime) is NodeLiveness.Available or NodeLiveness.Leaving)
+        && !_moves.SplitMerge(state).AwaitsMerge;
 
     private static (PlanState Next, object? Reply) WithoutReply(PlanState next) => (next, null);
 
@@ -122,6 +133,8 @@ internal sealed class PlacementCoordinator : StateMachineActor<PlanState>
             return (state, new PlanUpdate(state.Plan));
         }
 
+        var isVote = node.WantsPause && _api.CommandHas(Feature.PausedHeartbeats) && IsSettled(state, node.Known);
+        state = isVote ? state.WithPauseVote(node.Name) : state.WithoutPause(Apply.ClusterTime);
         var next = _moves.Advance(Register(state, node).RemoveGoneNodes(Apply.ClusterTime));
         return (next, UpdateSince(next, node.Known));
     }

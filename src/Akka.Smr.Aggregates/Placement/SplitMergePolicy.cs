@@ -9,6 +9,9 @@ namespace Akka.Smr.Aggregates.Placement;
 /// </summary>
 internal sealed class SplitMergePolicy(PlanState state, TimeSpan now)
 {
+    /// <summary>True if the mere passing of time may start a merge.</summary>
+    public bool AwaitsMerge => state.Growth is { SmallSince.Count: > 1 } && MayMerge(ProjectedShardCount());
+
     private RegionPlan Plan => state.Plan;
 
     private GrowthState Growth => state.Growth!;
@@ -30,7 +33,7 @@ internal sealed class SplitMergePolicy(PlanState state, TimeSpan now)
             return Split(fullest.Shard);
         }
 
-        if (limits.MergeAfter == TimeSpan.Zero || shards <= (limits.MinShards > 0 ? limits.MinShards : Plan.InitialShards))
+        if (!MayMerge(shards))
             return null;
         var small = Growth.SmallSince.Where(since => now - since.Value >= limits.MergeAfter && IsHealthy(since.Key)).Select(
             since => Growth.Loads[since.Key]);
@@ -123,6 +126,9 @@ internal sealed class SplitMergePolicy(PlanState state, TimeSpan now)
             },
         };
     }
+
+    private bool MayMerge(int shards) => Growth.Limits is var limits
+        && limits.MergeAfter > TimeSpan.Zero && shards > (limits.MinShards > 0 ? limits.MinShards : Plan.InitialShards);
 
     private string? RegionRefusal() => !Plan.IsFounded ? "the region is not initialized yet"
         : Plan.IsRecovering ? "the region is being recovered"

@@ -29,7 +29,14 @@ internal sealed record NodeHeartbeat(string Name, string Address, string Zone,
     /// <summary>True if the node has had no plan of that <see cref="Origin"/> since it has started.</summary>
     [OmittedWhileEmpty]
     public bool IsOriginFromStorage { get; init; }
+
+    /// <summary>True if the node agrees to pause the heartbeats; see <see cref="PlanState.IsPaused"/>.</summary>
+    [OmittedWhileEmpty]
+    public bool WantsPause { get; init; }
 }
+
+/// <summary>To the next node of the plan, while heartbeats are paused: the sender has just reached the coordinator group.</summary>
+internal sealed record NodeAlive(string Name) : IRegionMessage;
 
 /// <summary>
 /// The region-wide part of a node's settings. Bootstrap uses those of the last required node to arrive; afterwards the most recently
@@ -68,6 +75,10 @@ internal sealed record PlanUpdate(RegionPlan? Plan) : IRegionMessage
     /// <summary>True if a query was answered by a node that its own plan has at another address. That plan may be a copy.</summary>
     [OmittedWhileEmpty]
     public bool IsFromMovedNode { get; init; }
+
+    /// <summary>True if the requester need not log a heartbeat; see <see cref="PlanState.IsPaused"/>.</summary>
+    [OmittedWhileEmpty]
+    public bool IsPaused { get; init; }
 }
 
 /// <summary>An operator's unconditional query for the plan.</summary>

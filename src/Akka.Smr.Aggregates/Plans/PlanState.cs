@@ -26,6 +26,28 @@ internal sealed record PlanState(RegionPlan Plan, [property: JsonPropertyName("T
     [OmittedWhileEmpty]
     public IReadOnlyList<string> DrainedPods { get; init; } = [];
 
+    /// <summary>The nodes that have agreed to a pause since the last heartbeat that did not.</summary>
+    [OmittedWhileEmpty]
+    public IReadOnlyList<string> PauseVotes { get; init; } = [];
+
+    /// <summary>True once all nodes have agreed. They then monitor each other instead of logging heartbeats, and count as live.</summary>
+    [OmittedWhileEmpty]
+    public bool IsPaused { get; init; }
+
+    public PlanState WithPauseVote(string node)
+    {
+        List<string> votes = [.. PauseVotes.Union([node])];
+        return this with { PauseVotes = votes, IsPaused = Plan.Nodes.All(known => votes.Contains(known.Name)) };
+    }
+
+    /// <summary>Discards the votes. If that ends a pause, the silence of each node counts from now.</summary>
+    public PlanState WithoutPause(TimeSpan now) => this with
+    {
+        PauseVotes = [],
+        IsPaused = false,
+        Plan = IsPaused ? Plan with { Nodes = [.. Plan.Nodes.Select(node => node with { HeardAt = now })] } : Plan,
+    };
+
     /// <summary>Replaces the plan, and gives it the next version.</summary>
     public PlanState WithNextPlan(RegionPlan plan) => this with { Plan = plan with { Version = Plan.Version + 1 } };
 
@@ -61,7 +83,7 @@ internal sealed record PlanState(RegionPlan Plan, [property: JsonPropertyName("T
     public NodeLiveness LivenessOf(RegionNode node, TimeSpan now)
     {
         var silence = now - node.HeardAt;
-        var isLive = Parameters is null || silence < Parameters.AwayAfter;
+        var isLive = IsPaused || Parameters is null || silence < Parameters.AwayAfter;
         if (node.IsLeaving)
             return isLive ? NodeLiveness.Leaving : NodeLiveness.Gone;
         return isLive ? NodeLiveness.Available : silence < Parameters!.GoneAfter ? NodeLiveness.Away : NodeLiveness.Gone;

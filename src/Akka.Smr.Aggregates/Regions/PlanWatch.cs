@@ -45,6 +45,7 @@ internal sealed class PlanWatch
         (_timers, _settings, _region, _coordinator, _hasAggregates) = (timers, settings, context.Self, coordinator, replicas is not null);
         _origin = replicas?.Origin;
         _origin?.Start(context);
+        Pause = new HeartbeatPause(context, settings.NodeName);
         _log = context.System.Log;
         _restore = new RestoreSource(settings, Smr.Get(context.System));
         _hasRequestedDecisions = settings.BootstrapsWithCommands;
@@ -61,6 +62,8 @@ internal sealed class PlanWatch
 
     /// <summary>The check that this node is the only one of its name. A reply about it is the plan that precedes a heartbeat.</summary>
     public NodeCopyCheck CopyCheck { get; }
+
+    public HeartbeatPause Pause { get; }
 
     /// <summary>The plan version since which this node is part of the region; null while its plan may be an unchanged copy.</summary>
     public long? ArrivedAt { get; private set; }
@@ -136,6 +139,9 @@ internal sealed class PlanWatch
             _origin?.Keep(origin);
         if (newer is not null && _hasAggregates)
             _restore.Check(newer);
+        var hasResumed = completed.About is NodeHeartbeat && Pause.OnReply(completed.Result.Value as PlanUpdate, plan);
+        if (newer is not null)
+            Pause.End();
         if (completed.About is SmrQuery)
             _isRefreshing = false;
         else if (completed.About is Request.OwnStatus)
@@ -149,7 +155,7 @@ internal sealed class PlanWatch
         else if (completed.About is NodeCopyCheck && _knowsOwnEntry)
             Poll(newer ?? plan);
         else if (completed.About is NodeHeartbeat or NodeCopyCheck or RecordBootstraps or PollDue || !_hasAggregates)
-            SchedulePoll(newer ?? plan, isUrgent: completed is { About: NodeHeartbeat or NodeCopyCheck, Result.IsDone: false });
+            SchedulePoll(newer ?? plan, hasResumed || completed is { About: NodeHeartbeat or NodeCopyCheck, Result.IsDone: false });
         return newer;
     }
 
@@ -262,8 +268,12 @@ internal sealed class PlanWatch
             Backup = _restore.SeedFor(plan),
             Origin = _origin?.Value ?? OriginOf(plan),
             IsOriginFromStorage = _origin?.Value is { } stored && stored != OriginOf(plan),
+            WantsPause = Pause.IsWanted,
         };
-        Ask(heartbeat, MessageKind.Command);
+        var (request, kind) = Pause.IsActive
+            ? (new SmrQuery(new GetPlan(plan.Version), ReadConsistency.Linearizable), MessageKind.Query)
+            : ((object)heartbeat, MessageKind.Command);
+        PlanRequest.Send(_coordinator, request, kind, new ActorCompletion(_region, heartbeat));
     }
 
     private void Ask(object message, MessageKind kind)

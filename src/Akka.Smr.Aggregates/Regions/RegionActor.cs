@@ -52,7 +52,8 @@ internal sealed class RegionActor : TimerActor
         _routes = new RoutingTable(Self, Timers, groups, _watch, _waiting, recorder);
         _sweep = new SuspendedLockSweep(Self, settings, _routes.ShardOf);
         _losses = replicas is null ? null : new PartialTransactionWatch(Context.System, groups, metrics);
-        _stats = replicas is null ? null : new ShardStatsCollector(Self, settings, _routes.ShardOf, coordinator) { Metrics = metrics };
+        _stats = replicas is null ? null
+            : new ShardStatsCollector(Self, settings, _routes.ShardOf, coordinator) { Metrics = metrics, Pause = _watch.Pause };
         _follower = new PlanFollower(Context, groups, _watch, _routes, replicas, recorder, _names, _stats, metrics);
         _router = new RequestRouter(Context, Timers, settings, extractor, _routes, _waiting, _follower);
     }
@@ -111,6 +112,9 @@ internal sealed class RegionActor : TimerActor
                 _watch.Poll(Plan);
                 if (_follower.Site.Role == SiteRole.Standby)
                     _replicas?.StartNextCleanup(Context, Plan);
+                break;
+            case NodeAlive alive:
+                _watch.Pause.OnAlive(alive, Plan);
                 break;
             case SiteView:
                 if (_follower.OnSiteChanged())

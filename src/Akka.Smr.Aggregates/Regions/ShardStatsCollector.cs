@@ -23,6 +23,13 @@ internal sealed class ShardStatsCollector(IActorRef region, RegionSettings setti
     // No shard can split until the coordinator has a report from this node, so the first report is retried with each heartbeat.
     private bool _hasReported;
 
+    // The loads that the coordinator has acknowledged, and the plan version under which their measurement began.
+    private (IReadOnlyList<ShardLoad> Loads, long Version)? _acknowledged;
+    private long _version;
+
+    /// <summary>While it is active, an unchanged report is not repeated.</summary>
+    public required HeartbeatPause Pause { get; init; }
+
     /// <summary>Receives each measurement.</summary>
     public required RegionMetrics Metrics { get; init; }
 
@@ -32,7 +39,7 @@ internal sealed class ShardStatsCollector(IActorRef region, RegionSettings setti
         if (_pendingReplies > 0 || !plan.IsFounded || plan.Find(settings.NodeName) is null
             || (_hasReported && now - _startedAt < settings.Growth.WeighInterval))
             return;
-        (_interval, _startedAt, _previous, _samples) = (now - _startedAt, now, _samples, []);
+        (_interval, _startedAt, _previous, _samples, _version) = (now - _startedAt, now, _samples, [], plan.Version);
         foreach (var group in plan.Groups.Where(
             group => _hasReported && group.Members[0] == settings.NodeName && plan.Slices.Contains(group.Number)))
             Ask(shardOf(group.Number), new SmrQuery(new GetShardStats(), ReadConsistency.Local), new StatsRequest(group.Number));
@@ -48,6 +55,7 @@ internal sealed class ShardStatsCollector(IActorRef region, RegionSettings setti
         if (completed.About is not StatsRequest(var shard))
         {
             _hasReported |= completed.Result.IsDone;
+            _acknowledged = completed is { Result.IsDone: true, About: ShardStatsReport report } ? (report.Loads, _version) : null;
             return true;
         }
 
@@ -80,7 +88,8 @@ internal sealed class ShardStatsCollector(IActorRef region, RegionSettings setti
         Metrics.Measured([.. _loads]);
         Metrics.Locks = [.. _samples.Select(static sample => (sample.Key, sample.Value.Locks))];
         _loads.Clear();
-        Ask(coordinator, report, report);
+        if (!Pause.IsActive || _acknowledged is not var (loads, version) || version != _version || report.Loads.Except(loads).Any())
+            Ask(coordinator, report, report);
     }
 
     private void Ask(IActorRef group, object request, object about)

@@ -38,6 +38,9 @@ internal sealed record Feature(string Name, int Level)
     /// <summary>A node opens its own session even if named sessions fill the table.</summary>
     public static Feature ReservedSessions { get; } = new("A reserved session", 8);
 
+    /// <summary>The nodes of an idle region log no heartbeats, and count as live meanwhile.</summary>
+    public static Feature PausedHeartbeats { get; } = new("Pausing a region's heartbeats", 8);
+
     /// <summary>One command of the topics' cleaner visits many partitions, and a long retention is applied less often.</summary>
     public static Feature BatchedCleaning { get; } = new("Cleaning several partitions in one command", 8);
 

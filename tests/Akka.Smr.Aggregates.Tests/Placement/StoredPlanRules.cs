@@ -77,6 +77,8 @@ public sealed class StoredPlanRules
             new NodeHeartbeat("n1", "a", "z", Parameters, 6) { Origin = "" }),
         ("carry-1", $$"""{"What":{{HandoverJson}},"FromAt":[],"ToAt":[],"NeedsRecord":true}""",
             new RunHandover(Handover, [], []) { NeedsRecord = true }),
+        ("alive-1", """{"Name":"n1"}""", new NodeAlive("n1")),
+        ("news-1", """{"Plan":null,"IsPaused":true}""", new PlanUpdate(null) { IsPaused = true }),
         ("dismiss-pods-1", """{"Pods":["a-3"],"IsLeaving":true}""", new DismissPods(["a-3"], IsLeaving: true)),
         ("state-1",
             """{"Plan":{"Version":0,"Replicas":0,"IsHeld":false,"Nodes":[],"Groups":[],"Slices":[]},"Terms":null,"DrainedPods":["a-3"]}""",

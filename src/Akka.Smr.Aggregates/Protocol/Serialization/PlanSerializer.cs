@@ -36,6 +36,7 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
         ["dismiss-pods-1"] = typeof(DismissPods),
         ["move-1"] = typeof(MoveMember),
         ["enlist-1"] = typeof(NodeHeartbeat),
+        ["alive-1"] = typeof(NodeAlive),
         ["get-1"] = typeof(GetPlan),
         ["show-1"] = typeof(ShowPlan),
         ["news-1"] = typeof(PlanUpdate),
