@@ -83,7 +83,7 @@ public sealed class ResultTests
     });
 
     [Fact]
-    public void Block_that_fills_the_overlay_twice_does_not_wait_for_its_own_confirmation() => SimulatedWorld.Run(1, static world =>
+    public void Block_that_fills_the_overlay_twice_keeps_its_limit_without_a_confirmation() => SimulatedWorld.Run(1, static world =>
     {
         var group = new VirtualGroup(world, Parties.Roster(), "akka.smr.group.tables.overlay-bytes = 64KiB");
         group.Machine = static _ => Props.Create<WideRows>();
@@ -98,7 +98,11 @@ public sealed class ResultTests
         public WideRows()
         {
             var rows = Table<long, byte[]>("rows");
-            Command<Add>(add => (rows[add.Amount] = new byte[30_000]).LongLength);
+            Command<Add>(add =>
+            {
+                Assert.InRange(Definition.Rows!.OverlayBytes, 0, 64 << 10);
+                return (rows[add.Amount] = new byte[30_000]).LongLength;
+            });
         }
     }
 }

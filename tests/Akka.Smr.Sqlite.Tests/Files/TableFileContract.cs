@@ -86,6 +86,7 @@ public abstract class TableFileContract
         TableRows rows = new() { IsReadOnly = false }, neverWritten = new() { IsReadOnly = false };
         var model = NewModel();
         TableLayer? frozen = null;
+        SpillChanges? spill = null;
         for (var index = 1; index <= 1500; index++)
         {
             var next = new SortedDictionary<byte[], byte[]>(model, model.Comparer);
@@ -101,6 +102,10 @@ public abstract class TableFileContract
             model = succeeds ? next : model;
             Array.ForEach([rows, neverWritten], each => (succeeds ? (Action)each.Accept : each.Discard)());
             rows.Release();
+            if (spill is not null && random.Next(2) == 0)
+                WriteSpill();
+            else if (seed > 1 && random.Next(12) == 0)
+                spill ??= rows.Spill();
             if (random.Next(15) > 0)
                 continue;
             if (frozen is null)
@@ -109,13 +114,23 @@ public abstract class TableFileContract
                 continue;
             }
 
+            WriteSpill();
             files.Write(CheckpointOf(files, index, frozen));
             Assert.Equal(DigestOf(neverWritten), DigestOf(rows));
             rows.OnCheckpointWritten(files.View);
+            if (frozen.Spilled is { } obsolete)
+                files.Spills.Delete(obsolete);
             frozen = null;
         }
 
         Assert.Equal(Show(model), Show(rows.Scan([], null, int.MaxValue)));
+
+        void WriteSpill()
+        {
+            rows.Release();
+            spill?.Spill.OnWritten(files.Spills.Write(spill));
+            spill = null;
+        }
     }
 
     /// <summary>Two sources take checkpoints at different entries. The copy changes between them, and is sometimes late.</summary>

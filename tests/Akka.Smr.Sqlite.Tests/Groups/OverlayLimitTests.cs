@@ -48,9 +48,7 @@ public sealed class OverlayLimitTests
             var leader = StartBurst(group);
             group.World[leader].Kill();
             group.Group.Start(leader);
-
-            // A timeout during the election allows one more overlay.
-            AssertCompleteAndBounded(group, overlays: 2);
+            AssertCompleteAndBounded(group);
         },
         members);
 
@@ -62,7 +60,25 @@ public sealed class OverlayLimitTests
             group.World[node].Kill();
 
         group.Until(() => group.Await(group[survivor].Query<long>(new GetTotal(), ReadConsistency.Local)).Value == Commands);
+        Assert.InRange(_peakBytes, Limit / 2, Limit);
     });
+
+    [Fact]
+    public void Overlay_keeps_its_limit_during_the_replay_for_an_acceptance() => Run(
+        group =>
+        {
+            group.Await(Burst(group, group.Leader(), rowBytes: 1));
+            group.AssertConverged();
+            group.World["n1"].Kill();
+            group.Group.Start("n1", Props.Create(() => new Amplifier(this, true)));
+            group.Until(() => group.Status("n1").FaultKind == ReplicaFault.Diverged);
+
+            TableGroup.Done(group.Await(group["n1"].AcceptChangedResults(group.Status("n1").Members[0])));
+
+            Assert.InRange(_peakBytes, Limit / 2, Limit);
+            Assert.Equal(Commands, group.File("n1").Scan(KeySpace.Rows, KeyRange.All).Count(static row => row.Value.Length >= RowBytes));
+        },
+        members: 1);
 
     [Fact]
     public void Receipt_that_is_read_ahead_keeps_a_wrong_result_out_of_the_file() => Run(group =>
@@ -92,11 +108,11 @@ public sealed class OverlayLimitTests
         return leader;
     }
 
-    private void AssertCompleteAndBounded(TableGroup group, int overlays = 1)
+    private void AssertCompleteAndBounded(TableGroup group)
     {
         group.AssertConverged();
         Assert.Equal(Commands, group.Query<long>(new GetTotal(), group.Leader()));
-        Assert.InRange(_peakBytes, Limit / 2, overlays * Limit);
+        Assert.InRange(_peakBytes, Limit / 2, Limit);
     }
 
     private void Run(Action<TableGroup> script, int members = 3, string settings = "") => TableGroup.Run(

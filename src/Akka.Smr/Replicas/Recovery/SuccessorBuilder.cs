@@ -89,7 +89,7 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
             case SnapshotNotStored failed:
                 Fail($"A snapshot could not be stored: {failed.Reason}");
                 break;
-            case OpenTables or TableCheckpoint:
+            case OpenTables or TableCheckpoint or SpillChanges or DeleteSpill:
                 _tables ??= Context.Watch(Context.ActorOf(TablesActor.Props(settings, order.Group, self.Storage, isOfReplica: false)));
                 _tables.Forward(message);
                 break;

@@ -73,6 +73,8 @@ internal sealed class ReplicaTables(
         routes.From<SnapshotStagedHere>(store, staged => OnStaged(staged.Transfer));
         routes.From<OpenTables>(machine, open => Actor.Tell(open with { Damage = _host.TableDamage }, machine));
         routes.From<TableCheckpoint>(machine, OnCheckpoint);
+        routes.From<SpillChanges>(machine, spill => Actor.Tell(spill, machine));
+        routes.From<DeleteSpill>(machine, obsolete => Actor.Tell(obsolete, machine));
         routes.From<CheckpointAwaitsReceipt>(machine, _ => incarnation.Step(Input.SnapshotAwaitsEntries()));
         routes.From<TablesCopied>(IsFrom, OnCopied);
         routes.From<TablesUnusable>(IsFrom, OnUnusable);

@@ -174,7 +174,7 @@ internal sealed class EntryApplier(
     /// </summary>
     private bool WaitsForCheckpoint(EntryBatch batch)
     {
-        if (tables.AwaitsReceipt && !tables.MustPauseForReceipt)
+        if (tables.AwaitsReceipt && tables.TryMakeRoom())
             return false;
         if (batch.HasUnreported)
             reporter.Report(batch);
@@ -185,7 +185,7 @@ internal sealed class EntryApplier(
         }
 
         (context.Mode, _interrupted) = (new MachineMode.AwaitingCheckpoint(), batch);
-        if (tables.AwaitsReceipt)
+        if (tables.MayPauseForReceipt)
             tables.ReportPause();
         return true;
     }

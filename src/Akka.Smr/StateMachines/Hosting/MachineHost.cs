@@ -184,6 +184,10 @@ internal sealed class MachineHost
                 if (_events.OnStored(window))
                     RunWaiting();
                 return true;
+            case ChangesSpilled spilled:
+                if (_tables.OnSpilled(spilled))
+                    RunWaiting();
+                return true;
             case CheckpointWritten written:
                 _applier.ReportInterrupted();
                 if (_tables.OnWritten(written))

@@ -18,7 +18,7 @@ namespace Akka.Smr.StateMachines.Hosting;
 /// </summary>
 internal sealed class TableCheckpoints(MachineContext context)
 {
-    // A smaller overlay is not worth the round trip of a receipt.
+    // A smaller overlay is not worth the round trip of a receipt, or a temporary file.
     private const long MinPauseBytes = 64 << 10;
 
     private readonly StateMachineVersions _versions = context.Versions;
@@ -37,8 +37,8 @@ internal sealed class TableCheckpoints(MachineContext context)
     // The size of the overlay when the last checkpoint could not be taken; zero if it could.
     private long _failedAtBytes;
 
-    // The size of the overlay when the last wait for this checkpoint's receipt was given up; zero if none was.
-    private long _gaveUpAtBytes;
+    // True if the wait for a receipt was given up since the overlay was last emptied.
+    private bool _hasGivenUp;
 
     /// <summary>True if the next checkpoint is the initial state of a successor group.</summary>
     public bool FoundsGroup { get; set; }
@@ -53,17 +53,17 @@ internal sealed class TableCheckpoints(MachineContext context)
     /// <summary>True if the checkpoint in progress is held back until a receipt confirms its results.</summary>
     public bool AwaitsReceipt => IsWriting && !IsWritingConfirmed;
 
-    /// <summary>
-    /// True if a full overlay must stop growing until that receipt comes. None comes before an acceptance, or within an external block.
-    /// </summary>
-    public bool MustPauseForReceipt => _entries.Results.PendingAcceptance is null && _settings.ExternalOrder is null
-        && RequiredRows.OverlayBytes - _gaveUpAtBytes >= Math.Max(_memory.OverlayBytes(_settings), MinPauseBytes);
+    /// <summary>True if a pause may bring that receipt. None comes before an acceptance, or within an external block.</summary>
+    public bool MayPauseForReceipt => AwaitsReceipt && _entries.Results.PendingAcceptance is null && _settings.ExternalOrder is null
+        && !_hasGivenUp && RequiredRows.Spilled is not { IsWriting: true };
 
     public bool AreInUse => _written is not null || _writing is not null
         || (_versions.CurrentOrNull?.Definition is { Rows: not null } definition && definition.UsesRows?.Invoke() != false);
 
-    public bool IsOverlayFull =>
-        _versions.Rows is { } rows && rows.OverlayBytes >= _memory.OverlayBytes(_settings) + (2 * _failedAtBytes) && AreInUse;
+    public bool IsOverlayFull => _versions.Rows is { } rows
+        && (rows.OverlayBytes >= _memory.OverlayBytes(_settings) + (2 * _failedAtBytes)
+            || (rows.Spilled is not null && !IsWriting && _failedAtBytes == 0))
+        && AreInUse;
 
     private bool IsWritingConfirmed =>
         _entries.Results.PendingAcceptance is null && _entries.Results.VerifiedUpTo(_entries.Position.At.Index) >= _writing?.Index
@@ -120,12 +120,12 @@ internal sealed class TableCheckpoints(MachineContext context)
         catch (Exception thrown) when (thrown is not TableFileException)
         {
             context.Log.Error(thrown, "The state machine of group {0} could not take a checkpoint at {1}", _settings.Name, at);
-            _failedAtBytes = rows.OverlayBytes;
+            _failedAtBytes = Math.Max(1, rows.OverlayBytes);
             AbandonMarker(thrown.Message);
             return;
         }
 
-        (_writing, _failedAtBytes, _gaveUpAtBytes) = (at, 0, 0);
+        (_writing, _failedAtBytes, _hasGivenUp) = (at, 0, false);
         var checkpoint = new TableCheckpoint(rows.Generation, at, rows.Freeze(), root);
         context.Report(checkpoint with { IsFirst = _written is null, FoundsGroup = FoundsGroup });
     }
@@ -135,15 +135,36 @@ internal sealed class TableCheckpoints(MachineContext context)
     {
         if (written.Generation != RequiredRows.Generation)
             return false;
+        if (RequiredRows.FrozenSpill is { } spill)
+            context.Report(new DeleteSpill(spill));
         RequiredRows.OnCheckpointWritten(written.View);
         (_written, _writing) = (_writing, null);
         if (context.Mode is MachineMode.Diverged)
             return false;
         ContinueMarker();
-        if (context.Mode is not MachineMode.AwaitingCheckpoint)
+        return TryResume();
+    }
+
+    /// <summary>
+    /// Handles a full overlay while the previous checkpoint is not confirmed. Returns true if the batch continues, because the overlay is
+    /// small, or moves to a temporary file.
+    /// </summary>
+    public bool TryMakeRoom()
+    {
+        if (RequiredRows.OverlayBytes < MinPauseBytes)
+            return true;
+        if (MayPauseForReceipt || RequiredRows.Spilled is { IsWriting: true })
             return false;
-        context.Mode = new MachineMode.Running();
+        _hasGivenUp = false;
+        context.Report(RequiredRows.Spill());
         return true;
+    }
+
+    /// <summary>Handles changes that are in their temporary file. Returns true if a batch may have been waiting for that.</summary>
+    public bool OnSpilled(ChangesSpilled spilled)
+    {
+        spilled.Spill.OnWritten(spilled.View);
+        return spilled.Spill == RequiredRows.Spilled && TryResume();
     }
 
     public void ReportPause() => context.Report(new ApplyingPaused(_entries.Results.VerifiedUpTo(_entries.Position.At.Index)));
@@ -155,7 +176,7 @@ internal sealed class TableCheckpoints(MachineContext context)
             return false;
         if (ahead.Receipts.Count == 0)
         {
-            (context.Mode, _gaveUpAtBytes) = (new MachineMode.Running(), RequiredRows.OverlayBytes);
+            (context.Mode, _hasGivenUp) = (new MachineMode.Running(), true);
             return true;
         }
 
@@ -200,6 +221,14 @@ internal sealed class TableCheckpoints(MachineContext context)
             RestoreRoot(backup.Header.Snapshot, at, page.Root);
             _written = at;
         }
+    }
+
+    private bool TryResume()
+    {
+        if (context.Mode is not MachineMode.AwaitingCheckpoint)
+            return false;
+        context.Mode = new MachineMode.Running();
+        return true;
     }
 
     private void ContinueMarker()

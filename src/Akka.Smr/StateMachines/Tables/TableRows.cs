@@ -37,8 +37,14 @@ internal sealed class TableRows
     /// <summary>Changes whenever all rows are replaced.</summary>
     public int Generation { get; private set; }
 
-    /// <summary>The size of the changes that no checkpoint has taken yet.</summary>
+    /// <summary>The size of the changes in memory that no checkpoint has taken yet.</summary>
     public long OverlayBytes => _overlay.Bytes;
+
+    /// <summary>The overlay's changes that are in a temporary file; null for none.</summary>
+    public SpilledChanges? Spilled => _overlay.Spilled;
+
+    /// <summary>The same for the overlay that is being checkpointed.</summary>
+    public SpilledChanges? FrozenSpill => _frozen.Spilled;
 
     /// <summary>False if rows record no index, because it would differ between replicas.</summary>
     public bool RecordsIndexes { get; set; } = true;
@@ -143,19 +149,10 @@ internal sealed class TableRows
     /// <summary>Removes a range past the command's buffer; see <see cref="PutUnbuffered"/>.</summary>
     public void RemoveRangeUnbuffered(byte[] from, byte[] toExclusive) => _overlay.Remove(new KeyRange(from, toExclusive));
 
-    /// <summary>Writes the number of rows and the sum of their hashes. It reads only the rows that changed since the checkpoint.</summary>
+    /// <summary>Writes the number of rows and the sum of their hashes. Unless changes were spilled, it reads only changed rows.</summary>
     public void WriteDigest(IBufferWriter<byte> destination)
     {
-        var changes = new TableLayer();
-        changes.Merge(_frozen);
-        changes.Merge(_overlay);
-
-        // The result is the same whether or not the file already has the frozen changes.
-        var sum = (_file is null ? null : TableSummary.Of(_file))?.Sum ?? default;
-        foreach (var row in changes.Ranges.SelectMany(range => _file?.Scan(KeySpace.Rows, range) ?? []))
-            sum = sum.Without(row);
-        foreach (var row in changes.Rows)
-            sum = sum.Without(changes.IsInRemovedRange(row.Key) ? null : _file?.Find(KeySpace.Rows, row.Key)).With(row);
+        var sum = (Spilled ?? FrozenSpill) is null ? SumFromChanges() : SumOfAllRows();
         var bytes = destination.GetSpan(2 * sizeof(long));
         BinaryPrimitives.WriteInt64LittleEndian(bytes, sum.Count);
         BinaryPrimitives.WriteUInt64LittleEndian(bytes[sizeof(long)..], sum.Hash);
@@ -195,6 +192,15 @@ internal sealed class TableRows
         return _frozen;
     }
 
+    /// <summary>Empties the overlay's memory, and returns the request to store its changes. The previous one must be complete.</summary>
+    public SpillChanges Spill()
+    {
+        var (changes, spill) = (_overlay, Spilled ?? new SpilledChanges());
+        (changes.Spilled, _overlay) = (null, new TableLayer { Spilled = spill });
+        spill.Add(changes);
+        return new SpillChanges(Generation, spill, changes);
+    }
+
     /// <summary>Drops the frozen changes, which the file now has.</summary>
     public void OnCheckpointWritten(ITableView file) => (_file, _frozen) = (file, new TableLayer());
 
@@ -208,16 +214,40 @@ internal sealed class TableRows
     }
 
     /// <summary>Ends the file's read transaction, which would otherwise keep its write-ahead log from being reset.</summary>
-    public void Release() => _file?.Release();
+    public void Release()
+    {
+        _file?.Release();
+        Spilled?.Release();
+        FrozenSpill?.Release();
+    }
+
+    private RowSum SumFromChanges()
+    {
+        var changes = new TableLayer();
+        changes.Merge(_frozen);
+        changes.Merge(_overlay);
+
+        // The result is the same whether or not the file already has the frozen changes.
+        var sum = (_file is null ? null : TableSummary.Of(_file))?.Sum ?? default;
+        foreach (var row in changes.Ranges.SelectMany(range => _file?.Scan(KeySpace.Rows, range) ?? []))
+            sum = sum.Without(row);
+        foreach (var row in changes.Rows)
+            sum = sum.Without(changes.IsInRemovedRange(row.Key) ? null : _file?.Find(KeySpace.Rows, row.Key)).With(row);
+        return sum;
+    }
+
+    private RowSum SumOfAllRows() => _overlay
+        .Scan(KeyRange.All, descending: false, range => _frozen.Scan(range, false, part => _file?.Scan(KeySpace.Rows, part) ?? []))
+        .Aggregate(default(RowSum), static (sum, row) => sum.With(row));
 
     private TableRow? FindInLayers(byte[] key) => _buffer.Find(key) is not { } row ? FindAccepted(key) : row.IsRemoval ? null : row;
 
     private TableRow? FindAccepted(byte[] key)
     {
-        if ((_overlay.Find(key) ?? _frozen.Find(key)) is { } changed)
-            return changed.IsRemoval ? null : changed;
         try
         {
+            if ((_overlay.Find(key) ?? _frozen.Find(key)) is { } changed)
+                return changed.IsRemoval ? null : changed;
             return _file?.Find(KeySpace.Rows, key);
         }
         catch (Exception thrown) when (thrown is IOException or InvalidDataException)

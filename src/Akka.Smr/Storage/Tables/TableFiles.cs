@@ -34,6 +34,8 @@ internal sealed class TableFiles(ITableStorage storage, GroupSettings settings, 
 
     public string Name => _name;
 
+    public SpillFiles Spills => field ??= new(storage, _name, OpenFile);
+
     /// <inheritdoc cref="ITableFile.HasRemovedValues" />
     public bool HasRemovedValues => _file is { HasRemovedValues: true };
 
@@ -55,7 +57,7 @@ internal sealed class TableFiles(ITableStorage storage, GroupSettings settings, 
             && name[(settings.Name.Length + 1)..].Split('-') is [{ Length: 16 } id, { Length: 8 }, _, ..] && id.All(char.IsAsciiHexDigit)
             && !name.StartsWith(PrefixOf(settings, owner), StringComparison.Ordinal));
 
-    /// <summary>Deletes the files that belong to the group before a recovery.</summary>
+    /// <summary>Deletes the files that belong to the group before a recovery, and the spill files of earlier incarnations.</summary>
     public void DeleteOtherEpochs()
     {
         foreach (var name in storage.List())
@@ -104,8 +106,8 @@ internal sealed class TableFiles(ITableStorage storage, GroupSettings settings, 
             _file = OpenFile(_name);
         }
 
-        var changes = checkpoint.Changes.Ranges.Select(TableChange.Of)
-            .Concat(checkpoint.Changes.Rows.Select(static row => new TableChange(row)));
+        Spills.DeleteBefore(checkpoint.Generation);
+        var changes = Spills.ChangesOf(checkpoint.Changes);
         TableSummary? summary = null;
         File.Write(file => summary = Checkpoints.Write(
             file, changes, checkpoint.At, checkpoint.Root, checkpoint.FoundsGroup ? 0 : settings.Tables.KeptCheckpoints, Observer));
@@ -146,6 +148,7 @@ internal sealed class TableFiles(ITableStorage storage, GroupSettings settings, 
     {
         Close();
         CloseCopy();
+        Spills.Dispose();
     }
 
     private static string PrefixOf(GroupSettings settings, StorageId owner) =>

@@ -24,7 +24,10 @@ internal sealed class TableLayer
     /// <summary>The approximate size in memory.</summary>
     public long Bytes => _rowBytes + ((long)OverheadBytes * _ranges.Count) + _ranges.KeyBytes;
 
-    public bool IsEmpty => Changes == 0;
+    /// <summary>The layer's earlier changes; null if all are in memory. Only lookups and scans include them.</summary>
+    public SpilledChanges? Spilled { get; set; }
+
+    public bool IsEmpty => Changes == 0 && Spilled is null;
 
     /// <summary>The rows and removals, in key order. Each enumeration sorts a copy.</summary>
     public IEnumerable<TableRow> Rows
@@ -43,8 +46,9 @@ internal sealed class TableLayer
     private int Changes => _rows.Count + _ranges.Count;
 
     /// <summary>Returns the row or the removal of a key; null if this layer does not affect the key.</summary>
-    public TableRow? Find(byte[] key) =>
-        _rows.TryGetValue(key, out var stored) ? new TableRow(key, stored) : IsInRemovedRange(key) ? TableRow.Removal(key) : null;
+    public TableRow? Find(byte[] key) => _rows.TryGetValue(key, out var stored) ? new TableRow(key, stored)
+        : IsInRemovedRange(key) ? TableRow.Removal(key)
+        : Spilled?.Find(key);
 
     public bool IsInRemovedRange(byte[] key) => _ranges.Find(key) is not null;
 
@@ -103,7 +107,8 @@ internal sealed class TableLayer
         ? below(range)
         : _empty.Scan(range, descending, part => Merged(Within(part, descending), Below(part, descending, below), descending ? -1 : 1));
 
-    private static IEnumerable<TableRow> Merged(IEnumerable<TableRow> own, IEnumerable<TableRow> below, int direction)
+    /// <summary>Merges two sorted sequences. The first one wins for equal keys. A direction of -1 means descending.</summary>
+    public static IEnumerable<TableRow> Merged(IEnumerable<TableRow> own, IEnumerable<TableRow> below, int direction)
     {
         using var upper = own.GetEnumerator();
         using var lower = below.GetEnumerator();
@@ -127,7 +132,10 @@ internal sealed class TableLayer
     /// <summary>Returns the rows below that no removed range hides, and one removal for each such range that the scan passes.</summary>
     private IEnumerable<TableRow> Below(KeyRange range, bool descending, Func<KeyRange, IEnumerable<TableRow>> below) =>
         _ranges.Gaps(range, descending).SelectMany(gap =>
-            KeyRange.Compare(gap.To, range.To) == 0 ? below(gap)
-            : descending ? below(gap).Prepend(TableRow.Removal(gap.To))
-            : below(gap).Append(TableRow.Removal(gap.To)));
+        {
+            var rows = Spilled?.Scan(gap, descending, below) ?? below(gap);
+            return KeyRange.Compare(gap.To, range.To) == 0 ? rows
+                : descending ? rows.Prepend(TableRow.Removal(gap.To))
+                : rows.Append(TableRow.Removal(gap.To));
+        });
 }

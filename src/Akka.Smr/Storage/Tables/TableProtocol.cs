@@ -35,6 +35,15 @@ internal sealed record TableCheckpoint(int Generation, EntryId At, TableLayer Ch
 /// <summary>The reply to <see cref="TableCheckpoint"/>.</summary>
 internal sealed record CheckpointWritten(int Generation, ITableView View) : ILocalMessage;
 
+/// <summary>From the state machine, through its parent: store changes temporarily. The reply is <see cref="ChangesSpilled"/>.</summary>
+internal sealed record SpillChanges(int Generation, SpilledChanges Spill, TableLayer Changes) : ILocalMessage;
+
+/// <summary>The reply to <see cref="SpillChanges"/>.</summary>
+internal sealed record ChangesSpilled(SpilledChanges Spill, ITableView View) : ILocalMessage;
+
+/// <summary>From the state machine, through its parent: it now reads these changes from a checkpoint.</summary>
+internal sealed record DeleteSpill(SpilledChanges Spill) : ILocalMessage;
+
 /// <summary>From the state machine: a snapshot is waiting for a checkpoint that needs later entries.</summary>
 internal sealed record CheckpointAwaitsReceipt : ILocalMessage;
 

@@ -84,7 +84,14 @@ internal sealed class TablesActor(GroupSettings settings, GroupId group, Storage
             case TableCheckpoint checkpoint when checkpoint.Generation >= _generation:
                 Write(checkpoint);
                 break;
+            case SpillChanges spill:
+                Sender.Tell(new ChangesSpilled(spill.Spill, Files.Spills.Write(spill)));
+                break;
+            case DeleteSpill obsolete:
+                Files.Spills.Delete(obsolete.Spill);
+                break;
             case OpenTables open:
+                Files.Spills.DeleteBefore(open.Generation);
                 (_opening, _generation) = ((open, Sender), open.Generation);
                 Files.Damage ??= open.Damage;
                 TryOpen();
