@@ -8,7 +8,7 @@ namespace Akka.Smr.Persistence.Store;
 /// parts. Each later <see cref="Sweep"/> turns one part into rows, and <see cref="PageReader"/> makes readers wait for those rows.
 /// </summary>
 internal sealed class EventAppender(
-    JournalTables tables, ApplyContext apply, OffsetMarks marks, EventTable events, BlobTable blobs, SweepTimer sweep)
+    JournalTables tables, ApplyContext apply, OffsetMarks marks, StreamIndex index, EventTable events, BlobTable blobs, SweepTimer sweep)
 {
     // Bounds the size of the head, which every request reads.
     private const int MaxUnfinishedWrites = 8;
@@ -69,6 +69,7 @@ internal sealed class EventAppender(
             LastSequenceNr = append.LastSequenceNr,
         });
         (stream.Highest, stream.Writer, stream.LastOffset) = (append.LastSequenceNr, append.Fence.Writer, head.LastOffset);
+        index.CloseRun(append.PersistenceId, stream);
         events.ListId(append.PersistenceId, stream, first);
         tables.SetStream(append.PersistenceId, stream);
         tables.Head = head;
@@ -89,7 +90,7 @@ internal sealed class EventAppender(
         {
             (write.StoredOffset, write.StoredSequenceNr) = (write.StoredOffset + 1, written.SequenceNr);
             if (written.SequenceNr > stream.DeletedTo)
-                events.Put(write.StoredOffset, RowOf(written, write.PersistenceId, write.Writer, write.Timestamp), stream);
+                events.Put(write.StoredOffset, RowOf(written, write.PersistenceId, write.Writer, write.Timestamp), stream, isAppended: false);
             else
                 blobs.Delete(written.Payload.Blob);
         }

@@ -5,19 +5,22 @@ using Google.Protobuf;
 namespace Akka.Smr.Persistence.Store;
 
 /// <summary>Stores and deletes events with their index rows. A deletion hides events at once, and removes their rows in steps.</summary>
-internal sealed class EventTable(JournalTables tables, OffsetMarks marks, BlobTable blobs, SweepTimer sweep)
+internal sealed class EventTable(JournalTables tables, StreamIndex index, OffsetMarks marks, BlobTable blobs, SweepTimer sweep)
 {
     // From version 2 on, this many tags count as one more event towards the limit of a command.
     private const int TagsPerEvent = 8;
 
     /// <summary>
     /// Stores an event with its index rows at a free offset, and lists its id. The caller claims the event's blob, updates the highest
-    /// number and the last offset, and stores the stream's row.
+    /// number and the last offset, and stores the stream's row. Only an appended event may share a row of the index.
     /// </summary>
-    public void Put(long offset, EventRow row, StreamRow stream)
+    public void Put(long offset, EventRow row, StreamRow stream, bool isAppended = true)
     {
         tables.Events[offset] = row.ToByteArray();
-        tables.Offsets[(row.PersistenceId, row.SequenceNr)] = Numbers.ToRow(offset);
+        if (isAppended)
+            index.Append(row.PersistenceId, stream, row.SequenceNr, offset);
+        else
+            index.Insert(row.PersistenceId, row.SequenceNr, offset);
         foreach (var tag in row.Tags)
             tables.Tags[(tag, offset)] = [];
         if (marks.AreStored)
@@ -34,13 +37,12 @@ internal sealed class EventTable(JournalTables tables, OffsetMarks marks, BlobTa
         tables.Ids[offset] = Encoding.UTF8.GetBytes(persistenceId);
     }
 
-    /// <summary>Removes an existing event with its index rows and its blob. The caller updates the stream's row.</summary>
+    /// <summary>Removes an existing event with its tags and its blob. The caller updates the index and the stream's row.</summary>
     /// <returns>The number of its tags.</returns>
     public int Remove(long offset)
     {
         var row = EventRow.Parser.ParseFrom(tables.Events[offset]);
         tables.Events.Remove(offset);
-        tables.Offsets.Remove((row.PersistenceId, row.SequenceNr));
         foreach (var tag in row.Tags)
             tables.Tags.Remove((tag, offset));
         blobs.Delete(row.Payload.Blob);
@@ -83,7 +85,7 @@ internal sealed class EventTable(JournalTables tables, OffsetMarks marks, BlobTa
     /// <summary>Removes an id from the list if it has no events after its deletion mark. The caller stores the stream's row.</summary>
     private void UnlistIfEmpty(string persistenceId, StreamRow stream)
     {
-        if (stream.ListedAt == 0 || tables.Offsets.Scan((persistenceId, stream.DeletedTo + 1), (persistenceId, long.MaxValue), 1).Count > 0
+        if (stream.ListedAt == 0 || index.Scan(persistenceId, stream, stream.DeletedTo + 1, long.MaxValue, 1).Count > 0
             || tables.Head.Unfinished.Any(write => write.PersistenceId == persistenceId && write.LastSequenceNr > stream.DeletedTo))
         {
             return;
@@ -96,19 +98,20 @@ internal sealed class EventTable(JournalTables tables, OffsetMarks marks, BlobTa
     /// <summary>Removes the first events of an id up to a number. Returns the work done. Below the limit, none remain.</summary>
     private int RemoveUpTo(string persistenceId, long mark, int limit)
     {
-        var work = 0;
-        foreach (var ((_, number), offset) in tables.Offsets.Scan((persistenceId, 0), (persistenceId, mark + 1), limit))
+        var (stream, work, last) = (tables.StreamOf(persistenceId), 0, 0L);
+        foreach (var (number, offset) in index.Scan(persistenceId, stream, 0, mark + 1, limit))
         {
-            var tags = Remove(Numbers.FromRow(offset));
-            work += 1 + (marks.AreStored ? tags / TagsPerEvent : 0);
-            if (work < limit)
-                continue;
-
-            // This changes no row. The next step skips a removed range at once, but would read each single removal since the checkpoint.
-            tables.Offsets.RemoveRange((persistenceId, 0), (persistenceId, number + 1));
-            break;
+            var tags = Remove(offset);
+            (work, last) = (work + 1 + (marks.AreStored ? tags / TagsPerEvent : 0), number);
+            if (work >= limit)
+                break;
         }
 
+        index.RemoveUpTo(persistenceId, stream, last);
+
+        // This changes no row, but replaces the single removals in memory.
+        if (work >= limit)
+            tables.Offsets.RemoveRange((persistenceId, 0), (persistenceId, last + 1));
         return work;
     }
 }

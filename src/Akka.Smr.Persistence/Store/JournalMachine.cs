@@ -27,12 +27,13 @@ internal sealed class JournalMachine : TableStateMachine
         var api = new StateMachineApi(this);
         var marks = new OffsetMarks(tables, Apply, () => api.Origin);
         var blobs = new BlobTable(tables, Apply, Timers, sweep);
-        var events = new EventTable(tables, marks, blobs, sweep);
-        var appender = new EventAppender(tables, Apply, marks, events, blobs, sweep);
+        var index = new StreamIndex(tables, () => marks.AreStored && api.CommandHas(Feature.SparseJournalIndex));
+        var events = new EventTable(tables, index, marks, blobs, sweep);
+        var appender = new EventAppender(tables, Apply, marks, index, events, blobs, sweep);
         var snapshots = new SnapshotTable(tables, marks, blobs);
         var importer = new RowImporter(tables, marks, events, snapshots, blobs);
         var archives = new ArchiveTable(tables, marks, events, blobs);
-        var pages = new PageReader(tables, marks);
+        var pages = new PageReader(tables, index, marks);
 
         Change<Append>(appender.Append);
         Change<AppendParts>(command => tables.Refusal() ?? appender.Commit(command));

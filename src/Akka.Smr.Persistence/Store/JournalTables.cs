@@ -15,7 +15,7 @@ internal sealed class JournalTables
     /// <summary>The <see cref="EventRow"/> at each offset.</summary>
     public required Table<long, byte[]> Events { get; init; }
 
-    /// <summary>The offset of each persistence id and sequence number.</summary>
+    /// <summary>The rows of the <see cref="StreamIndex"/>.</summary>
     public required Table<(string Id, long Number), byte[]> Offsets { get; init; }
 
     /// <summary>An empty row for each tag of each event.</summary>

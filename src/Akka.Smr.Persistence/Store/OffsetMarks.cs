@@ -65,6 +65,8 @@ internal sealed class OffsetMarks(JournalTables tables, ApplyContext apply, Func
         (stream.Mark, stream.IsLost) = (Of(query.PersistenceId, stream), query.Known is { } known && IsLost(stream, known));
         (stream.GroupOrigin, stream.TakesParts) = (groupOrigin(), AreStored);
         stream.HasForked = Skipped.Ranges is [.., { IsForeign: false }];
+        stream.OpenRun.Clear();
+        stream.OpenRunEnd = 0;
         return stream;
     }
 

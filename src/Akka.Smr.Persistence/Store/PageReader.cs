@@ -4,7 +4,7 @@ using Google.Protobuf;
 namespace Akka.Smr.Persistence.Store;
 
 /// <summary>Reads pages of events, of persistence ids, and of the keys for an export.</summary>
-internal sealed class PageReader(JournalTables tables, OffsetMarks marks)
+internal sealed class PageReader(JournalTables tables, StreamIndex streamIndex, OffsetMarks marks)
 {
     /// <summary>The size of a page's offset and of the framing of its row.</summary>
     private const int RowOverheadBytes = 16;
@@ -110,11 +110,7 @@ internal sealed class PageReader(JournalTables tables, OffsetMarks marks)
             .. tables.Tags.Scan((query.Name, from), (query.Name, to), limit, query.Backwards)
                 .Select(static row => (row.Key.Offset, row.Key.Offset)),
         ]),
-        Listing.Stream => EventsAt(
-        [
-            .. tables.Offsets.Scan((query.Name, from), (query.Name, to), limit, query.Backwards)
-                .Select(static row => (row.Key.Number, Numbers.FromRow(row.Value))),
-        ]),
+        Listing.Stream => EventsAt(streamIndex.Scan(query.Name, tables.StreamOf(query.Name), from, to, limit, query.Backwards)),
         _ => throw new NotSupportedException($"This member does not know the listing {query.Listing}. Upgrade it."),
     };
 

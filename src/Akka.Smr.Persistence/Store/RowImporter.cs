@@ -7,7 +7,7 @@ namespace Akka.Smr.Persistence.Store;
 
 /// <summary>
 /// Imports rows at given offsets. The journal is closed during an import, because an event may then appear before a reader's position, and
-/// a recovery may see a part of its events.
+/// a recovery may see a part of its events. Each event has its own row in the <see cref="StreamIndex"/>, because it may be replaced.
 /// </summary>
 internal sealed class RowImporter(JournalTables tables, OffsetMarks marks, EventTable events, SnapshotTable snapshots, BlobTable blobs)
 {
@@ -71,7 +71,7 @@ internal sealed class RowImporter(JournalTables tables, OffsetMarks marks, Event
             if (row.SequenceNr <= tables.StreamOf(id).Highest && tables.Offsets.Get((id, row.SequenceNr)) is { } other)
                 RemoveImported(Numbers.FromRow(other));
             var stream = tables.StreamOf(id);
-            events.Put(offset, row, stream);
+            events.Put(offset, row, stream, isAppended: false);
             if (row.SequenceNr >= stream.Highest)
                 (stream.Highest, stream.Writer) = (row.SequenceNr, row.Writer);
             tables.SetStream(id, stream);
@@ -111,7 +111,9 @@ internal sealed class RowImporter(JournalTables tables, OffsetMarks marks, Event
     {
         if (tables.Events.Get(offset) is not { } bytes)
             return;
-        var id = EventRow.Parser.ParseFrom(bytes).PersistenceId;
+        var row = EventRow.Parser.ParseFrom(bytes);
+        var id = row.PersistenceId;
+        tables.Offsets.Remove((id, row.SequenceNr));
         events.Remove(offset);
         var stream = tables.StreamOf(id);
         if (stream.ListedAt != offset)

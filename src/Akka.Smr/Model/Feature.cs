@@ -41,6 +41,9 @@ internal sealed record Feature(string Name, int Level)
     /// <summary>The nodes of an idle region log no heartbeats, and count as live meanwhile.</summary>
     public static Feature PausedHeartbeats { get; } = new("Pausing a region's heartbeats", 8);
 
+    /// <summary>One row of the replicated journal's index has the offsets of several events.</summary>
+    public static Feature SparseJournalIndex { get; } = new("The journal's sparse index", 8);
+
     /// <summary>One command of the topics' cleaner visits many partitions, and a long retention is applied less often.</summary>
     public static Feature BatchedCleaning { get; } = new("Cleaning several partitions in one command", 8);
 

@@ -1,0 +1,100 @@
+using Akka.Configuration;
+using Akka.Smr.Persistence.Protos;
+using Akka.Smr.Persistence.Tests.Support;
+using Akka.Smr.Storage.Tables;
+using Xunit;
+
+namespace Akka.Smr.Persistence.Tests.Storage;
+
+[Trait("Category", "Slow")]
+public sealed class SparseIndexTests
+{
+    private const string Hold = "akka.smr-upgrade.hold-feature-level";
+
+    [Theory]
+    [InlineData("off", 2)]
+    [InlineData("7", 64)]
+    public void Index_has_one_row_for_32_events_from_level_8(string hold, int indexRows) => JournalWorld.Run(
+        journal =>
+        {
+            var actor = journal.Start("p1", "a");
+            journal.Await(actor.Persist("first"));
+            var before = CountRows(journal);
+            for (var i = 0; i < 64; i++)
+                journal.Await(actor.Persist("next"));
+
+            Assert.Equal(64 + indexRows, CountRows(journal) - before);
+        },
+        $"{Hold} = {hold}");
+
+    [Fact]
+    public void Pages_match_a_model_across_an_upgrade_gaps_long_writes_and_deletions() => JournalWorld.Run(
+        journal =>
+        {
+            var (random, model, highest) = (new Random(1), new List<long>(), 0);
+            var (actor, other) = (journal.Start("p1", "a"), journal.Start("p1", "b"));
+            for (var step = 0; step < 90; step++)
+            {
+                if (step == 8)
+                    ReleaseHold(journal);
+                var (count, text) = step % 20 == 19 ? (40, new string('x', 4000)) : (random.Next(1, 20), "event");
+                journal.Await(actor.Persist([.. Enumerable.Repeat(text, count)]));
+                journal.Await(other.Persist("between"));
+                for (; count > 0; count--)
+                    model.Add(++highest);
+                if (step % 7 == 6)
+                {
+                    var mark = highest - random.Next(step % 2 == 0 ? 8 : 60);
+                    journal.Await(actor.DeleteEvents(mark));
+                    model.RemoveAll(number => number <= mark);
+                }
+
+                var (after, until) = (Math.Max(0, highest - random.Next(120)), highest - random.Next(25));
+                var expected = model.Where(number => number > after && number <= until);
+                Assert.Equal(expected, Read(journal, after, until, backwards: false));
+                Assert.Equal(expected.Reverse(), Read(journal, after, until, backwards: true));
+                if (step % 11 != 10)
+                    continue;
+                Assert.ThrowsAny<Exception>(() => journal.Await(actor.Persist(new Unserializable())));
+                highest++;
+            }
+
+            journal.Await(Task.WhenAll(actor.DeleteEvents(model[^1]), other.DeleteEvents(90)));
+
+            // The head and the two streams remain.
+            Assert.Equal(3, CountRows(journal));
+        },
+        $"{Hold} = 7");
+
+    private static void ReleaseHold(JournalWorld journal)
+    {
+        foreach (var node in JournalWorld.Members)
+        {
+            journal.World[node].Reconfigure(ConfigurationFactory.ParseString($"{Hold} = off"));
+            journal.Restart(node);
+        }
+    }
+
+    private static List<long> Read(JournalWorld journal, long after, long until, bool backwards)
+    {
+        var numbers = new List<long>();
+        var query = new ReadPage { Listing = Listing.Stream, Name = "a", Backwards = backwards, MaxRows = 37, MaxBytes = 50_000 };
+        while (true)
+        {
+            var page = journal.Await(journal.Client("p2").Query<Page>(new ReadPage(query) { After = after, Until = until })).Value;
+            numbers.AddRange(page.Rows.Select(static row => EventRow.Parser.ParseFrom(row).SequenceNr));
+            if (page.AtEnd)
+                return numbers;
+            (after, until) = backwards ? (after, page.Position) : (page.Position, until);
+        }
+    }
+
+    private static long CountRows(JournalWorld journal)
+    {
+        journal.World.RunFor(TimeSpan.FromSeconds(1));
+        journal.Await(journal.Client("n1").Group.TakeSnapshot()).ValueOrThrow();
+        var files = journal.World["n1"].Disk.Tables;
+        using var file = files.Open(Assert.Single(files.List()), cacheBytes: 0);
+        return TableSummary.Of(file)!.Sum.Count;
+    }
+}
