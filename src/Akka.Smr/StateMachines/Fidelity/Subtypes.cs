@@ -2,9 +2,8 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Smr.Runtime;
-using Akka.Smr.StateMachines.Fidelity;
 
-namespace Akka.Smr.StateMachines.Schema;
+namespace Akka.Smr.StateMachines.Fidelity;
 
 /// <summary>Finds the application's concrete types that a member or a handler of a base type may get.</summary>
 /// <param name="declared">Types whose assemblies are searched, in addition to that of the base type.</param>
