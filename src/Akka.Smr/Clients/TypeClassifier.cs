@@ -1,5 +1,6 @@
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Clients;
@@ -42,15 +43,14 @@ internal sealed class TypeClassifier(IReadOnlyList<HandledType> handled, Func<Ty
             return MessageKind.Command;
         if (type == typeof(SmrKeyLookup))
             return MessageKind.Query;
-        var names = new HashSet<string?>(StringComparer.Ordinal);
-        for (var t = type; t is not null; t = t.BaseType)
-            names.UnionWith([HandledType.NameOf(t), boundNameOf?.Invoke(t)]);
-        foreach (var t in type.GetInterfaces())
-            names.UnionWith([HandledType.NameOf(t), boundNameOf?.Invoke(t)]);
 
+        // The name of a generic type has the assembly versions of its arguments, which differ during a deployment.
+        var names = TypeHierarchy.Of(type).Concat(type.GetInterfaces())
+            .SelectMany(one => new[] { UserTypeNames.WithoutVersions(HandledType.NameOf(one)), boundNameOf?.Invoke(one) })
+            .ToHashSet(StringComparer.Ordinal);
         foreach (var declared in Handled)
         {
-            if (names.Contains(declared.TypeName))
+            if (names.Contains(UserTypeNames.WithoutVersions(declared.TypeName)))
                 return declared.IsQuery ? MessageKind.Query : MessageKind.Command;
         }
 

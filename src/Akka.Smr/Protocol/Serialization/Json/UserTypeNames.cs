@@ -50,11 +50,14 @@ internal sealed partial class UserTypeNames(ISerializationBinder? binder) : ISer
         if (_names.TryGetValue(type, out var name))
             return name;
         _binder.BindToName(CollectionTypes.Portable(type), out var assembly, out var typeName);
-        name = Details().Replace(assembly is null ? typeName ?? "" : $"{typeName}, {assembly}", "");
+        name = WithoutVersions(assembly is null ? typeName ?? "" : $"{typeName}, {assembly}");
         if (_names.Count < MaxCachedNames)
             _names.TryAdd(type, name);
         return name;
     }
+
+    /// <summary>Removes the versions, cultures and keys of the assemblies in a type's name.</summary>
+    public static string WithoutVersions(string name) => Details().Replace(name, "");
 
     public Type TypeOf(string name) => Short.TryGetValue(name, out var type) ? type : Checked(UnrestrictedTypeOf(name));
 
