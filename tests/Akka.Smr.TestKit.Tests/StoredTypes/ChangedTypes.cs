@@ -144,7 +144,7 @@ public static class V2
     public sealed record InPlaceSilently(int Total, int Fees) : IHyperion;
     public sealed record Shuffled(int Fees, int Sum) : IHyperion;
     public sealed record Longer(int Sum, int Tax) : IHyperion;
-    public sealed record Cached(int Sum, [field: NonSerialized] int Hash) : IHyperion;
+    public sealed record Cached(int Sum, [field: Hyperion.Ignore] int Hash) : IHyperion;
     public sealed record Bound(int Sum) : IHyperion;
     public sealed record Packed<T>(T Value) : IHyperion;
 }

@@ -190,7 +190,10 @@ internal static class UserPayload
         session.NestedReads++;
         try
         {
-            return RemotingSerializers.Deserialize(serialization, body, id, manifest);
+            var value = RemotingSerializers.Deserialize(serialization, body, id, manifest);
+            if (id == HyperionManifests.SerializerId)
+                HyperionManifests.Verify(serialization, body);
+            return value;
         }
         finally
         {
