@@ -5,12 +5,23 @@ namespace Akka.Smr.Protocol.Serialization.Json;
 /// <summary>The serializers of <see cref="PayloadFormatVersion.Fourth"/>, either with or without the <see cref="CommonTypes"/>.</summary>
 internal sealed class CompleteSerializers
 {
+    private readonly JsonSerializer _reader;
+    private readonly JsonSerializer _unionReader;
+
     /// <param name="settingsOf">Returns the settings for one kind of <see cref="CompleteContracts"/>.</param>
     /// <param name="hasFastPath">False if the user has configured a binder or a converter.</param>
-    public CompleteSerializers(SettingsFactory settingsOf, bool hasFastPath)
+    /// <param name="hasCommonTypes">True if the contracts have the <see cref="CommonTypes"/>.</param>
+    public CompleteSerializers(SettingsFactory settingsOf, bool hasFastPath, bool hasCommonTypes)
     {
         Trees = JsonSerializer.Create(settingsOf(isGraph: false));
-        Reader = JsonSerializer.Create(settingsOf(isGraph: false, reads: true));
+        var reading = settingsOf(isGraph: false, reads: true);
+        (_reader, _unionReader) = (JsonSerializer.Create(reading), JsonSerializer.Create(reading));
+        if (hasCommonTypes)
+        {
+            _reader.ReferenceResolver = _unionReader.ReferenceResolver = new NamedInstanceReferences();
+            _unionReader.Converters.Add(LossyConversions.BufferedIntegers);
+        }
+
         ComparedTrees = JsonSerializer.Create(settingsOf(isGraph: false, isCompared: true));
         Graphs = settingsOf(isGraph: true);
         ComparedGraphs = settingsOf(isGraph: true, isCompared: true);
@@ -23,8 +34,6 @@ internal sealed class CompleteSerializers
 
     public JsonSerializer Trees { get; }
 
-    public JsonSerializer Reader { get; }
-
     public JsonSerializer ComparedTrees { get; }
 
     public JsonSerializerSettings Graphs { get; }
@@ -36,4 +45,7 @@ internal sealed class CompleteSerializers
 
     /// <summary>The fast path, or null.</summary>
     public PlainJson? Plain { get; }
+
+    /// <summary>Returns the reader of a payload. Json.NET buffers the fields of an F# union, so their integers need a check.</summary>
+    public JsonSerializer ReaderOf(ReadOnlySpan<byte> json) => json.IndexOf("\",\"Fields\":["u8) < 0 ? _reader : _unionReader;
 }

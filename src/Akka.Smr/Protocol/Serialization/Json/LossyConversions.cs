@@ -19,6 +19,9 @@ internal static class LossyConversions
 
     private static readonly NumberConverter Numbers = new();
 
+    /// <summary>Checks an <see cref="int"/> in tokens that another converter has buffered, where Json.NET rounds a fraction.</summary>
+    public static JsonConverter BufferedIntegers { get; } = new IntegerConverter();
+
     /// <summary>Returns the converter that checks a primitive type, or null. Json.NET checks <see cref="int"/> itself.</summary>
     public static JsonConverter? ConverterFor(Type type) => Numbers.CanConvert(type) ? Numbers : null;
 
@@ -100,8 +103,13 @@ internal static class LossyConversions
 
     private static void Report(Type type, string loss) => UnknownMembers.AddConversion(type, loss);
 
+    private sealed class IntegerConverter : NumberConverter
+    {
+        public override bool CanConvert(Type objectType) => objectType == typeof(int) || objectType == typeof(int?);
+    }
+
     /// <summary>Reads numbers and booleans as Json.NET does, and reports those that it rounds.</summary>
-    private sealed class NumberConverter : JsonConverter
+    private class NumberConverter : JsonConverter
     {
         private static readonly JsonSerializer Plain = JsonSerializer.Create();
 

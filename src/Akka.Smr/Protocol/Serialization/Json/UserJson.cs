@@ -89,9 +89,8 @@ internal sealed class UserJson
                 Converts = converts,
                 HasCommonTypes = hasCommonTypes,
             }),
-            hasFastPath: _boundNames is null && converters.All(static one => one is DiscriminatedUnionConverter));
+            hasFastPath: _boundNames is null && converters.All(static one => one is DiscriminatedUnionConverter), hasCommonTypes);
         (_withCommonTypes, _withoutCommonTypes) = (Create(hasCommonTypes: true), Create(hasCommonTypes: false));
-        _withCommonTypes.Reader.ReferenceResolver = new NamedInstanceReferences();
 
         EncodesTypeNames = akka.Settings.TypeNameHandling != TypeNameHandling.None;
         var (isRestricted, names) = SmrSettings.ReadPayloadTypes(system.Settings.Config);
@@ -215,7 +214,7 @@ internal sealed class UserJson
         object? value;
         try
         {
-            value = Read(json, IsReadAsComplete(json) ? CompleteFor(json).Reader : _trees, root: null);
+            value = Read(json, IsReadAsComplete(json) ? CompleteFor(json).ReaderOf(json) : _trees, root: null);
         }
         catch (Exception failure) when (ChangedTypes.MayExplain(failure))
         {
