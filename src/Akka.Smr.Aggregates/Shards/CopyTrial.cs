@@ -7,7 +7,7 @@ using Akka.Smr.StateMachines.Fidelity;
 namespace Akka.Smr.Aggregates.Shards;
 
 /// <summary>
-/// Refuses events whose handlers reach the original state through something that its copy shares, such as a comparer's function. The
+/// Refuses events whose handlers reach the original state through something that its copy shares, such as a task's function. The
 /// leader deserializes the state twice, and compares the result on one object with that on a copy of the other.
 /// </summary>
 internal sealed class CopyTrial(

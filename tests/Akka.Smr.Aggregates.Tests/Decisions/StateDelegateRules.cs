@@ -44,12 +44,14 @@ public sealed class StateDelegateRules(OneSystem one)
     }
 
     [Fact]
-    public void Handler_behind_a_service_is_refused_every_time_and_changes_nothing()
+    public void Handler_in_a_comparer_is_refused_without_a_change_until_level_8()
     {
-        var shard = Start<Comparing>(level: 8);
+        var shard = Start<Comparing>(level: 7);
 
         Assert.All(Enumerable.Range(1, 4), amount => Assert.Contains("comparer", Refusal(shard, amount), StringComparison.Ordinal));
         Assert.Equal((0, 0), (Balance(shard, "a"), Balance(shard, "b")));
+        Raise(shard);
+        Assert.Equal(1, shard.Apply(shard.Decide("a", new Credit(1))));
     }
 
     [Fact]

@@ -23,14 +23,15 @@ internal sealed class CopyPlan
     {
         var type = model.Type;
         IsImmutableCollection = KnownTypes.IsImmutableCollection(type);
-        HasWritableFields = !IsShared(model) && (type.IsArray || StateMember.FieldsOf(type).Any(static field => !field.IsInitOnly));
+        HasWritableFields = IsWritable(model);
         IsImmutable = IsShared(model)
             || (!type.IsArray && (IsImmutableCollection || !HasWritableFields) && AreImmutable(PartsOf(type), trustsDelegates: true));
         (IsDelegate, IsIterator) = (type.IsAssignableTo(typeof(Delegate)), type.IsAssignableTo(typeof(IEnumerator)));
         IsLazy = IsLazyType(type);
         CreatesMutableValue = IsLazy && TypeModel.Of(type.GenericTypeArguments[0]) is var value && IsMutableClass(value);
         IsClosure = IsDelegate || type.IsValueType || type.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false);
-        NeedsNoCopy = IsImmutable && !IsDelegate && !IsLazy && (IsShared(model) || AreImmutable(PartsOf(type)));
+        IsComparerAdapter = type.IsGenericType && IsLibraryComparer(model) && StateMember.FieldsOf(type).Any();
+        NeedsNoCopy = IsImmutable && !IsDelegate && !IsLazy && !IsComparerAdapter && (IsShared(model) || AreImmutable(PartsOf(type)));
         HasServices = !IsShared(model) && (KnownTypes.IsLibrary(type) ? type.GenericTypeArguments : PartsOf(type))
             .Any(static part => TypeModel.Of(part).Kind == TypeKind.Service);
         Fields = NeedsNoCopy || IsDelegate ? [] :
@@ -40,6 +41,7 @@ internal sealed class CopyPlan
                     : IsLazyType(member.Type) || !AreImmutable([member.Type]))
                 .Select(static member => (member, IsCollectionStorage(member.Field))),
         ];
+        Comparers = NeedsNoCopy || IsLazy ? [] : [.. StateMember.Of(type).Where(static member => IsLibraryComparer(member.Model))];
         _namedInstances = NeedsNoCopy || type.IsValueType || type.GetConstructors().Length > 0 ? [] : NamedInstancesOf(type);
 
         // In a class with a public constructor, a static value with mutable parts is a default, which states must not share.
@@ -49,7 +51,7 @@ internal sealed class CopyPlan
         HasOpenElements = type.IsArray && !type.GetElementType()!.IsPointer && !AreImmutable([type.GetElementType()!]);
         HasOpenKeys = model.Kind == TypeKind.Collection && model.Collection is { IsSet: true, ItemType: var item }
             && !AreImmutable([KnownTypes.DefinitionOf(item) == typeof(KeyValuePair<,>) ? item.GenericTypeArguments[0] : item]);
-        IsLeaf = Fields is [] && !HasOpenElements && !IsDelegate;
+        IsLeaf = Fields is [] && Comparers is [] && !HasOpenElements && !IsDelegate;
     }
 
     private CopyPlan(Type type)
@@ -105,6 +107,12 @@ internal sealed class CopyPlan
     /// </summary>
     public (StateMember Member, bool IsStorage)[] Fields { get; }
 
+    /// <summary>The fields that are declared as comparers. Their values are copied only if they refer to the graph.</summary>
+    public StateMember[] Comparers { get; } = [];
+
+    /// <summary>True for a library's comparer that calls a delegate or another comparer.</summary>
+    public bool IsComparerAdapter { get; }
+
     /// <summary>True for an array whose elements may refer to mutable objects.</summary>
     public bool HasOpenElements { get; }
 
@@ -141,8 +149,12 @@ internal sealed class CopyPlan
 
     private static bool IsLazyType(Type type) => KnownTypes.DefinitionOf(type) == typeof(Lazy<>);
 
-    private static bool IsMutableClass(TypeModel model) => model.Type is { IsClass: true } type && !IsShared(model)
-        && !KnownTypes.IsImmutableCollection(type) && (type.IsArray || StateMember.FieldsOf(type).Any(static field => !field.IsInitOnly));
+    private static bool IsWritable(TypeModel model) => !IsShared(model) && !ImmutableTypes.HasReadOnlyFields(model.Type);
+
+    private static bool IsMutableClass(TypeModel model) =>
+        model.Type.IsClass && !KnownTypes.IsImmutableCollection(model.Type) && IsWritable(model);
+
+    private static bool IsLibraryComparer(TypeModel model) => model.Kind == TypeKind.Service && KnownTypes.IsComparer(model.Type);
 
     private static bool IsShared(TypeModel model) =>
         model.Kind is TypeKind.Scalar or TypeKind.Handle or TypeKind.Service || model.Type == typeof(Google.Protobuf.ByteString);

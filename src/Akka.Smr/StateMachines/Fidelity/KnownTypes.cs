@@ -51,9 +51,12 @@ internal static class KnownTypes
         Array.Exists(Services, type.IsAssignableTo)
         || TypeHierarchy.Of(type).Select(DefinitionOf).Any(static level => level == typeof(Lazy<>) || level == typeof(WeakReference<>))
         || (IsLibrary(type) && !type.IsValueType && !type.IsAssignableTo(typeof(IEnumerable))
-            && (type.GetInterfaces().Append(type).Any(IsComparerInterface)
+            && (IsComparer(type)
                 || type.Namespace is "System.Threading" or "Microsoft.Extensions.Logging" or "System.Text.Json.Serialization.Metadata"
                 || (type.IsClass && type.IsAssignableTo(typeof(IDisposable)) && !type.IsAssignableFrom(typeof(MemoryStream)))));
+
+    /// <summary>Returns true for a comparer of order or of equality.</summary>
+    public static bool IsComparer(Type type) => type.GetInterfaces().Append(type).Any(IsComparerInterface);
 
     /// <summary>Returns true for a type of .NET, Akka.NET or another well-known library.</summary>
     public static bool IsLibrary(Type type) =>

@@ -13,7 +13,7 @@ internal static class StateCopy
     /// </summary>
     /// <remarks>
     /// The copy's delegates act on the copy. A lambda is copied with the variables that it has captured. The target of any other delegate
-    /// is copied if it is part of the graph or refers to it, and otherwise counts as a service.
+    /// is copied if it is part of the graph or refers to it, and otherwise counts as a service. So is the comparer of a mutable object.
     /// </remarks>
     public static object? Of(object? state) => Of(state, out _);
 
@@ -63,7 +63,7 @@ internal static class StateCopy
         // The objects of a cycle through a delegate can be created in no order, so the target is assigned afterwards.
         private static readonly StateMember Target = StateMember.Of(typeof(Delegate)).First(static field => field.Name == "_target");
 
-        // The targets of delegates that are no closures. They are followed after all other objects are known.
+        // Comparers, and the targets of delegates that are no closures. They are followed after all other objects are known.
         private List<(object Target, int Owner)>? _targets;
 
         // While such a target is followed: the number of those other objects, and whether it has led to one of them.
@@ -110,10 +110,17 @@ internal static class StateCopy
             && (callback.Target is not { } target
                 || TypeModel.Of(target.GetType()) is { Kind: not TypeKind.Service, CopyPlan.NeedsNoCopy: true });
 
-        private static bool IsConstantLazy(object lazy, CopyPlan plan) => !plan.CreatesMutableValue && Array.TrueForAll(
-            plan.Fields,
-            field => field.Member.Get(lazy) is not { } part
-                || (part is Delegate callback ? HasConstantTarget(callback) : TypeModel.Of(part.GetType()).CopyPlan.NeedsNoCopy));
+        private static bool HasConstantParts(object value, CopyPlan plan) =>
+            Array.TrueForAll(plan.Comparers, member => IsConstantComparer(member.Get(value))) && Array.TrueForAll(
+                plan.Fields,
+                field => field.Member.Get(value) is not { } part
+                    || (part is Delegate callback ? HasConstantTarget(callback) : TypeModel.Of(part.GetType()).CopyPlan.NeedsNoCopy));
+
+        private static bool IsConstantComparer(object? comparer) => comparer is null || TypeModel.Of(comparer.GetType()).CopyPlan switch
+        {
+            { IsComparerAdapter: true } plan => HasConstantParts(comparer, plan),
+            var plan => plan.NeedsNoCopy,
+        };
 
         private CopyPlan PlanOf(TypeModel model) => sort is null ? model.CopyPlan : model.SortPlan;
 
@@ -157,12 +164,14 @@ internal static class StateCopy
         private void Reach(object value, TypeModel model, int owner, bool isStorage)
         {
             var plan = PlanOf(model);
-            if (plan.NeedsNoCopy || (model.Type.IsArray && ((Array)value).Length == 0)
+            if (plan.NeedsNoCopy || (plan.IsComparerAdapter && sharesDelegates) || (model.Type.IsArray && ((Array)value).Length == 0)
                 || (owner != None && plan.IsNamedInstance(value) && !ReferenceEquals(value, table.Nodes[0].Original)))
                 return;
             if (plan.IsDelegate || plan.IsLazy)
             {
-                var isConstant = plan.IsLazy ? IsConstantLazy(value, plan) : HasConstantTarget((Delegate)value);
+                var isConstant = plan.IsLazy
+                    ? !plan.CreatesMutableValue && HasConstantParts(value, plan)
+                    : HasConstantTarget((Delegate)value);
                 HasDelegates |= !isConstant;
                 if (isConstant || sharesDelegates)
                     return;
@@ -186,6 +195,8 @@ internal static class StateCopy
                 return;
             foreach (var (member, holdsStorage) in plan.Fields)
                 Follow(member.Get(value), member.Model, owner, holdsStorage && (isStorage || plan.IsImmutableCollection));
+            foreach (var member in plan.Comparers)
+                InspectComparer(member.Get(value), owner);
             if (!plan.HasOpenElements)
                 return;
             var (objects, items, length) = (value as object?[], model.Collection, ((Array)value).Length);
@@ -208,6 +219,18 @@ internal static class StateCopy
             {
                 (_targets ??= []).Add((callback.Target, owner));
             }
+        }
+
+        private void InspectComparer(object? comparer, int owner)
+        {
+            if (IsConstantComparer(comparer))
+                return;
+            if (sharesDelegates)
+                HasServices = true;
+            else if (_ownNodes != None)
+                Reach(comparer!, TypeModel.Of(comparer!.GetType()), owner, isStorage: false);
+            else
+                (_targets ??= []).Add((comparer!, owner));
         }
 
         private void Follow(object? value, TypeModel declared, int owner, bool isStorage)
@@ -238,6 +261,12 @@ internal static class StateCopy
             {
                 if (member.Get(clone) is { } value)
                     member.Set(clone, Redirected(value, member.Model));
+            }
+
+            foreach (var member in plan.Comparers)
+            {
+                if (!sharesDelegates && member.Get(clone) is { } comparer)
+                    member.Set(clone, table.CloneOf(comparer));
             }
 
             if (plan.HasOpenElements)
