@@ -27,7 +27,7 @@ public static class StoredTypesCheck
     /// </param>
     /// <param name="config">The configuration of any serializers that are bound to the types, such as Hyperion.</param>
     /// <param name="source">The calling source file, which the compiler supplies.</param>
-    /// <exception cref="StoredTypesException">A change is not safe, or the file is malformed.</exception>
+    /// <exception cref="StoredTypesException">A change is not safe, a type loses references, or the file is malformed.</exception>
     /// <exception cref="IOException">The file cannot be read or written.</exception>
     public static void Of<TActor>(
         string file, IEnumerable<Type>? results = null, Config? config = null, [CallerFilePath] string source = "")

@@ -13,9 +13,6 @@ namespace Akka.Smr.StateMachines.Fidelity;
 /// <summary>Decides from types alone where an object may have a set or dictionary whose order is an accident of its history.</summary>
 internal static class HashedCollections
 {
-    // Ends the search in a generic type that refers to ever larger constructions of itself.
-    private const int MaxSearchedTypes = 1000;
-
     private static readonly HashSet<Type?> Definitions =
     [
         typeof(Dictionary<,>), typeof(HashSet<>), typeof(ConcurrentDictionary<,>), typeof(ImmutableDictionary<,>),
@@ -30,21 +27,9 @@ internal static class HashedCollections
     public static IEnumerable<StateMember> MembersLeadingToOne(Type type) => MembersOf(type).Where(static member => MayBeIn(member.Type));
 
     /// <summary>Returns true if a variable of this type may lead to a hashed collection.</summary>
-    public static bool MayBeIn(Type declared)
-    {
-        var (pending, seen) = (new Stack<Type>([declared]), new HashSet<Type>());
-        while (pending.TryPop(out var type))
-        {
-            if (!seen.Add(type) || IsOpaque(type))
-                continue;
-            if (BaseOf(type) is not null || IsOpen(type) || seen.Count > MaxSearchedTypes)
-                return true;
-            foreach (var part in type.IsArray ? [type.GetElementType()!] : MembersOf(type).Select(static member => member.Type))
-                pending.Push(part);
-        }
-
-        return false;
-    }
+    public static bool MayBeIn(Type declared) => TypeSearch.MayReach(
+        [declared], static type => type.IsArray ? [type.GetElementType()!] : MembersOf(type).Select(static member => member.Type),
+        static type => !IsOpaque(type) && (BaseOf(type) is not null || IsOpen(type)));
 
     private static IEnumerable<StateMember> MembersOf(Type type) =>
         IsOpaque(type) ? [] : StateMember.Of(type).Where(static member => !member.IsTransient);

@@ -10,26 +10,44 @@ internal sealed class LostReferences(Type type)
 {
     private readonly StateMember[] _events = [.. StateMember.Of(type).Where(static member => member.IsEvent)];
     private readonly NamedInstance[] _instances = HasOwnEquality(type) ? [] : NamedInstances.Of(type);
+    private readonly NamedInstance[] _doubtful = NamedInstanceContract.HasEqualityOperator(type) ? [] : NamedInstances.DoubtfulOf(type);
 
-    public bool ArePossible => _events.Length + _instances.Length > 0;
+    public bool ArePossible => _events.Length + _instances.Length + _doubtful.Length > 0;
 
     /// <summary>Returns the warning about an object and its deserialized copy, or null.</summary>
     public string? Describe(object original, object readBack)
     {
-        if (NamedInstances.Find(_instances, original) is { } named && !ReferenceEquals(original, readBack))
+        if (!ReferenceEquals(original, readBack)
+            && (NamedInstances.Find(_instances, original) ?? NamedInstances.Find(_doubtful, original)) is { } named)
         {
-            return $"{KnownTypes.NameOf(type)}.{named.Names[^1]} is read back as a copy, so == is false on a node that has restarted. "
-                + "Compare it by its type or its members, or use a record or an enum.";
+            return DescribeCopy(named);
         }
 
         return Array.Find(_events, member => member.Get(readBack) is null && MayChangeState(member.Get(original))) is { } lost
-            ? $"The subscribers of {KnownTypes.NameOf(type)}.{lost.Name} are not stored, so a node that has restarted does not call them. "
-                + "If they change the state, subscribe again in an [OnDeserialized] method, or call them directly."
+            ? DescribeEvent(lost)
             : null;
     }
+
+    /// <summary>Lists what any object of the type may lose, each with a name and the warning.</summary>
+    /// <param name="isJson">False for Hyperion, which stores subscribers but copies every named instance.</param>
+    public IEnumerable<(string Name, string Warning)> DescribeAll(bool isJson) =>
+    [
+        .. _doubtful.Concat(isJson ? [] : _instances).Take(1).Select(named => ("copies", DescribeCopy(named))),
+        .. _events.Where(member => isJson && !StateMember.IsMarked(member.Field)).Select(member => (member.Name, DescribeEvent(member))),
+    ];
 
     private static bool HasOwnEquality(Type type) => type.GetMethod(nameof(Equals), [typeof(object)])?.DeclaringType != typeof(object);
 
     private static bool MayChangeState(object? subscribers) => subscribers is Delegate all && Array.Exists(
         all.GetInvocationList(), static one => one.Target is { } target && !TypeModel.Of(target.GetType()).CopyPlan.NeedsNoCopy);
+
+    private string DescribeCopy(NamedInstance named) =>
+        $"{KnownTypes.NameOf(type)}.{named.Names[^1]} is read back as a copy, so == is false on a node that has restarted. "
+        + (_doubtful is []
+            ? "Compare it by its type or its members, use a record or an enum, or under Hyperion implement ISurrogated."
+            : "If no method changes it, replace each \"private set\" by \"private init\". JSON then reads it as itself.");
+
+    private string DescribeEvent(StateMember lost) =>
+        $"The subscribers of {KnownTypes.NameOf(type)}.{lost.Name} are not stored, so a node that has restarted does not call them. "
+        + "If they change the state, subscribe again in an [OnDeserialized] method, or call them directly.";
 }

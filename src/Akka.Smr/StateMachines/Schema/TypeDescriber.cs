@@ -56,6 +56,13 @@ internal sealed class TypeDescriber
         return description;
     }
 
+    /// <summary>Lists the <see cref="LostReferences"/> of the types in a description that this describer has made.</summary>
+    public IEnumerable<TypeChange> LossesIn(TypeDescription description) =>
+        from named in _named
+        where description.Find(named.Key.Format, named.Key.Name) is { Kind: ShapeKind.Record } && !KnownTypes.IsLibrary(named.Value)
+        from loss in TypeModel.Of(named.Value).LostReferences.DescribeAll(named.Key.Format == TypeShape.Json)
+        select new TypeChange($"{named.Key.Name} {loss.Name}", loss.Warning);
+
     /// <summary>Returns true if some version accepts objects of a type in a role.</summary>
     public bool Declares(string role, Type type) =>
         Versions.Any(one => one.Roots.Any(root => root.Role == role && root.Type.IsAssignableFrom(type)));

@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Akka.Smr.Runtime;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Serialization;
 
@@ -12,9 +13,6 @@ namespace Akka.Smr.Protocol.Serialization.Json;
 /// </summary>
 internal sealed class NamedInstanceContract
 {
-    // Ends the search in a generic type that refers to ever larger constructions of itself.
-    private const int MaxSearchedTypes = 1000;
-
     private readonly Type _type;
     private readonly Reconstruction _reconstruction;
     private readonly (FieldInfo Field, MemberInfo Declaration)[] _fields;
@@ -86,23 +84,12 @@ internal sealed class NamedInstanceContract
         _reconstruction.Intercept(standIn.AddTo(contract, reads), name => Named((string)name), Recognize);
     }
 
-    private bool MayBeInCycle()
-    {
-        var (pending, seen) = (new Stack<Type>(_reconstruction.Members.Select(static member => member.PropertyType!)), new HashSet<Type>());
-        while (pending.TryPop(out var type))
-        {
-            var isOfLibrary = type.Namespace?.Split('.')[0] == nameof(System);
-            if (type.IsAssignableFrom(_type) || (type.IsAbstract && !isOfLibrary) || seen.Count > MaxSearchedTypes)
-                return true;
-            var parts = !seen.Add(type) ? []
-                : type.IsArray ? [type.GetElementType()!]
-                : isOfLibrary ? type.GenericTypeArguments
-                : Array.ConvertAll(NamedInstances.FieldsOf(type), static field => field.FieldType);
-            Array.ForEach(parts, pending.Push);
-        }
-
-        return false;
-    }
+    private bool MayBeInCycle() => TypeSearch.MayReach(
+        _reconstruction.Members.Select(static member => member.PropertyType!),
+        static type => type.IsArray ? [type.GetElementType()!]
+            : NamedInstances.IsOfApplication(type) ? NamedInstances.FieldsOf(type).Select(static field => field.FieldType)
+            : type.GenericTypeArguments,
+        type => type.IsAssignableFrom(_type) || (type.IsAbstract && NamedInstances.IsOfApplication(type)));
 
     private object Named(string name) => Array.Find(_all, one => one.Names.Contains(name))?.Value ?? throw new JsonSerializationException(
         $"{_type} has no instance with the stored name \"{name}\". If its field was renamed, put [FormerName(\"{name}\")] on it. If newer "

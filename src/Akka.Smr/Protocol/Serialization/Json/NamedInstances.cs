@@ -26,6 +26,16 @@ internal static class NamedInstances
     /// <summary>Returns the named instances whose class is exactly this one.</summary>
     public static NamedInstance[] Of(Type type) => type.IsValueType ? [] : Known.GetOrAdd(type, Find);
 
+    /// <summary>
+    /// Returns the objects that would be named instances, if their class had no method that may call its private setters. They may be
+    /// templates whose copies change, so they are read as copies.
+    /// </summary>
+    public static NamedInstance[] DoubtfulOf(Type type) =>
+        !type.IsValueType && CanChange(type) && Array.TrueForAll(WritableFieldsOf(type), HasPrivateSetter) ? CandidatesOf(type) : [];
+
+    /// <summary>Returns false for a type of .NET or F#.</summary>
+    public static bool IsOfApplication(Type type) => type.Namespace?.Split('.')[0] is not (nameof(System) or nameof(Microsoft));
+
     /// <summary>Returns true if this very object is a named instance.</summary>
     public static bool Contains(object value) => Find(Of(value.GetType()), value) is not null;
 
@@ -64,7 +74,9 @@ internal static class NamedInstances
         field.DeclaringType!.GetProperties(Declared | BindingFlags.Instance | BindingFlags.Static),
         property => field.Name == $"<{property.Name}>k__BackingField") ?? (MemberInfo)field;
 
-    private static NamedInstance[] Find(Type type)
+    private static NamedInstance[] Find(Type type) => CandidatesOf(type) is [_, ..] all && !CanChange(type) ? all : [];
+
+    private static NamedInstance[] CandidatesOf(Type type)
     {
         if (type.IsAbstract || type.IsAssignableTo(typeof(IEnumerable)) || type.IsAssignableTo(typeof(Exception)))
             return [];
@@ -84,7 +96,7 @@ internal static class NamedInstances
             [var only] => only.Value.GetType() == type && IsSingleton(type, only),
             _ => true,
         };
-        return isNamed && !CanChange(type) ? [.. family.Where(one => one.Value.GetType() == type)] : [];
+        return isNamed ? [.. family.Where(one => one.Value.GetType() == type)] : [];
     }
 
     // The getter is the application's code, so it runs only for a class that has all other traits of a singleton.
@@ -105,8 +117,6 @@ internal static class NamedInstances
             : null;
     }
 
-    private static bool IsOfApplication(Type type) => type.Namespace?.Split('.')[0] is not (nameof(System) or nameof(Microsoft));
-
     private static bool IsConstant(object? part, Predicate<object> isNamed) => ItemsOf(part) is { } items
         ? items.All(item => IsConstant(item, isNamed))
         : part is null or string or ValueType or Delegate || isNamed(part);
@@ -118,13 +128,27 @@ internal static class NamedInstances
                 type.GetMethods(Declared | BindingFlags.Static | BindingFlags.Instance),
                 method => method.ReturnType == type && !method.IsPrivate && !method.Name.StartsWith("get_", StringComparison.Ordinal))));
 
-    // Enumeration classes often have private setters for an object-relational mapper, and no method that could call them.
-    private static bool CanChange(Type type) =>
-        Array.FindAll(FieldsOf(type), static field => !field.IsInitOnly) is [_, ..] writable
-        && (Array.Exists(writable, static field => DeclarationOf(field) is not PropertyInfo { SetMethod.IsPrivate: true })
-            || TypeHierarchy.Of(type).Where(static level => level != typeof(object))
-                .SelectMany(static level => level.GetMethods(Declared | BindingFlags.Instance))
-                .Any(static method => !method.IsSpecialName && !Observers.Contains(method.Name)));
+    // Enumeration classes often have private setters for an object-relational mapper. If no reader can create a copy, a method that
+    // called one would change static data, which no handler may do.
+    private static bool CanChange(Type type) => Array.Exists(
+        WritableFieldsOf(type), field => !HasPrivateSetter(field) || (CanBeCreated(type) && HasMethodInside(field.DeclaringType!, type)));
+
+    private static FieldInfo[] WritableFieldsOf(Type type) => Array.FindAll(FieldsOf(type), static field => !field.IsInitOnly);
+
+    private static bool HasPrivateSetter(FieldInfo field) => DeclarationOf(field) is PropertyInfo { SetMethod.IsPrivate: true };
+
+    private static bool CanBeCreated(Type type) => Array.Exists(
+        type.GetConstructors(Declared | BindingFlags.Instance),
+        static constructor => constructor.IsPublic || constructor.GetParameters() is []
+            || constructor.CustomAttributes.Any(static mark => mark.AttributeType.Name == "JsonConstructorAttribute"));
+
+    // Only the class that declares a private setter, and the classes nested in it, can call it.
+    private static bool HasMethodInside(Type owner, Type type) => TypeHierarchy.Of(type).Where(level => IsInside(level, owner))
+        .SelectMany(static level => level.GetMethods(Declared | BindingFlags.Instance))
+        .Any(static method => !method.IsSpecialName && !method.IsAbstract && !Observers.Contains(method.Name));
+
+    private static bool IsInside(Type? type, Type owner) =>
+        type is not null && (type.HasSameMetadataDefinitionAs(owner) || IsInside(type.DeclaringType, owner));
 
     private static IEnumerable<string> NamesOf(MemberInfo declaration) =>
         declaration.GetCustomAttribute<FormerNameAttribute>(inherit: false) is { } former
