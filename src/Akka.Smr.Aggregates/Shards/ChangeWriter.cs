@@ -19,7 +19,7 @@ internal sealed class ChangeWriter(
     StateMachineApi shard, EventSamples samples)
 {
     // The first event of each type.
-    private readonly List<(Type Type, (byte[] Body, object Event) Read)> _events = new(1);
+    private readonly List<(Type Type, (byte[] Body, object Event) Read, bool HasNewValues)> _events = new(1);
 
     // The questions about timers, and about events with new kinds of values.
     private List<RequiredMessage>? _others;
@@ -30,8 +30,8 @@ internal sealed class ChangeWriter(
     public List<RequiredMessage> Required()
     {
         var required = new List<RequiredMessage>(1);
-        foreach (var (type, read) in _events)
-            samples.AddTo(required, change, type, read);
+        foreach (var (type, read, hasNewValues) in _events)
+            samples.AddTo(required, change, type, read, hasNewValues);
         required.AddRange(CollectionsMarshal.AsSpan(_others));
         return required;
     }
@@ -62,15 +62,16 @@ internal sealed class ChangeWriter(
         change.Events.Add(published);
         change.Unpublished = 0;
         var type = EntityMessages.CheckedTypeOf(read.Event, read.Body);
-        if (samples.ForNewValues(change.Id, type, read) is { } question)
-            (_others ??= []).Add(question);
+        var question = samples.ForNewValues(change.Id, type, read);
+        if (question is not null)
+            (_others ??= []).Add(question.Value);
         foreach (var earlier in _events)
         {
             if (earlier.Type == type)
                 return;
         }
 
-        _events.Add((type, read));
+        _events.Add((type, read, question is not null));
     }
 
     public void AddWork(RecordingTurn turn, (AttemptId Attempt, int Index)? lockedStep)

@@ -30,12 +30,13 @@ internal sealed class EventSamples(Akka.Serialization.Serialization serializatio
             : null;
 
     /// <summary>Adds the questions about one type of event in a change that has its hashes.</summary>
-    public void AddTo(List<RequiredMessage> required, AggregateChange change, Type type, (byte[] Body, object Event) read)
+    public void AddTo(
+        List<RequiredMessage> required, AggregateChange change, Type type, (byte[] Body, object Event) read, bool hasNewValues)
     {
         // An event with a new kind of value has its own question. As the sample of its type, it would block all others.
         if (_byType.TryGetValue(type, out var sample))
             required.Add(sample);
-        else if (_values.FindNew(read.Event.GetType(), read.Body) == 0)
+        else if (!hasNewValues)
             required.Add(_byType[type] = new RequiredMessage(type, Encode(new EventSample(change.Id, read.Event))));
 
         // A question that exceeds the transport's limit would never be answered.

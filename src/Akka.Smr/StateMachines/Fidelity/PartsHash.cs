@@ -19,6 +19,17 @@ internal sealed class PartsHash
 
     public ulong Value { get; private set; } = 1;
 
+    /// <summary>Continues a hash with bytes and their length.</summary>
+    public static ulong Append(ulong hash, ReadOnlySpan<byte> bytes)
+    {
+        hash = Fingerprint.Append(hash, (ulong)bytes.Length);
+        foreach (var word in MemoryMarshal.Cast<byte, ulong>(bytes))
+            hash = Fingerprint.Append(hash, word);
+        foreach (var rest in bytes[^(bytes.Length % sizeof(ulong))..])
+            hash = Fingerprint.Append(hash, rest);
+        return hash;
+    }
+
     /// <summary>Adds a part. If that returns false, the caller must add the serialized part instead.</summary>
     public bool TryAdd(object? part)
     {
@@ -30,14 +41,7 @@ internal sealed class PartsHash
         return false;
     }
 
-    public void Add(ReadOnlySpan<byte> bytes)
-    {
-        Add((ulong)bytes.Length);
-        foreach (var word in MemoryMarshal.Cast<byte, ulong>(bytes))
-            Add(word);
-        foreach (var rest in bytes[^(bytes.Length % sizeof(ulong))..])
-            Add(rest);
-    }
+    public void Add(ReadOnlySpan<byte> bytes) => Value = Append(Value, bytes);
 
     // Only the serializer knows whether a private or transient field is content or a cache.
     private static bool IsPlain(TypeModel model) => !KnownTypes.HasHiddenMemory(model.Type) && model.Kind switch

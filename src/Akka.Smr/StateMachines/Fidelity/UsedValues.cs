@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Globalization;
-using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
 using Akka.Smr.Protocol.Serialization;
@@ -10,8 +9,9 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.StateMachines.Fidelity;
 
 /// <summary>
-/// Records which kinds of values the JSON of logged messages has had at each member: an enum's name, a subtype, a fraction, a number beyond
-/// <see cref="int"/>, or a null. Older code may be unable to read one, so a leader asks its members about the first. It is not thread-safe.
+/// Records which kinds of values the JSON of logged messages has had at each member: the name of an enum's member, a named instance or a
+/// union's case, a subtype, a fraction, a number beyond <see cref="int"/>, or a null. Older code may be unable to read one, so a leader
+/// asks its members about the first. It is not thread-safe.
 /// </summary>
 [ExtensionApi]
 internal sealed class UsedValues
@@ -23,7 +23,7 @@ internal sealed class UsedValues
     private static readonly JsonReaderOptions Options = new() { MaxDepth = 2 * UserJson.MaxNestingDepth };
 
     private readonly Dictionary<Type, Kinds> _kinds = [];
-    private readonly HashSet<ulong> _enumNames = [];
+    private readonly HashSet<ulong> _names = [];
     private readonly HashSet<ulong> _used = [];
     private readonly HashSet<ulong> _asked = [];
 
@@ -77,37 +77,34 @@ internal sealed class UsedValues
         }
     }
 
-    private static ulong Hash(ReadOnlySpan<byte> text)
-    {
-        var hash = (ulong)text.Length;
-        foreach (var word in MemoryMarshal.Cast<byte, ulong>(text))
-            hash = Fingerprint.Append(hash, word);
-        foreach (var rest in text[^(text.Length % sizeof(ulong))..])
-            hash = Fingerprint.Append(hash, rest);
-        return hash;
-    }
+    private static ulong Hash(ReadOnlySpan<byte> text) => PartsHash.Append(0, text);
 
-    // The subtypes of a member are not known here, so they may have anything but enums.
+    // A member may have subtypes in an assembly that is not searched.
     private static Kinds KindsOf(Type declared) => Nullable.GetUnderlyingType(declared) is { } value ? Kinds.Nulls | KindsOf(value)
-        : declared.IsEnum ? Kinds.Names
         : Type.GetTypeCode(declared) is >= TypeCode.UInt32 and <= TypeCode.Decimal ? Kinds.Numbers
         : !declared.IsSealed && TypeModel.Of(declared).Kind == TypeKind.Composite ? Kinds.Names | Kinds.Numbers
         : Kinds.None;
 
+    private static IEnumerable<Type> PartsOf(Type type) => TypeModel.Of(type) switch
+    {
+        { Kind: TypeKind.Collection } model => [model.Collection.ItemType],
+        _ when KnownTypes.IsLibrary(type) => type.GenericTypeArguments,
+        var model => model.Content.Select(static member => member.Type),
+    };
+
+    // F# lists the cases of a union as the constants of a nested class.
+    private static IEnumerable<string> NamesOf(Type type) => type.IsEnum
+        ? Enum.GetValues(type).Cast<Enum>().Select(EnumNames.StoredNameOf).OfType<string>()
+        : NamedInstances.Of(type).Select(static one => one.Names[0])
+            .Concat((type.GetNestedType("Tags")?.GetFields() ?? []).Select(static tag => tag.Name));
+
     private Kinds KindsIn(Type root)
     {
-        var kinds = Kinds.None;
-        foreach (var model in TypeModel.Of(root).FingerprintPlan.Reachable.Types)
-        {
-            kinds = model.FingerprintPlan.Members.Aggregate(kinds, static (all, member) => all | KindsOf(member.Type));
-            kinds |= model.Kind == TypeKind.Collection ? KindsOf(model.Collection.ItemType) : Kinds.None;
-            if (!model.Type.IsEnum)
-                continue;
-            foreach (var name in Enum.GetValues(model.Type).Cast<Enum>().Select(EnumNames.StoredNameOf).OfType<string>())
-                _enumNames.Add(Hash(Encoding.UTF8.GetBytes(name)));
-        }
-
-        return kinds;
+        var subtypes = new Subtypes([root]);
+        var parts = TypeSearch.From(PartsOf(root), type => PartsOf(type).Concat(subtypes.Of(type))).ToList();
+        var names = parts.Append(root).SelectMany(NamesOf).ToList();
+        _names.UnionWith(names.Select(static name => Hash(Encoding.UTF8.GetBytes(name))));
+        return parts.Aggregate(names is [] ? Kinds.None : Kinds.Names, static (all, part) => all | KindsOf(part));
     }
 
     /// <summary>Finds the values that are not in use yet.</summary>
@@ -119,17 +116,22 @@ internal sealed class UsedValues
         try
         {
             // Marks follow the root.
-            while (reader.Read() && (reader.CurrentDepth > 0 || reader.TokenType == JsonTokenType.StartObject))
+            while (reader.Read() && (reader.CurrentDepth > 0 || reader.TokenType is JsonTokenType.StartObject or JsonTokenType.StartArray))
             {
                 var text = reader.ValueSpan;
-                if (reader.TokenType == JsonTokenType.PropertyName)
+                if (reader.CurrentDepth == 0)
+                {
+                    // A root with a converter is an array of its type and its value.
+                    isType = true;
+                }
+                else if (reader.TokenType == JsonTokenType.PropertyName)
                 {
                     isType = text.SequenceEqual("$type"u8);
                     member = text is [(byte)'$', ..] ? member : Fingerprint.Append(root, Hash(text));
                 }
                 else if (isType && root == 0)
                 {
-                    root = Hash(text);
+                    (root, isType) = (Hash(text), false);
                 }
                 else
                 {
@@ -160,7 +162,7 @@ internal sealed class UsedValues
             // The name of a type has an assembly, and flags are a list of names.
             foreach (var part in text.Split(", "u8))
             {
-                if (Hash(text[part]) is var name && (isType || _enumNames.Contains(name)))
+                if (Hash(text[part]) is var name && (isType || _names.Contains(name)))
                     Found(member, name);
             }
         }
