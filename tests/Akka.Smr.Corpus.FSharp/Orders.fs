@@ -17,6 +17,15 @@ type Order =
       History: Change list
       Last: string option }
 
+/// Unions before and after a deployment.
+type Weight = Unknown | Kilos of int
+
+type ExactWeight = Unknown | Kilos of float
+
+type Size = Small | Large
+
+type NewSize = Small | Large | Huge
+
 let initial = { Status = Draft; Prices = Map.empty; Tags = Set.empty; History = []; Last = None }
 
 let step (n: int) =

@@ -1,4 +1,6 @@
+using Akka.Smr.Corpus.Tests.Changes;
 using Akka.Smr.Corpus.Tests.Models;
+using Akka.Smr.Corpus.Tests.Rollouts;
 using Xunit;
 
 namespace Akka.Smr.Corpus.Tests;
@@ -6,13 +8,22 @@ namespace Akka.Smr.Corpus.Tests;
 /// <summary>Runs the rows that need feature level 8 in a cluster that is held at the level of version 1.2.0.</summary>
 public sealed class HeldLevelTests
 {
+    private const string Hold = "akka.smr-upgrade.hold-feature-level = \"1.2.0\"";
+
     private static readonly Lazy<IReadOnlyList<Hosted>> Results = new(static () => CorpusCluster.Run(
         [
             Libraries.SmartEnums, Libraries.VogenGuids, Libraries.FSharpOrders, NamedInstances.EnumerationInState,
             NamedInstances.SingletonInCommands with { RepliesWithText = true }, NamedInstances.EqualMembers,
             OfValues("opaque-enumeration", static _ => NamedInstances.Side.Sell, static side => side.GetType().Name),
         ],
-        "akka.smr-upgrade.hold-feature-level = \"1.2.0\""));
+        Hold));
+
+    [Fact]
+    public void Member_that_Hyperion_would_misread_stops_the_upgraded_node_without_recorded_types() => Assert.All(
+        Rollout.Run([SerializerChanges.RenameUnderHyperion, SerializerChanges.RenameInHyperionCommand], Hold),
+        static one => Assert.True(
+            one.Verdict == ChangeVerdict.Stops && one.Finding.Contains("as (Fees, Sum), but reads it as", StringComparison.Ordinal),
+            $"{one.Name}: {one.Verdict}. {one.Finding}"));
 
     [Theory]
     [InlineData("smart-enum-actor", Verdict.Refused, "needs feature level 8")]

@@ -1,3 +1,4 @@
+using Akka.Smr.Corpus.FSharp;
 using Akka.Smr.Corpus.Tests.Rollouts;
 using static Akka.Smr.Corpus.Tests.Rollouts.ChangeVerdict;
 using static Akka.Smr.Corpus.Tests.Rollouts.Counting;
@@ -41,6 +42,61 @@ public static class MessageChanges
             OfAmounts("new-enum-member", n => new Shipped(n, Carrier.Post), e => e.Amount),
             OfAmounts("new-enum-member", n => new Hurried(n, n % 2 == 0 ? NewCarrier.Express : NewCarrier.Post), e => e.Amount))
         .Expecting(HeldBack, HeldBack);
+
+    public static Change UseNewEnumMemberInSubtype
+    {
+        get
+        {
+            var row = WithLateValue<Delivery, Delivery>(
+                "new-enum-member-in-subtype", new ByCarrier(Carrier.Post), new ByNewCarrier(NewCarrier.Post),
+                new ByNewCarrier(NewCarrier.Express));
+            row.Subtypes.Add(typeof(ByNewCarrier), typeof(ByCarrier));
+            return row;
+        }
+    }
+
+    public static Change UseFractionInUnion =>
+        WithLateValue("fraction-in-union", Orders.Weight.NewKilos(2), Orders.ExactWeight.NewKilos(2), Orders.ExactWeight.NewKilos(2.5));
+
+    public static Change UseNewUnionCase => WithLateValue("new-union-case", Orders.Size.Small, Orders.NewSize.Small, Orders.NewSize.Huge);
+
+    public static Change UseNewInstance => WithLateValue("new-instance", Zone.Home, NewZone.Home, NewZone.Overseas);
+
+    private static Change WithLateValue<TOld, TNew>(string name, TOld old, TNew same, TNew late) => new Change(
+            OfAmounts(name, n => new Before<TOld>(n, old), e => e.Amount),
+            OfAmounts(name, n => new After<TNew>(n, n == Rollout.LateCommand ? late : same), e => e.Amount))
+        .Expecting(HeldBack, HeldBack);
+
+    public sealed record Before<T>(int Amount, T Value);
+
+    public sealed record After<T>(int Amount, T Value);
+
+    public abstract record Delivery;
+
+    public sealed record ByCarrier(Carrier Carrier) : Delivery;
+
+    public sealed record ByNewCarrier(NewCarrier Carrier) : Delivery;
+
+    public sealed class Zone
+    {
+        public static readonly Zone Home = new(1);
+        public static readonly Zone Abroad = new(2);
+
+        private Zone(int days) => Days = days;
+
+        public int Days { get; }
+    }
+
+    public sealed class NewZone
+    {
+        public static readonly NewZone Home = new(1);
+        public static readonly NewZone Abroad = new(2);
+        public static readonly NewZone Overseas = new(9);
+
+        private NewZone(int days) => Days = days;
+
+        public int Days { get; }
+    }
 
     public sealed record Shipped(int Amount, Carrier Carrier);
 

@@ -1,3 +1,4 @@
+using System.Runtime.Serialization;
 using Stateless;
 
 namespace Akka.Smr.Corpus.Tests.Models;
@@ -8,6 +9,39 @@ public static class Delegates
     public static DomainModel RegisteredHandlers => Entities.Hosting<Account>("registered-handlers") with { RepliesWithText = true };
 
     public static DomainModel StatelessMachine => Entities.Hosting<Door>("stateless") with { RepliesWithText = true };
+
+    public static DomainModel ComparersThatReadTheState => Entities.Hosting<Ranking>("state-in-comparer") with { RepliesWithText = true };
+
+    public sealed class Ranking : Entities.IEntity
+    {
+        [Transient]
+        private readonly SortedDictionary<int, bool> _ascending;
+
+        [Transient]
+        private readonly SortedSet<int> _descending;
+
+        public Ranking() => (_ascending, _descending) = (new(Comparer<int>.Create((x, y) => Scores[x] - Scores[y])), new(new Best(this)));
+
+        public List<int> Scores { get; set; } = [];
+
+        public void Apply(int number)
+        {
+            Scores.Add(number * 5 % 11);
+            Rank(Scores.Count - 1);
+        }
+
+        public override string ToString() => $"{Join(_ascending.Keys)} {Join(_descending)}";
+
+        private void Rank(int player) => _ascending[player] = _descending.Add(player);
+
+        [OnDeserialized]
+        internal void RankAll(StreamingContext context) => Enumerable.Range(0, Scores.Count).ToList().ForEach(Rank);
+
+        private sealed class Best(Ranking owner) : IComparer<int>
+        {
+            public int Compare(int x, int y) => owner.Scores[y] - owner.Scores[x];
+        }
+    }
 
     public sealed class Account : Entities.IEntity
     {

@@ -1,3 +1,6 @@
+using Akka.Actor;
+using Akka.Util;
+
 namespace Akka.Smr.Corpus.Tests.Models;
 
 /// <summary>Objects that static fields hold, and that programs compare by reference.</summary>
@@ -41,6 +44,50 @@ public static class NamedInstances
             return new Values<Tally>(state.Items.Add(Tally.Create()));
         },
         state => $"{Join(state.Items.Select(tally => tally.Count))} {Tally.Zero.Count}");
+
+    public static DomainModel MethodInSubclass => OfValues(
+        "enumeration-with-method", step => step % 2 == 0 ? Stage.Draft : Stage.Sent, stage => $"{stage.CanEdit()}");
+
+    public static DomainModel PrivateSettersAndMethod => OfValues(
+        "closed-enumeration-with-setters", step => step % 2 == 0 ? Rate.Low : Rate.High, rate => $"{rate.For(200)} {rate == Rate.Low}");
+
+    public static DomainModel SurrogateUnderHyperion => Of(
+        "hyperion-surrogated-singleton", () => new Packed<Parked[]>([]), _ => new Packed<Parked>(Parked.Instance),
+        (state, added) => new([.. state.Value, added.Value]), state => Join(state.Value.Select(phase => phase == Parked.Instance)));
+
+    public sealed record Packed<T>(T Value) : IHyperion;
+
+    public sealed class Parked : ISurrogated
+    {
+        public static readonly Parked Instance = new();
+
+        public ISurrogate ToSurrogate(ActorSystem system) => new Surrogate();
+
+        public sealed class Surrogate : ISurrogate
+        {
+            public ISurrogated FromSurrogate(ActorSystem system) => Instance;
+        }
+    }
+
+    public sealed class Stage(int id, string name) : Enumeration(id, name)
+    {
+        public static readonly Stage Draft = new(1, nameof(Draft));
+        public static readonly Stage Sent = new(2, nameof(Sent));
+
+        public bool CanEdit() => this == Draft;
+    }
+
+    public sealed class Rate
+    {
+        public static readonly Rate Low = new(7);
+        public static readonly Rate High = new(19);
+
+        private Rate(int percent) => Percent = percent;
+
+        public int Percent { get; private set; }
+
+        public int For(int amount) => amount * Percent / 100;
+    }
 
     public sealed record Ticket(IPhase? Phase, int Comments);
 

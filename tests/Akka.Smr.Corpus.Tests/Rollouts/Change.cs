@@ -21,9 +21,12 @@ public sealed record Change(DomainModel Old, DomainModel New)
     /// <summary>Replaces the aggregate of the new build; null for none.</summary>
     public Props? NewAggregate { get; init; }
 
+    /// <summary>The old type of each changed subtype inside the state or the event.</summary>
+    public Dictionary<Type, Type> Subtypes { get; } = [];
+
     /// <summary>The old type that each changed type stands for.</summary>
     public IEnumerable<KeyValuePair<Type, Type>> Originals => New.GetType().GenericTypeArguments
-        .Zip(Old.GetType().GenericTypeArguments, KeyValuePair.Create).Where(static pair => pair.Key != pair.Value);
+        .Zip(Old.GetType().GenericTypeArguments, KeyValuePair.Create).Where(static pair => pair.Key != pair.Value).Concat(Subtypes);
 
     /// <summary>Returns the values of all static properties of this type in a namespace.</summary>
     public static IReadOnlyList<Change> AllIn(string space) =>

@@ -32,6 +32,10 @@ public static class NewSerializers
     public sealed class NewHyperion(ExtendedActorSystem system) : HyperionSerializer(system)
     {
         public override byte[] ToBinary(object obj) => Encoding.Latin1.GetBytes(ToOld(Encoding.Latin1.GetString(base.ToBinary(obj))));
+
+        // Akka.NET's serializer lists the overrides of a setup in its settings, but does not apply them.
+        public override object FromBinary(byte[] bytes, Type type) =>
+            base.FromBinary(Encoding.Latin1.GetBytes(ToNew(Encoding.Latin1.GetString(bytes))), type);
     }
 
     public sealed class NewPack(ExtendedActorSystem system) : SerializerWithStringManifest(system)

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor.Setup;
+using Akka.Configuration;
 using Akka.Serialization;
 using Akka.Smr.TestKit;
 using Akka.Smr.TestKit.Clusters;
@@ -9,26 +10,30 @@ namespace Akka.Smr.Corpus.Tests.Rollouts;
 /// <summary>Three simulated nodes that host many changes at once, and get the new build one after another.</summary>
 public sealed class Rollout
 {
+    /// <summary>The number of a command of the new build, after its leader has logged others while old members run.</summary>
+    public const int LateCommand = 9;
+
     private static readonly string[] Nodes = ["n1", "n2", "n3"];
 
     private readonly SimulatedWorld _world;
     private readonly IReadOnlyList<Deployed> _deployed;
     private readonly ImmutableDictionary<Type, Type> _originals;
 
-    private Rollout(SimulatedWorld world, IReadOnlyList<Deployed> deployed)
+    private Rollout(SimulatedWorld world, IReadOnlyList<Deployed> deployed, string settings)
     {
         (_world, _deployed) = (world, deployed);
         _originals = deployed.SelectMany(static one => one.Change.Originals).ToImmutableDictionary();
+        var names = deployed.Select(static one => (one.Name, one.IsActor)).ToList();
         foreach (var node in Nodes)
-            world.AddNode(node, CorpusCluster.ConfigurationOf(node, deployed.Select(static one => (one.Name, one.IsActor))));
+            world.AddNode(node, ConfigurationFactory.ParseString(settings).WithFallback(CorpusCluster.ConfigurationOf(node, names)));
     }
 
     /// <summary>Runs changes through an orderly and an unclean restart, with commands and a leader of each build.</summary>
-    public static IReadOnlyList<Deployed> Run(IEnumerable<Change> changes)
+    public static IReadOnlyList<Deployed> Run(IEnumerable<Change> changes, string settings = "")
     {
         var deployed = changes.SelectMany(static one => new Deployed[] { new(one, isActor: false), new(one, isActor: true) })
             .Where(static one => one.Expected is not null).ToList();
-        SimulatedWorld.Run(1, world => new Rollout(world, deployed).Play());
+        SimulatedWorld.Run(1, world => new Rollout(world, deployed, settings).Play());
         return deployed;
     }
 
@@ -40,7 +45,7 @@ public sealed class Rollout
         Each(static one => one.TakeSnapshot("n3"));
         Upgrade("n3", isOrderly: true);
         Send(leader: "n1", "n1", "n3");
-        Send(leader: "n3", "n3", "n1");
+        Send(leader: "n3", "n3", "n1", "n3");
         Upgrade("n1", isOrderly: false);
         Upgrade("n2", isOrderly: true);
         Send(leader: "n2", "n1", "n2");
