@@ -21,10 +21,11 @@ internal sealed class CopyTrial(
     /// <param name="state">The state before the events.</param>
     /// <param name="events">The events.</param>
     /// <param name="turn">The current turn, which the trial does not affect.</param>
-    /// <param name="sharesDelegates">True if the copy shares delegates, because of the feature level. Every event is then tried.</param>
-    public void Run(object? state, object[] events, AggregateTurn turn, bool sharesDelegates)
+    /// <param name="sharesDelegates">True if the copy shares delegates and comparers, because of the feature level.</param>
+    /// <param name="hasDelegates">True if the state has delegates. Every event is tried while the copy shares them.</param>
+    public void Run(object? state, object[] events, AggregateTurn turn, bool sharesDelegates, bool hasDelegates)
     {
-        if (!(sharesDelegates || AreDue(events)) || Passes(state!, events, turn, sharesDelegates))
+        if (!((sharesDelegates && hasDelegates) || AreDue(events)) || Passes(state!, events, turn, sharesDelegates))
             return;
         _failed.UnionWith(events.Select(static one => one.GetType()));
         var (name, feature) = (aggregate.Definition.StateType.Name, Feature.CopiedDelegates);
@@ -32,7 +33,7 @@ internal sealed class CopyTrial(
             $"The handler of {events[0].GetType().Name} gives another result on a copy of {name} than on the original. " + (sharesDelegates
                 ? $"{feature.Name} needs feature level {feature.Level}, because version 1.2.0 would lose the change. Upgrade all nodes, "
                     + "and remove akka.smr-upgrade.hold-feature-level."
-                : "A delegate that no copy can keep apart still acts on the original, such as that of a comparer or a task. Keep the "
+                : "A delegate that no copy can keep apart still acts on the original, such as that of a task. Keep the "
                     + $"delegate in a field or collection of {name}, or call the method directly."));
     }
 

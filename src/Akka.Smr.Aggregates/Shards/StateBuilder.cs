@@ -29,7 +29,7 @@ internal sealed class StateBuilder(
     {
         var start = StartOfEvents(change, record, out var hasDelegates, out var hasServices);
         if ((hasDelegates || hasServices) && events.Length > 0)
-            _trial.Run(StateOf(change.StartState.IsEmpty ? record : null), events, turn, hasDelegates && copies.SharesDelegates);
+            _trial.Run(StateOf(change.StartState.IsEmpty ? record : null), events, turn, copies.SharesDelegates, hasDelegates);
         return RunEventHandlers(start, events);
     }
 

@@ -44,20 +44,19 @@ public sealed class StateDelegateRules(OneSystem one)
     }
 
     [Fact]
-    public void Handler_in_a_comparer_is_refused_without_a_change_until_level_8()
+    public void Handler_behind_a_service_is_refused_every_time_and_changes_nothing()
     {
-        var shard = Start<Comparing>(level: 7);
+        var shard = Start<Awaiting>(level: 8);
 
-        Assert.All(Enumerable.Range(1, 4), amount => Assert.Contains("comparer", Refusal(shard, amount), StringComparison.Ordinal));
+        Assert.All(Enumerable.Range(1, 4), amount => Assert.Contains("a task", Refusal(shard, amount), StringComparison.Ordinal));
         Assert.Equal((0, 0), (Balance(shard, "a"), Balance(shard, "b")));
-        Raise(shard);
-        Assert.Equal(1, shard.Apply(shard.Decide("a", new Credit(1))));
     }
 
     [Fact]
     public void Change_that_level_7_would_lose_is_refused_until_the_level_rises()
     {
-        LoggedShard[] shards = [Start<Registering>(7), Start<WithOuterState>(7), Start<WithInnerState>(7), Start<Deferring>(7)];
+        LoggedShard[] shards =
+            [Start<Registering>(7), Start<WithOuterState>(7), Start<WithInnerState>(7), Start<Deferring>(7), Start<Comparing>(7)];
         foreach (var shard in shards)
         {
             Assert.Contains("needs feature level 8", Refusal(shard, 1), StringComparison.Ordinal);
@@ -251,6 +250,17 @@ public sealed class StateDelegateRules(OneSystem one)
         public int Balance { get; set; }
 
         public void Apply(Credit credit) => _ = _adder.Compare(credit.Amount, 0);
+    }
+
+    internal sealed class Awaiting : IAccount
+    {
+        private readonly Task<Action<int>> _adder;
+
+        public Awaiting() => _adder = Task.FromResult<Action<int>>(amount => Balance += amount);
+
+        public int Balance { get; set; }
+
+        public void Apply(Credit credit) => _adder.Result(credit.Amount);
     }
 
     internal sealed class Harmless : IAccount
