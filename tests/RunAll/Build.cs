@@ -16,7 +16,7 @@ internal static class Build
         await File.WriteAllTextAsync(FilterFile, JsonSerializer.Serialize(filter));
 
         progress.Report(options.Lints ? "Building with the linters." : "Building.");
-        var build = Children.Start(new ProcessStartInfo(
+        using var build = Children.Start(new ProcessStartInfo(
             "dotnet",
             [
                 "build", FilterFile, "-c", "Release", "-nodeReuse:false", "-p:ShouldUnsetParentConfigurationAndPlatform=false",
@@ -34,7 +34,7 @@ internal static class Build
                 ["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0",
             },
         });
-        await build.WaitForExitAsync();
+        await Children.WaitForExit(build);
         progress.Report(build.ExitCode == 0 ? "The build has succeeded." : "The build has failed.");
         return build.ExitCode == 0;
     }

@@ -9,7 +9,6 @@ internal static class Children
     private static readonly Lock Gate = new();
     private static readonly List<Process> Started = [];
 
-    /// <summary>Starts a process. The caller must not dispose it.</summary>
     public static Process Start(ProcessStartInfo start)
     {
         lock (Gate)
@@ -19,11 +18,18 @@ internal static class Children
         }
     }
 
+    public static async Task WaitForExit(Process process)
+    {
+        await process.WaitForExitAsync();
+        lock (Gate)
+            Started.Remove(process);
+    }
+
     public static PosixSignalRegistration KillOnTermination() => PosixSignalRegistration.Create(PosixSignal.SIGTERM, static _ =>
     {
-        // The lock is never released, so that no further run starts before the runner ends.
+        // The lock is never released, so the runner neither starts another run nor exits before the last descendant is killed.
         Gate.Enter();
-        foreach (var process in Started.Where(static process => !process.HasExited))
+        foreach (var process in Started)
             process.Kill(entireProcessTree: true);
     });
 }

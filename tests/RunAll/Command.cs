@@ -10,12 +10,12 @@ internal static class Command
         // On Linux, Process.PriorityClass changes only the first thread.
         if (hasLowPriority && !OperatingSystem.IsWindows())
             command = ["nice", "-n", "15", .. command];
-        var process = Children.Start(
+        using var process = Children.Start(
             new ProcessStartInfo(command[0], command[1..]) { RedirectStandardOutput = true, RedirectStandardError = true });
         if (hasLowPriority && OperatingSystem.IsWindows())
             process.PriorityClass = ProcessPriorityClass.BelowNormal;
         var streams = await Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
-        await process.WaitForExitAsync();
+        await Children.WaitForExit(process);
         return (process.ExitCode, streams[0], streams[1]);
     }
 }
