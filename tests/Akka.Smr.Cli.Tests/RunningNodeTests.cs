@@ -230,7 +230,7 @@ public sealed class RunningNodeTests(ThreeNodes nodes) : IClassFixture<ThreeNode
 
         Assert.Equal(["orders"], all.Texts("regions"));
         Assert.Contains("accounts", all.Items("groups").Select(static group => group.Text("group")));
-        partial.Expect(ExitCode.Success, "Left out on request: accounts");
+        partial.Expect(ExitCode.Success, "Left out on request, or not deployed: accounts");
         (await _smr.Run("backup orders --yes --output", file)).Expect(ExitCode.Refused, "is a backup of the cluster");
     }
 

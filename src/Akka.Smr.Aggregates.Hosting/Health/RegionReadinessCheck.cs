@@ -17,8 +17,9 @@ namespace Akka.Smr.Aggregates.Hosting.Health;
 internal sealed class RegionReadinessCheck(string region) : IAkkaHealthCheck
 {
     /// <summary>Creates the check's registration.</summary>
-    public static AkkaHealthCheckRegistration For(string region) =>
-        new($"akka.smr.regions.{region}.ready", new RegionReadinessCheck(region), HealthStatus.Unhealthy, ["akka", "smr", "ready"]);
+    public static AkkaHealthCheckRegistration For(string region) => new(
+        $"akka.smr.regions.{region}.ready", new RolloutExemption(new RegionReadinessCheck(region), _ => region, isRegion: true),
+        HealthStatus.Unhealthy, ["akka", "smr", "ready"]);
 
     /// <inheritdoc />
     public async Task<HealthCheckResult> CheckHealthAsync(AkkaHealthCheckContext context, CancellationToken cancellationToken = default)

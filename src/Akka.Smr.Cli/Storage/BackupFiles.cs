@@ -66,7 +66,7 @@ internal static class BackupFiles
         if (backup.Format == BackupArchive.SegmentFormat)
             printer.Line("This file is one segment of an archive, and needs the earlier ones. Check them with smr archive --verify.");
         if (backup.Omitted.Count > 0)
-            printer.Line($"Left out on request: {string.Join(", ", backup.Omitted)}.");
+            printer.Line($"Left out on request, or not deployed: {string.Join(", ", backup.Omitted)}.");
         WarnOfSilentNodes(printer, backup);
 
         // Format 1 does not record the confirmation.

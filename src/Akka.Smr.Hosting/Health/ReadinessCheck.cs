@@ -17,8 +17,9 @@ internal sealed class ReadinessCheck(Func<ActorSystem, string> groupOf) : IAkkaH
     private static readonly TimeSpan MaxWait = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Creates the check's registration.</summary>
-    public static AkkaHealthCheckRegistration For(string name, Func<ActorSystem, string> groupOf) =>
-        new($"akka.smr.{name}.ready", new ReadinessCheck(groupOf), HealthStatus.Unhealthy, ["akka", "smr", "ready"]);
+    public static AkkaHealthCheckRegistration For(string name, Func<ActorSystem, string> groupOf) => new(
+        $"akka.smr.{name}.ready", new RolloutExemption(new ReadinessCheck(groupOf), groupOf, isRegion: false), HealthStatus.Unhealthy,
+        ["akka", "smr", "ready"]);
 
     /// <inheritdoc />
     public async Task<HealthCheckResult> CheckHealthAsync(AkkaHealthCheckContext context, CancellationToken cancellationToken = default)

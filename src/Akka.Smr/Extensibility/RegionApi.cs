@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Node;
+using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Runtime;
@@ -42,6 +43,9 @@ internal sealed class RegionApi(Smr smr, string region)
     /// <summary>Tells the site the sorted numbers of the groups that run here; see <see cref="SiteView.HaltedShardsOf"/>.</summary>
     public void ReportHosted(int initialShards, IReadOnlyList<int> numbers) =>
         _sites.Hosted[region] = new HostedShards(region, initialShards, numbers);
+
+    /// <inheritdoc cref="LocalReplicas.SetAwaitsNodes" />
+    public void ReportAwaitsNodes(bool awaits) => LocalReplicas.Of(smr.System).SetAwaitsNodes(region, awaits);
 
     /// <summary>Sets or clears <see cref="GroupStatus.PartialTransactions"/> of a local replica.</summary>
     public void ReportPartialTransactions(string group, string? report) => PartialTransactionReports.Of(smr.System)[group] = report;

@@ -18,7 +18,10 @@ public sealed record BackupInfo
     /// <summary>The names of all regions that can be restored from the file.</summary>
     public IReadOnlyList<string> Regions => [.. Groups.Select(static group => group.Region).OfType<string>().Distinct()];
 
-    /// <summary>The groups and regions that belong in the backup, and that <see cref="BackupOptions.Except"/> has left out.</summary>
+    /// <summary>
+    /// The groups and regions that the backup has left out: those in <see cref="BackupOptions.Except"/>, and those that could not serve
+    /// because a rolling update was adding or removing them.
+    /// </summary>
     public IReadOnlyList<string> Omitted { get; init; } = [];
 
     /// <summary>

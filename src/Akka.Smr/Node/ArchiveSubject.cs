@@ -11,14 +11,14 @@ namespace Akka.Smr.Node;
 /// <param name="Roots">Returns the groups outside regions, and the coordinator groups, whose ids identify the history.</param>
 /// <param name="Append">Takes a cut and writes its segment.</param>
 internal sealed record ArchiveSubject(
-    RestoreTarget Target, Func<IEnumerable<SmrClient>> Roots, Func<SegmentWriter, CancellationToken, Task> Append)
+    RestoreTarget Target, Func<CancellationToken, Task<SmrClient[]>> Roots, Func<SegmentWriter, CancellationToken, Task> Append)
 {
     /// <inheritdoc cref="BackupOptions.Except" />
     public IReadOnlyList<string> Except { get; private init; } = [];
 
     public string Kind => Target.IsRegion ? "region" : Target == ArchiveFolder.Cluster ? "cluster" : "group";
 
-    public static ArchiveSubject OfGroup(SmrClient group) => new(new(group.Group, IsRegion: false), () => [group], async (segment, stop) =>
+    public static ArchiveSubject OfGroup(SmrClient group) => new(new(group.Group, IsRegion: false), Only(group), async (segment, stop) =>
     {
         using var attempt = new BackupAttempt([group], new BackupOptions(), segment, stop);
         await attempt.CutTogether().ConfigureAwait(false);
@@ -26,7 +26,7 @@ internal sealed record ArchiveSubject(
     });
 
     public static ArchiveSubject OfRegion(Smr smr, string region) => new(
-        new RestoreTarget(region, IsRegion: true), () => [smr.BackupRegions[region].Coordinator],
+        new RestoreTarget(region, IsRegion: true), Only(smr.BackupRegions[region].Coordinator),
         (segment, stop) => new CombinedBackup(smr, new BackupOptions(), stop) { Segment = segment }.OfRegion(region, Stream.Null));
 
     public static ArchiveSubject OfCluster(Smr smr)
@@ -34,8 +34,12 @@ internal sealed record ArchiveSubject(
         var options = new BackupOptions { Except = smr.Settings.Backup.Except };
         return new ArchiveSubject(
             ArchiveFolder.Cluster,
-            () => smr.GroupsOutsideRegions.Except(options.Except).Select(smr.Client)
-                .Concat(smr.BackupRegions.Keys.Except(options.Except).Select(region => smr.BackupRegions[region].Coordinator)),
+            async stop =>
+            {
+                var undeployed = await smr.Rollout.FindUndeployed(stop).ConfigureAwait(false);
+                var parts = ClusterInventory.Started(smr).Except(undeployed).Where(part => !options.Except.Contains(part.Name));
+                return [.. parts.Select(part => ClusterInventory.RootOf(smr, part))];
+            },
             (segment, stop) => new CombinedBackup(smr, options, stop) { Segment = segment }.OfCluster(Stream.Null))
         {
             Except = options.Except,
@@ -45,7 +49,7 @@ internal sealed record ArchiveSubject(
     /// <summary>Asks the leaders of the roots, optionally about a segment.</summary>
     public async Task<ArchiveIdentity> Identify(ArchiveSegment? segment, CancellationToken cancellationToken)
     {
-        var groups = Roots().OrderBy(static group => group.Group, StringComparer.Ordinal);
+        var groups = (await Roots(cancellationToken).ConfigureAwait(false)).OrderBy(static group => group.Group, StringComparer.Ordinal);
         var replies = await Task.WhenAll(groups.Select(group => BackupSource.Identify(group, segment, cancellationToken)))
             .ConfigureAwait(false);
 
@@ -57,6 +61,8 @@ internal sealed record ArchiveSubject(
             BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(ids)) | 1, string.Join(' ', replies.Select(static reply => reply.Token)),
             Array.Exists(replies, static reply => reply.HasServed));
     }
+
+    private static Func<CancellationToken, Task<SmrClient[]>> Only(SmrClient root) => _ => Task.FromResult<SmrClient[]>([root]);
 }
 
 /// <summary>The replies of the leaders of an archive's roots.</summary>

@@ -2,6 +2,8 @@ using Akka.Actor;
 using Akka.Cluster;
 using Akka.Smr.Clients;
 using Akka.Smr.Model.Settings;
+using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Retries;
@@ -9,7 +11,7 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Node;
 
-/// <summary>Lists the groups and regions that a node has not started, although its configuration or another node names them.</summary>
+/// <summary>Lists the groups and regions that a node has started, and those that only its configuration or another node names.</summary>
 internal static class ClusterInventory
 {
     private const string Journals = "akka.smr.persistence.journals";
@@ -19,19 +21,30 @@ internal static class ClusterInventory
     private const string DefaultJournal = "journal";
     private const string DefaultTopics = "topics";
 
-    /// <summary>Returns the sorted names from the node's configuration, from the nodes of its site, and from a survey.</summary>
-    public static IEnumerable<string> NotStarted(Smr smr, IReadOnlyList<NodeInventory> surveyed)
+    // Bounds the report of a region, whose shards can each have other members.
+    private const int MaxMemberLists = 32;
+
+    /// <summary>Returns the missing ones from the node's configuration, from the nodes of its site, and from a survey, sorted.</summary>
+    public static IEnumerable<RestoreTarget> NotStarted(Smr smr, IReadOnlyList<NodeInventory> surveyed) => Configured(smr)
+        .Concat(SiteContext.Of(smr.System).Peers.Values.SelectMany(static hello => Targets(hello.Groups, hello.Regions)))
+        .Union(surveyed.SelectMany(static node => node.ListStarted()))
+        .Except(Covered(smr)).OrderBy(static part => part.Name, StringComparer.Ordinal);
+
+    /// <summary>Returns true if the node's own configuration names a group or region that has not started.</summary>
+    public static bool LacksConfigured(Smr smr) => Configured(smr).Except(Covered(smr)).Any();
+
+    public static IEnumerable<RestoreTarget> Started(Smr smr) =>
+        Targets(smr.GroupsOutsideRegions.Order(StringComparer.Ordinal), smr.BackupRegions.Keys.Order(StringComparer.Ordinal));
+
+    /// <summary>Returns the client of a started group, or that of a started region's coordinator group.</summary>
+    public static SmrClient RootOf(Smr smr, RestoreTarget part) =>
+        part.IsRegion ? smr.BackupRegions[part.Name].Coordinator : smr.Client(part.Name);
+
+    /// <summary>Returns this node's data of each group and region that it has started.</summary>
+    public static List<PartReport> PartsOf(Smr smr)
     {
-        var (config, site) = (smr.System.Settings.Config, SiteContext.Of(smr.System));
-        var groups = smr.Settings.Groups.Concat(config.GetStringList(Journals, []).Except([DefaultJournal]))
-            .Concat(config.GetStringList(Topics, []).Except([DefaultTopics]))
-            .Concat(site.Peers.Values.SelectMany(static hello => hello.Groups))
-            .Concat(surveyed.SelectMany(static node => node.Groups).Select(static group => group.Name))
-            .Where(group => !site.Settings.Lease.IsEnabled || group != site.Settings.Lease.Group);
-        var regions = SettingsWarnings.ConfiguredRegions(config).Concat(site.Peers.Values.SelectMany(static hello => hello.Regions))
-            .Concat(surveyed.SelectMany(static node => node.Regions));
-        return groups.Except(smr.Groups.Select(static group => group.Name)).Union(regions.Except(smr.BackupRegions.Keys))
-            .Order(StringComparer.Ordinal);
+        var replicas = LocalReplicas.Of(smr.System).All.ToLookup(static replica => replica.Part);
+        return [.. Started(smr).Select(part => ReportOf(smr, part, [.. replicas[part]]))];
     }
 
     /// <summary>Returns this node's reply to a survey.</summary>
@@ -40,7 +53,12 @@ internal static class ClusterInventory
         string[] self = [smr.System.Provider.DefaultAddress.ToString()];
         var groups = smr.GroupsOutsideRegions.Order(StringComparer.Ordinal).Select(name => new InventoryGroup(
             name, [.. smr.Client(name).ListedMembers.Select(static member => member.Address).Union(smr.HasReplica(name) ? self : [])]));
-        return new NodeInventory(request.Number, [.. groups], [.. smr.BackupRegions.Keys.Order(StringComparer.Ordinal)]);
+        return new NodeInventory(request.Number, [.. groups], [.. smr.BackupRegions.Keys.Order(StringComparer.Ordinal)])
+        {
+            Parts = PartsOf(smr),
+            IsStarting = smr.Rollout.IsStarting,
+            HasAdmittedMember = LocalReplicas.Of(smr.System).HasAdmittedMember,
+        };
     }
 
     /// <summary>Returns the addresses of a group's current members, or of the listed ones if no replica reports any.</summary>
@@ -59,8 +77,13 @@ internal static class ClusterInventory
     }
 
     /// <summary>Asks some nodes, and the other members of Akka.Cluster, what they have started. A silent node has null.</summary>
+    public static Task<Dictionary<Address, NodeInventory?>> Survey(
+        Smr smr, IEnumerable<string> addresses, CancellationToken cancellationToken) =>
+        Survey(smr, addresses, timeout: null, cancellationToken);
+
+    /// <summary>Runs a survey with a <see cref="SurveyInventories.Timeout"/>.</summary>
     public static async Task<Dictionary<Address, NodeInventory?>> Survey(
-        Smr smr, IEnumerable<string> addresses, CancellationToken cancellationToken)
+        Smr smr, IEnumerable<string> addresses, TimeSpan? timeout, CancellationToken cancellationToken)
     {
         var own = smr.System.Provider.DefaultAddress;
         var members = addresses.Select(static address => AddressCache.TryParse(address, out var node) ? node : null).OfType<Address>()
@@ -70,11 +93,43 @@ internal static class ClusterInventory
         if (nodes.Count == 0 || own.HasLocalScope)
             return [];
         var caller = new TaskRequestCompletion<Dictionary<Address, NodeInventory?>>(Continuations.In(smr.System));
-        smr.Guardian.Tell(new SurveyInventories(nodes, members, caller), ActorRefs.NoSender);
+        smr.Guardian.Tell(new SurveyInventories(nodes, members, caller) { Timeout = timeout }, ActorRefs.NoSender);
         await Task.WhenAny(caller.Result, smr.System.WhenTerminated).WaitAsync(cancellationToken).ConfigureAwait(false);
         return caller.Result.IsCompleted
             ? (await caller.Result.ConfigureAwait(false)).ValueOrThrow()
             : throw new SmrRejectedException(SmrRejection.NodeLeaving, "Cannot take a backup: the actor system has terminated.");
+    }
+
+    private static IEnumerable<RestoreTarget> Targets(IEnumerable<string> groups, IEnumerable<string> regions) =>
+        groups.Select(static group => new RestoreTarget(group, IsRegion: false))
+            .Concat(regions.Select(static region => new RestoreTarget(region, IsRegion: true)));
+
+    private static IEnumerable<RestoreTarget> Configured(Smr smr)
+    {
+        var config = smr.System.Settings.Config;
+        var groups = smr.Settings.Groups.Concat(config.GetStringList(Journals, []).Except([DefaultJournal]))
+            .Concat(config.GetStringList(Topics, []).Except([DefaultTopics]));
+        return Targets(groups, SettingsWarnings.ConfiguredRegions(config));
+    }
+
+    /// <summary>Returns all that the node has started, and the group of the site lease, which it need not start.</summary>
+    private static IEnumerable<RestoreTarget> Covered(Smr smr)
+    {
+        var lease = SiteContext.Of(smr.System).Settings.Lease;
+        return Targets(smr.Groups.Select(static group => group.Name).Concat(lease.IsEnabled ? [lease.Group] : []), smr.BackupRegions.Keys);
+    }
+
+    private static PartReport ReportOf(Smr smr, RestoreTarget part, List<LocalReplica> replicas)
+    {
+        var state = replicas.Count == 0 ? PartState.Proxy : replicas.Max(static replica => replica.State);
+        var lists = replicas.Where(replica => replica.State == state).Select(static replica => replica.Members)
+            .DefaultIfEmpty([.. RootOf(smr, part).ListedMembers.Select(static member => member.Address)])
+            .GroupBy(static members => string.Join(' ', members)).OrderBy(static same => same.Key, StringComparer.Ordinal)
+            .Select(static same => same.First()).Take(MaxMemberLists);
+        var awaitsRestore = state == PartState.Empty && RestoreAudit.Of(smr.System).FileOf(part).Length > 0;
+        return new PartReport(
+            part.Name, part.IsRegion, awaitsRestore ? PartState.Unknown : state, [.. lists],
+            state == PartState.Data && replicas.TrueForAll(static replica => replica.HasLeader()));
     }
 
     private static IEnumerable<Address> ClusterMembers(ActorSystem system) => Cluster.Cluster.Get(system).State.Members

@@ -17,6 +17,9 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
     private readonly SortedSet<string> _omitted = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _silent = new(StringComparer.Ordinal);
 
+    // The groups and regions that a rolling update is adding or removing. Only the backup of a cluster leaves them out.
+    private readonly HashSet<RestoreTarget> _undeployed = [];
+
     // The journals of histories that were not started on this node.
     private readonly Dictionary<string, TemporaryProxy> _proxies = new(StringComparer.Ordinal);
 
@@ -43,12 +46,13 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
     /// <summary>Writes the backup of all groups and regions. Throws if this node has not started one of them.</summary>
     public async Task<BackupInfo> OfCluster(Stream destination)
     {
+        _undeployed.UnionWith(await smr.Rollout.FindUndeployed(cancellationToken).ConfigureAwait(false));
         ThrowIfNotStarted([]);
-        _groups.UnionWith(smr.GroupsOutsideRegions.Where(IsWanted));
-        foreach (var region in smr.BackupRegions.Keys.Order(StringComparer.Ordinal).Where(IsWanted))
+        _groups.UnionWith(smr.GroupsOutsideRegions.Where(WantsGroup));
+        foreach (var region in smr.BackupRegions.Keys.Order(StringComparer.Ordinal).Where(WantsRegion))
             Include(region);
         if (_groups.Count + _regions.Count == 0)
-            throw Rejected("This node has started no group or region, or BackupOptions.Except names all of them.");
+            throw Rejected("This node has started no group or region, or BackupOptions.Except names all that are deployed.");
 
         // A survey waits for silent nodes, which would delay every segment. And when a rolling update removes a group, the nodes without it
         // must already archive the rest by the time that it loses its majority.
@@ -62,12 +66,14 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
         var replies = await ClusterInventory.Survey(smr, nodes, cancellationToken).ConfigureAwait(false);
         var known = smr.KnownInventories =
             replies.ToDictionary(static node => node.Key, node => node.Value ?? smr.KnownInventories.GetValueOrDefault(node.Key));
+        var rules = new RolloutRules(smr.Rollout.WithOwn(replies)) { Earlier = known.Values.OfType<NodeInventory>() };
+        LeaveOut(rules.FindUndeployed());
         ThrowIfNotStarted([.. replies.Values.OfType<NodeInventory>()]);
 
         _silent.UnionWith(replies.Where(static node => node.Value is null).Select(static node => node.Key.ToString()));
-        var earlier = ClusterInventory.NotStarted(smr, [.. known.Values.OfType<NodeInventory>()])
+        var earlier = ClusterInventory.NotStarted(smr, [.. known.Values.OfType<NodeInventory>()]).Select(static part => part.Name)
             .Union(options.PreviousParts.Except(_groups).Except(_regions));
-        if (_silent.Count > 0 && earlier.Where(IsWanted).ToList() is [_, ..] unreachable)
+        if (_silent.Count > 0 && earlier.Where(WantsGroup).Where(WantsRegion).ToList() is [_, ..] unreachable)
         {
             throw Rejected(
                 $"It had {string.Join(", ", unreachable)}, which this node has not started, and these nodes have not answered: "
@@ -79,7 +85,8 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
 
         void ThrowIfNotStarted(IReadOnlyList<NodeInventory> surveyed)
         {
-            if (ClusterInventory.NotStarted(smr, surveyed).Where(IsWanted).ToList() is [_, ..] missing)
+            var missing = ClusterInventory.NotStarted(smr, surveyed).Where(IsWanted).Select(static part => part.Name).Distinct().ToList();
+            if (missing.Count > 0)
             {
                 throw Rejected(
                     $"This node has not started {string.Join(", ", missing)}, which its configuration or another node names. Start each "
@@ -87,17 +94,28 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
                     + "name it in BackupOptions.Except.");
             }
         }
-
-        static SmrRejectedException Rejected(string cause) => new(SmrRejection.Unavailable, $"Cannot back up the cluster. {cause}");
     }
 
-    /// <summary>Returns false, and records the omission, if the caller has asked to leave out a group or region.</summary>
-    private bool IsWanted(string name)
+    /// <summary>Returns false, and records the omission, if a group or region is not deployed or the caller has excluded it.</summary>
+    private bool IsWanted(RestoreTarget part)
     {
-        if (!options.Except.Contains(name))
+        if (!options.Except.Contains(part.Name) && !_undeployed.Contains(part))
             return true;
-        _omitted.Add(name);
+        _omitted.Add(part.Name);
         return false;
+    }
+
+    private bool WantsGroup(string name) => IsWanted(new RestoreTarget(name, IsRegion: false));
+
+    private bool WantsRegion(string name) => IsWanted(new RestoreTarget(name, IsRegion: true));
+
+    private void LeaveOut(IEnumerable<RestoreTarget> undeployed)
+    {
+        _undeployed.UnionWith(undeployed);
+        _groups.RemoveWhere(group => !WantsGroup(group));
+        _regions.RemoveAll(region => !WantsRegion(region));
+        if (_groups.Count + _regions.Count == 0)
+            throw Rejected($"Too few members run a release that has {string.Join(", ", _omitted)}. Complete the update, or roll it back.");
     }
 
     private void Include(string region)
@@ -105,7 +123,7 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
         if (_regions.Contains(region))
             return;
         _regions.Add(region);
-        if (smr.BackupRegions[region].History is { Length: > 0 } journal && IsWanted(journal))
+        if (smr.BackupRegions[region].History is { Length: > 0 } journal && WantsGroup(journal))
             IncludeHistory(journal);
     }
 
@@ -114,7 +132,7 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
         // A restore of the journal sets back the history of all its regions.
         _groups.Add(journal);
         var sharing = smr.BackupRegions.Where(other => other.Value.History == journal).Select(static other => other.Key);
-        foreach (var other in sharing.Order(StringComparer.Ordinal).Where(other => !_regions.Contains(other) && IsWanted(other)))
+        foreach (var other in sharing.Order(StringComparer.Ordinal).Where(other => !_regions.Contains(other) && WantsRegion(other)))
             Include(other);
     }
 
@@ -167,18 +185,20 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
             }
             catch (SmrRejectedException rejected) when (++failures < CutAttempts && rejected.Reason != SmrRejection.NotHandled)
             {
+                if (subject == BackupManifest.Cluster)
+                    LeaveOut(await smr.Rollout.SurveyUndeployed(cancellationToken).ConfigureAwait(false));
                 continue;
             }
 
             // The cut is made again with the regions that share transactions with those in it.
-            if (partners.FindAll(pair => !_regions.Contains(pair.Partner) && IsWanted(pair.Partner)) is [_, ..] missing)
+            if (partners.FindAll(pair => !_regions.Contains(pair.Partner) && WantsRegion(pair.Partner)) is [_, ..] missing)
             {
                 foreach (var (region, partner) in missing)
                     Include(smr.BackupRegions.ContainsKey(partner) ? partner : throw PartnerNotStarted(region, partner));
                 continue;
             }
 
-            if (histories.Find(pair => !_groups.Contains(pair.Journal) && IsWanted(pair.Journal)) is { Journal: not null } history)
+            if (histories.Find(pair => !_groups.Contains(pair.Journal) && WantsGroup(pair.Journal)) is { Journal: not null } history)
             {
                 if (!smr.GroupsOutsideRegions.Contains(history.Journal))
                     await Connect(history.Journal, history.Region, scopes[_regions.IndexOf(history.Region)]).ConfigureAwait(false);
@@ -197,6 +217,8 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
             return await (Segment?.Write(attempt, contents) ?? attempt.Write(destination, contents)).ConfigureAwait(false);
         }
     }
+
+    private static SmrRejectedException Rejected(string cause) => new(SmrRejection.Unavailable, $"Cannot back up the cluster. {cause}");
 
     private static SmrRejectedException HistoryNotFound(string region, string journal) => new(
         SmrRejection.Unavailable,

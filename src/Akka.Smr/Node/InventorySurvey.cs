@@ -11,10 +11,14 @@ namespace Akka.Smr.Node;
 /// <param name="Members">Those that belong to a group or region. The others need not run Akka.Smr.</param>
 /// <param name="Caller">Receives the <see cref="NodeInventory"/> of each address; null for a node that has not answered.</param>
 internal sealed record SurveyInventories(IReadOnlyList<Address> Nodes, IReadOnlySet<Address> Members, RequestCompletion Caller)
-    : ILocalMessage;
+    : ILocalMessage
+{
+    /// <summary>A shorter time limit, after which silent nodes cause no warning; null for that of a backup.</summary>
+    public TimeSpan? Timeout { get; init; }
+}
 
 /// <summary>Asks other nodes which groups and regions they have started. Logs a warning that names the nodes that do not answer.</summary>
-internal sealed class InventorySurvey(SurveyInventories request) : Survey<int>(request.Caller, Interval, Timeout)
+internal sealed class InventorySurvey(SurveyInventories request) : Survey<int>(request.Caller, Interval, request.Timeout ?? Timeout)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
@@ -64,7 +68,7 @@ internal sealed class InventorySurvey(SurveyInventories request) : Survey<int>(r
 
     protected override object Conclude()
     {
-        if (_awaited.Count > 0)
+        if (_awaited.Count > 0 && request.Timeout is null)
         {
             Context.GetLogger().Warning(
                 "A backup has asked other nodes for their groups and regions, and these have not answered within {0} s: {1}. They are "

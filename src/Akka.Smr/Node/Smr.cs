@@ -36,6 +36,7 @@ public sealed class Smr : IExtension
     internal Smr(ExtendedActorSystem system)
     {
         _system = system;
+        Rollout = new Rollout(this);
 
         // The calling thread determines the culture.
         _ = HandlerCulture.Of(system);
@@ -196,6 +197,9 @@ public sealed class Smr : IExtension
 
     /// <summary>The regions that were started on this node, by name.</summary>
     internal ConcurrentDictionary<string, IBackupRegion> BackupRegions { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Finds the groups and regions that a rolling update is adding or removing.</summary>
+    internal Rollout Rollout { get; }
 
     /// <summary>The owners of the group names on this node.</summary>
     internal GroupNames Names { get; } = new();

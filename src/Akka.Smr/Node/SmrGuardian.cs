@@ -38,7 +38,7 @@ internal sealed class SmrGuardian(SmrSettings settings) : TimerActor
     private static readonly TimeSpan StorageCheckDelay = TimeSpan.FromSeconds(10);
 
     /// <summary>A configured group or region that has not started after this time gets a warning.</summary>
-    private static readonly TimeSpan StartExpectedWithin = TimeSpan.FromMinutes(1);
+    public static readonly TimeSpan StartExpectedWithin = TimeSpan.FromMinutes(1);
 
     private readonly SortedDictionary<string, string> _notStarted = SettingsWarnings.ExpectedGroups(Context.System.Settings.Config);
     private readonly HashSet<(string Journal, string SnapshotStore)> _checkedStorage = [];

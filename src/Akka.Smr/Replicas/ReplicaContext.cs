@@ -2,6 +2,8 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Observability;
+using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft;
@@ -46,7 +48,11 @@ internal sealed class ReplicaContext
         IsFollowed = _sites.Covers(settings.Owner);
         Site = _sites.ViewFor(settings.Owner);
         SiteMembers = SiteMembersOf(settings.Members);
+        LocalReplicas = LocalReplicas.Of(system);
+        ReportToNode(PartState.Unknown, []);
     }
+
+    public LocalReplicas LocalReplicas { get; }
 
     /// <summary>The view of the site as of the last message about it. It does not change while a message is handled.</summary>
     public SiteView Site { get; private set; }
@@ -200,6 +206,12 @@ internal sealed class ReplicaContext
         HasFailed = Health.Fault == ReplicaFault.MachineFailed,
         MissingEvents = Health.MissingEvents,
     };
+
+    /// <summary>Publishes this replica's <see cref="LocalReplica"/>.</summary>
+    public void ReportToNode(PartState state, IReadOnlyList<string> members, bool isAdmitted = false) => LocalReplicas.Set(
+        Settings.Name,
+        new LocalReplica(
+            RestoreTarget.Of(Settings), state, members, isAdmitted, () => Metrics.HasLeader || Settings.ExternalOrder is not null));
 
     /// <summary>Publishes the replica's report to its site, or withdraws it with null.</summary>
     public void ReportToSite(ReplicaProgress? progress)

@@ -14,9 +14,9 @@ namespace Akka.Smr.Replicas;
 /// <param name="State">The recovered state, the group's initial state, or a blank state.</param>
 /// <param name="Journal">The actor that recovered the journal, and that reports its failures.</param>
 /// <param name="Recorder">The actor that writes to the journal.</param>
-/// <param name="OwnerCheck">The check of which members have used this storage.</param>
+/// <param name="Owners">The registry of the members that have used this storage.</param>
 internal sealed record StartupResult(
-    Identity Self, GroupId Group, RecoveredState State, IActorRef Journal, IActorRef Recorder, StorageOwnerCheck OwnerCheck)
+    Identity Self, GroupId Group, RecoveredState State, IActorRef Journal, IActorRef Recorder, StorageOwners Owners)
 {
     /// <summary>The group's initial snapshot, if the storage has no newer one.</summary>
     public SnapshotMeta? InitialSnapshot => State.Snapshot is { } snapshot && snapshot.Length == 0 ? snapshot : null;
@@ -57,6 +57,9 @@ internal sealed record StartupResult(
 
     /// <summary>True if the replica is known to be a member, although it may not have a configuration yet.</summary>
     public bool IsInvited { get; init; }
+
+    /// <summary>Describes the group's earlier use of storage that has no records; null if there was none or it does not matter.</summary>
+    public string? EarlierUse { get; init; }
 
     /// <summary>Returns the writer for the records of a Raft core. Call it at most once.</summary>
     public IRecordWriter StartWriting(IActorRef replica)

@@ -34,8 +34,7 @@ public sealed class ClusterBackupFaultTests
     [Fact]
     public void Backup_through_a_starting_replica_notices_a_group_that_only_other_nodes_have() => Run((world, group) =>
     {
-        var other = world["a3"].System;
-        Smr.Get(other).StartProxy(GroupSettings.Create(Name, other.Settings.Config) with { Name = "other" });
+        StartPrivateGroup(world);
         world["a2"].Disk.ReadLatency = Latency.Of(Seconds(4));
         group.Start("a2");
 

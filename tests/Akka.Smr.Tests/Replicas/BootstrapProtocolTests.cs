@@ -72,12 +72,12 @@ public class BootstrapProtocolTests
     }
 
     [Fact]
-    public void Member_in_join_mode_is_not_included_in_a_bootstrap()
+    public void Member_that_only_joins_is_not_included_in_a_bootstrap()
     {
         var initiator = Names.Select((name, i) => CreateProtocol(name, storage: i + 1)).MinBy(protocol => protocol.Self.Id)!;
         foreach (var name in Names)
         {
-            var joining = CreateProtocol(name, storage: 7, BootstrapMode.Join);
+            var joining = CreateProtocol(name, storage: 7, isAllowed: false);
             if (joining.Self.Id != initiator.Self.Id)
                 initiator.OnHello(joining.CreateHello());
         }
@@ -136,8 +136,8 @@ public class BootstrapProtocolTests
         Assert.Single(all, protocol => protocol.TryBootstrap(() => SomeGuid) is not null);
     }
 
-    private static BootstrapProtocol CreateProtocol(string name, long storage, BootstrapMode bootstrap = BootstrapMode.New) =>
-        new(new GroupSettings { Name = "g", NodeName = name, Members = Members(), Bootstrap = bootstrap }, MemberCalled(name, storage));
+    private static BootstrapProtocol CreateProtocol(string name, long storage, bool isAllowed = true) =>
+        new(new GroupSettings { Name = "g", NodeName = name, Members = Members() }, MemberCalled(name, storage), isAllowed);
 
     private static List<MemberAddress> Members() => Names.Select(name => new MemberAddress(name, AddressOf(name))).ToList();
 

@@ -361,6 +361,12 @@ internal static class Samples
         new IndexKnown(0, 0),
         new GetInventory(1),
         new NodeInventory(1, [new InventoryGroup("notes", ["here"])], ["bank"]),
+        new NodeInventory(2, [], ["bank"])
+        {
+            Parts = [new PartReport("bank", IsRegion: true, PartState.Data, [["here"]], HasLeader: true)],
+            IsStarting = true,
+            HasAdmittedMember = true,
+        },
         .. SiteSamples.Of(Snapshot, Entries),
         new SnapshotList([]),
         new SnapshotList([default, new KnownSnapshot(new SnapshotName(Bob.Storage, LogIndex.Zero), -1)]),

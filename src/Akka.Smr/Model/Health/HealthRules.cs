@@ -39,7 +39,7 @@ internal static class HealthRules
         var silent = seen.Listed.Where(node => seen.StatusOf(node) is null).Select(static node => new HealthProblem(
             node.Name, ProblemKind.Silent, "does not answer",
             $"No answer from {node.Address}. A new group waits for all listed members. Check that the node runs, that its host name "
-            + "resolves, and that its port is reachable."));
+            + "resolves, and that its port is reachable. Its release must have the group. If it has left, remove it from the list."));
         List<HealthProblem> problems =
         [
             .. seen.Statuses.DistinctBy(static status => status.Node)

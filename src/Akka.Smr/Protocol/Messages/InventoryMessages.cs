@@ -1,4 +1,6 @@
+using System.Text.Json.Serialization;
 using Akka.Event;
+using Akka.Smr.Protocol.Backups;
 
 namespace Akka.Smr.Protocol.Messages;
 
@@ -11,7 +13,61 @@ internal sealed record GetInventory(int Number) : ISmrMessage, IDeadLetterSuppre
 /// <param name="Groups">The groups outside regions.</param>
 /// <param name="Regions">The regions.</param>
 internal sealed record NodeInventory(int Number, IReadOnlyList<InventoryGroup> Groups, IReadOnlyList<string> Regions)
-    : ISmrMessage, IDeadLetterSuppression;
+    : ISmrMessage, IDeadLetterSuppression
+{
+    /// <summary>The node's data of each of those groups and regions; null from version 1.2.0.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<PartReport>? Parts { get; init; }
+
+    /// <summary>True if the node's program may be about to start further groups and regions.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsStarting { get; init; }
+
+    /// <inheritdoc cref="LocalReplicas.HasAdmittedMember" />
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasAdmittedMember { get; init; }
+
+    /// <summary>Returns the groups and regions.</summary>
+    public IEnumerable<RestoreTarget> ListStarted() => Groups.Select(static group => new RestoreTarget(group.Name, IsRegion: false))
+        .Concat(Regions.Select(static region => new RestoreTarget(region, IsRegion: true)));
+
+    public PartReport? Find(RestoreTarget part) => Parts?.FirstOrDefault(one => one.Name == part.Name && one.IsRegion == part.IsRegion);
+
+    /// <summary>Returns the node's data of a group or region. A node of version 1.2.0 is taken to have all that it has started.</summary>
+    public PartState StateOf(RestoreTarget part) =>
+        Find(part)?.State ?? (ListStarted().Contains(part) ? PartState.Data : IsStarting ? PartState.Unknown : PartState.Absent);
+}
+
+/// <summary>A node's data of a group or region. That of a region is the highest among its replicas.</summary>
+internal enum PartState
+{
+    /// <summary>The node's program does not start it. The storage may have data from an earlier release.</summary>
+    Absent = 0,
+
+    /// <summary>The node runs no replica.</summary>
+    Proxy = 1,
+
+    /// <summary>The replica has no data, and no sign that the group has ever existed.</summary>
+    Empty = 2,
+
+    /// <summary>The storage has not been read yet, or a backup is about to be restored.</summary>
+    Unknown = 3,
+
+    /// <summary>The group has existed, but the replica has none of its data.</summary>
+    Outside = 4,
+
+    /// <summary>The replica has data.</summary>
+    Data = 5,
+}
+
+/// <summary>A group or region in <see cref="NodeInventory.Parts"/>.</summary>
+/// <param name="Name">Its name.</param>
+/// <param name="IsRegion">True for a region.</param>
+/// <param name="State">The node's data of it.</param>
+/// <param name="Members">The distinct <see cref="LocalReplica.Members"/> of its replicas, or the member list of a proxy.</param>
+/// <param name="HasLeader">True if the node has data, and all its replicas know a leader.</param>
+internal sealed record PartReport(
+    string Name, bool IsRegion, PartState State, IReadOnlyList<IReadOnlyList<string>> Members, bool HasLeader);
 
 /// <summary>A group in a <see cref="NodeInventory"/>.</summary>
 /// <param name="Name">The group's name.</param>

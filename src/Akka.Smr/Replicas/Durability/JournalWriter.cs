@@ -9,7 +9,7 @@ namespace Akka.Smr.Replicas.Durability;
 
 /// <summary>Sends the core's records to the journal, one at a time, and monitors how long each write takes.</summary>
 internal sealed class JournalWriter(
-    IReplicaIncarnation incarnation, IActorRef journal, IRecordWriter recorder, ReplicaSnapshots snapshots, StorageOwnerCheck ownerCheck)
+    IReplicaIncarnation incarnation, IActorRef journal, IRecordWriter recorder, ReplicaSnapshots snapshots, StorageOwners owners)
     : ReplicaComponent
 {
     // The stored commit index lags by no more than the high-water mark does.
@@ -82,7 +82,7 @@ internal sealed class JournalWriter(
             snapshots.OnDurable(snapshot);
         }
 
-        ownerCheck.RegisterOnce();
+        owners.RegisterOnce();
         incarnation.Step(Input.Persisted(number));
         if (!incarnation.HasEnded)
             Written?.Invoke(duration);

@@ -53,7 +53,7 @@ internal sealed class ReplicaComponents
         Log = new ReplicaLog(incarnation, Membership);
         var recorder = startup.StartWriting(host.Me);
         Snapshots = new ReplicaSnapshots(incarnation, startup.State.Snapshot, store, Machine, recorder, Membership, Requests.Queries);
-        Writer = new JournalWriter(incarnation, Journal, recorder, Snapshots, startup.OwnerCheck);
+        Writer = new JournalWriter(incarnation, Journal, recorder, Snapshots, startup.Owners);
         AdminRequests = new AdminRequests(incarnation);
         MemberChanges = new MemberChanges(incarnation, AdminRequests, Membership);
         Quiescence = new QuiescenceHandler(incarnation);

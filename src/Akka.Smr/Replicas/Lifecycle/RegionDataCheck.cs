@@ -102,8 +102,8 @@ internal sealed class RegionDataCheck(GroupSettings settings, JournalRecovered f
         return false;
     }
 
-    private void Finish(string? refusal) => Context.Parent.Tell(new Completed(found, refusal), Self);
+    private void Finish(string? refusal) => Context.Parent.Tell(new Completed(refusal), Self);
 
     /// <summary>Sent to the parent once, with the reason why the storage cannot be opened, or null.</summary>
-    internal sealed record Completed(JournalRecovered Found, string? Refusal) : ILocalMessage;
+    internal sealed record Completed(string? Refusal) : ILocalMessage;
 }

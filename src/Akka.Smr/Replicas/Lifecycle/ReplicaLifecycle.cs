@@ -276,6 +276,7 @@ internal sealed class ReplicaLifecycle
     {
         End(ReplicaFault.CopiedStorage, detail, isPermanent: true);
         (LastStatus, LastGroup, LastLog) = (StatusReports.Empty(Host.Settings), default, null);
+        Host.ReportToNode(PartState.Data, []);
         Site.ReportStoredLog(null);
     }
 
@@ -288,6 +289,7 @@ internal sealed class ReplicaLifecycle
         Release();
         IsDeactivated = true;
         Host.ReportToSite(null);
+        Host.LocalReplicas.Remove(Host.Settings.Name);
         Host.Health.Recover();
         Host.Metrics.Dispose();
         Host.Log.Write(Host.RoutineLevel, "Group {0}: member {1} no longer runs on this node.", Host.Settings.Name, Host.Settings.NodeName);

@@ -18,24 +18,20 @@ namespace Akka.Smr.Replicas.Membership;
 internal sealed class BootstrapProtocol
 {
     private readonly GroupSettings _settings;
-    private readonly bool _isStorageFree;
     private readonly SortedDictionary<MemberId, BootstrapHello> _hellos = [];
 
     // The members that have no group, and only wait to be added to one.
     private readonly SortedDictionary<MemberId, Member> _abstaining = [];
-    private IReadOnlyList<MemberAddress> _expected;
     private RestorePoint? _archived;
 
     /// <param name="settings">The group's settings.</param>
     /// <param name="self">This member.</param>
-    /// <param name="isStorageFree">
-    /// True if this storage has never held a member of a group with this name. Otherwise the replica never bootstraps a group.
-    /// </param>
-    public BootstrapProtocol(GroupSettings settings, Member self, bool isStorageFree = true)
+    /// <param name="isAllowed">The first value of <see cref="IsAllowed"/>.</param>
+    public BootstrapProtocol(GroupSettings settings, Member self, bool isAllowed = true)
     {
         _settings = settings;
-        _isStorageFree = isStorageFree;
-        _expected = settings.Members;
+        IsAllowed = isAllowed;
+        Expected = settings.Members;
         Self = self;
         OnHello(CreateHello());
     }
@@ -46,13 +42,23 @@ internal sealed class BootstrapProtocol
     /// <summary>This member.</summary>
     public Member Self { get; }
 
+    /// <summary>True if the start-up verdict allows a bootstrap.</summary>
+    public bool IsAllowed { get; set; }
+
     /// <summary>True if this replica may take part in a bootstrap.</summary>
-    public bool MayBootstrap =>
-        _isStorageFree && _settings.Bootstrap == BootstrapMode.New
-            && (IsByCluster || _expected.Any(member => member.Name == _settings.NodeName));
+    public bool MayBootstrap => IsAllowed && (IsByCluster || Expected.Any(member => member.Name == _settings.NodeName));
+
+    /// <summary>The members that bootstrap the group; empty until the cluster has enough nodes.</summary>
+    public IReadOnlyList<MemberAddress> Expected { get; private set; }
+
+    /// <summary>The expected members that have not offered to take part.</summary>
+    public IEnumerable<MemberAddress> Awaited => Expected.Where(member => !_hellos.Values.Any(hello => Is(hello.Self, member)));
+
+    /// <summary>True if every expected member has reported that its storage belongs to no group.</summary>
+    public bool AreAllEmpty => Expected.Count > 0 && Expected.All(HasNoGroup);
 
     /// <summary>The members to send the hello to.</summary>
-    public IEnumerable<MemberAddress> Peers => _expected.Where(member => !Is(Self, member));
+    public IEnumerable<MemberAddress> Peers => Expected.Where(member => !Is(Self, member));
 
     private bool IsByCluster => _settings.BootstrapExpect > 0;
 
@@ -85,7 +91,7 @@ internal sealed class BootstrapProtocol
     public void Expect(IReadOnlyList<MemberAddress> oldest)
     {
         if (IsByCluster)
-            _expected = oldest;
+            Expected = oldest;
     }
 
     /// <summary>
@@ -112,19 +118,19 @@ internal sealed class BootstrapProtocol
         BlockingReason = null;
         var own = CreateHello();
         OnHello(own);
-        if (Restores && !_settings.IsShard && _expected.Count > 0 && _expected.All(HasNoGroup)
-            && _expected.Where(IsAbstaining).Select(static member => member.Name).ToList() is [_, ..] abstaining)
+        if (Restores && !_settings.IsShard && AreAllEmpty
+            && Expected.Where(IsAbstaining).Select(static member => member.Name).ToList() is [_, ..] abstaining)
         {
             BlockingReason =
                 $"no member has the group, and these only wait to be added to it: {string.Join(", ", abstaining)}. "
                 + "Remove bootstrap = join from their settings, and start them with empty storage.";
         }
 
-        if (!MayBootstrap || _expected.Count < Math.Max(1, _settings.BootstrapExpect))
+        if (!MayBootstrap || Expected.Count < Math.Max(1, _settings.BootstrapExpect))
             return null;
 
         var members = new List<BootstrapHello>();
-        foreach (var expected in _expected)
+        foreach (var expected in Expected)
         {
             var member = _hellos.Values.FirstOrDefault(received => Is(received.Self, expected));
             if (member is null)

@@ -64,6 +64,7 @@ internal sealed class MembershipStatus(
         else
             _removedMembers.Clear();
         (_configuration, ConfiguredAt, _needsCheck) = (configuration, since, true);
+        ReportToNode(configuration);
         ScheduleLeaderContactCheck();
         _host.Publish(new SmrMembershipChanged(_host.Settings.Name, StatusReports.Of(configuration)));
     }
@@ -75,9 +76,10 @@ internal sealed class MembershipStatus(
     public override void OnStarted()
     {
         _needsCheck = false;
+        ReportToNode(incarnation.Core.Configuration);
         if (_host.IsRefilling || (incarnation.Core.Configuration is { } configuration ? IsMemberOf(configuration) : startup.IsInvited))
             return;
-        var (ownerDescription, wasMember) = (startup.OwnerCheck.OwnerDescription, WasMember(startup.State));
+        var (ownerDescription, wasMember) = (startup.EarlierUse, WasMember(startup.State));
         Report(wasMember
             ? RemovedMessage
             : ownerDescription is null ? UnknownStorageMessage : $"{UnknownStorageMessage} {ownerDescription}");
@@ -216,8 +218,30 @@ internal sealed class MembershipStatus(
         if (exists.RemovedAt <= ConfiguredAt || incarnation.HasEnded || incarnation.Core.Role == RoleKind.Halted)
             return;
         _removedAt = exists.RemovedAt;
+        ReportToNode(configuration);
         if (_host.Health.Fault == ReplicaFault.None)
             Report(RemovedMessage);
+    }
+
+    private void ReportToNode(Raft.Membership.Configuration? configuration)
+    {
+        if (_host.Settings.ExternalOrder is not null)
+            return;
+        if (configuration is not null && IsMemberOf(configuration))
+        {
+            // A stored address may be that of a clone's source, so only those that proxies may use are passed on.
+            var voters = configuration.Members.ToArray().Where(static member => member.IsVoter)
+                .Select(member => member.Identity == incarnation.Self ? _host.Address : _host.Peers.AddressForProxies(member.Identity));
+            _host.ReportToNode(PartState.Data, [.. voters.OfType<string>()], startup.IsBootstrapDurable || _initialSnapshot is null);
+        }
+        else if (configuration is null && _host.Site.TakesCommands && !startup.IsInvited && !_host.IsRefilling)
+        {
+            _host.ReportToNode(PartState.Outside, [.. _host.Settings.Members.Select(static member => member.Address)]);
+        }
+        else
+        {
+            _host.ReportToNode(PartState.Data, [], isAdmitted: _host.Site.HasCopies && startup.IsBootstrapDurable);
+        }
     }
 
     private void Report(string detail)

@@ -1,0 +1,76 @@
+using Akka.Actor;
+using Akka.Smr.Protocol.Backups;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Node;
+
+/// <summary>
+/// Applies the <see cref="RolloutRules"/> for readiness checks and the cluster's backups, so that neither waits for a group or region that
+/// itself waits for a rolling update. Thread-safe.
+/// </summary>
+[ExtensionApi]
+internal sealed class Rollout(Smr smr)
+{
+    // A node is down during most of an update, and a probe or an archive cannot wait long for it.
+    private static readonly TimeSpan SurveyTimeout = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan MinStartTime = TimeSpan.FromSeconds(5);
+
+    private readonly TimeSpan _startedAt = smr.System.Scheduler.MonotonicClock;
+
+    // The readiness checks of all groups share the survey that is in progress.
+    private volatile Task<Dictionary<string, NodeInventory>>? _shared;
+
+    /// <inheritdoc cref="NodeInventory.IsStarting" />
+    public bool IsStarting =>
+        Uptime < MinStartTime || (Uptime < SmrGuardian.StartExpectedWithin && ClusterInventory.LacksConfigured(smr));
+
+    private TimeSpan Uptime => smr.System.Scheduler.MonotonicClock - _startedAt;
+
+    private string OwnAddress => smr.System.Provider.DefaultAddress.ToString();
+
+    /// <summary>Returns the groups and regions that a backup of the cluster leaves out. It asks no node while all have leaders.</summary>
+    public async Task<HashSet<RestoreTarget>> FindUndeployed(CancellationToken cancellationToken) =>
+        ClusterInventory.PartsOf(smr).TrueForAll(static part => part.HasLeader) && !ClusterInventory.NotStarted(smr, []).Any()
+            ? []
+            : await SurveyUndeployed(cancellationToken).ConfigureAwait(false);
+
+    /// <summary>Like <see cref="FindUndeployed"/>, but always asks. A group may lack a majority without this node's knowledge.</summary>
+    public async Task<HashSet<RestoreTarget>> SurveyUndeployed(CancellationToken cancellationToken) =>
+        new RolloutRules(await Survey(cancellationToken).ConfigureAwait(false)).FindUndeployed();
+
+    /// <summary>Adds this node's own answer to those of a survey.</summary>
+    public Dictionary<string, NodeInventory> WithOwn(Dictionary<Address, NodeInventory?> replies)
+    {
+        var nodes = replies.Where(static node => node.Value is not null)
+            .ToDictionary(static node => node.Key.ToString(), static node => node.Value!);
+        nodes[OwnAddress] = ClusterInventory.Describe(smr, new GetInventory(0));
+        return nodes;
+    }
+
+    /// <summary>Returns the reason why this node is ready although a group or region fails its check; null if it is not ready.</summary>
+    public async Task<string?> FindExemption(string name, bool isRegion, CancellationToken cancellationToken)
+    {
+        var survey = _shared is { IsCompleted: false } running ? running : _shared = Survey(CancellationToken.None);
+        var nodes = await survey.WaitAsync(cancellationToken).ConfigureAwait(false);
+        var (part, own, rules) = (new RestoreTarget(name, isRegion), nodes[OwnAddress], new RolloutRules(nodes));
+
+        // No member waits for a client, and a client of only this group has nothing else to serve.
+        if (own.StateOf(part) is PartState.Absent or PartState.Unknown || own.Parts is [{ State: PartState.Proxy }])
+            return null;
+        return rules.StageOf(part) switch
+        {
+            RolloutStage.New => $"{name} is new, and starts when all its listed members run a release that has it.",
+            RolloutStage.Partial => $"{name} has no majority, because some of its members run a release without it.",
+            _ when rules.ServesAsProxy(part, OwnAddress) =>
+                $"This node is no member of {name}, and forwards its requests. To make it one, use smr members add.",
+            _ => null,
+        };
+    }
+
+    private async Task<Dictionary<string, NodeInventory>> Survey(CancellationToken cancellationToken)
+    {
+        var members = ClusterInventory.PartsOf(smr).SelectMany(static part => part.Members).SelectMany(static addresses => addresses);
+        return WithOwn(await ClusterInventory.Survey(smr, members, SurveyTimeout, cancellationToken).ConfigureAwait(false));
+    }
+}

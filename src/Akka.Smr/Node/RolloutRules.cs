@@ -1,0 +1,65 @@
+using Akka.Smr.Protocol.Backups;
+using Akka.Smr.Protocol.Messages;
+
+namespace Akka.Smr.Node;
+
+/// <summary>The stage of a group or region in a rolling update.</summary>
+internal enum RolloutStage
+{
+    /// <summary>Nothing shows that an update keeps it from serving. If it does not serve, it has failed.</summary>
+    Deployed,
+
+    /// <summary>It is not bootstrapped yet.</summary>
+    New,
+
+    /// <summary>It has data, but lacks a majority, and a voter runs a release without it. It is being removed, or added again.</summary>
+    Partial,
+}
+
+/// <summary>
+/// Tells a group or region that a rolling update adds or removes from one that has failed. It is a pure function of the nodes' answers.
+/// Silence is never evidence, and neither is the empty storage of a node that belongs to no group.
+/// </summary>
+/// <param name="nodes">The answers of this node and of others, by address.</param>
+internal sealed class RolloutRules(IReadOnlyDictionary<string, NodeInventory> nodes)
+{
+    /// <summary>Earlier answers of nodes that are silent now. Only their member lists count.</summary>
+    public IEnumerable<NodeInventory> Earlier { get; init; } = [];
+
+    /// <summary>Returns the groups and regions that any node has started, and that are not deployed.</summary>
+    public HashSet<RestoreTarget> FindUndeployed() =>
+    [
+        .. nodes.Values.Concat(Earlier).SelectMany(static node => node.ListStarted()).Distinct()
+            .Where(part => StageOf(part) != RolloutStage.Deployed),
+    ];
+
+    public RolloutStage StageOf(RestoreTarget part)
+    {
+        if (nodes.Values.Any(node => node.StateOf(part) >= PartState.Outside))
+            return VotersOf(part).Any(voters => LacksMajority(part, voters)) ? RolloutStage.Partial : RolloutStage.Deployed;
+        var lists = nodes.Values.Concat(Earlier).SelectMany(node => node.Find(part)?.Members ?? []);
+        return lists.Any(listed => IsMajority(listed, node => ConfirmsNew(part, node))) ? RolloutStage.New : RolloutStage.Deployed;
+    }
+
+    /// <summary>
+    /// Returns true for a node that was added to the cluster, and that a later group was bootstrapped without. It serves as a proxy. A node
+    /// that the group or its list names has lost its storage instead.
+    /// </summary>
+    public bool ServesAsProxy(RestoreTarget part, string address) =>
+        !part.IsRegion && nodes[address] is { HasAdmittedMember: true } own && own.Find(part) is { State: PartState.Outside } report
+        && nodes.Values.Any(node => node.Find(part) is { HasLeader: true })
+        && !VotersOf(part).Concat(report.Members).Any(members => members.Contains(address));
+
+    private static bool ConfirmsNew(RestoreTarget part, NodeInventory node) =>
+        node.StateOf(part) is var state && (state == PartState.Absent || (state == PartState.Empty && node.HasAdmittedMember));
+
+    private IEnumerable<IReadOnlyList<string>> VotersOf(RestoreTarget part) =>
+        nodes.Values.SelectMany(node => node.Find(part) is { State: PartState.Data } report ? report.Members : []);
+
+    private bool LacksMajority(RestoreTarget part, IReadOnlyList<string> voters) =>
+        voters.Any(voter => nodes.GetValueOrDefault(voter)?.StateOf(part) == PartState.Absent)
+        && !IsMajority(voters, node => node.StateOf(part) == PartState.Data);
+
+    private bool IsMajority(IReadOnlyList<string> members, Predicate<NodeInventory> counts) =>
+        members.Count(member => nodes.TryGetValue(member, out var node) && counts(node)) > members.Count / 2;
+}

@@ -1,0 +1,53 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using Akka.Smr.Protocol.Backups;
+using Akka.Smr.Protocol.Messages;
+
+namespace Akka.Smr.Protocol;
+
+/// <summary>A replica's report to its node.</summary>
+/// <param name="Part">Its group, or the region of that.</param>
+/// <param name="State">The content of its storage.</param>
+/// <param name="Members">The addresses of the voters if the replica is a member, or of the expected members if it has no data.</param>
+/// <param name="IsAdmitted">
+/// True for a member that a leader has added, and for a member or a standby's copy that was read from storage. A bootstrap alone admits no
+/// member, because nodes that have lost their storage can make one among themselves.
+/// </param>
+/// <param name="HasLeader">Returns true while the replica knows a leader, or needs none.</param>
+internal sealed record LocalReplica(
+    RestoreTarget Part, PartState State, IReadOnlyList<string> Members, bool IsAdmitted, Func<bool> HasLeader);
+
+/// <summary>The latest reports of a node's replicas. Thread-safe.</summary>
+internal sealed class LocalReplicas : IExtension
+{
+    private readonly ConcurrentDictionary<string, LocalReplica> _replicas = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<RestoreTarget, bool> _awaitsNodes = new();
+
+    /// <summary>The reports, in no particular order.</summary>
+    public IEnumerable<LocalReplica> All => _replicas.Select(static entry => entry.Value).Select(replica =>
+        _awaitsNodes.GetValueOrDefault(replica.Part) ? replica with { State = PartState.Empty, IsAdmitted = false } : replica);
+
+    /// <summary>True if the node's storage holds an admitted member of any group; see <see cref="LocalReplica.IsAdmitted"/>.</summary>
+    public bool HasAdmittedMember => All.Any(static replica => replica.IsAdmitted);
+
+    /// <summary>True if all replicas know what their storage holds.</summary>
+    public bool HaveReadStorage => All.All(static replica => replica.State != PartState.Unknown);
+
+    /// <summary>The sorted addresses of the voters of all groups of which this node is a member.</summary>
+    public IEnumerable<string> Voters => All.Where(static replica => replica.State == PartState.Data)
+        .SelectMany(static replica => replica.Members).Distinct().Order(StringComparer.Ordinal);
+
+    public static LocalReplicas Of(ActorSystem system) => system.WithExtension<LocalReplicas, Provider>();
+
+    public void Set(string group, LocalReplica replica) => _replicas[group] = replica;
+
+    public void Remove(string group) => _replicas.TryRemove(group, out _);
+
+    /// <summary>Records whether a region still waits for its first nodes. Its coordinator group then counts as empty.</summary>
+    public void SetAwaitsNodes(string region, bool awaits) => _awaitsNodes[new RestoreTarget(region, IsRegion: true)] = awaits;
+
+    private sealed class Provider : ExtensionIdProvider<LocalReplicas>
+    {
+        public override LocalReplicas CreateExtension(ExtendedActorSystem system) => new();
+    }
+}

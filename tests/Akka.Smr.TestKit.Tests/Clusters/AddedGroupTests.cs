@@ -1,0 +1,88 @@
+using Akka.Actor;
+using Akka.Smr.TestKit.Tests.Zones;
+using Xunit;
+using static Akka.Smr.TestKit.Tests.Zones.ZoneWorld;
+
+namespace Akka.Smr.TestKit.Tests.Clusters;
+
+/// <summary>Adds a second group to a cluster in which nodes have <c>bootstrap = join</c>.</summary>
+public sealed class AddedGroupTests
+{
+    private const string Added = "added";
+
+    private static readonly string[] Nodes = ["a1", "a2", "a3"];
+
+    [Fact]
+    public void Joining_members_bootstrap_a_new_group_and_an_unlisted_one_is_ready_as_its_proxy() => Run((world, group) =>
+    {
+        Deploy(world, group, listed: 2, Nodes);
+
+        Assert.True(group.Await(ClientOn(world, "a3").Execute<int>(new Increment())).IsDone);
+        Assert.Contains("forwards its requests", ExemptionOn(world, group, "a3"), StringComparison.Ordinal);
+    });
+
+    [Fact]
+    public void Wiped_nodes_with_join_bootstrap_nothing_and_are_not_ready() => Run((world, group) =>
+    {
+        Array.ForEach(Nodes, node => Wipe(world, node));
+
+        Deploy(world, group, listed: 3, Nodes);
+
+        Assert.All(Nodes, node => Assert.Empty(group.Await(ClientOn(world, node).Status()).Members));
+        Assert.All(Nodes, node => Assert.Null(ExemptionOn(world, group, node)));
+    });
+
+    [Fact]
+    public void Replacement_does_not_bootstrap_a_group_whose_only_survivor_is_unlisted() => Run((world, group) =>
+    {
+        Deploy(world, group, listed: 1, Nodes);
+        Assert.True(group.Await(ClientOn(world, "a1").AddMember("a3", SimulatedGroup.AddressOf("a3"))).IsDone);
+        Assert.True(group.Await(ClientOn(world, "a3").RemoveMember("a1")).IsDone);
+        Wipe(world, "a1");
+        Deploy(world, group, listed: 1, "a1");
+
+        Assert.True(group.Await(group["a2"].AddMember("a1", SimulatedGroup.AddressOf("a1"))).IsDone);
+        world.RunFor(Seconds(10));
+
+        Assert.Equal("Founding", group.Await(ClientOn(world, "a1").Status()).Role);
+        Assert.Null(ExemptionOn(world, group, "a1"));
+    });
+
+    [Fact]
+    public void Every_node_backs_up_the_rest_while_a_new_group_waits_for_its_members() => Run((world, group) =>
+    {
+        Deploy(world, group, listed: 3, "a3");
+
+        Assert.All(Nodes, node => Assert.Equal([Added], group.Await(Smr.Get(world[node].System).Backup(Stream.Null)).Omitted));
+    });
+
+    private static void Run(Action<SimulatedWorld, ZoneWorld> script) =>
+        SimulatedWorld.Run(1, world => script(world, new ZoneWorld(world, string.Join(' ', Nodes))));
+
+    private static void Wipe(SimulatedWorld world, string node)
+    {
+        world[node].Crash();
+        world[node].Disk.Wipe();
+    }
+
+    /// <summary>Restarts nodes with <c>bootstrap = join</c> and the second group, whose list has the first few nodes.</summary>
+    private static void Deploy(SimulatedWorld world, ZoneWorld group, int listed, params string[] nodes)
+    {
+        world.RunFor(Seconds(1));
+        foreach (var node in nodes)
+        {
+            world[node].Reconfigure("akka.smr.group.bootstrap = join");
+            group.Start(node);
+            var settings = GroupSettings.Create(Name, world[node].System.Settings.Config);
+            Smr.Get(world[node].System)
+                .Start(settings with { Name = Added, Members = [.. settings.Members.Take(listed)] }, Props.Create<NamedCounter>(node, 1));
+        }
+
+        world.RunFor(Seconds(10));
+    }
+
+    private static SmrClient ClientOn(SimulatedWorld world, string node) => Smr.Get(world[node].System).Client(Added);
+
+    private static string? ExemptionOn(SimulatedWorld world, ZoneWorld group, string node) =>
+        group.Await(Smr.Get(world[node].System).Rollout.FindExemption(Added, isRegion: false, CancellationToken.None));
+}

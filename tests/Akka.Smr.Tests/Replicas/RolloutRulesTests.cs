@@ -1,0 +1,60 @@
+using Akka.Smr.Node;
+using Akka.Smr.Protocol.Backups;
+using Akka.Smr.Protocol.Messages;
+using Xunit;
+
+namespace Akka.Smr.Tests.Replicas;
+
+/// <summary>Tells a rolling update from a failure. Each word describes a node, and the first three are the group's members.</summary>
+public sealed class RolloutRulesTests
+{
+    private static readonly RestoreTarget Group = new("g", IsRegion: false);
+
+    [Theory]
+    [InlineData("absent absent absent proxy", "New")]
+    [InlineData("absent absent empty", "New")]
+    [InlineData("absent silent empty", "New")]
+    [InlineData("silent empty empty", "New")]
+    [InlineData("unknown empty empty", "New")]
+    [InlineData("silent silent empty", "Deployed")]
+    [InlineData("starting starting empty", "Deployed")]
+    [InlineData("silent wiped wiped", "Deployed")]
+    [InlineData("data empty empty", "Deployed")]
+    [InlineData("1.2.0 empty empty", "Deployed")]
+    [InlineData("outside empty empty", "Deployed")]
+    [InlineData("empty empty empty data", "Deployed")]
+    [InlineData("data data absent", "Deployed")]
+    [InlineData("data silent absent", "Partial")]
+    [InlineData("data absent absent", "Partial")]
+    [InlineData("data outside absent", "Partial")]
+    [InlineData("data silent silent absent", "Deployed")]
+    [InlineData("data starting starting", "Deployed")]
+    public void Stage_follows_from_the_answers(string nodes, string stage) => Assert.Equal(stage, RulesOf(nodes).StageOf(Group).ToString());
+
+    [Theory]
+    [InlineData("leading data data outside", "3", true)]
+    [InlineData("data silent silent outside", "3", false)]
+    [InlineData("leading data data fresh", "3", false)]
+    [InlineData("leading data outside", "2", false)]
+    public void Only_an_admitted_node_that_a_working_group_does_not_name_serves_as_its_proxy(string nodes, string own, bool serves) =>
+        Assert.Equal(serves, RulesOf(nodes).ServesAsProxy(Group, own));
+
+    private static RolloutRules RulesOf(string nodes) => new(nodes.Split(' ').Index().Where(static node => node.Item != "silent")
+        .ToDictionary(static node => $"{node.Index}", static node => AnswerOf(node.Item)));
+
+    private static NodeInventory AnswerOf(string word) => word switch
+    {
+        "absent" or "starting" => new NodeInventory(0, [], []) { IsStarting = word == "starting" },
+        "1.2.0" => new NodeInventory(0, [new InventoryGroup(Group.Name, [])], []),
+        "wiped" => Reporting(PartState.Empty) with { HasAdmittedMember = false },
+        "fresh" => Reporting(PartState.Outside) with { HasAdmittedMember = false },
+        "leading" => Reporting(PartState.Data, hasLeader: true),
+        _ => Reporting(Enum.Parse<PartState>(word, ignoreCase: true)),
+    };
+
+    private static NodeInventory Reporting(PartState state, bool hasLeader = false) => new(0, [new InventoryGroup(Group.Name, [])], [])
+    {
+        Parts = [new PartReport(Group.Name, IsRegion: false, state, [["0", "1", "2"]], hasLeader)],
+        HasAdmittedMember = true,
+    };
+}
