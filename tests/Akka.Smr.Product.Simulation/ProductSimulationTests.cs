@@ -52,6 +52,14 @@ public sealed class ProductSimulationTests(ITestOutputHelper output)
         Plan.Parse("802/1+1+held/decisions/promote:802,cut-sites:802,release-hold:802"),
     ]);
 
+    [Fact]
+    public void Rolling_updates_add_and_remove_groups_and_regions() => AssertPass(
+    [
+        Plan.Parse("901/3//wipe-disk:901,add-group:901,remove-part:901,restore-to-time:901"),
+        Plan.Parse("902/4//add-region:902,remove-part:902"),
+        Plan.Parse("903/1+1//add-group:903,promote:903"),
+    ]);
+
     /// <summary>String hash codes differ between processes, and so does everything that depends on the order of a hash table.</summary>
     [Fact]
     public async Task Plan_has_the_same_trace_in_another_process()

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
@@ -20,12 +21,15 @@ internal sealed class Release : IDisposable
     private const string Service = "bank.shop.svc";
     private const string Domain = "bank-pods.shop.svc.cluster.local";
 
-    private readonly Dictionary<string, string> _tls = TlsSecret.For(Service, $"*.{Domain}");
+    private readonly Dictionary<string, string> _renewedTls;
+    private readonly Dictionary<string, string> _ownSettings = [];
     private readonly ConcurrentDictionary<int, ChildProcess> _pods = [];
     private readonly int[] _ports = FreePorts.Take(3);
     private readonly Workbench _bench;
     private readonly Containers _containers;
     private readonly HttpClient _http;
+    private readonly X509ChainPolicy _trust;
+    private Dictionary<string, string> _tls;
     private string _values;
     private ILookup<string, JsonNode>? _objects;
 
@@ -33,9 +37,10 @@ internal sealed class Release : IDisposable
     {
         (_bench, _containers) = (bench, new Containers(bench));
         _values = $"ports.akka={_ports[0]},ports.http={_ports[1]},ports.etcd={_ports[2]}";
-        var trust = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
-        trust.CustomTrustStore.ImportFromPem(_tls["ca.crt"]);
-        _http = new HttpClient(new SocketsHttpHandler { UseProxy = false, SslOptions = { CertificateChainPolicy = trust } });
+        (_tls, _renewedTls) = TlsSecret.WithRenewal(Service, $"*.{Domain}");
+        _trust = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+        _trust.CustomTrustStore.ImportFromPem(_tls["ca.crt"]);
+        _http = new HttpClient(new SocketsHttpHandler { UseProxy = false, SslOptions = { CertificateChainPolicy = _trust } });
         _http.DefaultRequestHeaders.Host = Service;
     }
 
@@ -80,6 +85,48 @@ internal sealed class Release : IDisposable
     {
         await Task.WhenAll(_pods.Values.Select(static pod => pod.Kill()));
         await Task.WhenAll(Running.Select(Start));
+    }
+
+    /// <summary>Restarts a pod with an empty volume, and with a setting that stays. The task ends when the pod is ready.</summary>
+    public async Task ReplaceDisk(int pod, string setting, Func<Task> readmit)
+    {
+        await Destroy(pod);
+        _ownSettings[HostOf(pod)] = setting;
+        await Task.WhenAll(Start(pod), readmit());
+    }
+
+    /// <summary>Deletes all pods with their volumes and their own settings, and installs the chart again.</summary>
+    public async Task Reinstall(string values)
+    {
+        await Task.WhenAll(Running.Select(Destroy));
+        _ownSettings.Clear();
+        _objects = null;
+        await Apply(values);
+    }
+
+    /// <summary>Replaces the secret with the authority's next one, and waits until the HTTPS ports of all pods use it.</summary>
+    public async Task RenewAll()
+    {
+        _tls = _renewedTls;
+        using var renewed = X509Certificate2.CreateFromPem(_tls["tls.crt"]);
+        foreach (var (pod, file) in Running.SelectMany(_ => _tls, static (pod, file) => (pod, file)))
+            _bench.Write($"{HostOf(pod)}/etc/smr/tls/..data/{file.Key}", file.Value);
+        foreach (var pod in Running)
+            await Polling.Until($"bank-{pod} has the renewed certificate", () => ThumbprintOf(pod), seen => seen == renewed.Thumbprint);
+    }
+
+    /// <summary>Runs the tool against the Service until it succeeds.</summary>
+    public Task RunTool(string arguments)
+    {
+        string[] line = ["dotnet", Tool.Built("src", "Akka.Smr.Cli"), .. arguments.Split(' ')];
+        Dictionary<string, string> variables = new()
+        {
+            ["SMR_URL"] = $"https://{Service}:{_ports[1]}/smr",
+            ["SMR_TOKEN"] = DepotApp.Token,
+            ["SMR_CA_FILE"] = $"{HostOf(0)}/etc/smr/tls/ca.crt",
+        };
+        return Polling.Until(
+            $"smr {arguments}", () => Containers.ExitCodeOf(_containers.Start(Service, line, variables, [])), static code => code == 0);
     }
 
     /// <summary>Gives a running pod the files of another authority, and waits until its HTTPS port uses them.</summary>
@@ -140,6 +187,31 @@ internal sealed class Release : IDisposable
         }
     }
 
+    private async Task Destroy(int ordinal)
+    {
+        _pods.Remove(ordinal, out var pod);
+        await pod!.Kill();
+        Directory.Delete(Path.Join(_bench.Folder, HostOf(ordinal), "data"), recursive: true);
+    }
+
+    /// <summary>Returns null while the port is closed, as it is when Kestrel reloads its endpoint.</summary>
+    private async Task<string?> ThumbprintOf(int pod)
+    {
+        try
+        {
+            using var client = new TcpClient();
+            await client.ConnectAsync(_containers.AddressOf(HostOf(pod)), _ports[1]);
+            await using var tls = new SslStream(client.GetStream());
+            await tls.AuthenticateAsClientAsync(
+                new SslClientAuthenticationOptions { TargetHost = Service, CertificateChainPolicy = _trust, AllowTlsResume = false });
+            return tls.RemoteCertificate?.GetCertHashString();
+        }
+        catch (Exception failure) when (failure is IOException or SocketException)
+        {
+            return null;
+        }
+    }
+
     private async Task Stop(int ordinal)
     {
         _pods.Remove(ordinal, out var pod);
@@ -194,6 +266,8 @@ internal sealed class Release : IDisposable
         var files = volume?["secret"] is not null ? _tls
             : volume?["configMap"] is not null ? Settings.AsObject().ToDictionary(static file => file.Key, static file => $"{file.Value}")
             : [];
+        if (files.TryGetValue("node.conf", out var shared) && _ownSettings.TryGetValue(host, out var own))
+            files["node.conf"] = $"{shared}\n{own}";
         var root = Path.Join(_bench.Folder, host);
         foreach (var (name, text) in files)
         {

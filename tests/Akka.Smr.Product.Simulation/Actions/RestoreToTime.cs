@@ -81,6 +81,16 @@ internal static class RestoreToTime
         ];
     }
 
+    /// <summary>Waits for a further segment, if the plan archives.</summary>
+    public static void AwaitSegment(ProductRun run)
+    {
+        if (run.Plan.Actions.All(static action => action.Name != Name))
+            return;
+        var folder = ArchiveFolder.At($"{DirectoryOf(run)}/_cluster.archive")!;
+        var earlier = folder.Segments().ToHashSet();
+        run.Admin.Until("archive", () => earlier.IsSupersetOf(folder.Segments()) ? "The archive has no new segment." : null);
+    }
+
     private static DateTimeOffset Now(ProductRun run) => SimulatedWorld.Epoch + run.World.Now;
 
     private static string DirectoryOf(ProductRun run) => run.Folder.Replace('\\', '/');

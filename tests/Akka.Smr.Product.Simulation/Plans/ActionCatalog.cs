@@ -33,6 +33,9 @@ internal sealed record ActionKind(string Name, ActionClass Class, Func<ProductRu
 
     public bool NeedsRegion { get; init; }
 
+    /// <summary>False for a later kind, which would change the plans of the regular run. It joins that run with written plans.</summary>
+    public bool IsInFixedSeeds { get; init; } = true;
+
     /// <summary>Returns true if the action has something to act on before any other has changed the nodes.</summary>
     public bool TakesEffectIn(Layout layout) => Fits(layout) && layout.East >= MinServers;
 }
@@ -82,6 +85,9 @@ internal static class ActionCatalog
         new("deploy", ActionClass.Runbook, Rollouts.Deploy, 3),
         new("deploy-changed-handler", ActionClass.Runbook, Rollouts.DeployChangedHandler) { MinServers = 3 },
         new("deploy-failing-upgrade", ActionClass.Runbook, Rollouts.DeployFailingUpgrade),
+        new("add-group", ActionClass.Runbook, GroupRollouts.AddGroup) { IsInFixedSeeds = false },
+        new("add-region", ActionClass.Runbook, GroupRollouts.AddRegion) { IsInFixedSeeds = false },
+        new("remove-part", ActionClass.Runbook, GroupRollouts.Remove) { IsInFixedSeeds = false },
         new("trust-status", ActionClass.Runbook, TrustedStatus.Perform, 2) { MinServers = 3 },
         new("depose-leader", ActionClass.Runbook, LongOutages.DeposeLeader, 2) { MinServers = 3 },
         new("fall-behind", ActionClass.Runbook, LongOutages.FallBehind, 2),

@@ -23,7 +23,8 @@ internal sealed class PlanDrawer(ulong seed, IReadOnlyList<string>? only)
     private static readonly string[] WorkloadsWithRegions = ["decisions", "erasure", "transactions"];
 
     private readonly SeededRandom _random = new(seed, "plan");
-    private readonly List<ActionKind> _allowed = [.. ActionCatalog.All.Where(kind => only?.Contains(kind.Name) != false)];
+    private readonly List<ActionKind> _allowed =
+        [.. ActionCatalog.All.Where(kind => only?.Contains(kind.Name) ?? (seed > FixedSeeds || kind.IsInFixedSeeds))];
 
     private string[] Workloads { get; } =
         [.. WorkloadCatalog.All.Take(seed <= FixedSeeds ? WorkloadsOfFixedSeeds : int.MaxValue).Select(static workload => workload.Name)];
