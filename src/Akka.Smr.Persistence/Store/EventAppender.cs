@@ -89,8 +89,9 @@ internal sealed class EventAppender(
         foreach (var written in EventsPart.Parser.ParseFrom(blobs.Take(write.Parts, write.StoredParts++)).Events)
         {
             (write.StoredOffset, write.StoredSequenceNr) = (write.StoredOffset + 1, written.SequenceNr);
+            var row = RowOf(written, write.PersistenceId, write.Writer, write.Timestamp);
             if (written.SequenceNr > stream.DeletedTo)
-                events.Put(write.StoredOffset, RowOf(written, write.PersistenceId, write.Writer, write.Timestamp), stream, isAppended: false);
+                events.Put(write.StoredOffset, row, stream, isAppended: false);
             else
                 blobs.Delete(written.Payload.Blob);
         }

@@ -22,13 +22,14 @@ public sealed class IdleRegionTests
 
             region.Ask<int>("b", new Add(1));
             world.RunFor(TimeSpan.FromSeconds(6));
-            Assert.Equal(2, region.RunAdmin(static client => client.Load()).Shards.Sum(static shard => shard.Aggregates));
+            Assert.Equal(2, region.RunAdmin(static client => client.GetLoad()).Shards.Sum(static shard => shard.Aggregates));
         });
 
     [Fact]
     public void Only_the_node_that_fails_during_a_pause_is_replaced() => SimulatedWorld.Run(2, world =>
     {
-        var region = new SimulatedRegion(world, 4).StartAll();
+        var region = new SimulatedRegion(world, 4, "growth.weigh-interval = 2 s").StartAll();
+        region.Until(static plan => !plan.IsMoving && plan.Shards.Any(static shard => shard.Members.Contains("n4")), Settling);
         Assert.False(WritesWhenSettled(world));
         var follower = region.StatusOf(0, "n1").Leader == "n2" ? "n3" : "n2";
 

@@ -89,12 +89,14 @@ public sealed class SparseIndexTests
         }
     }
 
-    private static long CountRows(JournalWorld journal)
+    private static int CountRows(JournalWorld journal)
     {
         journal.World.RunFor(TimeSpan.FromSeconds(1));
-        journal.Await(journal.Client("n1").Group.TakeSnapshot()).ValueOrThrow();
+        Assert.True(journal.Await(journal.Client("n1").Group.TakeSnapshot()).IsDone);
         var files = journal.World["n1"].Disk.Tables;
         using var file = files.Open(Assert.Single(files.List()), cacheBytes: 0);
-        return TableSummary.Of(file)!.Sum.Count;
+
+        // The rows with a leading zero record the tables' key types.
+        return file.Scan(KeySpace.Rows, KeyRange.All).Count(static row => row.Key[0] != 0);
     }
 }
