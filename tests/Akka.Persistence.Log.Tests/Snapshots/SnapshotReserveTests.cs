@@ -29,6 +29,9 @@ public sealed class SnapshotReserveTests
         await Assert.ThrowsAnyAsync<IOException>(() => Save(21, bytes: 200_000));
         Assert.Equal(20, (await folder.Snapshots.Load("mark", SnapshotSelectionCriteria.Latest))!.SequenceNr);
 
+        // Leaves the thread of the snapshots, for which disposal waits.
+        await Task.Yield();
+
         Task<bool> Save(long number, int bytes) => folder.Snapshots.Save(Mark(number, bytes));
 
         static StoredSnapshot Mark(long number, int bytes) => new("mark", number, 1, new StoredPayload(4, "", new byte[bytes]));
