@@ -7,6 +7,7 @@ using Akka.Hosting;
 using Akka.Remote.Hosting;
 using Akka.Smr;
 #if (aggregates)
+using Akka.Smr.Aggregates;
 using Akka.Smr.Aggregates.Hosting;
 #endif
 using Akka.Smr.Hosting;
@@ -45,6 +46,9 @@ builder.Services.AddAkka("bank", akka => akka
     {
         options.Members = members;
         options.DataFolder = node["DataFolder"];
+#if (aggregates)
+        options.State = AggregateStorage.Disk;
+#endif
     })
     .AddHocon(settings, HoconAddMode.Prepend));
 
