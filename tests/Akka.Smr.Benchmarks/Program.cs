@@ -1,4 +1,5 @@
 using Akka.Smr.Benchmarks;
+using Akka.Smr.Benchmarks.Aging;
 using Akka.Smr.Benchmarks.Endurance;
 using Akka.Smr.Benchmarks.Journals;
 using Akka.Smr.Benchmarks.Micro;
@@ -13,6 +14,7 @@ using Akka.Smr.Benchmarks.Transactions;
 var verbs = new SortedDictionary<string, Func<string[], Task>>(StringComparer.Ordinal)
 {
     ["aggregates"] = AggregatesBenchmark.Run,
+    ["aging"] = AgingBenchmark.Run,
     ["all"] = AllBenchmarks.Run,
     ["builds"] = BuildsBenchmark.Run,
     ["byzantine"] = ByzantineBenchmark.Run,

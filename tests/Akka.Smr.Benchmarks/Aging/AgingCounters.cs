@@ -1,0 +1,19 @@
+using System.Globalization;
+
+namespace Akka.Smr.Benchmarks.Aging;
+
+/// <summary>What a process has used since its start, and the size of its heap. Written bytes are known only on Linux.</summary>
+internal sealed record AgingCounters(double CpuMicroseconds, long AllocatedBytes, long WrittenBytes, long HeapBytes)
+{
+    private const string WrittenLabel = "wchar:";
+
+    public static AgingCounters Read(bool collects)
+    {
+        var written = OperatingSystem.IsLinux()
+            ? File.ReadLines("/proc/self/io").First(static line => line.StartsWith(WrittenLabel, StringComparison.Ordinal))
+            : $"{WrittenLabel}0";
+        return new AgingCounters(
+            Environment.CpuUsage.TotalTime.TotalMicroseconds, GC.GetTotalAllocatedBytes(precise: true),
+            long.Parse(written[WrittenLabel.Length..], CultureInfo.InvariantCulture), GC.GetTotalMemory(collects));
+    }
+}
