@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
-/// <summary>A shard whose session table or heap is full.</summary>
+/// <summary>A shard that grows, or whose session table or heap is full.</summary>
 [Trait("Clock", "Virtual")]
 [Trait("Category", "Slow")]
 public sealed class CapacityTests
@@ -49,6 +49,31 @@ public sealed class CapacityTests
     [InlineData("memory", 1 << 20)]
     public void Shard_is_not_blocked_by_a_heap_that_the_host_has_filled(string state, int limit) =>
         SimulatedWorld.Run(1, world => Assert.Null(Rejection(WithFullHeap(world, state, limit), "new", new Add(1))));
+
+    [Fact]
+    public void Command_allocates_as_much_beside_ten_times_the_aggregates_keys_and_events() => SimulatedWorld.Run(1, world =>
+    {
+        var region = new SimulatedRegion(world, 3, "shards = 1, replicas = 1, state = disk, awake-aggregates = 10").StartAll();
+        var count = 0;
+
+        var atTenth = AllocatedUpTo(100);
+
+        Assert.InRange(AllocatedUpTo(1000), 1, atTenth * 3 / 2);
+
+        long AllocatedUpTo(int size)
+        {
+            FillTo(size - 50);
+            var before = GC.GetAllocatedBytesForCurrentThread();
+            FillTo(size);
+            return GC.GetAllocatedBytesForCurrentThread() - before;
+        }
+
+        void FillTo(int size)
+        {
+            while (count < size)
+                region.Ask<int>($"id-{count++}", new SmrKeyedCommand(new Add(1), "key"));
+        }
+    });
 
     private static SimulatedRegion WithFullHeap(SimulatedWorld world, string state, int limit)
     {
