@@ -82,6 +82,9 @@ internal sealed class AgingRun(AgingCase load, AgingCluster cluster, int size, i
     private async Task Restart()
     {
         cluster.Start(1);
+
+        // The recovery of a persistent actor would time out during a long replay.
+        await cluster.Ask("await", "n1");
         await RunFirstOperation();
         await cluster.Ask("await", "n1");
     }
