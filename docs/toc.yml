@@ -70,6 +70,7 @@
     - href: operations/site-lease.md
     - href: operations/site-runbooks.md
     - href: operations/performance.md
+    - href: operations/capacity.md
 - name: Reference
   items:
     - href: reference/configuration.md
