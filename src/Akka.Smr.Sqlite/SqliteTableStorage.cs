@@ -16,6 +16,21 @@ internal sealed class SqliteTableStorage(string folder) : ITableStorage
             + $"are overwritten only with {PageScrubber.Library}. If they must be erased, use SQLitePCLRaw.bundle_e_sqlite3."
         : null;
 
+    public bool IsAvailable
+    {
+        get
+        {
+            try
+            {
+                return Connection.LibraryName is not null;
+            }
+            catch (TypeInitializationException)
+            {
+                return false;
+            }
+        }
+    }
+
     public IReadOnlyList<string> List() => Paths.Exists(folder)
         ? [.. Directory.EnumerateFiles(folder, $"*{Extension}").Select(static path => Path.GetFileNameWithoutExtension(path))
             .Order(StringComparer.Ordinal)]

@@ -44,6 +44,9 @@ internal sealed record Feature(string Name, int Level)
     /// <summary>One row of the replicated journal's index has the offsets of several events.</summary>
     public static Feature SparseJournalIndex { get; } = new("The journal's sparse index", 8);
 
+    /// <summary>Rows of idempotency keys in the order of expiry, and a table file for the keys of a state machine in memory.</summary>
+    public static Feature IndexedKeys { get; } = new("Writing each idempotency key once", 8);
+
     /// <summary>One command of the topics' cleaner visits many partitions, and a long retention is applied less often.</summary>
     public static Feature BatchedCleaning { get; } = new("Cleaning several partitions in one command", 8);
 

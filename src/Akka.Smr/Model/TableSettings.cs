@@ -31,6 +31,11 @@ public sealed record TableSettings
     /// <summary>The number of checkpoints whose changed keys are listed. A member that lags by more must copy all rows.</summary>
     public int KeptCheckpoints { get; init; } = 32;
 
+    /// <summary>
+    /// A state machine in memory moves its idempotency keys to a table file when they have this size. Zero keeps them in memory.
+    /// </summary>
+    public long KeysAboveBytes { get; init; } = 4 << 20;
+
     internal long? ExplicitOverlayBytes { get; private init; }
 
     internal long? ExplicitCacheBytes { get; private init; }

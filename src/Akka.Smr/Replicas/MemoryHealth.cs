@@ -70,7 +70,7 @@ internal sealed class MemoryHealth(ReplicaContext host)
             { State: { } state } own when own.StateBytes >= own.KeyBytes =>
                 $"{all} This group's {state.Name} take {own.StateBytes >> 20} MiB. {state.Remedy}",
             { } own => $"{all} This group's {own.Keys} idempotency keys take {own.KeyBytes >> 20} MiB. Lower idempotency-key-retention, or "
-                + "use a TableStateMachine, which keeps its keys on disk.",
+                + "keep the keys on disk, where each needs 15 bytes of memory: see tables.keys-above-bytes, or use a TableStateMachine.",
             null => $"{all} Their own warnings name the remedy.",
         };
     }

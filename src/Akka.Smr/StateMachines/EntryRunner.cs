@@ -106,6 +106,7 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
         versions.Rows?.Index = entry.Index.Value;
         versions.Rows?.Changes = entry.Term == ExternalOrder.Term ? (versions.Rows.Changes ?? new()).Begin() : null;
         Sessions.ExpireAt(entry.ClusterTimeTicks);
+        Keys.AdoptLayout(Level);
         Keys.Sweep(entry);
         var outcome = Dispatch(entry, read);
 
@@ -246,6 +247,7 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
         if (version > versions.ActiveVersion)
         {
             versions.SwitchAtEntry(version);
+            Keys.AdoptLayout(Level);
             InvalidateDecisions();
         }
 

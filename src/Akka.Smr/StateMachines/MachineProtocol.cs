@@ -188,8 +188,14 @@ internal sealed record MachineStarted(IReadOnlyList<HandledType> Handled) : ILoc
     /// <summary>True if the newest version has tables.</summary>
     public bool HasTables { get; init; }
 
-    /// <summary>True if the state is in the tables.</summary>
+    /// <inheritdoc cref="StateMachineVersions.CanHaveKeyFile" />
+    public bool CanHaveKeyFile { get; init; }
+
+    /// <summary>True if the state is saved in a table file.</summary>
     public bool UsesTables { get; init; }
+
+    /// <summary>True if the rows of that file are only the idempotency keys of a state in memory.</summary>
+    public bool UsesKeyFile { get; init; }
 
     /// <summary>True if the group has yet to be restored from a backup.</summary>
     public bool AwaitsBackup { get; init; }
@@ -211,6 +217,9 @@ internal sealed record StartMachine(GroupSettings Settings) : ILocalMessage
 {
     /// <summary>True if computations may run on workers. Only a replica's own state machine has any.</summary>
     public bool Speculates { get; init; }
+
+    /// <summary>True if the parent writes checkpoints, so that the keys of a state in memory may move to a table file.</summary>
+    public bool MovesKeys { get; init; }
 
     /// <summary>True if the parent sends <see cref="EventWindowStored"/>, as a replica does.</summary>
     public bool AwaitsStoredEvents { get; init; }

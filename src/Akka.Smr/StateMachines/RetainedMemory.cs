@@ -1,7 +1,7 @@
 namespace Akka.Smr.StateMachines;
 
 /// <summary>The memory that a state machine retains for the product, and that no setting bounds. All sizes are estimates.</summary>
-/// <param name="Keys">The number of idempotency keys in memory.</param>
+/// <param name="Keys">The number of idempotency keys that are in memory, or indexed there.</param>
 /// <param name="KeyBytes">Their size.</param>
 /// <param name="KeysShrinkAt">The cluster time from which further entries remove more keys than they can add.</param>
 /// <param name="State">A package's own state; null for the state of a user's actor, whose size is unknown.</param>

@@ -20,6 +20,8 @@ internal sealed class StateMachineVersions
     {
         ScheduledWork = newest.Definition.ScheduledWork;
         Rows = newest.Definition.Rows;
+        CanHaveKeyFile = newest is TableStateMachine || newest.Definition is { Rows: null, HostedType: null, MeasuredState: null };
+        StoredRows = Rows ?? (CanHaveKeyFile ? new TableRows() : null);
         var failureClassifier = new NonDeterministicFailure((newest.Definition.HostedType ?? newest.GetType()).Assembly);
         for (var machine = newest; machine is not null;)
         {
@@ -51,6 +53,12 @@ internal sealed class StateMachineVersions
 
     /// <summary>The rows on disk, shared by all versions; null if no version has any.</summary>
     public TableRows? Rows { get; }
+
+    /// <summary>True if the versions in memory may keep their idempotency keys in a table file.</summary>
+    public bool CanHaveKeyFile { get; }
+
+    /// <summary>The rows of the table file: <see cref="Rows"/>, or only those of keys. Null if there can be no file.</summary>
+    public TableRows? StoredRows { get; }
 
     /// <summary>The pending timers and effects, shared by all versions.</summary>
     public ScheduledWork ScheduledWork { get; }

@@ -10,6 +10,12 @@ internal static class DigestCheck
         foreach (var group in run.Health.AwaitPrimary())
         {
             var hosts = run.Health.FullReplicasOf(group);
+            foreach (var host in group.Name == "actor" ? hosts : [])
+            {
+                var hasFile = host.Node.Disk.Tables.List().Any(static name => name.StartsWith("actor-", StringComparison.Ordinal));
+                run.Count(hasFile ? "actor's keys in a file" : "actor's keys in memory");
+            }
+
             var digests = run.Admin.Call(
                 "read digests",
                 _ => Task.WhenAll(hosts.Select(host => host.Smr.Client(group.Name).Digest())),

@@ -10,13 +10,20 @@ namespace Akka.Smr.Sqlite.Tests.Groups;
 [Trait("Category", "Slow")]
 public sealed class IdempotencyKeyTests
 {
-    public static TheoryData<Type> Machines => [typeof(TillInMemory), typeof(TillOnDisk)];
+    private const string InKeyFile = "tables.keys-above-bytes = 1";
+
+    public static TheoryData<Type, string> Machines => new()
+    {
+        { typeof(TillInMemory), "rollback-checkpoint-bytes = 0" },
+        { typeof(TillInMemory), InKeyFile },
+        { typeof(TillOnDisk), "rollback-checkpoint-bytes = 0" },
+    };
 
     [Theory]
     [MemberData(nameof(Machines))]
     [Hazard(106)]
     [Hazard(107)]
-    public void Keys_keep_their_outcomes_through_a_snapshot_transfer_a_restart_and_a_restore(Type machine)
+    public void Keys_keep_their_outcomes_through_a_snapshot_transfer_a_restart_and_a_restore(Type machine, string settings)
     {
         using var folder = new TemporaryFolder();
         var backup = Path.Combine(folder.Path, "till.backup").Replace('\\', '/');
@@ -40,7 +47,7 @@ public sealed class IdempotencyKeyTests
                 group.AssertConverged();
                 group.Await(group["n1"].Backup(backup));
             },
-            "rollback-checkpoint-bytes = 0", machine: Props.Create(machine));
+            settings, machine: Props.Create(machine));
 
         ReplayCheck.Of(Props.Create(machine), backup);
         TableGroup.Run(
@@ -55,7 +62,7 @@ public sealed class IdempotencyKeyTests
 
     [Theory]
     [MemberData(nameof(Machines))]
-    public void Key_expires_after_the_leaders_retention_and_a_retry_does_not_extend_it(Type machine) => TableGroup.Run(
+    public void Key_expires_after_the_leaders_retention_and_a_retry_does_not_extend_it(Type machine, string placement) => TableGroup.Run(
         group =>
         {
             group.AssertConverged();
@@ -76,10 +83,10 @@ public sealed class IdempotencyKeyTests
             Assert.Equal(SmrKeyState.NotFound, LookUp(group, "2").State);
             Sweep(group);
             Assert.Equal(25, Send(group, new Pay(5), "1").Value);
-            if (machine == typeof(TillOnDisk))
-                Assert.Equal(2, KeyRows(group));
+            if (machine == typeof(TillOnDisk) || placement == InKeyFile)
+                Assert.Equal(1, KeyRows(group));
         },
-        "idempotency-key-retention = 20 s", machine: Props.Create(machine));
+        $"idempotency-key-retention = 20 s, {placement}", machine: Props.Create(machine));
 
     [Fact]
     public void Upgrade_to_tables_moves_the_keys_to_disk() => TableGroup.Run(
@@ -90,7 +97,7 @@ public sealed class IdempotencyKeyTests
             group.Until(() => group.Running.All(node => group.Status(node).StateMachineVersion == 2));
             AssertKeysAreKept(group);
             Sweep(group);
-            Assert.Equal(4, KeyRows(group));
+            Assert.Equal(2, KeyRows(group));
             AssertKeysAreKept(group);
         },
         machine: Props.Create<TillInMemory>());

@@ -39,3 +39,28 @@ public sealed class UpgradedTill : TillOnDisk
 {
     public UpgradedTill() => Upgrade<long>(Props.Create<TillInMemory>(), total => Totals[0] = total);
 }
+
+/// <summary>Indexes only two idempotency keys.</summary>
+public sealed class TillWithSmallIndex : TillOnDisk
+{
+    public TillWithSmallIndex() => Command<Repeat>(_ => Definition.Runner!.Keys.MaxIndexedOfTables = 2);
+}
+
+/// <summary>A till in memory whose state has the size that <see cref="Repeat"/> has set.</summary>
+public sealed class PaddedTill : StateMachineActor
+{
+    private Saved _state = new(0, "");
+
+    public PaddedTill()
+    {
+        Command<Pay>(pay => (_state = _state with { Total = _state.Total + pay.Amount }).Total < 0
+            ? throw new InvalidOperationException("overdrawn")
+            : _state.Total);
+        Command<Repeat>(repeat => (_state = _state with { Padding = new string('x', repeat.Length) }).Total);
+        Query<GetTotal>(_ => _state.Total);
+        Snapshot(() => _state, saved => _state = saved);
+        Digest(static _ => { });
+    }
+
+    public sealed record Saved(long Total, string Padding);
+}

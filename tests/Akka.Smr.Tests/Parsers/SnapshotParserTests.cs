@@ -23,6 +23,8 @@ public sealed class SnapshotParserTests
         {
             HasScheduledWork = hasAgenda,
             MachineVersion = version,
+            KeysIndexed = lost[0],
+            IsOfKeyFile = lost[1] == 1,
             Forks = Enumerable.Range(1, version - 1).Aggregate(
                 ForkHistory.OfGap(new RestoreIndexGap(lost[0], lost[1]) { AfterTerm = lost[0] % 3 }),
                 (forks, epoch) => forks.Add(

@@ -53,6 +53,16 @@ public sealed class HandlerWatchdogTests : ActorSystemTest
     }
 
     [Fact]
+    public void Slow_loading_of_idempotency_keys_is_not_reported()
+    {
+        _watch.BeginMessage("message");
+        _watch.EnterAs(HandlerKind.Keys);
+        Tick(155);
+
+        Assert.Empty(Reports());
+    }
+
+    [Fact]
     public void Pause_of_the_whole_process_is_not_reported()
     {
         _watch.BeginMessage("message");

@@ -141,6 +141,7 @@ internal static class GroupSettingsParser
         OverlayBytes = reader.LongBytes("overlay-bytes"),
         CacheBytes = reader.LongBytes("cache-bytes"),
         KeptCheckpoints = reader.Count("kept-checkpoints"),
+        KeysAboveBytes = reader.LongBytes("keys-above-bytes"),
     };
 
     // In akka.smr.group, a value that equals the default cannot be distinguished from the reference configuration's.

@@ -57,6 +57,7 @@ internal static class GroupSettingsValidator
         errors.Between("tables.overlay-bytes", settings.Tables.OverlayBytes, 1 << 10, 4L << 30);
         errors.Between("tables.cache-bytes", settings.Tables.CacheBytes, 64 << 10, 64L << 30);
         errors.Between("tables.kept-checkpoints", settings.Tables.KeptCheckpoints, 1, 10_000);
+        errors.Between("tables.keys-above-bytes", settings.Tables.KeysAboveBytes, 0, 1L << 30);
         if (settings.TimerCheckpointInterval != TimeSpan.Zero)
             errors.Between("timer-checkpoint-interval", settings.TimerCheckpointInterval, Second, TimeSpan.FromDays(1));
         errors.Between("leader-zone-delay", settings.LeaderZoneDelay, Second, TimeSpan.FromHours(1));

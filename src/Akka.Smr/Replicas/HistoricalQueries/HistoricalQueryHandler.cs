@@ -10,6 +10,7 @@ using Akka.Smr.Replicas.Requests;
 using Akka.Smr.Replicas.Tables;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Keys;
 using Akka.Smr.StateMachines.Watchdog;
 
 namespace Akka.Smr.Replicas.HistoricalQueries;
@@ -17,7 +18,7 @@ namespace Akka.Smr.Replicas.HistoricalQueries;
 /// <summary>Runs historical queries one at a time, because each needs memory for a second state and takes as long as a recovery.</summary>
 internal sealed class HistoricalQueryHandler(
     IReplicaIncarnation incarnation, Props stateMachine, IActorRef store, ReplicaSnapshots snapshots, QueryHandler queries,
-    ReplicaTables tables, StuckHandlerMonitor stuckHandlers) : ReplicaComponent
+    ReplicaTables tables, IActorRef liveMachine, StuckHandlerMonitor stuckHandlers) : ReplicaComponent
 {
     private const string NoHistory =
         "The group keeps its state on disk, which holds only the current state, so StateAt is not supported. Keep the history that you "
@@ -31,6 +32,7 @@ internal sealed class HistoricalQueryHandler(
     {
         routes.On<PastQuery>(OnQuery);
         routes.From<HistoricalQueryAnswered>(IsFrom, OnAnswered);
+        routes.From<GetPastCheckpoint>(IsFrom, request => liveMachine.Tell(request, _host.Me));
         routes.From<HandlerStuck>(IsFrom, stuckHandlers.OnHistoricalStuck);
         routes.From<HandlerReturned>(IsFrom, _ => stuckHandlers.OnHistoricalEnded());
     }
@@ -48,7 +50,7 @@ internal sealed class HistoricalQueryHandler(
         var requester = new Waiter(_host.Sender, request.Request.Id);
         if (incarnation.IsWitness)
             _host.Replies.Refuse(requester, RefusalReason.NotLeader);
-        else if (tables.AreInUse)
+        else if (tables.HoldState)
             _host.Replies.Add(requester, CommandRunner.TextOutcome(ReplyKind.Invalid, EntryId.Zero, NoHistory));
         else if (_copy is not null)
             _host.Replies.Refuse(requester, RefusalReason.Overloaded);

@@ -4,7 +4,9 @@ using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Keys;
 using Akka.Smr.StateMachines.Watchdog;
+using Akka.Smr.Storage.Tables;
 
 namespace Akka.Smr.Replicas.HistoricalQueries;
 
@@ -23,6 +25,9 @@ internal sealed class HistoricalStateMachine : TimerActor
 
     private readonly IActorRef _replica = Context.Parent;
     private readonly TimeSpan _stuckHandlerTimeout;
+    private readonly IActorRef _machine;
+    private readonly LogIndex _first;
+    private readonly LogIndex _last;
     private bool _isAnswered;
 
     public HistoricalStateMachine(
@@ -35,7 +40,8 @@ internal sealed class HistoricalStateMachine : TimerActor
         ReadOnlyMemory<byte> query)
     {
         _stuckHandlerTimeout = settings.StuckHandlerTimeout;
-        var machine = Context.Watch(Context.ActorOf(stateMachine.OnStateMachineDispatcher()));
+        (_first, _last) = (snapshot.Id.Index, new LogIndex(snapshot.Id.Index.Value + entries.Length));
+        var machine = _machine = Context.Watch(Context.ActorOf(stateMachine.OnStateMachineDispatcher()));
         machine.Tell(new StartMachine(settings) { Group = snapshot.Group, AwaitsStoredEvents = true });
         machine.Tell(new RestoreSnapshot(snapshot, store));
         machine.Tell(receipts);
@@ -60,6 +66,16 @@ internal sealed class HistoricalStateMachine : TimerActor
             case EntriesApplied { Feed.WindowEnd: { } end }:
                 // The events are discarded.
                 Sender.Tell(new EventWindowStored(end), Self);
+                break;
+            case OpenTables:
+                _replica.Tell(new GetPastCheckpoint(Self), Self);
+                break;
+            case PastCheckpoint { Root: not null } past when past.At.Index >= _first && past.At.Index <= _last:
+                _machine.Tell(past, Self);
+                break;
+            case PastCheckpoint past:
+                var oldest = new EntryId(LogIndex.Max(past.At.Index, _last.Next), Term.Zero);
+                Answer(new HistoricalQueryAnswered(new Outcome(ReplyKind.PastGone, oldest, default), ""));
                 break;
             case QueriesRun run:
                 Answer(new HistoricalQueryAnswered(run.Outcomes.Span[0], ""));

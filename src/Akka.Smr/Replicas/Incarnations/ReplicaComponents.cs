@@ -42,7 +42,7 @@ internal sealed class ReplicaComponents
             Machine = actor.Watch(actor.ActorOf(stateMachine.OnStateMachineDispatcher(), $"{ChildNames.Machine}-{number}"));
             var start = new StartMachine(host.Settings) { Group = incarnation.Core.Group, TrustsCheckpoints = host.TrustsCheckpoints };
             start = start with { PendingAcceptance = host.Acceptance?.Id, Speculates = host.Settings.ComputeThreads > 0 };
-            Machine.Tell(start with { AwaitsStoredEvents = true }, host.Me);
+            Machine.Tell(start with { AwaitsStoredEvents = true, MovesKeys = true }, host.Me);
         }
 
         OutdatedMembers = new OutdatedMembers(incarnation);
@@ -96,7 +96,7 @@ internal sealed class ReplicaComponents
             AdminRequests, Transfers, successors,
             new FinalSnapshot(incarnation, Snapshots, Confirmations, Requests.Queries),
             Accepting, Divergence, AppendedEntries,
-            new HistoricalQueryHandler(incarnation, stateMachine, store, Snapshots, Requests.Queries, Tables, stuckHandlers),
+            new HistoricalQueryHandler(incarnation, stateMachine, store, Snapshots, Requests.Queries, Tables, Machine, stuckHandlers),
             Requests, Requests.Queries.Progress, Requests.Switch, ScheduledWork, Versions, Restoring, Feed, Quiescence, Follower,
             Fetches, Writer, Tables, Confirmations, LeaderFailureDetector, LeaderZone, Describer, MachineReports, stuckHandlers,
             new ReceiptLookahead(incarnation, Machine, Feed, Tables, Confirmations, ReceiptWriter),

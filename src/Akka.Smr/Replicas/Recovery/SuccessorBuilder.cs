@@ -37,6 +37,7 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
     private IEnumerator<Predicate<object>>? _steps;
     private object? _received;
     private string? _childFailure;
+    private bool _usesTables;
     private bool _hasEnded;
 
     public static Props Props(GroupSettings settings, Props stateMachine, Identity self, FoundingOrder order) =>
@@ -78,6 +79,9 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
         {
             case SnapshotStoreCall.Answered answer:
                 _client.OnAnswered(answer);
+                break;
+            case MachineStarted started:
+                _usesTables = started.UsesTables;
                 break;
             case MachineFailed failed:
                 Fail($"The state machine failed at entry {failed.At}: {failed.Cause.Message}");
@@ -124,7 +128,7 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
         _chunks = new ChunkStore(_client, events, reason => Fail($"Published events could not be stored: {reason}"));
         _store = Context.Watch(Context.ActorOnSameDispatcher(SnapshotsActor.Props(settings, order.Group, self), ChildNames.Store));
         _machine = Context.Watch(Context.ActorOf(stateMachine.OnStateMachineDispatcher(), ChildNames.Machine));
-        _machine.Tell(new StartMachine(settings) { Group = source.Group, AwaitsStoredEvents = true });
+        _machine.Tell(new StartMachine(settings) { Group = source.Group, AwaitsStoredEvents = true, MovesKeys = true });
 
         foreach (var step in source.Backup is { } backup ? CopyToStore(backup, events) : [])
             yield return step;
@@ -217,7 +221,7 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
             yield return Store([]);
             (last, clusterTime) = (batch[^1].Id, batch[^1].ClusterTimeTicks);
             hasCommands |= Array.Exists(batch, static entry => !IsBookkeeping(entry.Kind));
-            foreach (var step in source.Backup is { Continuation: not null } && _tables is null ? SaveIfDue(batch) : [])
+            foreach (var step in source.Backup is { Continuation: not null } && !_usesTables ? SaveIfDue(batch) : [])
                 yield return step;
         }
 

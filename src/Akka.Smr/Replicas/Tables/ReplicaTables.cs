@@ -35,7 +35,7 @@ internal sealed class ReplicaTables(
     private LogIndex _confirmed;
     private LogIndex _applied;
     private LogIndex _stateAt;
-    private bool? _hasTables;
+    private MachineStarted? _started;
 
     // The share that the core was last given.
     private long? _logShare;
@@ -44,8 +44,11 @@ internal sealed class ReplicaTables(
     public IActorRef Actor => _actor ??= _host.Context.Watch(_host.Context.ActorOf(
         TablesActor.Props(_host.Settings, incarnation.Core.Group, incarnation.Self.Storage, isOfReplica: true), name));
 
+    /// <summary>True if the state machine keeps its state or its idempotency keys on disk.</summary>
+    public bool AreInUse => _started is { UsesTables: true };
+
     /// <summary>True if the active version of the state machine keeps its state on disk.</summary>
-    public bool AreInUse { get; private set; }
+    public bool HoldState => _started is { UsesTables: true, UsesKeyFile: false };
 
     /// <summary>True while the replica has no usable state, because it must copy the tables again.</summary>
     public bool AreUnusable { get; private set; }
@@ -61,6 +64,8 @@ internal sealed class ReplicaTables(
 
     private bool IsInstalling => _applied < incarnation.Core.LogBase.Index || _applied < incarnation.Core.SnapshotId.Index;
 
+    private KeyFileKeeper KeyFile => field ??= new(incarnation, this, snapshots, machine);
+
     private ReplicaTimer RetryTimer => field ??= new(incarnation, StoreAgain);
 
     private ReplicaTimer ShareTimer => field ??= new(incarnation, () => incarnation.Step(Input.LogShareChanged(_logShare)));
@@ -71,7 +76,7 @@ internal sealed class ReplicaTables(
             request => (AreInUse ? Actor : _actor)?.Tell(request, _host.Sender), when: request => request.Group == incarnation.Core.Group);
         routes.On<ChunksStored>(OnChunksStored, when: stored => feed.IsFrom(_host.Sender) && stored.IsForCheckpoint);
         routes.From<SnapshotStagedHere>(store, staged => OnStaged(staged.Transfer));
-        routes.From<OpenTables>(machine, open => Actor.Tell(open with { Damage = _host.TableDamage }, machine));
+        routes.From<OpenTables>(machine, OnOpen);
         routes.From<TableCheckpoint>(machine, OnCheckpoint);
         routes.From<SpillChanges>(machine, spill => Actor.Tell(spill, machine));
         routes.From<DeleteSpill>(machine, obsolete => Actor.Tell(obsolete, machine));
@@ -83,7 +88,12 @@ internal sealed class ReplicaTables(
         routes.From<GetTableSources>(IsFrom, _ => Actor.Tell(new TableSources(Sources()), _host.Me));
     }
 
-    public void OnMachineStarted(MachineStarted started) => (AreInUse, _hasTables) = (started.UsesTables, started.HasTables);
+    public void OnMachineStarted(MachineStarted started)
+    {
+        _started = started;
+        if (started.UsesTables)
+            KeyFile.OnUsed();
+    }
 
     /// <summary>Handles the state machine's progress, after the feed has got the events up to the confirmed index.</summary>
     public void OnApplied(EntriesApplied applied, LogIndex confirmed)
@@ -99,6 +109,8 @@ internal sealed class ReplicaTables(
 
         ReleaseCheckpoint();
         LimitLog();
+        if (_started is { CanHaveKeyFile: true, UsesTables: false } && _offered is null && !IsInstalling)
+            KeyFile.DeleteIfUnreferenced();
         if (_offered?.Id.Index <= applied.UpTo && !incarnation.Core.IsDiverged)
         {
             _offered = null;
@@ -133,7 +145,7 @@ internal sealed class ReplicaTables(
             return;
 
         // A state machine without tables reports that when it is to restore the marker.
-        if (!TableMarker.Is(snapshot) || _hasTables == false)
+        if (!TableMarker.Is(snapshot) || _started is { HasTables: false, CanHaveKeyFile: false })
         {
             incarnation.Step(Input.SnapshotStaged(snapshot));
             return;
@@ -143,6 +155,12 @@ internal sealed class ReplicaTables(
             _host.Announce(LogLevel.InfoLevel, $"member {_host.Settings.NodeName} copies the tables from another member.");
         _offered = snapshot;
         RequestCopy();
+    }
+
+    private void OnOpen(OpenTables open)
+    {
+        KeyFile.OnUsed();
+        Actor.Tell(open with { Damage = _host.TableDamage }, machine);
     }
 
     private void OnCheckpoint(TableCheckpoint checkpoint)
@@ -193,7 +211,12 @@ internal sealed class ReplicaTables(
 
     private void OnUnusable(TablesUnusable unusable)
     {
+        // A snapshot with the keys in it may have made the file unnecessary.
+        if (!AreInUse && !IsInstalling)
+            return;
         AreUnusable = true;
+        if (_started is { HasTables: false })
+            KeyFile.AwaitSource(unusable.Cause);
         _host.Health.Report(
             ReplicaFault.DiskFault,
             $"{unusable.Cause} This replica answers no requests until it has copied the tables from another member. If no member has "

@@ -13,7 +13,7 @@ namespace Akka.Smr.StateMachines.Hosting;
 /// </summary>
 internal sealed class EntryApplier(
     MachineContext context, StateRollback rollback, TableCheckpoints tables, StateSaver saver, EventWindows events,
-    ProgressReporter reporter)
+    ProgressReporter reporter, KeyPlacement keys)
 {
     private readonly EntryRunner _entries = context.Entries;
     private readonly GroupSettings _settings = context.Settings;
@@ -149,6 +149,7 @@ internal sealed class EntryApplier(
             }
         }
 
+        keys.Check();
         reporter.Report(batch);
         tables.TakeShare();
         if (!tables.IsWriting && tables.IsOverlayFull)

@@ -25,6 +25,12 @@ internal sealed class MachineContext(
     /// <summary>False if only the initial state can be restored; see <see cref="CheckpointRestoreException"/>.</summary>
     public bool TrustsCheckpoints => start.TrustsCheckpoints;
 
+    /// <summary>True if <see cref="KeyPlacement"/> applies.</summary>
+    public bool MovesKeys => start is { MovesKeys: true, TrustsCheckpoints: true, Settings.ExternalOrder: null } && versions.CanHaveKeyFile;
+
+    /// <summary>The size of the user's state in the last snapshot or root.</summary>
+    public long StateBytes { get; set; }
+
     public IActorContext Actor => actor;
 
     public IActorRef Self { get; } = actor.Self;
@@ -51,12 +57,17 @@ internal sealed class MachineContext(
     }
 
     /// <summary>Takes over the parts of a restored snapshot that are not the user's state.</summary>
-    public void Adopt(SnapshotRestorer restorer)
+    /// <param name="restorer">The reader of that snapshot.</param>
+    /// <param name="hasRows">False if the reader already has all keys that are needed.</param>
+    public void Adopt(SnapshotRestorer restorer, bool hasRows = false)
     {
+        StateBytes = restorer.StateBytes;
         entries.Restore(restorer.Header.Position, restorer.Sessions, restorer.Header.Chain, restorer.ScheduledWork);
         entries.Results.Reset(restorer.Header.ExpectsReceipts);
         entries.Forks = restorer.Header.Forks;
         entries.Keys = new GroupKeys(versions, restorer.Keys, restorer.Header.KeysOnDisk);
+        if (hasRows && restorer.Header is { KeysIndexed: > 0 } or { IsOfKeyFile: true })
+            entries.Keys.OpenRows(restorer.Header.KeysIndexed);
         entries.Level.Restore(restorer.Header.FeatureLevel);
     }
 }

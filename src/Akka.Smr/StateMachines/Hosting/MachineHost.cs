@@ -4,6 +4,7 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines.Fidelity;
+using Akka.Smr.StateMachines.Keys;
 using Akka.Smr.StateMachines.Pipeline;
 using Akka.Smr.StateMachines.Scheduling;
 using Akka.Smr.StateMachines.Speculation;
@@ -27,6 +28,7 @@ internal sealed class MachineHost
     private readonly EventWindows _events;
     private readonly ProgressReporter _reporter;
     private readonly StateRollback _rollback;
+    private readonly KeyPlacement _keys;
     private readonly EntryApplier _applier;
     private readonly QueryRunner _queries;
     private readonly StateSaver _saver;
@@ -38,13 +40,14 @@ internal sealed class MachineHost
         var settings = start.Settings;
         var entries = new EntryRunner(versions, settings.Sessions) { ApplyBackupPart = ApplyBackupPart, Group = start.Group };
         _context = new MachineContext(versions, entries, start, actor, log);
-        _tables = new TableCheckpoints(_context);
+        _rollback = new StateRollback(_context);
+        _tables = new TableCheckpoints(_context, _rollback);
         _events = new EventWindows(_context, _tables, start.AwaitsStoredEvents);
         _reporter = new ProgressReporter(_context, _tables, _events);
-        _rollback = new StateRollback(_context);
+        _keys = new KeyPlacement(_context, _tables, _reporter);
         var backups = new BackupRunner(_context, _rollback, _tables);
         _saver = new StateSaver(_context, _rollback, _tables);
-        _applier = new EntryApplier(_context, _rollback, _tables, _saver, _events, _reporter);
+        _applier = new EntryApplier(_context, _rollback, _tables, _saver, _events, _reporter, _keys);
         _queries = new QueryRunner(_context);
         _restore = new LoggedRestore(_context, backups, _rollback, _reporter);
         _loader = new StateLoader(_context, _rollback, _tables, _restore, _reporter);
@@ -84,8 +87,8 @@ internal sealed class MachineHost
         try
         {
             var isHandled = (_context.Mode is MachineMode.Diverged && RefuseAsDiverged(message)) || Handle(message);
-            _context.Versions.Rows?.ThrowIfFaulted();
-            _context.Versions.Rows?.Release();
+            _context.Versions.StoredRows?.ThrowIfFaulted();
+            _context.Versions.StoredRows?.Release();
             return isHandled;
         }
         catch (ResultMismatchException mismatch)
@@ -194,6 +197,26 @@ internal sealed class MachineHost
                     RunWaiting();
                 return true;
             default:
+                return HandleForKeyFile(message);
+        }
+    }
+
+    private bool HandleForKeyFile(object message)
+    {
+        switch (message)
+        {
+            case TableFileDeleted:
+                _keys.OnFileDeleted();
+                return true;
+            case GetPastCheckpoint request:
+                var entries = _context.Entries;
+                request.ReplyTo.Tell(entries.Keys.Past.Oldest ?? new PastCheckpoint(entries.Position.At, null, []), _context.Self);
+                return true;
+            case PastCheckpoint past:
+                if (_loader.OnPastCheckpoint(past))
+                    RunWaiting();
+                return true;
+            default:
                 return false;
         }
     }
@@ -207,6 +230,7 @@ internal sealed class MachineHost
         _saver.AbandonTaking("A snapshot is being installed.");
         DropQueuedEntries();
         _applier.DropInterrupted();
+        _keys.OnReplacingState();
         if (_loader.Begin(request))
             RunWaiting();
     }
@@ -250,7 +274,7 @@ internal sealed class MachineHost
     {
         _context.Mode = new MachineMode.Diverged();
         _applier.DropInterrupted();
-        _context.Versions.Rows?.Release();
+        _context.Versions.StoredRows?.Release();
         _applier.StopPipeline();
         _context.Report(new MachineFailed(mismatch.Index ?? _context.Entries.Position.At.Index.Next, mismatch));
         _saver.AbandonTaking(DivergedReason);

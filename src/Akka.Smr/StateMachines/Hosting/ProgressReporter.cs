@@ -12,7 +12,7 @@ internal sealed class ProgressReporter(MachineContext context, TableCheckpoints 
     private readonly UserJson _json = UserJson.Of(context.Actor.System.Serialization);
     private (int Version, bool AwaitsBackup, RestoreIndexGap IndexGap, bool UsesTables) _reported;
 
-    /// <summary>True if the restored snapshot has an earlier format, and the replica has not been told yet.</summary>
+    /// <summary>True if the last snapshot has an earlier format or the keys have moved, and the replica has not been told yet.</summary>
     public bool IsSnapshotOutdated { get; set; }
 
     /// <summary>
@@ -36,7 +36,9 @@ internal sealed class ProgressReporter(MachineContext context, TableCheckpoints 
                 MayRenameTable = _versions.MayRenameTable,
                 CanDecide = _versions.Newest.Decisions is not null,
                 HasTables = _versions.Rows is not null,
+                CanHaveKeyFile = _versions.CanHaveKeyFile,
                 UsesTables = current.UsesTables,
+                UsesKeyFile = _entries.Keys.AreInKeyFile,
                 AwaitsBackup = awaitsBackup,
                 Forks = _entries.Forks,
             });
@@ -45,7 +47,7 @@ internal sealed class ProgressReporter(MachineContext context, TableCheckpoints 
     /// <summary>Reports the entries of a batch that were applied since its last report.</summary>
     public void Report(EntryBatch batch)
     {
-        if (_versions.Rows is not null)
+        if (_versions.Rows is not null || _reported.UsesTables != tables.AreInUse)
             ReportVersion();
         context.Report(
             WithResults(batch.TakeApplied()) with
@@ -81,11 +83,11 @@ internal sealed class ProgressReporter(MachineContext context, TableCheckpoints 
 
     private RetainedMemory? MeasureRetained()
     {
-        var (keys, state) = (_entries.Keys.InMemory, _versions.CurrentOrNull?.Definition.MeasuredState);
+        var (keys, state) = (_entries.Keys, _versions.CurrentOrNull?.Definition.MeasuredState);
         var stateBytes = state?.Measure() ?? 0;
-        return keys.Bytes == 0 && stateBytes == 0
+        return keys.RetainedBytes == 0 && stateBytes == 0
             ? null
-            : new RetainedMemory(keys.Count, keys.Bytes, _entries.Keys.ShrinksAt, state, stateBytes);
+            : new RetainedMemory(keys.Count - keys.CountOnDisk, keys.RetainedBytes, keys.ShrinksAt, state, stateBytes);
     }
 
     /// <summary>

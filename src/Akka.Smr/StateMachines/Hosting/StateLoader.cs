@@ -1,4 +1,5 @@
 using Akka.Smr.Protocol.Records;
+using Akka.Smr.StateMachines.Keys;
 using Akka.Smr.StateMachines.Snapshots;
 using Akka.Smr.Storage.Snapshots;
 using Akka.Smr.Storage.Tables;
@@ -13,6 +14,9 @@ internal sealed class StateLoader(
     {
         rollback.Reset();
         tables.Reset();
+
+        // The heap may have no room for both the old and the new keys.
+        context.Entries.Keys = new GroupKeys(context.Versions);
         if (TableMarker.Is(request.Snapshot))
         {
             tables.BeginOpening(request.Snapshot);
@@ -53,7 +57,16 @@ internal sealed class StateLoader(
         if (context.Mode is not MachineMode.OpeningTables { Marker: var marker } || !tables.TryLoad(marker, opened))
             return false;
         context.Mode = new MachineMode.Running();
-        rollback.Begin(null);
+        reporter.ReportRestored(marker.Id.Index);
+        return true;
+    }
+
+    public bool OnPastCheckpoint(PastCheckpoint past)
+    {
+        if (context.Mode is not MachineMode.OpeningTables { Marker: var marker })
+            return false;
+        tables.Load(marker, past);
+        context.Mode = new MachineMode.Running();
         reporter.ReportRestored(marker.Id.Index);
         return true;
     }

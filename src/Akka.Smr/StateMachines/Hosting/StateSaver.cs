@@ -11,6 +11,9 @@ namespace Akka.Smr.StateMachines.Hosting;
 /// <summary>Writes snapshots to the store, one at a time and piece by piece.</summary>
 internal sealed class StateSaver(MachineContext context, StateRollback rollback, TableCheckpoints tables)
 {
+    public const string UntrustedState =
+        "The state machine's code threw while restoring its state. Until that is fixed, no snapshot is taken and nothing replaces the log.";
+
     // A view that is not known to be stable is serialized at once, up to this size.
     private const int MaxPiecesAhead = 16;
 
@@ -46,10 +49,7 @@ internal sealed class StateSaver(MachineContext context, StateRollback rollback,
 
         if (!context.TrustsCheckpoints)
         {
-            context.Abandon(
-                request.Store, request.Snapshot.Id,
-                "The state machine's code threw while restoring its state. "
-                + "Until that is fixed, no snapshot is taken and nothing replaces the log.");
+            context.Abandon(request.Store, request.Snapshot.Id, UntrustedState);
             return;
         }
 
@@ -107,6 +107,7 @@ internal sealed class StateSaver(MachineContext context, StateRollback rollback,
         if (_taker is not { IsComplete: true } taker || taker.Id != snapshot.Id)
             return;
         ReleaseTaker(snapshot.Id);
+        context.StateBytes = taker.StateBytes;
         if (!rollback.IsEnabled || taker.Checkpoint is not null)
             return;
         rollback.Advance(snapshot, taker.Store);

@@ -2,9 +2,9 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Records;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.StateMachines.Keys;
 using Akka.Smr.StateMachines.Snapshots;
 using Akka.Smr.StateMachines.Tables;
 using Akka.Smr.Storage.Snapshots;
@@ -16,7 +16,7 @@ namespace Akka.Smr.StateMachines.Hosting;
 /// Writes checkpoints of a state that is on disk, and opens it. Checkpoints follow the size of the overlay, and a snapshot is only a
 /// <see cref="TableMarker"/> for one that is durable. So the file may be ahead of the snapshot, and the entries that it covers are skipped.
 /// </summary>
-internal sealed class TableCheckpoints(MachineContext context)
+internal sealed class TableCheckpoints(MachineContext context, StateRollback rollback)
 {
     // A smaller overlay is not worth the round trip of a receipt, or a temporary file.
     private const long MinPauseBytes = 64 << 10;
@@ -48,6 +48,9 @@ internal sealed class TableCheckpoints(MachineContext context)
 
     public bool HasCheckpoint => _written is not null;
 
+    /// <summary>True if nothing waits for the file, and the applied entries have passed it.</summary>
+    public bool CanClose => _writing is null && _marker is null && RequiredRows.Spilled is null && _entries.Position.At != _written;
+
     public bool IsWriting => _writing is not null;
 
     /// <summary>True if the checkpoint in progress is held back until a receipt confirms its results.</summary>
@@ -57,10 +60,10 @@ internal sealed class TableCheckpoints(MachineContext context)
     public bool MayPauseForReceipt => AwaitsReceipt && _entries.Results.PendingAcceptance is null && _settings.ExternalOrder is null
         && !_hasGivenUp && RequiredRows.Spilled is not { IsWriting: true };
 
-    public bool AreInUse => _written is not null || _writing is not null
+    public bool AreInUse => _written is not null || _writing is not null || _entries.Keys.AreInKeyFile
         || (_versions.CurrentOrNull?.Definition is { Rows: not null } definition && definition.UsesRows?.Invoke() != false);
 
-    public bool IsOverlayFull => _versions.Rows is { } rows
+    public bool IsOverlayFull => _versions.StoredRows is { } rows
         && (rows.OverlayBytes >= _memory.OverlayBytes(_settings) + (2 * _failedAtBytes)
             || (rows.Spilled is not null && !IsWriting && _failedAtBytes == 0))
         && AreInUse;
@@ -69,8 +72,7 @@ internal sealed class TableCheckpoints(MachineContext context)
         _entries.Results.PendingAcceptance is null && _entries.Results.VerifiedUpTo(_entries.Position.At.Index) >= _writing?.Index
         && ConfirmedBySource >= _writing?.Index.Value;
 
-    private TableRows RequiredRows => _versions.Rows ?? throw new UnknownVersionException(
-        "the group keeps its state on disk, but the state machine on this node has no tables.");
+    private TableRows RequiredRows => _versions.StoredRows ?? throw new UnknownVersionException(SnapshotRestorer.NoTables);
 
     /// <summary>Returns true if the checkpoint that was opened already covers an entry.</summary>
     public bool IsCovered(Entry entry) =>
@@ -115,7 +117,7 @@ internal sealed class TableCheckpoints(MachineContext context)
         byte[] root;
         try
         {
-            root = SnapshotTaker.TakeWhole(at, Enum.GetValues<PayloadFormatVersion>().Max(), _entries, _versions, _settings);
+            root = TakeRoot(at);
         }
         catch (Exception thrown) when (thrown is not TableFileException)
         {
@@ -187,7 +189,7 @@ internal sealed class TableCheckpoints(MachineContext context)
 
     public void Reset()
     {
-        _versions.Rows?.Reset(null);
+        _versions.StoredRows?.Reset(null);
         (_written, _writing, _failedAtBytes) = (null, null, 0);
     }
 
@@ -207,6 +209,15 @@ internal sealed class TableCheckpoints(MachineContext context)
         _written = opened.At;
         WarnOfUndeclaredTables();
         return true;
+    }
+
+    /// <summary>Loads the state for a historical query, without a file.</summary>
+    public void Load(SnapshotMeta marker, PastCheckpoint past)
+    {
+        RestoreRoot(marker, past.At, past.Root!, hasRows: false);
+        foreach (var record in past.Keys)
+            _entries.Keys.InMemory.Add(record);
+        _written = past.At;
     }
 
     /// <summary>Loads the tables of a backup into memory, for a replay check.</summary>
@@ -231,6 +242,22 @@ internal sealed class TableCheckpoints(MachineContext context)
         return true;
     }
 
+    private byte[] TakeRoot(EntryId at)
+    {
+        var isKeyFile = _entries.Keys.AreInKeyFile;
+        if (isKeyFile && !context.TrustsCheckpoints)
+            throw new InvalidOperationException(StateSaver.UntrustedState);
+        var isOptional = isKeyFile && _marker is { IsOptional: true };
+        (var root, var state, context.StateBytes) = SnapshotTaker.TakeWhole(at, isOptional, _entries, _versions, _settings);
+        if (isKeyFile)
+        {
+            rollback.Advance(state!);
+            _entries.Keys.Past.Add(at, root);
+        }
+
+        return root;
+    }
+
     private void ContinueMarker()
     {
         if (_marker is not { } request)
@@ -238,6 +265,7 @@ internal sealed class TableCheckpoints(MachineContext context)
         if (_written?.Index >= request.Snapshot.Id.Index)
         {
             _marker = null;
+            _entries.Keys.Past.DropBefore(_written!.Value.Index);
             request.Store.Tell(new AppendSnapshot(request.Snapshot.Id, TableMarker.Bytes, IsLast: true), context.Self);
             return;
         }
@@ -261,7 +289,7 @@ internal sealed class TableCheckpoints(MachineContext context)
         }
     }
 
-    private void RestoreRoot(SnapshotMeta marker, EntryId at, byte[] root)
+    private void RestoreRoot(SnapshotMeta marker, EntryId at, byte[] root, bool hasRows = true)
     {
         var restorer = new SnapshotRestorer(marker with { Id = at, Length = root.Length }, ActorRefs.Nobody, _versions, _settings)
         {
@@ -270,6 +298,9 @@ internal sealed class TableCheckpoints(MachineContext context)
         restorer.ApplyOrExplain(new SnapshotRead(at, 0, root, IsLast: true));
         if (StoredTables.FindRename(RequiredRows, restorer.Header.Tables, _versions.Current.Machine) is { } rename)
             throw new UnknownVersionException(rename);
-        context.Adopt(restorer);
+        context.Adopt(restorer, hasRows);
+        rollback.Begin(restorer.Header.IsOfKeyFile ? restorer.Checkpoint : null);
+        if (_entries.Keys.AreInKeyFile)
+            _entries.Keys.Past.Add(at, root);
     }
 }

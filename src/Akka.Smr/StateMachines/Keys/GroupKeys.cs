@@ -3,6 +3,7 @@ using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Sessions;
+using Akka.Smr.StateMachines.Watchdog;
 
 namespace Akka.Smr.StateMachines.Keys;
 
@@ -10,9 +11,9 @@ namespace Akka.Smr.StateMachines.Keys;
 /// The idempotency keys of a group. They are replicated state outside of the user's, so a rollback or a new state machine version keeps
 /// them. A key ends exactly at its expiry, and later entries remove its record, with bounded work for each.
 /// </summary>
-/// <param name="versions">The state machine. Keys are stored where its active version keeps its state.</param>
+/// <param name="versions">The state machine.</param>
 /// <param name="inMemory">The records that are in memory.</param>
-/// <param name="countOnDisk">The number of records that are in the state machine's rows.</param>
+/// <param name="countOnDisk">The number of records in <see cref="TableKeys"/>.</param>
 internal sealed class GroupKeys(StateMachineVersions versions, MemoryKeys inMemory, long countOnDisk)
 {
     // An entry adds at most one key, so records are removed four times as fast as they can be added.
@@ -23,25 +24,75 @@ internal sealed class GroupKeys(StateMachineVersions versions, MemoryKeys inMemo
     // Entries that are in flight cannot add more keys than they remove of this many.
     private const int AmpleExpired = 16_384;
 
+    // Rows cannot be counted without reading them, so the keys of this time stand for that number.
+    private const long AmpleExpiredTicks = TimeSpan.TicksPerMinute;
+
     private readonly TableKeys? _onDisk = versions.Rows is { } rows ? new TableKeys(rows, countOnDisk) : null;
+
+    // While this is set, no record is in memory.
+    private IndexedKeys? _indexed;
 
     public GroupKeys(StateMachineVersions versions)
         : this(versions, new MemoryKeys(), countOnDisk: 0)
     {
     }
 
-    public MemoryKeys InMemory => inMemory;
+    /// <summary>Bounds the index of a state machine with tables. It determines their rows, so only a test may change it.</summary>
+    public long MaxIndexedOfTables { get; set; } = 20_000_000;
+
+    public MemoryKeys InMemory { get; private set; } = inMemory;
+
+    public PastCheckpoints Past { get; } = new();
 
     public long CountOnDisk => _onDisk?.Count ?? 0;
 
-    /// <summary>The number of records, including the expired ones that are not removed yet.</summary>
-    public long Count => inMemory.Count + CountOnDisk;
+    public long CountIndexed => _indexed?.Count ?? 0;
 
-    /// <summary>The cluster time from which so many records in memory have expired that further entries make them fewer.</summary>
-    public long ShrinksAt =>
-        inMemory.Count == 0 || ActiveTables is not null ? 0 : inMemory.ExpiryAt(Math.Min(inMemory.Count / 16, AmpleExpired));
+    /// <summary>The number of records, including the expired ones that are not removed yet.</summary>
+    public long Count => InMemory.Count + CountIndexed + CountOnDisk;
+
+    /// <summary>The total length of the records of a state machine in memory.</summary>
+    public long RecordBytes => _indexed?.RecordBytes ?? InMemory.RecordBytes;
+
+    /// <summary>The approximate size in memory.</summary>
+    public long RetainedBytes => _indexed?.IndexBytes ?? InMemory.Bytes;
+
+    /// <summary>True if the state is in memory, but the keys are in rows.</summary>
+    public bool AreInKeyFile => _indexed is not null && ActiveTables is null;
+
+    /// <summary>The cluster time from which so many records have expired that further entries reduce their memory.</summary>
+    public long ShrinksAt => _indexed is { Count: > 0 } ? _indexed.FirstExpiry + AmpleExpiredTicks
+        : InMemory.Count == 0 || ActiveTables is not null ? 0
+        : InMemory.ExpiryAt(Math.Min(InMemory.Count / 16, AmpleExpired));
 
     private TableKeys? ActiveTables => versions.CurrentOrNull?.Machine is TableStateMachine ? _onDisk : null;
+
+    /// <summary>Starts the indexed rows of a state machine with tables. All replicas do so at the same entry.</summary>
+    public void AdoptLayout(AppliedLevel level)
+    {
+        if (_indexed is null && ActiveTables is not null && level.Has(Feature.IndexedKeys))
+            MoveToRows();
+    }
+
+    /// <summary>Indexes the rows of a checkpoint that was just opened.</summary>
+    public void OpenRows(long count) => RunOnAll(() => _indexed = new IndexedKeys(versions.StoredRows!, count));
+
+    public void MoveToRows() => RunOnAll(() =>
+    {
+        _indexed = new IndexedKeys(versions.StoredRows!, count: 0);
+        while (InMemory.First is { } first && InMemory.Remove(first))
+            _indexed.Add(first);
+        InMemory = new MemoryKeys();
+    });
+
+    /// <summary>Loads all records of the key file. The caller must then discard the rows.</summary>
+    public void MoveToMemory() => RunOnAll(() =>
+    {
+        foreach (var record in _indexed!.All)
+            InMemory.Add(record);
+        _indexed = null;
+        Past.Clear();
+    });
 
     /// <summary>Answers a lookup.</summary>
     public Outcome LookUp(UInt128 key, in Position position) => RefusalOfShard(position.At)
@@ -51,23 +102,25 @@ internal sealed class GroupKeys(StateMachineVersions versions, MemoryKeys inMemo
 
     /// <summary>Returns the outcome of a command whose key is in use; otherwise null. It changes nothing.</summary>
     public Outcome? Recall(in KeyedPayload command, in Position position) =>
-        Find(command.Key) is { } record && record.ExpiresAt > position.ClusterTimeTicks ? Answer(command, record, position.At) : null;
+        FindForCommand(command.Key) is { } record && record.ExpiresAt > position.ClusterTimeTicks
+            ? Answer(command, record, position.At)
+            : null;
 
     /// <summary>Returns null if a logged command must run, after which its outcome must be passed to <see cref="Record"/>.</summary>
     public Outcome? Judge(in KeyedPayload command, Entry entry)
     {
-        if (Find(command.Key) is not { } record)
+        if (FindForCommand(command.Key) is not { } record)
             return RefusalOfShard(entry.Id);
         if (record.ExpiresAt > entry.ClusterTimeTicks)
             return Answer(command, record, entry.Id);
-        if (!inMemory.Remove(record))
+        if (!InMemory.Remove(record) && _indexed?.Remove(record) != true)
             _onDisk!.Remove(record);
         return null;
     }
 
     /// <summary>Returns the refusal of a command that would open a session whose name is a live key; otherwise null.</summary>
     public Outcome? RefusalOf(in SessionCommand command, Entry entry) => Count > 0 && command is { SessionId: 0, Sequence: 1 }
-        && Find(KeyText.Hash(Encoding.UTF8.GetString(command.Name.Span)))?.ExpiresAt > entry.ClusterTimeTicks
+        && FindForCommand(KeyText.Hash(Encoding.UTF8.GetString(command.Name.Span)))?.ExpiresAt > entry.ClusterTimeTicks
             ? CommandRunner.TextOutcome(ReplyKind.Invalid, entry.Id, KeyText.WasKey) with { Code = ReasonCode.SessionWasKey }
             : null;
 
@@ -79,22 +132,28 @@ internal sealed class GroupKeys(StateMachineVersions versions, MemoryKeys inMemo
             ReplyKind.ReplyForgotten, entry.Id,
             $"It was done, but its reply has {length} bytes, and an idempotency key keeps at most {MaxReplyBytes}.");
         var record = KeyRecord.Create(command, entry.ClusterTimeTicks, kept);
-        if (ActiveTables is { } tables)
+        if (ActiveTables is { } tables && !(_indexed?.Count < MaxIndexedOfTables))
             tables.Add(record);
+        else if (_indexed is not null)
+            _indexed.Add(record);
         else
-            inMemory.Add(record);
+            InMemory.Add(record);
     }
 
-    /// <summary>Removes some expired records. After an upgrade to tables, it also moves some records from memory to disk.</summary>
+    /// <summary>
+    /// Removes some expired records. They must be the same in memory and in a key file. After an upgrade to tables without
+    /// <see cref="Feature.IndexedKeys"/>, it also moves some records from memory to disk.
+    /// </summary>
     public void Sweep(Entry entry)
     {
         if (entry.Index.Value % SweepIntervalEntries != 0)
             return;
         var (tables, now) = (ActiveTables, entry.ClusterTimeTicks);
         tables?.RemoveExpired(now, SweepRecords);
-        for (var left = SweepRecords; left > 0 && inMemory.First is { } first && (first.ExpiresAt <= now || tables is not null); left--)
+        _indexed?.RemoveExpired(now, SweepRecords);
+        for (var left = SweepRecords; left > 0 && InMemory.First is { } first && (first.ExpiresAt <= now || tables is not null); left--)
         {
-            inMemory.Remove(first);
+            InMemory.Remove(first);
             if (first.ExpiresAt > now)
                 tables!.Add(first);
         }
@@ -109,7 +168,30 @@ internal sealed class GroupKeys(StateMachineVersions versions, MemoryKeys inMemo
         return new Outcome(ReplyKind.KeyRecord, at, new KeyReply(first.Kind, first.At.Index.Value, first.Payload).Encode());
     }
 
-    private KeyRecord? Find(UInt128 key) => inMemory.Find(key) ?? _onDisk?.Find(key);
+    /// <summary>Runs work whose time grows with the keys, so that the watchdog does not take it for a stuck handler.</summary>
+    private void RunOnAll(Action work)
+    {
+        var watch = versions.Newest.Definition.Watch;
+        watch.EnterAs(HandlerKind.Keys);
+        try
+        {
+            work();
+        }
+        finally
+        {
+            watch.Exit();
+        }
+    }
+
+    private KeyRecord? Find(UInt128 key) => InMemory.Find(key) ?? _indexed?.Find(key) ?? _onDisk?.Find(key);
+
+    private KeyRecord? FindForCommand(UInt128 key)
+    {
+        var found = Find(key);
+        if (found is { } record)
+            Past.OnFound(record);
+        return found;
+    }
 
     private Outcome? RefusalOfShard(EntryId at) => versions.Current.Definition.Decider is null ? null : CommandRunner.TextOutcome(
         ReplyKind.Invalid, at, "In a region, an idempotency key belongs to an aggregate. Send the request to the region, with that id.");

@@ -23,6 +23,9 @@ internal sealed class MemoryKeys
     /// <summary>The approximate size in memory.</summary>
     public long Bytes { get; private set; }
 
+    /// <summary>The total length of the records.</summary>
+    public long RecordBytes { get; private set; }
+
     /// <summary>The record that expires first.</summary>
     public KeyRecord? First => Count == 0 ? null : _byExpiry.Min;
 
@@ -37,6 +40,7 @@ internal sealed class MemoryKeys
         var slots = part.Capacity;
         part.Add(record.Key, record);
         _byExpiry.Add(record);
+        RecordBytes += record.Bytes.Length;
         Bytes += RecordOverheadBytes + record.Bytes.Length + ((long)SlotBytes * (part.Capacity - slots));
     }
 
@@ -45,6 +49,7 @@ internal sealed class MemoryKeys
         if (PartOf(record.Key)?.Remove(record.Key) != true)
             return false;
         Bytes -= RecordOverheadBytes + record.Bytes.Length;
+        RecordBytes -= record.Bytes.Length;
         return _byExpiry.Remove(record);
     }
 

@@ -7,7 +7,8 @@ namespace Akka.Smr.StateMachines.Keys;
 
 /// <summary>
 /// The idempotency keys of a <see cref="TableStateMachine"/>. Each has a row with its record, and an empty row in the order of expiry. No
-/// table's name starts with their first byte. They bypass the command's buffer, so that a failed command keeps its key.
+/// table's name starts with their first byte. They bypass the command's buffer, so that a failed command keeps its key. They need no
+/// memory, but each key rewrites a page of the file, so <see cref="IndexedKeys"/> are preferred.
 /// </summary>
 internal sealed class TableKeys(TableRows rows, long count)
 {

@@ -6,10 +6,12 @@ namespace Akka.Smr.StateMachines.Snapshots;
 internal sealed class CheckpointCollector(LogIndex at, long maxBytes)
 {
     private readonly List<ReadOnlyMemory<byte>> _parts = [];
-    private long _bytes;
+
+    /// <summary>The size of all parts so far.</summary>
+    public long Bytes { get; private set; }
 
     /// <summary>True until the parts exceed the size limit.</summary>
-    public bool Fits => _bytes <= maxBytes;
+    public bool Fits => Bytes <= maxBytes;
 
     /// <summary>The checkpoint, once all parts were added; null if they exceeded the size limit.</summary>
     public Checkpoint? Checkpoint => Fits ? new Checkpoint(at, _parts) : null;
@@ -17,8 +19,8 @@ internal sealed class CheckpointCollector(LogIndex at, long maxBytes)
     /// <summary>Adds the next part. Returns false once the size limit is exceeded.</summary>
     public bool Add(ReadOnlyMemory<byte> part)
     {
-        _bytes += part.Length;
-        if (_bytes > maxBytes)
+        Bytes += part.Length;
+        if (Bytes > maxBytes)
         {
             _parts.Clear();
             return false;

@@ -15,11 +15,14 @@ namespace Akka.Smr.StateMachines.Snapshots;
 /// (int64 each).
 /// Flag 128 then adds the names of the declared tables in UTF-8, separated by commas and followed by a zero. Flag 2 then adds the
 /// feature level (int32), and the description of the stored types in UTF-8 after its length (int32). Level 7 is flag 64 alone.
+/// Format version 4 is version 2, and then the number of indexed keys (int64) and a byte that is 1 in the root of a key file.
 /// </summary>
 internal sealed record SnapshotHeader(Position Position, byte[] Chain)
 {
     private const byte Version = 1;
     private const byte ExtendedVersion = 2;
+    private const byte IndexedVersion = 4;
+    private const int IndexedBytes = sizeof(long) + 1;
     private const byte ScheduledWorkFlag = 1;
     private const byte LevelFlag = 2;
     private const byte ReceiptsFlag = 4;
@@ -53,8 +56,14 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
     /// <summary>The number of frames with the record of an idempotency key.</summary>
     public long KeysInMemory { get; init; }
 
-    /// <summary>The number of idempotency keys in the rows that belong to this snapshot.</summary>
+    /// <summary>The number of <see cref="Keys.TableKeys"/> in the rows that belong to this snapshot.</summary>
     public long KeysOnDisk { get; init; }
+
+    /// <summary>The number of <see cref="Keys.IndexedKeys"/> in those rows.</summary>
+    public long KeysIndexed { get; init; }
+
+    /// <summary>True in the root of a table file whose rows are only the keys of a state in memory.</summary>
+    public bool IsOfKeyFile { get; init; }
 
     /// <summary>The tables that the active version declared; empty if a reader may lack support for them.</summary>
     public string[] Tables { get; init; } = [];
@@ -72,13 +81,14 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
         var (isStrict, hasLevel) = (FeatureLevel >= Feature.StrictFormats.Level, FeatureLevel >= Feature.RecordedLevel.Level);
         var isExtended = HasScheduledWork || ExpectsReceipts || MachineVersion > 1 || Forks.Forks.Count > 0 || hasKeys || isStrict;
         var tables = Tables.Length > 0 ? Encoding.UTF8.GetBytes($"{string.Join(',', Tables)}\0") : [];
-        isExtended |= tables.Length > 0;
+        var isIndexed = KeysIndexed > 0 || IsOfKeyFile;
+        isExtended |= tables.Length > 0 || isIndexed;
         var forksAt = FixedBytes + (isExtended ? ExtensionBytes : 0) + (gap.AfterTerm != 0 ? sizeof(long) : 0);
         var keysAt = forksAt + (Forks.IsRecorded ? ForkHistoryCodec.SizeOf(Forks) : 0);
         var levelAt = keysAt + (hasKeys ? KeyCountsBytes : 0) + tables.Length;
-        var head = levelAt + (hasLevel ? LevelBytes + Encoding.UTF8.GetByteCount(Types) : 0);
+        var head = levelAt + (hasLevel ? LevelBytes + Encoding.UTF8.GetByteCount(Types) : 0) + (isIndexed ? IndexedBytes : 0);
         var bytes = new byte[head + Chain.Length];
-        bytes[0] = isExtended ? ExtendedVersion : Version;
+        bytes[0] = isIndexed ? IndexedVersion : isExtended ? ExtendedVersion : Version;
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(1), Position.At.Index.Value);
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(9), Position.At.Term.Value);
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(17), Position.ClusterTimeTicks);
@@ -126,6 +136,12 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
             BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(levelAt + sizeof(int)), typesBytes);
         }
 
+        if (isIndexed)
+        {
+            BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(head - IndexedBytes), KeysIndexed);
+            bytes[head - 1] = IsOfKeyFile ? (byte)1 : (byte)0;
+        }
+
         Chain.CopyTo(bytes, head);
         return bytes;
     }
@@ -133,8 +149,8 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
     /// <summary>Decodes a header. Throws <see cref="InvalidDataException"/> for invalid input.</summary>
     public static SnapshotHeader Decode(ReadOnlySpan<byte> bytes)
     {
-        if (bytes.Length < FixedBytes || bytes[0] is not (Version or ExtendedVersion)
-            || (bytes[0] == ExtendedVersion && bytes.Length < FixedBytes + ExtensionBytes))
+        if (bytes.Length < FixedBytes || bytes[0] is not (Version or ExtendedVersion or IndexedVersion)
+            || (bytes[0] != Version && bytes.Length < FixedBytes + ExtensionBytes))
             throw new InvalidDataException("The snapshot has an unknown version.");
         var at = new EntryId(
             new LogIndex(BinaryPrimitives.ReadInt64LittleEndian(bytes[1..])), new Term(BinaryPrimitives.ReadInt64LittleEndian(bytes[9..])));
@@ -171,8 +187,14 @@ internal sealed record SnapshotHeader(Position Position, byte[] Chain)
         }
 
         var types = hasLevel ? TypesIn(afterTables[sizeof(int)..]) : [];
-        return new SnapshotHeader(position, afterTables[(hasLevel ? LevelBytes + types.Length : 0)..].ToArray())
+        var afterTypes = afterTables[(hasLevel ? LevelBytes + types.Length : 0)..];
+        var isIndexed = bytes[0] == IndexedVersion;
+        if (isIndexed && afterTypes.Length < IndexedBytes)
+            throw new InvalidDataException("The snapshot's header is truncated.");
+        return new SnapshotHeader(position, afterTypes[(isIndexed ? IndexedBytes : 0)..].ToArray())
         {
+            KeysIndexed = isIndexed ? BinaryPrimitives.ReadInt64LittleEndian(afterTypes) : 0,
+            IsOfKeyFile = isIndexed && afterTypes[sizeof(long)] == 1,
             Types = Encoding.UTF8.GetString(types),
             Tables = hasTables ? Encoding.UTF8.GetString(afterKeys[..tablesEnd]).Split(',') : [],
             KeysInMemory = hasKeys ? BinaryPrimitives.ReadInt64LittleEndian(afterForks) : 0,

@@ -12,9 +12,11 @@ namespace Akka.Smr.StateMachines.Snapshots;
 internal sealed class SnapshotRestorer(
     SnapshotMeta snapshot, IActorRef store, StateMachineVersions versions, GroupSettings settings)
 {
+    public const string NoTables = "the group keeps its state on disk, but the state machine on this node has no tables.";
+
     // The snapshot's metadata may not have a length yet. In that case only the format limits the size of a part.
     private readonly FrameReader _frames = new(snapshot.Length > 0 ? snapshot.Length : int.MaxValue);
-    private readonly CheckpointCollector _checkpoint = new(snapshot.Id.Index, settings.RollbackCheckpointBytes);
+    private CheckpointCollector _checkpoint = new(snapshot.Id.Index, settings.RollbackCheckpointBytes);
     private SnapshotTypeCheck? _types;
     private int _piece;
     private int _frame;
@@ -41,11 +43,16 @@ internal sealed class SnapshotRestorer(
     /// <summary>The serialized user state, if it is small enough. Read it after the last piece.</summary>
     public Checkpoint? Checkpoint => _checkpoint.Checkpoint;
 
+    /// <summary>The size of the user's state.</summary>
+    public long StateBytes => _checkpoint.Bytes;
+
     /// <summary>True if an earlier version has stored the user's state without its unset members.</summary>
     public bool OmitsMembers { get; private set; }
 
     /// <summary>The request for the next piece.</summary>
     public ReadSnapshot Request => new(snapshot, _piece);
+
+    private bool IsStateOnDisk => IsTableRoot && !Header.IsOfKeyFile;
 
     /// <summary>Returns true if this is the piece that was requested.</summary>
     public bool IsExpected(SnapshotRead read) => read.Id == snapshot.Id && read.Piece == _piece;
@@ -67,7 +74,7 @@ internal sealed class SnapshotRestorer(
             throw new InvalidDataException("The snapshot ends too early.");
         versions.Current.Declared.EndRestore();
         versions.Rows?.Accept();
-        _types?.Complete(isOnDisk: IsTableRoot);
+        _types?.Complete(isOnDisk: IsStateOnDisk);
         return true;
     }
 
@@ -104,7 +111,11 @@ internal sealed class SnapshotRestorer(
                 // A rollback base always has the active version.
                 if (!IsRollback)
                     versions.Restore(Header.MachineVersion);
-                if (!IsTableRoot && versions.CurrentOrNull?.Machine is TableStateMachine machine)
+                if (Header.IsOfKeyFile)
+                    _checkpoint = new CheckpointCollector(snapshot.Id.Index, long.MaxValue);
+                if (IsStateOnDisk && versions.Rows is null)
+                    throw new UnknownVersionException(NoTables);
+                if (!IsStateOnDisk && versions.CurrentOrNull?.Machine is TableStateMachine machine)
                 {
                     throw new UnknownVersionException(
                         $"version {Header.MachineVersion} of the group keeps its state in memory, but {machine.GetType()} is a "

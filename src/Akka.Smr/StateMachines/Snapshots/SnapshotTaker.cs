@@ -47,7 +47,10 @@ internal sealed class SnapshotTaker
         _enforce = request.IsOptional ? losses.EnforceLossless : losses.Enforce;
         Snapshot = request.Snapshot;
         Store = request.Store;
-        _checkpoint = new CheckpointCollector(Snapshot.Id.Index, settings.RollbackCheckpointBytes);
+
+        // A rollback cannot read its base from a key file.
+        var maxBaseBytes = runner.Keys.AreInKeyFile ? long.MaxValue : settings.RollbackCheckpointBytes;
+        _checkpoint = new CheckpointCollector(Snapshot.Id.Index, maxBaseBytes);
 
         // Capture the sessions and the user's view of the state now. Only the user's parts are serialized later.
         var header = new SnapshotHeader(
@@ -60,6 +63,8 @@ internal sealed class SnapshotTaker
             MachineVersion = versions.ActiveVersion,
             KeysInMemory = runner.Keys.InMemory.Count,
             KeysOnDisk = runner.Keys.CountOnDisk,
+            KeysIndexed = runner.Keys.CountIndexed,
+            IsOfKeyFile = runner.Keys.AreInKeyFile,
             Tables = isStrict ? StoredTables.NamesIn(versions.Current.Machine) : [],
             Types = runner.Level.Has(Feature.RecordedTypes) ? versions.Current.Types.Text : "",
             Forks = runner.Forks
@@ -100,12 +105,16 @@ internal sealed class SnapshotTaker
     /// <summary>The user's state in this snapshot, if it is small enough. Read it after the store has accepted all pieces.</summary>
     public Checkpoint? Checkpoint => _checkpoint.Checkpoint;
 
+    /// <summary>The size of the user's state in the pieces so far.</summary>
+    public long StateBytes => _checkpoint.Bytes;
+
     /// <summary>Takes and verifies a snapshot of the current state in one piece, as the root of a checkpoint.</summary>
-    public static byte[] TakeWhole(
-        EntryId at, PayloadFormatVersion format, EntryRunner runner, StateMachineVersions versions, GroupSettings settings)
+    public static (byte[] Root, Checkpoint? State, long StateBytes) TakeWhole(
+        EntryId at, bool isOptional, EntryRunner runner, StateMachineVersions versions, GroupSettings settings)
     {
         var request = new TakeSnapshot(SnapshotMeta.Founding(runner.Group, null!) with { Id = at }, ActorRefs.Nobody);
-        var taker = new SnapshotTaker(request with { FormatVersion = format }, runner, versions, settings, proof: null);
+        request = request with { FormatVersion = Enum.GetValues<PayloadFormatVersion>().Max(), IsOptional = isOptional };
+        var taker = new SnapshotTaker(request, runner, versions, settings, proof: null);
         using var bytes = new MemoryStream();
         try
         {
@@ -120,7 +129,7 @@ internal sealed class SnapshotTaker
             taker.Release();
         }
 
-        return bytes.ToArray();
+        return (bytes.ToArray(), taker.Checkpoint, taker.StateBytes);
     }
 
     public AppendSnapshot Next()

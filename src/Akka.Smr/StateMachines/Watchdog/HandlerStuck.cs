@@ -28,6 +28,9 @@ internal enum HandlerKind
 
     /// <summary>The first snapshot of the initial state. In a new process, it also loads and compiles the serializers.</summary>
     Start,
+
+    /// <summary>The indexing or moving of all idempotency keys. It runs no user code, and is slow without being stuck.</summary>
+    Keys,
 }
 
 /// <summary>
@@ -67,6 +70,7 @@ internal sealed record HandlerStuck(Type MessageType, TimeSpan Duration, object?
             HandlerKind.Restore => "The Snapshot callback that restores the state of",
             HandlerKind.Upgrade => "The Upgrade callback of",
             HandlerKind.Start => "The Snapshot callback or serializer for the initial state of",
+            HandlerKind.Keys => "The loading of the idempotency keys of",
             _ => "A serializer or Snapshot callback of",
         };
         return FormattableString.Invariant($"{code} {MessageType} has not returned for {Duration.TotalSeconds:0.#} s");

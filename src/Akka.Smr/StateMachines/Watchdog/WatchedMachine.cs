@@ -67,7 +67,7 @@ internal sealed class WatchedMachine(
         }
 
         var threshold = sample.Kind == HandlerKind.Start ? settings.StuckHandlerTimeout : settings.StuckHandlerReportAfter;
-        if (_duration < (_reportedAt + ReportInterval ?? threshold))
+        if (sample.Kind == HandlerKind.Keys || _duration < (_reportedAt + ReportInterval ?? threshold))
             return;
         if (lacksThread && _reportedAt is null)
             watchdog.Log.Error(

@@ -60,6 +60,9 @@ internal interface ITableStorage
     /// <summary>Why removed values can stay in the files, with the remedy; null if they cannot.</summary>
     string? ErasureWarning => null;
 
+    /// <summary>False if the engine cannot run in this process.</summary>
+    bool IsAvailable => true;
+
     /// <summary>Returns the names of all files, in ordinal order.</summary>
     IReadOnlyList<string> List();
 

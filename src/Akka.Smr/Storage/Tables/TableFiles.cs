@@ -51,6 +51,10 @@ internal sealed class TableFiles(ITableStorage storage, GroupSettings settings, 
             storage.Delete(name);
     }
 
+    /// <summary>Returns true if a storage id has a file of the group.</summary>
+    public static bool Exist(ITableStorage storage, GroupSettings settings, StorageId owner) =>
+        storage.List().Any(name => name.StartsWith(PrefixOf(settings, owner), StringComparison.Ordinal));
+
     /// <summary>Returns the name of a file of the group that belongs to another storage id; null if there is none.</summary>
     public static string? FindOfOtherOwner(ITableStorage storage, GroupSettings settings, StorageId owner) =>
         storage.List().FirstOrDefault(name => name.StartsWith($"{settings.Name}-", StringComparison.Ordinal)

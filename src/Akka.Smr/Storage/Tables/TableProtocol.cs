@@ -55,6 +55,12 @@ internal sealed record CopyTables(long MinIndex, bool MustBeFull) : ILocalMessag
 /// <summary>To <see cref="TablesActor"/>: the copy is no longer needed.</summary>
 internal sealed record CancelTableCopy : ILocalMessage;
 
+/// <summary>To <see cref="TablesActor"/>: nothing refers to the file any more. The reply is <see cref="TableFileDeleted"/>.</summary>
+internal sealed record DeleteTableFile : ILocalMessage;
+
+/// <summary>The reply to <see cref="DeleteTableFile"/>.</summary>
+internal sealed record TableFileDeleted : ILocalMessage;
+
 /// <summary>From <see cref="TablesActor"/>: a checkpoint at this index is durable, and can be opened.</summary>
 internal sealed record TablesCopied(long Index) : ILocalMessage;
 

@@ -41,12 +41,14 @@ internal static class TableStorages
         if (string.IsNullOrWhiteSpace(folder))
         {
             throw new ConfigurationException(
-                $"The group '{settings.Name}' keeps its state on disk, but tables.folder is empty and its journal is not the embedded one. "
+                $"The group '{settings.Name}' keeps its state or its idempotency keys on disk, but tables.folder is empty "
+                + "and its journal is not the embedded one. "
                 + "Set it to a folder on this node's disk, for example: akka.smr.group.tables.folder = \"data/tables\".");
         }
 
         var engine = Type.GetType(Engine) ?? throw new ConfigurationException(
-            $"The group '{settings.Name}' keeps its state on disk, but the storage engine is missing. Add the package Akka.Smr.Sqlite.");
+            $"The group '{settings.Name}' keeps its state or its idempotency keys on disk, but the storage engine is missing. "
+            + "Add the package Akka.Smr.Sqlite.");
         return (ITableStorage)Activator.CreateInstance(engine, Path.GetFullPath(ValueText.ExpandHome(folder)))!;
     }
 
@@ -63,6 +65,11 @@ internal static class TableStorages
                 return null;
             }
         });
+
+    /// <summary>Returns true if the group can have tables on this node, and they are on a real or simulated disk.</summary>
+    public static bool SavesMemory(ActorSystem system, GroupSettings settings) =>
+        system.Settings.Setup.Get<TableStorageSetup>().HasValue
+        || Find(system, settings) is { IsAvailable: true } and not MemoryTableStorage;
 
     private sealed class MemoryProvider : ExtensionIdProvider<MemoryTableStorage>
     {

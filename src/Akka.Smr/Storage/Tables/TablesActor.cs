@@ -106,6 +106,9 @@ internal sealed class TablesActor(GroupSettings settings, GroupId group, Storage
                 StopCopying();
                 Files.DeleteCopy();
                 break;
+            case DeleteTableFile:
+                Delete();
+                break;
             case ReadTablePage request when Decode(request.Position, CopyPosition.Decode) is { } position:
                 _server.Serve(request, position, Sender);
                 break;
@@ -173,6 +176,16 @@ internal sealed class TablesActor(GroupSettings settings, GroupId group, Storage
         // A copy that was interrupted by a restart is not continued if the log has made it unnecessary.
         if (_copying is null)
             Files.DeleteCopy();
+    }
+
+    private void Delete()
+    {
+        _opening = null;
+        StopCopying();
+        _server.RemoveAll();
+        Files.DeleteFile();
+        Files.DeleteCopy();
+        Sender.Tell(new TableFileDeleted());
     }
 
     private void TryOpen()

@@ -52,6 +52,8 @@ internal sealed class GroupWorkload : ListWorkload
           raft.trailing-entries = {{PerNode(host, "trailing", 0, 0, 30)}}
           tables.overlay-bytes = {{PerNode(host, "overlay", 1024, 4096, 1 << 20)}}
           tables.kept-checkpoints = {{PerNode(host, "checkpoints", 2, 32)}}
+          tables.keys-above-bytes = {{(Run.Choose($"{_group} has key files", false, true, true) ? PerNode(host, "keys", 0, 1, 1, 400) : 0)}}
+          rollback-checkpoint-bytes = {{PerNode(host, "rollback", 600, 1 << 20, 1 << 20)}}
         }
         """;
 

@@ -1,0 +1,58 @@
+using Akka.Event;
+using Akka.Smr.StateMachines.Keys;
+using Akka.Smr.Storage.Tables;
+
+namespace Akka.Smr.StateMachines.Hosting;
+
+/// <summary>
+/// Moves the idempotency keys of a state machine in memory to a key file and back. That is a table file whose root also has the user's
+/// state. Both places hold the same records after each entry, so every replica decides for itself, and can load either kind of snapshot.
+/// </summary>
+internal sealed class KeyPlacement(MachineContext context, TableCheckpoints tables, ProgressReporter reporter)
+{
+    // A simulation must not depend on the machine.
+    private const long NominalHeapBytes = 2L << 30;
+
+    private readonly long _heapBytes = TableMemory.Of(context.Actor.System).Defaults?.AvailableBytes ?? NominalHeapBytes;
+    private bool? _hasStorage;
+
+    // True while an unused file is not deleted yet. The journal may still refer to it, and a first checkpoint would replace it.
+    private bool _hasOldFile;
+
+    private bool HasStorage => _hasStorage ??= TableStorages.SavesMemory(context.Actor.System, context.Settings);
+
+    public void OnReplacingState() => _hasOldFile |= tables.AreInUse || context.Mode is MachineMode.OpeningTables;
+
+    public void OnFileDeleted() => _hasOldFile = false;
+
+    /// <summary>Called after a batch, before it is reported.</summary>
+    public void Check()
+    {
+        if (!context.MovesKeys || context.Versions.CurrentOrNull is not { Definition.Rows: null })
+            return;
+        var keys = context.Entries.Keys;
+        var load = new KeyLoad(keys.Count, keys.RecordBytes, context.StateBytes, _heapBytes);
+        if (keys.AreInKeyFile)
+        {
+            // A later version with tables continues in the same file.
+            if (!load.CallsForMemory(context.Settings) || !tables.CanClose || context.Versions.Rows is not null)
+                return;
+            keys.MoveToMemory();
+            tables.Reset();
+            tables.ReturnShare();
+            _hasOldFile = true;
+            OnMoved("memory");
+        }
+        else if (load.CallsForFile(context.Settings) && !_hasOldFile && context.Entries.Level.Has(Feature.IndexedKeys) && HasStorage)
+        {
+            keys.MoveToRows();
+            OnMoved("a table file");
+        }
+    }
+
+    private void OnMoved(string place)
+    {
+        reporter.IsSnapshotOutdated = true;
+        context.Log.Info("Group {0} has moved its {1} idempotency keys to {2}.", context.Settings.Name, context.Entries.Keys.Count, place);
+    }
+}
