@@ -53,6 +53,7 @@
   items:
     - href: operations/server.md
     - href: operations/deployment.md
+    - href: operations/adding-and-removing-groups.md
     - href: operations/storage.md
     - href: operations/transport.md
     - href: operations/security.md
