@@ -24,12 +24,13 @@ internal static partial class Timestamps
     // A file name has hyphens or nothing in place of the colons. That of an archive's segment has no point before the milliseconds.
     private const string Clock =
         "((?<hour>[0-9]{1,2}):(?<minute>[0-9]{2})(:(?<second>[0-9]{2})([.,](?<fraction>[0-9]*))?)?( ?(?<half>[ap])m\\b)?" +
-        "|(?<hour>[0-9]{2})-(?<minute>[0-9]{2})-(?<second>[0-9]{2})([.,](?<fraction>[0-9]+))?" +
-        "|(?<hour>[0-9]{2})(?<minute>[0-9]{2})((?<second>[0-9]{2})([.,]?(?<fraction>[0-9]+))?)?)";
+        "|(?<hour>[0-9]{2})-(?<minute>[0-9]{2})-(?<second>[0-9]{2})([.,](?<fraction>[0-9]+)|[-_](?<fraction>([0-9]{3})+))?" +
+        "|(?<hour>[0-9]{2})(?<minute>[0-9]{2})((?<second>[0-9]{2})([.,]?(?<fraction>[0-9]+)|[-_](?<fraction>([0-9]{3})+))?)?)";
 
-    // Go, Java and JavaScript print the name of the zone after the offset.
+    // Go, Java and JavaScript print the name of the zone after the offset. Go may add a reading of the monotonic clock.
     private const string Zone =
-        "( ?(utc|gmt)?(?<sign>[-+])(?<hours>[0-9]{1,2})(:?(?<minutes>[0-9]{2}))?( [a-z]{2,5}| \\([a-z ]+\\))?| ?(?<zone>[a-z][a-z/_]*))?";
+        "( ?(utc|gmt)?(?<sign>[-+])(?<hours>[0-9]{1,2})(:?(?<minutes>[0-9]{2}))?" +
+        "( [a-z]{2,5}| \\k<sign>\\k<hours>\\k<minutes>?| \\([a-z ]+\\))?( m=[-+][0-9.]+)?| ?(?<zone>[a-z][a-z/_]*))?";
 
     /// <summary>Returns null unless the text names exactly one instant. A time without an offset would depend on the node's zone.</summary>
     public static DateTimeOffset? Parse(string text) => Read(text).Time;
@@ -53,6 +54,8 @@ internal static partial class Timestamps
             return (null, $"Either {day} or {either} could be the month. Start with the year.");
         if (!parts["sign"].Success && !parts["zone"].Success)
             return (null, "It has no offset, so it is a different instant in each time zone. Add Z for UTC, or an offset such as +01:00.");
+        if (Counter().Match(text) is { Success: true } counter)
+            return (null, $"Its end, {counter.Groups[1].Value}, may be a counter. Replace it with Z for UTC, or an offset such as -05:00.");
         if (parts["zone"].Value.ToUpperInvariant() is not ("" or "Z" or "UTC" or "GMT"))
             return (null, $"The name {parts["zone"].Value} can stand for several offsets. Replace it with an offset such as +01:00.");
 
@@ -80,6 +83,10 @@ internal static partial class Timestamps
         $"^{Weekday}({Date}((,? |[t_:-]){Clock}{Zone}(\\[[a-z/_]+)?)?|{MonthName} {Day} {Clock}({Zone} {Year}| {Year}{Zone}))$",
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Time();
+
+    // A number after the time in a file name, unless it has the form of -0500, or the whole text is in the basic format of ISO 8601.
+    [GeneratedRegex("^(?![0-9]{8}T[0-9.,]+-[0-9]{2}$)[^:]*[0-9](-(?![0-9]{2}[03]0$)[0-9]+)$")]
+    private static partial Regex Counter();
 
     [GeneratedRegex(@"-([0-9]{8}T[0-9]{6,9}Z)[^/\\]*\.(?:backup|segment)$")]
     private static partial Regex FileName();
