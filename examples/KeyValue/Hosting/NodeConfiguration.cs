@@ -28,7 +28,7 @@ internal static class NodeConfiguration
 
     public static Config Create(NodeOptions options)
     {
-        var file = options.ConfigFile is null ? Config.Empty : ConfigurationFactory.ParseString(File.ReadAllText(options.ConfigFile));
+        var file = options.ConfigFile is null ? Config.Empty : SmrConfig.Parse(File.ReadAllText(options.ConfigFile));
         return ConfigurationFactory.ParseString(CommandLineOf(options, file))
             .WithFallback(file)
             .WithFallback(ConfigurationFactory.ParseString(Resource.Text("node.conf")))
