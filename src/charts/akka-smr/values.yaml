@@ -42,7 +42,7 @@ ports:
   http: 8080
   etcd: 2379  # only for the server
   # With a port, such as 9092, the server hosts topics. An application must call WithKafkaListener itself. Clients connect to the pods'
-  # own names. The topics start only when all members have them, so scale to zero before you turn this on in an existing release.
+  # own names. In an existing release, the topics start when the rolling update has reached all members.
   kafka: 0
 
 clusterDomain: cluster.local
