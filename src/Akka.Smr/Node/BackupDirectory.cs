@@ -21,6 +21,9 @@ internal sealed class BackupDirectory(string name, bool isRegion, BackupSettings
 
     private readonly IBackupStore _store = BackupStores.OfFolder(settings.Directory);
 
+    // The last backup that the store has accepted, and then refused to return.
+    private string? _unverified;
+
     /// <summary>
     /// Takes a backup if one is due and no other node is taking it, verifies it, and deletes the oldest ones. Returns the number of files
     /// that are exempt from deletion and the error of a failed deletion, or null if it took no backup.
@@ -37,6 +40,10 @@ internal sealed class BackupDirectory(string name, bool isRegion, BackupSettings
         var earlier = List();
         if (now - await NewestOf(earlier, now, asksLeaders: true).ConfigureAwait(false) < settings.Interval)
             return null;
+
+        // Throws while the store refuses reads. If it refuses deletions too, each retry would leave another whole backup.
+        if (earlier is [var last, ..] && last.File == _unverified && now - last.Time < settings.Interval)
+            await _store.OpenRead(last.File).DisposeAsync().ConfigureAwait(false);
         _store.DeleteUnfinished($"{name}-", unfinished => TimeOf(unfinished) is not null);
 
         var file = $"{name}-{now.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)}{Suffix}";
@@ -49,6 +56,8 @@ internal sealed class BackupDirectory(string name, bool isRegion, BackupSettings
         }
         catch (Exception failure) when (failure is not ObjectChangedException)
         {
+            _unverified = failure is RequestRefusedException ? file : null;
+
             // An object that has changed stays, because it is the backup of another node that had the lease too.
             _store.Delete(file);
             throw;
@@ -60,6 +69,21 @@ internal sealed class BackupDirectory(string name, bool isRegion, BackupSettings
 
     /// <summary>Returns the time of the newest readable backup that is not known to be another cluster's; null if there is none.</summary>
     public Task<DateTimeOffset?> Newest(DateTimeOffset now, bool asksLeaders) => NewestOf(List(), now, asksLeaders);
+
+    /// <summary>Returns the error if the store lists backups, and refuses to return the newest one; otherwise null.</summary>
+    public Exception? FindRefusal()
+    {
+        try
+        {
+            if (List() is [var newest, ..])
+                _store.OpenRead(newest.File).Dispose();
+            return null;
+        }
+        catch (Exception failure) when (BackupStores.IsUnusableFile(failure))
+        {
+            return failure is FileNotFoundException ? null : failure;
+        }
+    }
 
     /// <inheritdoc cref="BackupOptions.PreviousParts" />
     private List<string> PreviousParts(List<(string File, DateTimeOffset Time)> backups) =>

@@ -148,10 +148,14 @@ internal sealed class BackupScheduler : TimerActor, IDisposable
         try
         {
             var newest = await _directory.Newest(now, asksLeaders: mayBackUp).ConfigureAwait(false);
-            result = new Checked(result.Health.OnRead(newest), newest);
-            result = mayBackUp && !(now - newest < _settings.Backup.Interval)
-                ? await BackUp(result, now, stopped).ConfigureAwait(false)
-                : result with { Health = result.Health.OnSucceeded() };
+
+            // A store that refuses all its backups is not an empty one. It may still accept a new backup.
+            var refusal = newest is null ? _directory.FindRefusal() : null;
+            result = new Checked(refusal is null ? result.Health.OnRead(newest) : result.Health.OnFailed(refusal), newest);
+            if (mayBackUp && !(now - newest < _settings.Backup.Interval))
+                result = await BackUp(result, now, stopped).ConfigureAwait(false);
+            else if (refusal is null)
+                result = result with { Health = result.Health.OnSucceeded() };
         }
         catch (Exception failure)
         {
@@ -181,8 +185,17 @@ internal sealed class BackupScheduler : TimerActor, IDisposable
 
         return new Checked(before.Health.OnRead(now).OnSucceeded(), now) { ExemptFiles = exempt, DeletionFailure = undeleted };
 
-        Task Write(string file, IReadOnlyList<string> previous) =>
-            _backUp(file, Options with { Except = _except, PreviousParts = previous }, stopped);
+        async Task Write(string file, IReadOnlyList<string> previous)
+        {
+            var written = await _backUp(file, Options with { Except = _except, PreviousParts = previous }, stopped).ConfigureAwait(false);
+            if (written.Omitted.Except(_except).ToList() is [_, ..] undeployed)
+            {
+                _log.Warning(
+                    "The scheduled backup \"{0}\" leaves out {1}, which too few members run. That is normal while a rolling update adds "
+                    + "or removes a group. Otherwise start it on all its members, and take a backup.",
+                    file, string.Join(", ", undeployed));
+            }
+        }
     }
 
     private enum Signal

@@ -101,6 +101,38 @@ public sealed class LimitedStoreTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Node_that_may_list_backups_but_not_read_them_warns_before_its_first_attempt()
+    {
+        const string Old = "_cluster-20200101T000000Z.backup";
+        Bucket.Objects[Old] = [1];
+        Bucket.Refuse = static (_, key) => key.Length > 0 ? (403, "AccessDenied") : null;
+
+        await using var node = new CountingNode($"akka.smr.backup {{ directory = \"{Bucket.Url()}\", interval = 24 h }}");
+
+        var status = await Polling.Until("the status warns", node.Status, static status => status.BackupWarning is not null);
+        Assert.Contains(Old, status.BackupWarning, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Retries_leave_one_backup_per_interval_in_a_store_that_refuses_to_read_and_delete_them()
+    {
+        // Without the right to decrypt, a missing object is still reported as missing.
+        Bucket.Refuse = (_, key) => Bucket.Keys(".backup").Contains(key) ? (403, "AccessDenied") : null;
+        await using var node = new CountingNode();
+        await node.Count();
+        var (system, settings) = (node.Plugin.System, new BackupSettings { Directory = Bucket.Url(), Interval = TimeSpan.FromHours(1) });
+        var directory = new BackupDirectory("_cluster", isRegion: false, settings, system.Scheduler, new BackupOrigins(system, default));
+
+        for (var minutes = 0; minutes <= 60; minutes += 20)
+        {
+            var now = DateTimeOffset.UnixEpoch.AddMinutes(minutes);
+            await Assert.ThrowsAsync<RequestRefusedException>(() => directory.BackUpIfDue(now, (file, _) => node.Plugin.Backup(file)));
+        }
+
+        Assert.Equal(["_cluster-19700101T000000Z.backup", "_cluster-19700101T010000Z.backup"], Bucket.Keys(".backup"));
+    }
+
+    [Fact]
     public void Age_counts_from_the_start_of_a_node_only_if_the_store_is_known_to_be_empty()
     {
         var now = DateTimeOffset.UnixEpoch.AddDays(20_000);

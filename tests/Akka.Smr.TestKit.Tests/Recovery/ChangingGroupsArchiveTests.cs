@@ -128,6 +128,25 @@ public sealed class ChangingGroupsArchiveTests : IDisposable
         Assert.Contains("several histories", refused.Message, StringComparison.Ordinal);
     });
 
+    [Fact]
+    public void Scheduled_backup_that_leaves_out_a_group_with_data_logs_a_warning() => Run(
+        1,
+        cluster =>
+        {
+            List<string> lines = [];
+            _cluster = cluster;
+            cluster.World.Trace.Logged = (_, line) => lines.Add(line);
+            StartShop(Production);
+            Work(6);
+            RestartWithoutShop("p3");
+            cluster.Kill("p2");
+            cluster.World.RunFor(TimeSpan.FromSeconds(40));
+
+            Assert.Equal([Shop], Folder.Backups()[^1].Describe().Omitted);
+            Assert.Contains(lines, static line => line.Contains("leaves out shop", StringComparison.Ordinal));
+        },
+        $"akka.loglevel = WARNING, akka.smr.backup {{ directory = \"{_directory}\", interval = 20 s }}");
+
     private SmrClient ShopClient() => Smr.Get(_cluster.World["p1"].System).Client(Shop);
 
     private void StartShop(string[] machines)
