@@ -69,6 +69,28 @@ public sealed class KeyFileTests
         },
         $"{Early}, idempotency-key-retention = 20 s", members: 1, machine: Till);
 
+    [Fact]
+    public void Replies_of_many_retries_are_not_retained_for_historical_queries() => TableGroup.Run(
+        group =>
+        {
+            Send();
+            group.Snapshot();
+            var before = group.Await(group["n1"].Execute<long>(new Pay(1))).Index;
+            Send();
+            group.AssertConverged();
+            var after = group.Await(group["n1"].Execute<long>(new Pay(1))).Index;
+
+            Assert.Equal(SmrRejection.StateGone, group.Await(group["n1"].Query<long>(new GetTotal(), new StateAt(before))).Rejection);
+            Assert.Equal(2, TableGroup.Done(group.Await(group["n1"].Query<long>(new GetTotal(), new StateAt(after)))));
+
+            void Send()
+            {
+                for (var i = 0; i < 30; i++)
+                    TableGroup.Done(group.Await(group["n1"].ExecuteWithKey<string>(new Repeat(50_000), $"{i}")));
+            }
+        },
+        Early, members: 1, machine: Props.Create<TillInMemory>());
+
     [Theory]
     [InlineData(500)]
     [InlineData(0)]

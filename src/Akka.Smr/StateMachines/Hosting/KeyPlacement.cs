@@ -31,6 +31,8 @@ internal sealed class KeyPlacement(MachineContext context, TableCheckpoints tabl
         if (!context.MovesKeys || context.Versions.CurrentOrNull is not { Definition.Rows: null })
             return;
         var keys = context.Entries.Keys;
+        reporter.IsSnapshotOutdated |= keys.Past.IsExhausted;
+        keys.Past.IsExhausted = false;
         var load = new KeyLoad(keys.Count, keys.RecordBytes, context.StateBytes, _heapBytes);
         if (keys.AreInKeyFile)
         {

@@ -252,7 +252,7 @@ internal sealed class TableCheckpoints(MachineContext context, StateRollback rol
         if (isKeyFile)
         {
             rollback.Advance(state!);
-            _entries.Keys.Past.Add(at, root);
+            _entries.Keys.Past.Add(at, root, _memory.OverlayBytes(_settings));
         }
 
         return root;
@@ -301,6 +301,6 @@ internal sealed class TableCheckpoints(MachineContext context, StateRollback rol
         context.Adopt(restorer, hasRows);
         rollback.Begin(restorer.Header.IsOfKeyFile ? restorer.Checkpoint : null);
         if (_entries.Keys.AreInKeyFile)
-            _entries.Keys.Past.Add(at, root);
+            _entries.Keys.Past.Add(at, root, _memory.OverlayBytes(_settings));
     }
 }

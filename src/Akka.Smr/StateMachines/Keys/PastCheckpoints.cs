@@ -22,15 +22,22 @@ internal sealed class PastCheckpoints
     // That of the last snapshot, and then the two latest, from which the next snapshot is chosen.
     private const int MaxKept = 3;
 
-    private readonly List<(EntryId At, byte[] Root, Dictionary<UInt128, KeyRecord> Found)> _kept = [];
+    private const int RecordOverheadBytes = 80;
+    private const long MinRoomBytes = 1 << 20;
 
-    public PastCheckpoint? Oldest => _kept is [var (at, root, found), ..] ? new(at, root, [.. found.Values]) : null;
+    private readonly List<Kept> _kept = [];
 
-    public void Add(EntryId at, byte[] root)
+    public PastCheckpoint? Oldest => _kept is [var kept, ..] ? new(kept.At, kept.Root, [.. kept.Found.Values]) : null;
+
+    /// <summary>Set when the last checkpoint is dropped for its size, so that historical queries need a new one.</summary>
+    public bool IsExhausted { get; set; }
+
+    /// <summary>Keeps a checkpoint until its found keys exceed a size. The log does not bound them, because it lacks the replies.</summary>
+    public void Add(EntryId at, byte[] root, long maxFoundBytes)
     {
         if (_kept.Count == MaxKept)
             _kept.RemoveAt(1);
-        _kept.Add((at, root, []));
+        _kept.Add(new Kept(at, root) { RoomBytes = Math.Max(maxFoundBytes, MinRoomBytes) });
     }
 
     public void DropBefore(LogIndex index) => _kept.RemoveAll(kept => kept.At.Index < index);
@@ -39,10 +46,19 @@ internal sealed class PastCheckpoints
 
     public void OnFound(KeyRecord record)
     {
-        foreach (var (at, _, found) in _kept)
+        foreach (var kept in _kept)
         {
-            if (record.Outcome.At.Index <= at.Index)
-                found.TryAdd(record.Key, record);
+            if (record.Outcome.At.Index <= kept.At.Index && kept.Found.TryAdd(record.Key, record))
+                kept.RoomBytes -= RecordOverheadBytes + record.Bytes.Length;
         }
+
+        IsExhausted |= _kept.RemoveAll(static kept => kept.RoomBytes < 0) > 0 && _kept.Count == 0;
+    }
+
+    private sealed record Kept(EntryId At, byte[] Root)
+    {
+        public Dictionary<UInt128, KeyRecord> Found { get; } = [];
+
+        public long RoomBytes { get; set; }
     }
 }
