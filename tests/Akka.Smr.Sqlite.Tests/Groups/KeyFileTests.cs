@@ -35,6 +35,31 @@ public sealed class KeyFileTests
         },
         $"{Early}, rollback-checkpoint-bytes = 1000", machine: Till);
 
+    [Theory]
+    [InlineData("tables.keys-above-bytes = 8000")]
+    [InlineData($"{Early}, rollback-checkpoint-bytes = 10")]
+    public void Keys_are_in_a_file_while_other_objects_fill_the_heap(string settings) => TableGroup.Run(
+        group =>
+        {
+            Resize(group, 0);
+            Pay(group);
+            Assert.Equal((0, Keys), (RowsAt(percentUsed: 10), RowsAt(percentUsed: 60)));
+
+            group.World["n1"].Heap.Collect(75L << 20, 100L << 20);
+            Reconfigure(group, "akka.smr.group.past-entries = 1", "n1");
+            Pay(group);
+            Assert.Equal((Keys, 0), (RowsAt(percentUsed: 75), RowsAt(percentUsed: 60)));
+            Pay(group);
+
+            int RowsAt(long percentUsed)
+            {
+                group.World["n1"].Heap.Collect(percentUsed << 20, 100L << 20);
+                Resize(group, 0);
+                return IndexedRows(group, "n1");
+            }
+        },
+        settings, members: 1, machine: Till);
+
     [Fact]
     public void Failed_handler_rolls_back_a_state_that_exceeds_the_checkpoint_limit() => TableGroup.Run(
         group =>

@@ -1,5 +1,6 @@
 using Akka.Event;
 using Akka.Smr.StateMachines.Keys;
+using Akka.Smr.Storage.Heaps;
 using Akka.Smr.Storage.Tables;
 
 namespace Akka.Smr.StateMachines.Hosting;
@@ -14,6 +15,7 @@ internal sealed class KeyPlacement(MachineContext context, TableCheckpoints tabl
     private const long NominalHeapBytes = 2L << 30;
 
     private readonly long _heapBytes = TableMemory.Of(context.Actor.System).Defaults?.AvailableBytes ?? NominalHeapBytes;
+    private readonly NodeHeap _heap = NodeHeap.Of(context.Actor.System);
     private bool? _hasStorage;
 
     // True while an unused file is not deleted yet. The journal may still refer to it, and a first checkpoint would replace it.
@@ -37,18 +39,41 @@ internal sealed class KeyPlacement(MachineContext context, TableCheckpoints tabl
         if (keys.AreInKeyFile)
         {
             // A later version with tables continues in the same file.
-            if (!load.CallsForMemory(context.Settings) || !tables.CanClose || context.Versions.Rows is not null)
+            if (!CallsForMemory(load) || !tables.CanClose || context.Versions.Rows is not null)
                 return;
-            keys.MoveToMemory();
+            MoveToMemory(keys, load.MemoryBytes);
             tables.Reset();
             tables.ReturnShare();
             _hasOldFile = true;
             OnMoved("memory");
         }
-        else if (load.CallsForFile(context.Settings) && !_hasOldFile && context.Entries.Level.Has(Feature.IndexedKeys) && HasStorage)
+        else if (!_hasOldFile && context.Entries.Level.Has(Feature.IndexedKeys) && CallsForFile(load) && HasStorage)
         {
             keys.MoveToRows();
             OnMoved("a table file");
+        }
+    }
+
+    // A measurement allocates, so it is made only if it can matter.
+    private bool CallsForFile(KeyLoad load) =>
+        (load.CallsForFile(context.Settings) || (load with { UsedShare = KeyLoad.HalfFull }).CallsForFile(context.Settings))
+        && Measured(load).CallsForFile(context.Settings);
+
+    private bool CallsForMemory(KeyLoad load) => load.CallsForMemory(context.Settings) && Measured(load).CallsForMemory(context.Settings);
+
+    private KeyLoad Measured(KeyLoad load) => load with { UsedShare = _heap.UsedShare(_heapBytes) };
+
+    /// <summary>Reserves the memory during the move, because other groups may decide meanwhile. The next report accounts for it.</summary>
+    private void MoveToMemory(GroupKeys keys, long bytes)
+    {
+        _heap.Add(bytes, isGrowth: true);
+        try
+        {
+            keys.MoveToMemory();
+        }
+        finally
+        {
+            _heap.Add(-bytes, isGrowth: true);
         }
     }
 

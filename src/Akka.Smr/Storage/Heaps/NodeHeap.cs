@@ -33,6 +33,13 @@ internal sealed class NodeHeap(IHeapSource source) : Setup
             (_retained, _grown) = (_retained + bytes, _grown + (isGrowth ? bytes : 0));
     }
 
+    /// <summary>Returns the share of the heap that is in use. Before the first collection, it has only what the replicas retain.</summary>
+    public double UsedShare(long assumedLimit)
+    {
+        lock (_gate)
+            return Measure() is { } use ? (double)use.Live / use.Limit : (double)_retained / assumedLimit;
+    }
+
     /// <summary>Returns null if the heap is not measured.</summary>
     public HeapUse? Measure()
     {
