@@ -137,6 +137,32 @@ public sealed class KeyFileTests
         Early, machine: Till);
 
     [Fact]
+    public void Member_that_loads_a_copied_file_slowly_starts_no_second_repair() => TableGroup.Run(
+        group =>
+        {
+            Pay(group);
+            group.Snapshot();
+            foreach (var node in group.Group.Members)
+                group.World[node].Kill();
+            group.Files("n3").Delete(Assert.Single(group.Files("n3").List()));
+            group.Group.Start("n3");
+            group.Until(() => group.Status("n3").FaultKind == ReplicaFault.DiskFault);
+            var machine = Machine();
+            machine.Suspend();
+            group.Group.Start("n1");
+            group.Group.Start("n2");
+
+            group.World.RunFor(TimeSpan.FromSeconds(50));
+            machine.Resume();
+            Pay(group);
+            Assert.Same(machine, Machine());
+
+            IInternalActorRef Machine() => (IInternalActorRef)((ActorRefWithCell)group.Group.Replica("n3")).Children
+                .Single(static child => child.Path.Name.StartsWith("machine-", StringComparison.Ordinal));
+        },
+        Early, machine: Till);
+
+    [Fact]
     public void Members_with_and_without_a_file_have_equal_rows_after_an_upgrade_to_tables() => TableGroup.Run(
         group =>
         {

@@ -45,6 +45,9 @@ internal sealed class KeyFileKeeper(IReplicaIncarnation incarnation, ReplicaTabl
             SourceTimer.Start(_host.Settings.Raft.SnapshotTransferTimeout);
     }
 
+    /// <summary>Ends the wait for a source. Indexing the copied keys may take longer than its timeout.</summary>
+    public void OnCopied() => SourceTimer.Cancel();
+
     /// <summary>Starts the repair of a corrupt snapshot, which takes the leader's snapshot of either kind.</summary>
     private void OnNoSource()
     {

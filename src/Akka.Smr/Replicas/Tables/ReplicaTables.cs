@@ -83,6 +83,7 @@ internal sealed class ReplicaTables(
         routes.From<CheckpointAwaitsReceipt>(machine, _ => incarnation.Step(Input.SnapshotAwaitsEntries()));
         routes.From<TablesCopied>(IsFrom, OnCopied);
         routes.From<TablesUnusable>(IsFrom, OnUnusable);
+        routes.From<ReplacementCopied>(IsFrom, _ => KeyFile.OnCopied());
         routes.From<TablesFailed>(IsFrom, failed => Fail(failed.Detail, failed.IsCorrupt));
         routes.From<CheckpointWanted>(IsFrom, _ => RequestSnapshot());
         routes.From<GetTableSources>(IsFrom, _ => Actor.Tell(new TableSources(Sources()), _host.Me));

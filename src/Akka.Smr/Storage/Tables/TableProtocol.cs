@@ -58,6 +58,9 @@ internal sealed record CancelTableCopy : ILocalMessage;
 /// <summary>To <see cref="TablesActor"/>: nothing refers to the file any more. The reply is <see cref="TableFileDeleted"/>.</summary>
 internal sealed record DeleteTableFile : ILocalMessage;
 
+/// <summary>From <see cref="TablesActor"/>: the copy that replaces an unusable file is complete, and will be loaded.</summary>
+internal sealed record ReplacementCopied : ILocalMessage;
+
 /// <summary>The reply to <see cref="DeleteTableFile"/>.</summary>
 internal sealed record TableFileDeleted : ILocalMessage;
 

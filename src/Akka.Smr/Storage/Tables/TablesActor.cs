@@ -234,9 +234,13 @@ internal sealed class TablesActor(GroupSettings settings, GroupId group, Storage
 
         _puller.Stop();
         if (_opening is null)
+        {
             Context.Parent.Tell(new TablesCopied(copy.Summary!.Index));
-        else
-            TryOpen();
+            return;
+        }
+
+        Context.Parent.Tell(new ReplacementCopied());
+        TryOpen();
     }
 
     private void OnPage(TablePage page)
