@@ -83,9 +83,13 @@ internal static class StorageCommands
 
             using var folder = DataFolder.Open(call.Get(path), call.Cancellation);
             var result = await call.Printer.WithProgress("Verifying", report => Task.Run(() => FolderCheck.Run(folder, report)));
+            var verdict = result.AbsentTables.Count > 0
+                ? $" The folder lacks the table files of {string.Join(", ", result.AbsentTables)}. They are lost, unless the node's "
+                    + "tables.folder has them."
+                : result.Problems.Count == 0 ? " The folder is intact." : "";
             Conclude(call, result, result.Problems, () => call.Printer.Line(
                 $"Checked {result.Replicas} replicas, {result.Records} journal records, {result.Entries} log entries and "
-                + $"{result.SnapshotFiles} snapshot files.{(result.Problems.Count == 0 ? " The folder is intact." : "")}"));
+                + $"{result.SnapshotFiles} snapshot files.{verdict}"));
         });
     }
 

@@ -3,6 +3,7 @@ using Akka.Shared;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.Sqlite;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Scrubbing;
 using Akka.Smr.Storage.Snapshots;
@@ -18,6 +19,7 @@ internal sealed class FolderCheck(DataFolder folder)
     private readonly Dictionary<string, (long Number, SnapshotManifest Manifest)> _manifests = new(StringComparer.Ordinal);
     private readonly Dictionary<string, long> _ownMarks = new(StringComparer.Ordinal);
     private readonly Dictionary<string, long> _sharedMarks = new(StringComparer.Ordinal);
+    private readonly List<string> _absentTables = [];
     private long _records;
     private long _entries;
 
@@ -41,7 +43,7 @@ internal sealed class FolderCheck(DataFolder folder)
             report(index + 1, steps.Count);
         }
 
-        return new CheckResult(folder.Replicas.Count, check._records, check._entries, files.Length, folder.Problems);
+        return new CheckResult(folder.Replicas.Count, check._records, check._entries, files.Length, folder.Problems, check._absentTables);
 
         static (string, Action) Step(string subject, Action run) => (subject, run);
     }
@@ -90,8 +92,15 @@ internal sealed class FolderCheck(DataFolder folder)
             throw new InvalidDataException(
                 $"The journal ends with record {log.LastRecord}, but record {mark} was acknowledged: the last records are missing.");
 
-        if (log.State?.Snapshot is { Length: > 0 } snapshot)
-            CheckSnapshot(new SnapshotIds(replica.Settings, replica.Self.Storage).Of(SnapshotName.Of(snapshot)), snapshot);
+        if (log.State?.Snapshot is not { Length: > 0 } snapshot)
+            return;
+        CheckSnapshot(new SnapshotIds(replica.Settings, replica.Self.Storage).Of(SnapshotName.Of(snapshot)), snapshot);
+
+        // The tool does not know the node's tables.folder, so an absent file need not be lost.
+        var tables = Path.Combine(folder.Path, "tables");
+        if (TableMarker.Is(snapshot)
+            && !OfflineTableCheck.TryRun(tables, replica.Settings, snapshot.Group, replica.Self.Storage, snapshot.Id.Index.Value))
+            _absentTables.Add(replica.Group);
     }
 
     private void CheckSnapshot(string id, SnapshotMeta snapshot)
@@ -107,5 +116,6 @@ internal sealed class FolderCheck(DataFolder folder)
     }
 }
 
-/// <summary>The amount of data that was checked, and the problems in it.</summary>
-internal sealed record CheckResult(int Replicas, long Records, long Entries, int SnapshotFiles, IReadOnlyList<string> Problems);
+/// <summary>The amount of data that was checked, the problems in it, and the groups whose table files were not found.</summary>
+internal sealed record CheckResult(
+    int Replicas, long Records, long Entries, int SnapshotFiles, IReadOnlyList<string> Problems, IReadOnlyList<string> AbsentTables);
