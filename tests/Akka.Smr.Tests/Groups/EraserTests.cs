@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence.Log;
@@ -44,11 +45,12 @@ public sealed class EraserTests : IDisposable
             {
                 var writer = Smr.Get(system).Start(group, Props.Create<Writer>());
                 for (var i = 0; i < 10; i++)
-                    await writer.Ask<int>(new string('x', 40_000), WaitTimeout);
+                    await writer.Ask<int>(group.PadRight(40_000, '#'), WaitTimeout);
                 Assert.True((await Smr.Get(system).Client(group).TakeSnapshot()).IsDone);
             }
         });
-        var before = Stored();
+        var (records, snapshotted) = (Lines("stays", Journal()), Lines("stays", Snapshots()));
+        Assert.InRange(Lines("gone", Snapshots()), 10, int.MaxValue);
 
         await InSystem(async system =>
         {
@@ -57,9 +59,15 @@ public sealed class EraserTests : IDisposable
             var eraser = EraserActor.Props((ExtendedActorSystem)system, GroupSettings.Create("gone", system.Settings.Config));
             system.ActorOf(Props.Create(() => new Parent(eraser, erased)));
             Assert.Null((await erased.Task.WaitAsync(WaitTimeout)).Failure);
+            if (store == "segments")
+                await Polling.Until("the compaction of the deleted records", () => Lines("gone", Journal()) == 0);
         });
 
-        Assert.InRange(Stored(), before * 0.45, before * 0.55);
+        Assert.Equal((0, 0), (Lines("gone", Journal()), Lines("gone", Snapshots())));
+        Assert.Equal(snapshotted, Lines("stays", Snapshots()));
+
+        // Segments keep deleted records until they are compacted, which may have been pending at the first shutdown.
+        Assert.InRange(Lines("stays", Journal()), store == "segments" ? 0 : records, records);
         await InSystem(async system =>
         {
             Assert.Equal(11, await Smr.Get(system).Start("stays", Props.Create<Writer>()).Ask<int>("more", WaitTimeout));
@@ -75,13 +83,16 @@ public sealed class EraserTests : IDisposable
         });
 
         // Akka.Persistence.Sql keeps the last row of a persistence id, marked as deleted.
-        double Stored() => journal == "sql"
-            ? Bytes(store, "journal.db", $"SELECT sum(length(message)) FROM journal WHERE NOT deleted AND persistence_id LIKE '%{_node}%'")
-                + Bytes(store, "snapshots.db", $"SELECT sum(length(snapshot)) FROM snapshot WHERE persistence_id LIKE '%{_node}%'")
-            : (store == "log" ? Bytes(store, "events.db", "SELECT sum(length(payload)) FROM events") : FileBytes("*.segment"))
-                + FileBytes("*.snapshot");
+        IEnumerable<byte[]> Journal() => store switch
+        {
+            "segments" => Files("*.segment"),
+            "log" => Rows(store, "events.db", "SELECT payload FROM events"),
+            _ => Rows(store, "journal.db", $"SELECT message FROM journal WHERE NOT deleted AND persistence_id LIKE '%{_node}%'"),
+        };
 
-        long FileBytes(string pattern) => _folder.EnumerateFiles(pattern, SearchOption.AllDirectories).Sum(static file => file.Length);
+        IEnumerable<byte[]> Snapshots() => snapshots == "files"
+            ? Files("*.snapshot")
+            : Rows(store, "snapshots.db", $"SELECT snapshot FROM snapshot WHERE persistence_id LIKE '%{_node}%'");
 
         async Task InSystem(Func<ActorSystem, Task> work)
         {
@@ -100,9 +111,6 @@ public sealed class EraserTests : IDisposable
                 }
                 akka.smr.node-name = {{_node}}
                 akka.smr.group { request-timeout = 30 s, journal-write-timeout = 30 s, trim-records = 3 }
-
-                # A command that is sent again is logged again, and the two groups would then differ in size.
-                akka.smr.group.retry-interval = 25 s
                 """).WithFallback(LogPersistence.DefaultConfig).WithFallback(SqlPersistence.DefaultConfiguration));
             try
             {
@@ -115,16 +123,37 @@ public sealed class EraserTests : IDisposable
         }
     }
 
+    private static int Lines(string group, IEnumerable<byte[]> stored) =>
+        stored.Sum(bytes => bytes.AsSpan().Count(Encoding.UTF8.GetBytes($"{group}####")));
+
+    private static byte[] ReadUnlessDeleted(FileInfo file)
+    {
+        try
+        {
+            using var reader = new BinaryReader(file.Open(FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete));
+            return reader.ReadBytes((int)reader.BaseStream.Length);
+        }
+        catch (FileNotFoundException)
+        {
+            return [];
+        }
+    }
+
+    private IEnumerable<byte[]> Files(string pattern) =>
+        _folder.EnumerateFiles(pattern, SearchOption.AllDirectories).Select(ReadUnlessDeleted);
+
     private string Connection(string store, string file) => store == "postgres" ? Postgres! : $"Data Source={_folder.FullName}/{file}";
 
-    private long Bytes(string store, string file, string query)
+    private IEnumerable<byte[]> Rows(string store, string file, string query)
     {
         var unpooled = $"{Connection(store, file)};Pooling=false";
         using DbConnection connection = store == "postgres" ? new NpgsqlConnection(unpooled) : new SqliteConnection(unpooled);
         connection.Open();
         using var command = connection.CreateCommand();
         command.CommandText = query;
-        return (long)command.ExecuteScalar()!;
+        using var rows = command.ExecuteReader();
+        while (rows.Read())
+            yield return (byte[])rows[0];
     }
 
     public sealed class Writer : StateMachineActor
