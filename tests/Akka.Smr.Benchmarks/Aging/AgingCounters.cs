@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Akka.Smr.Benchmarks.Aging;
 
-/// <summary>What a process has used since its start, and the size of its heap. Written bytes are known only on Linux.</summary>
+/// <summary>The resource use of a process since its start, and its heap size. Written bytes are known only on Linux.</summary>
 internal sealed record AgingCounters(double CpuMicroseconds, long AllocatedBytes, long WrittenBytes, long HeapBytes)
 {
     private const string WrittenLabel = "wchar:";

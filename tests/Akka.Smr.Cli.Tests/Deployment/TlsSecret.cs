@@ -9,7 +9,7 @@ internal static class TlsSecret
 {
     public static Dictionary<string, string> For(params string[] hosts) => WithRenewal(hosts).First;
 
-    /// <summary>Returns a secret, and the one that the same authority issues next.</summary>
+    /// <summary>Returns a secret, and its renewal by the same authority.</summary>
     public static (Dictionary<string, string> First, Dictionary<string, string> Renewed) WithRenewal(params string[] hosts)
     {
         var (from, to) = (DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(90));
