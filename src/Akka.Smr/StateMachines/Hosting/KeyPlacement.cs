@@ -55,9 +55,7 @@ internal sealed class KeyPlacement(MachineContext context, TableCheckpoints tabl
     }
 
     // A measurement allocates, so it is made only if it can matter.
-    private bool CallsForFile(KeyLoad load) =>
-        (load.CallsForFile(context.Settings) || (load with { UsedShare = KeyLoad.HalfFull }).CallsForFile(context.Settings))
-        && Measured(load).CallsForFile(context.Settings);
+    private bool CallsForFile(KeyLoad load) => load.MayCallForFile(context.Settings) && Measured(load).CallsForFile(context.Settings);
 
     private bool CallsForMemory(KeyLoad load) => load.CallsForMemory(context.Settings) && Measured(load).CallsForMemory(context.Settings);
 
