@@ -7,14 +7,12 @@ internal static class UnimplementedMethods
     /// <param name="method">The gRPC method name, <c>/service/method</c>.</param>
     public static string Advice(string method) => method[(method.LastIndexOf('/') + 1)..] switch
     {
-        "MemberAdd" or "MemberRemove" or "MemberUpdate" or "MemberPromote" =>
-            "change the group's members with SmrClient or on the dashboard.",
-        "MoveLeader" => "transfer leadership with SmrClient.TransferLeadership or on the dashboard.",
-        "Snapshot" => "SmrClient.Backup writes a backup of the group.",
-        "Hash" or "HashKV" => "SmrClient.Digest returns a hash of the state that is equal on all replicas.",
-        "Defragment" => "there is nothing to defragment, because the log is truncated automatically.",
-        "Alarm" => "there are no alarms; the group's status reports faults.",
-        "Downgrade" => "members may run different versions, and negotiate the active version automatically.",
+        "MemberAdd" => "use smr members add.",
+        "MemberRemove" => "use smr members remove.",
+        "MemberPromote" => "use smr members promote.",
+        "MemberUpdate" => "restart the member at its new address, or use smr members replace --address if it has lost its data.",
+        "Alarm" => "an alarm cannot be raised by hand. smr status shows the disks, memory and faults of the members.",
+        "Downgrade" => "hold the feature level before an upgrade to allow a rollback. smr status shows the level.",
         _ => "users are defined in the configuration, akka.smr.coordination.etcd.users, and there are no roles.",
     };
 }

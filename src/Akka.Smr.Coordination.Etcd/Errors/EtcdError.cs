@@ -16,6 +16,8 @@ internal static class EtcdError
     public static readonly Status Compacted = new(StatusCode.OutOfRange, "etcdserver: mvcc: required revision has been compacted");
     public static readonly Status FutureRevision = new(StatusCode.OutOfRange, "etcdserver: mvcc: required revision is a future revision");
     public static readonly Status TooManyRequests = new(StatusCode.ResourceExhausted, "etcdserver: too many requests");
+    public static readonly Status NoSpace = new(StatusCode.ResourceExhausted, "etcdserver: mvcc: database space exceeded");
+    public static readonly Status BadTransferee = new(StatusCode.FailedPrecondition, "etcdserver: bad leader transferee");
 
     public static readonly Status LeaseNotFound = new(StatusCode.NotFound, "etcdserver: requested lease not found");
     public static readonly Status LeaseExists = new(StatusCode.FailedPrecondition, "etcdserver: lease already exists");

@@ -44,6 +44,7 @@ internal static class Failures
     private static Status StatusOf(SmrRejectedException rejected) => rejected.Reason switch
     {
         SmrRejection.NoLeader => EtcdError.NoLeader,
+        SmrRejection.Overloaded when rejected.Code is ReasonCode.FullDisk or ReasonCode.FullMemory => EtcdError.NoSpace,
         SmrRejection.Overloaded => EtcdError.TooManyRequests,
         SmrRejection.TooLarge => EtcdError.RequestTooLarge,
         SmrRejection.NodeLeaving => EtcdError.Stopped,

@@ -29,6 +29,8 @@ internal sealed class GroupMembers(SmrClient group, string cluster)
     private long _readAt;
     private int _isReading;
 
+    public SmrClient Group => group;
+
     public ulong ClusterId { get; } = IdOf(cluster);
 
     /// <summary>Derives a member's id from its name, so every node computes the same id.</summary>

@@ -1,5 +1,8 @@
+using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
 using Akka.Smr.Coordination.Clients;
+using Akka.Smr.Coordination.Model;
 using Akka.Smr.Coordination.Protos;
 using Akka.Smr.Coordination.WaitQueues;
 using Akka.Smr.Coordination.Watches;
@@ -42,6 +45,27 @@ internal sealed class GroupStore(Coordination coordination)
         var deleted = done.Responses[0].ResponseDeleteRange;
         deleted.Header = done.Header;
         return deleted;
+    }
+
+    /// <summary>Reads the status of the nearest replica, once it has applied all that this node has answered.</summary>
+    public Task<StoreStatus> LocalStatus(CancellationToken cancellationToken) =>
+        coordination.Store.QueryMonotonic<StoreStatus>(new GetStoreStatus(), cancellationToken);
+
+    /// <summary>Hashes the nearest replica's entries at a revision. It reads pages, so that the replica keeps applying commands.</summary>
+    public async Task<uint> HashAt(long revision, CancellationToken cancellationToken)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        var rest = new RangeRequest { Key = KeyBytes.Zero, RangeEnd = KeyBytes.Zero, Revision = revision, Serializable = true };
+        rest.MaxBytes = coordination.Store.MaxReplyBytes;
+        while (true)
+        {
+            var page = await coordination.Store.Query<RangeResponse>(rest, ReadConsistency.Local, cancellationToken).ConfigureAwait(false);
+            foreach (var entry in page.Kvs)
+                hash.AppendData(entry.ToByteArray());
+            if (!page.More)
+                return BinaryPrimitives.ReadUInt32LittleEndian(hash.GetHashAndReset());
+            rest.Key = ByteString.CopyFrom([.. page.Kvs[^1].Key.Span, 0]);
+        }
     }
 
     /// <summary>Lists all sessions, however many there are.</summary>

@@ -111,6 +111,8 @@ internal static class RetryDecision
                 return NextStep.Finish;
             case ReplyKind.Invalid:
                 result = RejectUnlessInDoubt(request, RejectionOf(request, reply, decode), Text(reply), batch);
+                if (reply.Code is ReasonCode.FullDisk or ReasonCode.FullMemory)
+                    result = result with { Code = reply.Code };
                 return NextStep.Finish;
             default:
                 // The outcome is unknown. A reply kind that this version does not know is treated the same way.

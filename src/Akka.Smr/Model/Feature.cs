@@ -38,8 +38,17 @@ internal sealed record Feature(string Name, int Level)
     /// <summary>A node opens its own session even if named sessions fill the table.</summary>
     public static Feature ReservedSessions { get; } = new("A reserved session", 8);
 
+    /// <summary>The users, roles and permissions of etcd's clients in the coordination store.</summary>
+    public static Feature StoredUsers { get; } = new("Managing users and roles", 8);
+
     /// <summary>The nodes of an idle region log no heartbeats, and count as live meanwhile.</summary>
     public static Feature PausedHeartbeats { get; } = new("Pausing a region's heartbeats", 8);
+
+    /// <summary>The coordination store assembles a command from parts, so its values can exceed one message.</summary>
+    public static Feature StagedCommands { get; } = new("A request that exceeds one message", 8);
+
+    /// <summary>The coordination store takes keys with the revisions that they had in etcd, and records the progress.</summary>
+    public static Feature EtcdImport { get; } = new("An import from etcd", 8);
 
     /// <summary>One row of the replicated journal's index has the offsets of several events.</summary>
     public static Feature SparseJournalIndex { get; } = new("The journal's sparse index", 8);

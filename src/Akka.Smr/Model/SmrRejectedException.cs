@@ -42,4 +42,7 @@ public sealed class SmrRejectedException : AkkaException
 
     /// <summary>The suggested delay before a retry; zero to retry immediately.</summary>
     public TimeSpan RetryAfter { get; }
+
+    /// <summary>The cause, on the node that made the request.</summary>
+    internal ReasonCode Code { get; init; }
 }

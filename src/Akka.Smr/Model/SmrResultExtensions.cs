@@ -30,7 +30,8 @@ public static class SmrResultExtensions
         return result.Outcome switch
         {
             SmrOutcome.Rejected when result.FirstOutcome is { } first => new SmrKeyReusedException(detail, first),
-            SmrOutcome.Rejected => new SmrRejectedException(result.Rejection, detail, result.Leader, result.RetryAfter),
+            SmrOutcome.Rejected =>
+                new SmrRejectedException(result.Rejection, detail, result.Leader, result.RetryAfter) { Code = result.Code },
             SmrOutcome.Failed => new SmrCommandFailedException(detail, result.Index),
             _ => new SmrUnknownOutcomeException(result.Unknown, detail),
         };

@@ -33,6 +33,28 @@ public class LeaderTests
         await staying.Terminate();
     }
 
+    [Fact]
+    public async Task MoveLeader_makes_the_named_member_the_leader()
+    {
+        var ports = FreePorts.Take(2);
+        var (first, second) = (Start(ports, 0), Start(ports, 1));
+        using var channel = GrpcChannel.ForAddress(EtcdServer.Get(first).Address);
+        var maintenance = new Maintenance.MaintenanceClient(channel);
+        await Polling.Until("a member leads", () => Ask(channel, []), static status => status.StatusCode == StatusCode.OK);
+        foreach (var member in (await new Protos.Cluster.ClusterClient(channel).MemberListAsync(new MemberListRequest())).Members)
+        {
+            // On a busy machine, a transfer can time out.
+            await Polling.Until($"{member.Name} leads", () => MoveTo(member.Id), leader => leader == member.Id);
+        }
+
+        await Task.WhenAll(first.Terminate(), second.Terminate());
+
+        async Task<ulong> MoveTo(ulong id) =>
+            await Record.ExceptionAsync(async () => await maintenance.MoveLeaderAsync(new MoveLeaderRequest { TargetId = id })) is null
+                ? (await maintenance.StatusAsync(new StatusRequest())).Leader
+                : 0;
+    }
+
     private static async Task<Status> Ask(GrpcChannel channel, Metadata headers)
     {
         try

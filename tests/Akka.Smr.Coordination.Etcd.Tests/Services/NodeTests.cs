@@ -39,12 +39,6 @@ public class NodeTests(ComparedServers servers)
         var refused = await Assert.ThrowsAsync<RpcException>(
             async () => await new Etcd.Protos.Cluster.ClusterClient(channel).MemberAddAsync(new Unserved()));
         Assert.Equal(StatusCode.Unimplemented, refused.StatusCode);
-        Assert.Equal(
-            "etcdserverpb.Cluster/MemberAdd is not supported: change the group's members with SmrClient or on the dashboard.",
-            refused.Status.Detail);
-        using var snapshot = new Maintenance.MaintenanceClient(channel).Snapshot(new Unserved());
-        Assert.Equal(
-            StatusCode.Unimplemented,
-            (await Assert.ThrowsAsync<RpcException>(() => snapshot.ResponseStream.MoveNext(CancellationToken.None))).StatusCode);
+        Assert.Equal("etcdserverpb.Cluster/MemberAdd is not supported: use smr members add.", refused.Status.Detail);
     }
 }
