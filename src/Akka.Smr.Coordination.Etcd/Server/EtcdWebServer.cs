@@ -74,6 +74,7 @@ internal sealed class EtcdWebServer
         {
             server.AddServerHeader = false;
             server.Limits.Http2.MaxStreamsPerConnection = StreamsPerConnection;
+            server.RequestHeaderEncodingSelector = AuthorityEncoding.For;
             server.Limits.Http2.KeepAlivePingDelay = TimeSpan.FromSeconds(30);
 
             // Streams may be idle for days, and one slow stream must not close a client's other streams.
