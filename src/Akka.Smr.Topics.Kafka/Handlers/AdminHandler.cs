@@ -1,120 +1,111 @@
-using Akka.Smr.Model.Health;
-using Akka.Smr.Topics.Kafka.Requests;
+using Akka.Smr.Topics.Kafka.Configs;
+using Akka.Smr.Topics.Kafka.Messages;
 using Akka.Smr.Topics.Kafka.Wire;
 using Akka.Smr.Topics.Model;
 using Akka.Smr.Topics.Protos;
-using Google.Protobuf;
+using static Akka.Smr.Topics.Kafka.Handlers.Responses;
 
 namespace Akka.Smr.Topics.Kafka.Handlers;
 
-/// <summary>Serves the requests that create, change and delete topics.</summary>
+/// <summary>Serves the requests that create, extend and delete topics.</summary>
 internal sealed class AdminHandler(ListenerContext listener)
 {
-    // The sources of a described setting.
-    private const byte SetForTopic = 1, Default = 5;
-
     private static readonly Ack NoAssignments =
-        Refuse(KafkaError.InvalidReplicaAssignment, "Every member of the group stores every partition. Remove the replica assignment.");
+        Refusal(KafkaError.InvalidReplicaAssignment, "Every member of the group stores every partition. Remove the replica assignment.");
 
-    private static readonly Ack OnlyTopics = Refuse(KafkaError.InvalidRequest, "Only topics have settings. Configure nodes with HOCON.");
+    private static readonly Ack Repeated = Refusal(KafkaError.InvalidRequest, "The request names this topic more than once.");
 
-    public async Task CreateTopics(CreateTopicsRequest request, WireWriter to)
+    private static readonly Ack TooMany = Refusal(KafkaError.PolicyViolation, $"A request may create at most {Limits.Partitions} topics.");
+
+    public async Task<CreateTopicsResponse> CreateTopics(CreateTopicsRequest request)
     {
-        var (configs, members) = await ReadLimits().ConfigureAwait(false);
-        await to.Throttle().ArrayInTurn(
-            request.Topics, async topic => Write(await Create(topic).ConfigureAwait(false), to.String(topic.Name))).ConfigureAwait(false);
+        var hasAdministration = (await new SettingsGateway(listener.Topics).Read([]).ConfigureAwait(false)).HasAdministration;
+        var (configs, replicas) = await listener.ReadLimits().ConfigureAwait(false);
+        var results = await request.Topics.GroupBy(static topic => topic.Name).InTurn(Create).ConfigureAwait(false);
+        var created = await Find(results.Where(static one => one.Error == KafkaError.None).Select(static one => one.Name))
+            .Or(KafkaError.None, static (_, _) => []).ConfigureAwait(false);
+        return new(ThrottleMs: 0, [.. results.Select(one => one with { Id = Uuid.OfTopic(created.GetValueOrDefault(one.Name)?.Id ?? 0) })]);
 
-        async Task<Ack> Create(NewTopic topic)
+        async Task<CreatedTopic> Create(IEnumerable<NewTopic> namesakes)
         {
-            if (topic.AssignsReplicas)
-                return NoAssignments;
-            if (topic.Replicas is 0 or < -1 || topic.Replicas > members)
+            var (topic, own) = (namesakes.First(), new Dictionary<string, string>());
+            var partitions = topic.Partitions == -1 ? 1 : topic.Partitions;
+            var result = (namesakes.Skip(1).Any() ? Repeated : Check(topic, own)) ?? await listener.Administer(new CreateTopic
             {
-                var text = $"The replication factor is {topic.Replicas}, but the group has {members} replicas. Pass -1 to use them all.";
-                return Refuse(KafkaError.InvalidReplicationFactor, text);
+                Name = topic.Name,
+                Partitions = partitions,
+                Config = TopicConfigs.ConfigOf(own),
+                Stated = TopicConfigs.Stated(own),
+                Rules = configs.RulesOf(own),
+                ValidateOnly = request.ValidateOnly,
+            }).ConfigureAwait(false);
+            if (result.Error != ErrorCode.None)
+                return new(topic.Name, default, (KafkaError)result.Error, Message(result.Detail), Configs: []);
+            var values = configs.Describe(own, withSynonyms: false)
+                .Select(static one => new CreatedConfig(one.Name, one.Value, one.IsReadOnly, one.Source));
+            return new(topic.Name, default, KafkaError.None, null, partitions, (short)replicas, [.. values]);
+        }
+
+        Ack? Check(NewTopic topic, Dictionary<string, string> own)
+        {
+            if (request.Topics.Length > Limits.Partitions)
+                return TooMany;
+            if (topic.Assignments.Length > 0)
+                return NoAssignments;
+            if (topic.Replicas is 0 or < -1 || topic.Replicas > replicas)
+            {
+                var text = $"The replication factor is {topic.Replicas}, but the group has {replicas} replicas. Pass -1 to use them all.";
+                return Refusal(KafkaError.InvalidReplicationFactor, text);
             }
 
-            if (configs.Parse(topic.Configs, out var config) is { } problem)
-                return Refuse(KafkaError.InvalidConfig, problem);
-            var count = topic.Partitions == -1 ? 1 : topic.Partitions;
-            var command = new CreateTopic { Name = topic.Name, Partitions = count, Config = config, ValidateOnly = request.ValidateOnly };
-            return await Execute(command).ConfigureAwait(false);
+            var problem = configs.Change(own, topic.Configs.Select(ConfigChange.To), hasAdministration);
+            return problem is null ? null : Refusal(KafkaError.InvalidConfig, problem);
         }
     }
 
-    public Task DeleteTopics(NamesRequest request, WireWriter to) => to.Throttle().ArrayInTurn(
-        request.Names, async name => to.String(name).Error((await Execute(new DeleteTopic { Name = name }).ConfigureAwait(false)).Error));
-
-    public Task CreatePartitions(CreatePartitionsRequest request, WireWriter to) => to.Throttle().ArrayInTurn(request.Topics, async topic =>
+    public async Task<DeleteTopicsResponse> DeleteTopics(DeleteTopicsRequest request)
     {
-        var command = new AlterTopic { Name = topic.Name, Partitions = topic.Count, ValidateOnly = request.ValidateOnly };
-        Write(topic.AssignsReplicas ? NoAssignments : await Execute(command).ConfigureAwait(false), to.String(topic.Name));
-    });
-
-    public async Task DeleteRecords(DeleteRecordsRequest request, WireWriter to)
-    {
-        var results = new List<OffsetResult>();
-        foreach (var command in request.Commands)
+        var all = request.Topics.Any(static one => one.Name is null) ? await listener.Topics.Topics().ConfigureAwait(false) : [];
+        var names = all.ToDictionary(static topic => Uuid.OfTopic(topic.Id), static topic => topic.Name);
+        var asked = request.Topics.Union(request.Names.Select(static name => new TopicReference(name, default)));
+        return new(ThrottleMs: 0, await asked.InTurn(async topic =>
         {
-            results.Add(await listener.Topics.Execute<OffsetResult>(command)
-                .Or(KafkaError.NotLeaderOrFollower, static (error, _) => new() { Error = error, Offset = -1 }, KafkaError.RequestTimedOut)
-                .ConfigureAwait(false));
-        }
-
-        to.Throttle().Partitions(
-            request.Commands.Select(static each => (each.Topic, each.Partition)), i => to.Int64(results[i].Offset).Error(results[i].Error));
+            var name = topic.Name ?? names.GetValueOrDefault(topic.Id);
+            var result = name is null ? Refusal(KafkaError.UnknownTopicId, "No topic has this id.")
+                : topic.Name is not null && topic.Id != default ? Refusal(KafkaError.InvalidRequest, "Pass either a name or an id.")
+                : await listener.Administer(new DeleteTopic { Name = name }).ConfigureAwait(false);
+            return new DeletedTopic(name, topic.Id, (KafkaError)result.Error, Message(result.Detail));
+        }).ConfigureAwait(false));
     }
 
-    public async Task DescribeConfigs(DescribeConfigsRequest request, WireWriter to)
-    {
-        var listing = listener.Topics.Topics(request.Resources.Select(static asked => asked.Resource.Name));
-        var topics = (await listing.ConfigureAwait(false)).ToDictionary(static one => one.Name, StringComparer.Ordinal);
-        var (configs, _) = await ReadLimits().ConfigureAwait(false);
-        List<ConfigValue> defaults = [.. TopicConfigs.Describe(TopicDefaults.Config), .. configs.Fixed];
-        to.Throttle().Array(request.Resources, asked =>
+    public async Task<CreatePartitionsResponse> CreatePartitions(CreatePartitionsRequest request) =>
+        new(ThrottleMs: 0, await request.Topics.GroupBy(static topic => topic.Name).InTurn(async namesakes =>
         {
-            // Tools ask for a broker's settings when they connect, so it has an empty list instead of an error.
-            var (resource, names) = asked;
-            var topic = resource.IsTopic ? topics.GetValueOrDefault(resource.Name) : null;
-            var result = topic is not null || resource.IsBroker ? new Ack()
-                : resource.IsTopic ? Refuse(KafkaError.UnknownTopicOrPartition, $"The topic \"{resource.Name}\" does not exist.")
-                : OnlyTopics;
-            var values = topic is null ? [] : TopicConfigs.Describe(topic.Config).Concat(configs.Fixed);
-            Write(result, to).Int8(resource.Type).String(resource.Name).Array(
-                values.Where(value => names is [] || names.Contains(value.Name)),
-                value => to.String(value.Name).String(value.Value).Boolean(configs.Fixed.Contains(value))
-                    .Int8(defaults.Contains(value) ? Default : SetForTopic).Boolean(false).EmptyArray());
-        });
-    }
+            var topic = namesakes.First();
+            var command = new AlterTopic { Name = topic.Name, Partitions = topic.Count, ValidateOnly = request.ValidateOnly };
+            var result = namesakes.Skip(1).Any() ? Repeated
+                : topic.Assignments.Length > 0 ? NoAssignments
+                : await listener.Administer(command).ConfigureAwait(false);
+            return new ExtendedTopic(topic.Name, (KafkaError)result.Error, Message(result.Detail));
+        }).ConfigureAwait(false));
 
-    /// <summary>As in Kafka, the settings that the request omits return to their defaults.</summary>
-    public async Task AlterConfigs(AlterConfigsRequest request, WireWriter to)
+    /// <summary>As in Kafka, a topic's cleanup policy must include deletion. The native client may clear any topic.</summary>
+    public async Task<DeleteRecordsResponse> DeleteRecords(DeleteRecordsRequest request)
     {
-        var (configs, _) = await ReadLimits().ConfigureAwait(false);
-        await to.Throttle().ArrayInTurn(request.Resources, async change =>
-        {
-            var (resource, values) = change;
-            var result = !resource.IsTopic ? OnlyTopics
-                : configs.Parse(values, out var config) is { } problem ? Refuse(KafkaError.InvalidConfig, problem)
-                : await Execute(new AlterTopic { Name = resource.Name, Config = config, ValidateOnly = request.ValidateOnly })
-                    .ConfigureAwait(false);
-            Write(result, to).Int8(resource.Type).String(resource.Name);
-        }).ConfigureAwait(false);
+        var topics = await Find(request.Topics.Select(static one => one.Topic)).ConfigureAwait(false);
+        var results = await request.Topics
+            .Flatten(static (topic, one) => new DeleteRecords { Topic = topic, Partition = one.Partition, Before = one.Before })
+            .InTurn(command => topics.GetValueOrDefault(command.Topic) is { Config.Delete: false }
+                ? Task.FromResult(Failed(ErrorCode.PolicyViolation, ""))
+                : listener.Topics.Execute<OffsetResult>(command).Or(KafkaError.NotLeaderOrFollower, Failed, KafkaError.RequestTimedOut))
+            .ConfigureAwait(false);
+        return new(
+            ThrottleMs: 0,
+            request.Topics.Answer((one, i) => new DeleteRecordsResult(one.Partition, results[i].Offset, (KafkaError)results[i].Error)));
+
+        static OffsetResult Failed(ErrorCode error, string detail) => new() { Error = error, Detail = detail, Offset = -1 };
     }
 
-    private static Ack Refuse(KafkaError error, string text) => new() { Error = (ErrorCode)error, Detail = text };
-
-    private static WireWriter Write(Ack result, WireWriter to) => to.Error(result.Error).Message(result.Detail);
-
-    private Task<Ack> Execute(IMessage command) => listener.Topics.Execute<Ack>(command)
-        .Or(KafkaError.NotController, static (error, text) => new Ack { Error = error, Detail = text }, KafkaError.RequestTimedOut);
-
-    private async Task<(TopicConfigs Configs, int Members)> ReadLimits()
-    {
-        var status = await listener.Topics.Group.Status().ConfigureAwait(false);
-        var majority = (status.Members.Count(static member => member.Kind != MemberKinds.Learner) / 2) + 1;
-        return (
-            new TopicConfigs(listener.Settings.MaxMessageBytes, status.CommitQuorum > 0 ? status.CommitQuorum : majority),
-            status.Members.Count(static member => member.Kind != MemberKinds.Witness));
-    }
+    private async Task<Dictionary<string, TopicEntry>> Find(IEnumerable<string> names) =>
+        (await listener.Topics.Topics(names).ConfigureAwait(false)).ToDictionary(static topic => topic.Name);
 }

@@ -1,4 +1,4 @@
-using Akka.Smr.Topics.Kafka.Requests;
+using Akka.Smr.Topics.Kafka.Messages;
 using Akka.Smr.Topics.Kafka.Wire;
 
 namespace Akka.Smr.Topics.Kafka.Handlers;
@@ -6,91 +6,95 @@ namespace Akka.Smr.Topics.Kafka.Handlers;
 /// <summary>Executes a request that has been read completely, and writes its response.</summary>
 internal delegate Task ParsedRequest(ClientSession session, WireWriter to);
 
-/// <summary>A request type with the versions that are served. Only version 3 of ApiVersions has tagged fields.</summary>
-internal sealed record Api(ApiKey Key, short MinVersion, short MaxVersion, Func<WireReader, ParsedRequest> Read)
+/// <summary>A request type with the versions that are served, which are those of Kafka 2.8, and its messages.</summary>
+internal sealed record Api(
+    ApiKey Key, short MinVersion, short MaxVersion, short FlexibleFrom, Type Request, Type Response,
+    Func<RequestHeader, WireReader, ParsedRequest> Read)
 {
-    private const short MaxApiVersions = 3;
+    private const short Never = short.MaxValue;
 
     public static IReadOnlyList<Api> All { get; } =
     [
         // librdkafka turns compression off unless Produce starts at version 0. The records of versions 0 to 2 are refused.
-        new(ApiKey.Produce, 0, 7, ReadProduce),
-        Of(ApiKey.Fetch, 4, 10, FetchRequest.Read, static on => on.Reader.Fetch),
-        Of(ApiKey.ListOffsets, 1, 3, ListOffsetsRequest.Read, static on => on.Reader.ListOffsets),
-        Of(ApiKey.Metadata, 0, 5, MetadataRequest.Read, static on => on.Metadata.Describe),
-        Of(ApiKey.OffsetCommit, 2, 5, GroupRequests.ReadCommit, static on => on.Groups.Commit),
-        Of(ApiKey.OffsetFetch, 1, 4, OffsetFetchRequest.Read, static on => on.Groups.Offsets),
-        Of(ApiKey.FindCoordinator, 0, 2, FindCoordinatorRequest.Read, static on => on.Metadata.FindCoordinator),
-        Of(ApiKey.JoinGroup, 0, 4, GroupRequests.ReadJoin, static on => on.Groups.Join),
-        Of(ApiKey.Heartbeat, 0, 2, GroupRequests.ReadHeartbeat, static on => on.Groups.Acknowledge),
-        Of(ApiKey.LeaveGroup, 0, 2, GroupRequests.ReadLeave, static on => on.Groups.Acknowledge),
-        Of(ApiKey.SyncGroup, 0, 2, GroupRequests.ReadSync, static on => on.Groups.Sync),
-        Of(ApiKey.DescribeGroups, 0, 2, NamesRequest.Read, static on => on.Groups.Describe),
-        Of(ApiKey.ListGroups, 0, 2, static from => from, static on => (_, to) => on.Groups.List(to)),
-        Of(ApiKey.SaslHandshake, 0, 1, static from => from.String(), static on => on.Sasl.Handshake),
-        Of(ApiKey.ApiVersions, 0, MaxApiVersions, static from => from.Version, static _ => WriteVersions),
-        Of(ApiKey.CreateTopics, 2, 4, CreateTopicsRequest.Read, static on => on.Admin.CreateTopics),
-        Of(ApiKey.DeleteTopics, 1, 3, NamesRequest.Read, static on => on.Admin.DeleteTopics),
-        Of(ApiKey.DeleteRecords, 0, 1, DeleteRecordsRequest.Read, static on => on.Admin.DeleteRecords),
-        Of(ApiKey.InitProducerId, 0, 1, InitProducerIdRequest.Read, static on => on.Producer.InitProducerId),
-        Of(ApiKey.DescribeConfigs, 1, 2, DescribeConfigsRequest.Read, static on => on.Admin.DescribeConfigs),
-        Of(ApiKey.AlterConfigs, 0, 1, AlterConfigsRequest.Read, static on => on.Admin.AlterConfigs),
-        Of(ApiKey.SaslAuthenticate, 0, 1, static from => from.Bytes(), static on => on.Sasl.Authenticate),
-        Of(ApiKey.CreatePartitions, 0, 1, CreatePartitionsRequest.Read, static on => on.Admin.CreatePartitions),
-        Of(ApiKey.DeleteGroups, 0, 1, NamesRequest.Read, static on => on.Groups.Delete),
+        new(ApiKey.Produce, 0, 9, 9, typeof(ProduceRequest), typeof(ProduceResponse), ReadProduce),
+        Of<FetchRequest, FetchResponse>(ApiKey.Fetch, 4, 12, 12, static on => on.Reader.Fetch),
+        Of<ListOffsetsRequest, ListOffsetsResponse>(ApiKey.ListOffsets, 0, 6, 6, static on => on.Reader.ListOffsets),
+        Of<MetadataRequest, MetadataResponse>(ApiKey.Metadata, 0, 11, 9, static on => on.Metadata.Describe),
+        Of<OffsetCommitRequest, OffsetCommitResponse>(ApiKey.OffsetCommit, 0, 8, 8, static on => on.Groups.Commit),
+        Of<OffsetFetchRequest, OffsetFetchResponse>(ApiKey.OffsetFetch, 0, 7, 6, static on => on.Groups.Offsets),
+        Of<FindCoordinatorRequest, FindCoordinatorResponse>(ApiKey.FindCoordinator, 0, 3, 3, static on => on.Metadata.FindCoordinator),
+        Of<JoinGroupRequest, JoinGroupResponse>(ApiKey.JoinGroup, 0, 7, 6, static on => on.Groups.Join),
+        Of<HeartbeatRequest, HeartbeatResponse>(ApiKey.Heartbeat, 0, 4, 4, static on => on.Groups.Heartbeat),
+        Of<LeaveGroupRequest, LeaveGroupResponse>(ApiKey.LeaveGroup, 0, 4, 4, static on => on.Groups.Leave),
+        Of<SyncGroupRequest, SyncGroupResponse>(ApiKey.SyncGroup, 0, 5, 4, static on => on.Groups.Sync),
+        Of<DescribeGroupsRequest, DescribeGroupsResponse>(ApiKey.DescribeGroups, 0, 5, 5, static on => on.Groups.Describe),
+        Of<ListGroupsRequest, ListGroupsResponse>(ApiKey.ListGroups, 0, 4, 3, static on => on.Groups.List),
+        Of<SaslHandshakeRequest, SaslHandshakeResponse>(ApiKey.SaslHandshake, 0, 1, Never, static on => on.Sasl.Handshake),
+        Of<ApiVersionsRequest, ApiVersionsResponse>(ApiKey.ApiVersions, 0, 3, 3, static _ => Versions),
+        Of<CreateTopicsRequest, CreateTopicsResponse>(ApiKey.CreateTopics, 0, 7, 5, static on => on.Admin.CreateTopics),
+        Of<DeleteTopicsRequest, DeleteTopicsResponse>(ApiKey.DeleteTopics, 0, 6, 4, static on => on.Admin.DeleteTopics),
+        Of<DeleteRecordsRequest, DeleteRecordsResponse>(ApiKey.DeleteRecords, 0, 2, 2, static on => on.Admin.DeleteRecords),
+        Of<InitProducerIdRequest, InitProducerIdResponse>(ApiKey.InitProducerId, 0, 4, 2, static on => on.Producer.InitProducerId),
+        Of<DescribeConfigsRequest, DescribeConfigsResponse>(ApiKey.DescribeConfigs, 0, 4, 4, static on => on.Configs.Describe),
+        Of<AlterConfigsRequest, AlterConfigsResponse>(ApiKey.AlterConfigs, 0, 2, 2, static on => on.Configs.Replace),
+        Of<DescribeLogDirsRequest, DescribeLogDirsResponse>(ApiKey.DescribeLogDirs, 0, 2, 2, static on => on.Metadata.DescribeLogDirs),
+        Of<SaslAuthenticateRequest, SaslAuthenticateResponse>(ApiKey.SaslAuthenticate, 0, 2, 2, static on => on.Sasl.Authenticate),
+        Of<CreatePartitionsRequest, CreatePartitionsResponse>(ApiKey.CreatePartitions, 0, 3, 2, static on => on.Admin.CreatePartitions),
+        Of<DeleteGroupsRequest, DeleteGroupsResponse>(ApiKey.DeleteGroups, 0, 2, 2, static on => on.Groups.Delete),
+        Of<IncrementalAlterConfigsRequest, AlterConfigsResponse>(ApiKey.IncrementalAlterConfigs, 0, 1, 1, static on => on.Configs.Change),
+        Of<OffsetDeleteRequest, OffsetDeleteResponse>(ApiKey.OffsetDelete, 0, 0, Never, static on => on.Groups.DeleteOffsets),
+        Of<DescribeClusterRequest, DescribeClusterResponse>(ApiKey.DescribeCluster, 0, 0, 0, static on => on.Metadata.DescribeCluster),
     ];
 
-    /// <summary>
-    /// Reads a request's body. Throws <see cref="InvalidDataException"/> if it is malformed or was not advertised. The protocol has no
-    /// response for either, except that a client may try any version of ApiVersions.
-    /// </summary>
-    public static ParsedRequest Parse(WireReader request) =>
-        All.FirstOrDefault(api => api.Key == request.Key) is { } api
-        && ((request.Version >= api.MinVersion && request.Version <= api.MaxVersion) || api.Key == ApiKey.ApiVersions)
-            ? api.Read(request)
-            : throw new InvalidDataException(
-                $"Version {request.Version} of request {request.Key} is not supported. Let the client negotiate its versions.");
+    private VersionRange Range => new(Key, MinVersion, MaxVersion);
 
-    private static Api Of<T>(
-        ApiKey key, short min, short max, Func<WireReader, T> read, Func<ClientSession, Func<T, WireWriter, Task>> run) =>
-        new(key, min, max, from =>
+    /// <summary>
+    /// Reads a request without its size prefix. Throws <see cref="InvalidDataException"/> if it is malformed or was not advertised. The
+    /// protocol has no response for either, except that a client may try any version of ApiVersions.
+    /// </summary>
+    public static ParsedRequest Parse(Memory<byte> request)
+    {
+        var from = new WireReader(request);
+        var header = from.Read<RequestHeader>();
+        var api = All.FirstOrDefault(one => one.Key == header.Key);
+        if (api is not null && header.Version >= api.MinVersion && header.Version <= api.MaxVersion)
         {
-            var request = read(from);
-            return async (session, to) =>
-            {
-                to.Begin(from);
-                await run(session)(request, to).ConfigureAwait(false);
-                to.End();
-            };
+            (from.Version, from.IsFlexible) = (header.Version, header.Version >= api.FlexibleFrom);
+            from.SkipTags();
+            return api.Read(header with { IsFlexible = from.IsFlexible }, from);
+        }
+
+        if (api is not { Key: ApiKey.ApiVersions })
+        {
+            throw new InvalidDataException(
+                $"Version {header.Version} of request {header.Key} is not supported. Let the client negotiate its versions, or set it "
+                + "to a version of Kafka from 0.11 to 2.8.");
+        }
+
+        return (_, to) =>
+        {
+            to.Respond(header with { Version = 0 }, new ApiVersionsResponse(KafkaError.UnsupportedVersion, [api.Range]));
+            return Task.CompletedTask;
+        };
+    }
+
+    private static Api Of<TIn, TOut>(ApiKey key, short min, short max, short flexible, Func<ClientSession, Func<TIn, Task<TOut>>> run) =>
+        Of<TIn, TOut>(key, min, max, flexible, session => (request, _) => run(session)(request));
+
+    private static Api Of<TIn, TOut>(
+        ApiKey key, short min, short max, short flexible, Func<ClientSession, Func<TIn, RequestHeader, Task<TOut>>> run) =>
+        new(key, min, max, flexible, typeof(TIn), typeof(TOut), (header, from) =>
+        {
+            var request = from.Read<TIn>();
+            return async (session, to) => to.Respond(header, await run(session)(request, header).ConfigureAwait(false));
         });
 
-    private static ParsedRequest ReadProduce(WireReader from)
+    private static ParsedRequest ReadProduce(RequestHeader header, WireReader from)
     {
-        var request = ProduceRequest.Read(from);
-        return (session, to) => session.Producer.Add(from, request, to);
+        var request = from.Read<ProduceRequest>();
+        return (session, to) => session.Producer.Add(header, request, to);
     }
 
-    private static Task WriteVersions(short version, WireWriter to)
-    {
-        // An unknown version is answered in the layout of version 0. Version 3 has a compact array, and counts of tagged fields.
-        if (version is < 0 or > MaxApiVersions)
-        {
-            to.Error(KafkaError.UnsupportedVersion).Array(All, api => Write(api));
-        }
-        else if (version < MaxApiVersions)
-        {
-            to.Error(KafkaError.None).Array(All, api => Write(api)).Throttle(since: 1);
-        }
-        else
-        {
-            to.Error(KafkaError.None).Int8((byte)(All.Count + 1));
-            foreach (var api in All)
-                Write(api).Int8(0);
-            to.Throttle().Int8(0);
-        }
-
-        return Task.CompletedTask;
-
-        WireWriter Write(Api api) => to.Int16((short)api.Key).Int16(api.MinVersion).Int16(api.MaxVersion);
-    }
+    private static Task<ApiVersionsResponse> Versions(ApiVersionsRequest _) =>
+        Task.FromResult(new ApiVersionsResponse(KafkaError.None, [.. All.Select(static api => api.Range)]));
 }

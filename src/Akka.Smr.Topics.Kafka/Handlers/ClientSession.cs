@@ -18,6 +18,8 @@ internal sealed class ClientSession(ListenerContext listener, Passwords password
 
     public AdminHandler Admin { get; } = new(listener);
 
+    public ConfigHandler Configs { get; } = new(listener);
+
     /// <summary>The reason to close the connection after the responses so far; null to continue.</summary>
     public string? CloseReason => Sasl.Failure ?? Producer.Failure;
 
@@ -33,12 +35,11 @@ internal sealed class ClientSession(ListenerContext listener, Passwords password
             return;
         }
 
-        var request = new WireReader(requests[0]);
-        if (!Sasl.IsAuthenticated && request.Key is not (ApiKey.ApiVersions or ApiKey.SaslHandshake or ApiKey.SaslAuthenticate))
-            throw new InvalidDataException($"The client sent {request.Key} before it authenticated. Configure it for SASL PLAIN.");
-        await Api.Parse(request)(this, to).ConfigureAwait(false);
-        foreach (var next in requests.Skip(1))
-            await Api.Parse(new WireReader(next))(this, to).ConfigureAwait(false);
+        var key = (ApiKey)new WireReader(requests[0]).Int16();
+        if (!Sasl.IsAuthenticated && key is not (ApiKey.ApiVersions or ApiKey.SaslHandshake or ApiKey.SaslAuthenticate))
+            throw new InvalidDataException($"The client sent {key} before it authenticated. Configure it for SASL PLAIN.");
+        foreach (var request in requests)
+            await Api.Parse(request)(this, to).ConfigureAwait(false);
         await Producer.Flush(to).ConfigureAwait(false);
     }
 }

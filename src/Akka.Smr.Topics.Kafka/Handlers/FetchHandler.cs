@@ -1,5 +1,5 @@
 using Akka.Smr.Topics.Batches;
-using Akka.Smr.Topics.Kafka.Requests;
+using Akka.Smr.Topics.Kafka.Messages;
 using Akka.Smr.Topics.Kafka.Wire;
 using Akka.Smr.Topics.Protos;
 
@@ -14,30 +14,30 @@ internal sealed class FetchHandler(ListenerContext listener, CancellationToken d
     private readonly LossDetector _losses = new();
     private bool _hasOnlySkipped;
 
-    public async Task Fetch(FetchRequest request, WireWriter to)
+    public async Task<FetchResponse> Fetch(FetchRequest request)
     {
         // The session id zero tells the client to list all its partitions in every request.
-        to.Throttle().Since(7)?.Error(request.IsIncremental ? KafkaError.FetchSessionIdNotFound : KafkaError.None).Int32(0);
-        var positions = request.IsIncremental ? [] : request.Positions;
-        var fetched = positions is [] ? [] : await Read(request).ConfigureAwait(false);
-        to.Partitions(positions.Select(static position => (position.Topic, position.Partition)), i =>
+        if (request.SessionEpoch > 0)
+            return new(ThrottleMs: 0, KafkaError.FetchSessionIdNotFound, SessionId: 0, []);
+        var positions = request.Topics.Flatten(static (topic, one) =>
+            new PartitionPosition { Topic = topic, Partition = one.Partition, Offset = one.Offset, MaxBytes = Math.Max(1, one.MaxBytes) });
+        var fetched = positions is [] ? [] : await Read(request, positions).ConfigureAwait(false);
+        return new(ThrottleMs: 0, KafkaError.None, SessionId: 0, request.Topics.Answer((asked, i) =>
         {
             // The end is both the high watermark and the last stable offset, and no transaction is aborted.
             var partition = fetched[i];
-            to.Error(partition.Error).Int64(partition.End).Int64(partition.End).Since(5)?.Int64(partition.Start);
             var skip = partition.SkipsToEnd ? BatchWriter.Empty(partition.End - 1) : [];
-            to.EmptyArray().Int32(partition.Batches.Sum(static batch => batch.Length) + skip.Length);
-            foreach (var batch in partition.Batches)
-                to.Raw(batch.Span);
-            to.Raw(skip);
-        });
+            return new FetchResult(
+                asked.Partition, (KafkaError)partition.Error, partition.End, partition.End, partition.Start, [], PreferredReplica: -1,
+                new RecordSet([.. partition.Batches.Select(static batch => batch.Memory), skip]));
+        }));
     }
 
-    public async Task ListOffsets(ListOffsetsRequest request, WireWriter to)
+    public async Task<ListOffsetsResponse> ListOffsets(ListOffsetsRequest request)
     {
         var (topics, found) = (listener.Topics, new List<(ErrorCode Error, long Offset, long Timestamp)>());
         TopicDetails? details = null;
-        foreach (var (topic, partition, timestamp) in request.Partitions)
+        foreach (var (topic, partition, timestamp) in request.Topics.Flatten(static (name, one) => (name, one.Partition, one.Timestamp)))
         {
             if (timestamp >= 0)
             {
@@ -58,19 +58,19 @@ internal sealed class FetchHandler(ListenerContext listener, CancellationToken d
             });
         }
 
-        to.Throttle(since: 2).Partitions(
-            request.Partitions.Select(static each => (each.Topic, each.Partition)),
-            i => to.Error(found[i].Error).Int64(found[i].Timestamp).Int64(found[i].Offset));
+        return new(ThrottleMs: 0, request.Topics.Answer((asked, i) => new ListOffsetsResult(
+            asked.Partition, (KafkaError)found[i].Error, found[i].Offset >= 0 && asked.MaxOffsets > 0 ? [found[i].Offset] : [],
+            found[i].Timestamp, found[i].Offset, LeaderEpoch: -1)));
     }
 
-    private async Task<FetchedPartition[]> Read(FetchRequest request)
+    private async Task<FetchedPartition[]> Read(FetchRequest request, List<PartitionPosition> positions)
     {
         var wait = Math.Clamp(request.MaxWaitMs, 0, MaxWaitMs);
         var maxBytes = Math.Clamp(request.MaxBytes, 1, listener.Settings.MaxRequestBytes);
-        request.Positions.ForEach(_losses.Prepare);
+        positions.ForEach(_losses.Prepare);
         var fetched = await listener.Topics.Records
-            .Fetch(request.Positions, maxBytes, request.MinBytes, TimeSpan.FromMilliseconds(wait), disconnected).ConfigureAwait(false);
-        foreach (var (i, position) in request.Positions.Index())
+            .Fetch(positions, maxBytes, request.MinBytes, TimeSpan.FromMilliseconds(wait), disconnected).ConfigureAwait(false);
+        foreach (var (i, position) in positions.Index())
         {
             if (_losses.Check(position, fetched[i]) is not { } loss)
                 continue;

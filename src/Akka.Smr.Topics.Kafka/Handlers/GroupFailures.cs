@@ -31,6 +31,4 @@ internal static class GroupFailures
             return reply((ErrorCode)(unknown ?? retry), failure.Message);
         }
     }
-
-    public static WireWriter Error(this WireWriter to, ErrorCode error) => to.Error((KafkaError)error);
 }

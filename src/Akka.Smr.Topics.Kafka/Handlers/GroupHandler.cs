@@ -1,8 +1,11 @@
 using Akka.Smr.Topics.Clients;
-using Akka.Smr.Topics.Kafka.Requests;
+using Akka.Smr.Topics.Kafka.Configs;
+using Akka.Smr.Topics.Kafka.Messages;
 using Akka.Smr.Topics.Kafka.Wire;
+using Akka.Smr.Topics.Model;
 using Akka.Smr.Topics.Protos;
 using Google.Protobuf;
+using static Akka.Smr.Topics.Kafka.Handlers.Responses;
 
 namespace Akka.Smr.Topics.Kafka.Handlers;
 
@@ -17,11 +20,24 @@ internal sealed class GroupHandler(ListenerContext listener, string host, Cancel
 
     private TopicsGateway Topics => listener.Topics;
 
-    public async Task Join(JoinGroup request, WireWriter to)
+    public async Task<JoinGroupResponse> Join(JoinGroupRequest request, RequestHeader header)
     {
-        (request.ClientHost, _joinedGroup) = (host, request.Group);
-        request.ReportedFork = _reported.Group == request.Group ? _reported.Fork : 0;
-        var joined = await Topics.Consumers.Join(request, disconnected)
+        var command = new JoinGroup
+        {
+            Group = request.Group,
+            Member = request.Member,
+            Instance = request.Instance,
+            SessionTimeoutMs = request.SessionTimeoutMs,
+            RebalanceTimeoutMs = request.RebalanceTimeoutMs,
+            ProtocolType = request.ProtocolType,
+            Protocols = { request.Protocols.Select(Wrap) },
+            ClientId = header.ClientId,
+            ClientHost = host,
+            RequiresMemberId = header.Version >= 4,
+            ReportedFork = _reported.Group == request.Group ? _reported.Fork : 0,
+        };
+        _joinedGroup = request.Group;
+        var joined = await Topics.Consumers.Join(command, disconnected)
             .Or(Retry, (error, _) => new Joined { Error = error, Member = request.Member }).ConfigureAwait(false);
         if (joined.Fork > 0)
         {
@@ -31,67 +47,145 @@ internal sealed class GroupHandler(ListenerContext listener, string host, Cancel
                 + "records that the group has read. Check what it has derived. The member continues if it polls again.");
         }
 
-        to.Throttle(since: 2).Error(joined.Error).Int32(joined.Error == ErrorCode.None ? joined.Generation : -1)
-            .String(joined.Protocol).String(joined.Leader).String(joined.Member)
-            .Array(joined.Members, member => to.String(member.Name).Bytes(member.Data.Span));
+        var hasJoined = joined.Error == ErrorCode.None;
+        return new(
+            ThrottleMs: 0, (KafkaError)joined.Error, hasJoined ? joined.Generation : -1, hasJoined ? request.ProtocolType : null,
+            joined.Protocol, joined.Leader, joined.Member,
+            [.. joined.Members.Select(static member => new JoinedMember(member.Name, NullIfEmpty(member.Instance), member.Data.Memory))]);
     }
 
-    public async Task Sync(SyncGroup request, WireWriter to)
+    public async Task<SyncGroupResponse> Sync(SyncGroupRequest request)
     {
-        var synced = await Topics.Consumers.Sync(request, disconnected)
+        var command = new SyncGroup
+        {
+            Group = request.Group,
+            Generation = request.Generation,
+            Member = request.Member,
+            Instance = request.Instance,
+            ProtocolType = request.ProtocolType ?? "",
+            Protocol = request.Protocol ?? "",
+            Assignments = { request.Assignments.Select(Wrap) },
+        };
+        var synced = await Topics.Consumers.Sync(command, disconnected)
             .Or(Retry, static (error, _) => new Synced { Error = error }).ConfigureAwait(false);
-        to.Throttle(since: 1).Error(synced.Error).Bytes(synced.Assignment.Span);
+        return new(ThrottleMs: 0, (KafkaError)synced.Error, request.ProtocolType, request.Protocol, synced.Assignment.Memory);
     }
 
-    /// <summary>Serves Heartbeat and LeaveGroup.</summary>
-    public async Task Acknowledge(IMessage request, WireWriter to) =>
-        to.Throttle(since: 1).Error(await Execute(request).ConfigureAwait(false));
-
-    public async Task Commit(CommitOffsets request, WireWriter to)
+    public async Task<HeartbeatResponse> Heartbeat(HeartbeatRequest request)
     {
-        var errors = await Topics.Consumers.Commit(request)
-            .Or(Retry, (error, _) => [.. Enumerable.Repeat(error, request.Offsets.Count)]).ConfigureAwait(false);
-        to.Throttle(since: 3).Partitions(request.Offsets.Select(static each => (each.Topic, each.Partition)), i => to.Error(errors[i]));
+        var command =
+            new Heartbeat { Group = request.Group, Generation = request.Generation, Member = request.Member, Instance = request.Instance };
+        return new(ThrottleMs: 0, await Execute(command).ConfigureAwait(false));
     }
 
-    public async Task Offsets(OffsetFetchRequest request, WireWriter to)
+    public async Task<LeaveGroupResponse> Leave(LeaveGroupRequest request)
+    {
+        // Each member takes a command, which repeats the group's name.
+        if (request.Members?.Length > Limits.Members)
+            return new(ThrottleMs: 0, KafkaError.InvalidRequest, []);
+        var results = new List<LeaveResult>();
+        foreach (var (member, instance) in request.Members ?? [new(request.Member, null)])
+        {
+            var command = new LeaveGroup { Group = request.Group, Member = member, Instance = instance ?? "", KeepsGroup = true };
+            var error = await Execute(command).ConfigureAwait(false);
+            if (error == Retry || request.Members is null)
+                return new(ThrottleMs: 0, error, []);
+            results.Add(new(member, instance, error));
+        }
+
+        return new(ThrottleMs: 0, KafkaError.None, [.. results]);
+    }
+
+    public async Task<OffsetCommitResponse> Commit(OffsetCommitRequest request)
+    {
+        var command = new CommitOffsets
+        {
+            Group = request.Group,
+            Generation = request.Generation,
+            Member = request.Member,
+            Instance = request.Instance,
+        };
+        command.Offsets.Add(request.Topics.Flatten(static (topic, one) =>
+            new GroupOffset { Topic = topic, Partition = one.Partition, Offset = one.Offset, Metadata = one.Metadata }));
+        var errors = await Topics.Consumers.Commit(command)
+            .Or(Retry, (error, _) => [.. Enumerable.Repeat(error, command.Offsets.Count)]).ConfigureAwait(false);
+        return new(ThrottleMs: 0, request.Topics.Answer((one, i) => new PartitionError(one.Partition, (KafkaError)errors[i])));
+    }
+
+    public async Task<OffsetFetchResponse> Offsets(OffsetFetchRequest request)
     {
         var stored = (await Topics.Consumers.Offsets(request.Group).ConfigureAwait(false))
             .ToDictionary(static offset => (offset.Topic, offset.Partition));
-        var partitions = request.Partitions ?? [.. stored.Keys];
+        var partitions = request.Topics?.Flatten(static (topic, partition) => (topic, partition)).Distinct().ToList() ?? [.. stored.Keys];
         foreach (var start in await StartsAfterFork(request.Group, [.. partitions.Except(stored.Keys)]).ConfigureAwait(false))
             stored.TryAdd((start.Topic, start.Partition), start);
-        to.Throttle(since: 3).Partitions(partitions, i =>
+        var topics = partitions.Nest((topic, partition) =>
         {
-            var offset = stored.GetValueOrDefault(partitions[i]);
+            var offset = stored.GetValueOrDefault((topic, partition));
 
             // Tools do not join, and can therefore still show and move the offsets.
             var isRefused = offset is { HasMissedTombstones: true } && request.Group == _joinedGroup;
-            to.Int64(offset?.Offset ?? -1).String(offset?.Metadata ?? "").Error(isRefused ? LossDetector.Error : ErrorCode.None);
             if (isRefused)
             {
                 listener.Warn(
                     $"Refused the offsets of the consumer group {request.Group}, because tombstones of {offset!.Topic} have expired "
                     + "unread. Move them with smr topics seek, and rebuild what the group has derived.");
             }
+
+            var error = isRefused ? (KafkaError)LossDetector.Error : KafkaError.None;
+            return new OffsetFetchResult(partition, offset?.Offset ?? -1, LeaderEpoch: -1, offset?.Metadata ?? "", error);
         });
-        to.Since(2)?.Error(KafkaError.None);
+        return new(ThrottleMs: 0, topics, KafkaError.None);
     }
 
-    public async Task List(WireWriter to) => to.Throttle(since: 1).Error(KafkaError.None)
-        .Array(await Topics.Consumers.List().ConfigureAwait(false), group => to.String(group.Group).String(group.ProtocolType));
+    public async Task<OffsetDeleteResponse> DeleteOffsets(OffsetDeleteRequest request)
+    {
+        if (!(await new SettingsGateway(Topics).Read([]).ConfigureAwait(false)).HasAdministration)
+        {
+            listener.Warn($"Refused to delete offsets of the consumer group {request.Group}: {SettingsGateway.NeedsUpgrade}.");
+            return new(KafkaError.UnsupportedVersion, ThrottleMs: 0, []);
+        }
 
-    public Task Describe(NamesRequest request, WireWriter to) => to.Throttle(since: 1).ArrayInTurn(request.Names, async name =>
+        var errors = new List<ErrorCode>();
+        var offsets = request.Topics.Flatten(static (topic, partition) => new GroupOffset { Topic = topic, Partition = partition });
+        foreach (var part in offsets.Chunk(Limits.PageTopics).DefaultIfEmpty([]))
+        {
+            var deleted = await Topics.Execute<OffsetsDeleted>(new DeleteOffsets { Group = request.Group, Offsets = { part } })
+                .Or(Retry, static (error, _) => new OffsetsDeleted { Error = error }).ConfigureAwait(false);
+            if (deleted.Error != ErrorCode.None)
+                return new((KafkaError)deleted.Error, ThrottleMs: 0, []);
+            errors.AddRange(deleted.Errors);
+        }
+
+        return new(KafkaError.None, ThrottleMs: 0, request.Topics.Answer((one, i) => new PartitionError(one, (KafkaError)errors[i])));
+    }
+
+    public async Task<ListGroupsResponse> List(ListGroupsRequest request)
     {
         // The phases have Kafka's names.
-        var group = await Topics.Consumers.Describe(name).ConfigureAwait(false);
-        to.Error(KafkaError.None).String(name).String(group.Phase.ToString()).String(group.ProtocolType).String(group.Protocol);
-        to.Array(group.Members, member => to.String(member.Member).String(member.ClientId).String(member.ClientHost)
-            .Bytes(member.Metadata.Span).Bytes(member.Assignment.Span));
-    });
+        var states = request.States.ToHashSet(StringComparer.OrdinalIgnoreCase);
+        var groups = (await Topics.Consumers.List().ConfigureAwait(false))
+            .Select(static group => new ListedGroup(group.Group, group.ProtocolType, group.Phase.ToString()));
+        return new(ThrottleMs: 0, KafkaError.None, [.. groups.Where(group => states.Count == 0 || states.Contains(group.State))]);
+    }
 
-    public Task Delete(NamesRequest request, WireWriter to) => to.Throttle().ArrayInTurn(
-        request.Names, async name => to.String(name).Error(await Execute(new DeleteGroup { Group = name }).ConfigureAwait(false)));
+    /// <summary>Drops repeated names, because they would multiply the size of the response.</summary>
+    public async Task<DescribeGroupsResponse> Describe(DescribeGroupsRequest request) =>
+        new(ThrottleMs: 0, await request.Groups.Distinct().InTurn(async name =>
+        {
+            var group = await Topics.Consumers.Describe(name).ConfigureAwait(false);
+            var members = group.Members.Select(static one => new DescribedMember(
+                one.Member, NullIfEmpty(one.Instance), one.ClientId, one.ClientHost, one.Metadata.Memory, one.Assignment.Memory));
+            return new DescribedGroup(
+                KafkaError.None, name, group.Phase.ToString(), group.ProtocolType, group.Protocol, [.. members],
+                request.WithOperations ? GroupOperations : OperationsOmitted);
+        }).ConfigureAwait(false));
+
+    public async Task<DeleteGroupsResponse> Delete(DeleteGroupsRequest request) => new(ThrottleMs: 0, await request.Groups.Distinct()
+        .InTurn(async name => new DeletedGroup(name, await Execute(new DeleteGroup { Group = name }).ConfigureAwait(false)))
+        .ConfigureAwait(false));
+
+    private static NamedBytes Wrap(NamedData one) => new() { Name = one.Name, Data = UnsafeByteOperations.UnsafeWrap(one.Data) };
 
     /// <summary>Replaces the offsets that a fork may have lost. By default, a client without an offset skips to the end.</summary>
     private async Task<List<GroupOffset>> StartsAfterFork(string group, List<(string Topic, int Partition)> missing)
@@ -109,6 +203,6 @@ internal sealed class GroupHandler(ListenerContext listener, string host, Cancel
         return starts;
     }
 
-    private async Task<ErrorCode> Execute(IMessage command) =>
-        (await Topics.Execute<Ack>(command).Or(Retry, static (error, _) => new Ack { Error = error }).ConfigureAwait(false)).Error;
+    private async Task<KafkaError> Execute(IMessage command) => (KafkaError)(await Topics.Execute<Ack>(command)
+        .Or(Retry, static (error, _) => new Ack { Error = error }).ConfigureAwait(false)).Error;
 }

@@ -1,6 +1,11 @@
 using Akka.Event;
+using Akka.Smr.Model.Health;
 using Akka.Smr.Topics.Clients;
+using Akka.Smr.Topics.Kafka.Configs;
 using Akka.Smr.Topics.Kafka.Settings;
+using Akka.Smr.Topics.Kafka.Wire;
+using Akka.Smr.Topics.Protos;
+using Google.Protobuf;
 
 namespace Akka.Smr.Topics.Kafka.Handlers;
 
@@ -8,6 +13,20 @@ namespace Akka.Smr.Topics.Kafka.Handlers;
 internal sealed record ListenerContext(KafkaSettings Settings, TopicsGateway Topics, BrokerDirectory Brokers, ILoggingAdapter Log)
 {
     private long _warnedInSecond;
+
+    /// <summary>Executes a command that Kafka's clients send to the controller.</summary>
+    public Task<Ack> Administer(IMessage command) => Topics.Execute<Ack>(command)
+        .Or(KafkaError.NotController, static (error, text) => new Ack { Error = error, Detail = text }, KafkaError.RequestTimedOut);
+
+    /// <summary>Returns the topic settings that the group's current members can honor, and the number of its replicas.</summary>
+    public async Task<(TopicConfigs Configs, int Replicas)> ReadLimits()
+    {
+        var status = await Topics.Group.Status().ConfigureAwait(false);
+        var majority = (status.Members.Count(static member => member.Kind != MemberKinds.Learner) / 2) + 1;
+        return (
+            new TopicConfigs(Settings.MaxMessageBytes, status.CommitQuorum > 0 ? status.CommitQuorum : majority),
+            status.Members.Count(static member => member.Kind != MemberKinds.Witness));
+    }
 
     /// <summary>Logs at most one warning a second, because a misconfigured client retries often. Others have the level Debug.</summary>
     public void Warn(string text)

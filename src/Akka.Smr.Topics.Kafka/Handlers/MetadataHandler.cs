@@ -1,59 +1,87 @@
-using Akka.Smr.Topics.Kafka.Requests;
+using Akka.Smr.Topics.Kafka.Messages;
 using Akka.Smr.Topics.Kafka.Wire;
 using Akka.Smr.Topics.Model;
 using Akka.Smr.Topics.Protos;
+using static Akka.Smr.Topics.Kafka.Handlers.Responses;
 
 namespace Akka.Smr.Topics.Kafka.Handlers;
 
 /// <summary>Directs clients to the group's leader, as the leader of every partition, the coordinator and the controller.</summary>
 internal sealed class MetadataHandler(ListenerContext listener)
 {
-    public async Task Describe(MetadataRequest request, WireWriter to)
+    private string ClusterId => $"smr-{listener.Settings.Group}";
+
+    public async Task<MetadataResponse> Describe(MetadataRequest request, RequestHeader header)
     {
         // The query waits for an election, so it precedes the list of brokers.
-        var listing = request.Topics is { } names ? listener.Topics.Topics(names) : listener.Topics.Topics();
+        var names = header.Version == 0 && request.Topics is [] ? null : request.Topics?.Select(static one => one.Name).Distinct().ToList();
+        var listing = names is null ? listener.Topics.Topics() : listener.Topics.Topics(names);
         var known = (await listing.ConfigureAwait(false)).ToDictionary(static topic => topic.Name, StringComparer.Ordinal);
         var brokers = await listener.Brokers.Read().ConfigureAwait(false);
-        to.Throttle(since: 3).Array(brokers.Listeners, broker => Write(broker, to).Since(1)?.String(null));
-        to.Since(2)?.String($"smr-{listener.Settings.Group}");
-        to.Since(1)?.Int32(brokers.Leader.Id);
-        await to.ArrayInTurn(request.Topics ?? [.. known.Keys], async name =>
+        var first = new MetadataPartition(
+            KafkaError.None, 0, brokers.Leader.Id, LeaderEpoch: -1, [.. brokers.Replicas], [.. brokers.InSync], Offline: []);
+        var topics = await (names ?? [.. known.Keys]).InTurn(async name =>
         {
-            var (error, partitions) = known.TryGetValue(name, out var topic) ? (KafkaError.None, topic.Partitions)
-                : !Limits.IsTopicName(name) ? (KafkaError.InvalidTopic, 0)
+            var (error, topic) = known.TryGetValue(name, out var found) ? (KafkaError.None, found)
+                : !Limits.IsTopicName(name) ? (KafkaError.InvalidTopic, null)
                 : request.AllowsCreation && listener.Settings.CreatesTopics ? await Create(name).ConfigureAwait(false)
-                : (KafkaError.UnknownTopicOrPartition, 0);
-            to.Error(error).String(name).Since(1)?.Boolean(false);
-            to.Array(Enumerable.Range(0, partitions), partition => to.Error(KafkaError.None).Int32(partition).Int32(brokers.Leader.Id)
-                .Array(brokers.Replicas, id => to.Int32(id)).Array(brokers.InSync, id => to.Int32(id)).Since(5)?.EmptyArray());
+                : (KafkaError.UnknownTopicOrPartition, null);
+            return new MetadataTopic(
+                error, name, Uuid.OfTopic(topic?.Id ?? 0), IsInternal: false,
+                [.. Enumerable.Range(0, topic?.Partitions ?? 0).Select(partition => first with { Partition = partition })],
+                request.WithTopicOperations ? TopicOperations : OperationsOmitted);
         }).ConfigureAwait(false);
+        return new(
+            ThrottleMs: 0, [.. brokers.Listeners.Select(static one => new MetadataBroker(one.Id, one.Host, one.Port))], ClusterId,
+            brokers.Leader.Id, topics, request.WithClusterOperations ? ClusterOperations : OperationsOmitted);
     }
 
-    public async Task FindCoordinator(FindCoordinatorRequest request, WireWriter to)
+    public async Task<DescribeClusterResponse> DescribeCluster(DescribeClusterRequest request)
     {
-        to.Throttle(since: 1);
-        if (request.IsForGroup)
+        var brokers = await listener.Brokers.Read().ConfigureAwait(false);
+        return new(
+            ThrottleMs: 0, KafkaError.None, null, ClusterId, brokers.Leader.Id,
+            [.. brokers.Listeners.Select(static one => new ClusterBroker(one.Id, one.Host, one.Port))],
+            request.WithOperations ? ClusterOperations : OperationsOmitted);
+    }
+
+    /// <summary>Reports the sizes of the batches, in one directory that is named after the group.</summary>
+    public async Task<DescribeLogDirsResponse> DescribeLogDirs(DescribeLogDirsRequest request)
+    {
+        var asked = request.Topics?.Flatten(static (topic, partition) => (topic, partition)).ToHashSet();
+        var listing = asked is null ? listener.Topics.Topics() : listener.Topics.Topics(asked.Select(static one => one.topic));
+        var topics = await (await listing.ConfigureAwait(false)).InTurn(async topic =>
         {
-            to.Error(KafkaError.None).Since(1)?.Message(null);
-            Write((await listener.Brokers.Read().ConfigureAwait(false)).Leader, to);
-            return;
+            var query = new DescribeTopic { Name = topic.Name, WithPartitions = true };
+            var sizes = (await listener.Topics.Query<TopicDetails>(query).ConfigureAwait(false)).Partitions
+                .Select(static (partition, i) => new PartitionSize(i, partition.Bytes));
+            return new ByTopic<PartitionSize>(topic.Name, [.. sizes.Where(size => asked?.Contains((topic.Name, size.Partition)) ?? true)]);
+        }).ConfigureAwait(false);
+        return new(ThrottleMs: 0, [new(KafkaError.None, $"/{ClusterId}", Array.FindAll(topics, static one => one.Partitions.Length > 0))]);
+    }
+
+    public async Task<FindCoordinatorResponse> FindCoordinator(FindCoordinatorRequest request)
+    {
+        if (request.IsForTransaction)
+        {
+            // Clients give up on a transactional id only at this error. kafkajs hides the text from its user, so it is logged too.
+            const string Text = "Transactions are not supported. Remove transactional.id.";
+            listener.Warn($"Refused a Kafka client. {Text}");
+            return new(ThrottleMs: 0, KafkaError.TransactionalIdAuthorizationFailed, Text, -1, "", -1);
         }
 
-        // Clients give up on a transactional id only at this error. kafkajs hides the text from its user, so it is logged too.
-        const string Text = "Transactions are not supported. Remove transactional.id.";
-        Write(new BrokerAddress(-1, "", -1), to.Error(KafkaError.TransactionalIdAuthorizationFailed).Message(Text));
-        listener.Warn($"Refused a Kafka client. {Text}");
+        var leader = (await listener.Brokers.Read().ConfigureAwait(false)).Leader;
+        return new(ThrottleMs: 0, KafkaError.None, null, leader.Id, leader.Host, leader.Port);
     }
 
-    private static WireWriter Write(BrokerAddress broker, WireWriter to) => to.Int32(broker.Id).String(broker.Host).Int32(broker.Port);
+    private async Task<(KafkaError, TopicEntry?)> Create(string name)
+    {
+        var created = await listener.Topics.Execute<Ack>(new CreateTopic { Name = name, Partitions = 1 }).ConfigureAwait(false);
+        if (created.Error is not (ErrorCode.None or ErrorCode.TopicAlreadyExists))
+            return ((KafkaError)created.Error, null);
 
-    private async Task<(KafkaError, int Partitions)> Create(string name) =>
-        (await listener.Topics.Execute<Ack>(new CreateTopic { Name = name, Partitions = 1 }).ConfigureAwait(false)).Error switch
-        {
-            ErrorCode.None => (KafkaError.None, 1),
-
-            // Another client was first. This error makes the client ask again.
-            ErrorCode.TopicAlreadyExists => (KafkaError.LeaderNotAvailable, 0),
-            var other => ((KafkaError)other, 0),
-        };
+        // Another client may have deleted it since. This error makes the client ask again.
+        var topic = (await listener.Topics.Query<TopicDetails>(new DescribeTopic { Name = name }).ConfigureAwait(false)).Topic;
+        return (topic is null ? KafkaError.LeaderNotAvailable : KafkaError.None, topic);
+    }
 }

@@ -1,5 +1,5 @@
 using Akka.Smr.Topics.Batches;
-using Akka.Smr.Topics.Kafka.Requests;
+using Akka.Smr.Topics.Kafka.Messages;
 using Akka.Smr.Topics.Kafka.Wire;
 using Akka.Smr.Topics.Protos;
 using Google.Protobuf;
@@ -10,32 +10,29 @@ namespace Akka.Smr.Topics.Kafka.Handlers;
 internal sealed class ProduceHandler(ListenerContext listener, CancellationToken disconnected)
 {
     // A result is null while its batch is in _batches.
-    private readonly List<(WireReader Header, ProduceRequest Request, OffsetResult?[] Results)> _waiting = [];
+    private readonly List<(RequestHeader Header, ProduceRequest Request, OffsetResult?[] Results)> _waiting = [];
     private readonly List<PartitionBatch> _batches = [];
     private int _results;
 
     /// <summary>The reason why the connection must not serve further requests; null for none.</summary>
     public string? Failure { get; private set; }
 
-    public async Task InitProducerId(InitProducerIdRequest request, WireWriter to)
+    public async Task<InitProducerIdResponse> InitProducerId(InitProducerIdRequest request)
     {
-        if (request.IsTransactional)
-        {
-            to.Throttle().Error(KafkaError.TransactionalIdAuthorizationFailed).Int64(-1).Int16(-1);
-            return;
-        }
-
+        if (request.TransactionalId is { Length: > 0 })
+            return new(ThrottleMs: 0, KafkaError.TransactionalIdAuthorizationFailed, -1, -1);
         var producer = await listener.Topics.Execute<ProducerId>(new InitProducer()).ConfigureAwait(false);
-        to.Throttle().Error(KafkaError.None).Int64(producer.Id).Int16(0);
+        return new(ThrottleMs: 0, KafkaError.None, producer.Id, Epoch: 0);
     }
 
     /// <summary>Takes a request, which <see cref="Flush"/> answers at the latest.</summary>
-    public async Task Add(WireReader header, ProduceRequest request, WireWriter to)
+    public async Task Add(RequestHeader header, ProduceRequest request, WireWriter to)
     {
         if (Failure is not null)
             return;
-        var results = new OffsetResult?[request.Batches.Count];
-        foreach (var (i, (topic, partition, data)) in request.Batches.Index())
+        var batches = request.Topics.Flatten(static (topic, one) => (topic, one.Partition, one.Records));
+        var results = new OffsetResult?[batches.Count];
+        foreach (var (i, (topic, partition, data)) in batches.Index())
         {
             // A small request can hold thousands of batches that each decompress to the limit. It must not keep a thread from other
             // clients, or continue without a client that waits for it.
@@ -67,7 +64,7 @@ internal sealed class ProduceHandler(ListenerContext listener, CancellationToken
         {
             var results = Array.ConvertAll(refusals, refusal => refusal ?? appended.Dequeue());
             if (request.Acks != 0)
-                Respond(header, request, results, to);
+                to.Respond(header, new ProduceResponse(request.Topics.Answer((one, i) => ResultOf(one.Partition, results[i]))));
             else if (Array.Find(results, static result => result.Error != ErrorCode.None) is { } unreported)
                 Failure ??= $"A batch with acks = 0 was refused with error {unreported.Error}. {unreported.Detail}";
         }
@@ -77,21 +74,16 @@ internal sealed class ProduceHandler(ListenerContext listener, CancellationToken
         _results = 0;
     }
 
-    private static void Respond(WireReader header, ProduceRequest request, OffsetResult[] results, WireWriter to)
-    {
-        to.Begin(header);
-        to.Partitions(
-            request.Batches.Select(static batch => (batch.Topic, batch.Partition)),
-            i => to.Error(results[i].Error).Int64(results[i].Offset).Since(2)?.Int64(-1).Since(5)?.Int64(results[i].Start));
-        to.Throttle(since: 1).End();
-    }
+    private static ProduceResult ResultOf(int partition, OffsetResult result) => new(
+        partition, (KafkaError)result.Error, result.Offset, result.HasAppendTime ? result.AppendTime : -1, result.Start, [],
+        Responses.Message(result.Detail));
 
     private static OffsetResult Refuse(KafkaError error, string why = "") => new() { Error = (ErrorCode)error, Offset = -1, Detail = why };
 
     /// <summary>Queues a valid batch and returns null, or returns its refusal.</summary>
     private OffsetResult? Admit(ProduceRequest request, string topic, int partition, Memory<byte> data)
     {
-        if (request.IsTransactional)
+        if (request.TransactionalId.Length > 0)
             return Refuse(KafkaError.TransactionalIdAuthorizationFailed);
         if (request.Acks is < -1 or > 1)
             return Refuse(KafkaError.InvalidRequiredAcks);
@@ -101,12 +93,12 @@ internal sealed class ProduceHandler(ListenerContext listener, CancellationToken
         {
             RecordBatch.Validate(data.Span, out var hasNullKey);
             var bytes = UnsafeByteOperations.UnsafeWrap(data);
-            _batches.Add(new PartitionBatch { Topic = topic, Partition = partition, Data = bytes, HasNullKey = hasNullKey });
+            _batches.Add(new() { Topic = topic, Partition = partition, Data = bytes, HasNullKey = hasNullKey, SentBytes = data.Length });
             return null;
         }
         catch (InvalidBatchException invalid)
         {
-            // These versions of the response have no place for the text.
+            // Before version 8, the response has no place for the text.
             listener.Warn($"Refused a batch for the topic {topic}. {invalid.Message}");
             return Refuse((KafkaError)invalid.Fault, invalid.Message);
         }

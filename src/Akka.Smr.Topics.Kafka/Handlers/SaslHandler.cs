@@ -1,5 +1,6 @@
 using System.Text;
 using Akka.Shared.Listeners;
+using Akka.Smr.Topics.Kafka.Messages;
 using Akka.Smr.Topics.Kafka.Settings;
 using Akka.Smr.Topics.Kafka.Wire;
 
@@ -20,27 +21,24 @@ internal sealed class SaslHandler(Passwords passwords, CancellationToken disconn
 
     public string? Failure { get; private set; }
 
-    public Task Handshake(string mechanism, WireWriter to)
+    public Task<SaslHandshakeResponse> Handshake(SaslHandshakeRequest request, RequestHeader header)
     {
         (var error, Failure) = IsAuthenticated
             ? (KafkaError.IllegalSaslState, $"The client uses SASL, but has authenticated already or {KafkaSettings.Path}.users is empty.")
-            : mechanism == Plain ? (KafkaError.None, null)
+            : request.Mechanism == Plain ? (KafkaError.None, null)
             : (KafkaError.UnsupportedSaslMechanism, "The client's SASL mechanism is not supported. Configure it for PLAIN.");
-        _handshakeVersion = to.Version;
-        to.Error(error).Array<string>(IsAuthenticated ? [] : [Plain], name => to.String(name));
-        return Task.CompletedTask;
+        _handshakeVersion = header.Version;
+        return Task.FromResult(new SaslHandshakeResponse(error, IsAuthenticated ? [] : [Plain]));
     }
 
-    public async Task Authenticate(Memory<byte> token, WireWriter to)
+    public async Task<SaslAuthenticateResponse> Authenticate(SaslAuthenticateRequest request)
     {
         var error = KafkaError.IllegalSaslState;
         if (_handshakeVersion is null)
             Failure = "The client must send SaslHandshake before SaslAuthenticate.";
         else
-            error = await Check(token).ConfigureAwait(false) ? KafkaError.None : KafkaError.SaslAuthenticationFailed;
-
-        // A session lifetime of zero never expires.
-        to.Error(error).Message(Failure).Bytes([]).Since(1)?.Int64(0);
+            error = await Check(request.Token).ConfigureAwait(false) ? KafkaError.None : KafkaError.SaslAuthenticationFailed;
+        return new(error, Failure, Token: default);
     }
 
     public async Task AuthenticateBare(Memory<byte> token, WireWriter to)

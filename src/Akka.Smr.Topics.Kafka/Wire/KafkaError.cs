@@ -20,7 +20,9 @@ internal enum KafkaError : short
     InvalidConfig = 40,
     NotController = 41,
     InvalidRequest = 42,
+    PolicyViolation = 44,
     TransactionalIdAuthorizationFailed = 53,
     SaslAuthenticationFailed = 58,
     FetchSessionIdNotFound = 70,
+    UnknownTopicId = 100,
 }

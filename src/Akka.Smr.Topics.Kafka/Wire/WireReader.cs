@@ -5,28 +5,20 @@ using System.Text.Unicode;
 namespace Akka.Smr.Topics.Kafka.Wire;
 
 /// <summary>Reads one request. Throws <see cref="InvalidDataException"/> before it allocates for a length that the request lacks.</summary>
-internal sealed class WireReader
+internal sealed class WireReader(Memory<byte> message)
 {
     /// <summary>The limit for all arrays of a request together. An element takes more memory, and more work, than its bytes.</summary>
     public const int MaxElements = 50_000;
 
-    private Memory<byte> _rest;
+    private Memory<byte> _rest = message;
     private int _elements;
 
-    /// <summary>Reads the header of a request that has no size prefix.</summary>
-    public WireReader(Memory<byte> request)
-    {
-        _rest = request;
-        (Key, Version, CorrelationId, ClientId) = ((ApiKey)Int16(), Int16(), Int32(), String());
-    }
+    public short Version { get; set; }
 
-    public ApiKey Key { get; }
+    /// <summary>True for the versions that have lengths of variable size, and tagged fields.</summary>
+    public bool IsFlexible { get; set; }
 
-    public short Version { get; }
-
-    public int CorrelationId { get; }
-
-    public string ClientId { get; }
+    public T Read<T>() => (T)Layout.Of<T>().Read(this)!;
 
     public bool Boolean() => Int8() != 0;
 
@@ -38,17 +30,13 @@ internal sealed class WireReader
 
     public long Int64() => BinaryPrimitives.ReadInt64BigEndian(Take(sizeof(long)).Span);
 
-    /// <summary>Skips a field that has no meaning here, in the versions that have it.</summary>
-    public void Skip(int bytes, int since = 0, int until = int.MaxValue) => Take(Version >= since && Version <= until ? bytes : 0);
-
-    /// <summary>Reads a string, with null as empty.</summary>
-    public string String() => NullableString() ?? "";
-
     public string? NullableString()
     {
-        var length = Int16();
+        var length = IsFlexible ? Varint() - 1 : Int16();
         if (length == -1)
             return null;
+        if (length > short.MaxValue)
+            throw new InvalidDataException($"A string has {length} bytes, but the limit is {short.MaxValue}.");
 
         // Replacing invalid bytes would give different groups the same name.
         var bytes = Take(length).Span;
@@ -56,39 +44,46 @@ internal sealed class WireReader
     }
 
     /// <summary>Returns a part of the request without copying it, with null as empty.</summary>
-    public Memory<byte> Bytes() => Int32() is not -1 and var length ? Take(length) : default;
+    public Memory<byte> Bytes() => Length() is not -1 and var length ? Take(length) : default;
 
-    /// <summary>Reads an array, with null as empty.</summary>
-    public List<T> Array<T>(Func<T> read) => NullableArray(read) ?? [];
-
-    public List<T>? NullableArray<T>(Func<T> read)
+    /// <summary>Reads the number of an array's elements; -1 for null.</summary>
+    public int Count()
     {
-        var count = Int32();
-        if (count == -1)
-            return null;
-        if (count < 0 || count > MaxElements - _elements)
-            throw new InvalidDataException($"An array declares {count} elements, but a request may have only {MaxElements} in total.");
-        _elements += count;
-        var items = new List<T>();
-        while (items.Count < count)
-            items.Add(read());
-        return items;
+        var (count, limit) = (Length(), Math.Min(_rest.Length, MaxElements - _elements));
+        if (count < -1 || count > limit)
+        {
+            throw new InvalidDataException(
+                $"An array declares {count} elements, but {_rest.Length} bytes remain, and a request may have {MaxElements} in total.");
+        }
+
+        _elements += Math.Max(count, 0);
+        return count;
     }
 
-    /// <summary>
-    /// Reads an array of topics, each with an array of partitions. The callback gets the topic and the partition's index.
-    /// </summary>
-    public List<T> Partitions<T>(Func<string, int, T> read) => NullablePartitions(read) ?? [];
-
-    public List<T>? NullablePartitions<T>(Func<string, int, T> read) => NullableArray(() =>
+    /// <summary>Skips the tagged fields at the end of a structure. All of them are optional.</summary>
+    public void SkipTags()
     {
-        // A command repeats the name for each partition, so a longer one would multiply the request's size.
-        const int MaxTopicLength = 512;
-        var topic = String();
-        return topic.Length <= MaxTopicLength
-            ? Array(() => read(topic, Int32()))
-            : throw new InvalidDataException($"A topic's name has {topic.Length} characters, but the limit is {MaxTopicLength}.");
-    })?.SelectMany(static partitions => partitions).ToList();
+        for (var left = IsFlexible ? Varint() : 0; left > 0; left--)
+        {
+            Varint();
+            Take(Varint());
+        }
+    }
+
+    private int Length() => IsFlexible ? Varint() - 1 : Int32();
+
+    private int Varint()
+    {
+        for (var (value, shift) = (0L, 0); shift < 32; shift += 7)
+        {
+            var next = Int8();
+            value |= (long)(next & 0x7f) << shift;
+            if (next < 0x80 && value <= int.MaxValue)
+                return (int)value;
+        }
+
+        throw new InvalidDataException($"A length or tag of the request exceeds {int.MaxValue}.");
+    }
 
     private Memory<byte> Take(int length)
     {

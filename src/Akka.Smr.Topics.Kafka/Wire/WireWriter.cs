@@ -8,35 +8,43 @@ namespace Akka.Smr.Topics.Kafka.Wire;
 internal sealed class WireWriter : IDisposable
 {
     private const int MinBufferBytes = 1024;
-    private const int MaxMessageLength = 1000;
 
     private byte[] _buffer = [];
-    private int _length, _start;
+    private int _length;
 
-    /// <summary>The version of the current response.</summary>
-    public short Version { get; private set; }
+    /// <summary>The version of the current message.</summary>
+    public short Version { get; set; }
+
+    /// <summary>True for the versions that have lengths of variable size, and tagged fields.</summary>
+    public bool IsFlexible { get; set; }
 
     public ReadOnlyMemory<byte> Written => _buffer.AsMemory(0, _length);
 
-    /// <summary>Starts a response. <see cref="End"/> fills in its size.</summary>
-    public void Begin(WireReader request)
+    /// <summary>Writes a response with its size and header.</summary>
+    public void Respond<T>(RequestHeader request, T response)
     {
-        (Version, _start) = (request.Version, _length);
+        (Version, IsFlexible, var start) = (request.Version, request.IsFlexible, _length);
         Int32(0).Int32(request.CorrelationId);
+
+        // A client must be able to read this header before it knows any version.
+        if (request.Key != ApiKey.ApiVersions)
+            NoTags();
+        Layout.Of<T>().Write(this, response);
+        BinaryPrimitives.WriteInt32BigEndian(_buffer.AsSpan(start), _length - start - sizeof(int));
     }
 
-    public void End() => BinaryPrimitives.WriteInt32BigEndian(_buffer.AsSpan(_start), _length - _start - sizeof(int));
+    public WireWriter NoTags() => IsFlexible ? Int8(0) : this;
 
-    /// <summary>Returns null for an earlier version, so that <c>Since(2)?.Int32(x)</c> writes a field only where it exists.</summary>
-    public WireWriter? Since(int version) => Version >= version ? this : null;
-
-    /// <summary>Writes the throttle time, which is always zero.</summary>
-    public WireWriter Throttle(int since = 0) => Version >= since ? Int32(0) : this;
-
-    public WireWriter Error(KafkaError error) => Int16((short)error);
-
-    /// <summary>Writes an error's text, or null for none. It may quote the request, so it is shortened to fit a string.</summary>
-    public WireWriter Message(string? text) => String(string.IsNullOrEmpty(text) ? null : text[..Math.Min(text.Length, MaxMessageLength)]);
+    /// <summary>Writes the length of an array or of bytes; -1 for null.</summary>
+    public WireWriter Length(int length)
+    {
+        if (!IsFlexible)
+            return Int32(length);
+        var rest = length + 1;
+        for (; rest >= 0x80; rest >>= 7)
+            Int8((byte)((rest & 0x7f) | 0x80));
+        return Int8((byte)rest);
+    }
 
     public WireWriter Boolean(bool value) => Int8(value ? (byte)1 : (byte)0);
 
@@ -62,14 +70,14 @@ internal sealed class WireWriter : IDisposable
 
     public WireWriter String(string? value)
     {
-        if (value is null)
-            return Int16(-1);
-        var length = checked((short)Encoding.UTF8.GetByteCount(value));
-        Encoding.UTF8.GetBytes(value, Int16(length).Append(length));
+        var length = checked((short)(value is null ? -1 : Encoding.UTF8.GetByteCount(value)));
+        _ = IsFlexible ? Length(length) : Int16(length);
+        if (length > 0)
+            Encoding.UTF8.GetBytes(value, Append(length));
         return this;
     }
 
-    public WireWriter Bytes(ReadOnlySpan<byte> value) => Int32(value.Length).Raw(value);
+    public WireWriter Bytes(ReadOnlySpan<byte> value) => Length(value.Length).Raw(value);
 
     public WireWriter Raw(ReadOnlySpan<byte> value)
     {
@@ -77,38 +85,12 @@ internal sealed class WireWriter : IDisposable
         return this;
     }
 
-    public WireWriter EmptyArray() => Int32(0);
-
-    public WireWriter Array<T>(IEnumerable<T> items, Action<T> write)
+    public void Records(RecordSet records)
     {
-        var (countAt, count) = (_length, 0);
-        Int32(0);
-        foreach (var item in items)
-        {
-            write(item);
-            count++;
-        }
-
-        BinaryPrimitives.WriteInt32BigEndian(_buffer.AsSpan(countAt), count);
-        return this;
+        Length(records.Parts.Sum(static part => part.Length));
+        foreach (var part in records.Parts)
+            Raw(part.Span);
     }
-
-    /// <summary>Writes an array whose elements each need a command or a query. They run one at a time.</summary>
-    public async Task ArrayInTurn<T>(IReadOnlyCollection<T> items, Func<T, Task> write)
-    {
-        Int32(items.Count);
-        foreach (var item in items)
-            await write(item).ConfigureAwait(false);
-    }
-
-    /// <summary>Writes an array of topics, each with an array of partitions. The callback gets a position in the given list.</summary>
-    public WireWriter Partitions(IEnumerable<(string Topic, int Partition)> partitions, Action<int> write) => Array(
-        partitions.Index().GroupBy(static each => each.Item.Topic, StringComparer.Ordinal),
-        topic => String(topic.Key).Array(topic, each =>
-        {
-            Int32(each.Item.Partition);
-            write(each.Index);
-        }));
 
     public void Dispose()
     {

@@ -23,6 +23,8 @@ internal readonly ref struct RecordBatch
 
     private const int CodecMask = 7;
 
+    private const int AppendTimeFlag = 8;
+
     /// <summary>Views the batch at the start of <paramref name="bytes"/>. The next batch starts after <see cref="Bytes"/>.</summary>
     public RecordBatch(ReadOnlySpan<byte> bytes)
     {
@@ -49,6 +51,9 @@ internal readonly ref struct RecordBatch
 
     public long MaxTimestamp => ReadInt64BigEndian(Bytes[MaxTimestampAt..]);
 
+    /// <summary>The timestamp of all records, if the topic has replaced the producer's.</summary>
+    public long? AppendTime => (Attributes & AppendTimeFlag) != 0 ? MaxTimestamp : null;
+
     public BatchCodec Codec => (BatchCodec)(Attributes & CodecMask);
 
     public BatchProducer Producer => new(
@@ -62,6 +67,14 @@ internal readonly ref struct RecordBatch
     /// <summary>Returns true if validating these bytes may run a codec.</summary>
     public static bool ClaimsCodec(ReadOnlySpan<byte> bytes) =>
         bytes.Length >= HeaderBytes && (ReadInt16BigEndian(bytes[AttributesAt..]) & CodecMask) != 0;
+
+    /// <summary>Sets <see cref="AppendTime"/>. It runs no codec, so a handler may call it.</summary>
+    public static void SetAppendTime(Span<byte> batch, long timestamp)
+    {
+        batch[AttributesAt + 1] |= AppendTimeFlag;
+        WriteInt64BigEndian(batch[MaxTimestampAt..], timestamp);
+        SetChecksum(batch);
+    }
 
     /// <summary>Assigns the batch's offsets. The checksum does not cover this field.</summary>
     public static void SetBaseOffset(Span<byte> batch, long offset) => WriteInt64BigEndian(batch, offset);
@@ -102,8 +115,24 @@ internal readonly ref struct RecordBatch
         var reader = new RecordReader(BatchCompression.Decompress(Codec, Bytes[HeaderBytes..], buffer));
         var records = new List<BatchRecord>(Math.Clamp(Count, 0, 1024));
         while (reader.MoveNext())
-            records.Add(reader.Copy(BaseOffset, BaseTimestamp));
+        {
+            var record = reader.Copy(BaseOffset, BaseTimestamp);
+            records.Add(AppendTime is { } time ? record with { Timestamp = time } : record);
+        }
+
         return records.Count == Count ? records : throw Invalid($"declares {Count} records, but has {records.Count}");
+    }
+
+    /// <summary>Returns a validated batch with another codec, and otherwise the same header.</summary>
+    public byte[] Recode(BatchCodec codec)
+    {
+        using var buffer = new BoundedBuffer(MaxDecompressedBytes);
+        var records = BatchCompression.Decompress(Codec, Bytes[HeaderBytes..], buffer);
+        byte[] batch = [.. Bytes[..HeaderBytes], .. codec == BatchCodec.None ? records : BatchCompression.Compress(codec, records)];
+        WriteInt32BigEndian(batch.AsSpan(LengthAt), batch.Length - LeaderEpochAt);
+        WriteInt16BigEndian(batch.AsSpan(AttributesAt), (short)((Attributes & ~CodecMask) | (int)codec));
+        SetChecksum(batch);
+        return batch;
     }
 
     internal static void SetChecksum(Span<byte> batch) => WriteUInt32BigEndian(batch[ChecksumAt..], ChecksumOf(batch));

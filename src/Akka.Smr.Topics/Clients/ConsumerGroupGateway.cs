@@ -15,7 +15,7 @@ internal sealed class ConsumerGroupGateway(TopicsGateway gateway)
     {
         command.MaxBytes = gateway.MaxBatchBytes;
         var joined = await gateway.Execute<Joined>(command, cancellation).ConfigureAwait(false);
-        var query = new GetJoined { Group = command.Group, Member = joined.Member };
+        var query = new GetJoined { Group = command.Group, Member = joined.Member, Instance = command.Instance };
         return joined.IsPending
             ? await Poll<Joined>(command.Group, query, static reply => reply.IsPending, cancellation).ConfigureAwait(false)
             : joined;
@@ -25,7 +25,8 @@ internal sealed class ConsumerGroupGateway(TopicsGateway gateway)
     public async Task<Synced> Sync(SyncGroup command, CancellationToken cancellation = default)
     {
         var synced = await gateway.Execute<Synced>(command, cancellation).ConfigureAwait(false);
-        var query = new GetSynced { Group = command.Group, Member = command.Member, Generation = command.Generation };
+        var query =
+            new GetSynced { Group = command.Group, Member = command.Member, Generation = command.Generation, Instance = command.Instance };
         return synced.IsPending
             ? await Poll<Synced>(command.Group, query, static reply => reply.IsPending, cancellation).ConfigureAwait(false)
             : synced;
@@ -38,6 +39,7 @@ internal sealed class ConsumerGroupGateway(TopicsGateway gateway)
         while (errors.Count < command.Offsets.Count)
         {
             var part = new CommitOffsets { Group = command.Group, Member = command.Member, Generation = command.Generation };
+            part.Instance = command.Instance;
             for (var (i, bytes) = (errors.Count, 0); i < command.Offsets.Count && bytes < Limits.PageBytes / 2; i++)
             {
                 part.Offsets.Add(command.Offsets[i]);

@@ -20,6 +20,8 @@ internal sealed class RecordGateway(TopicsGateway gateway)
     // A replica that is cut off has no news either, so a reader without records asks the leader this often.
     private static readonly TimeSpan ConfirmInterval = TimeSpan.FromSeconds(5);
 
+    private readonly TopicCodecs _codecs = new();
+
     // The log index of this node's last write or linearizable fetch, and the time of the next such fetch.
     private long _index;
     private long _confirmAtTicks;
@@ -43,6 +45,7 @@ internal sealed class RecordGateway(TopicsGateway gateway)
             }
 
             Volatile.Write(ref _index, outcome.Index);
+            _codecs.Learn(reply);
             compacted.UnionWith(reply.CompactedTopics);
             for (var i = 0; i < reply.Results.Count; i++)
                 results[sent[i]] = reply.Results[i];
@@ -121,7 +124,7 @@ internal sealed class RecordGateway(TopicsGateway gateway)
         {
             if (results[i] is not null)
                 continue;
-            var batch = compacted.Contains(batches[i].Topic) ? Decompress(batches[i]) : batches[i];
+            var batch = compacted.Contains(batches[i].Topic) ? Decompress(batches[i]) : _codecs.Apply(batches[i]);
             if (batch is null || batch.Data.Length > gateway.MaxBatchBytes)
             {
                 results[i] = Refused(ErrorCode.MessageTooLarge, $"The batch exceeds the limit of {gateway.MaxBatchBytes} bytes.");

@@ -1,4 +1,4 @@
-using Akka.Smr.Topics.Clients;
+using Akka.Smr.Topics.Model;
 using Akka.Smr.Topics.Protos;
 
 namespace Akka.Smr.Topics.Consumers;

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Akka.Smr.Topics.Clients;
+using Akka.Smr.Topics.Model;
 using Akka.Smr.Topics.Protos;
 
 namespace Akka.Smr.Topics.Consumers;

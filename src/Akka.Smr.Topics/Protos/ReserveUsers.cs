@@ -9,6 +9,8 @@ internal sealed partial class DeleteRecords : IReserveUser;
 
 internal sealed partial class DeleteGroup : IReserveUser;
 
+internal sealed partial class DeleteOffsets : IReserveUser;
+
 internal sealed partial class AlterTopic : IReserveUser;
 
 internal sealed partial class JoinGroup : IReserveUser;

@@ -12,14 +12,17 @@ internal sealed class BatchAppender(TopicTables tables, ProducerTable producers,
     public Produced Produce(Produce command)
     {
         var reply = new Produced();
-        foreach (var batch in command.Batches)
+        foreach (var batches in command.Batches.GroupBy(static batch => batch.Topic, StringComparer.Ordinal))
         {
-            if (IsCompressed(batch) && !reply.CompactedTopics.Contains(batch.Topic)
-                && tables.FindTopic(batch.Topic) is { Config.Compact: true })
-                reply.CompactedTopics.Add(batch.Topic);
+            var topic = tables.FindTopic(batches.Key);
+            if (topic is { Config.Compact: true } && batches.Any(IsCompressed))
+                reply.CompactedTopics.Add(batches.Key);
+            var codec = topic is { Config.Compact: false, Rules.HasCodec: true } ? topic.Rules.Codec : -1;
+            if (batches.Any(one => codec < 0 ? one.IsRecoded : one.SentBytes > 0 && (int)new RecordBatch(one.Data.Span).Codec != codec))
+                reply.Codecs[batches.Key] = codec;
         }
 
-        if (reply.CompactedTopics.Count == 0)
+        if (reply.CompactedTopics.Count + reply.Codecs.Count == 0)
             reply.Results.AddRange(command.Batches.Select(Append));
         return reply;
     }
@@ -42,6 +45,7 @@ internal sealed class BatchAppender(TopicTables tables, ProducerTable producers,
 
     private static ErrorCode Check(PartitionBatch batch, Partition? partition) => partition is null ? ErrorCode.UnknownTopicOrPartition
         : batch.TopicPartitions != 0 && batch.TopicPartitions != partition.Topic.Partitions ? ErrorCode.PartitionsChanged
+        : partition.Topic.Rules is { HasMaxBatchBytes: true } rules && batch.SentBytes > rules.MaxBatchBytes ? ErrorCode.MessageTooLarge
         : partition.Config.Compact && (batch.HasNullKey || IsCompressed(batch)) ? ErrorCode.InvalidRecord
         : ErrorCode.None;
 
@@ -58,7 +62,11 @@ internal sealed class BatchAppender(TopicTables tables, ProducerTable producers,
 
         var row = partition!.Row;
         var result = new OffsetResult { Offset = row.End, Start = row.Start };
-        tables.Add(partition, StoredBatch.Create(header.Bytes, row.End, tables.Now));
+        if (partition.Topic.Rules is { UsesAppendTime: true })
+            result.AppendTime = tables.Timestamp;
+        var stored = StoredBatch.Create(header.Bytes, row.End, tables.Now, result.HasAppendTime ? result.AppendTime : null);
+        tables.Add(partition, stored);
+        header = stored.Header;
         row.End += header.Count;
         (row.SpanBytes, row.SpanMaxTimestamp) = (row.SpanBytes + batch.Data.Length, Math.Max(row.SpanMaxTimestamp, header.MaxTimestamp));
         if (row.SpanBytes >= SpanBytes)

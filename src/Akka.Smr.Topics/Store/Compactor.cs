@@ -50,9 +50,9 @@ internal sealed class Compactor(TopicTables tables)
             var keepsRow = batch.Header.Count == 1;
             row.Bytes -= keepsRow ? 0 : batch.Data.Length;
             foreach (var record in parts[0])
-                Supersede(partition, record, keepsRow ? batch.Data.Length : Store(partition, [record], batch.AppendedAt));
+                Supersede(partition, record, keepsRow ? batch.Data.Length : Store(partition, [record], batch));
             foreach (var part in parts.Skip(1))
-                Store(partition, part, batch.AppendedAt);
+                Store(partition, part, batch);
             (row.CompactedTo, rows) = (parts[0][^1].Offset + 1, rows + parts[0].Length);
             var written = batch.Data.Length + (parts[0].Length * BytesPerRecord);
             bytes += written;
@@ -62,9 +62,9 @@ internal sealed class Compactor(TopicTables tables)
         return tables.Now;
     }
 
-    private int Store(Partition partition, BatchRecord[] records, long appendedAt)
+    private int Store(Partition partition, BatchRecord[] records, StoredBatch from)
     {
-        var batch = StoredBatch.Create(BatchWriter.Write(records), records[0].Offset, appendedAt);
+        var batch = StoredBatch.Create(BatchWriter.Write(records), records[0].Offset, from.AppendedAt, from.Header.AppendTime);
         tables.Add(partition, batch);
         return batch.Data.Length;
     }

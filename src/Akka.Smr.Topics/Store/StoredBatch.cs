@@ -12,12 +12,14 @@ internal readonly record struct StoredBatch(byte[] Row)
 
     public RecordBatch Header => new(Data.Span);
 
-    public static StoredBatch Create(ReadOnlySpan<byte> batch, long offset, long appendedAt)
+    public static StoredBatch Create(ReadOnlySpan<byte> batch, long offset, long appendedAt, long? timestamp = null)
     {
         var row = GC.AllocateUninitializedArray<byte>(sizeof(long) + batch.Length);
         BinaryPrimitives.WriteInt64BigEndian(row, appendedAt);
         batch.CopyTo(row.AsSpan(sizeof(long)));
         RecordBatch.SetBaseOffset(row.AsSpan(sizeof(long)), offset);
+        if (timestamp is { } time)
+            RecordBatch.SetAppendTime(row.AsSpan(sizeof(long)), time);
         return new StoredBatch(row);
     }
 }

@@ -7,7 +7,7 @@ using Google.Protobuf;
 namespace Akka.Smr.Topics.Store;
 
 /// <summary>Creates, changes, deletes and describes topics.</summary>
-internal sealed class TopicCatalog(TopicTables tables, ApplyContext apply, Cleaner cleaner)
+internal sealed class TopicCatalog(TopicTables tables, ApplyContext apply, Cleaner cleaner, SettingsTable settings)
 {
     public Ack Create(CreateTopic command)
     {
@@ -22,15 +22,19 @@ internal sealed class TopicCatalog(TopicTables tables, ApplyContext apply, Clean
         if (tables.Topics.Contains(name))
             return Refuse(ErrorCode.TopicAlreadyExists, $"The topic \"{name}\" already exists.");
         var refusal = CheckPartitions(0, command.Partitions) ?? CheckConfig(config);
-        if (refusal is null && !command.ValidateOnly)
-            Store(new TopicEntry { Name = name, Id = apply.Random.NextInt64(long.MaxValue - 1) + 1, Config = config }, command.Partitions);
-        return refusal ?? new Ack();
+        if (refusal is not null || command.ValidateOnly)
+            return refusal ?? new Ack();
+        var topic = new TopicEntry { Name = name, Id = apply.Random.NextInt64(long.MaxValue - 1) + 1, Config = config };
+        Store(settings.Apply(topic, command.Stated, command.Rules), command.Partitions);
+        return new Ack();
     }
 
     public Ack Alter(AlterTopic command)
     {
         if (tables.FindTopic(command.Name) is not { } topic)
             return Unknown(command.Name);
+        if (settings.IsOutdated(topic, command))
+            return new Ack { Error = ErrorCode.PositionMoved };
         var config = command.Config ?? topic.Config;
         var refusal = (command.HasPartitions ? CheckPartitions(topic.Partitions, command.Partitions) : null) ?? CheckConfig(config);
 
@@ -56,7 +60,7 @@ internal sealed class TopicCatalog(TopicTables tables, ApplyContext apply, Clean
             tables.Save(partition);
         }
 
-        Store(topic, Math.Max(topic.Partitions, command.Partitions));
+        Store(settings.Apply(topic, command.Stated, command.Rules), Math.Max(topic.Partitions, command.Partitions));
         return new Ack();
     }
 
@@ -77,6 +81,7 @@ internal sealed class TopicCatalog(TopicTables tables, ApplyContext apply, Clean
         });
 
         var (id, next) = (topic.Id, topic.Id + 1);
+        settings.Remove(topic);
         tables.Topics.Remove(topic.Name);
         tables.Partitions.RemoveRange((id, 0), (next, 0));
         tables.Batches.RemoveRange((id, 0, 0), (next, 0, 0));

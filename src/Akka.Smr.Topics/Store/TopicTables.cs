@@ -60,6 +60,9 @@ internal sealed class TopicTables(ApplyContext apply, RecentChanges changes)
     /// <summary>The cluster time in milliseconds. It starts at 1, because a stored zero means none.</summary>
     public long Now => (apply.ClusterTime.Ticks / TimeSpan.TicksPerMillisecond) + 1;
 
+    /// <summary>The leader's wall-clock time, as a record's timestamp.</summary>
+    public long Timestamp => apply.UtcNow.ToUnixTimeMilliseconds();
+
     /// <summary>A copy of the head. Use <see cref="ChangeHead"/> to change it.</summary>
     public HeadRow Head => HeadRow.Parser.ParseFrom(Meta.Get(HeadKey) ?? []);
 

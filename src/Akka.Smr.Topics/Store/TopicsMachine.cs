@@ -23,12 +23,13 @@ internal sealed class TopicsMachine : TableStateMachine
         var tables = DeclareTables(new RecentChanges(Apply, api));
         var producers = new ProducerTable(tables, Apply);
         var cleaner = new Cleaner(tables, Timers, new Compactor(tables), producers);
-        var catalog = new TopicCatalog(tables, Apply, cleaner);
+        var settings = new SettingsTable(tables, api);
+        var catalog = new TopicCatalog(tables, Apply, cleaner, settings);
         Command<CreateTopic>(catalog.Create);
         Command<AlterTopic>(catalog.Alter);
         Command<DeleteTopic>(catalog.Delete);
         Command<DeleteRecords>(catalog.DeleteRecords);
-        Query<ListTopics>(catalog.List);
+        Query<ListTopics>(query => query.WithStated ? settings.AddTo(catalog.List(query)) : catalog.List(query));
         Query<DescribeTopic>(catalog.Describe);
 
         var (appender, reader) = (new BatchAppender(tables, producers, cleaner), new BatchReader(tables));
@@ -39,7 +40,7 @@ internal sealed class TopicsMachine : TableStateMachine
         Query<FindTime>(reader.FindTime);
 
         var groups = new GroupTable(tables, Apply, Timers);
-        var (coordinator, offsets) = (new GroupCoordinator(tables, groups, Apply), new OffsetTable(tables, groups));
+        var (coordinator, offsets) = (new GroupCoordinator(tables, groups, Apply, api), new OffsetTable(tables, groups));
         Command<JoinGroup>(coordinator.Join);
         Command<SyncGroup>(coordinator.Sync);
         Command<Heartbeat>(coordinator.Heartbeat);
@@ -48,8 +49,9 @@ internal sealed class TopicsMachine : TableStateMachine
         Command<CommitOffsets>(offsets.Commit);
         Command<BeginReading>(offsets.Begin);
         Command<DeleteGroup>(offsets.DeleteGroup);
-        Query<GetJoined>(query => groups.Load(query.Group).JoinReply(query.Member));
-        Query<GetSynced>(query => groups.Load(query.Group).SyncReply(query.Member, query.Generation));
+        Command<DeleteOffsets>(offsets.Delete);
+        Query<GetJoined>(query => groups.Load(query.Group).JoinReply(query.Member, query.Instance));
+        Query<GetSynced>(query => groups.Load(query.Group).SyncReply(query.Member, query.Generation, query.Instance));
         Query<ListOffsets>(offsets.List);
         Query<ListGroups>(groups.List);
         Query<DescribeGroup>(groups.Describe);

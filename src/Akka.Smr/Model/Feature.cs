@@ -56,8 +56,17 @@ internal sealed record Feature(string Name, int Level)
     /// <summary>Rows of idempotency keys in the order of expiry, and a table file for the keys of a state machine in memory.</summary>
     public static Feature IndexedKeys { get; } = new("Writing each idempotency key once", 8);
 
+    /// <summary>The commands, tables and markers of Kafka's transactions.</summary>
+    public static Feature TopicTransactions { get; } = new("A transaction on topics", 8);
+
+    /// <summary>A tombstone does not expire while it is the last record of its partition.</summary>
+    public static Feature KeptLastRecord { get; } = new("Keeping a partition's last record", 8);
+
     /// <summary>One command of the topics' cleaner visits many partitions, and a long retention is applied less often.</summary>
     public static Feature BatchedCleaning { get; } = new("Cleaning several partitions in one command", 8);
+
+    /// <summary>Kafka's further topic settings, static members of consumer groups, and the deletion of single offsets.</summary>
+    public static Feature KafkaAdministration { get; } = new("Kafka's administration of topics and groups", 8);
 
     /// <summary>Values in JSON that version 1.2.0 cannot restore, and the identity of singletons and enumeration classes.</summary>
     public static Feature CommonTypes { get; } = new(

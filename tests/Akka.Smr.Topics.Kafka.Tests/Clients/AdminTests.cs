@@ -21,7 +21,7 @@ public sealed class AdminTests(KafkaNode node) : IClassFixture<KafkaNode>, IDisp
         await _admin.CreateTopicsAsync([topic], new() { ValidateOnly = true });
         await _admin.CreateTopicsAsync([topic]);
         Assert.Equal(ErrorCode.TopicAlreadyExists, (await Refusal(topic)).Code);
-        Assert.Equal("cleanup.policy=compact", await Changed());
+        Assert.Equal("cleanup.policy=compact segment.ms=1", await Changed());
 
         await _admin.AlterConfigsAsync(new() { [resource] = [new ConfigEntry { Name = "retention.bytes", Value = "5000" }] });
         Assert.Equal("retention.bytes=5000", await Changed());
@@ -39,8 +39,10 @@ public sealed class AdminTests(KafkaNode node) : IClassFixture<KafkaNode>, IDisp
     }
 
     [Theory]
-    [InlineData("min.insync.replicas", "2", "it is 1 for all")]
-    [InlineData("message.timestamp.type", "LogAppendTime", "CreateTime")]
+    [InlineData("min.insync.replicas", "2", "must be 1, the group's quorum")]
+    [InlineData("message.timestamp.difference.max.ms", "1000", "timestamps are not limited")]
+    [InlineData("max.message.bytes", "10000000", "max-message-bytes")]
+    [InlineData("message.format.version", "0.10.2", "0.11.0 or later")]
     [InlineData("retention.ms", "soon", "whole number")]
     [InlineData("cleanup.policy", "compacted", "compact, delete or both")]
     [InlineData("retention.hours", "1", "retention.ms")]

@@ -43,6 +43,33 @@ public sealed class GroupTests(KafkaNode node) : IClassFixture<KafkaNode>
         Assert.Equal(keys.Concat(keys).Order(), read.Order());
     }
 
+    [Fact]
+    public async Task Static_member_restarts_without_a_rebalance_and_only_offsets_outside_its_subscription_can_be_deleted()
+    {
+        var (topic, other) = (await node.NewTopic(), await node.NewTopic());
+        using var producer = Producer(node.Server);
+        using var admin = Admin(node.Server);
+        var generations = new List<int>();
+        foreach (var value in "first second".Split(' '))
+        {
+            await producer.Send(topic, "key", value);
+            using var member = Consumer(node.Server, topic, "group.instance.id=pod-0", "session.timeout.ms=300000").Build();
+            member.Subscribe(topic);
+            var record = member.Next();
+            Assert.Equal(value, record.Message.Value);
+            member.Commit([new(topic, 0, record.Offset + 1), new(other, 0, 0)]);
+            generations.Add((await node.Gateway.Consumers.Describe(topic)).Generation);
+            member.Close();
+        }
+
+        Assert.Equal(generations[0], generations[1]);
+        var group = (await admin.DescribeConsumerGroupsAsync([topic])).ConsumerGroupDescriptions[0];
+        Assert.Equal("pod-0", Assert.Single(group.Members).GroupInstanceId);
+        await admin.DeleteConsumerGroupOffsetsAsync(topic, [new(other, 0)]);
+        await Assert.ThrowsAnyAsync<KafkaException>(() => admin.DeleteConsumerGroupOffsetsAsync(topic, [new(topic, 0)]));
+        Assert.Equal(topic, Assert.Single(await node.Gateway.Consumers.Offsets(topic)).Topic);
+    }
+
     [Theory]
     [InlineData("range")]
     [InlineData("cooperative-sticky")]

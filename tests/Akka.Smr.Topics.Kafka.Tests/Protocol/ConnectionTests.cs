@@ -2,7 +2,7 @@ using Akka.Event;
 using Akka.Smr.Topics.Batches;
 using Akka.Smr.Topics.Kafka.Connections;
 using Akka.Smr.Topics.Kafka.Handlers;
-using Akka.Smr.Topics.Kafka.Requests;
+using Akka.Smr.Topics.Kafka.Messages;
 using Akka.Smr.Topics.Kafka.Settings;
 using Akka.Smr.Topics.Kafka.Tests.Support;
 using Akka.Smr.Topics.Kafka.Wire;
@@ -60,7 +60,7 @@ public sealed class ConnectionTests(KafkaNode node) : IClassFixture<KafkaNode>
         using RawClient producer = new(waiting.Server), reader = new(waiting.Server), member = new(waiting.Server);
         producer.Send([.. Produce("a", Batch(1)), .. Request(ApiKey.ApiVersions, 0)]);
 
-        reader.Send(Request(ApiKey.Metadata, 0, static to => to.EmptyArray())).AssertClosed();
+        reader.Send(Request(ApiKey.Metadata, 0, static to => to.Int32(0))).AssertClosed();
         member.Send(Request(ApiKey.FindCoordinator, 0, static to => to.String("g"))).AssertClosed();
         Assert.Equal((6, -1), producer.Produced());
         producer.AssertClosed();
@@ -70,8 +70,11 @@ public sealed class ConnectionTests(KafkaNode node) : IClassFixture<KafkaNode>
     [InlineData("7fffffff")]
     [InlineData("ffffffff")]
     [InlineData("00000000")]
-    [InlineData("0000000a001a000000000001ffff")] // EndTxn
-    [InlineData("0000000f0003000900000001ffff0000000000")] // Metadata 9
+    [InlineData("0000000a001d000000000001ffff")] // DescribeAcls
+    [InlineData("0000000f0003000c00000001ffff0000000000")] // Metadata 12
+    [InlineData("000000100003000900000001ffff00ffffffff07")] // A false compact count
+    [InlineData("000000140003000900000001ffff80808080800000000000")] // A number of six bytes
+    [InlineData("000000110003000900000001ffff0100ffffffff07")] // A false size of a tagged field
     [InlineData("0000000e0003000100000001ffff7fffffff")] // A false count
     public void Malformed_or_unadvertised_request_closes_only_its_connection(string hex)
     {
@@ -86,7 +89,7 @@ public sealed class ConnectionTests(KafkaNode node) : IClassFixture<KafkaNode>
         using var client = new RawClient(node.Server);
         var response = client.Send(Request(ApiKey.ApiVersions, 4)).Response();
         Assert.Equal(35, response.Int16());
-        Assert.Contains((18, 0, 3), response.Array<(int, int, int)>(() => (response.Int16(), response.Int16(), response.Int16())));
+        Assert.Contains(new VersionRange(ApiKey.ApiVersions, 0, 3), response.Read<VersionRange[]>());
         client.AssertServed();
     }
 
@@ -123,11 +126,12 @@ public sealed class ConnectionTests(KafkaNode node) : IClassFixture<KafkaNode>
     public async Task Decompression_of_a_request_ends_when_its_client_disconnects()
     {
         var listener = new ListenerContext(new KafkaSettings(node.System.Settings.Config), node.Gateway, null!, NoLogger.Instance);
-        var request = new ProduceRequest(false, -1, [.. Enumerable.Repeat(("a", 0, Batch(1 << 20, codec: BatchCodec.Zstd).AsMemory()), 9)]);
+        var batch = new ProducePartition(0, Batch(1 << 20, codec: BatchCodec.Zstd));
+        var request = new ProduceRequest("", -1, 0, [new("a", [.. Enumerable.Repeat(batch, 9)])]);
         using var response = new WireWriter();
 
         await Assert.ThrowsAsync<OperationCanceledException>(() =>
-            new ProduceHandler(listener, new CancellationToken(canceled: true)).Add(new WireReader(new byte[10]), request, response));
+            new ProduceHandler(listener, new CancellationToken(canceled: true)).Add(new(ApiKey.Produce, 3, 0, ""), request, response));
     }
 
     [Fact]

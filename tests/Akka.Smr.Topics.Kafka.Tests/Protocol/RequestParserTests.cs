@@ -1,7 +1,7 @@
 using Akka.Event;
 using Akka.Shared.Listeners;
-using Akka.Smr.Topics.Batches;
 using Akka.Smr.Topics.Kafka.Handlers;
+using Akka.Smr.Topics.Kafka.Messages;
 using Akka.Smr.Topics.Kafka.Settings;
 using Akka.Smr.Topics.Kafka.Tests.Support;
 using Akka.Smr.Topics.Kafka.Wire;
@@ -13,15 +13,15 @@ namespace Akka.Smr.Topics.Kafka.Tests.Protocol;
 public sealed class RequestParserTests(KafkaNode node) : IClassFixture<KafkaNode>
 {
     private static readonly byte[][] Samples =
-        [.. Api.All.Select(static api => RawClient.Request(api.Key, api.MaxVersion, to => WriteBody(api.Key, to))[sizeof(int)..])];
+        [.. SampleMessages.Versions.Select(static one => RawClient.Encode(SampleMessages.Of(one.Api.Request), one.Version)[sizeof(int)..])];
 
     private static readonly Gen<byte[]> Sample = Gen.Int[0, Samples.Length - 1].Select(static i => Samples[i]);
 
     [Fact]
     public void Damaged_request_is_read_or_refused_in_bounded_memory()
     {
-        Assert.All(Samples, static sample => Api.Parse(new WireReader(sample)));
-        ParserCheck.ToleratesDamage<InvalidDataException>(Sample, static bytes => Api.Parse(new(bytes)), weight: 5);
+        Assert.All(Samples, static sample => Api.Parse(sample));
+        ParserCheck.ToleratesDamage<InvalidDataException>(Sample, static bytes => Api.Parse(bytes), weight: 10);
     }
 
     [Fact]
@@ -48,39 +48,23 @@ public sealed class RequestParserTests(KafkaNode node) : IClassFixture<KafkaNode
         Assert.NotEqual(0, (await node.FirstPartition("a")).End);
     }
 
-    [Fact]
-    public void Nested_arrays_share_one_limit()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(7)]
+    public void Nested_arrays_share_one_limit(short version)
     {
-        var request = RawClient.Request(ApiKey.OffsetFetch, 1, static to =>
-            to.String("g").Partitions(Enumerable.Range(0, WireReader.MaxElements).Select(static i => ($"t{i % 2}", i)), static _ => { }));
-        Assert.Throws<InvalidDataException>(() => Api.Parse(new WireReader(request.AsMemory(sizeof(int)))));
+        var half = new ByTopic<int>("t", new int[WireReader.MaxElements / 2]);
+        Parse([half]);
+        Assert.Throws<InvalidDataException>(() => Parse([half, half]));
+
+        void Parse(ByTopic<int>[] topics) =>
+            Api.Parse(RawClient.Encode(new OffsetFetchRequest("g", topics, false), version).AsMemory(sizeof(int)));
     }
 
-    private static WireWriter WriteBody(ApiKey key, WireWriter to)
+    [Fact]
+    public void Unknown_tagged_fields_are_skipped()
     {
-        return key switch
-        {
-            ApiKey.Produce => Partition(to.String(null).Int16(-1).Int32(0)).Bytes(BatchWriter.Write([new(0, 1, [1], [2], [])])),
-            ApiKey.Fetch => Partition(to.Int32(-1).Int32(0).Int32(1).Int32(999).Int8(0).Int64(0)).Int32(-1).Int64(0).Int64(0).Int32(999),
-            ApiKey.ListOffsets => Partition(to.Int32(-1).Int8(0)).Int64(1),
-            ApiKey.Metadata => to.Int32(1).String("a").Boolean(true),
-            ApiKey.OffsetCommit => Partition(to.String("idle").Int32(-1).String("")).Int64(0).String("note"),
-            ApiKey.OffsetFetch => Partition(to.String("idle")),
-            ApiKey.JoinGroup => to.String("g").Int32(6000).Int32(6000).String("").String("consumer").Int32(1).String("range").Bytes([1]),
-            ApiKey.Heartbeat or ApiKey.SyncGroup => to.String("g").Int32(1).String("m").Int32(1).String("m").Bytes([1]),
-            ApiKey.LeaveGroup or ApiKey.FindCoordinator => to.String("g").String("m"),
-            ApiKey.DescribeGroups or ApiKey.DeleteGroups or ApiKey.DeleteTopics => to.Int32(1).String("idle"),
-            ApiKey.CreateTopics => Configs(to.Int32(1).String("a").Int32(1).Int16(1).EmptyArray()).Int32(0).Boolean(false),
-            ApiKey.DeleteRecords => Partition(to).Int64(0),
-            ApiKey.DescribeConfigs => to.Int32(1).Int8(2).String("a").Int32(1).String("retention.ms"),
-            ApiKey.AlterConfigs => Configs(to.Int32(1).Int8(2).String("a")).Boolean(false),
-            ApiKey.CreatePartitions => to.Int32(1).String("a").Int32(2).Int32(-1).Int32(0).Boolean(false),
-            ApiKey.SaslAuthenticate => to.Bytes("\0ann\0secret"u8),
-            _ => to.String(null),
-        };
-
-        static WireWriter Partition(WireWriter to) => to.Int32(1).String("a").Int32(1).Int32(0);
-
-        static WireWriter Configs(WireWriter to) => to.Int32(1).String("retention.ms").String($"{long.MaxValue}");
+        var from = new WireReader(Convert.FromHexString("03026100020501ff8101000262026300")) { IsFlexible = true };
+        Assert.Equal([new("a", null), new("b", "c")], from.Read<ConfigValue[]>());
     }
 }

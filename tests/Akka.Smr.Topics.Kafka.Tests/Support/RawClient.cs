@@ -1,6 +1,8 @@
 using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
+using Akka.Smr.Topics.Kafka.Handlers;
+using Akka.Smr.Topics.Kafka.Messages;
 using Akka.Smr.Topics.Kafka.Wire;
 using Xunit;
 
@@ -19,12 +21,33 @@ internal sealed class RawClient : IDisposable
         using var to = new WireWriter();
         to.Int32(0).Int16((short)key).Int16(version).Int32(7).String("raw");
         body?.Invoke(to);
-        to.End();
-        return to.Written.ToArray();
+        var request = to.Written.ToArray();
+        BinaryPrimitives.WriteInt32BigEndian(request, request.Length - sizeof(int));
+        return request;
     }
 
+    public static byte[] Encode(object request, short version) => Request(ApiOf(request).Key, version, to =>
+    {
+        (to.Version, to.IsFlexible) = (version, version >= ApiOf(request).FlexibleFrom);
+        Layout.Create(request.GetType()).Write(to.NoTags(), request);
+    });
+
     public static byte[] Produce(string topic, byte[] batch, short acks = -1) =>
-        Request(ApiKey.Produce, 3, to => to.String(null).Int16(acks).Int32(0).Partitions([(topic, 0)], _ => to.Bytes(batch)));
+        Encode(new ProduceRequest("", acks, 0, [new(topic, [new(0, batch)])]), 3);
+
+    /// <summary>Sends a request, by default in its latest version, and returns the response.</summary>
+    public T Ask<T>(object request, short? version = null)
+    {
+        var api = ApiOf(request);
+        version ??= api.MaxVersion;
+        var from = Send(Encode(request, version.Value)).Response();
+        (from.Version, from.IsFlexible) = (version.Value, version >= api.FlexibleFrom);
+        if (api.Key != ApiKey.ApiVersions)
+            from.SkipTags();
+        var response = (T)Layout.Create(api.Response).Read(from)!;
+        Assert.Throws<InvalidDataException>(() => from.Int8());
+        return response;
+    }
 
     public RawClient Send(byte[] bytes)
     {
@@ -34,13 +57,13 @@ internal sealed class RawClient : IDisposable
 
     public byte[] ReadFrame() => Read(BinaryPrimitives.ReadInt32BigEndian(Read(sizeof(int))));
 
-    /// <summary>Returns the body of the next response. The reader expects a request's header, so it gets an empty one.</summary>
-    public WireReader Response() => new((byte[])[.. new byte[10], .. ReadFrame()[sizeof(int)..]]);
+    /// <summary>Returns the body of the next response.</summary>
+    public WireReader Response() => new(ReadFrame().AsMemory(sizeof(int)));
 
     public (int Error, long Offset) Produced()
     {
-        var response = Response();
-        return Assert.Single(response.Partitions((_, _) => (response.Int16(), response.Int64())));
+        var result = Response().Read<ProduceResponse>().Topics[0].Partitions[0];
+        return ((int)result.Error, result.Offset);
     }
 
     public void AssertServed() => Assert.Equal(0, Send(Request(ApiKey.ApiVersions, 0)).Response().Int16());
@@ -49,6 +72,8 @@ internal sealed class RawClient : IDisposable
         Assert.ThrowsAny<IOException>(() => Read(1)).InnerException is SocketException { SocketErrorCode: SocketError.TimedOut });
 
     public void Dispose() => _socket.Dispose();
+
+    private static Api ApiOf(object request) => Api.All.Single(api => api.Request == request.GetType());
 
     private byte[] Read(int count)
     {

@@ -23,7 +23,7 @@ internal sealed class ConsumerGroup(TopicTables tables, string name, GroupRow ro
 
     public bool IsRebalancing => row.Phase is GroupPhase.PreparingRebalance or GroupPhase.CompletingRebalance;
 
-    public bool IsUnused => row.Members.Count + row.Invited.Count + row.Topics.Count == 0 && !IsResuming;
+    public bool IsUnused => row.Members.Count + row.Invited.Count + row.Topics.Count == 0 && row.KeptUntil == 0 && !IsResuming;
 
     /// <summary>True from a fork until a group that is older than that fork has had time to commit new offsets.</summary>
     public bool IsResuming => row.AwaitsResumption || tables.Now < row.ResumesUntil;
@@ -36,9 +36,25 @@ internal sealed class ConsumerGroup(TopicTables tables, string name, GroupRow ro
 
     /// <summary>The time of the next timeout; zero for none.</summary>
     public long NextTimeout => row.Members.Concat(row.Invited).Where(static member => !member.IsWaiting)
-        .Select(static member => member.ExpiresAt).Concat(IsRebalancing ? [row.Deadline] : []).DefaultIfEmpty().Min();
+        .Select(static member => member.ExpiresAt).Concat(IsRebalancing ? [row.Deadline] : [])
+        .Concat(row.KeptUntil > 0 ? [row.KeptUntil] : []).DefaultIfEmpty().Min();
 
     public MemberState? Find(string id) => row.Members.FirstOrDefault(member => member.Id == id);
+
+    public MemberState? FindStatic(string instance) =>
+        instance.Length == 0 ? null : row.Members.FirstOrDefault(member => member.Instance == instance);
+
+    /// <summary>True if a later process has joined under a member's instance name.</summary>
+    public bool IsFenced(string id, string instance) => FindStatic(instance) is { } current && current.Id != id;
+
+    /// <summary>Gives a static member's place and assignment to its next process, which fences the previous one.</summary>
+    public void Rename(MemberState member, string id, JoinGroup command)
+    {
+        Store(id, new MemberRow(DataOf(member.Id)) { ClientId = command.ClientId, ClientHost = command.ClientHost });
+        tables.Members.Remove((name, member.Id));
+        (row.Leader, member.Id) = (row.Leader == member.Id ? id : row.Leader, id);
+        tables.Changes.Note(ChangeKey.OfGroup(name));
+    }
 
     public MemberRow DataOf(string id) => MemberRow.Parser.ParseFrom(tables.Members.Get((name, id)) ?? []);
 
@@ -46,8 +62,8 @@ internal sealed class ConsumerGroup(TopicTables tables, string name, GroupRow ro
 
     public ByteString? MetadataOf(MemberRow data) => data.Protocols.FirstOrDefault(protocol => protocol.Name == row.Protocol)?.Data;
 
-    public ErrorCode Check(string id, int generation) =>
-        Find(id) is null ? ErrorCode.UnknownMemberId : generation != row.Generation ? ErrorCode.IllegalGeneration : ErrorCode.None;
+    public ErrorCode Check(string id, int generation, string instance = "") => IsFenced(id, instance) ? ErrorCode.FencedInstanceId
+        : Find(id) is null ? ErrorCode.UnknownMemberId : generation != row.Generation ? ErrorCode.IllegalGeneration : ErrorCode.None;
 
     public void Resume()
     {
@@ -60,6 +76,13 @@ internal sealed class ConsumerGroup(TopicTables tables, string name, GroupRow ro
     {
         if (tables.Now < row.ResumesUntil)
             row.ResumesUntil = row.Members.Count == 0 ? long.MaxValue : Math.Min(row.ResumesUntil, tables.Now + ResumesMs);
+    }
+
+    /// <summary>Lets a group exist for another minute. That takes a timer, so it must not use up the room of active groups.</summary>
+    public void KeepIfUnused()
+    {
+        if (IsUnused && tables.Head.ActiveGroups < Limits.ActiveGroups / 2)
+            row.KeptUntil = tables.Now + TimeSpan.MillisecondsPerMinute;
     }
 
     public void Renew(MemberState member) => member.ExpiresAt = tables.Now + member.SessionTimeoutMs;
@@ -102,21 +125,27 @@ internal sealed class ConsumerGroup(TopicTables tables, string name, GroupRow ro
 
     public void StartGenerationIfAllJoined()
     {
-        if (!row.Members.All(static member => member.IsWaiting))
-            return;
+        if (row.Members.All(static member => member.IsWaiting))
+            StartGeneration();
+    }
 
+    /// <summary>Ends the wait for joins. A static member that has not joined stays in the group, but does not lead it.</summary>
+    public void StartGeneration()
+    {
         // Each member votes for its first protocol that all support.
         var common = row.Members.Take(1).SelectMany(static first => first.Protocols)
             .Where(protocol => row.Members.All(member => member.Protocols.Contains(protocol))).ToList();
         row.Protocol = common.MaxBy(protocol => row.Members.Count(member => member.Protocols.First(common.Contains) == protocol)) ?? "";
-        row.Leader = row.Members.FirstOrDefault()?.Id ?? "";
+        row.Leader = row.Members.FirstOrDefault(static member => member.IsWaiting)?.Id ?? "";
         row.Generation++;
         Enter(row.Members.Count == 0 ? GroupPhase.Empty : GroupPhase.CompletingRebalance);
     }
 
     /// <summary>Answers a join. If the next rebalance has begun meanwhile, the member learns that from its sync.</summary>
-    public Joined JoinReply(string id)
+    public Joined JoinReply(string id, string instance = "")
     {
+        if (IsFenced(id, instance))
+            return new Joined { Error = ErrorCode.FencedInstanceId, Generation = -1 };
         if (Find(id) is not { } member)
             return new Joined { Error = ErrorCode.UnknownMemberId, Generation = -1 };
         if (row.Phase == GroupPhase.PreparingRebalance && member.IsWaiting)
@@ -125,13 +154,13 @@ internal sealed class ConsumerGroup(TopicTables tables, string name, GroupRow ro
         foreach (var other in id == row.Leader ? row.Members : [])
         {
             if (MetadataOf(DataOf(other.Id)) is { } metadata)
-                joined.Members.Add(new NamedBytes { Name = other.Id, Data = metadata });
+                joined.Members.Add(new NamedBytes { Name = other.Id, Data = metadata, Instance = other.Instance });
         }
 
         return joined;
     }
 
-    public Synced SyncReply(string id, int generation) => (Check(id, generation), row.Phase) switch
+    public Synced SyncReply(string id, int generation, string instance) => (Check(id, generation, instance), row.Phase) switch
     {
         (not ErrorCode.None and var error, _) => new Synced { Error = error },
         (_, GroupPhase.CompletingRebalance) => new Synced { IsPending = true },

@@ -88,6 +88,7 @@ internal sealed class GroupTable(TopicTables tables, ApplyContext apply, Replica
         {
             var data = group.DataOf(state.Id);
             var member = new MemberDetails { Member = state.Id, ClientId = data.ClientId, ClientHost = data.ClientHost };
+            member.Instance = state.Instance;
             if (isStable && (query.MaxBytes == 0 || data.CalculateSize() <= query.MaxBytes))
                 (member.Metadata, member.Assignment) = (group.MetadataOf(data), data.Assignment);
             if ((bytes += member.CalculateSize()) > Limits.PageBytes && details.Members.Count > 0)

@@ -23,7 +23,7 @@ internal sealed class OffsetTable(TopicTables tables, GroupTable groups)
         var (group, reply) = (groups.LoadFor(command.Group, command.Member), new Committed());
         var refusal = !GroupTable.IsValidName(command.Group) ? ErrorCode.InvalidGroupId
             : command is { Generation: < 0, Member: "" } && group.Row.Members.Count == 0 ? ErrorCode.None
-            : group.Check(command.Member, command.Generation);
+            : group.Check(command.Member, command.Generation, command.Instance);
         if (refusal == ErrorCode.None && group.Row.Phase == GroupPhase.CompletingRebalance)
             refusal = ErrorCode.RebalanceInProgress;
         if (refusal != ErrorCode.None)
@@ -86,9 +86,40 @@ internal sealed class OffsetTable(TopicTables tables, GroupTable groups)
             tables.Offsets.RemoveRange((topic.Id, name, 0), (topic.Id, name, int.MaxValue));
         group.Row.Topics.Clear();
         group.Row.Invited.Clear();
-        (group.Row.AwaitsResumption, group.Row.ResumesUntil) = (false, 0);
+        (group.Row.AwaitsResumption, group.Row.ResumesUntil, group.Row.KeptUntil) = (false, 0, 0);
         groups.Save(group);
         return new Ack();
+    }
+
+    /// <summary>Deletes offsets in the topics to which no member subscribes.</summary>
+    public OffsetsDeleted Delete(DeleteOffsets command)
+    {
+        var (name, group, reply) = (command.Group, groups.Load(command.Group), new OffsetsDeleted());
+        if (group.IsUnused)
+            return new OffsetsDeleted { Error = ErrorCode.GroupIdNotFound };
+        if (group.Row is { Members.Count: > 0, ProtocolType: not ConsumerProtocol.Type })
+            return new OffsetsDeleted { Error = ErrorCode.NonEmptyGroup };
+        var subscribed = ConsumerProtocol.TopicsOf(group.Row.Members.SelectMany(member => group.DataOf(member.Id).Protocols));
+        foreach (var offset in command.Offsets)
+        {
+            var partition = tables.FindPartition(offset.Topic, offset.Partition);
+            reply.Errors.Add(partition is null ? ErrorCode.UnknownTopicOrPartition
+                : subscribed.Contains(offset.Topic) ? ErrorCode.GroupSubscribedToTopic
+                : ErrorCode.None);
+            if (reply.Errors[^1] != ErrorCode.None)
+                continue;
+
+            // A native member then starts at the oldest record, and does not take earlier ones for missed.
+            var id = partition!.Topic.Id;
+            group.Row.BegunTopics.Remove(id);
+            tables.Offsets.Remove((id, name, offset.Partition));
+            if (tables.Offsets.Scan((id, name, 0), (id, name, int.MaxValue), 1).Count == 0)
+                group.Row.Topics.Remove(offset.Topic);
+        }
+
+        group.KeepIfUnused();
+        groups.Save(group);
+        return reply;
     }
 
     public OffsetPage List(ListOffsets query)

@@ -1,8 +1,9 @@
 using System.Buffers.Binary;
 using System.Text;
+using Akka.Smr.Topics.Protos;
 using Google.Protobuf;
 
-namespace Akka.Smr.Topics.Clients;
+namespace Akka.Smr.Topics.Model;
 
 /// <summary>
 /// The subscriptions and assignments that Kafka's consumers exchange through their group. It writes version 0, and reads the fields with
@@ -27,6 +28,9 @@ internal static class ConsumerProtocol
             topics.Add(topic);
         return topics;
     }
+
+    public static HashSet<string> TopicsOf(IEnumerable<NamedBytes> protocols) =>
+        [.. protocols.SelectMany(static protocol => ReadSubscription(protocol.Data))];
 
     public static List<(string Topic, int Partition)> ReadAssignment(ByteString bytes)
     {

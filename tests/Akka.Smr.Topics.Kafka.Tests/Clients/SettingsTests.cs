@@ -1,0 +1,133 @@
+using Akka.Smr.Topics.Batches;
+using Akka.Smr.Topics.Kafka.Tests.Support;
+using Confluent.Kafka;
+using Confluent.Kafka.Admin;
+using Xunit;
+using static Akka.Smr.Topics.Kafka.Tests.Support.KafkaClients;
+
+namespace Akka.Smr.Topics.Kafka.Tests.Clients;
+
+/// <summary>Changes topic settings with Confluent.Kafka, and observes their effects.</summary>
+public sealed class SettingsTests(KafkaNode node) : IClassFixture<KafkaNode>, IDisposable
+{
+    private readonly IAdminClient _admin = Admin(node.Server);
+
+    private TopicsClient Native => ReplicatedTopics.Get(node.System).Client();
+
+    [Fact]
+    public async Task Stated_settings_are_read_back_until_they_are_deleted_or_the_native_client_replaces_them()
+    {
+        var topic = await NewTopic("retention.ms=604800000", "segment.ms=5", "min.insync.replicas=1");
+        await Change(_admin, topic, AlterConfigOpType.Append, "cleanup.policy=compact");
+        await Change(_admin, topic, AlterConfigOpType.Delete, "min.insync.replicas=");
+        Assert.Equal(["cleanup.policy=delete,compact", "retention.ms=604800000", "segment.ms=5"], await Own(_admin, topic));
+
+        await Native.Alter(topic, options: new TopicOptions { RetentionBytes = 7 });
+        Assert.Equal(["cleanup.policy=delete", "retention.bytes=7", "retention.ms=604800000", "segment.ms=5"], await Own(_admin, topic));
+
+        await Native.Delete(topic);
+        await Native.Create(topic, 1);
+        Assert.Empty(await Own(_admin, topic));
+    }
+
+    [Fact]
+    public async Task Concurrent_changes_of_different_settings_all_take_effect()
+    {
+        var topic = await NewTopic();
+        string[] names = ["flush.ms", "retention.bytes", "retention.ms", "segment.bytes", "segment.ms"];
+        var clients = Array.ConvertAll(names, _ => new RawClient(node.Server));
+        foreach (var (client, name) in clients.Zip(names))
+            client.Send(RawClient.Encode(new Messages.IncrementalAlterConfigsRequest([new(2, topic, [new(name, 0, "99")])], false), 0));
+        foreach (var client in clients)
+        {
+            client.ReadFrame();
+            client.Dispose();
+        }
+
+        Assert.Equal(names.Select(static name => $"{name}=99"), await Own(_admin, topic));
+    }
+
+    [Fact]
+    public async Task Batch_above_the_topics_limit_is_refused()
+    {
+        var topic = await NewTopic("max.message.bytes=500");
+        using var producer = Producer(node.Server, "enable.idempotence=false");
+        await producer.Send(topic, "key", new string('x', 400));
+        var refused = await Assert.ThrowsAnyAsync<KafkaException>(() => producer.Send(topic, "key", new string('x', 500)));
+        Assert.Equal(ErrorCode.MsgSizeTooLarge, refused.Error.Code);
+    }
+
+    [Fact]
+    public async Task Batches_are_stored_with_the_topics_current_codec()
+    {
+        var (topic, value) = (await NewTopic(), new string('x', 1000));
+        using var producer = Producer(node.Server, "compression.type=gzip");
+        foreach (var codec in "lz4 uncompressed snappy zstd producer".Split(' '))
+        {
+            await Change(_admin, topic, AlterConfigOpType.Set, $"compression.type={codec}");
+            await producer.Send(topic, "key", value);
+        }
+
+        var fetched = await node.Gateway.Records.Fetch([new() { Topic = topic }], 1 << 20, 1, TimeSpan.Zero);
+        Assert.Equal(
+            [BatchCodec.Lz4, BatchCodec.None, BatchCodec.Snappy, BatchCodec.Zstd, BatchCodec.Gzip],
+            fetched[0].Batches.Select(static batch => new RecordBatch(batch.Span).Codec));
+        Assert.Equal(Enumerable.Repeat(value, 5), ReadToEnd(node.Server, topic).Select(static record => record.Message.Value));
+    }
+
+    [Fact]
+    public async Task Append_time_replaces_the_producers_timestamps_and_survives_compaction_within_the_maximum_lag()
+    {
+        var topic = await NewTopic("message.timestamp.type=LogAppendTime", "cleanup.policy=compact", "max.compaction.lag.ms=1");
+        using var client = new RawClient(node.Server);
+        var batch = BatchWriter.Write([new(0, 1, [65], [65], []), new(1, 2, [65], [66], [])]);
+        var produced = client.Ask<Messages.ProduceResponse>(new Messages.ProduceRequest("", -1, 0, [new(topic, [new(0, batch)])]));
+        var time = produced.Topics[0].Partitions[0].AppendTime;
+        Assert.InRange(time, 3, long.MaxValue);
+
+        await Polling.Until("compaction", () => node.FirstPartition(topic), partition => partition.Bytes < batch.Length);
+        Assert.Equal(new Timestamp(time, TimestampType.LogAppendTime), Assert.Single(ReadToEnd(node.Server, topic)).Message.Timestamp);
+        Assert.Equal(1, (await node.Gateway.Records.FindTime(topic, 0, time)).Offset);
+    }
+
+    [Fact]
+    public async Task Under_a_held_level_only_the_settings_of_the_previous_release_are_applied()
+    {
+        await using var held = new KafkaNode("smr-upgrade.hold-feature-level = 7");
+        var topic = await held.NewTopic();
+        using var admin = Admin(held.Server);
+        await Change(admin, topic, AlterConfigOpType.Set, "retention.ms=5", "segment.ms=5");
+        var refused = await Assert.ThrowsAsync<IncrementalAlterConfigsException>(
+            () => Change(admin, topic, AlterConfigOpType.Set, "message.timestamp.type=LogAppendTime"));
+
+        Assert.Matches("feature level 8", refused.Results[0].Error.Reason);
+        Assert.Equal(["retention.ms=5"], await Own(admin, topic));
+        using var client = new RawClient(held.Server);
+        var deleted = client.Ask<Messages.OffsetDeleteResponse>(new Messages.OffsetDeleteRequest("g", []));
+        Assert.Equal(Wire.KafkaError.UnsupportedVersion, deleted.Error);
+    }
+
+    public void Dispose() => _admin.Dispose();
+
+    private static ConfigResource Resource(string topic) => new() { Type = ResourceType.Topic, Name = topic };
+
+    private static async Task Change(IAdminClient admin, string topic, AlterConfigOpType operation, params string[] settings)
+    {
+        var entries = settings.Select(static setting => setting.Split('='))
+            .Select(pair => new ConfigEntry { Name = pair[0], Value = pair[1], IncrementalOperation = operation });
+        await admin.IncrementalAlterConfigsAsync(new() { [Resource(topic)] = [.. entries] });
+    }
+
+    private static async Task<IEnumerable<string>> Own(IAdminClient admin, string topic) =>
+        (await admin.DescribeConfigsAsync([Resource(topic)]))[0].Entries.Values
+            .Where(static entry => entry.Source == ConfigSource.DynamicTopicConfig).Select(static entry => $"{entry.Name}={entry.Value}")
+            .Order(StringComparer.Ordinal);
+
+    private async Task<string> NewTopic(params string[] settings)
+    {
+        var topic = await node.NewTopic();
+        if (settings.Length > 0)
+            await Change(_admin, topic, AlterConfigOpType.Set, settings);
+        return topic;
+    }
+}
