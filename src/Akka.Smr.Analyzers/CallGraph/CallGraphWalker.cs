@@ -62,6 +62,8 @@ internal sealed class CallGraphWalker
         var replying = _handlers.Where(handler => handler.Kind is HandlerKinds.Command or HandlerKinds.Query);
         new IgnoredAttributes(_code, _implementations, stored, _report)
             .Check(_functions.Values, replying.Select(handler => _functions[handler.Symbol]));
+        new LostReferences(_code, _implementations, stored, _report)
+            .Check(_functions.Values, _visited.TryGetValue(HandlerKinds.Snapshot, out var restoring) ? restoring : []);
     }
 
     private void ReportFindings(List<Step> steps)

@@ -31,6 +31,10 @@ internal sealed class Code(Compilation compilation, bool hasCultures, AnalyzerCo
     public bool HasDeterministicCommands(SyntaxTree file) =>
         options.GetOptions(file).TryGetValue(DeterministicCommands, out var text) && bool.TryParse(text, out var isSet) && isSet;
 
+    /// <summary>Returns true if this project declares the symbol. An IDE also has the source of other projects.</summary>
+    public bool Declares(ISymbol symbol) =>
+        symbol.IsInSource() && SymbolEqualityComparer.Default.Equals(symbol.ContainingAssembly, compilation.Assembly);
+
     /// <summary>Records a message type that a handler accepts.</summary>
     public void AddMessage(ITypeSymbol type) => _messages.Add(type);
 

@@ -9,14 +9,14 @@ internal static class SerializedMembers
     private const int MaxTypes = 200;
 
     /// <summary>Returns the type itself and, recursively, the types of its parts.</summary>
-    public static IEnumerable<ITypeSymbol> TypesIn(ITypeSymbol whole)
+    public static IEnumerable<ITypeSymbol> TypesIn(ITypeSymbol whole, Func<ITypeSymbol, IEnumerable<ITypeSymbol>>? partsOf = null)
     {
         var seen = new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default) { whole };
         for (var pending = new Queue<ITypeSymbol>([whole]); pending.Count > 0;)
         {
             var type = pending.Dequeue();
             yield return type;
-            foreach (var part in PartsOf(type))
+            foreach (var part in (partsOf ?? PartsOf)(type))
             {
                 if (seen.Count < MaxTypes && seen.Add(part))
                     pending.Enqueue(part);

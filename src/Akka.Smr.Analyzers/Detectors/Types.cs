@@ -17,6 +17,13 @@ internal static class Types
         type?.ContainingNamespace?.ToDisplayString() is { } own && own.StartsWith(space, StringComparison.Ordinal)
             && (own.Length == space.Length || own[space.Length] == '.');
 
+    /// <summary>Returns a type and its base classes, without <see cref="object"/>.</summary>
+    public static IEnumerable<INamedTypeSymbol> WithBaseTypes(this INamedTypeSymbol type)
+    {
+        for (var level = type; level is { SpecialType: not SpecialType.System_Object }; level = level.BaseType)
+            yield return level;
+    }
+
     /// <summary>Returns the underlying type of a nullable value type, and otherwise the type itself.</summary>
     public static ITypeSymbol? WithoutNullable(this ITypeSymbol? type) =>
         type is INamedTypeSymbol { OriginalDefinition.SpecialType: SpecialType.System_Nullable_T } nullable

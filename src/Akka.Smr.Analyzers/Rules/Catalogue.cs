@@ -125,5 +125,6 @@ internal static class Catalogue
         StaticStateDescriptor, HashCodeDescriptor, OrderDescriptor, FormattingDescriptor, ComparisonDescriptor, TimeZoneDescriptor,
         CommandContextDescriptor, StateRules.LostContent, StateRules.Mutation, StateRules.CopiedState, StateRules.AggregateField,
         DiscardedTransaction.Descriptor, RuleLevel.Invalid, StateRules.IgnoredAttribute, StaticCompute.Descriptor,
+        StateRules.CopiedInstance, StateRules.LostSubscriber,
     ];
 }

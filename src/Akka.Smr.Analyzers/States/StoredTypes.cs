@@ -33,11 +33,12 @@ internal sealed class StoredTypes(Code code, Implementations implementations, Re
     /// <summary>Hyperion is commonly bound to all types, and serializes private fields.</summary>
     public bool MayUseHyperion => code.Compilation.ReferencedAssemblyNames.Any(assembly => assembly.Name == "Akka.Serialization.Hyperion");
 
-    /// <summary>The identifiers in the project's own serializers and JSON converters.</summary>
+    /// <summary>The identifiers in the project's own serializers, JSON converters and surrogates.</summary>
     private HashSet<string> NamesInSerializers => _namesInSerializers ??=
     [
         .. implementations.Types
-            .Where(type => type.IsOrDerivesFrom("Akka.Serialization.Serializer") || type.IsOrDerivesFrom("Newtonsoft.Json.JsonConverter"))
+            .Where(type => type.IsOrDerivesFrom("Akka.Serialization.Serializer") || type.IsOrDerivesFrom("Newtonsoft.Json.JsonConverter")
+                || type.IsOrDerivesFrom("Hyperion.Surrogate"))
             .SelectMany(type => type.DeclaringSyntaxReferences)
             .SelectMany(reference => reference.GetSyntax(code.Cancellation).DescendantTokens())
             .Select(token => token.ValueText),
@@ -109,7 +110,7 @@ internal sealed class StoredTypes(Code code, Implementations implementations, Re
 
         if (type.TypeKind == TypeKind.Interface)
             return;
-        if (!type.IsAbstract && IsOwn(type))
+        if (!type.IsAbstract && code.Declares(type))
         {
             foreach (var lost in new HiddenMembers(type.OriginalDefinition, code).Lost())
             {
@@ -122,8 +123,9 @@ internal sealed class StoredTypes(Code code, Implementations implementations, Re
         {
             foreach (var member in declaring.GetMembers().Where(member => !member.IsCache() && !member.HasAttribute("JsonConverter")))
             {
+                var location = code.Declares(member) ? member.Locations[0] : origin.Location;
                 if (SerializedMembers.TypeOf(member) is { } part)
-                    Visit(part, new Origin(origin.Root, NameOf(member), IsOwn(member) ? member.Locations[0] : origin.Location), depth);
+                    Visit(part, new Origin(origin.Root, NameOf(member), location), depth);
             }
         }
     }
@@ -140,8 +142,6 @@ internal sealed class StoredTypes(Code code, Implementations implementations, Re
         || type.AllInterfaces.Any(one => one.Is("System.Runtime.Serialization.ISerializable") || one.Is("Akka.Util.ISurrogated")
             || one.Is("Google.Protobuf.IMessage") || (!one.IsIn("System") && NamesInSerializers.Contains(one.Name)))
         || (type.BaseType is { } inherited && !inherited.IsIn("System") && HasOwnSerializer(inherited));
-
-    private bool IsOwn(ISymbol symbol) => symbol.IsInSource() && symbol.ContainingAssembly.IsSame(code.Compilation.Assembly);
 
     private static string NameOf(ISymbol member) => $"{member.ContainingType.Name}.{member.Name}";
 
