@@ -22,6 +22,10 @@ type Weight = Unknown | Kilos of int
 
 type ExactWeight = Unknown | Kilos of float
 
+type Load = Pallet of height: float * kilos: int | Sack of height: float * kilos: float
+
+type ExactLoad = Pallet of height: float * kilos: float | Sack of height: float * kilos: float
+
 type Size = Small | Large
 
 type NewSize = Small | Large | Huge

@@ -20,7 +20,7 @@ internal sealed class EventSamples(Akka.Serialization.Serialization serializatio
 
     private readonly Dictionary<Type, RequiredMessage> _byType = [];
     private readonly UsedPaths _paths = new();
-    private readonly UsedValues _values = new();
+    private readonly UsedValues _values = new(serialization);
     private byte[] _loggedInitialState = [];
 
     /// <summary>Returns the question about an event with a new kind of value; null for any other event.</summary>

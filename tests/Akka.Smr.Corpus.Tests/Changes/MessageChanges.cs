@@ -14,6 +14,10 @@ public static class MessageChanges
 
     public enum NewCarrier { Post, Express }
 
+    public enum Speed { Slow }
+
+    public enum NewSpeed { Slow, Fast }
+
     public static Change AddMember => OfEvent("add-event-member", n => new WithShop(n, "Oslo"), e => e.Amount);
 
     public static Change Rename => OfEvent("event-former-name", n => new Renamed(n), e => e.Price);
@@ -43,17 +47,24 @@ public static class MessageChanges
             OfAmounts("new-enum-member", n => new Hurried(n, n % 2 == 0 ? NewCarrier.Express : NewCarrier.Post), e => e.Amount))
         .Expecting(HeldBack, HeldBack);
 
-    public static Change UseNewEnumMemberInSubtype
-    {
-        get
-        {
-            var row = WithLateValue<Delivery, Delivery>(
-                "new-enum-member-in-subtype", new ByCarrier(Carrier.Post), new ByNewCarrier(NewCarrier.Post),
-                new ByNewCarrier(NewCarrier.Express));
-            row.Subtypes.Add(typeof(ByNewCarrier), typeof(ByCarrier));
-            return row;
-        }
-    }
+    public static Change UseNewEnumMemberInSubtype => WithLateValue<Delivery, Delivery>(
+        "new-enum-member-in-subtype", new ByCarrier(Carrier.Post), new ByNewCarrier(NewCarrier.Post), new ByNewCarrier(NewCarrier.Express))
+        .Replacing<ByCarrier, ByNewCarrier>();
+
+    public static Change UseNewEnumMemberInObject =>
+        WithLateValue<object, object>("new-enum-member-in-object", Speed.Slow, NewSpeed.Slow, NewSpeed.Fast).Replacing<Speed, NewSpeed>();
+
+    public static Change UseNewEnumMemberInUntypedRecord => WithLateValue<object[], object[]>(
+        "new-enum-member-in-untyped", [new Label(Carrier.Post)], [new NewLabel(NewCarrier.Post)], [new NewLabel(NewCarrier.Express)])
+        .Replacing<Label, NewLabel>();
+
+    public static Change UseFractionInSecondField => WithLateValue(
+        "fraction-in-second-field", Orders.Load.NewPallet(1.5, 2), Orders.ExactLoad.NewPallet(1.5, 2),
+        Orders.ExactLoad.NewPallet(1.5, 2.5));
+
+    public static Change UseFractionInOtherCase => WithLateValue<Orders.Load[], Orders.ExactLoad[]>(
+        "fraction-in-other-case", [Orders.Load.NewSack(1, 2.5)], [Orders.ExactLoad.NewSack(1, 2.5), Orders.ExactLoad.NewPallet(1, 2)],
+        [Orders.ExactLoad.NewPallet(1, 2.5)]);
 
     public static Change UseFractionInUnion =>
         WithLateValue("fraction-in-union", Orders.Weight.NewKilos(2), Orders.ExactWeight.NewKilos(2), Orders.ExactWeight.NewKilos(2.5));
@@ -70,6 +81,10 @@ public static class MessageChanges
     public sealed record Before<T>(int Amount, T Value);
 
     public sealed record After<T>(int Amount, T Value);
+
+    public sealed record Label(Carrier Carrier);
+
+    public sealed record NewLabel(NewCarrier Carrier);
 
     public abstract record Delivery;
 

@@ -42,10 +42,24 @@ public static class SerializerChanges
         Keeping("pack-enum", n => new PostedOldBuild(n, (ModeOldBuild)ModeOf(n)), e => $"{e.Number} {e.Mode:D}"),
         Keeping("pack-enum", n => new PostedNewBuild(n, ModeOf(n)), e => $"{e.Number} {e.Mode:D}"));
 
+    // The old build finds no VoucherOldBuild.
+    public static Change UseNewSubtypeUnderHyperion => new Change(
+        OfAmounts("hyperion-subtype", n => new Tendered(n, new Cash()), e => e.Sum),
+        OfAmounts("hyperion-subtype", n => new Tendered(n, n == Rollout.LateCommand ? new VoucherNewBuild() : new Cash()), e => e.Sum))
+        .Expecting(HeldBack, HeldBack);
+
     private static ModeNewBuild ModeOf(int step) => step == Rollout.LateCommand ? ModeNewBuild.Express : ModeNewBuild.Post;
 
     private static DomainModel Keeping<T>(string name, Func<int, T> step, Func<T, string> show)
         where T : notnull => Of(name, () => step(0), step, (_, last) => last, show);
+
+    public abstract record Tender;
+
+    public sealed record Cash : Tender;
+
+    public sealed record VoucherNewBuild : Tender;
+
+    public sealed record Tendered(int Sum, Tender Tender) : IHyperion;
 
     public sealed record PayOldBuild(int Sum, int Fees) : IHyperion;
 

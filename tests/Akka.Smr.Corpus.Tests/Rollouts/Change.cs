@@ -22,7 +22,7 @@ public sealed record Change(DomainModel Old, DomainModel New)
     public Props? NewAggregate { get; init; }
 
     /// <summary>The old type of each changed subtype inside the state or the event.</summary>
-    public Dictionary<Type, Type> Subtypes { get; } = [];
+    public Dictionary<Type, Type> Subtypes { get; private init; } = [];
 
     /// <summary>The old type that each changed type stands for.</summary>
     public IEnumerable<KeyValuePair<Type, Type>> Originals => New.GetType().GenericTypeArguments
@@ -37,6 +37,9 @@ public sealed record Change(DomainModel Old, DomainModel New)
             .Select(static property => (Change)property.GetValue(null)!)
             .OrderBy(static row => row.Name, StringComparer.Ordinal),
     ];
+
+    /// <summary>Returns this row with one more of the <see cref="Subtypes"/>.</summary>
+    public Change Replacing<TOld, TNew>() => this with { Subtypes = new(Subtypes) { [typeof(TNew)] = typeof(TOld) } };
 
     /// <summary>Returns this row with its verdicts.</summary>
     public Change Expecting(ChangeVerdict aggregate, ChangeVerdict? actor) => this with { AsAggregate = aggregate, AsActor = actor };

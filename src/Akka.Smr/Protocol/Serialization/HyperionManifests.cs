@@ -23,6 +23,7 @@ internal sealed class HyperionManifests(HyperionLayout layout)
     public const int SerializerId = -5;
 
     private const byte Marker = 251;
+    private const byte MarkerWithoutFields = 255;
     private const byte ByteArrayMarker = 9;
     private const int MaxNameBytes = 4096;
 
@@ -50,6 +51,26 @@ internal sealed class HyperionManifests(HyperionLayout layout)
                 manifests.Check(body.Slice(at, length));
             at += Math.Max(length, 1);
         }
+    }
+
+    /// <summary>Returns the next name of a type in a payload, and advances past it. The name is empty at the end.</summary>
+    public static ReadOnlySpan<byte> NextTypeName(scoped ref ReadOnlySpan<byte> rest)
+    {
+        while (rest.IndexOfAny(Marker, MarkerWithoutFields) is >= 0 and var at)
+        {
+            var start = rest = rest[(at + 1)..];
+            var after = start;
+
+            // A negative number before a small one resembles a manifest, but no name with an assembly follows it.
+            if (TryReadName(ref after, names: null) && start[sizeof(int)..^after.Length] is var name
+                && name.Contains((byte)',') && !name.ContainsAnyInRange((byte)0, (byte)(' ' - 1)))
+            {
+                rest = after;
+                return name;
+            }
+        }
+
+        return [];
     }
 
     // No public member finds a serializer by its id. Without the settings, a type under a name override is not checked.

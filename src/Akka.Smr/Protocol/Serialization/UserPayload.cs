@@ -74,6 +74,10 @@ internal static class UserPayload
     /// <summary>Returns the <see cref="UserJson"/> of a payload; empty if it has another format.</summary>
     public static ReadOnlySpan<byte> JsonOf(ReadOnlySpan<byte> payload) => payload is [OfJson, .. var json] ? json : [];
 
+    /// <summary>Returns true if Hyperion has written the payload.</summary>
+    public static bool IsOfHyperion(ReadOnlySpan<byte> payload) =>
+        HeadOf(payload).Length >= HeaderBytes && BinaryPrimitives.ReadInt32LittleEndian(payload[1..]) == HyperionManifests.SerializerId;
+
     /// <summary>Returns true if the payload is JSON of the fourth format.</summary>
     public static bool HasAllMembers(ReadOnlySpan<byte> payload) => payload is [OfJson, UserJson.CompleteMark, ..];
 

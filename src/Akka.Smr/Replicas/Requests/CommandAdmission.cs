@@ -27,7 +27,7 @@ internal sealed class CommandAdmission
     private readonly ReplicaContext _host;
     private readonly CommandHandler _requests;
     private readonly CommandSupportTable _supportTable;
-    private readonly UsedValues _values = new();
+    private readonly UsedValues _values;
     private readonly DecodedCommandCache _decodedCommands = new();
     private readonly List<Proposal> _proposals = [];
     private readonly List<CommandCandidate> _candidates = [];
@@ -43,6 +43,7 @@ internal sealed class CommandAdmission
         _versions = versions;
         _host = incarnation.Host;
         _requests = requests;
+        _values = new UsedValues(_host.Context.System.Serialization);
         _supportTable = new CommandSupportTable(ReplyTimeout);
         Capacity = new CapacityRefusals(_host.Settings);
     }

@@ -21,6 +21,16 @@ internal sealed class Subtypes(IEnumerable<Type> declared)
             .Select(found => found.IsGenericTypeDefinition ? WithArgumentsOf(type, found) : found).OfType<Type>()
             .Where(type.IsAssignableFrom).OrderBy(static found => found.AssemblyQualifiedName, StringComparer.Ordinal);
 
+    /// <summary>Returns the declared types of all members and items that an object may contain, and their subtypes.</summary>
+    public IEnumerable<Type> TypesInside(Type root) => TypeSearch.From(PartsOf(root), type => PartsOf(type).Concat(Of(type)));
+
+    private static IEnumerable<Type> PartsOf(Type type) => TypeModel.Of(type) switch
+    {
+        { Kind: TypeKind.Collection } model => [model.Collection.ItemType],
+        _ when KnownTypes.IsLibrary(type) => type.GenericTypeArguments,
+        var model => model.Content.Select(static member => member.Type),
+    };
+
     private static IEnumerable<Assembly> AssembliesOf(Type type) => type.GetElementType() is { } element
         ? AssembliesOf(element)
         : type.GenericTypeArguments.SelectMany(AssembliesOf)

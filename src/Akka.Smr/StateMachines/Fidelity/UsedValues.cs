@@ -11,10 +11,10 @@ namespace Akka.Smr.StateMachines.Fidelity;
 /// <summary>
 /// Records which kinds of values the JSON of logged messages has had at each member: the name of an enum's member, a named instance or a
 /// union's case, a subtype, a fraction, a number beyond <see cref="int"/>, or a null. Older code may be unable to read one, so a leader
-/// asks its members about the first. It is not thread-safe.
+/// asks its members about the first. Of Hyperion's messages it records the types. It is not thread-safe.
 /// </summary>
 [ExtensionApi]
-internal sealed class UsedValues
+internal sealed class UsedValues(Akka.Serialization.Serialization serialization)
 {
     // The member names of a JSON document are data, so there can be any number. Further values cause no question.
     private const int MaxValues = 4096;
@@ -23,6 +23,8 @@ internal sealed class UsedValues
     private static readonly JsonReaderOptions Options = new() { MaxDepth = 2 * UserJson.MaxNestingDepth };
 
     private readonly Dictionary<Type, Kinds> _kinds = [];
+    private readonly Dictionary<ulong, Kinds> _kindsByName = [];
+    private readonly Stack<ValuePlace> _outerPlaces = [];
     private readonly HashSet<ulong> _names = [];
     private readonly HashSet<ulong> _used = [];
     private readonly HashSet<ulong> _asked = [];
@@ -37,6 +39,11 @@ internal sealed class UsedValues
         Names = 1,
         Numbers = 2,
         Nulls = 4,
+        Subtypes = 8,
+
+        // A member such as an object, whose value may be an array of its type and its content.
+        Untyped = 16,
+        All = Names | Numbers | Nulls | Subtypes | Untyped,
     }
 
     /// <summary>True if <see cref="FindNew"/> has found a value that no logged message has had since.</summary>
@@ -45,9 +52,10 @@ internal sealed class UsedValues
     private static CultureInfo Invariant => CultureInfo.InvariantCulture;
 
     /// <summary>Returns a hash of a message's new kinds of values, which is a multiple of four. It is zero if there are none.</summary>
+    /// <remarks>This node must have read the payload.</remarks>
     public ulong FindNew(Type type, ReadOnlySpan<byte> payload)
     {
-        if (_used.Count + _asked.Count >= MaxValues || !UserPayload.HasAllMembers(payload))
+        if (_used.Count + _asked.Count >= MaxValues || !CanScan(payload))
             return 0;
         if (!_kinds.TryGetValue(type, out var kinds))
             _kinds[type] = kinds = KindsIn(type);
@@ -67,9 +75,9 @@ internal sealed class UsedValues
     /// <summary>Records a logged message.</summary>
     public void Add(ReadOnlySpan<byte> payload)
     {
-        if (!UserPayload.HasAllMembers(payload))
+        if (!CanScan(payload))
             return;
-        Scan(payload, Kinds.Names | Kinds.Numbers | Kinds.Nulls);
+        Scan(payload, Kinds.All);
         foreach (var value in _found)
         {
             if (_asked.Remove(value))
@@ -77,20 +85,16 @@ internal sealed class UsedValues
         }
     }
 
+    private static bool CanScan(ReadOnlySpan<byte> payload) => UserPayload.HasAllMembers(payload) || UserPayload.IsOfHyperion(payload);
+
     private static ulong Hash(ReadOnlySpan<byte> text) => PartsHash.Append(0, text);
 
     // A member may have subtypes in an assembly that is not searched.
     private static Kinds KindsOf(Type declared) => Nullable.GetUnderlyingType(declared) is { } value ? Kinds.Nulls | KindsOf(value)
         : Type.GetTypeCode(declared) is >= TypeCode.UInt32 and <= TypeCode.Decimal ? Kinds.Numbers
-        : !declared.IsSealed && TypeModel.Of(declared).Kind == TypeKind.Composite ? Kinds.Names | Kinds.Numbers
+        : PolymorphicValueConverter.AppliesTo(declared) ? Kinds.All & ~Kinds.Nulls
+        : !declared.IsSealed && TypeModel.Of(declared).Kind == TypeKind.Composite ? Kinds.Names | Kinds.Numbers | Kinds.Subtypes
         : Kinds.None;
-
-    private static IEnumerable<Type> PartsOf(Type type) => TypeModel.Of(type) switch
-    {
-        { Kind: TypeKind.Collection } model => [model.Collection.ItemType],
-        _ when KnownTypes.IsLibrary(type) => type.GenericTypeArguments,
-        var model => model.Content.Select(static member => member.Type),
-    };
 
     // F# lists the cases of a union as the constants of a nested class.
     private static IEnumerable<string> NamesOf(Type type) => type.IsEnum
@@ -100,44 +104,37 @@ internal sealed class UsedValues
 
     private Kinds KindsIn(Type root)
     {
-        var subtypes = new Subtypes([root]);
-        var parts = TypeSearch.From(PartsOf(root), type => PartsOf(type).Concat(subtypes.Of(type))).ToList();
+        var parts = new Subtypes([root]).TypesInside(root).ToList();
         var names = parts.Append(root).SelectMany(NamesOf).ToList();
         _names.UnionWith(names.Select(static name => Hash(Encoding.UTF8.GetBytes(name))));
         return parts.Aggregate(names is [] ? Kinds.None : Kinds.Names, static (all, part) => all | KindsOf(part));
+    }
+
+    /// <summary>Returns the kinds in a type that a payload names, to which no declaration may lead; null for any other text.</summary>
+    private Kinds? KindsInNamed(ReadOnlySpan<byte> text)
+    {
+        var name = Hash(text);
+        if (_kindsByName.TryGetValue(name, out var kinds))
+            return kinds;
+        return _kindsByName.Count < MaxValues && UserJson.Of(serialization).ResolvedTypes.Find(Encoding.UTF8.GetString(text)) is { } type
+            ? _kindsByName[name] = KindsIn(type)
+            : null;
     }
 
     /// <summary>Finds the values that are not in use yet.</summary>
     private void Scan(ReadOnlySpan<byte> payload, Kinds kinds)
     {
         _found.Clear();
-        var reader = new Utf8JsonReader(UserPayload.JsonOf(payload), Options);
-        var (root, member, isType) = (0UL, 0UL, false);
+        if (UserPayload.IsOfHyperion(payload))
+        {
+            while (kinds.HasFlag(Kinds.Subtypes) && HyperionManifests.NextTypeName(ref payload) is { IsEmpty: false } name)
+                Found(0, Hash(name));
+            return;
+        }
+
         try
         {
-            // Marks follow the root.
-            while (reader.Read() && (reader.CurrentDepth > 0 || reader.TokenType is JsonTokenType.StartObject or JsonTokenType.StartArray))
-            {
-                var text = reader.ValueSpan;
-                if (reader.CurrentDepth == 0)
-                {
-                    // A root with a converter is an array of its type and its value.
-                    isType = true;
-                }
-                else if (reader.TokenType == JsonTokenType.PropertyName)
-                {
-                    isType = text.SequenceEqual("$type"u8);
-                    member = text is [(byte)'$', ..] ? member : Fingerprint.Append(root, Hash(text));
-                }
-                else if (isType && root == 0)
-                {
-                    (root, isType) = (Hash(text), false);
-                }
-                else
-                {
-                    Classify(reader.TokenType, text, isType ? root : member, isType, kinds);
-                }
-            }
+            ScanJson(new Utf8JsonReader(UserPayload.JsonOf(payload), Options), kinds);
         }
         catch (JsonException)
         {
@@ -145,7 +142,68 @@ internal sealed class UsedValues
         }
     }
 
-    private void Classify(JsonTokenType token, ReadOnlySpan<byte> text, ulong member, bool isType, Kinds kinds)
+    private void ScanJson(Utf8JsonReader reader, Kinds kinds)
+    {
+        _outerPlaces.Clear();
+        var (root, place) = (0UL, default(ValuePlace));
+        ReadOnlySpan<byte> property = [];
+
+        // Marks follow the root.
+        while (reader.Read() && (reader.CurrentDepth > 0 || reader.TokenType is JsonTokenType.StartObject or JsonTokenType.StartArray))
+        {
+            var text = reader.ValueSpan;
+            switch (reader.TokenType)
+            {
+                case JsonTokenType.PropertyName:
+                    if ((property = text) is not [(byte)'$', ..])
+                        place.BeginMember(Hash(text), isFields: text.SequenceEqual("Fields"u8));
+                    continue;
+                case JsonTokenType.EndObject or JsonTokenType.EndArray:
+                    place = _outerPlaces.Pop();
+                    continue;
+                case JsonTokenType.StartObject or JsonTokenType.StartArray:
+                    place.BeginValue();
+                    _outerPlaces.Push(place);
+                    place = place.Enter(reader.TokenType == JsonTokenType.StartArray);
+                    property = [];
+                    continue;
+            }
+
+            // A root with a converter is also an array of its type and its content.
+            place.BeginValue();
+            var isType = place.IsArray
+                ? place.Count == 1 && reader.TokenType == JsonTokenType.String
+                    && (reader.CurrentDepth == 1 || (kinds.HasFlag(Kinds.Untyped) && KindsInNamed(text) is not null))
+                : property.SequenceEqual("$type"u8);
+            if (!isType)
+            {
+                Classify(reader.TokenType, text, Fingerprint.Append(root, place.Key), kinds);
+                if (!place.IsArray && property.SequenceEqual("Case"u8) && _names.Contains(Hash(text)))
+                    place.SetVariant(Hash(text), isCase: true);
+            }
+            else if (root == 0)
+            {
+                root = Hash(text);
+            }
+            else
+            {
+                kinds |= OnType(text, root, ref place, kinds);
+            }
+        }
+    }
+
+    private Kinds OnType(ReadOnlySpan<byte> text, ulong root, ref ValuePlace place, Kinds kinds)
+    {
+        var name = Hash(text);
+        place.SetVariant(name, isCase: false);
+        if (place.IsArray)
+            place.BeginMember(name, isFields: false);
+        if (kinds.HasFlag(Kinds.Names))
+            Found(root, name);
+        return kinds.HasFlag(Kinds.Subtypes) ? KindsInNamed(text) ?? Kinds.None : Kinds.None;
+    }
+
+    private void Classify(JsonTokenType token, ReadOnlySpan<byte> text, ulong member, Kinds kinds)
     {
         if (token == JsonTokenType.Null && kinds.HasFlag(Kinds.Nulls))
         {
@@ -159,10 +217,10 @@ internal sealed class UsedValues
         }
         else if (token == JsonTokenType.String && kinds.HasFlag(Kinds.Names))
         {
-            // The name of a type has an assembly, and flags are a list of names.
+            // Flags are a list of names.
             foreach (var part in text.Split(", "u8))
             {
-                if (Hash(text[part]) is var name && (isType || _names.Contains(name)))
+                if (Hash(text[part]) is var name && _names.Contains(name))
                     Found(member, name);
             }
         }

@@ -8,7 +8,9 @@ public sealed class UsedValuesTests : ChangedTypesTest
 {
     private static readonly Parcel Ordinary = new(Carrier.Post, new Cash(), 1m, 1, 1, "a");
 
-    private readonly UsedValues _values = new();
+    private readonly UsedValues _values;
+
+    public UsedValuesTests() => _values = new UsedValues(Sys.Serialization);
 
     public enum Carrier
     {
@@ -43,13 +45,39 @@ public sealed class UsedValuesTests : ChangedTypesTest
         Assert.Equal(0UL, FindNew(Ordinary with { Price = 70.00m, Grams = int.MinValue, Floor = 9, Note = "Fragile, 2026-12-31" }));
     }
 
-    private ulong FindNew(Parcel parcel) => _values.FindNew(typeof(Parcel), Write(parcel, 4));
+    [Fact]
+    public void Enum_in_an_untyped_member_is_new_but_a_list_of_texts_is_not()
+    {
+        Commit(new Tagged(Carrier.Post, ["Doe, Jane", "a"]));
 
-    private void Commit(Parcel parcel)
+        Assert.Equal(0UL, FindNew(new Tagged(Carrier.Post, ["Roe, Richard", "b"])));
+        Assert.NotEqual(0UL, FindNew(new Tagged(Carrier.Express, [])));
+    }
+
+    [Fact]
+    public void Members_of_one_name_in_different_owners_are_separate()
+    {
+        Commit(new Pair(Ordinary with { Price = 1.5m }, Ordinary));
+
+        Assert.NotEqual(0UL, FindNew(new Pair(Ordinary, Ordinary with { Price = 1.5m })));
+        Assert.Equal(0UL, FindNew(new Pair(Ordinary with { Price = 2.5m }, Ordinary)));
+    }
+
+    private ulong FindNew(object parcel)
+    {
+        var payload = Write(parcel, 4);
+        return _values.FindNew(Read(payload)!.GetType(), payload);
+    }
+
+    private void Commit(object parcel)
     {
         FindNew(parcel);
         _values.Add(Write(parcel, 4));
     }
+
+    public sealed record Tagged(object Tag, string[] Names);
+
+    public sealed record Pair(Parcel First, Parcel Second);
 
     public abstract record Payment;
 

@@ -128,6 +128,8 @@ internal sealed class UserJson
     /// <summary>Reports the members that a deserialization skips.</summary>
     public UnknownMembers UnknownMembers { get; }
 
+    public ResolvedTypes ResolvedTypes { get; } = new();
+
     /// <summary>False if Akka's JSON serializer has <c>encode-type-names = false</c>.</summary>
     public bool EncodesTypeNames { get; }
 
@@ -329,10 +331,10 @@ internal sealed class UserJson
         return bytes;
     }
 
-    private static JsonSerializerSettings Settings(JsonSerializerSettings akka, UserContracts contracts) => new()
+    private JsonSerializerSettings Settings(JsonSerializerSettings akka, UserContracts contracts) => new()
     {
         ContractResolver = contracts,
-        SerializationBinder = new UserTypeNames(akka.SerializationBinder),
+        SerializationBinder = new UserTypeNames(akka.SerializationBinder, ResolvedTypes),
         Culture = CultureInfo.InvariantCulture,
         TypeNameHandling = TypeNameHandling.Auto,
         ConstructorHandling = ConstructorHandling.AllowNonPublicDefaultConstructor,

@@ -9,7 +9,7 @@ namespace Akka.Smr.Protocol.Serialization.Json;
 /// Maps types to names without assembly versions, and back. Names are resolved by the binder of Akka.NET's JSON serializer, so a payload
 /// cannot name a type that the binder forbids.
 /// </summary>
-internal sealed partial class UserTypeNames(ISerializationBinder? binder) : ISerializationBinder
+internal sealed partial class UserTypeNames(ISerializationBinder? binder, ResolvedTypes? resolved = null) : ISerializationBinder
 {
     // Hostile messages can construct any number of types, so the cache is bounded.
     private const int MaxCachedNames = 4096;
@@ -81,8 +81,13 @@ internal sealed partial class UserTypeNames(ISerializationBinder? binder) : ISer
 
     public Type BindToType(string? assemblyName, string typeName) => Checked(Bind(assemblyName, typeName));
 
-    private Type Bind(string? assemblyName, string typeName) =>
-        _binder.BindToType(assemblyName, typeName) ?? throw new SerializationException($"Cannot find the type {typeName}, {assemblyName}.");
+    private Type Bind(string? assemblyName, string typeName)
+    {
+        var type = _binder.BindToType(assemblyName, typeName)
+            ?? throw new SerializationException($"Cannot find the type {typeName}, {assemblyName}.");
+        resolved?.Add(typeName, type);
+        return type;
+    }
 
     private static Type Checked(Type type)
     {
