@@ -20,6 +20,9 @@ internal sealed class HyperionLayout
     private Type[] _surrogated = [];
     private Func<string, string>[] _renames = [];
 
+    /// <summary>True if the settings list known types, which are stored by number instead of by name.</summary>
+    public bool HasKnownTypes { get; private init; }
+
     /// <summary>Returns the layout with a serializer's settings; null for another serializer than Hyperion.</summary>
     public static HyperionLayout? Of(Serializer serializer)
     {
@@ -28,6 +31,7 @@ internal sealed class HyperionLayout
         var settings = ValueOf(serializer, "Settings");
         return new HyperionLayout
         {
+            HasKnownTypes = ValueOf(settings, "KnownTypesProvider") is Type { Name: not "NoKnownTypes" },
             _renames = [.. ItemsOf(ValueOf(settings, "PackageNameOverrides")).OfType<Func<string, string>>()],
             _surrogated = [.. ItemsOf(ValueOf(settings, "Surrogates")).Select(static one => ValueOf(one, "From")).OfType<Type>()],
         };

@@ -29,11 +29,13 @@ internal sealed class LostReferences(Type type)
     }
 
     /// <summary>Lists what any object of the type may lose, each with a name and the warning.</summary>
-    /// <param name="isJson">False for Hyperion, which stores subscribers but copies every named instance.</param>
-    public IEnumerable<(string Name, string Warning)> DescribeAll(bool isJson) =>
+    /// <param name="keepsInstances">True if the serializer reads a named instance as itself, as JSON does.</param>
+    /// <param name="keepsSubscribers">True if it stores the subscribers of events, as Hyperion does.</param>
+    public IEnumerable<(string Name, string Warning)> DescribeAll(bool keepsInstances, bool keepsSubscribers) =>
     [
-        .. _doubtful.Concat(isJson ? [] : _instances).Take(1).Select(named => ("copies", DescribeCopy(named))),
-        .. _events.Where(member => isJson && !StateMember.IsMarked(member.Field)).Select(member => (member.Name, DescribeEvent(member))),
+        .. _doubtful.Concat(keepsInstances ? [] : _instances).Take(1).Select(named => ("copies", DescribeCopy(named))),
+        .. _events.Where(member => !keepsSubscribers && !StateMember.IsMarked(member.Field))
+            .Select(member => (member.Name, DescribeEvent(member))),
     ];
 
     private static bool HasOwnEquality(Type type) => type.GetMethod(nameof(Equals), [typeof(object)])?.DeclaringType != typeof(object);

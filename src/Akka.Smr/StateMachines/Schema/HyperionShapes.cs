@@ -10,6 +10,9 @@ internal sealed class HyperionShapes(Func<Type, string> register)
 {
     private HyperionLayout _layout = new();
 
+    /// <inheritdoc cref="HyperionLayout.HasKnownTypes" />
+    public bool HasKnownTypes => _layout.HasKnownTypes;
+
     /// <summary>Returns the type's own name, with assemblies but without their versions.</summary>
     public static string StoredNameOf(Type type) => $"{FullNameOf(type)}, {type.Assembly.GetName().Name}";
 

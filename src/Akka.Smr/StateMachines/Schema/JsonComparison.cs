@@ -6,8 +6,6 @@ namespace Akka.Smr.StateMachines.Schema;
 /// <param name="isCompared">True for an actor's results, which must keep their bytes within a version.</param>
 internal sealed class JsonComparison(TypeDescription recorded, TypeDescriber code, bool isCompared) : ShapeComparison(recorded, code)
 {
-    private const string ChangesResults = "That changes the actor's results, so it needs a new [StateMachineVersion].";
-
     protected override void CompareRecords(TypeShape before, TypeShape now, bool isRoot)
     {
         var positions = before.Members.ConvertAll(member => now.PositionOf(member.Name));
@@ -65,6 +63,36 @@ internal sealed class JsonComparison(TypeDescription recorded, TypeDescriber cod
         CompareNames(owner, before, now);
         if (isCompared && (before.Type == "0") != (now.Type == "0"))
             Report(owner, before.Name, $"{owner.Name}.{before.Name} was {before.Type}, and is now {now.Type}. {ChangesResults}");
+    }
+
+    protected override void CompareUnions(TypeShape before, TypeShape now)
+    {
+        foreach (var @case in before.Members.Where(static member => member.Type == UnionCases.Case))
+        {
+            var (stored, read) = (UnionCases.FieldsOf(before, @case), UnionCases.FieldsOf(now, @case));
+            if (!now.Members.Contains(@case))
+            {
+                Report(
+                    before, @case.Name,
+                    $"The union {before.Name} no longer has the case {@case.Name}. Keep it under that name for as long as stored data may "
+                    + "contain it.");
+            }
+            else if (stored.Count != read.Count
+                || stored.Where((field, at) => read[at].Name != field.Name && read.Exists(other => other.Name == field.Name)).Any())
+            {
+                Report(
+                    before, @case.Name,
+                    $"The union {before.Name} has stored ({NamesOf(stored)}), but would read ({NamesOf(read)}). The fields of a case are "
+                    + $"stored by position. Restore those of {@case.Name}, and add a new case.");
+            }
+            else
+            {
+                foreach (var (field, other) in stored.Zip(read))
+                    CompareMembers(before, field, other with { Name = field.Name });
+            }
+        }
+
+        static string NamesOf(List<ShapeMember> fields) => string.Join(", ", fields.Select(static field => field.Name));
     }
 
     private void CompareRemoved(TypeShape before, TypeShape now, string name, List<string> added)

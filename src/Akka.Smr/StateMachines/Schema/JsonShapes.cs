@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.StateMachines.Fidelity;
 using Newtonsoft.Json;
+using Newtonsoft.Json.Converters;
 using Newtonsoft.Json.Serialization;
 
 namespace Akka.Smr.StateMachines.Schema;
@@ -43,6 +44,8 @@ internal sealed class JsonShapes(UserJson json, Func<Type, string> register)
     {
         { Converter: EnumConverter } => opaque with { Kind = ShapeKind.Enum },
         _ when ItemsOf(type, 0) is { } items => opaque with { Kind = ShapeKind.Collection, Members = [new ShapeMember("Items", items)] },
+        { } contract when (contract.Converter ?? contract.InternalConverter) is DiscriminatedUnionConverter =>
+            opaque with { Kind = ShapeKind.Union, Members = [.. UnionCases.Of(type, part => ReferenceTo(part, 0))] },
         _ when StandInOf(type) is { ReplacesAllMembers: true } standIn =>
             standIn.Instances is [] ? opaque : WithNames(opaque with { Kind = ShapeKind.Enum }, standIn.Instances),
         JsonObjectContract { Converter: null } when type.IsAbstract => opaque with { Kind = ShapeKind.Abstract },
@@ -112,7 +115,7 @@ internal sealed class JsonShapes(UserJson json, Func<Type, string> register)
     private string? ItemsOf(Type type, int depth) =>
         ContractOf(type) is not JsonArrayContract { CollectionItemType: { } item } contract
         || (contract.Converter is not null && !type.IsArray && !KnownTypes.IsLibrary(type)) ? null
-        : IsPair(item) && type.GetInterfaces().Append(type).Any(IsDictionary) ? $"{SortingOf(type)}map<{ArgumentsOf(item, depth)}>"
+        : IsMap(type, item) ? $"{SortingOf(type)}map<{ArgumentsOf(item, depth)}>"
         : $"{SortingOf(type)}{HeadOf(type)}<{ReferenceTo(item, depth + 1)}>";
 
     // Such a collection needs a stored comparer, which the data of an unsorted one lacks.
@@ -123,9 +126,11 @@ internal sealed class JsonShapes(UserJson json, Func<Type, string> register)
             : "";
 
     // A stack is stored from its top, which is the opposite end of a list that is used as one.
-    private static string HeadOf(Type collection) => Array.Exists(Sets, set => KnownTypes.Implemented(collection, set) is not null) ? "set"
+    public static string HeadOf(Type collection) => Array.Exists(Sets, set => KnownTypes.Implemented(collection, set) is not null) ? "set"
         : Stacks.Contains(KnownTypes.DefinitionOf(collection)) ? "stack"
         : "list";
+
+    public static bool IsMap(Type collection, Type item) => IsPair(item) && collection.GetInterfaces().Append(collection).Any(IsDictionary);
 
     private static bool IsDictionary(Type type) =>
         KnownTypes.DefinitionOf(type) is { } definition

@@ -8,6 +8,7 @@ namespace Akka.Smr.StateMachines.Schema;
 internal abstract class ShapeComparison(TypeDescription recorded, TypeDescriber code)
 {
     protected const string NewVersion = "or use a new type, and convert the state with Upgrade in a new version";
+    protected const string ChangesResults = "That changes the actor's results, so it needs a new [StateMachineVersion].";
 
     private readonly List<TypeChange> _changes = [];
     private readonly HashSet<(string Name, Type Type)> _seen = [];
@@ -20,8 +21,8 @@ internal abstract class ShapeComparison(TypeDescription recorded, TypeDescriber 
     /// <summary>Returns the unsafe changes. <paramref name="isCompared"/> is true if replicas compare the root's bytes.</summary>
     public static List<TypeChange> Run(TypeDescription recorded, TypeDescriber code, TypeShape root, Type type, bool isCompared)
     {
-        ShapeComparison comparison = root.Format == TypeShape.Hyperion
-            ? new HyperionComparison(recorded, code)
+        ShapeComparison comparison = root.Format == TypeShape.Hyperion ? new HyperionComparison(recorded, code)
+            : root.IsOfMessagePack ? new MessagePackComparison(recorded, code, isCompared)
             : new JsonComparison(recorded, code, isCompared);
         comparison.Compare(root, type, isRoot: true);
         while (comparison._pending.TryDequeue(out var next))
@@ -52,6 +53,17 @@ internal abstract class ShapeComparison(TypeDescription recorded, TypeDescriber 
     /// <summary>Compares a member that both enums have.</summary>
     protected abstract void CompareNumbers(TypeShape owner, ShapeMember before, ShapeMember now);
 
+    /// <summary>Compares the cases of two unions, if the format has unions.</summary>
+    protected virtual void CompareUnions(TypeShape before, TypeShape now)
+    {
+    }
+
+    /// <summary>Reports an added subtype that the leader cannot find in a payload, and therefore cannot hold back.</summary>
+    protected void ReportAddedSubtype(TypeShape owner, string subtype) => _changes.Add(new TypeChange(
+        subtype,
+        $"{owner.Name} may now hold a {subtype}, which nodes with the previous code cannot read. Deploy it in two steps: accept this "
+        + "change in a release that declares the type but creates no object of it, and use it in the next release."));
+
     /// <summary>Schedules the comparison of a contained type.</summary>
     protected void Visit(TypeShape before, Type type)
     {
@@ -75,12 +87,20 @@ internal abstract class ShapeComparison(TypeDescription recorded, TypeDescriber 
             CompareRecords(before, now, isRoot);
         else if (before.Kind == ShapeKind.Enum)
             CompareEnums(before, now);
+        else if (before.Kind == ShapeKind.Union)
+            CompareUnions(before, now);
         else if ((before.Members, now.Members) is ([var stored], [var items]))
             CompareMembers(before, stored, items);
 
         // The subtypes of a root are roots themselves.
         if (!isRoot)
             CompareSubtypes(before, type);
+
+        // An added subtype does not affect a snapshot, whose description has no versions.
+        var hidesSubtypes = before.IsOfUnknownSerializer
+            || (!isRoot && (before.IsOfMessagePack || (before.Format == TypeShape.Hyperion && code.HasKnownHyperionTypes)));
+        foreach (var added in hidesSubtypes && recorded.Versions is not null ? now.Subtypes.Except(before.Subtypes) : [])
+            ReportAddedSubtype(before, added);
     }
 
     private void CompareEnums(TypeShape before, TypeShape now)
@@ -118,6 +138,7 @@ internal abstract class ShapeComparison(TypeDescription recorded, TypeDescriber 
         ShapeKind.Record => "stored member by member",
         ShapeKind.Abstract => "abstract",
         ShapeKind.Enum => "an enum",
+        ShapeKind.Union => "a union",
         ShapeKind.Collection => "a collection",
         _ => "stored by a converter",
     };

@@ -30,6 +30,9 @@ internal sealed class TypeDescriber
 
     public IReadOnlyList<DeclaredTypes> Versions { get; }
 
+    /// <inheritdoc cref="HyperionLayout.HasKnownTypes" />
+    public bool HasKnownHyperionTypes => _hyperion.HasKnownTypes;
+
     /// <summary>Describes everything. Throws <see cref="NameDeclarationException"/> if former names conflict.</summary>
     /// <param name="isForSnapshot">True to omit the versions, the tables and the types of custom serializers.</param>
     public TypeDescription Describe(bool isForSnapshot)
@@ -60,7 +63,8 @@ internal sealed class TypeDescriber
     public IEnumerable<TypeChange> LossesIn(TypeDescription description) =>
         from named in _named
         where description.Find(named.Key.Format, named.Key.Name) is { Kind: ShapeKind.Record } && !KnownTypes.IsLibrary(named.Value)
-        from loss in TypeModel.Of(named.Value).LostReferences.DescribeAll(named.Key.Format == TypeShape.Json)
+        from loss in TypeModel.Of(named.Value).LostReferences.DescribeAll(
+            keepsInstances: named.Key.Format == TypeShape.Json, keepsSubscribers: named.Key.Format == TypeShape.Hyperion)
         select new TypeChange($"{named.Key.Name} {loss.Name}", loss.Warning);
 
     /// <summary>Returns true if some version accepts objects of a type in a role.</summary>
@@ -95,7 +99,8 @@ internal sealed class TypeDescriber
         var serializer = DeclaredSerializers.Of(_serialization, type);
         return serializer.GetType() == typeof(NewtonSoftJsonSerializer) ? TypeShape.Json
             : _hyperion.Recognizes(serializer) ? TypeShape.Hyperion
-            : string.Create(CultureInfo.InvariantCulture, $"serializer:{serializer.Identifier}");
+            : (MessagePackShapes.Recognizes(serializer, type) ? TypeShape.MessagePackPrefix : TypeShape.OtherPrefix)
+                + serializer.Identifier.ToString(CultureInfo.InvariantCulture);
     }
 
     public string StoredNameOf(string format, Type type) =>
@@ -104,10 +109,18 @@ internal sealed class TypeDescriber
     public TypeShape ShapeOf(string format, Type type)
     {
         var opaque = new TypeShape(format, ShapeKind.Opaque, StoredNameOf(format, type));
-        if (format is not (TypeShape.Json or TypeShape.Hyperion) || (KnownTypes.IsLibrary(type) && !type.IsGenericType))
+        if (KnownTypes.IsLibrary(type) && !type.IsGenericType)
             return opaque;
-        var shape = format == TypeShape.Json ? _json.Describe(type, opaque) : _hyperion.Describe(type, opaque);
-        if (shape.Kind is ShapeKind.Record or ShapeKind.Abstract or ShapeKind.Enum)
+        if (opaque.IsOfUnknownSerializer)
+        {
+            var inside = _subtypes.TypesInside(type).SelectMany(_subtypes.Of);
+            return opaque with { Subtypes = [.. inside.Select(one => TypeReferences.ShortName(StoredNameOf(format, one))).Distinct()] };
+        }
+
+        var shape = format == TypeShape.Json ? _json.Describe(type, opaque)
+            : format == TypeShape.Hyperion ? _hyperion.Describe(type, opaque)
+            : new MessagePackShapes(part => Register(format, part)).Describe(type, opaque);
+        if ((!shape.IsOfMessagePack || type.IsAbstract) && shape.Kind is ShapeKind.Record or ShapeKind.Abstract or ShapeKind.Enum)
             shape.Subtypes.AddRange(_subtypes.Of(type).Select(subtype => Register(format, subtype)).Distinct());
         return shape.Kind == ShapeKind.Enum && type.IsEnum ? WithMembersOfEnum(type, shape) : shape;
     }

@@ -1,13 +1,19 @@
 namespace Akka.Smr.StateMachines.Schema;
 
 /// <summary>Describes how one serializer stores one type.</summary>
-/// <param name="Format"><see cref="Json"/>, <see cref="Hyperion"/>, or the id of another serializer.</param>
+/// <param name="Format"><see cref="Json"/>, <see cref="Hyperion"/>, or a prefix and the id of another serializer.</param>
 /// <param name="Kind">The meaning of the members.</param>
 /// <param name="StoredName">The name, with its assembly, under which the serializer writes the type.</param>
 internal sealed record TypeShape(string Format, ShapeKind Kind, string StoredName)
 {
     public const string Json = "json";
     public const string Hyperion = "hyperion";
+    public const string MessagePackPrefix = "messagepack:";
+    public const string OtherPrefix = "serializer:";
+
+    public bool IsOfMessagePack => Format.StartsWith(MessagePackPrefix, StringComparison.Ordinal);
+
+    public bool IsOfUnknownSerializer => Format.StartsWith(OtherPrefix, StringComparison.Ordinal);
 
     /// <summary>The name by which members and roots refer to the type.</summary>
     public string Name { get; } = TypeReferences.ShortName(StoredName);
@@ -18,7 +24,7 @@ internal sealed record TypeShape(string Format, ShapeKind Kind, string StoredNam
     /// <summary>The names in the type's <see cref="DroppedMemberAttribute"/>s.</summary>
     public List<string> Dropped { get; init; } = [];
 
-    /// <summary>The names of the concrete types that derive from this one.</summary>
+    /// <summary>The names of the concrete types that derive from this one; for an unknown serializer, from any type in it.</summary>
     public List<string> Subtypes { get; init; } = [];
 
     /// <summary>The values that identify named instances, each as <c>MEMBER = JSON</c>.</summary>
@@ -56,6 +62,9 @@ internal enum ShapeKind
 
     /// <summary>An enum, or an enumeration class that is stored by the names of its instances.</summary>
     Enum,
+
+    /// <summary>An F# union, whose members are its cases and their fields, or a union of MessagePack, whose members are its keys.</summary>
+    Union,
 
     /// <summary>A collection whose own name is stored. Its only member describes the items.</summary>
     Collection,

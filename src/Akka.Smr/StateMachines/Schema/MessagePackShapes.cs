@@ -1,0 +1,105 @@
+using System.Globalization;
+using System.Reflection;
+using System.Runtime.Serialization;
+using Akka.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Runtime;
+using Akka.Smr.StateMachines.Fidelity;
+
+namespace Akka.Smr.StateMachines.Schema;
+
+/// <summary>
+/// Derives the shapes of types that MessagePack stores from their attributes, which it knows by name. A member is named <c>KEY NAME</c>,
+/// where the key is a number or a quoted text. A type without a contract has its public members, as for the contractless resolver.
+/// </summary>
+/// <param name="register">Notes that a type needs a shape, and returns its name.</param>
+internal sealed class MessagePackShapes(Func<Type, string> register)
+{
+    private const BindingFlags Declared = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+
+    /// <summary>Returns true if the type has a contract of MessagePack, or if its serializer is named after that library.</summary>
+    public static bool Recognizes(Serializer serializer, Type type) =>
+        TypeHierarchy.Of(type).Any(static level => Marks(level, "MessagePackObject").Any())
+        || serializer.GetType().Name.Contains("MessagePack", StringComparison.OrdinalIgnoreCase)
+        || serializer.GetType().Name.Contains("MsgPack", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Splits the name of a record's member.</summary>
+    public static (string Key, string Name) PartsOf(ShapeMember member) => member.Name.LastIndexOf(' ') is >= 0 and var space
+        ? (member.Name[..space], member.Name[(space + 1)..])
+        : throw new FormatException($"The member {member.Name} lacks its key.");
+
+    /// <summary>Adds to an opaque shape what MessagePack stores of the type.</summary>
+    public TypeShape Describe(Type type, TypeShape opaque)
+    {
+        if (HasFormatter(type))
+            return opaque;
+        if (type.IsEnum)
+            return opaque with { Kind = ShapeKind.Enum };
+        if (ItemOf(type) is not null || KnownTypes.IsLibrary(type))
+            return opaque with { Kind = ShapeKind.Collection, Members = [new ShapeMember("Items", ReferenceTo(type, 0))] };
+        if (CasesOf(type).ToList() is [_, ..] cases)
+            return opaque with { Kind = ShapeKind.Union, Members = cases };
+        return type.IsAbstract
+            ? opaque with { Kind = ShapeKind.Abstract }
+            : opaque with { Kind = ShapeKind.Record, Members = [.. MembersOf(type)], Dropped = [.. DroppedMembers.Of(type).Distinct()] };
+    }
+
+    private static IEnumerable<CustomAttributeData> Marks(MemberInfo target, string name) =>
+        target.CustomAttributes.Where(mark => mark.AttributeType.FullName == $"MessagePack.{name}Attribute");
+
+    private static bool HasFormatter(MemberInfo target) => Marks(target, "MessagePackFormatter").Any();
+
+    private static Type? ItemOf(Type type) => HasFormatter(type) || Marks(type, "MessagePackObject").Any()
+        ? null
+        : type.GetElementType() ?? KnownTypes.Implemented(type, typeof(IEnumerable<>))?.GenericTypeArguments[0];
+
+    /// <summary>Returns the number or the text under which a member is stored; null if no reader restores it.</summary>
+    private static object? KeyOf(MemberInfo member, Type owner)
+    {
+        if (member.CustomAttributes.Any(static mark => mark.AttributeType.Name is "IgnoreMemberAttribute" or "IgnoreDataMemberAttribute"))
+            return null;
+        if (Marks(member, "Key").FirstOrDefault() is { ConstructorArguments: [var key] })
+            return key.Value;
+        if (member.GetCustomAttribute<DataMemberAttribute>() is { } data)
+            return data.Order >= 0 ? data.Order : data.Name ?? member.Name;
+        var isRestored = member is FieldInfo { IsPublic: true }
+            || (member is PropertyInfo { GetMethod.IsPublic: true } property && property.GetIndexParameters() is []
+                && (property.CanWrite || owner.GetConstructors().SelectMany(static one => one.GetParameters())
+                    .Any(parameter => member.Name.Equals(parameter.Name, StringComparison.OrdinalIgnoreCase))));
+        return isRestored ? member.Name : null;
+    }
+
+    private static string Show(object key) => key is int number ? number.ToString(CultureInfo.InvariantCulture) : $"\"{key}\"";
+
+    private IEnumerable<ShapeMember> CasesOf(Type type) =>
+        from mark in Marks(type, "Union")
+        let key = (int)mark.ConstructorArguments[0].Value!
+        let named = mark.ConstructorArguments[1].Value
+        orderby key
+        select new ShapeMember(Show(key), register(named as Type ?? Type.GetType((string)named!, throwOnError: true)!));
+
+    // Members with texts as keys are written in the order of their declarations.
+    private IEnumerable<ShapeMember> MembersOf(Type type) =>
+        from member in TypeHierarchy.Of(type).Reverse()
+            .SelectMany(static level => level.GetMembers(Declared).OrderBy(static one => one.MetadataToken))
+            .Where(one => one is FieldInfo or PropertyInfo && KeyOf(one, type) is not null).DistinctBy(static one => one.Name)
+        let key = KeyOf(member, type)!
+        let declared = (member as FieldInfo)?.FieldType ?? ((PropertyInfo)member).PropertyType
+        orderby key as int?
+        select new ShapeMember(
+            $"{Show(key)} {member.Name}", HasFormatter(member) ? $"converted {KnownTypes.NameOf(declared)}" : ReferenceTo(declared, 0));
+
+    private string ReferenceTo(Type type, int depth) =>
+        Nullable.GetUnderlyingType(type) is { } value ? $"{ReferenceTo(value, depth)}?"
+        : TypeReferences.KeywordOf(type) is { } keyword ? keyword
+        : Math.Max(depth, TypeReferences.NestingOf(type)) > TypeReferences.MaxNesting ? TypeReferences.TooDeep
+        : ItemOf(type) is { } item ? JsonShapes.IsMap(type, item)
+            ? $"map<{ArgumentsOf(item, depth)}>"
+            : $"{JsonShapes.HeadOf(type)}<{ReferenceTo(item, depth + 1)}>"
+        : !KnownTypes.IsLibrary(type) && !KnownTypes.IsOwn(type) ? register(type)
+        : KnownTypes.DefinitionOf(type) is { } generic ? $"{TypeReferences.WithoutArity(generic.FullName!)}<{ArgumentsOf(type, depth)}>"
+        : type.FullName!;
+
+    private string ArgumentsOf(Type type, int depth) =>
+        string.Join(", ", type.GenericTypeArguments.Select(argument => ReferenceTo(argument, depth + 1)));
+}
