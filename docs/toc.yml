@@ -49,6 +49,8 @@
     - href: guides/coordination/services.md
     - href: guides/coordination/leases.md
     - href: guides/coordination/etcd.md
+    - href: guides/coordination/etcd-access.md
+    - href: guides/coordination/etcd-gateway.md
 - name: Operations
   items:
     - href: operations/server.md

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Coordination.Etcd.Authentication;
+using Akka.Smr.Coordination.Etcd.Gateway;
 using Akka.Smr.Coordination.Etcd.Server;
 using Akka.Smr.Coordination.Etcd.Services;
 using Grpc.AspNetCore.Server;
@@ -24,6 +25,7 @@ public static class EtcdEndpointExtensions
         ArgumentNullException.ThrowIfNull(services);
         services.AddGrpc();
         services.TryAddSingleton<AuthInterceptor>();
+        services.TryAddSingleton<JsonGateway>();
         services.TryAddSingleton(static provider =>
             EtcdServiceContextFactory.Create(
                 provider.GetRequiredService<ActorSystem>(), provider.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping));
@@ -35,17 +37,15 @@ public static class EtcdEndpointExtensions
     /// <summary>
     /// Maps etcd's v3 gRPC API. The server must support HTTP/2, which without TLS requires <c>HttpProtocols.Http2</c>.
     /// <para>Call <c>RequireAuthorization</c> or <c>AllowAnonymous</c> on the result; otherwise every request is refused. If users are
-    /// configured in <c>akka.smr.coordination.etcd.users</c>, clients must present a token in either case.</para>
+    /// configured in <c>akka.smr.coordination.etcd.users</c>, or after <c>etcdctl auth enable</c>, clients must present a token
+    /// in either case.</para>
     /// </summary>
     /// <param name="endpoints">The application, after <see cref="AddEtcd"/>.</param>
     /// <returns>A builder for conventions that apply to all etcd routes.</returns>
     /// <exception cref="InvalidOperationException"><see cref="AddEtcd"/> was not called.</exception>
     public static IEndpointConventionBuilder MapEtcd(this IEndpointRouteBuilder endpoints)
     {
-        ArgumentNullException.ThrowIfNull(endpoints);
-        if (endpoints.ServiceProvider.GetService<IServiceProviderIsService>()?.IsService(typeof(EtcdServiceContext)) == false)
-            throw new InvalidOperationException($"{nameof(MapEtcd)} requires a prior call to services.{nameof(AddEtcd)}().");
-        var routes = endpoints.MapGroup("");
+        var routes = GroupOf(endpoints, nameof(MapEtcd));
         routes.MapGrpcService<KvService>();
         routes.MapGrpcService<WatchService>();
         routes.MapGrpcService<LeaseService>();
@@ -55,6 +55,28 @@ public static class EtcdEndpointExtensions
         routes.MapGrpcService<LockService>();
         routes.MapGrpcService<ElectionService>();
         return routes;
+    }
+
+    /// <summary>
+    /// Maps etcd's JSON gateway under <c>/v3</c> and <c>/v3beta</c>, and <c>/version</c> and <c>/health</c>. It also works over HTTP/1.1.
+    /// As for <see cref="MapEtcd"/>, call <c>RequireAuthorization</c> or <c>AllowAnonymous</c> on the result.
+    /// </summary>
+    /// <param name="endpoints">The application, after <see cref="AddEtcd"/>.</param>
+    /// <returns>A builder for conventions that apply to all routes of the gateway.</returns>
+    /// <exception cref="InvalidOperationException"><see cref="AddEtcd"/> was not called.</exception>
+    public static IEndpointConventionBuilder MapEtcdGateway(this IEndpointRouteBuilder endpoints)
+    {
+        var routes = GroupOf(endpoints, nameof(MapEtcdGateway));
+        GatewayRoutes.Map(routes);
+        return routes;
+    }
+
+    private static RouteGroupBuilder GroupOf(IEndpointRouteBuilder endpoints, string caller)
+    {
+        ArgumentNullException.ThrowIfNull(endpoints);
+        if (endpoints.ServiceProvider.GetService<IServiceProviderIsService>()?.IsService(typeof(EtcdServiceContext)) == false)
+            throw new InvalidOperationException($"{caller} requires a prior call to services.{nameof(AddEtcd)}().");
+        return endpoints.MapGroup("");
     }
 
     private static IServiceCollection AddService<TService>(this IServiceCollection services)

@@ -1,5 +1,6 @@
 using Akka.Event;
 using Akka.Smr.Coordination.Etcd.Errors;
+using Akka.Smr.Coordination.Protos;
 using Grpc.Core;
 using Grpc.Core.Interceptors;
 using Microsoft.AspNetCore.Authorization;
@@ -7,43 +8,38 @@ using Microsoft.AspNetCore.Http;
 
 namespace Akka.Smr.Coordination.Etcd.Authentication;
 
-/// <summary>Intercepts every call: authenticates the client and maps failures to etcd's errors.</summary>
+/// <summary>Intercepts every call: applies <see cref="MethodRules"/> and maps failures to etcd's errors.</summary>
 internal sealed class AuthInterceptor(EtcdServiceContext front) : Interceptor
 {
-    private const string Authenticate = "/etcdserverpb.Auth/Authenticate";
-    private const string Bearer = "Bearer ";
+    /// <summary>Returns the principal that a method must pass to the store; null for a trusted client.</summary>
+    public static Principal? PrincipalOf(ServerCallContext context) => (Principal?)context.UserState[typeof(Principal)];
+
+    /// <summary>Returns the check that has admitted a call, for a method that waits.</summary>
+    public static AccessCheck CheckOf(ServerCallContext context) => (AccessCheck)context.UserState[typeof(AccessCheck)];
 
     /// <summary>Returns true if the client wants the call to fail when this node knows no leader.</summary>
     public static bool NeedsLeader(ServerCallContext context) => context.RequestHeaders.GetValue("hasleader") == "true";
 
     public override Task<TResponse> UnaryServerHandler<TRequest, TResponse>(
         TRequest request, ServerCallContext context, UnaryServerMethod<TRequest, TResponse> continuation) =>
-        Intercept(context, () => continuation(request, context));
+        Intercept(context, request, () => continuation(request, context));
 
     public override Task<TResponse> ClientStreamingServerHandler<TRequest, TResponse>(
         IAsyncStreamReader<TRequest> requestStream, ServerCallContext context,
         ClientStreamingServerMethod<TRequest, TResponse> continuation) =>
-        Intercept(context, () => continuation(requestStream, context));
+        Intercept(context, null, () => continuation(requestStream, context));
 
     public override Task ServerStreamingServerHandler<TRequest, TResponse>(
         TRequest request, IServerStreamWriter<TResponse> responseStream, ServerCallContext context,
         ServerStreamingServerMethod<TRequest, TResponse> continuation) =>
-        Intercept(context, () => Finish(continuation(request, responseStream, context)));
+        Intercept(context, request, () => Finish(continuation(request, responseStream, context)));
 
     public override Task DuplexStreamingServerHandler<TRequest, TResponse>(
         IAsyncStreamReader<TRequest> requestStream,
         IServerStreamWriter<TResponse> responseStream,
         ServerCallContext context,
         DuplexStreamingServerMethod<TRequest, TResponse> continuation) =>
-        Intercept(context, () => Finish(continuation(requestStream, responseStream, context)));
-
-    // "token" has precedence, because an application that hosts the API may use "authorization" for its own scheme.
-    private static string? TokenOf(Metadata headers) =>
-        headers.GetValue("token") ?? headers.GetValue("authorization") switch
-        {
-            { } value when value.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase) => value[Bearer.Length..],
-            var value => value,
-        };
+        Intercept(context, null, () => Finish(continuation(requestStream, responseStream, context)));
 
     private static async Task<bool> Finish(Task work)
     {
@@ -51,11 +47,11 @@ internal sealed class AuthInterceptor(EtcdServiceContext front) : Interceptor
         return true;
     }
 
-    private async Task<T> Intercept<T>(ServerCallContext context, Func<Task<T>> work)
+    private async Task<T> Intercept<T>(ServerCallContext context, object? request, Func<Task<T>> work)
     {
         try
         {
-            await Authorize(context).ConfigureAwait(false);
+            await Authorize(context, request).ConfigureAwait(false);
             return await work().ConfigureAwait(false);
         }
         catch (Exception failure)
@@ -64,7 +60,7 @@ internal sealed class AuthInterceptor(EtcdServiceContext front) : Interceptor
         }
     }
 
-    private async Task Authorize(ServerCallContext context)
+    private async Task Authorize(ServerCallContext context, object? request)
     {
         var metadata = context.GetHttpContext().GetEndpoint()?.Metadata;
         var hasPolicy = metadata is not null && (metadata.GetMetadata<IAllowAnonymous>() ?? metadata.GetMetadata<IAuthorizeData>()
@@ -74,13 +70,25 @@ internal sealed class AuthInterceptor(EtcdServiceContext front) : Interceptor
             throw new RpcException(new Status(
                 StatusCode.PermissionDenied,
                 $"No authorization is configured for the etcd API. Call {nameof(EtcdEndpointExtensions.MapEtcd)}().RequireAuthorization() "
-                + $"in the application, or .AllowAnonymous() if every client that can reach it may read and change all keys."));
+                + "in the application, or .AllowAnonymous() to leave access to etcd's users, if any. The same applies to the gateway."));
         }
 
-        if (context.Method != Authenticate)
-            front.Users?.ValidateToken(TokenOf(context.RequestHeaders));
         if (NeedsLeader(context) && !await front.Members.HasLeader(context.CancellationToken).ConfigureAwait(false))
             throw new RpcException(EtcdError.NoLeader);
+        if (MethodRules.IsOpen(context.Method))
+            return;
+        var principal = await front.Users.Identify(Credentials.Of(context), context.CancellationToken).ConfigureAwait(false);
+
+        // This also replaces a principal that the client has sent.
+        if (request is IGuardedRequest guarded)
+            guarded.Principal = principal;
+        else
+            context.UserState[typeof(Principal)] = principal!;
+        if (MethodRules.DemandOf(context.Method, request) is not { } demand)
+            return;
+        var check = new AccessCheck(front.Access, principal, demand);
+        context.UserState[typeof(AccessCheck)] = check;
+        await check.Start(context.CancellationToken).ConfigureAwait(false);
     }
 
     private Status StatusOf(Exception failure, ServerCallContext context)

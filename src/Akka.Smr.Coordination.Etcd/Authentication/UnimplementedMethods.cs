@@ -13,6 +13,6 @@ internal static class UnimplementedMethods
         "MemberUpdate" => "restart the member at its new address, or use smr members replace --address if it has lost its data.",
         "Alarm" => "an alarm cannot be raised by hand. smr status shows the disks, memory and faults of the members.",
         "Downgrade" => "hold the feature level before an upgrade to allow a rollback. smr status shows the level.",
-        _ => "users are defined in the configuration, akka.smr.coordination.etcd.users, and there are no roles.",
+        _ => "smr --help lists the commands that administer the server.",
     };
 }

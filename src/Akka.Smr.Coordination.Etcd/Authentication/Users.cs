@@ -1,94 +1,115 @@
-using System.Buffers.Text;
-using System.Globalization;
+using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
 using Akka.Shared.Listeners;
 using Akka.Smr.Coordination.Etcd.Errors;
 using Akka.Smr.Coordination.Etcd.Settings;
+using Akka.Smr.Coordination.Protos;
+using Akka.Smr.Coordination.Store;
 using Grpc.Core;
 
 namespace Akka.Smr.Coordination.Etcd.Authentication;
 
 /// <summary>
-/// Authenticates users and validates their tokens. A token carries the user's name and an expiry time, signed with a key that is derived
-/// from the password. So every node with the same users accepts it, and changing the password invalidates it. Each use renews the token on
-/// the node that serves the request.
+/// Logs users in, and finds out which user makes a call. A user in the settings is trusted, and its token is signed with a key from its
+/// password. For any other client, the store decides at each request whether the user and its password are still current.
 /// </summary>
-internal sealed class Users : IDisposable
+/// <param name="settings">The node's settings.</param>
+/// <param name="readUser">Reads a stored user by name.</param>
+/// <param name="now">The clock.</param>
+internal sealed class Users(EtcdSettings settings, Func<string, CancellationToken, Task<AccessStatus>> readUser, Func<DateTimeOffset> now)
+    : IDisposable
 {
-    private readonly Passwords _passwords;
-    private readonly TimeSpan _timeToLive;
-    private readonly Func<DateTimeOffset> _now;
+    private static readonly Principal Anonymous = new();
+    private static readonly Principal WithInvalidToken = new() { HasInvalidToken = true };
 
-    // The renewed expiry of each token in use. Only tokens with a valid signature enter, at most one per user and second of login.
-    private readonly Dictionary<string, DateTimeOffset> _renewed = new(StringComparer.Ordinal);
-    private DateTimeOffset _nextSweep;
+    private readonly Passwords _configured = new(settings);
+    private readonly TokenLifetimes _lifetimes = new(settings.TokenTimeToLive, now);
 
-    private Users(EtcdSettings settings, Func<DateTimeOffset> now)
-    {
-        _passwords = new Passwords(settings);
-        (_timeToLive, _now) = (settings.TokenTimeToLive, now);
-    }
+    // An outdated entry does no harm, because the store compares the password's id.
+    private readonly ConcurrentDictionary<string, StoredPassword> _known = new(StringComparer.Ordinal);
+    private volatile bool _wasEnabled;
 
-    /// <summary>Creates the configured users. Returns null if there are none, which disables authentication.</summary>
-    public static Users? Of(EtcdSettings settings, Func<DateTimeOffset> now) => settings.Users.Count > 0 ? new Users(settings, now) : null;
+    /// <summary>True if the settings have users. This node then requires authentication, whatever the store says.</summary>
+    public bool AreConfigured => settings.Users.Count > 0;
+
+    public StoredPasswords Passwords { get; } = new();
 
     /// <summary>Issues a token. Throws <see cref="RpcException"/> if the name or password is wrong.</summary>
     public async Task<string> Authenticate(string name, string password, CancellationToken cancellationToken)
     {
-        if (name.Length == 0)
+        if (AreConfigured && name.Length == 0)
             throw new RpcException(EtcdError.UserEmpty);
-        return await _passwords.IsCorrect(name, password, cancellationToken).ConfigureAwait(false)
-            ? TokenOf(name, _now() + _timeToLive, _passwords.Keys[name])
-            : throw new RpcException(EtcdError.AuthenticationFailed);
+        var token = _lifetimes.Start(name);
+        if (_configured.Keys.TryGetValue(name, out var key)
+            && await _configured.IsCorrect(name, password, cancellationToken).ConfigureAwait(false))
+            return (token with { Proof = token.Signature(key) }).Text;
+        var stored = await Read(name, cancellationToken).ConfigureAwait(false);
+
+        // On "not enabled", clients that have credentials continue without a token.
+        if (!stored.Enabled && !AreConfigured)
+            throw new RpcException(EtcdError.AuthenticationNotEnabled);
+
+        // One hash is computed for a name in the settings, a stored name and an unknown name alike.
+        var hash = stored.Enabled ? stored.User?.Password : null;
+        var proved = key is null || hash is not null
+            ? await Passwords.Prove(token, password, hash, cancellationToken).ConfigureAwait(false)
+            : null;
+        return proved?.Text ?? throw new RpcException(EtcdError.AuthenticationFailed);
     }
 
-    /// <summary>Throws <see cref="RpcException"/> unless the token is valid for a user and has not expired.</summary>
-    public void ValidateToken(string? token)
+    /// <summary>Returns the principal of a call; null for a user in the settings. A token has precedence over a certificate.</summary>
+    public async ValueTask<Principal?> Identify(Credentials credentials, CancellationToken cancellationToken)
     {
-        if (string.IsNullOrEmpty(token))
-            throw new RpcException(EtcdError.UserEmpty);
-        var parts = token.Split('.');
-        if (parts.Length != 3 || !Base64Url.IsValid(parts[0])
-            || !long.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out var expiry)
-            || expiry > DateTimeOffset.MaxValue.ToUnixTimeSeconds())
-            throw new RpcException(EtcdError.InvalidToken);
-        var name = Encoding.UTF8.GetString(Base64Url.DecodeFromChars(parts[0]));
-        if (!_passwords.Keys.TryGetValue(name, out var key)
-            || !CryptographicOperations.FixedTimeEquals(
-                Encoding.UTF8.GetBytes(token), Encoding.UTF8.GetBytes(TokenOf(name, DateTimeOffset.FromUnixTimeSeconds(expiry), key))))
-            throw new RpcException(EtcdError.InvalidToken);
-        if (!TryRenew(token, expiry))
-            throw new RpcException(EtcdError.InvalidToken);
-    }
-
-    public void Dispose() => _passwords.Dispose();
-
-    private bool TryRenew(string token, long signedExpiry)
-    {
-        var now = _now();
-        lock (_renewed)
+        var principal = credentials switch
         {
-            if (signedExpiry < now.ToUnixTimeSeconds() && _renewed.GetValueOrDefault(token) < now)
-                return false;
-            _renewed[token] = now + _timeToLive;
-            if (now < _nextSweep)
-                return true;
-            _nextSweep = now + _timeToLive;
-            foreach (var (other, expiry) in _renewed)
-            {
-                if (expiry < now)
-                    _renewed.Remove(other);
-            }
+            { Token: { Length: > 0 } text } => await PrincipalOf(text, credentials.MayBeExpired, cancellationToken).ConfigureAwait(false),
+            { CommonName: { Length: > 0 } name } => new Principal { User = name },
+            _ => Anonymous,
+        };
+        if (principal is null || !AreConfigured)
+            return principal;
 
-            return true;
-        }
+        // A member of version 1.2.0 ignores principals. No such member is left once authentication has been enabled.
+        if (principal.User.Length == 0 || !(_wasEnabled || (await Read(principal.User, cancellationToken).ConfigureAwait(false)).Enabled))
+            throw new RpcException(string.IsNullOrEmpty(credentials.Token) ? EtcdError.UserEmpty : EtcdError.InvalidToken);
+        principal.NeedsAuthentication = true;
+        return principal;
     }
 
-    private static string TokenOf(string name, DateTimeOffset expiry, byte[] key)
+    public void Dispose()
     {
-        var claim = string.Create(
-            CultureInfo.InvariantCulture, $"{Base64Url.EncodeToString(Encoding.UTF8.GetBytes(name))}.{expiry.ToUnixTimeSeconds()}");
-        return $"{claim}.{Base64Url.EncodeToString(HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(claim)))}";
+        _configured.Dispose();
+        Passwords.Dispose();
+    }
+
+    private async ValueTask<Principal?> PrincipalOf(string text, bool mayBeExpired, CancellationToken cancellationToken)
+    {
+        if (Token.Parse(text) is not { } token)
+            return WithInvalidToken;
+        if (_configured.Keys.TryGetValue(token.User, out var key)
+            && CryptographicOperations.FixedTimeEquals(token.Proof, token.Signature(key)))
+            return IsLive() ? null : WithInvalidToken;
+        if (!_known.TryGetValue(token.User, out var password) || !StoredPasswords.Proves(token, password))
+        {
+            password = (await Read(token.User, cancellationToken).ConfigureAwait(false)).User?.Password;
+            if (password is null || !StoredPasswords.Proves(token, password))
+                return WithInvalidToken;
+            if (_known.Count >= AccessCommands.MaxRecords)
+                _known.Clear();
+            _known[token.User] = password;
+        }
+
+        return IsLive() ? new Principal { User = token.User, PasswordId = password.Salt } : WithInvalidToken;
+
+        bool IsLive() => _lifetimes.TryRenew(token) || mayBeExpired;
+    }
+
+    private async Task<AccessStatus> Read(string name, CancellationToken cancellationToken)
+    {
+        var canExist = Encoding.UTF8.GetByteCount(name) <= AccessCommands.MaxNameBytes;
+        var status = await readUser(canExist ? name : "", cancellationToken).ConfigureAwait(false);
+        _wasEnabled = status.Enabled;
+        return status;
     }
 }

@@ -11,6 +11,7 @@ internal static class Failures
     public static Status StatusOf(Exception failure) => failure switch
     {
         RpcException rpc => rpc.Status,
+        StoreRefusedException refused when AccessFailures.ByCode.TryGetValue(refused.Code, out var status) => status,
         RevisionCompactedException => EtcdError.Compacted,
         StoreRefusedException refused => StatusOf(refused),
         SmrRejectedException rejected => StatusOf(rejected),

@@ -20,11 +20,14 @@ internal static class EtcdServiceContextFactory
         EtcdSettings.Section.LogWarnings(system);
         var coordination = Coordination.Get(system);
         var group = coordination.Settings.Group;
+        var members = new GroupMembers(Smr.Get(system).Client(group), $"{system.Name}/{group}");
+        var access = new AccessStore(coordination, members);
         return new EtcdServiceContext(
             settings,
             new GroupStore(coordination),
-            new GroupMembers(Smr.Get(system).Client(group), $"{system.Name}/{group}"),
-            Users.Of(settings, () => system.Scheduler.Now),
+            members,
+            new Users(settings, (name, ended) => access.ReadAvailable(null, new() { User = name }, ended), () => system.Scheduler.Now),
+            access,
             Logging.GetLogger(system, typeof(EtcdServer)),
             stopping);
     }

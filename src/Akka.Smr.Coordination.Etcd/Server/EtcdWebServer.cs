@@ -4,6 +4,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
 using Akka.Shared.Listeners;
+using Akka.Smr.Coordination.Etcd.Authentication;
 using Akka.Smr.Coordination.Etcd.Settings;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -73,6 +74,7 @@ internal sealed class EtcdWebServer
         builder.WebHost.UseKestrelCore().ConfigureKestrel(server =>
         {
             server.AddServerHeader = false;
+            server.AllowAlternateSchemes = !settings.Tls.IsOn;
             server.Limits.Http2.MaxStreamsPerConnection = StreamsPerConnection;
             server.RequestHeaderEncodingSelector = AuthorityEncoding.For;
             server.Limits.Http2.KeepAlivePingDelay = TimeSpan.FromSeconds(30);
@@ -81,8 +83,10 @@ internal sealed class EtcdWebServer
             (server.Limits.MinRequestBodyDataRate, server.Limits.MinResponseDataRate) = (null, null);
             server.Listen(endpoint, listen =>
             {
-                listen.Protocols = HttpProtocols.Http2;
+                listen.Protocols = HttpProtocols.Http1AndHttp2;
                 listen.Use(next => connection => next(new GracefulConnection(connection)));
+                if (!settings.Tls.IsOn)
+                    listen.Use(next => connection => CleartextHttp2.Detect(connection, next, server.Limits.KeepAliveTimeout));
                 var certificates = settings.Tls.IsOn ? new Certificates(settings.Tls, $"{EtcdSettings.Path}.tls") : null;
                 certificates?.Warn = warning => system.Log.Warning("{0}", warning);
                 certificates?.Secure(listen);
@@ -93,7 +97,11 @@ internal sealed class EtcdWebServer
         application.UseRouting();
 
         // Access is controlled by the etcd settings.
-        application.MapEtcd().WithMetadata(new Microsoft.AspNetCore.Authorization.AllowAnonymousAttribute());
+        var routes = application.MapGroup("").AllowAnonymous();
+        if (settings.Tls.RequiresClientCertificate)
+            routes.WithMetadata(Credentials.VerifiedCertificates);
+        routes.MapEtcd();
+        routes.MapEtcdGateway();
         return application;
     }
 }

@@ -1,3 +1,4 @@
+using Akka.Smr.Coordination.Etcd.Authentication;
 using Akka.Smr.Coordination.Etcd.Protos;
 using Akka.Smr.Coordination.Etcd.WaitQueues;
 using Akka.Smr.Coordination.Keys;
@@ -19,7 +20,7 @@ internal sealed class ElectionService(EtcdServiceContext etcd) : Election.Electi
     public override async Task<CampaignResponse> Campaign(CampaignRequest request, ServerCallContext context)
     {
         var entry = await QueueWaiter.Wait(
-            etcd, new LeaseQueue(etcd.Store, request.Name), request.Lease, request.Value, context.CancellationToken).ConfigureAwait(false)
+            etcd, new LeaseQueue(etcd.Store, request.Name), request.Lease, request.Value, context).ConfigureAwait(false)
             ?? throw new RpcException(NotLeader);
         return new CampaignResponse
         {
@@ -50,12 +51,13 @@ internal sealed class ElectionService(EtcdServiceContext etcd) : Election.Electi
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, etcd.Stopping);
         var queue = new LeaseQueue(etcd.Store, request.Name);
+        var check = AuthInterceptor.CheckOf(context);
         var sentRevision = 0L;
         while (true)
         {
             try
             {
-                await FollowLeader().ConfigureAwait(false);
+                await check.While(FollowLeader, ended.Token).ConfigureAwait(false);
             }
             catch (RevisionCompactedException)
             {
@@ -63,18 +65,18 @@ internal sealed class ElectionService(EtcdServiceContext etcd) : Election.Electi
             }
         }
 
-        async Task FollowLeader()
+        async Task FollowLeader(CancellationToken permitted)
         {
-            var first = await queue.First(ended.Token).ConfigureAwait(false);
+            var first = await queue.First(permitted).ConfigureAwait(false);
             if (first.Kvs is not [var leader])
             {
-                await queue.WaitForJoin(first.Header.Revision, ended.Token).ConfigureAwait(false);
+                await queue.WaitForJoin(first.Header.Revision, permitted).ConfigureAwait(false);
                 return;
             }
 
             if (leader.ModRevision != sentRevision)
                 await Send(first.Header, leader).ConfigureAwait(false);
-            var changes = queue.Follow(leader.Key, ByteString.Empty, first.Header.Revision, ended.Token);
+            var changes = queue.Follow(leader.Key, ByteString.Empty, first.Header.Revision, permitted);
             await foreach (var change in changes.ConfigureAwait(false))
             {
                 if (change.Type == Change.Types.EventType.Delete || !Participant.Is(change.Kv))
@@ -85,6 +87,7 @@ internal sealed class ElectionService(EtcdServiceContext etcd) : Election.Electi
 
         async Task Send(ResponseHeader header, KeyValue leader)
         {
+            await check.Repeat(ended.Token).ConfigureAwait(false);
             sentRevision = leader.ModRevision;
             await responseStream.WriteAsync(await CreateResponse(header, leader).ConfigureAwait(false), CancellationToken.None)
                 .ConfigureAwait(false);

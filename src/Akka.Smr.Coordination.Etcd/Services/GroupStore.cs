@@ -40,7 +40,7 @@ internal sealed class GroupStore(Coordination coordination)
     {
         if (!request.PrevKv || request.RangeEnd.IsEmpty)
             return await Execute<DeleteRangeResponse>(request, cancellationToken).ConfigureAwait(false);
-        var transaction = new TxnRequest { Success = { new RequestOp { RequestDeleteRange = request } } };
+        var transaction = new TxnRequest { Principal = request.Principal, Success = { new RequestOp { RequestDeleteRange = request } } };
         var done = await coordination.Store.Transact(transaction, cancellationToken).ConfigureAwait(false);
         var deleted = done.Responses[0].ResponseDeleteRange;
         deleted.Header = done.Header;
@@ -72,8 +72,8 @@ internal sealed class GroupStore(Coordination coordination)
     public Task<SessionList> Sessions(CancellationToken cancellationToken) => SessionPages.ReadAll(coordination.Store, cancellationToken);
 
     /// <summary>Reads one session, however many keys it has.</summary>
-    public Task<SessionList> Session(long id, bool withKeys, CancellationToken cancellationToken) =>
-        SessionPages.ReadOne(coordination.Store, id, withKeys, cancellationToken);
+    public Task<SessionList> Session(GetSessions query, CancellationToken cancellationToken) =>
+        SessionPages.ReadOne(coordination.Store, query, cancellationToken);
 
     /// <summary>The holders and waiters under a prefix. As in etcd, those of nested names count too.</summary>
     public WaitQueue QueueAt(ByteString prefix) => new(coordination, prefix, includesNested: true);

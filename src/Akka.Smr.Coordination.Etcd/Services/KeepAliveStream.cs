@@ -10,7 +10,7 @@ namespace Akka.Smr.Coordination.Etcd.Services;
 /// One client's keep-alive stream. Requests that arrive while a command is in flight are batched into the next command, so a client with
 /// thousands of leases adds only a few log entries.
 /// </summary>
-internal sealed class KeepAliveStream(EtcdServiceContext etcd, IServerStreamWriter<LeaseKeepAliveResponse> client)
+internal sealed class KeepAliveStream(EtcdServiceContext etcd, Principal? principal, IServerStreamWriter<LeaseKeepAliveResponse> client)
 {
     /// <summary>The maximum batch size. Further requests stay in the connection, which applies backpressure to the client.</summary>
     private const int MaxBatchSize = 1024;
@@ -59,8 +59,8 @@ internal sealed class KeepAliveStream(EtcdServiceContext etcd, IServerStreamWrit
             while (ids.Count < MaxBatchSize && _waiting.Reader.TryRead(out var id))
                 ids.Add(id);
 
-            var alive = await etcd.Store.Execute<SessionList>(new KeepAlive { Ids = { ids.Distinct() } }, cancellationToken)
-                .ConfigureAwait(false);
+            var renewal = new KeepAlive { Ids = { ids.Distinct() }, Principal = principal };
+            var alive = await etcd.Store.Execute<SessionList>(renewal, cancellationToken).ConfigureAwait(false);
             var header = await etcd.Members.CompleteHeader(alive.Header).ConfigureAwait(false);
             var timesToLive = alive.Sessions_.ToDictionary(static session => session.Id, static session => session.TimeToLiveMs / 1000);
             foreach (var id in ids)

@@ -1,3 +1,4 @@
+using Akka.Smr.Coordination.Etcd.Authentication;
 using Akka.Smr.Coordination.Etcd.Errors;
 using Akka.Smr.Coordination.Etcd.Protos;
 using Akka.Smr.Coordination.Protos;
@@ -19,7 +20,12 @@ internal sealed class LeaseService(EtcdServiceContext etcd) : Lease.LeaseBase
     {
         if (request.Ttl > MaxTimeToLive)
             throw new RpcException(EtcdError.TimeToLiveTooLarge);
-        var opening = new OpenSession { Id = request.Id, TimeToLiveMs = Math.Max(request.Ttl, MinTimeToLive) * 1000 };
+        var opening = new OpenSession
+        {
+            Id = request.Id,
+            TimeToLiveMs = Math.Max(request.Ttl, MinTimeToLive) * 1000,
+            Principal = AuthInterceptor.PrincipalOf(context),
+        };
         var opened = await etcd.Store.Execute<SessionList>(opening, context.CancellationToken).ConfigureAwait(false);
         var session = opened.Sessions_[0];
         return new LeaseGrantResponse
@@ -32,19 +38,20 @@ internal sealed class LeaseService(EtcdServiceContext etcd) : Lease.LeaseBase
 
     public override async Task<LeaseRevokeResponse> LeaseRevoke(LeaseRevokeRequest request, ServerCallContext context)
     {
-        var closed = await etcd.Store.Execute<SessionList>(new CloseSession { Id = request.Id }, context.CancellationToken)
-            .ConfigureAwait(false);
+        var closing = new CloseSession { Id = request.Id, Principal = AuthInterceptor.PrincipalOf(context) };
+        var closed = await etcd.Store.Execute<SessionList>(closing, context.CancellationToken).ConfigureAwait(false);
         return new LeaseRevokeResponse { Header = await etcd.Members.CompleteHeader(closed.Header).ConfigureAwait(false) };
     }
 
     public override Task LeaseKeepAlive(
         IAsyncStreamReader<LeaseKeepAliveRequest> requestStream, IServerStreamWriter<LeaseKeepAliveResponse> responseStream,
         ServerCallContext context) =>
-        new KeepAliveStream(etcd, responseStream).Run(requestStream, context.CancellationToken);
+        new KeepAliveStream(etcd, AuthInterceptor.PrincipalOf(context), responseStream).Run(requestStream, context.CancellationToken);
 
     public override async Task<LeaseTimeToLiveResponse> LeaseTimeToLive(LeaseTimeToLiveRequest request, ServerCallContext context)
     {
-        var found = await etcd.Store.Session(request.Id, request.Keys, context.CancellationToken).ConfigureAwait(false);
+        var query = new GetSessions { Ids = { request.Id }, WithKeys = request.Keys, Principal = AuthInterceptor.PrincipalOf(context) };
+        var found = await etcd.Store.Session(query, context.CancellationToken).ConfigureAwait(false);
         var answer = new LeaseTimeToLiveResponse
         {
             Header = await etcd.Members.CompleteHeader(found.Header).ConfigureAwait(false),

@@ -11,8 +11,8 @@ internal sealed class LockService(EtcdServiceContext etcd) : Protos.Lock.LockBas
 {
     public override async Task<LockResponse> Lock(LockRequest request, ServerCallContext context)
     {
-        var entry = await QueueWaiter.Wait(etcd, new LeaseQueue(etcd.Store, request.Name), request.Lease, ByteString.Empty,
-            context.CancellationToken).ConfigureAwait(false)
+        var entry = await QueueWaiter.Wait(etcd, new LeaseQueue(etcd.Store, request.Name), request.Lease, ByteString.Empty, context)
+            .ConfigureAwait(false)
             ?? throw new RpcException(new Status(StatusCode.Unknown, "mutex: session is expired"));
         return new LockResponse { Header = await etcd.HeaderNow(context.CancellationToken).ConfigureAwait(false), Key = entry.Key };
     }

@@ -12,7 +12,7 @@ namespace Akka.Smr.Coordination.Etcd.Services;
 internal sealed class MaintenanceService(EtcdServiceContext etcd) : Maintenance.MaintenanceBase
 {
     /// <summary>The etcd version whose API is implemented. Clients use it to decide which features they may use.</summary>
-    private const string ApiVersion = "3.5.13";
+    public const string ApiVersion = "3.5.13";
 
     public override async Task<StatusResponse> Status(StatusRequest request, ServerCallContext context)
     {

@@ -26,8 +26,8 @@ internal sealed class LeaseQueue
     public LeaseQueue(GroupStore store, ByteString name)
     {
         _store = store;
-        Prefix = ByteString.CopyFrom([.. name.Span, Separator]);
-        End = ByteString.CopyFrom([.. name.Span, Separator + 1]);
+        var span = SpanOf(name);
+        (Prefix, End) = (span.Key, span.RangeEnd);
         _queue = store.QueueAt(Prefix);
     }
 
@@ -36,6 +36,10 @@ internal sealed class LeaseQueue
 
     /// <summary>The exclusive end of the queue's key range.</summary>
     private ByteString End { get; }
+
+    /// <summary>Returns the keys of the queue with a name.</summary>
+    public static KeySpan SpanOf(ByteString name) =>
+        new() { Key = ByteString.CopyFrom([.. name.Span, Separator]), RangeEnd = ByteString.CopyFrom([.. name.Span, Separator + 1]) };
 
     /// <summary>Joins the queue, or keeps the existing position if the lease is already queued.</summary>
     /// <returns>The entry, and whether it already existed with a different value.</returns>

@@ -1,5 +1,7 @@
+using Akka.Smr.Coordination.Etcd.Authentication;
 using Akka.Smr.Coordination.Protos;
 using Google.Protobuf;
+using Grpc.Core;
 using SessionList = Akka.Smr.Coordination.Protos.Sessions;
 
 namespace Akka.Smr.Coordination.Etcd.WaitQueues;
@@ -15,9 +17,9 @@ internal static class QueueWaiter
     /// <summary>Waits until a lease is first in the queue.</summary>
     /// <returns>The lease's entry; null if the lease ended during the wait.</returns>
     public static async Task<LeaseQueueEntry?> Wait(
-        EtcdServiceContext etcd, LeaseQueue queue, long lease, ByteString value, CancellationToken cancellationToken)
+        EtcdServiceContext etcd, LeaseQueue queue, long lease, ByteString value, ServerCallContext context)
     {
-        using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, etcd.Stopping);
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, etcd.Stopping);
         if (lease == 0)
             lease = (await etcd.Store.Execute<SessionList>(new OpenSession { TimeToLiveMs = TimeToLiveMs }, ended.Token)
                 .ConfigureAwait(false)).Sessions_[0].Id;
@@ -27,7 +29,11 @@ internal static class QueueWaiter
         {
             if (hasOtherValue)
                 await queue.ExecuteIfQueued(entry, PutOf(entry, value), ended.Token).ConfigureAwait(false);
-            return await queue.WaitUntilFirst(entry, ended.Token).ConfigureAwait(false) ? entry : null;
+            var isFirst = false;
+            await AuthInterceptor.CheckOf(context)
+                .While(async permitted => isFirst = await queue.WaitUntilFirst(entry, permitted).ConfigureAwait(false), ended.Token)
+                .ConfigureAwait(false);
+            return isFirst ? entry : null;
         }
         catch
         {

@@ -1,7 +1,10 @@
+using Akka.Smr.Coordination.Etcd.Authentication;
+using Akka.Smr.Coordination.Etcd.Errors;
 using Akka.Smr.Coordination.Etcd.Protos;
 using Akka.Smr.Coordination.Keys;
 using Akka.Smr.Coordination.Protos;
 using Google.Protobuf;
+using Grpc.Core;
 using Change = Akka.Smr.Coordination.Protos.Event;
 using StoreWatch = Akka.Smr.Coordination.Watches.Watch;
 
@@ -54,7 +57,7 @@ internal sealed class RunningWatch : IDisposable
     public static KeySpan SpanOf(WatchCreateRequest request) =>
         new() { Key = request.Key.IsEmpty ? FirstKey : request.Key, RangeEnd = request.RangeEnd };
 
-    public void Start() => Ended = Run(_ended.Token);
+    public void Start(AccessCheck check) => Ended = Run(check, _ended.Token);
 
     /// <summary>
     /// Called by the code that removes the watch from its stream. Otherwise the stream's cancellation token would retain every watch.
@@ -90,20 +93,25 @@ internal sealed class RunningWatch : IDisposable
             Interlocked.CompareExchange(ref _sentUpTo, revision, before);
     }
 
-    private async Task Run(CancellationToken cancellationToken)
+    private async Task Run(AccessCheck check, CancellationToken cancellationToken)
     {
         Exception? failure = null;
         try
         {
-            await foreach (var page in _etcd.Store.Follow(_watch, _after, cancellationToken).ConfigureAwait(false))
-            {
-                await Send(page, cancellationToken).ConfigureAwait(false);
-                Advance(page.UpToRevision);
-            }
+            await check.While(permitted => Follow(check, permitted), cancellationToken).ConfigureAwait(false);
         }
         catch (RevisionCompactedException compacted)
         {
-            failure = await SendCompacted(compacted.FirstRevision, cancellationToken).ConfigureAwait(false);
+            var first = compacted.FirstRevision;
+            failure = await SendCanceled(new() { CompactRevision = first }, first, cancellationToken).ConfigureAwait(false);
+        }
+        catch (StoreRefusedException refused) when (AccessFailures.ByCode.TryGetValue(refused.Code, out var status))
+        {
+            // After Unavailable, a client opens a new stream, for which it can log in again.
+            failure = status.StatusCode == StatusCode.PermissionDenied
+                ? await SendCanceled(new() { CancelReason = AccessFailures.CancelReasonOf(status) }, SentUpTo, cancellationToken)
+                    .ConfigureAwait(false)
+                : new RpcException(new Status(StatusCode.Unavailable, $"The watch needs a new login: {status.Detail}"));
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
@@ -115,6 +123,16 @@ internal sealed class RunningWatch : IDisposable
         }
 
         _stream.OnWatchEnded(this, failure);
+    }
+
+    private async Task Follow(AccessCheck check, CancellationToken cancellationToken)
+    {
+        await foreach (var page in _etcd.Store.Follow(_watch, _after, cancellationToken).ConfigureAwait(false))
+        {
+            await check.RepeatIfChanged(cancellationToken).ConfigureAwait(false);
+            await Send(page, cancellationToken).ConfigureAwait(false);
+            Advance(page.UpToRevision);
+        }
     }
 
     private async Task Send(Changes page, CancellationToken cancellationToken)
@@ -133,17 +151,11 @@ internal sealed class RunningWatch : IDisposable
             ? WatchCreateRequest.Types.FilterType.Noput
             : WatchCreateRequest.Types.FilterType.Nodelete);
 
-    private async Task<Exception?> SendCompacted(long firstRevision, CancellationToken cancellationToken)
+    private async Task<Exception?> SendCanceled(WatchResponse answer, long revision, CancellationToken cancellationToken)
     {
         try
         {
-            var answer = new WatchResponse
-            {
-                Header = new ResponseHeader { Revision = firstRevision },
-                WatchId = Id,
-                Canceled = true,
-                CompactRevision = firstRevision
-            };
+            (answer.Header, answer.WatchId, answer.Canceled) = (new ResponseHeader { Revision = revision }, Id, true);
             await _stream.Send(answer, cancellationToken).ConfigureAwait(false);
             return null;
         }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Akka.Smr.Coordination.Etcd.Authentication;
 using Akka.Smr.Coordination.Etcd.Errors;
 using Akka.Smr.Coordination.Etcd.Protos;
 using Akka.Smr.Coordination.Protos;
@@ -11,25 +12,26 @@ namespace Akka.Smr.Coordination.Etcd.Watches;
 /// One client's watch stream. Each watch reads its next page only after the client has accepted the previous one, and requests are read one
 /// at a time. So a slow client costs at most one page per watch.
 /// </summary>
-internal sealed class WatchStream(EtcdServiceContext etcd, IServerStreamWriter<WatchResponse> client) : IDisposable
+internal sealed class WatchStream(EtcdServiceContext etcd, Principal? principal, IServerStreamWriter<WatchResponse> client) : IDisposable
 {
     /// <summary>The watch id that means "no watch" or "all watches".</summary>
     private const long NoWatch = -1;
 
     private readonly SemaphoreSlim _writing = new(1);
     private readonly ConcurrentDictionary<long, RunningWatch> _watches = new();
-    private readonly TaskCompletionSource _broken = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _outcome = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _lastId = -1;
+    private volatile bool _hasAllRequests;
 
     /// <summary>
-    /// Runs the stream. It ends only with an exception, because a client that has finished sending still receives events.
+    /// Runs the stream. A client that has finished sending still receives events, until its last watch has ended.
     /// </summary>
     public async Task Run(IAsyncStreamReader<WatchRequest> requests, bool needsLeader, CancellationToken cancellationToken)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, etcd.Stopping);
         Task[] work = [Receive(requests, ended.Token), SendPeriodicProgress(ended.Token), needsLeader
             ? etcd.Members.FailWhenLeaderless(ended.Token)
-            : _broken.Task, _broken.Task];
+            : _outcome.Task, _outcome.Task];
         try
         {
             await (await Task.WhenAny(work).ConfigureAwait(false)).ConfigureAwait(false);
@@ -37,7 +39,7 @@ internal sealed class WatchStream(EtcdServiceContext etcd, IServerStreamWriter<W
         finally
         {
             await ended.CancelAsync().ConfigureAwait(false);
-            _broken.TrySetCanceled(CancellationToken.None);
+            _outcome.TrySetCanceled(CancellationToken.None);
             await Task.WhenAll([.. work, .. _watches.Values.Select(static watch => watch.Ended)]).ConfigureAwait(
                 ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -62,10 +64,11 @@ internal sealed class WatchStream(EtcdServiceContext etcd, IServerStreamWriter<W
     /// <summary>Removes a watch that has ended on its own and has notified the client. If the watch failed, the stream fails too.</summary>
     public void OnWatchEnded(RunningWatch watch, Exception? failure)
     {
+        if (failure is not null)
+            _outcome.TrySetException(failure);
         if (_watches.TryRemove(watch.Id, out _))
             watch.Dispose();
-        if (failure is not null)
-            _broken.TrySetException(failure);
+        EndIfUnused();
     }
 
     public void Dispose() => _writing.Dispose();
@@ -84,14 +87,19 @@ internal sealed class WatchStream(EtcdServiceContext etcd, IServerStreamWriter<W
             }).ConfigureAwait(false);
         }
 
-        await _broken.Task.ConfigureAwait(false);
+        _hasAllRequests = true;
+        EndIfUnused();
+        await _outcome.Task.ConfigureAwait(false);
     }
 
     private async Task Create(WatchCreateRequest request, CancellationToken cancellationToken)
     {
-        var revision = await etcd.Store.Revision(cancellationToken).ConfigureAwait(false);
+        var check = new AccessCheck(etcd.Access, principal, MethodRules.To(Permission.Types.Kind.Read, RunningWatch.SpanOf(request)));
+        var (reading, denial) = (etcd.Store.Revision(cancellationToken), Denial(check, cancellationToken));
+        await Task.WhenAll(reading, denial).ConfigureAwait(false);
+        var revision = await reading.ConfigureAwait(false);
         var header = new ResponseHeader { Revision = revision };
-        if (Refusal(request) is { } reason)
+        if ((await denial.ConfigureAwait(false) ?? Refusal(request)) is { } reason)
         {
             var refused = new WatchResponse { Header = header, WatchId = NoWatch, Created = true, Canceled = true, CancelReason = reason };
             await Send(refused, cancellationToken).ConfigureAwait(false);
@@ -101,7 +109,27 @@ internal sealed class WatchStream(EtcdServiceContext etcd, IServerStreamWriter<W
         var watch = new RunningWatch(etcd, this, request.WatchId != 0 ? request.WatchId : NextId(), request, revision, cancellationToken);
         await Send(new WatchResponse { Header = header, WatchId = watch.Id, Created = true }, cancellationToken).ConfigureAwait(false);
         _watches[watch.Id] = watch;
-        watch.Start();
+        watch.Start(check);
+    }
+
+    private static async Task<string?> Denial(AccessCheck check, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await check.Start(cancellationToken).ConfigureAwait(false);
+            return null;
+        }
+        catch (StoreRefusedException refused)
+        {
+            return AccessFailures.CancelReasonOf(Failures.StatusOf(refused));
+        }
+    }
+
+    // Patroni ignores the cancellation of its watch, and would keep a stale cache for as long as the response stays open.
+    private void EndIfUnused()
+    {
+        if (_hasAllRequests && _watches.IsEmpty)
+            _outcome.TrySetResult();
     }
 
     private string? Refusal(WatchCreateRequest request) =>

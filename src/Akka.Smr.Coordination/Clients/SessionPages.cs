@@ -24,13 +24,13 @@ internal static class SessionPages
     }
 
     /// <summary>Reads one session. The list is empty if the session does not exist, or ends during the call.</summary>
-    public static async Task<Protos.Sessions> ReadOne(StoreClient store, long id, bool withKeys, CancellationToken cancellationToken)
+    public static async Task<Protos.Sessions> ReadOne(StoreClient store, GetSessions query, CancellationToken cancellationToken)
     {
-        var found = await Query(store, new GetSessions { Ids = { id }, WithKeys = withKeys }, cancellationToken).ConfigureAwait(false);
+        var found = await Query(store, query, cancellationToken).ConfigureAwait(false);
         while (found.More)
         {
             var keys = found.Sessions_[0].Keys;
-            var next = new GetSessions { Ids = { id }, WithKeys = true, AfterKey = keys[^1] };
+            var next = new GetSessions(query) { AfterKey = keys[^1] };
             var page = await Query(store, next, cancellationToken).ConfigureAwait(false);
             if (page.Sessions_.Count == 0)
                 return page;

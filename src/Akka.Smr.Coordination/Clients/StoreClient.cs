@@ -46,6 +46,8 @@ internal sealed class StoreClient
 
     public SmrClient Group { get; }
 
+    public AccessChanges AccessChanges { get; } = new();
+
     /// <summary>
     /// A read bound that prevents stale reads from a partitioned replica, which cannot tell that it is out of date. The replica must check
     /// with its leader, or the query goes to another replica. A standby has no leader, and its watches follow its copy.

@@ -26,6 +26,7 @@ internal sealed class StoreSerializer(ExtendedActorSystem system) : SerializerWi
         Register("T", TxnResponse.Parser),
         Register("c", CompactionRequest.Parser),
         Register("C", CompactionResponse.Parser),
+        Register("a", ChangeAccess.Parser),
         Register("so", OpenSession.Parser),
         Register("sk", KeepAlive.Parser),
         Register("sc", CloseSession.Parser),

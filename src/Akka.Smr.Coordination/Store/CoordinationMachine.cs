@@ -25,6 +25,7 @@ internal sealed class CoordinationMachine : StateMachineActor<StoreState>
         Change<TxnRequest>(Transact);
         Change<PutNext>(KeyCommands.PutNext);
         Change<CompactionRequest>(KeyCommands.Compact);
+        Change<ChangeAccess>(AccessCommands.Change);
         Change<OpenSession>(SessionCommands.Open);
         Change<KeepAlive>(SessionCommands.KeepAlive);
         Change<CloseSession>(SessionCommands.Close);
@@ -63,14 +64,18 @@ internal sealed class CoordinationMachine : StateMachineActor<StoreState>
     private void Change<T>(CommandHandler<T> command)
         where T : IStoreMessage => Command<T>((state, message) =>
     {
+        if (AccessRules.Check(state, message) is { } denied && new StateMachineApi(this).CommandHas(Feature.StoredUsers))
+            return (state, Fail(denied.ToString()));
         var (next, reply) = command(state, message, Now);
         return reply is StoreError error ? (state, Fail(error.ToString())) : (WithTimer(next), reply);
     });
 
     private void Read<T>(QueryHandler<T> query)
-        where T : IStoreMessage =>
-            Query<T>(
-                (state, message) => query(state, message, Now) is var reply && reply is StoreError error ? Fail(error.ToString()) : reply);
+        where T : IStoreMessage => Query<T>((state, message) =>
+    {
+        var reply = AccessRules.Check(state, message) ?? query(state, message, Now);
+        return reply is StoreError error ? Fail(error.ToString()) : reply;
+    });
 
     // Keep-alives postpone expiry without moving the timer. When it fires early, it finds nothing to expire and is set again.
     private StoreState WithTimer(StoreState state)

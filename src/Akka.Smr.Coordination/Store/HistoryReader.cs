@@ -22,7 +22,12 @@ internal static class HistoryReader
     public static Changes Read(StoreState state, ReadChanges request, in CommandContext now)
     {
         var after = Math.Max(0, request.AfterRevision);
-        var reply = new Changes { Header = now.Header(state.Revision), UpToRevision = Math.Max(after, state.Revision) };
+        var reply = new Changes
+        {
+            Header = now.Header(state.Revision),
+            UpToRevision = Math.Max(after, state.Revision),
+            AccessRevision = state.Access.Revision,
+        };
         if (!state.Caches.Recalls.IsEmpty)
             reply.Recalled.AddRange(CacheCommands.RecalledFrom(state, request.Session, now));
 

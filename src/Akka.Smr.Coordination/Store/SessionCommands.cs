@@ -47,7 +47,8 @@ internal static class SessionCommands
         var renewed = new List<StoreSession>();
         foreach (var id in request.Ids)
         {
-            if (sessions.Find(id) is not { } session || !session.IsAliveAt(now.Ticks))
+            if (sessions.Find(id) is not { } session || !session.IsAliveAt(now.Ticks)
+                || !AccessRules.MayRenew(state, request.Principal, session))
                 continue;
             session = session.RenewedAt(now.Ticks);
             sessions = sessions.Set(session);

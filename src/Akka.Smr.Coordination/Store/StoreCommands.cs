@@ -18,8 +18,10 @@ internal static class StoreCommands
         return (next, Describe(next, now));
     }
 
-    /// <summary>Reports the size of the store.</summary>
-    public static StoreStatus Status(StoreState state, GetStoreStatus request, in CommandContext now) => Describe(state, now);
+    /// <summary>Reports the size of the store, or its users and roles.</summary>
+    public static StoreStatus Status(StoreState state, GetStoreStatus request, in CommandContext now) => request.Access is { } query
+        ? new StoreStatus { Header = now.Header(state.Revision), Access = AccessCommands.Read(state.Access, query) }
+        : Describe(state, now);
 
     private static StoreStatus Describe(StoreState state, in CommandContext now) => new()
     {

@@ -24,6 +24,8 @@ internal static class StoreParts
                 CompactRevision = state.Compacted,
                 MaxHistoryRevisions = state.Limits.Revisions,
                 MaxHistoryBytes = state.Limits.Bytes,
+                AccessRevision = state.Access.Revision,
+                AccessEnabled = state.Access.IsEnabled,
                 TimerAt = state.TimerAt,
                 StartsWithJump = state.StartsWithJump,
             },
@@ -38,6 +40,8 @@ internal static class StoreParts
                 StoredSession session => Add(part.Sessions, session),
                 StoredCache cache => Add(part.Caches, cache),
                 StoredRecall recall => Add(part.Recalls, recall),
+                StoredUser user => Add(part.Users, user),
+                StoredRole role => Add(part.Roles, role),
                 _ => throw new NotSupportedException($"{item.GetType()} cannot be stored in a snapshot of the coordination store."),
             };
             if (bytes < PartBytes)
@@ -73,7 +77,7 @@ internal static class StoreParts
             restore.Add(recall);
         restore.Add(part.Keys);
         restore.Add(part.History);
-        return restore.Finish();
+        return restore.Finish() with { Access = state.Access.With(part) };
     }
 
     /// <summary>Writes the canonical form of a state for its digest: its parts, which depend only on its logical content.</summary>
@@ -110,6 +114,9 @@ internal static class StoreParts
             for (var i = 0; i < state.History[revision].Length; i++)
                 yield return new Protos.Event { Type = state.History[revision][i].Type, Kv = state.History[revision][i].Kv };
         }
+
+        foreach (var record in state.Access.Users.Values.Concat<IMessage>(state.Access.Roles.Values))
+            yield return record;
     }
 
     private static int Add<T>(RepeatedField<T> list, T item)

@@ -32,6 +32,9 @@ internal sealed record StoreState
     /// <summary>The sessions.</summary>
     public SessionTable Sessions { get; init; } = SessionTable.Empty;
 
+    /// <summary>The users and roles of etcd's clients.</summary>
+    public AccessTable Access { get; init; } = AccessTable.Empty;
+
     /// <summary>The spans that clients have cached.</summary>
     public CacheTable Caches { get; init; } = CacheTable.Empty;
 

@@ -65,7 +65,8 @@ internal sealed class ChangeReader(StoreClient store, IActorRef hub)
     // A watch outlasts every failure of its group.
     private static bool IsWorthRetrying(Exception failure) => failure is SmrRejectedException or SmrUnknownOutcomeException;
 
-    private Task<T> Retry<T>(Func<Task<T>> query, CancellationToken cancellationToken) =>
+    /// <summary>Repeats a query until a replica answers.</summary>
+    public Task<T> Retry<T>(Func<Task<T>> query, CancellationToken cancellationToken) =>
         new RetryLoop(DelayBeforeRetry) { AlsoAfter = IsWorthRetrying }.Run(query, cancellationToken);
 
     private Task DelayBeforeRetry(Exception failure, CancellationToken cancellationToken) =>
@@ -134,6 +135,7 @@ internal sealed class ChangeReader(StoreClient store, IActorRef hub)
                 throw new RevisionCompactedException(found.CompactRevision);
             if (found.Cut > 0)
                 found = await Complete(query, found, index, cancellationToken).ConfigureAwait(false);
+            store.AccessChanges.Observe(found.AccessRevision);
             if (found.Header.Revision >= after)
                 return new ChangePage(found.Events, found.UpToRevision, found.UpToRevision < found.Header.Revision);
 

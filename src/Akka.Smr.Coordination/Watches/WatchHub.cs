@@ -110,6 +110,7 @@ internal sealed class WatchHub : TimerActor
 
         _index = result.Index;
         var found = (Changes)result.Value!;
+        _store.AccessChanges.Observe(found.AccessRevision);
         var isTruncated = found.CompactRevision > 0 || found.UpToRevision < found.Header.Revision;
         _fullPages = isTruncated ? _fullPages + 1 : 0;
         if (found.CompactRevision > 0 || found.Cut > 0 || _fullPages > MaxConsecutiveFullPages)

@@ -1,4 +1,3 @@
-using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Smr.Coordination.Etcd.Protos;
 using Akka.Smr.Coordination.Etcd.Tests.Comparison;
@@ -48,7 +47,7 @@ public sealed class AccessTests : IDisposable
     [Fact]
     public async Task Only_client_certificates_of_the_configured_CA_are_accepted()
     {
-        await using var node = new EtcdNode(Tls());
+        await using var node = new EtcdNode(_certificates.Settings());
         Assert.Equal("https", node.Server.Address.Scheme);
         using var certificate = _certificates.Client();
         using (var known = Connect(node, certificate))
@@ -65,7 +64,7 @@ public sealed class AccessTests : IDisposable
     [EtcdFact]
     public async Task Etcdctl_authenticates_with_a_certificate_and_a_password()
     {
-        await using var node = new EtcdNode($"users {{ shop = secret }}\n{Tls()}");
+        await using var node = new EtcdNode($"users {{ shop = secret }}\n{_certificates.Settings()}");
         string[] tlsOptions =
         [
             "--cacert", _certificates.Authority, "--cert", _certificates.PathOf("client.pem"), "--key", _certificates.PathOf("client.key")
@@ -85,25 +84,5 @@ public sealed class AccessTests : IDisposable
     private static RangeRequest AnyKey() => new() { Key = ByteString.CopyFromUtf8("a") };
 
     private GrpcChannel Connect(EtcdNode node, X509Certificate2? certificate) =>
-        GrpcChannel.ForAddress(node.Server.Address, new GrpcChannelOptions
-        {
-            DisposeHttpClient = true,
-            HttpHandler = new SocketsHttpHandler
-            {
-                SslOptions = new SslClientAuthenticationOptions
-                {
-                    CertificateChainPolicy = new X509ChainPolicy
-                    {
-                        TrustMode = X509ChainTrustMode.CustomRootTrust,
-                        CustomTrustStore = { X509CertificateLoader.LoadCertificateFromFile(_certificates.Authority) },
-                        RevocationMode = X509RevocationMode.NoCheck,
-                    },
-                    ClientCertificates = certificate is null ? null : [certificate],
-                },
-            },
-        });
-
-    private string Tls() =>
-        $"tls {{ certificate = {_certificates.Quoted("server.pem")}\n key = {_certificates.Quoted("server.key")}\n client-authorities = "
-        + $"{_certificates.Quoted("authority.pem")} }}";
+        GrpcChannel.ForAddress(node.Server.Address, new() { DisposeHttpClient = true, HttpHandler = _certificates.Handler(certificate) });
 }

@@ -1,6 +1,10 @@
+using System.Text;
 using Akka.Configuration;
 using Akka.Smr.Coordination.Etcd.Authentication;
 using Akka.Smr.Coordination.Etcd.Settings;
+using Akka.Smr.Coordination.Protos;
+using CsCheck;
+using Google.Protobuf;
 using Grpc.Core;
 using Xunit;
 
@@ -8,6 +12,7 @@ namespace Akka.Smr.Coordination.Etcd.Tests.Authentication;
 
 public class UsersTests
 {
+    private readonly AccessStatus _stored = new();
     private DateTimeOffset _now = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     [Fact]
@@ -17,9 +22,9 @@ public class UsersTests
         using var there = Make("shop = secret");
         var token = await here.Authenticate("shop", "secret", CancellationToken.None);
 
-        there.ValidateToken(token);
+        Identify(there, token);
         _now += TimeSpan.FromMinutes(6);
-        Assert.Equal(StatusCode.Unauthenticated, Refusal(() => there.ValidateToken(token)).StatusCode);
+        Assert.Equal(StatusCode.Unauthenticated, Refusal(there, token).StatusCode);
     }
 
     [Fact]
@@ -30,11 +35,11 @@ public class UsersTests
         for (var use = 0; use < 5; use++)
         {
             _now += TimeSpan.FromMinutes(4);
-            users.ValidateToken(token);
+            Identify(users, token);
         }
 
         _now += TimeSpan.FromMinutes(6);
-        Assert.Equal(StatusCode.Unauthenticated, Refusal(() => users.ValidateToken(token)).StatusCode);
+        Assert.Equal(StatusCode.Unauthenticated, Refusal(users, token).StatusCode);
     }
 
     [Fact]
@@ -43,7 +48,7 @@ public class UsersTests
         using var before = Make("shop = secret");
         using var after = Make("shop = changed");
         var token = await before.Authenticate("shop", "secret", CancellationToken.None);
-        Assert.Equal("etcdserver: invalid auth token", Refusal(() => after.ValidateToken(token)).Detail);
+        Assert.Equal("etcdserver: invalid auth token", Refusal(after, token).Detail);
     }
 
     [Theory]
@@ -65,14 +70,56 @@ public class UsersTests
         var parts = token.Split('.');
         var audit = (await users.Authenticate("audit", "other", CancellationToken.None)).Split('.');
 
-        Assert.Equal("etcdserver: user name is empty", Refusal(() => users.ValidateToken(null)).Detail);
+        Assert.Equal("etcdserver: user name is empty", Refusal(users, null).Detail);
         string[] made = ["x", "..", token + "x", $"{parts[0]}.{parts[1]}", $"{parts[0]}.9999999999.{parts[2]}",
             $"{audit[0]}.{parts[1]}.{parts[2]}", $"{parts[0]}.{long.MaxValue}.{parts[2]}", "*.1.x"];
-        Assert.All(made, text => Assert.Equal("etcdserver: invalid auth token", Refusal(() => users.ValidateToken(text)).Detail));
+        Assert.All(made, text => Assert.Equal("etcdserver: invalid auth token", Refusal(users, text).Detail));
     }
 
-    private static Status Refusal(Action admission) => Assert.Throws<RpcException>(admission).Status;
+    [Theory]
+    [InlineData("shop")]
+    [InlineData("stored")]
+    public async Task Token_is_refused_after_any_change_and_once_expired_serves_only_for_keep_alives(string name)
+    {
+        using var users = Make("shop = secret");
+        await Store(users, "secret");
+        var token = await users.Authenticate(name, "secret", CancellationToken.None);
 
-    private Users Make(string users) =>
-        Users.Of(EtcdSettings.Create(ConfigurationFactory.ParseString($"akka.smr.coordination.etcd.users {{ {users} }}")), () => _now)!;
+        Identify(users, token);
+        ParserCheck.DetectsDamage(
+            Gen.Const(Encoding.Latin1.GetBytes(token)),
+            bytes => Identify(users, Encoding.Latin1.GetString(bytes)),
+            static e => e is RpcException);
+        _now += TimeSpan.FromMinutes(6);
+        await users.Identify(new Credentials(token, MayBeExpired: true), CancellationToken.None);
+        Assert.Equal(StatusCode.Unauthenticated, Refusal(users, token).StatusCode);
+    }
+
+    [Fact]
+    public async Task Stored_password_is_salted_and_is_not_enough_to_sign_a_token()
+    {
+        using var users = Make("shop = secret");
+        var (first, stored) = (await Store(users, "open sesame"), await Store(users, "open sesame"));
+        Assert.NotEqual(first.Hash, stored.Hash);
+        Assert.DoesNotContain("open sesame", Encoding.Latin1.GetString(stored.ToByteArray()), StringComparison.Ordinal);
+        var token = new Token("stored", long.MaxValue);
+        Refusal(users, (token with { Proof = token.Signature(stored.Hash.Span) }).Text);
+    }
+
+    // The stored user is at hand, so the call does not wait.
+    private static void Identify(Users users, string? token) =>
+        users.Identify(new Credentials(token), CancellationToken.None).AsTask().GetAwaiter().GetResult();
+
+    private static Status Refusal(Users users, string? token) => Assert.Throws<RpcException>(() => Identify(users, token)).Status;
+
+    private async Task<StoredPassword> Store(Users users, string password)
+    {
+        _stored.Enabled = true;
+        _stored.User = new StoredUser { Password = await users.Passwords.Hash(password, CancellationToken.None) };
+        return _stored.User.Password;
+    }
+
+    private Users Make(string users) => new(
+        EtcdSettings.Create(ConfigurationFactory.ParseString($"akka.smr.coordination.etcd.users {{ {users} }}")),
+        (_, _) => Task.FromResult(_stored), () => _now);
 }

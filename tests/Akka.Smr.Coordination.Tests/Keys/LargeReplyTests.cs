@@ -120,7 +120,8 @@ public sealed class LargeReplyTests
         nodes.Await(Task.WhenAll(keys.Select(key => store.Execute<PutResponse>(new PutRequest { Key = key, Lease = 1 }))));
 
         Assert.Equal(ids, nodes.Await(SessionPages.ReadAll(store, default)).Sessions_.Select(session => session.Id));
-        Assert.Equal(keys, nodes.Await(SessionPages.ReadOne(store, 1, withKeys: true, default)).Sessions_.Single().Keys);
+        var query = new GetSessions { Ids = { 1 }, WithKeys = true };
+        Assert.Equal(keys, nodes.Await(SessionPages.ReadOne(store, query, default)).Sessions_.Single().Keys);
     });
 
     [Fact]

@@ -31,6 +31,8 @@ internal sealed class LockWorkload : ListWorkload
 
     private ClientLinks Links => field ??= new ClientLinks(Clients, TimeSpan.FromSeconds(20));
 
+    private StoreUsers Users => field ??= new StoreUsers(Clients);
+
     private bool UsesAkkaLease => Run.Choose("the lock is an Akka lease", false, false, true);
 
     public override string Settings(Host host) => $"""
@@ -48,6 +50,8 @@ internal sealed class LockWorkload : ListWorkload
             Clients.Watch(UseSession(host));
         if (Links.TakeTurn() is { } client)
             Clients.Watch(Try(() => HoldWhileCutOff(client)));
+        if (Random.Chance(0.05))
+            Clients.Watch(Try(() => Users.Add(host)));
         return Random.Next(10) switch
         {
             < 2 => Try(() => Compact(KeysOn(host))),
@@ -83,6 +87,8 @@ internal sealed class LockWorkload : ListWorkload
             last = last > 0 ? last : Await(KeysOn(Server).Put($"{Prefix}end", ""));
             return Problem(Violations.Coordination, _watches.Behind(last));
         });
+        problem ??= Eventually(() => Problem(
+            Violations.Coordination, [Await(Try(() => Users.CheckAll(Server))).IsDone ? null : "The permissions cannot be checked."]));
         try
         {
             Xunit.Assert.True(problem is null, problem?.Detail);
