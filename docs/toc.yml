@@ -54,6 +54,7 @@
 - name: Operations
   items:
     - href: operations/server.md
+    - href: operations/moving-from-etcd.md
     - href: operations/deployment.md
     - href: operations/adding-and-removing-groups.md
     - href: operations/storage.md

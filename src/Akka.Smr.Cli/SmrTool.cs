@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using Akka.Smr.Cli.Commands;
+using Akka.Smr.Cli.Import;
 using Akka.Smr.Cli.Output;
 using Akka.Smr.Cli.Server;
 using Akka.Smr.Model.Settings;
@@ -53,6 +54,7 @@ internal static class SmrTool
             DataCommands.Events(verbs),
             new TopicsCommands(verbs).Define(),
             JournalCommand.Define(verbs),
+            ImportEtcdCommand.Define(verbs),
             BackupCommand.Define(verbs),
             ArchiveCommand.Define(verbs),
             RecoveryCommands.Survivors(verbs),

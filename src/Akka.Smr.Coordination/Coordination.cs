@@ -26,7 +26,6 @@ namespace Akka.Smr.Coordination;
 public sealed class Coordination : IExtension
 {
     private const int ReplyOverheadBytes = 1024;
-    private const int MaxPageBytes = 1 << 20;
 
     private readonly IActorRef _sessionManager;
 
@@ -183,7 +182,7 @@ public sealed class Coordination : IExtension
 
         // A reply has the same size limit as a command.
         var answerBytes = group.MaxMessageBytes - ReplyOverheadBytes;
-        return new StoreClient(group, time, Math.Clamp(answerBytes, 1, MaxPageBytes))
+        return new StoreClient(group, time, Math.Clamp(answerBytes, 1, LargeValues.MaxPageBytes))
         {
             MaxEntryBytes = answerBytes,
             TransactionReplyBytes = Math.Max(settings.MaxTransactionReplyBytes, answerBytes),

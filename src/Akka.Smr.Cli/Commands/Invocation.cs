@@ -162,6 +162,13 @@ internal sealed class Invocation(ParseResult parsed, GlobalOptions options, Term
     public HttpClient CreateAnonymousClient() =>
         new(new SocketsHttpHandler { SslOptions = ReadTls(), AutomaticDecompression = DecompressionMethods.All }) { Timeout = Timeout };
 
+    /// <summary>Makes the next request choose among the URLs again.</summary>
+    public void Reconnect()
+    {
+        _api?.Dispose();
+        _api = null;
+    }
+
     public void Dispose() => _api?.Dispose();
 
     private async Task Prompt(bool mayAsk, string statement, string flag)

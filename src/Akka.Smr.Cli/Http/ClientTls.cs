@@ -7,15 +7,15 @@ namespace Akka.Smr.Cli.Http;
 /// <summary>Reads the authorities that the tool trusts, and the certificate that it presents, from PEM files.</summary>
 internal static class ClientTls
 {
-    /// <summary>Returns the options of a connection. Each argument is a path, or null for the default.</summary>
-    public static SslClientAuthenticationOptions Read(string? authorities, string? certificate, string? key) =>
+    /// <summary>Returns the options of a connection. Each file is null for the default. The prefix is that of their options.</summary>
+    public static SslClientAuthenticationOptions Read(string? authorities, string? certificate, string? key, string prefix = "--") =>
         certificate is null && key is not null
-            ? throw new CommandException(ExitCode.Usage, "--key-file needs --cert-file.")
+            ? throw new CommandException(ExitCode.Usage, $"{prefix}key-file needs {prefix}cert-file.")
             : new SslClientAuthenticationOptions
             {
-                CertificateChainPolicy = authorities is null ? null : Load("--ca-file", authorities, Trust),
+                CertificateChainPolicy = authorities is null ? null : Load($"{prefix}ca-file", authorities, Trust),
                 ClientCertificateContext =
-                    certificate is null ? null : Load("--cert-file", certificate, chain => Identity(certificate, key, chain)),
+                    certificate is null ? null : Load($"{prefix}cert-file", certificate, chain => Identity(certificate, key, chain)),
             };
 
     private static X509ChainPolicy Trust(X509Certificate2Collection authorities)

@@ -25,7 +25,10 @@ internal sealed class GroupMembers(SmrClient group, string cluster)
     /// </summary>
     private const int MaxLeaderlessChecks = 3;
 
+    private const int LeaderValidityMs = 100;
+
     private GroupStatus? _last;
+    private ulong _memberId;
     private long _readAt;
     private int _isReading;
 
@@ -43,6 +46,7 @@ internal sealed class GroupMembers(SmrClient group, string cluster)
     {
         var status = await group.Status(cancellationToken).ConfigureAwait(false);
         Volatile.Write(ref _readAt, Environment.TickCount64);
+        Volatile.Write(ref _memberId, IdOfMember(status.Node));
         Volatile.Write(ref _last, status);
         return status;
     }
@@ -58,7 +62,7 @@ internal sealed class GroupMembers(SmrClient group, string cluster)
         header ??= new ResponseHeader();
         header.ClusterId = ClusterId;
         if (Volatile.Read(ref _last) is { } status)
-            (header.MemberId, header.RaftTerm) = (IdOfMember(status.Node), (ulong)status.Term);
+            (header.MemberId, header.RaftTerm) = (Volatile.Read(ref _memberId), (ulong)status.Term);
         return header;
     }
 
@@ -82,9 +86,11 @@ internal sealed class GroupMembers(SmrClient group, string cluster)
         throw new RpcException(EtcdError.NoLeader);
     }
 
-    /// <summary>Returns true if this node knows a leader.</summary>
+    /// <summary>Returns true if this node knows a leader, or knew one a moment ago. Some clients require that of every request.</summary>
     public async Task<bool> HasLeader(CancellationToken cancellationToken)
     {
+        if (Volatile.Read(ref _last) is { Leader.Length: > 0 } && Environment.TickCount64 - Volatile.Read(ref _readAt) < LeaderValidityMs)
+            return true;
         try
         {
             return (await Read(cancellationToken).ConfigureAwait(false)).Leader is { Length: > 0 };

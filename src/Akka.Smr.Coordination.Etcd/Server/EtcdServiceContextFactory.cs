@@ -24,7 +24,7 @@ internal static class EtcdServiceContextFactory
         var access = new AccessStore(coordination, members);
         return new EtcdServiceContext(
             settings,
-            new GroupStore(coordination),
+            new GroupStore(coordination, settings.MaxRequestBytes),
             members,
             new Users(settings, (name, ended) => access.ReadAvailable(null, new() { User = name }, ended), () => system.Scheduler.Now),
             access,

@@ -1,9 +1,11 @@
 using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
+using Akka.Event;
 using Akka.Smr.Coordination.Clients;
 using Akka.Smr.Coordination.Model;
 using Akka.Smr.Coordination.Protos;
+using Akka.Smr.Coordination.Store;
 using Akka.Smr.Coordination.WaitQueues;
 using Akka.Smr.Coordination.Watches;
 using Google.Protobuf;
@@ -15,11 +17,14 @@ namespace Akka.Smr.Coordination.Etcd.Services;
 /// <summary>
 /// The coordination store, as the gRPC services use it. Refusals and failures are exceptions, which <see cref="Errors.Failures"/> maps.
 /// </summary>
-internal sealed class GroupStore(Coordination coordination)
+internal sealed class GroupStore(Coordination coordination, int maxRequestBytes)
 {
     /// <summary>Executes a command exactly once.</summary>
     public Task<T> Execute<T>(IMessage command, CancellationToken cancellationToken)
-        where T : class, IMessage => coordination.Store.Execute<T>(command, cancellationToken);
+        where T : class, IMessage => command.CalculateSize() is var size && size > maxRequestBytes
+        ? Task.FromException<T>(new SmrRejectedException(SmrRejection.TooLarge, $"The request exceeds {maxRequestBytes} bytes."))
+        : size > coordination.Store.MaxEntryBytes ? ExecuteLarge<T>(command, cancellationToken)
+        : coordination.Store.Execute<T>(command, cancellationToken);
 
     /// <summary>Runs a linearizable query, or a local one if stale results are allowed.</summary>
     public Task<T> Query<T>(IMessage query, bool allowStale, CancellationToken cancellationToken)
@@ -30,15 +35,31 @@ internal sealed class GroupStore(Coordination coordination)
         RangePages.Read(
             coordination.Store, request, page => Read<RangeResponse>(page, request.Serializable, cancellationToken), cancellationToken);
 
-    /// <summary>Runs a transaction. One that is read-only does not enter the log, and may be serializable.</summary>
-    public Task<TxnResponse> Transact(TxnRequest request, bool isSerializable, CancellationToken cancellationToken) => isSerializable
-        ? TransactionPages.Query(coordination.Store, request, read => Read<TxnResponse>(read, true, cancellationToken), cancellationToken)
-        : coordination.Store.Transact(request, cancellationToken);
+    /// <summary>Runs a transaction. One that is read-only and fits a message does not enter the log, and may be serializable.</summary>
+    public Task<TxnResponse> Transact(TxnRequest request, bool isSerializable, CancellationToken cancellationToken) =>
+        TransactionRules.IsReadOnly(request) && request.CalculateSize() <= coordination.Store.MaxEntryBytes
+            ? TransactionPages.Query(
+                coordination.Store, request, read => Read<TxnResponse>(read, isSerializable, cancellationToken), cancellationToken)
+            : TransactionPages.Execute(
+                coordination.Store, request, limited => Execute<TxnResponse>(limited, cancellationToken), cancellationToken);
+
+    /// <summary>Puts a value, however large the previous one is.</summary>
+    public Task<PutResponse> Put(PutRequest request, CancellationToken cancellationToken)
+    {
+        return request.PrevKv ? WithPrevious() : Execute<PutResponse>(request, cancellationToken);
+
+        async Task<PutResponse> WithPrevious()
+        {
+            var transaction = new TxnRequest { Principal = request.Principal, Success = { new RequestOp { RequestPut = request } } };
+            var done = await Transact(transaction, isSerializable: false, cancellationToken).ConfigureAwait(false);
+            return new PutResponse { Header = done.Header, PrevKv = done.Responses[0].ResponsePut.PrevKv };
+        }
+    }
 
     /// <summary>Deletes keys, however large their previous values are within the limit of a transaction.</summary>
     public async Task<DeleteRangeResponse> Delete(DeleteRangeRequest request, CancellationToken cancellationToken)
     {
-        if (!request.PrevKv || request.RangeEnd.IsEmpty)
+        if (!request.PrevKv)
             return await Execute<DeleteRangeResponse>(request, cancellationToken).ConfigureAwait(false);
         var transaction = new TxnRequest { Principal = request.Principal, Success = { new RequestOp { RequestDeleteRange = request } } };
         var done = await coordination.Store.Transact(transaction, cancellationToken).ConfigureAwait(false);
@@ -107,6 +128,29 @@ internal sealed class GroupStore(Coordination coordination)
             var complete = pending.TakeWhile(change => change.Kv.ModRevision <= page.UpToRevision).ToList();
             pending.RemoveRange(0, complete.Count);
             yield return new Changes { Events = { complete }, UpToRevision = page.UpToRevision };
+        }
+    }
+
+    private async Task<T> ExecuteLarge<T>(IMessage command, CancellationToken cancellationToken)
+        where T : class, IMessage
+    {
+        // The store checks permissions only after the last part, so a client without credentials could occupy the room for parts.
+        if (command is IGuardedRequest { Principal: { } principal })
+        {
+            var login = new GetStoreStatus { Principal = principal, Access = new AccessQuery { Demand = new() } };
+            await Query<StoreStatus>(login, allowStale: false, cancellationToken).ConfigureAwait(false);
+        }
+
+        try
+        {
+            return await coordination.Store.ExecuteAnySize<T>(command, cancellationToken).ConfigureAwait(false);
+        }
+        catch (SmrRejectedException rejected) when (rejected.Reason is SmrRejection.NotHandled or SmrRejection.NotYetHandled)
+        {
+            // Clients compare the text of etcd's error, so only the log can give the remedy.
+            Logging.GetLogger(coordination.Host, typeof(EtcdServer)).Warning(
+                "An etcd request of {0} bytes is too large until the upgrade is complete. {1}", command.CalculateSize(), rejected.Message);
+            throw new SmrRejectedException(SmrRejection.TooLarge, rejected.Message);
         }
     }
 

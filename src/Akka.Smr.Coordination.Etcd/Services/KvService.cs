@@ -21,7 +21,7 @@ internal sealed class KvService(EtcdServiceContext etcd) : KV.KVBase
     public override async Task<PutResponse> Put(PutRequest request, ServerCallContext context)
     {
         Requests.Check(request);
-        var answer = await Execute<PutResponse>(request, context).ConfigureAwait(false);
+        var answer = await etcd.Store.Put(request, context.CancellationToken).ConfigureAwait(false);
         answer.Header = await etcd.Members.CompleteHeader(answer.Header).ConfigureAwait(false);
         return answer;
     }

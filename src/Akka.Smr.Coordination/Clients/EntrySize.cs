@@ -4,7 +4,7 @@ using Google.Protobuf;
 namespace Akka.Smr.Coordination.Clients;
 
 /// <summary>
-/// Measures the entries (key plus value) that a command puts. Each must fit in a reply, or it could be written but never read.
+/// Measures the entries (key plus value) that a command puts. One that does not fit in a reply needs <see cref="LargeCommands"/>.
 /// </summary>
 internal static class EntrySize
 {

@@ -62,7 +62,7 @@ internal sealed class StoreClient
     /// <summary>The number of bytes of entries or events that fit in one reply. Larger results must be read page by page.</summary>
     public int MaxReplyBytes { get; }
 
-    /// <summary>The maximum size of a key plus its value, in bytes.</summary>
+    /// <summary>The maximum size of a key plus its value in one message, in bytes.</summary>
     public required int MaxEntryBytes { get; init; }
 
     /// <summary>The limit on the entries that one transaction returns, in bytes.</summary>
@@ -78,6 +78,10 @@ internal sealed class StoreClient
         where TAnswer : class, IMessage =>
             Ask<TAnswer, TResult>(command, MessageKind.Command, (answer, _) => read(answer), cancellationToken);
 
+    /// <summary>Runs a command whose parts are staged.</summary>
+    public Task<T> Run<T>(RunStaged run, IMessage staged, CancellationToken cancellationToken)
+        where T : class, IMessage => Ask<T, T>(run, MessageKind.Command, static (answer, _) => answer, cancellationToken, staged);
+
     /// <summary>Runs a query at the given consistency level.</summary>
     public Task<T> Query<T>(
         IMessage query, ReadConsistency consistency = ReadConsistency.Linearizable, CancellationToken cancellationToken = default)
@@ -88,7 +92,7 @@ internal sealed class StoreClient
         IMessage query, Func<TAnswer, TResult> read, ReadConsistency consistency = ReadConsistency.Linearizable,
         CancellationToken cancellationToken = default)
         where TAnswer : class, IMessage =>
-        Ask<TAnswer, TResult>(new SmrQuery(query, consistency), MessageKind.Query, (answer, _) => read(answer), cancellationToken);
+        Ask<TAnswer, TResult>(new SmrQuery(Limited(query), consistency), MessageKind.Query, (answer, _) => read(answer), cancellationToken);
 
     /// <summary>Reads any number of keys at a single revision.</summary>
     public Task<RangeResponse> Range(
@@ -100,7 +104,7 @@ internal sealed class StoreClient
         TransactionRules.IsReadOnly(request)
             ? TransactionPages.Query(
                 this, request, read => Query<TxnResponse>(read, cancellationToken: cancellationToken), cancellationToken)
-            : TransactionPages.Execute(this, request, cancellationToken);
+            : TransactionPages.Execute(this, request, limited => Execute<TxnResponse>(limited, cancellationToken), cancellationToken);
 
     /// <summary>Queries the nearest replica whose state includes every result that this node's callers have been given.</summary>
     public async Task<T> QueryMonotonic<T>(IMessage query, CancellationToken cancellationToken = default)
@@ -115,8 +119,8 @@ internal sealed class StoreClient
         {
             // The group may have been recovered or restored from a backup, and then its log lacks the index that was seen.
             var (answer, index) = await Ask<T, (T, long)>(
-                new SmrQuery(query, ReadConsistency.Linearizable), MessageKind.Query, static (read, at) => (read, at), cancellationToken)
-                .ConfigureAwait(false);
+                new SmrQuery(Limited(query), ReadConsistency.Linearizable), MessageKind.Query, static (read, at) => (read, at),
+                cancellationToken).ConfigureAwait(false);
             _seen.Reset(seen, index);
             return answer;
         }
@@ -125,12 +129,12 @@ internal sealed class StoreClient
     /// <summary>Queries the nearest replica whose state satisfies the bound. Also returns the log index of that state.</summary>
     public Task<(T Answer, long Index)> Query<T>(IMessage query, ReadBound bound, CancellationToken cancellationToken = default)
         where T : class, IMessage => Ask<T, (T, long)>(
-            new SmrBoundedQuery(query, bound), MessageKind.Query, static (answer, index) => (answer, index), cancellationToken);
+            new SmrBoundedQuery(Limited(query), bound), MessageKind.Query, static (answer, index) => (answer, index), cancellationToken);
 
     /// <summary>Runs a bounded query and sends the outcome to an actor as an <see cref="StoreRequestCompleted"/>.</summary>
     public void Query<T>(IMessage query, ReadBound bound, IActorRef replyTo, object correlation)
         where T : class, IMessage =>
-        _proxy.Submit(new SmrBoundedQuery(query, bound), MessageKind.Query, new StoreActorCompletion<T>(replyTo, correlation));
+        SubmitQuery(new SmrBoundedQuery(Limited(query), bound), new StoreActorCompletion<T>(replyTo, correlation));
 
     /// <summary>
     /// Long-polls for an entry after the given index and sends the outcome to an actor as an <see cref="StoreRequestCompleted"/>.
@@ -178,8 +182,19 @@ internal sealed class StoreClient
         await systemEnds.Task.ConfigureAwait(false);
     }
 
+    /// <summary>Asks the replica to omit a value that does not fit in a message to this node.</summary>
+    private IMessage Limited(IMessage query) => query switch
+    {
+        RangeRequest range => new RangeRequest(range) { MaxEntryBytes = MaxEntryBytes },
+        ReadChanges changes => new ReadChanges(changes) { MaxEntryBytes = MaxEntryBytes },
+        _ => query,
+    };
+
+    private void SubmitQuery(object query, RequestCompletion caller) =>
+        _proxy.Submit(query, MessageKind.Query, new LargeValueCompletion(this, query, caller));
+
     private Task<TResult> Ask<TAnswer, TResult>(
-        object message, MessageKind kind, Func<TAnswer, long, TResult> read, CancellationToken cancellationToken)
+        object message, MessageKind kind, Func<TAnswer, long, TResult> read, CancellationToken cancellationToken, IMessage? staged = null)
         where TAnswer : class
     {
         if (cancellationToken.IsCancellationRequested)
@@ -189,14 +204,16 @@ internal sealed class StoreClient
         {
             return Task.FromException<TResult>(new SmrRejectedException(
                 SmrRejection.TooLarge,
-                $"Cannot write a key and value of {size} bytes: at most {MaxEntryBytes} bytes can be read back. "
+                $"Cannot write a key and value of {size} bytes: at most {MaxEntryBytes} bytes fit in one message. "
                 + $"Use a smaller value or raise max-command-bytes."));
         }
 
         var promise = Promise<TResult>(cancellationToken);
         var completion = new StoreTaskCompletion<TAnswer, TResult>(promise, read) { IfCached = isCommand ? Recall : null, Seen = _seen };
         var before = Volatile.Read(ref _pendingRevisionReads);
-        if (!isCommand || before.IsCompleted)
+        if (!isCommand)
+            SubmitQuery(message, completion);
+        else if (before.IsCompleted)
             _proxy.Submit(message, kind, completion);
         else
             _ = before.ContinueWith(
@@ -206,7 +223,7 @@ internal sealed class StoreClient
                 TaskScheduler.Default);
         return promise.Task;
 
-        void Recall(Exception refusal) => _ = CachedWrite.Run(this, _time, (IMessage)message, Retry, refusal, promise);
+        void Recall(Exception refusal) => _ = CachedWrite.Run(this, _time, staged ?? (IMessage)message, Retry, refusal, promise);
 
         Task<TResult> Retry()
         {

@@ -13,9 +13,10 @@ namespace Akka.Smr.Coordination.Clients;
 internal static class TransactionPages
 {
     /// <summary>Applies a transaction once, and returns its complete reply.</summary>
-    public static async Task<TxnResponse> Execute(StoreClient store, TxnRequest request, CancellationToken cancellationToken)
+    public static async Task<TxnResponse> Execute(
+        StoreClient store, TxnRequest request, Func<TxnRequest, Task<TxnResponse>> execute, CancellationToken cancellationToken)
     {
-        var response = await store.Execute<TxnResponse>(WithLimits(store, request), cancellationToken).ConfigureAwait(false);
+        var response = await execute(WithLimits(store, request)).ConfigureAwait(false);
         try
         {
             await Complete(store, request, response, cancellationToken).ConfigureAwait(false);

@@ -52,6 +52,9 @@ internal sealed record StoreError(string Code, string Sentence)
     /// <summary>A request would examine too many keys, or its reply would be too large.</summary>
     public const string TooExpensive = "too-expensive";
 
+    /// <summary>The store is being filled from etcd, and does not serve clients yet.</summary>
+    public const string Importing = "importing";
+
     /// <summary>The request is invalid, for example because it comes from a newer version.</summary>
     public const string Invalid = "invalid";
 

@@ -69,3 +69,35 @@ internal partial class GetStoreStatus : IStoreMessage;
 internal partial class StoreStatus : IStoreMessage;
 
 internal partial class StorePart : IStoreMessage;
+
+internal partial class StagePart : IStoreMessage, IVersionedCommand
+{
+    Feature? IVersionedCommand.RequiredFeature => Feature.StagedCommands;
+}
+
+internal partial class RunStaged : IStoreMessage, IVersionedCommand
+{
+    Feature? IVersionedCommand.RequiredFeature => Feature.StagedCommands;
+}
+
+internal partial class DropStaged : IStoreMessage, IVersionedCommand, IReserveUser
+{
+    Feature? IVersionedCommand.RequiredFeature => Feature.StagedCommands;
+}
+
+internal partial class ImportStep : IStoreMessage, IVersionedCommand, IReserveUser
+{
+    Feature? IVersionedCommand.RequiredFeature => Feature.EtcdImport;
+
+    bool IReserveUser.MayUseReserve => Kind == Types.Kind.Abort;
+}
+
+internal partial class Staged : IStoreMessage;
+
+internal partial class ReadValue : IStoreMessage;
+
+internal partial class ValuePart : IStoreMessage;
+
+internal partial class CompareImport : IStoreMessage;
+
+internal partial class ImportStatus : IStoreMessage;

@@ -46,6 +46,15 @@ internal sealed class StoreSerializer(ExtendedActorSystem system) : SerializerWi
         Register("l", LimitHistory.Parser),
         Register("i", GetStoreStatus.Parser),
         Register("I", StoreStatus.Parser),
+        Register("gp", StagePart.Parser),
+        Register("gr", RunStaged.Parser),
+        Register("gd", DropStaged.Parser),
+        Register("G", Staged.Parser),
+        Register("v", ReadValue.Parser),
+        Register("V", ValuePart.Parser),
+        Register("ms", ImportStep.Parser),
+        Register("mc", CompareImport.Parser),
+        Register("M", ImportStatus.Parser),
         Register("z", StorePart.Parser),
     ];
 

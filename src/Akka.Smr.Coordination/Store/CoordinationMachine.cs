@@ -33,12 +33,18 @@ internal sealed class CoordinationMachine : StateMachineActor<StoreState>
         Change<RecallCache>(CacheCommands.Recall);
         Change<ReturnCache>(CacheCommands.Return);
         Change<LimitHistory>(StoreCommands.Limit);
+        Change<StagePart>(StagedParts.Stage);
+        Change<DropStaged>(StagedParts.Drop);
+        Change<RunStaged>(RunStaged);
+        Change<ImportStep>(ImportCommands.Step);
         Command<EndSessions>((state, _) => (WithTimer(SessionCommands.EndDue(state with { TimerAt = 0 }, Now)), null));
 
-        Read<RangeRequest>(KeyQueries.Range);
+        Read<RangeRequest>(LargeValues.Range);
         Read<ReadTxn>(KeyQueries.Transact);
         Read<GetSessions>(SessionCommands.List);
-        Read<ReadChanges>(HistoryReader.Read);
+        Read<ReadChanges>(LargeValues.Changes);
+        Read<ReadValue>(LargeValues.Read);
+        Read<CompareImport>(ImportCommands.Compare);
         Read<GetCacheHolders>(CacheCommands.List);
         Read<GetStoreStatus>(StoreCommands.Status);
 
@@ -48,7 +54,7 @@ internal sealed class CoordinationMachine : StateMachineActor<StoreState>
         DeclareSize(
             "keys, values and history",
             "Delete keys, compact the history, or lower akka.smr.coordination.history.max-bytes.",
-            static state => state.KeyBytes + ((long)state.Keys.Count * History.EventBytes) + state.History.Bytes);
+            static state => state.KeyBytes + ((long)state.Keys.Count * History.EventBytes) + state.History.Bytes + state.Staged.Bytes);
     }
 
     private delegate (StoreState Next, object Reply) CommandHandler<in T>(StoreState state, T command, in CommandContext now);
@@ -61,26 +67,44 @@ internal sealed class CoordinationMachine : StateMachineActor<StoreState>
     private (StoreState Next, object Reply) Transact(StoreState state, TxnRequest request, in CommandContext now) =>
         KeyCommands.Transact(state, Apply.Version >= 2 ? request : new TxnRequest(request) { Limits = null }, now);
 
+    private (StoreState Next, object Reply) RunStaged(StoreState state, RunStaged request, in CommandContext now)
+    {
+        var rest = state with { Staged = state.Staged.Without(request.Id) };
+        return state.Staged.Assemble(request) switch
+        {
+            { Put: { } put } => Run(rest, put, KeyCommands.Put),
+            { Txn: { } transaction } => Run(rest, transaction, Transact),
+            { Import: { } step } => Run(rest, step, ImportCommands.Step),
+            _ => (state, new StoreError(StoreError.TooMany, "The request was not applied, because its first parts have expired. Retry.")),
+        };
+    }
+
+    private (StoreState Next, object Reply) Run<T>(StoreState state, T message, CommandHandler<T> command)
+        where T : IStoreMessage
+    {
+        if (AccessRules.Check(state, message) is { } denied && new StateMachineApi(this).CommandHas(Feature.StoredUsers))
+            return (state, denied);
+        return ImportCommands.Check(state, message) is { } importing ? (state, importing) : command(state, message, Now);
+    }
+
     private void Change<T>(CommandHandler<T> command)
         where T : IStoreMessage => Command<T>((state, message) =>
     {
-        if (AccessRules.Check(state, message) is { } denied && new StateMachineApi(this).CommandHas(Feature.StoredUsers))
-            return (state, Fail(denied.ToString()));
-        var (next, reply) = command(state, message, Now);
+        var (next, reply) = Run(StagedParts.Expire(state, Apply.ClusterTime.Ticks), message, command);
         return reply is StoreError error ? (state, Fail(error.ToString())) : (WithTimer(next), reply);
     });
 
     private void Read<T>(QueryHandler<T> query)
         where T : IStoreMessage => Query<T>((state, message) =>
     {
-        var reply = AccessRules.Check(state, message) ?? query(state, message, Now);
+        var reply = AccessRules.Check(state, message) ?? ImportCommands.Check(state, message) ?? query(state, message, Now);
         return reply is StoreError error ? Fail(error.ToString()) : reply;
     });
 
     // Keep-alives postpone expiry without moving the timer. When it fires early, it finds nothing to expire and is set again.
     private StoreState WithTimer(StoreState state)
     {
-        if (state.Sessions.Next is not { } next || (state.TimerAt != 0 && state.TimerAt <= next.EndsAt))
+        if (state.IsImporting || state.Sessions.Next is not { } next || (state.TimerAt != 0 && state.TimerAt <= next.EndsAt))
             return state;
         var wait = Math.Max(0, next.EndsAt - Apply.ClusterTime.Ticks);
         Timers.StartSingleTimer(SessionTimer, new EndSessions(), TimeSpan.FromTicks(wait));

@@ -77,7 +77,8 @@ internal static class HistoryReader
         return reply;
     }
 
-    private static ReadOnlySpan<Protos.Event> ChangesOf(StoreState state, long revision) =>
+    /// <summary>The changes of a revision in the history or its compacted tail.</summary>
+    public static ReadOnlySpan<Protos.Event> ChangesOf(StoreState state, long revision) =>
         revision >= state.History.First ? state.History[revision] : state.Tail.FromEnd((int)(state.History.First - revision));
 
     private static bool IsIn(KeyBounds[] spans, Protos.Event change)

@@ -73,6 +73,8 @@ internal static class SessionCommands
     /// <summary>Ends the sessions that are due, each in its own revision. Any that exceed the batch limit remain due.</summary>
     public static StoreState EndDue(StoreState state, in CommandContext now)
     {
+        if (state.IsImporting)
+            return state;
         for (var ended = 0; ended < MaxEndedPerCommand && state.Sessions.Next is { } session && session.EndsAt <= now.Ticks; ended++)
             state = End(state, session, now);
         return state;

@@ -20,6 +20,7 @@ internal static class StoreParts
         {
             Head = new StoreHead
             {
+                Import = state.Import,
                 Revision = state.Revision,
                 CompactRevision = state.Compacted,
                 MaxHistoryRevisions = state.Limits.Revisions,
@@ -37,6 +38,7 @@ internal static class StoreParts
             {
                 Protos.Event change => Add(part.History, change),
                 KeyValue key => Add(part.Keys, key),
+                StagePart staged => Add(part.Staged, staged),
                 StoredSession session => Add(part.Sessions, session),
                 StoredCache cache => Add(part.Caches, cache),
                 StoredRecall recall => Add(part.Recalls, recall),
@@ -60,6 +62,7 @@ internal static class StoreParts
         {
             state = state with
             {
+                Import = head.Import,
                 Revision = head.Revision,
                 Compacted = head.CompactRevision,
                 Limits = new HistoryLimits(head.MaxHistoryRevisions, head.MaxHistoryBytes),
@@ -68,7 +71,7 @@ internal static class StoreParts
             };
         }
 
-        var restore = new SnapshotRestore(state);
+        var restore = new SnapshotRestore(state with { Staged = state.Staged.With(part.Staged) });
         foreach (var session in part.Sessions)
             restore.Add(session);
         foreach (var cache in part.Caches)
@@ -105,6 +108,8 @@ internal static class StoreParts
             yield return new StoredCache { Session = session, Span = bounds.ToMessage() };
         foreach (var (bounds, until) in state.Caches.Recalls)
             yield return new StoredRecall { Span = bounds.ToMessage(), Until = until };
+        foreach (var staged in state.Staged.All)
+            yield return staged;
 
         var first = state.StartsWithJump ? state.Compacted : Math.Min(state.History.First, state.Revision);
         foreach (var entry in state.KeysAt(first, KeyBounds.All).All)

@@ -38,6 +38,15 @@ internal sealed record StoreState
     /// <summary>The spans that clients have cached.</summary>
     public CacheTable Caches { get; init; } = CacheTable.Empty;
 
+    /// <summary>The parts of the commands that exceed one message.</summary>
+    public StagedParts Staged { get; init; } = StagedParts.Empty;
+
+    /// <summary>The last import from etcd; null if there was none.</summary>
+    public Protos.ImportProgress? Import { get; init; }
+
+    /// <summary>True while an import is in progress. Only it changes keys then, and no session ends.</summary>
+    public bool IsImporting => Import is { Finished: false };
+
     /// <summary>The time at which the replicated timer that ends sessions fires; 0 if it is not set.</summary>
     public long TimerAt { get; init; }
 

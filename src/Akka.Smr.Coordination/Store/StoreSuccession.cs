@@ -52,6 +52,7 @@ internal static class StoreSuccession
             Compacted = revision,
             History = History.From(revision + 1),
             Tail = CompactedTail.Empty,
+            Staged = StagedParts.Empty,
             Sessions = sessions,
             Caches = cached.Aggregate(CacheTable.Empty, static (all, span) => all.Add(CacheSession, span.Bounds)),
         };

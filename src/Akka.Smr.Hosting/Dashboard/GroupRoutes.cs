@@ -43,6 +43,7 @@ internal static class GroupRoutes
         added.MapPost("/admin/replace-state", With(static (client, http) => OnMember(client, http, client.ReplaceDivergedState)));
         added.MapPost("/admin/accept-results", Protected(static (client, http) => OnMember(client, http, client.AcceptChangedResults)));
         added.MapPost("/admin/resume", Protected(ResumeRoute.Serve));
+        added.MapPost("/admin/import-etcd", Protected(ImportRoute.Serve));
         added.MapGet("/ledger", Protected(ILedgerEndpoint.Handle));
         added.MapPost("/admin/ledger", Protected(ILedgerEndpoint.Handle));
         added.MapPost("/admin/scrub", responder.Handle(http => ScrubRoute.Serve(responder.Node.Group(groupOf(http)), http)));

@@ -78,6 +78,8 @@ internal static class Json
 [JsonSerializable(typeof(LeaseRequest))]
 [JsonSerializable(typeof(CommitQuorumRequest))]
 [JsonSerializable(typeof(SessionsRequest))]
+[JsonSerializable(typeof(ImportRequest))]
+[JsonSerializable(typeof(ImportView))]
 [JsonSerializable(typeof(Failure))]
 [JsonSerializable(typeof(OperatorDone))]
 [JsonSerializable(typeof(TokenView))]

@@ -90,3 +90,6 @@ internal sealed class StrictBooleanConverter : JsonConverter<bool?>
 
 /// <summary>A converter's error. The field's name is inserted before the message.</summary>
 internal sealed class UnexpectedValueException(string expected) : JsonException($"must be {expected}");
+
+/// <summary>One of the protobuf messages of an import from etcd.</summary>
+internal sealed record ImportRequest(byte[]? Step, byte[]? Compare);

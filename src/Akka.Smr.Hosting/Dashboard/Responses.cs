@@ -304,3 +304,6 @@ internal sealed record DurationsView(long Count, double MedianMs, double P99Ms);
 /// <param name="Weight">The severity: "good", "plain" or "bad".</param>
 /// <param name="Text">The description.</param>
 internal sealed record EventView(DateTimeOffset At, string Weight, string Text);
+
+/// <summary>The state of an import from etcd, as a protobuf message.</summary>
+internal sealed record ImportView(byte[] Status);

@@ -16,7 +16,7 @@ public sealed class RouteAccessTests : IAsyncLifetime
 {
     private static readonly string[] Protected =
     [
-        "admin/ledger", "ledger",
+        "admin/import-etcd", "admin/ledger", "ledger",
         "admin/accept-results", "admin/recover", "admin/replicate-decisions", "admin/resume", "admin/retire", "aggregate", "backup",
         "events", "journal", "survivors", "transactions", "site/promote", "site/rejoin", "site/resume", "site/switch-over",
     ];

@@ -36,6 +36,24 @@ public class LargeRequestTests(ComparedServers servers)
         static string Names(IEnumerable<KeyValue> entries) => string.Concat(entries.Select(entry => (char)entry.Value[399_999]));
     }
 
+    [Theory, MemberData(nameof(ComparedServers.Each), MemberType = typeof(ComparedServers))]
+    public async Task Value_of_almost_1536_KiB_is_written_compared_and_returned_and_a_larger_one_is_refused(string server)
+    {
+        using var channel = servers.ChannelTo(server);
+        var (store, key) = (new KV.KVClient(channel), Bytes("largest"));
+        var (first, second) = (Bytes(new string('a', 1535 << 10)), Bytes(new string('b', 1535 << 10)));
+        await store.PutAsync(new PutRequest { Key = key, Value = first });
+        Assert.True(first == (await store.RangeAsync(new RangeRequest { Key = key })).Kvs[0].Value);
+        var isFirst = new Compare { Key = key, Target = Compare.Types.CompareTarget.Value, Value = first };
+        Assert.True((await store.TxnAsync(new TxnRequest { Compare = { isFirst } })).Succeeded);
+        Assert.True(first == (await store.PutAsync(new PutRequest { Key = key, Value = second, PrevKv = true })).PrevKv.Value);
+
+        var tooLarge = new PutRequest { Key = key, Value = ByteString.CopyFrom(new byte[1536 << 10]) };
+        var refused = await Assert.ThrowsAsync<RpcException>(async () => await store.PutAsync(tooLarge));
+        Assert.Equal((StatusCode.InvalidArgument, "etcdserver: request is too large"), (refused.StatusCode, refused.Status.Detail));
+        Assert.True(second == (await store.DeleteRangeAsync(new DeleteRangeRequest { Key = key, PrevKv = true })).PrevKvs[0].Value);
+    }
+
     [Fact]
     public async Task Transaction_with_too_large_a_reply_is_refused_with_ResourceExhausted()
     {

@@ -39,6 +39,8 @@ internal sealed class UnreplicatedStore
             RecallCache recall => CacheCommands.Recall(State, recall, Now),
             ReturnCache giveBack => CacheCommands.Return(State, giveBack, Now),
             LimitHistory limit => StoreCommands.Limit(State, limit, Now),
+            StagePart part => StagedParts.Stage(State, part, Now),
+            ImportStep step => ImportCommands.Step(State, step, Now),
             EndSessions => (SessionCommands.EndDue(State, Now), Now),
             GetCacheHolders holders => (State, CacheCommands.List(State, holders, Now)),
             GetStoreStatus status => (State, StoreCommands.Status(State, status, Now)),
