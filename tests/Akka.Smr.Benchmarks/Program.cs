@@ -21,6 +21,7 @@ var verbs = new SortedDictionary<string, Func<string[], Task>>(StringComparer.Or
     ["compression"] = CompressionBenchmark.Run,
     ["compute"] = ComputeBenchmark.Run,
     ["endurance"] = EnduranceBenchmark.Run,
+    ["etcd"] = EtcdBenchmark.Run,
     ["failover"] = FailoverBenchmark.Run,
     ["formats"] = FormatsBenchmark.Run,
     ["goals"] = GoalsBenchmark.Run,
