@@ -17,7 +17,7 @@ internal sealed class EtcdSource(IReadOnlyList<Uri> urls, SslClientAuthenticatio
     // etcd limits a page only by its keys, and scans the rest of its index for each. So pages grow until they have about this size.
     private const int PageBytes = 8 << 20;
     private const int MinPageKeys = 16;
-    private const int MaxPageKeys = 10_000;
+    private const int MaxPageKeys = 2000;
     private const int MaxMessageBytes = 256 << 20;
     private const int LeasesInFlight = 32;
 

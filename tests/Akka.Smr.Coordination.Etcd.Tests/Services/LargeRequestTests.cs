@@ -55,6 +55,21 @@ public class LargeRequestTests(ComparedServers servers)
     }
 
     [Fact]
+    public async Task Put_in_parts_needs_the_same_permission_as_a_small_one()
+    {
+        await using var node = new EtcdNode();
+        using var client = new ApiClient(node.Server.Address);
+        await client.AddUser("writer", "WRITE", await client.Enable());
+        var (store, token) = (new KV.KVClient(node.Channel), new Metadata { { "token", await client.LogIn("writer") } });
+        var value = ByteString.CopyFrom(new byte[1_100_000]);
+
+        await store.PutAsync(new PutRequest { Key = Bytes("a/own"), Value = value }, token);
+        var foreign = new PutRequest { Key = Bytes("b/foreign"), Value = value };
+        var refused = await Assert.ThrowsAsync<RpcException>(async () => await store.PutAsync(foreign, token));
+        Assert.Equal(StatusCode.PermissionDenied, refused.StatusCode);
+    }
+
+    [Fact]
     public async Task Transaction_with_too_large_a_reply_is_refused_with_ResourceExhausted()
     {
         await using var node = new EtcdNode();
