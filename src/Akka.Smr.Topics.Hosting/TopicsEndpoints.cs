@@ -25,6 +25,7 @@ internal sealed class TopicsEndpoints : ITopicsEndpoints
         MapChange("create", json.NewTopic, static (topics, topic) => topics.Create(topic.Topic, topic.Partitions, topic.ToOptions()));
         MapChange("delete", json.NamedTopic, static (topics, request) => topics.Delete(request.Topic));
         MapChange("seek", json.SeekRequest, Seek);
+        MapChange("abort", json.NamedTransaction, Abort);
         MapChange("delete-consumers", json.NamedConsumers, static (topics, request) => topics.DeleteGroup(request.ConsumerGroup));
 
         void MapChange<T>(string name, JsonTypeInfo<T> body, Func<TopicsClient, T, Task> change) =>
@@ -73,6 +74,12 @@ internal sealed class TopicsEndpoints : ITopicsEndpoints
         {
             return Json.Failed(StatusCodes.Status504GatewayTimeout, "unknown", $"Some of the records may be stored. {failure.Message}");
         }
+    }
+
+    private static async Task Abort(TopicsClient topics, NamedTransaction request)
+    {
+        if (!await topics.AbortTransaction(request.TransactionalId).ConfigureAwait(false))
+            throw new BadRequestException($"The transactional id \"{request.TransactionalId}\" has no open transaction.");
     }
 
     private static async Task Seek(TopicsClient topics, SeekRequest request)

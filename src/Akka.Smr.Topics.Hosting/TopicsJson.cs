@@ -12,6 +12,7 @@ namespace Akka.Smr.Topics.Hosting;
 [JsonSerializable(typeof(NewTopic))]
 [JsonSerializable(typeof(NamedTopic))]
 [JsonSerializable(typeof(NamedConsumers))]
+[JsonSerializable(typeof(NamedTransaction))]
 [JsonSerializable(typeof(SeekRequest))]
 [JsonSerializable(typeof(NewRecords))]
 [JsonSerializable(typeof(StoredRecords))]
@@ -20,11 +21,17 @@ internal sealed partial class TopicsJson : JsonSerializerContext;
 
 internal sealed record TopicsView(
     string? Leader, IReadOnlyList<string> Replicas, IReadOnlyList<string> InSyncReplicas, IEnumerable<TopicView> Topics,
-    IReadOnlyList<ConsumerGroupStatus> ConsumerGroups, IReadOnlyList<string> Losses)
+    IReadOnlyList<ConsumerGroupStatus> ConsumerGroups, IReadOnlyList<string> Losses, IEnumerable<TransactionView> OpenTransactions)
 {
     public static TopicsView Of(TopicsStatus status) => new(
-        status.Leader, status.Replicas, status.InSyncReplicas, status.Topics.Select(TopicView.Of), status.ConsumerGroups, status.Losses);
+        status.Leader, status.Replicas, status.InSyncReplicas, status.Topics.Select(TopicView.Of), status.ConsumerGroups, status.Losses,
+        status.OpenTransactions.Select(static one => new TransactionView(
+            one.TransactionalId, (long)one.Age.TotalMilliseconds, (long)one.Timeout.TotalMilliseconds, one.Partitions)));
 }
+
+internal sealed record TransactionView(string TransactionalId, long AgeMs, long TimeoutMs, int Partitions);
+
+internal sealed record NamedTransaction(string TransactionalId);
 
 /// <summary>A topic. A retention of -1 is unlimited.</summary>
 internal sealed record TopicView(

@@ -184,6 +184,14 @@ public sealed class TopicsClient
         TopicException.ThrowIf(reply.Error, $"delete \"{group}\"", reply.Detail);
     }
 
+    /// <summary>Aborts the open transaction of a Kafka producer, and fences that producer. Returns false if it has none.</summary>
+    public async Task<bool> AbortTransaction(string transactionalId, CancellationToken cancellationToken = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(transactionalId);
+        var command = new AbortTransaction { TransactionalId = transactionalId };
+        return (await Gateway.Execute<Ack>(command, cancellationToken).ConfigureAwait(false)).Error == ErrorCode.None;
+    }
+
     /// <summary>
     /// Appends the outputs of each record of a topic exactly once, to topics of this client. Calls with one group share the partitions.
     /// </summary>

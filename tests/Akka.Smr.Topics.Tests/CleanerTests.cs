@@ -61,7 +61,7 @@ public sealed class CleanerTests
     });
 
     [Fact]
-    public void Reader_of_a_compacted_topic_gets_from_a_gap_past_a_removed_last_record() => Run(static topics =>
+    public void Last_tombstone_expires_only_after_the_next_record() => Run(static topics =>
     {
         topics.Create(options: Compacted);
         topics.Send("a", "b", "c");
@@ -72,12 +72,14 @@ public sealed class CleanerTests
         topics.RunFor(3);
         Assert.Equal(["b", "-c"], topics.Values(from: 1));
         topics.RunFor(11);
+        Assert.Equal(["b", "-c"], topics.Values(from: 1));
+        topics.Send("d");
+        topics.RunFor(3);
 
-        Assert.Equal([0, 3], topics.Records().Select(static record => record.Offset));
+        Assert.Equal([0, 3, 5], topics.Records().Select(static record => record.Offset));
         Assert.Equal(TopicError.TombstonesExpired, Assert.Throws<TopicException>(() => topics.Values(from: 1)).Error);
         var from = new Dictionary<int, long> { [0] = 1 };
         topics.Await(topics.Follow("n1", client => client.ReadCurrent("t", new(0, from), skipExpiredTombstones: true)).Completion);
-        Assert.True(topics.Fetch(4) is { SkipsToEnd: true, End: 5, Error: ErrorCode.None });
     });
 
     [Fact]
@@ -89,6 +91,7 @@ public sealed class CleanerTests
         topics.Send([new TopicRecord("t", "1", []), new TopicRecord("t", "0", null)]);
         topics.RunFor(5);
         Assert.Equal(["2", "1", "0"], topics.Await(first.Next(default)).Select(static record => record.KeyText));
+        topics.Send("last");
         topics.RunFor(11);
         Assert.Equal(TopicError.TombstonesExpired, topics.ErrorOf(second.Next(default)));
 
@@ -122,7 +125,7 @@ public sealed class CleanerTests
         topics.Create(options: Compacted);
         topics.Send("a", "b", "c");
         Assert.Equal("a", ConsumeOne("early"));
-        topics.Send([new TopicRecord("t", "a", null)]);
+        topics.Send([new TopicRecord("t", "a", null), new TopicRecord("t", "last", [])]);
         topics.RunFor(15);
 
         Assert.Equal(["b", "c"], [ConsumeOne("late"), ConsumeOne("late")]);
@@ -160,7 +163,8 @@ public sealed class CleanerTests
         var latest = written.GroupBy(static record => Convert.ToHexString(record.Key!), static (_, same) => same.Last());
         var batches = machine.Fetch().Batches;
         Assert.Equal(
-            latest.Where(static record => record.Value is not null).Select(static record => record.Offset).Order(),
+            latest.Where(record => record.Value is not null || record.Offset == written.Count - 1)
+                .Select(static record => record.Offset).Order(),
             batches.Select(static batch => new RecordBatch(batch.Span).BaseOffset));
         var details = machine.Send<TopicDetails>(new DescribeTopic { Name = "t", WithPartitions = true });
         Assert.Equal(batches.Sum(static batch => batch.Length), details.Partitions[0].Bytes);

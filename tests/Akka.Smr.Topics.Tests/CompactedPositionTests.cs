@@ -14,8 +14,8 @@ public sealed class CompactedPositionTests
         topics.Create(options: Compacted);
         topics.Send("a", "gone");
         Delete(topics, "gone", partition: 0);
-        var position = After(topics.Records());
-        Assert.Empty(topics.Records(position));
+        var position = After(topics.Records().Take(1));
+        Assert.Equal("last", Assert.Single(topics.Records(position)).KeyText);
 
         Delete(topics, "a", partition: 0);
         Assert.Equal(TopicError.TombstonesExpired, Assert.Throws<TopicException>(() => topics.Records(position)).Error);
@@ -32,7 +32,7 @@ public sealed class CompactedPositionTests
         Delete(topics, "gone", partition: 1);
 
         Assert.Equal([0, 1], position.Offsets.Keys);
-        Assert.Empty(topics.Records(position));
+        Assert.Equal("last", Assert.Single(topics.Records(position)).KeyText);
     });
 
     [Fact]
@@ -83,7 +83,8 @@ public sealed class CompactedPositionTests
     [Fact]
     public void Default_serializer_of_Akka_keeps_a_position() => Run(static topics =>
     {
-        var position = TopicPosition.Start.After(new("t", 1, 2, default, null, null, []) { TopicId = 3, Compaction = new(4, 5) });
+        var mark = new CompactionMark(4, 5) { Stable = 6 };
+        var position = TopicPosition.Start.After(new("t", 1, 2, default, null, null, []) { TopicId = 3, Compaction = mark });
         var serializer = topics.World["n1"].System.Serialization.FindSerializerFor(position);
         var copy = serializer.FromBinary<TopicPosition>(serializer.ToBinary(position));
         Assert.Equal(JsonSerializer.Serialize(position), JsonSerializer.Serialize(copy));
@@ -91,7 +92,7 @@ public sealed class CompactedPositionTests
 
     private static void Delete(TopicsWorld topics, string key, int partition)
     {
-        topics.Send([new TopicRecord("t", key, null) { Partition = partition }]);
+        topics.Send([new TopicRecord("t", key, null) { Partition = partition }, new TopicRecord("t", "last", []) { Partition = partition }]);
         topics.RunFor(15);
     }
 

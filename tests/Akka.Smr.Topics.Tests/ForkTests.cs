@@ -91,7 +91,7 @@ public sealed class ForkTests
     });
 
     [Fact]
-    public void Fork_is_reported_to_older_Kafka_groups_and_replaces_their_offsets_until_they_have_run() => Run(static topics =>
+    public void Fork_refuses_joins_of_version_1_2_and_replaces_missing_offsets_until_a_group_has_run() => Run(static topics =>
     {
         var lost = "";
         Join("kept");

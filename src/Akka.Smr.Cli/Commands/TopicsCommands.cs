@@ -23,6 +23,7 @@ internal sealed class TopicsCommands(Verbs verbs)
         Consume(),
         Seek(),
         DeleteConsumers(),
+        Abort(),
     };
 
     private static string RetentionOf(JsonNode topic)
@@ -61,6 +62,14 @@ internal sealed class TopicsCommands(Verbs verbs)
                 ["Consumer group", "State", "Members", "Lag"],
                 status.Items("consumer_groups").Select(static object?[] (group) =>
                     [group.Text("name"), group.Text("state"), group.Number("members"), group.Number("lag")]));
+            if (status.Items("open_transactions") is { Count: > 0 } open)
+            {
+                call.Printer.Table(["Open transaction", "Age (s)", "Timeout (s)", "Partitions"], open.Select(static object?[] (one) =>
+                [
+                    one.Text("transactional_id"), one.Number("age_ms") / 1000, one.Number("timeout_ms") / 1000, one.Number("partitions"),
+                ]));
+            }
+
             status.Texts("losses").ForEach(call.Printer.Warn);
         });
 
@@ -186,6 +195,17 @@ internal sealed class TopicsCommands(Verbs verbs)
             await call.Confirm($"{request.ConsumerGroup} will skip or repeat records of {request.Topic}.");
             await call.Api.Post(GroupOf(call), "admin/topics/seek", request);
             call.Printer.Done($"Moved {request.ConsumerGroup} to {request.To}.");
+        });
+    }
+
+    private Command Abort()
+    {
+        var id = Parameters.Name("transactional-id", "The producer's transactional.id, as smr topics list shows it.");
+        return verbs.Create("abort", "Abort the open transaction of a Kafka producer.", [id, _group], async call =>
+        {
+            await call.Confirm($"This discards the uncommitted records of {call.Get(id)}, and its producer must be restarted.");
+            await call.Api.Post(GroupOf(call), "admin/topics/abort", new { TransactionalId = call.Get(id) });
+            call.Printer.Done($"Aborted the transaction of {call.Get(id)}.");
         });
     }
 

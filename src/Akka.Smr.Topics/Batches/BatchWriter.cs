@@ -14,7 +14,8 @@ internal static class BatchWriter
     /// Writes at least one record. A producer numbers its records from 0. Offsets must ascend, may have gaps, and must be within
     /// <see cref="int.MaxValue"/> of the first.
     /// </summary>
-    public static byte[] Write(IReadOnlyList<BatchRecord> records, BatchProducer? producer = null, BatchCodec codec = BatchCodec.None)
+    public static byte[] Write(
+        IReadOnlyList<BatchRecord> records, BatchProducer? producer = null, BatchCodec codec = BatchCodec.None, int flags = 0)
     {
         var first = records[0];
         var (length, greatest) = (HeaderBytes, long.MinValue);
@@ -33,7 +34,7 @@ internal static class BatchWriter
         if (codec != BatchCodec.None)
             batch = [.. batch.AsSpan(0, HeaderBytes), .. BatchCompression.Compress(codec, batch.AsSpan(HeaderBytes))];
 
-        WriteInt16BigEndian(batch.AsSpan(AttributesAt), (short)codec);
+        WriteInt16BigEndian(batch.AsSpan(AttributesAt), (short)((int)codec | flags));
         WriteInt32BigEndian(batch.AsSpan(LastOffsetDeltaAt), checked((int)(records[^1].Offset - first.Offset)));
         WriteInt32BigEndian(batch.AsSpan(CountAt), records.Count);
         return Finish(batch, first.Offset, first.Timestamp, greatest, producer ?? BatchProducer.None);
@@ -41,6 +42,11 @@ internal static class BatchWriter
 
     /// <summary>Writes a batch without records, which moves a consumer past <paramref name="lastOffset"/>.</summary>
     public static byte[] Empty(long lastOffset) => Finish(new byte[HeaderBytes], lastOffset, -1, -1, BatchProducer.None);
+
+    /// <summary>Writes a transaction's marker. Its key is a version and the result, and its value a version and an unused epoch.</summary>
+    public static byte[] Marker(long producer, short epoch, bool commits, long timestamp) => Write(
+        [new BatchRecord(0, timestamp, [0, 0, 0, Convert.ToByte(commits)], new byte[6], [])], new BatchProducer(producer, epoch, -1),
+        flags: TransactionalFlag | ControlFlag);
 
     /// <summary>Returns an upper bound of what a record adds to an uncompressed batch, whatever its offset and timestamp.</summary>
     public static int MaxSize(in BatchRecord record) => FieldSize(ContentSize(record, record) + 13);

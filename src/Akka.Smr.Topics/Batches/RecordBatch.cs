@@ -21,6 +21,8 @@ internal readonly ref struct RecordBatch
     internal const int LengthAt = 8, LeaderEpochAt = 12, VersionAt = 16, ChecksumAt = 17, AttributesAt = 21, LastOffsetDeltaAt = 23,
         BaseTimestampAt = 27, MaxTimestampAt = 35, ProducerIdAt = 43, ProducerEpochAt = 51, BaseSequenceAt = 53, CountAt = 57;
 
+    internal const int TransactionalFlag = 0x10, ControlFlag = 0x20;
+
     private const int CodecMask = 7;
 
     private const int AppendTimeFlag = 8;
@@ -56,6 +58,12 @@ internal readonly ref struct RecordBatch
 
     public BatchCodec Codec => (BatchCodec)(Attributes & CodecMask);
 
+    /// <summary>True for the records of a transaction, and for its markers.</summary>
+    public bool IsTransactional => (Attributes & TransactionalFlag) != 0;
+
+    /// <summary>True for the control batch that ends a transaction in a partition.</summary>
+    public bool IsMarker => (Attributes & ControlFlag) != 0;
+
     public BatchProducer Producer => new(
         ReadInt64BigEndian(Bytes[ProducerIdAt..]), ReadInt16BigEndian(Bytes[ProducerEpochAt..]),
         ReadInt32BigEndian(Bytes[BaseSequenceAt..]));
@@ -89,8 +97,10 @@ internal readonly ref struct RecordBatch
         batch.VerifyChecksum();
         if (batch.Bytes.Length != bytes.Length)
             throw Invalid($"is followed by {bytes.Length - batch.Bytes.Length} more bytes. Send one batch for each partition");
-        if ((batch.Attributes & ~CodecMask) != 0)
-            throw Invalid($"has the attributes {batch.Attributes:x4}. Transactions, control records and log append time are not supported");
+        if ((batch.Attributes & ~(CodecMask | TransactionalFlag)) != 0)
+            throw Invalid($"has the attributes {batch.Attributes:x4}. Only the server writes control records and append times");
+        if (batch is { IsTransactional: true, Producer.Id: < 0 })
+            throw Invalid("is transactional, but has no producer id");
         if (batch.Count < 1 || batch.LastOffset - batch.BaseOffset != batch.Count - 1)
             throw Invalid($"has {batch.Count} records, but covers {batch.LastOffset - batch.BaseOffset + 1} offsets");
         if (batch.Producer is { Id: >= 0 } and ({ Epoch: < 0 } or { BaseSequence: < 0 }))

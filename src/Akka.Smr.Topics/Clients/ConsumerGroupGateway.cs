@@ -33,7 +33,10 @@ internal sealed class ConsumerGroupGateway(TopicsGateway gateway)
     }
 
     /// <summary>Commits any number of offsets, and returns the error of each.</summary>
-    public async Task<ErrorCode[]> Commit(CommitOffsets command, CancellationToken cancellation = default)
+    public Task<ErrorCode[]> Commit(CommitOffsets command, CancellationToken cancellation = default) => Commit(command, null, cancellation);
+
+    /// <summary>Commits offsets with a producer's open transaction, or at once if that is null.</summary>
+    public async Task<ErrorCode[]> Commit(CommitOffsets command, TransactionalProducer? producer, CancellationToken cancellation)
     {
         var errors = new List<ErrorCode>();
         while (errors.Count < command.Offsets.Count)
@@ -46,7 +49,8 @@ internal sealed class ConsumerGroupGateway(TopicsGateway gateway)
                 bytes += CodedOutputStream.ComputeMessageSize(command.Offsets[i]);
             }
 
-            errors.AddRange((await gateway.Execute<Committed>(part, cancellation).ConfigureAwait(false)).Errors);
+            IMessage message = producer is null ? part : new StageOffsets { Producer = producer, Commit = part };
+            errors.AddRange((await gateway.Execute<Committed>(message, cancellation).ConfigureAwait(false)).Errors);
         }
 
         return [.. errors];
@@ -62,6 +66,13 @@ internal sealed class ConsumerGroupGateway(TopicsGateway gateway)
                 return all;
             query = new ListOffsets { Group = group, AfterTopic = all[^1].Topic, AfterPartition = all[^1].Partition };
         }
+    }
+
+    /// <summary>Returns the partitions in which open transactions will move a group. Call it before <see cref="Offsets"/>.</summary>
+    public async Task<HashSet<(string Topic, int Partition)>> Unstable(string group)
+    {
+        var page = await gateway.Query<OffsetPage>(new ListOffsets { Group = group, ListsUnstable = true }).ConfigureAwait(false);
+        return [.. page.Unstable.SelectMany(static one => one.Partitions, static (one, partition) => (one.Topic, partition))];
     }
 
     /// <summary>Returns all groups, without their members.</summary>

@@ -1,3 +1,4 @@
+using Akka.Smr.Retries;
 using Akka.Smr.Topics.Batches;
 using Akka.Smr.Topics.Model;
 using Akka.Smr.Topics.Protos;
@@ -27,6 +28,18 @@ internal sealed class RecordGateway(TopicsGateway gateway)
     private long _confirmAtTicks;
     private int _rotation;
 
+    /// <summary>A log index that this node has recently seen committed.</summary>
+    public long KnownIndex => Volatile.Read(ref _index);
+
+    /// <summary>Ends a transaction. This node's later fetches see the result, and so does <see cref="KnownIndex"/>.</summary>
+    public async Task<Ack> End(EndTransaction command)
+    {
+        var outcome = await gateway.Group.Execute<Ack>(command).ConfigureAwait(false);
+        var reply = outcome.ValueOrThrow()!;
+        Volatile.Write(ref _index, outcome.Index);
+        return reply;
+    }
+
     /// <summary>
     /// Appends batches in order, and returns the result of each. An unknown outcome is <see cref="ErrorCode.RequestTimedOut"/>, and a
     /// rejection <see cref="ErrorCode.NotLeaderOrFollower"/>. Batches after such a failure are rejected. Concurrent calls have no order.
@@ -36,7 +49,9 @@ internal sealed class RecordGateway(TopicsGateway gateway)
         var (results, compacted) = (new OffsetResult[batches.Count], new HashSet<string>(StringComparer.Ordinal));
         while (NextCommand(batches, results, compacted) is ({ } command, { Count: > 0 } sent))
         {
-            var outcome = await gateway.Group.Execute<Produced>(command).ConfigureAwait(false);
+            var isTransactional = command.Batches.Any(static batch => new RecordBatch(batch.Data.Span).IsTransactional);
+            IMessage message = isTransactional ? new ProduceTransactional { Produce = command } : command;
+            var outcome = await gateway.Group.Execute<Produced>(message).ConfigureAwait(false);
             if (outcome is not { IsDone: true, Value: { } reply })
             {
                 if (outcome.Outcome != SmrOutcome.Rejected)
@@ -85,8 +100,8 @@ internal sealed class RecordGateway(TopicsGateway gateway)
 
         // A native reader stays at its last record, so it keeps waiting before a gap.
         static bool CannotGrow((FetchedPartition Reply, PartitionPosition Position) read) => read.Reply.Batches is [.., var last]
-            ? new RecordBatch(last.Span).LastOffset + 1 < read.Reply.End
-            : read.Reply.SkipsToEnd && read.Position.TopicId == 0;
+            ? new RecordBatch(last.Span).LastOffset + 1 < read.Reply.EndFor(read.Position)
+            : read.Reply.SkipTo > 0 || (read.Reply.SkipsToEnd && read.Position.TopicId == 0);
     }
 
     /// <summary>Finds the first record with a timestamp of at least the given one. Its numbers are -1 if there is none.</summary>
@@ -146,7 +161,8 @@ internal sealed class RecordGateway(TopicsGateway gateway)
         try
         {
             var header = new RecordBatch(batch.Data.Span);
-            var plain = BatchWriter.Write(header.Records(gateway.MaxBatchBytes), header.Producer);
+            var flags = header.IsTransactional ? RecordBatch.TransactionalFlag : 0;
+            var plain = BatchWriter.Write(header.Records(gateway.MaxBatchBytes), header.Producer, flags: flags);
             return new PartitionBatch(batch) { Data = UnsafeByteOperations.UnsafeWrap(plain) };
         }
         catch (InvalidBatchException)

@@ -12,7 +12,7 @@ internal sealed class StatusReader(TopicsGateway gateway, CancellationToken canc
     public static TopicStatus StatusOf(TopicDetails details) => new(
         details.Topic.Name,
         TopicOptions.From(details.Topic.Config),
-        [.. details.Partitions.Select(static (one, i) => new TopicPartitionStatus(i, one.Start, one.End, one.Bytes, one.LastGap?.From))]);
+        [.. details.Partitions.Select(static (one, i) => new TopicPartitionStatus(i, one.Start, one.End, one.Bytes, LostFrom(one)))]);
 
     public async Task<TopicsStatus> Read()
     {
@@ -26,13 +26,17 @@ internal sealed class StatusReader(TopicsGateway gateway, CancellationToken canc
         var groups = new List<ConsumerGroupStatus>();
         foreach (var group in await gateway.Consumers.List(cancellation).ConfigureAwait(false))
             groups.Add(new(group.Group, group.Phase.ToString(), group.MemberCount, await OffsetsOf(group).ConfigureAwait(false)));
-        var forkedAt = (await gateway.Query<TopicDetails>(new DescribeTopic(), cancellation).ConfigureAwait(false)).ForkedAtMs;
+        var head = await gateway.Query<TopicDetails>(new DescribeTopic(), cancellation).ConfigureAwait(false);
         var (leader, members, inSync) = await gateway.Replicas(cancellation).ConfigureAwait(false);
         return new TopicsStatus(leader?.Name, NamesOf(members), NamesOf(inSync), [.. _topics.Values.Select(StatusOf)], groups)
         {
-            Losses = [.. Losses(forkedAt, groups), .. _missedTombstones.Distinct()],
+            Losses = [.. Losses(head.ForkedAtMs, groups), .. _missedTombstones.Distinct()],
+            OpenTransactions = head.OpenTransactions > 0 ? await Transactions().ConfigureAwait(false) : [],
         };
     }
+
+    private static long? LostFrom(PartitionDetails partition) =>
+        partition.LastGap is { HasAbortedFrom: true } gap ? gap.AbortedFrom : partition.LastGap?.From;
 
     private static string[] NamesOf(IEnumerable<GroupMember> members) => [.. members.Select(static member => member.Name)];
 
@@ -52,6 +56,19 @@ internal sealed class StatusReader(TopicsGateway gateway, CancellationToken canc
                     + $"group \"{group.Name}\" read them. Move its offsets, or delete the group.";
             }
         }
+    }
+
+    private async Task<List<TopicTransactionStatus>> Transactions()
+    {
+        var (all, query) = (new List<TopicTransactionStatus>(), new ListTransactions());
+        while ((await gateway.Query<TransactionPage>(query, cancellation).ConfigureAwait(false)).Transactions is [.., var last] page)
+        {
+            all.AddRange(page.Select(static one => new TopicTransactionStatus(
+                one.TransactionalId, TimeSpan.FromMilliseconds(one.AgeMs), TimeSpan.FromMilliseconds(one.TimeoutMs), one.Partitions)));
+            query = new ListTransactions { After = last.TransactionalId };
+        }
+
+        return [.. all.OrderByDescending(static one => one.Age)];
     }
 
     /// <summary>A consumer that is stuck at its first record has no offset, so the whole partition counts as its lag.</summary>

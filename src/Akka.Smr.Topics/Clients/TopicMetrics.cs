@@ -25,6 +25,8 @@ internal sealed class TopicMetrics(TopicsGateway gateway)
             static status => OfConsumers(status, static offset => offset.Lag));
         Define("smr.topics.consumer.missed", "{record}", "The records of a topic that were deleted before a consumer group read them.",
             static status => OfConsumers(status, static offset => offset.Missed));
+        Define("smr.topics.transaction.age", "s", "The age of the oldest open transaction, for which readers of its partitions wait.",
+            static status => [(status.OpenTransactions is [var oldest, ..] ? (long)oldest.Age.TotalSeconds : 0, [])]);
     }
 
     private delegate IEnumerable<(long Value, KeyValuePair<string, object?>[] Tags)> Reading(TopicsStatus status);

@@ -70,6 +70,8 @@ internal sealed class TopicCursor(TopicsGateway gateway, TopicEntry topic)
         Partition = place.Partition,
         Offset = place.Offset,
         CompactedTo = place.Mark.Highest,
+        SeenStable = place.Mark.Stable,
+        SkipTo = place.SkipTo,
     };
 
     private async Task<List<(Place, FetchedPartition)>> Fetch(TimeSpan wait, CancellationToken cancellation)
@@ -89,8 +91,8 @@ internal sealed class TopicCursor(TopicsGateway gateway, TopicEntry topic)
     /// <summary>Batches may expand greatly, so those beyond the room are left for the next fetch.</summary>
     private void Decode(Place place, FetchedPartition fetched, List<ConsumedRecord> records, ref long room)
     {
-        place.Mark = place.Mark.After(fetched, hasAdvanced: fetched.Batches.Count > 0);
-        place.IsFixed = true;
+        place.Mark = place.Mark.After(fetched, hasAdvanced: fetched.Batches.Count > 0 || fetched.SkipTo > 0);
+        (place.IsFixed, place.SkipTo) = (true, Math.Max(place.SkipTo, fetched.SkipTo));
 
         // A record before the end may have been replaced by one after it. The reader would otherwise miss that key.
         place.End = Math.Max(place.End, fetched.CompactedTo);
@@ -149,6 +151,9 @@ internal sealed class TopicCursor(TopicsGateway gateway, TopicEntry topic)
         public long End { get; set; } = end;
 
         public long Offset { get; set; }
+
+        /// <summary>The end of the markers and aborted records after the offset, as far as they have been searched.</summary>
+        public long SkipTo { get; set; }
 
         /// <summary>False while the reader takes whatever record is the oldest.</summary>
         public bool IsFixed { get; set; }

@@ -105,7 +105,7 @@ internal sealed class TopicProcessor(
                 return true;
             var next = new GroupOffset { Topic = last.Topic, TopicId = topicId, Partition = last.Partition, Offset = last.Offset + 1 };
             var command = new AppendProcessed { Batches = { batches.Take() }, Group = group, Next = next };
-            command.CompactedTo = last.Compaction.Highest;
+            (command.CompactedTo, command.SeenStable) = (last.Compaction.Highest, last.Compaction.Stable);
             (command.Expected, offsets[next.Partition], last) = (offsets.GetValueOrDefault(next.Partition, -1), next.Offset, null);
             var reply = await gateway.Retry(() => gateway.Execute<Ack>(command, cancellation), cancellation).ConfigureAwait(false);
             startedAt = gateway.Clock.Now;

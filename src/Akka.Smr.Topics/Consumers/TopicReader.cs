@@ -30,7 +30,7 @@ internal sealed class TopicReader(TopicsGateway gateway, string topic)
         var from = position.Offsets;
         foreach (var number in Enumerable.Range(0, details.Topic.Partitions).Union(from.Keys))
         {
-            var end = isLive ? long.MaxValue : details.Partitions.ElementAtOrDefault(number)?.End ?? long.MaxValue;
+            var end = isLive ? long.MaxValue : details.Partitions.ElementAtOrDefault(number)?.EndFor(Isolation.Filtered) ?? long.MaxValue;
             var isFixed = from.TryGetValue(number, out var offset) || position.TopicId != 0;
             var mark = offset > 0 ? position.Compaction.GetValueOrDefault(number) : CompactionMark.Unread;
             cursor.Add(number, isFixed ? offset : null, end, skipsTombstones ? mark with { Lowest = long.MaxValue } : mark);

@@ -7,11 +7,20 @@ namespace Akka.Smr.Topics;
 /// <param name="Highest">Earlier records may have replaced some that the reader has skipped, so it fails if a fork loses them.</param>
 public readonly record struct CompactionMark(long Lowest, long Highest)
 {
+    /// <summary>
+    /// The partition's stable offset at the last read; zero without transactions. The reader fails if a fork has since aborted a
+    /// transaction whose records it may have seen.
+    /// </summary>
+    public long Stable { get; init; }
+
     internal static CompactionMark Unread => new(long.MaxValue, 0);
 
     // A fork can move the compaction back.
     internal CompactionMark After(FetchedPartition fetched, bool hasAdvanced) =>
-        new(Math.Min(Lowest, fetched.CompactedTo), hasAdvanced ? Math.Max(Highest, fetched.CompactedTo) : Highest);
+        new(Math.Min(Lowest, fetched.CompactedTo), hasAdvanced ? Math.Max(Highest, fetched.CompactedTo) : Highest)
+        {
+            Stable = hasAdvanced ? fetched.Stable : Stable,
+        };
 
     internal bool HasMissedTombstones(long offset, long removedTo) => removedTo > Math.Max(offset, Lowest);
 }

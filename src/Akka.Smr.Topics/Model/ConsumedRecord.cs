@@ -5,7 +5,7 @@ namespace Akka.Smr.Topics;
 /// <summary>A record that was read from a topic.</summary>
 /// <param name="Topic">The topic.</param>
 /// <param name="Partition">The partition.</param>
-/// <param name="Offset">The offset. Offsets ascend, and have gaps after compaction, a restore, a recovery or a promotion.</param>
+/// <param name="Offset">The offset. Offsets ascend, and have gaps after compaction, transactions and forks.</param>
 /// <param name="Timestamp">The producer's timestamp.</param>
 /// <param name="Key">The key, or null.</param>
 /// <param name="Value">The value; null for a tombstone.</param>

@@ -24,6 +24,12 @@ internal static class Limits
     public const int Members = 1024;
     public const int MinSessionMs = 1000;
     public const int MaxSessionMs = 30 * 60 * 1000;
+    public const int TransactionalIdBytes = 1024;
+    public const int OpenTransactions = 10_000;
+    public const int MaxTransactionMs = 24 * 60 * 60 * 1000;
+
+    /// <summary>The number of partitions and groups in a transaction, and that of its offsets. It bounds the work of a commit.</summary>
+    public const int TransactionParts = 2048;
 
     /// <summary>The number of rows that one step of the cleaner handles for each of its tasks.</summary>
     public const int StepRows = 512;

@@ -12,7 +12,17 @@ public sealed record TopicsStatus(
 {
     /// <summary>A sentence for the last fork, and one for each consumer group whose next records were deleted.</summary>
     public IReadOnlyList<string> Losses { get; init; } = [];
+
+    /// <summary>The open transactions of Kafka's producers, oldest first.</summary>
+    public IReadOnlyList<TopicTransactionStatus> OpenTransactions { get; init; } = [];
 }
+
+/// <summary>An open transaction. Readers of its partitions wait at its first record.</summary>
+/// <param name="TransactionalId">The producer's <c>transactional.id</c>.</param>
+/// <param name="Age">The time for which it has been open.</param>
+/// <param name="Timeout">The age at which it is aborted.</param>
+/// <param name="Partitions">The number of its partitions.</param>
+public sealed record TopicTransactionStatus(string TransactionalId, TimeSpan Age, TimeSpan Timeout, int Partitions);
 
 /// <summary>A topic with its partitions.</summary>
 public sealed record TopicStatus(string Name, TopicOptions Options, IReadOnlyList<TopicPartitionStatus> Partitions);
@@ -40,6 +50,6 @@ public sealed record ConsumerGroupStatus(string Name, string State, int Members,
 /// <param name="Topic">The topic.</param>
 /// <param name="Partition">The partition.</param>
 /// <param name="Offset">The offset of the next record to read; -1 if the group has committed none.</param>
-/// <param name="Lag">The number of records from there to the end. It includes those that compaction has removed.</param>
+/// <param name="Lag">The offsets from there to the last committed record, including compacted or aborted records and markers.</param>
 /// <param name="Missed">The number of records that were deleted before the group read them.</param>
 public sealed record ConsumerOffsetStatus(string Topic, int Partition, long Offset, long Lag, long Missed);

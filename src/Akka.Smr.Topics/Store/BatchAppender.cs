@@ -1,10 +1,11 @@
 using Akka.Smr.Topics.Batches;
 using Akka.Smr.Topics.Protos;
+using Akka.Smr.Topics.Store.Transactions;
 
 namespace Akka.Smr.Topics.Store;
 
 /// <summary>Assigns offsets to batches and stores them. It reads only their headers, so each batch costs a few rows.</summary>
-internal sealed class BatchAppender(TopicTables tables, ProducerTable producers, Cleaner cleaner)
+internal sealed class BatchAppender(TopicTables tables, ProducerTable producers, TransactionTable transactions, Cleaner cleaner)
 {
     /// <summary>The size of the batches that one entry of the time index covers.</summary>
     public const int SpanBytes = 256 << 10;
@@ -49,6 +50,12 @@ internal sealed class BatchAppender(TopicTables tables, ProducerTable producers,
         : partition.Config.Compact && (batch.HasNullKey || IsCompressed(batch)) ? ErrorCode.InvalidRecord
         : ErrorCode.None;
 
+    private OffsetResult RefuseOutsideTransaction(string id, BatchProducer producer)
+    {
+        var isCurrent = transactions.Check(transactions.Load(id), producer.Id, producer.Epoch) == ErrorCode.None;
+        return new OffsetResult { Error = isCurrent ? ErrorCode.InvalidTxnState : ErrorCode.InvalidProducerEpoch, Offset = -1 };
+    }
+
     private OffsetResult Append(PartitionBatch batch)
     {
         var partition = tables.FindPartition(batch.Topic, batch.Partition);
@@ -57,9 +64,14 @@ internal sealed class BatchAppender(TopicTables tables, ProducerTable producers,
         // The topic may have changed since an earlier attempt was stored.
         if (Check(batch, partition) is not ErrorCode.None and var error)
             return producers.FindRepeat(partition, header.Producer, header.Count) ?? new OffsetResult { Error = error, Offset = -1 };
-        if (producers.Admit(partition!, header.Producer, header.Count, header.MaxTimestamp) is { } decided)
+        var open = tables.TransactionsIn(partition!);
+        var part = header.IsTransactional ? open.Find(header.Producer.Id) : null;
+        if (header.IsTransactional && part?.Epoch != header.Producer.Epoch)
+            return RefuseOutsideTransaction(batch.TransactionalId, header.Producer);
+        if (producers.Admit(partition!, header.Producer, header.Count, header.MaxTimestamp, header.IsTransactional) is { } decided)
             return decided;
 
+        open.OnAppending(header, part);
         var row = partition!.Row;
         var result = new OffsetResult { Offset = row.End, Start = row.Start };
         if (partition.Topic.Rules is { UsesAppendTime: true })

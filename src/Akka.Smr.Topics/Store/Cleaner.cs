@@ -122,13 +122,15 @@ internal sealed class Cleaner(TopicTables tables, ReplicatedTimers timers, Compa
 
             (removedTo, row.Bytes) = (batch.Header.LastOffset + 1, row.Bytes - batch.Data.Length);
             work.Add(1, batch.Data.Length);
-            if (removedTo <= row.CompactedTo)
+            if (removedTo <= row.CompactedTo && !batch.Header.IsMarker)
                 compactor.Forget(partition, batch);
         }
 
         if (removedTo == 0)
             return next ?? Never;
-        row.Start = Math.Max(row.Start, removedTo);
+        tables.TransactionsIn(partition).MoveStart(removedTo);
+        if (row.HasCommittedEnd)
+            tables.Aborted.RemoveRange(partition.At(0), partition.At(removedTo));
         tables.Batches.RemoveRange(partition.At(0), partition.At(removedTo));
         tables.Spans.RemoveRange(partition.At(0), partition.At(removedTo));
         return next ?? (tables.BatchesFrom(partition, 0, 1, 1) is [var first] ? ExpiryOf(partition, first) : Never);
@@ -147,8 +149,12 @@ internal sealed class Cleaner(TopicTables tables, ReplicatedTimers timers, Compa
         }
     }
 
+    /// <summary>Nothing from the stable offset on is removed, so the cleaner returns until the open transaction has ended.</summary>
+    private long ExpiryOf(Partition partition, StoredBatch oldest) =>
+        Math.Max(RetainedUntil(partition, oldest), oldest.Header.LastOffset < partition.Stable ? 0 : tables.Now + PauseMs);
+
     /// <summary>Returns the time at which a partition's oldest batch is removed. At least the retention's size remains.</summary>
-    private static long ExpiryOf(Partition partition, StoredBatch oldest) => partition.Config switch
+    private static long RetainedUntil(Partition partition, StoredBatch oldest) => partition.Config switch
     {
         _ when oldest.Header.LastOffset < partition.Row.Start => 0,
         { Delete: false } => Never,

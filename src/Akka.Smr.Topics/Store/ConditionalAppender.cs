@@ -18,7 +18,8 @@ internal sealed class ConditionalAppender(TopicTables tables, ApplyContext apply
         var input = tables.FindPartition(command.Next.Topic, command.Next.Partition);
         if (OffsetTable.Check(command.Next, input) is not ErrorCode.None and var error)
             return new Ack { Error = error };
-        if (input!.GapAround(command.CompactedTo) is not null)
+        if (input!.GapAround(command.CompactedTo) is not null
+            || (command.SeenStable > 0 && input.LostFrom(input.Topic.Id, command.Next.Offset, command.SeenStable) is not null))
             return new Ack { Error = ErrorCode.RecordsLost };
         if (offsets.OffsetOf(command.Group, input) != command.Expected)
             return new Ack { Error = ErrorCode.PositionMoved };

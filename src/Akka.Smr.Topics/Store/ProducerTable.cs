@@ -29,7 +29,7 @@ internal sealed class ProducerTable(TopicTables tables, ApplyContext apply)
     };
 
     /// <summary>Records a batch that must now be appended, and returns null. Otherwise returns its error, or its first offset.</summary>
-    public OffsetResult? Admit(Partition partition, BatchProducer producer, int count, long timestamp)
+    public OffsetResult? Admit(Partition partition, BatchProducer producer, int count, long timestamp, bool isTransactional)
     {
         if (producer.Id < 0)
             return null;
@@ -39,7 +39,9 @@ internal sealed class ProducerTable(TopicTables tables, ApplyContext apply)
 
         if (RepeatIn(row, partition, producer, count) is { } repeated)
             return repeated;
-        if (CheckSequence(head, partition.Row, row, producer, timestamp) is not ErrorCode.None and var error)
+
+        // A transaction ends before its producer can expire, so its first batch is never a forgotten one.
+        if (CheckSequence(head, partition.Row, row, producer, isTransactional ? long.MaxValue : timestamp) is not ErrorCode.None and var error)
             return new OffsetResult { Error = error, Offset = -1, Start = partition.Row.Start };
 
         if (producer.Epoch > row.Epoch)

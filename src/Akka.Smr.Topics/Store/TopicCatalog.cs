@@ -89,12 +89,16 @@ internal sealed class TopicCatalog(TopicTables tables, ApplyContext apply, Clean
         tables.Keys.RemoveRange((id, 0, []), (next, 0, []));
         tables.Tombstones.RemoveRange((id, 0, 0), (next, 0, 0));
         tables.Producers.RemoveRange((id, 0, 0), (next, 0, 0));
+        if (tables.Head.OpenTransactions > 0)
+            tables.Parts.RemoveRange((id, 0, 0), (next, 0, 0));
+        if (partitions.Exists(static partition => partition.Row.HasCommittedEnd))
+            tables.Aborted.RemoveRange((id, 0, 0), (next, 0, 0));
         tables.Offsets.RemoveRange((id, "", 0), (next, "", 0));
         tables.Sources.RemoveRange((id, ""), (next, ""));
         return new Ack();
     }
 
-    /// <summary>Moves the start of a partition. The cleaner then removes the rows.</summary>
+    /// <summary>Moves the start of a partition, at most to its stable offset. The cleaner then removes the rows.</summary>
     public OffsetResult DeleteRecords(DeleteRecords command)
     {
         if (tables.FindPartition(command.Topic, command.Partition) is not { Row: var row } partition)
@@ -105,7 +109,7 @@ internal sealed class TopicCatalog(TopicTables tables, ApplyContext apply, Clean
             return new OffsetResult { Error = ErrorCode.OffsetOutOfRange, Offset = -1, Detail = detail };
         }
 
-        row.Start = Math.Max(row.Start, command.Before == -1 ? row.End : command.Before);
+        tables.TransactionsIn(partition).MoveStart(Math.Min(command.Before == -1 ? row.End : command.Before, partition.Stable));
         cleaner.Schedule(partition, tables.Now);
         tables.Save(partition);
         return new OffsetResult { Offset = row.Start, Start = row.Start };
@@ -123,17 +127,25 @@ internal sealed class TopicCatalog(TopicTables tables, ApplyContext apply, Clean
     {
         var head = tables.Head;
         var details = new TopicDetails { Topic = tables.FindTopic(query.Name), ForkedAtMs = head.ForkedAtMs };
+        (details.ForkOffset, details.OpenTransactions) = (head.ForkOffset, head.OpenTransactions);
         foreach (var partition in details.Topic is { } topic && query.WithPartitions ? tables.PartitionsOf(topic) : [])
         {
             var row = partition.Row;
-            details.Partitions.Add(new PartitionDetails
+            var described = new PartitionDetails
             {
                 Start = row.Start,
                 End = row.End,
                 Bytes = row.Bytes,
                 LastGap = row.Gaps.LastOrDefault(gap => gap.To == head.ForkOffset),
-                Count = partition.Count(row.Start, row.End),
-            });
+                Count = partition.Count(row.Start, partition.CommittedEnd),
+            };
+            if (partition.BeforeGaps(row.End) is var watermark && watermark != row.End)
+                described.HighWatermark = watermark;
+            if (partition.BeforeGaps(partition.Stable) is var stable && stable != row.End)
+                described.Stable = stable;
+            if (partition.CommittedEnd != row.End)
+                described.CommittedEnd = partition.CommittedEnd;
+            details.Partitions.Add(described);
         }
 
         return details;

@@ -1,6 +1,7 @@
 using Akka.Smr.StateMachines;
 using Akka.Smr.Topics.Protos;
 using Akka.Smr.Topics.Protos.Rows;
+using Akka.Smr.Topics.Store.Transactions;
 using Google.Protobuf;
 
 namespace Akka.Smr.Topics.Store;
@@ -54,6 +55,24 @@ internal sealed class TopicTables(ApplyContext apply, RecentChanges changes)
     /// <summary>The topics that were filled from each topic or source. The values are empty. A row outlasts both, as copies may.</summary>
     public required Table<(string Input, string Output), byte[]> Outputs { get; init; }
 
+    /// <summary>The <see cref="TransactionRow"/> of each transactional id.</summary>
+    public required Table<string, byte[]> Transactions { get; init; }
+
+    /// <summary>The transactional ids with an open transaction. The values are empty.</summary>
+    public required Table<string, byte[]> Open { get; init; }
+
+    /// <summary>The queue of transactional ids. The values are empty.</summary>
+    public required Table<(long At, string Id), byte[]> Deadlines { get; init; }
+
+    /// <summary>Holds each <see cref="PartRow"/>, under its producer's id.</summary>
+    public required Table<(long Topic, int Partition, long Id), byte[]> Parts { get; init; }
+
+    /// <summary>Holds each <see cref="AbortedRow"/>, under its marker's offset.</summary>
+    public required Table<(long Topic, int Partition, long Offset), byte[]> Aborted { get; init; }
+
+    /// <summary>Holds each <see cref="PendingRow"/>. The last part of the key is "topic id/partition", in hexadecimal.</summary>
+    public required Table<(string Group, long Producer, string Partition), byte[]> Pending { get; init; }
+
     /// <summary>Notes the changes that waiting requests need to hear of.</summary>
     public RecentChanges Changes => changes;
 
@@ -85,6 +104,8 @@ internal sealed class TopicTables(ApplyContext apply, RecentChanges changes)
     public IEnumerable<Partition> PartitionsOf(TopicEntry topic) =>
         Partitions.Scan((topic.Id, 0), (topic.Id, topic.Partitions), topic.Partitions)
             .Select(row => new Partition(topic, row.Key.Partition, PartitionRow.Parser.ParseFrom(row.Value)));
+
+    public PartitionTransactions TransactionsIn(Partition partition) => new(this, partition);
 
     public void Save(Partition partition)
     {

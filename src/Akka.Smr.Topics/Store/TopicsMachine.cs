@@ -3,6 +3,7 @@ using Akka.Smr.StateMachines;
 using Akka.Smr.Topics.Model;
 using Akka.Smr.Topics.Protos;
 using Akka.Smr.Topics.Store.Groups;
+using Akka.Smr.Topics.Store.Transactions;
 
 namespace Akka.Smr.Topics.Store;
 
@@ -22,7 +23,7 @@ internal sealed class TopicsMachine : TableStateMachine
         var api = new StateMachineApi(this);
         var tables = DeclareTables(new RecentChanges(Apply, api));
         var producers = new ProducerTable(tables, Apply);
-        var cleaner = new Cleaner(tables, Timers, new Compactor(tables), producers);
+        var cleaner = new Cleaner(tables, Timers, new Compactor(tables, () => api.CommandHas(Feature.KeptLastRecord)), producers);
         var settings = new SettingsTable(tables, api);
         var catalog = new TopicCatalog(tables, Apply, cleaner, settings);
         Command<CreateTopic>(catalog.Create);
@@ -32,7 +33,8 @@ internal sealed class TopicsMachine : TableStateMachine
         Query<ListTopics>(query => query.WithStated ? settings.AddTo(catalog.List(query)) : catalog.List(query));
         Query<DescribeTopic>(catalog.Describe);
 
-        var (appender, reader) = (new BatchAppender(tables, producers, cleaner), new BatchReader(tables));
+        var transactions = new TransactionTable(tables, Timers);
+        var (appender, reader) = (new BatchAppender(tables, producers, transactions, cleaner), new BatchReader(tables));
         Command<InitProducer>(_ => producers.Issue());
         Command<Produce>(appender.Produce);
         Command<Clean>(_ => cleaner.Step(isBatched: api.CommandHas(Feature.BatchedCleaning)));
@@ -62,6 +64,16 @@ internal sealed class TopicsMachine : TableStateMachine
         Query<GetSource>(conditional.StateOf);
         Query<ListOutputs>(conditional.OutputsOf);
 
+        var transactional = new TransactionCoordinator(tables, Apply, transactions, producers, offsets, cleaner);
+        Command<InitTransactions>(transactional.Init);
+        Command<AddToTransaction>(transactional.Add);
+        Command<ProduceTransactional>(command => appender.Produce(command.Produce));
+        Command<StageOffsets>(transactional.Stage);
+        Command<EndTransaction>(transactional.End);
+        Command<AbortTransaction>(transactional.Abort);
+        Command<ExpireTransactions>(_ => transactional.Expire());
+        Query<ListTransactions>(transactions.List);
+
         api.DeclareSuccession(succession => TopicsSuccession.Adjust(tables, succession));
     }
 
@@ -82,5 +94,11 @@ internal sealed class TopicsMachine : TableStateMachine
         Offsets = Table<(long, string, int), byte[]>("offsets"),
         Sources = Table<(long, string), byte[]>("sources"),
         Outputs = Table<(string, string), byte[]>("outputs"),
+        Transactions = Table<string, byte[]>("transactions"),
+        Open = Table<string, byte[]>("open"),
+        Deadlines = Table<(long, string), byte[]>("deadlines"),
+        Parts = Table<(long, int, long), byte[]>("parts"),
+        Aborted = Table<(long, int, long), byte[]>("aborted"),
+        Pending = Table<(string, long, string), byte[]>("pending"),
     };
 }

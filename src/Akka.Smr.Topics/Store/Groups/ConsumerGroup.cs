@@ -23,12 +23,13 @@ internal sealed class ConsumerGroup(TopicTables tables, string name, GroupRow ro
 
     public bool IsRebalancing => row.Phase is GroupPhase.PreparingRebalance or GroupPhase.CompletingRebalance;
 
-    public bool IsUnused => row.Members.Count + row.Invited.Count + row.Topics.Count == 0 && row.KeptUntil == 0 && !IsResuming;
+    public bool IsUnused =>
+        row.Members.Count + row.Invited.Count + row.Topics.Count + row.PendingProducers.Count == 0 && row.KeptUntil == 0 && !IsResuming;
 
     /// <summary>True from a fork until a group that is older than that fork has had time to commit new offsets.</summary>
     public bool IsResuming => row.AwaitsResumption || tables.Now < row.ResumesUntil;
 
-    /// <summary>True while Kafka's clients must be told of the fork. They discard their positions when they rejoin.</summary>
+    /// <summary>True while a join through a listener of version 1.2.0 is refused. Its log entries must keep their results.</summary>
     public bool ReportsFork => row.ResumedAt > 0 && tables.Now < row.ResumedAt + ReportsForkMs;
 
     /// <summary>The end of every member id that was issued since the last fork.</summary>

@@ -27,6 +27,7 @@ internal sealed class GroupTable(TopicTables tables, ApplyContext apply, Replica
             (row.ForkOffset, row.Phase, row.Protocol, row.AwaitsResumption) = (fork, GroupPhase.Empty, "", stored is not null);
             row.Members.Clear();
             row.Invited.Clear();
+            row.PendingProducers.Clear();
         }
 
         // Members need time to find a new leader, so a failover restarts all timeouts.

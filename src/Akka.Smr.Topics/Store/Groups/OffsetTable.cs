@@ -1,6 +1,8 @@
 using System.Text;
 using Akka.Smr.Topics.Model;
 using Akka.Smr.Topics.Protos;
+using Akka.Smr.Topics.Protos.Rows;
+using Akka.Smr.Topics.Store.Transactions;
 using Google.Protobuf;
 
 namespace Akka.Smr.Topics.Store.Groups;
@@ -33,8 +35,10 @@ internal sealed class OffsetTable(TopicTables tables, GroupTable groups)
         {
             var partition = tables.FindPartition(offset.Topic, offset.Partition);
             reply.Errors.Add(Check(offset, partition));
-            if (reply.Errors[^1] == ErrorCode.None)
-                Store(group, partition!, offset, isSeek: command.Generation < 0);
+            if (reply.Errors[^1] != ErrorCode.None)
+                continue;
+            Store(group, partition!, offset, isSeek: command.Generation < 0);
+            new PendingOffsets(tables, group).Supersede(partition!, long.MaxValue);
         }
 
         if (group.Find(command.Member) is { } member)
@@ -42,6 +46,43 @@ internal sealed class OffsetTable(TopicTables tables, GroupTable groups)
         group.Resume();
         groups.Save(group);
         return reply;
+    }
+
+    /// <summary>Stores offsets of an open transaction. The member and the generation are each checked only if they are given.</summary>
+    public Committed Stage(CommitOffsets command, TransactionRow transaction, long index)
+    {
+        var (group, reply) = (groups.LoadFor(command.Group, command.Member), new Committed());
+        var generation = command.Generation < 0 ? group.Row.Generation : command.Generation;
+        var refusal = command.Member.Length > 0 ? group.Check(command.Member, generation)
+            : generation == group.Row.Generation ? ErrorCode.None : ErrorCode.IllegalGeneration;
+        foreach (var offset in command.Offsets)
+        {
+            var partition = tables.FindPartition(offset.Topic, offset.Partition);
+            var error = refusal == ErrorCode.None ? Check(offset, partition) : refusal;
+            var isFull = error == ErrorCode.None && !new PendingOffsets(tables, group).TryAdd(transaction, partition!, offset, index);
+            reply.Errors.Add(isFull ? ErrorCode.InvalidCommitOffsetSize : error);
+        }
+
+        group.Resume();
+        groups.Save(group);
+        return reply;
+    }
+
+    /// <summary>Commits or drops a transaction's offsets. It skips the topics that were deleted meanwhile.</summary>
+    public void EndTransaction(string name, long producer, bool commits)
+    {
+        var group = groups.Load(name);
+        var pending = new PendingOffsets(tables, group);
+        foreach (var row in pending.Take(producer))
+        {
+            if (!commits || tables.FindPartition(row.Offset.Topic, row.Offset.Partition) is not { } partition
+                || partition.Topic.Id != row.Offset.TopicId)
+                continue;
+            Store(group, partition, row.Offset, isSeek: false);
+            pending.Supersede(partition, row.Index);
+        }
+
+        groups.Save(group);
     }
 
     /// <summary>Stores an offset that the caller has checked, whichever member has the partition.</summary>
@@ -82,6 +123,8 @@ internal sealed class OffsetTable(TopicTables tables, GroupTable groups)
             return new Ack { Error = ErrorCode.GroupIdNotFound, Detail = $"The consumer group \"{name}\" does not exist." };
         if (group.Row.Members.Count > 0)
             return new Ack { Error = ErrorCode.NonEmptyGroup, Detail = $"The consumer group \"{name}\" has members. Stop them first." };
+        if (group.Row.PendingProducers.Count > 0)
+            return new Ack { Error = ErrorCode.NonEmptyGroup, Detail = $"An open transaction has offsets of \"{name}\". Abort it first." };
         foreach (var topic in group.Row.Topics.Select(tables.FindTopic).OfType<TopicEntry>())
             tables.Offsets.RemoveRange((topic.Id, name, 0), (topic.Id, name, int.MaxValue));
         group.Row.Topics.Clear();
@@ -124,6 +167,8 @@ internal sealed class OffsetTable(TopicTables tables, GroupTable groups)
 
     public OffsetPage List(ListOffsets query)
     {
+        if (query.ListsUnstable)
+            return new OffsetPage { Unstable = { Unstable(groups.Load(query.Group)) } };
         var (page, bytes) = (new OffsetPage(), 0);
         var names = groups.Load(query.Group).Row.Topics.Where(name => string.CompareOrdinal(name, query.AfterTopic) >= 0);
         foreach (var topic in names.Select(tables.FindTopic).OfType<TopicEntry>())
@@ -133,8 +178,8 @@ internal sealed class OffsetTable(TopicTables tables, GroupTable groups)
             {
                 var (offset, partition) = (GroupOffset.Parser.ParseFrom(row), tables.FindPartition(topic, key.Partition)!);
                 (offset.Topic, offset.TopicId, offset.Partition) = (topic.Name, topic.Id, key.Partition);
-                offset.Lag = partition.Count(Math.Max(offset.Offset, partition.Row.Start), partition.Row.End);
-                offset.Missed = offset.Offset < 0 ? 0 : partition.Count(offset.Offset, partition.Row.Start);
+                offset.Lag = partition.Count(Math.Max(offset.Offset, partition.Row.Start), partition.CommittedEnd);
+                offset.Missed = offset.Offset < 0 ? 0 : partition.Count(offset.Offset, partition.DeletedEnd);
                 var mark = CompactionMark.Unread with { Lowest = offset.CompactedAtStart };
                 offset.HasMissedTombstones =
                     offset.Offset > 0 && mark.HasMissedTombstones(offset.Offset, partition.Row.TombstonesRemovedTo);
@@ -147,6 +192,10 @@ internal sealed class OffsetTable(TopicTables tables, GroupTable groups)
 
         return page;
     }
+
+    private IEnumerable<TopicPartitions> Unstable(ConsumerGroup group) => group.Row.PendingProducers
+        .SelectMany(new PendingOffsets(tables, group).Of).GroupBy(static row => row.Offset.Topic, static row => row.Offset.Partition)
+        .Select(static topic => new TopicPartitions { Topic = topic.Key, Partitions = { topic.Distinct() } });
 
     private GroupOffset? Find(string group, Partition partition) =>
         tables.Offsets.Get((partition.Topic.Id, group, partition.Number)) is { } row ? GroupOffset.Parser.ParseFrom(row) : null;

@@ -11,7 +11,7 @@ namespace Akka.Smr.Product.Simulation.Workloads.Topics;
 
 /// <summary>
 /// Stores each list as the records of a key. Several nodes process those records into a copy, which a projection reads, and into a
-/// compacted topic, which must end with the last value of each list.
+/// compacted topic, which must end with the last value of each list. Some records are written in transactions.
 /// </summary>
 internal sealed class TopicWorkload : ListWorkload
 {
@@ -39,6 +39,7 @@ internal sealed class TopicWorkload : ListWorkload
         {
             < 3 => Read(host, list),
             3 => ReadLocally(host, list),
+            4 => Transact(host, [list, Random.Pick(Lists)]),
             _ => Task.WhenAll(
                 Enumerable.Range(0, 1 + Random.Next(3)).Select(_ => Write(host, list, new(list.Name, [Clients.NextValue()])))),
         };
@@ -76,6 +77,16 @@ internal sealed class TopicWorkload : ListWorkload
             select $"The compacted topic has {kept} for {list.Key}, whose last value is {list.Value.LastOrDefault()}.");
     }
 
+    protected override void Check(IReadOnlyDictionary<ListId, int[]> final)
+    {
+        var gateway = ClientOf(Server).Gateway;
+        foreach (var offset in Await(gateway.Retry(() => gateway.Consumers.Offsets(TopicTransaction.Group), default)))
+        {
+            if (final.TryGetValue(ListOf(offset.Metadata)!, out var values) && !values.Contains((int)offset.Offset))
+                Run.Fail(Violations.ImpossibleRead, $"A transaction has committed the offset {offset.Offset} without its records.");
+        }
+    }
+
     private static TopicsClient ClientOf(Host host) => ReplicatedTopics.Get(host.System).Client();
 
     private static int PartitionOf(ListId list) => list.Name[^1] % Partitions;
@@ -103,12 +114,26 @@ internal sealed class TopicWorkload : ListWorkload
         var client = ClientOf(host);
         var query = new Fetch { MaxBytes = client.Gateway.MaxBatchBytes };
         query.Partitions.Add(new PartitionPosition { Topic = topic, Partition = PartitionOf(list) });
+        query.Partitions.Add(new PartitionPosition(query.Partitions[0]) { Isolation = Isolation.ReadUncommitted, MaxBytes = 1 });
         var result = await client.Group.Query<Fetched>(query, consistency);
         if (!result.IsDone)
             return new Answer(result.Outcome) { Rejection = result.Rejection, Unknown = result.Unknown, Detail = result.Detail };
+
+        // An open transaction holds back the acknowledged records after it.
+        if (consistency == ReadConsistency.Linearizable && result.Value!.Partitions[1] is { HasStable: true } all && all.Stable < all.End)
+            return Answers.Of(new SmrRejectedException(SmrRejection.Unavailable, "A transaction is open."));
         var values = result.Value!.Partitions[0].Batches.SelectMany(static batch => new RecordBatch(batch.Span).Records())
             .Where(record => Encoding.UTF8.GetString(record.Key!) == list.Name).Select(static record => BitConverter.ToInt32(record.Value));
         return new Answer(SmrOutcome.Done, values.ToArray());
+    }
+
+    private Task<Attempt> Transact(Host host, ListId[] lists)
+    {
+        var steps = lists.Distinct().Select(list => new Step(list, Clients.NextValue())).ToList();
+        var byPartition = steps.ToLookup(static step => PartitionOf(step.List));
+        return Clients.Send(
+            host, new Operation("transaction", steps),
+            through => new TopicTransaction(Run, Clients, ClientOf(through).Gateway).Append(Input, byPartition));
     }
 
     private void Process(Host host)
