@@ -145,13 +145,17 @@ public sealed class TopicsClient
 
     /// <summary>
     /// Joins a consumer group, whose members share the topic's partitions, and streams the records after the group's offsets. A new group
-    /// starts at the oldest records. Uncommitted records are delivered again after a rebalance.
+    /// starts at the oldest records. At a rebalance, or when the stream is cancelled, the member keeps its partitions until the emitted
+    /// records are committed. After <c>commit-timeout</c> or a failure of the stream, they are delivered again.
     /// </summary>
     public Source<CommittableRecord, NotUsed> Consume(string topic, string group)
     {
         Names.CheckTopic(topic);
         Names.CheckGroup(group);
-        return SourceOf(cancellation => new TopicReader(Gateway, topic).Consume(group, cancellation));
+
+        // A page is enumerated one record ahead of the demand, so only the next stage knows what is emitted.
+        return SourceOf((hasFailed, cancellation) => new TopicReader(Gateway, topic).Consume(group, hasFailed, cancellation))
+            .Where(static record => record.TryEmit());
     }
 
     /// <summary>Sets the next offsets that a consumer group reads in some partitions. The group must have no members.</summary>
@@ -220,7 +224,7 @@ public sealed class TopicsClient
             run, $"The processing of \"{Group.Group}/{topic}\" by \"{group}\"", () => [Group.Group], cancellationToken);
     }
 
-    private static Source<T, NotUsed> SourceOf<T>(Func<CancellationToken, IAsyncEnumerable<IEnumerable<T>>> pages) =>
+    private static Source<T, NotUsed> SourceOf<T>(Func<Func<bool>, CancellationToken, IAsyncEnumerable<IEnumerable<T>>> pages) =>
         Source.FromGraph(new PageSource<IEnumerable<T>>(pages)).SelectMany(static page => page);
 
     private Source<ConsumedRecord, NotUsed> Open(string topic, TopicPosition? from, bool isLive, bool skipsTombstones)
@@ -230,7 +234,7 @@ public sealed class TopicsClient
             ? TopicPosition.Start
             : new TopicPosition(from.TopicId, from.Offsets.ToDictionary()) { Compaction = from.Compaction.ToDictionary() };
         return SourceOf<ConsumedRecord>(
-            cancellation => new TopicReader(Gateway, topic).Read(position, isLive, skipsTombstones, cancellation));
+            (_, cancellation) => new TopicReader(Gateway, topic).Read(position, isLive, skipsTombstones, cancellation));
     }
 
     private async Task Change(string topic, IMessage command, CancellationToken cancellation)

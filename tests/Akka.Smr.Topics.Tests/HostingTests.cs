@@ -36,7 +36,7 @@ public sealed class HostingTests
         await RunHosted(folder.Path, static async (client, system) =>
         {
             Assert.Equal(Numbers(5000), await client.ReadCurrent("t").Select(Text).RunWith(Sink.Seq<string>(), system.Materializer()));
-            var gauges = await Observe(count: 4);
+            var gauges = await Observe(count: 5);
             Assert.Equal((1000, 0, 1), (gauges["consumer.lag"], gauges["consumer.missed"], gauges["in_sync_replicas"]));
             Assert.Equal((await client.Describe("t")).Partitions[0].Bytes, gauges["size"]);
         });
@@ -80,6 +80,7 @@ public sealed class HostingTests
 
     [Theory]
     [InlineData("session-timeout", "10 ms")]
+    [InlineData("commit-timeout", "2 h")]
     [InlineData("delivery-timeout", "2 h")]
     [InlineData("send-buffer-bytes", "1")]
     [InlineData("sesion-timeout", "10 s")]

@@ -10,10 +10,13 @@ namespace Akka.Smr.Topics.Consumers;
 /// <param name="member">The group, the member and the generation.</param>
 /// <param name="partitions">The partitions.</param>
 /// <param name="revoked">Cancelled when the member must stop reading.</param>
-internal sealed class Assignment(TopicsGateway gateway, TopicEntry topic, Heartbeat member, int[] partitions, CancellationToken revoked)
+/// <param name="released">Cancelled when the member no longer waits for commits.</param>
+internal sealed class Assignment(
+    TopicsGateway gateway, TopicEntry topic, Heartbeat member, int[] partitions, CancellationToken revoked, CancellationToken released)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<int, long> _highest = [];
+    private readonly Dictionary<int, long> _emitted = [];
     private readonly SortedSet<int> _changed = [];
     private TaskCompletionSource<bool>? _next;
     private bool _isCommitting;
@@ -22,6 +25,28 @@ internal sealed class Assignment(TopicsGateway gateway, TopicEntry topic, Heartb
 
     /// <summary>Completes with the last commit that was requested.</summary>
     public Task LastCommit { get; private set; } = Task.CompletedTask;
+
+    /// <summary>True if the commits of all emitted records have been answered.</summary>
+    public bool IsDrained
+    {
+        get
+        {
+            lock (_lock)
+                return LastCommit.IsCompleted && _emitted.All(emitted => emitted.Value <= _highest.GetValueOrDefault(emitted.Key));
+        }
+    }
+
+    /// <summary>Notes that the record before an offset goes to the application. Returns false once the partitions are revoked.</summary>
+    public bool TryEmit(int partition, long offset)
+    {
+        lock (_lock)
+        {
+            if (IsRevoked)
+                return false;
+            _emitted[partition] = offset;
+            return true;
+        }
+    }
 
     /// <summary>Returns a cursor at the group's offsets, and those offsets.</summary>
     public async Task<(TopicCursor, Dictionary<int, long>)> Open(CancellationToken cancellation)
@@ -77,7 +102,7 @@ internal sealed class Assignment(TopicsGateway gateway, TopicEntry topic, Heartb
         {
             try
             {
-                var errors = await gateway.Retry(() => gateway.Consumers.Commit(command), revoked).ConfigureAwait(false);
+                var errors = await gateway.Retry(() => gateway.Consumers.Commit(command), released).ConfigureAwait(false);
                 result.SetResult(Array.TrueForAll(errors, static error => error == ErrorCode.None));
             }
             catch (OperationCanceledException)

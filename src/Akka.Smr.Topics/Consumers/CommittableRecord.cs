@@ -16,6 +16,8 @@ public sealed class CommittableRecord
     /// Records that the group has processed this record and all earlier ones of its partition. Concurrent calls share one command. The call
     /// waits while the topics are unavailable.
     /// </summary>
-    /// <returns>False if the group has rebalanced or the stream has ended. The record may then be delivered again.</returns>
+    /// <returns>False if the member has given up or lost the partition. The record may then be delivered again.</returns>
     public Task<bool> Commit() => _assignment.Commit(Record.Partition, Record.Offset + 1);
+
+    internal bool TryEmit() => _assignment.TryEmit(Record.Partition, Record.Offset + 1);
 }

@@ -1,3 +1,4 @@
+using Akka.Event;
 using Akka.Smr.Runtime;
 using Akka.Smr.Topics.Clients;
 using Akka.Smr.Topics.Model;
@@ -11,17 +12,19 @@ namespace Akka.Smr.Topics.Consumers;
 /// </summary>
 internal sealed class GroupSession
 {
-    // The time that the records which a stream has emitted get for their commits, before the partitions pass to another member.
-    private static readonly TimeSpan CommitGrace = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan DrainPollInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly TopicsGateway _gateway;
     private readonly string _topic;
     private readonly JoinGroup _join;
+    private readonly Func<bool> _hasFailed;
     private readonly CancellationToken _cancellation;
     private volatile TaskCompletionSource<Assignment> _assigned;
 
-    public GroupSession(TopicsGateway gateway, string topic, string group, string protocol, CancellationToken cancellation)
+    public GroupSession(
+        TopicsGateway gateway, string topic, string group, string protocol, Func<bool> hasFailed, CancellationToken cancellation)
     {
+        _hasFailed = hasFailed;
         (_gateway, _topic, _cancellation, _assigned) = (gateway, topic, cancellation, new(Continuations.In(gateway.System)));
         _join = new JoinGroup
         {
@@ -29,6 +32,7 @@ internal sealed class GroupSession
             ClientId = gateway.System.Name,
             ClientHost = gateway.System.Provider.DefaultAddress.Host ?? "",
             SessionTimeoutMs = (int)gateway.Settings.SessionTimeout.TotalMilliseconds,
+            RebalanceTimeoutMs = (int)(gateway.Settings.SessionTimeout + gateway.Settings.CommitTimeout).TotalMilliseconds,
             ProtocolType = ConsumerProtocol.Type,
             Protocols = { new NamedBytes { Name = protocol, Data = ConsumerProtocol.WriteSubscription(topic) } },
             RequiresMemberId = true,
@@ -85,9 +89,10 @@ internal sealed class GroupSession
             return;
 
         using var revoked = new CancellationTokenSource();
+        using var released = new CancellationTokenSource();
         var heartbeat = new Heartbeat { Group = _join.Group, Member = joined.Member, Generation = joined.Generation };
         var own = ConsumerProtocol.ReadAssignment(synced.Assignment).Where(one => one.Topic == _topic).Select(static one => one.Partition);
-        var assignment = new Assignment(_gateway, topic, heartbeat, [.. own.Distinct()], revoked.Token);
+        var assignment = new Assignment(_gateway, topic, heartbeat, [.. own.Distinct()], revoked.Token, released.Token);
         _assigned.SetResult(assignment);
         try
         {
@@ -100,8 +105,38 @@ internal sealed class GroupSession
         {
             _assigned = new TaskCompletionSource<Assignment>(Continuations.In(_gateway.System));
             await _gateway.Clock.Cancel(revoked).ConfigureAwait(false);
-            await _gateway.Clock.Delay(CommitGrace, CancellationToken.None).ConfigureAwait(false);
+            await Drain(assignment, heartbeat).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await _gateway.Clock.Cancel(released).ConfigureAwait(false);
             await assignment.LastCommit.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    /// <summary>Stays in the generation until the emitted records are committed, so that no other member works on them too.</summary>
+    private async Task Drain(Assignment assignment, Heartbeat heartbeat)
+    {
+        var (clock, limit) = (_gateway.Clock, _gateway.Settings.CommitTimeout);
+        for (var (deadline, beatAt) = (clock.Now + limit, clock.Now); !assignment.IsDrained && !_hasFailed();)
+        {
+            if (_gateway.System.WhenTerminated.IsCompleted)
+                return;
+            if (clock.Now >= deadline)
+            {
+                Logging.GetLogger(_gateway.System, this).Warning(
+                    "A member of the consumer group {0} gives up its partitions of {1} after {2}, and its uncommitted records will be "
+                    + "delivered again. Commit every record, also those that you skip, or raise akka.smr.topics.commit-timeout.",
+                    _join.Group, _topic, limit);
+                return;
+            }
+
+            if (clock.Now >= beatAt)
+            {
+                var reply = await _gateway.Group.Execute<Ack>(heartbeat).ConfigureAwait(false);
+                if (reply is { IsDone: true, Value.Error: not (ErrorCode.None or ErrorCode.RebalanceInProgress) })
+                    return;
+                beatAt = reply.IsDone ? clock.Now + HeartbeatInterval : beatAt;
+            }
+
+            await clock.Delay(DrainPollInterval).ConfigureAwait(false);
         }
     }
 

@@ -8,7 +8,8 @@ namespace Akka.Smr.Topics.Consumers;
 /// Emits the pages of an asynchronous sequence, and cancels it when the stream stops. No result passes through the thread pool, so the
 /// stream can run in a simulation.
 /// </summary>
-internal sealed class PageSource<T>(Func<CancellationToken, IAsyncEnumerable<T>> pages) : GraphStage<SourceShape<T>>
+/// <param name="pages">Creates the sequence. Once the token is cancelled, the function tells whether the stream has failed.</param>
+internal sealed class PageSource<T>(Func<Func<bool>, CancellationToken, IAsyncEnumerable<T>> pages) : GraphStage<SourceShape<T>>
 {
     public override SourceShape<T> Shape { get; } = new(new Outlet<T>("Pages.out"));
 
@@ -19,13 +20,15 @@ internal sealed class PageSource<T>(Func<CancellationToken, IAsyncEnumerable<T>>
     {
         private readonly CancellationTokenSource _stopped;
         private Action<Task<bool>>? _onResult;
+        private volatile bool _hasFailed;
+        private bool _isCancelled;
 
-        public Logic(SourceShape<T> shape, Func<CancellationToken, IAsyncEnumerable<T>> create, CancellationTokenSource stopped)
+        public Logic(SourceShape<T> shape, Func<Func<bool>, CancellationToken, IAsyncEnumerable<T>> create, CancellationTokenSource stopped)
             : base(shape)
         {
             _stopped = stopped;
-            var pages = create(stopped.Token).GetAsyncEnumerator();
-            SetHandler(shape.Outlet, onPull: () => _ = pages.MoveNextAsync().AsTask().ContinueWith(
+            var pages = create(() => _hasFailed, stopped.Token).GetAsyncEnumerator();
+            SetHandler(shape.Outlet, onDownstreamFinish: OnCancelled, onPull: () => _ = pages.MoveNextAsync().AsTask().ContinueWith(
                 _onResult ??= GetAsyncCallback<Task<bool>>(OnResult),
                 CancellationToken.None,
                 TaskContinuationOptions.ExecuteSynchronously,
@@ -42,6 +45,16 @@ internal sealed class PageSource<T>(Func<CancellationToken, IAsyncEnumerable<T>>
             }
         }
 
-        public override void PostStop() => _stopped.Cancel();
+        public override void PostStop()
+        {
+            _hasFailed = !_isCancelled;
+            _stopped.Cancel();
+        }
+
+        private void OnCancelled(Exception? cause)
+        {
+            _isCancelled = cause is null or SubscriptionWithCancelException.NonFailureCancellation;
+            CompleteStage();
+        }
     }
 }

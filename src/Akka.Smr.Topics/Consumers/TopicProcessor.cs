@@ -22,7 +22,7 @@ internal sealed class TopicProcessor(
     public async Task Run(string topic, CancellationToken cancellation)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        var session = new GroupSession(gateway, topic, group, Protocol, ended.Token);
+        var session = new GroupSession(gateway, topic, group, Protocol, hasFailed: static () => false, ended.Token);
         try
         {
             for (var hadBadPosition = false; ;)

@@ -49,9 +49,9 @@ internal sealed class TopicReader(TopicsGateway gateway, string topic)
 
     /// <summary>Reads the partitions that a group assigns, from the group's offsets.</summary>
     public async IAsyncEnumerable<IEnumerable<CommittableRecord>> Consume(
-        string group, [EnumeratorCancellation] CancellationToken cancellation)
+        string group, Func<bool> hasFailed, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        var member = new GroupSession(gateway, topic, group, ConsumerProtocol.Assignor, cancellation);
+        var member = new GroupSession(gateway, topic, group, ConsumerProtocol.Assignor, hasFailed, cancellation);
         for (TopicCursor? cursor = null; ;)
         {
             // A fork also moves the group's offsets back, which would hide that this reader has seen lost records.
@@ -59,7 +59,7 @@ internal sealed class TopicReader(TopicsGateway gateway, string topic)
             await (cursor?.CheckNothingLost(cancellation) ?? Task.CompletedTask).ConfigureAwait(false);
             (cursor, _) = await assignment.Open(cancellation).ConfigureAwait(false);
             while (await assignment.Next(cursor).ConfigureAwait(false) is { } records)
-                yield return records.TakeWhile(_ => !assignment.IsRevoked).Select(record => new CommittableRecord(record, assignment));
+                yield return records.Select(record => new CommittableRecord(record, assignment));
         }
     }
 

@@ -7,7 +7,8 @@ using Akka.Smr.Topics.Serialization;
 namespace Akka.Smr.Topics.Model;
 
 /// <summary>The settings of <c>akka.smr.topics</c> on one node.</summary>
-internal sealed record TopicsSettings(IReadOnlyList<string> Groups, int SendBufferBytes, TimeSpan DeliveryTimeout, TimeSpan SessionTimeout)
+internal sealed record TopicsSettings(
+    IReadOnlyList<string> Groups, int SendBufferBytes, TimeSpan DeliveryTimeout, TimeSpan SessionTimeout, TimeSpan CommitTimeout)
 {
     public const string Path = "akka.smr.topics";
 
@@ -24,7 +25,7 @@ internal sealed record TopicsSettings(IReadOnlyList<string> Groups, int SendBuff
         var section = Section.Read(config);
         var settings = new TopicsSettings(
             [.. section.Texts("groups")], section.Bytes("send-buffer-bytes"), section.Time("delivery-timeout"),
-            section.Time("session-timeout"));
+            section.Time("session-timeout"), section.Time("commit-timeout"));
         foreach (var name in settings.Groups)
             GroupSettingsValidator.CheckName(name);
         var errors = new ValidationErrors(Path);
@@ -33,6 +34,7 @@ internal sealed record TopicsSettings(IReadOnlyList<string> Groups, int SendBuff
         errors.Between(
             "session-timeout", settings.SessionTimeout, TimeSpan.FromMilliseconds(Limits.MinSessionMs),
             TimeSpan.FromMilliseconds(Limits.MaxSessionMs));
+        errors.Between("commit-timeout", settings.CommitTimeout, TimeSpan.Zero, TimeSpan.FromHours(1));
         errors.Throw();
         return settings;
     }
