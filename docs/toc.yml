@@ -39,6 +39,7 @@
 - name: Topics
   items:
     - href: guides/topics.md
+    - href: guides/kafka-transactions.md
 - name: Coordination
   items:
     - href: guides/coordination/overview.md

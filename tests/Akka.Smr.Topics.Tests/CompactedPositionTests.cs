@@ -92,7 +92,7 @@ public sealed class CompactedPositionTests
 
     private static void Delete(TopicsWorld topics, string key, int partition)
     {
-        topics.Send([new TopicRecord("t", key, null) { Partition = partition }, new TopicRecord("t", "last", []) { Partition = partition }]);
+        topics.Send([new TopicRecord("t", key, null) { Partition = partition }, new("t", "last", []) { Partition = partition }]);
         topics.RunFor(15);
     }
 

@@ -18,7 +18,7 @@ internal sealed record Api(
         // librdkafka turns compression off unless Produce starts at version 0. The records of versions 0 to 2 are refused.
         new(ApiKey.Produce, 0, 9, 9, typeof(ProduceRequest), typeof(ProduceResponse), ReadProduce),
         Of<FetchRequest, FetchResponse>(ApiKey.Fetch, 4, 12, 12, static on => on.Reader.Fetch),
-        Of<ListOffsetsRequest, ListOffsetsResponse>(ApiKey.ListOffsets, 0, 6, 6, static on => on.Reader.ListOffsets),
+        Of<ListOffsetsRequest, ListOffsetsResponse>(ApiKey.ListOffsets, 0, 6, 6, static on => on.Positions.ListOffsets),
         Of<MetadataRequest, MetadataResponse>(ApiKey.Metadata, 0, 11, 9, static on => on.Metadata.Describe),
         Of<OffsetCommitRequest, OffsetCommitResponse>(ApiKey.OffsetCommit, 0, 8, 8, static on => on.Groups.Commit),
         Of<OffsetFetchRequest, OffsetFetchResponse>(ApiKey.OffsetFetch, 0, 7, 6, static on => on.Groups.Offsets),
@@ -34,7 +34,14 @@ internal sealed record Api(
         Of<CreateTopicsRequest, CreateTopicsResponse>(ApiKey.CreateTopics, 0, 7, 5, static on => on.Admin.CreateTopics),
         Of<DeleteTopicsRequest, DeleteTopicsResponse>(ApiKey.DeleteTopics, 0, 6, 4, static on => on.Admin.DeleteTopics),
         Of<DeleteRecordsRequest, DeleteRecordsResponse>(ApiKey.DeleteRecords, 0, 2, 2, static on => on.Admin.DeleteRecords),
-        Of<InitProducerIdRequest, InitProducerIdResponse>(ApiKey.InitProducerId, 0, 4, 2, static on => on.Producer.InitProducerId),
+        Of<InitProducerIdRequest, InitProducerIdResponse>(ApiKey.InitProducerId, 0, 4, 2, static on => on.Transactions.InitProducerId),
+        Of<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse>(
+            ApiKey.OffsetForLeaderEpoch, 0, 4, 4, static on => on.Positions.EndsOfEpochs),
+        Of<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse>(
+            ApiKey.AddPartitionsToTxn, 0, 3, 3, static on => on.Transactions.AddPartitions),
+        Of<AddOffsetsToTxnRequest, AddOffsetsToTxnResponse>(ApiKey.AddOffsetsToTxn, 0, 3, 3, static on => on.Transactions.AddOffsets),
+        Of<EndTxnRequest, EndTxnResponse>(ApiKey.EndTxn, 0, 3, 3, static on => on.Transactions.End),
+        Of<TxnOffsetCommitRequest, TxnOffsetCommitResponse>(ApiKey.TxnOffsetCommit, 0, 3, 3, static on => on.Transactions.CommitOffsets),
         Of<DescribeConfigsRequest, DescribeConfigsResponse>(ApiKey.DescribeConfigs, 0, 4, 4, static on => on.Configs.Describe),
         Of<AlterConfigsRequest, AlterConfigsResponse>(ApiKey.AlterConfigs, 0, 2, 2, static on => on.Configs.Replace),
         Of<DescribeLogDirsRequest, DescribeLogDirsResponse>(ApiKey.DescribeLogDirs, 0, 2, 2, static on => on.Metadata.DescribeLogDirs),

@@ -12,6 +12,10 @@ internal sealed class ClientSession(ListenerContext listener, Passwords password
 
     public FetchHandler Reader { get; } = new(listener, disconnected);
 
+    public PositionHandler Positions { get; } = new(listener, disconnected);
+
+    public TransactionHandler Transactions { get; } = new(listener);
+
     public GroupHandler Groups { get; } = new(listener, host, disconnected);
 
     public MetadataHandler Metadata { get; } = new(listener);
@@ -21,7 +25,7 @@ internal sealed class ClientSession(ListenerContext listener, Passwords password
     public ConfigHandler Configs { get; } = new(listener);
 
     /// <summary>The reason to close the connection after the responses so far; null to continue.</summary>
-    public string? CloseReason => Sasl.Failure ?? Producer.Failure;
+    public string? CloseReason => Sasl.Failure ?? Producer.Failure ?? Transactions.Failure;
 
     /// <summary>Serves one request, or consecutive produce requests. Throws if the connection must close without a response.</summary>
     public async Task Serve(List<byte[]> requests, WireWriter to)

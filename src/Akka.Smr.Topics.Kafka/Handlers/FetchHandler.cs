@@ -1,6 +1,8 @@
+using System.Buffers.Binary;
 using Akka.Smr.Topics.Batches;
 using Akka.Smr.Topics.Kafka.Messages;
 using Akka.Smr.Topics.Kafka.Wire;
+using Akka.Smr.Topics.Model;
 using Akka.Smr.Topics.Protos;
 
 namespace Akka.Smr.Topics.Kafka.Handlers;
@@ -19,48 +21,31 @@ internal sealed class FetchHandler(ListenerContext listener, CancellationToken d
         // The session id zero tells the client to list all its partitions in every request.
         if (request.SessionEpoch > 0)
             return new(ThrottleMs: 0, KafkaError.FetchSessionIdNotFound, SessionId: 0, []);
-        var positions = request.Topics.Flatten(static (topic, one) =>
-            new PartitionPosition { Topic = topic, Partition = one.Partition, Offset = one.Offset, MaxBytes = Math.Max(1, one.MaxBytes) });
-        var fetched = positions is [] ? [] : await Read(request, positions).ConfigureAwait(false);
-        return new(ThrottleMs: 0, KafkaError.None, SessionId: 0, request.Topics.Answer((asked, i) =>
+        var positions = request.Topics.Flatten((topic, one) => new PartitionPosition
         {
-            // The end is both the high watermark and the last stable offset, and no transaction is aborted.
-            var partition = fetched[i];
-            var skip = partition.SkipsToEnd ? BatchWriter.Empty(partition.End - 1) : [];
-            return new FetchResult(
-                asked.Partition, (KafkaError)partition.Error, partition.End, partition.End, partition.Start, [], PreferredReplica: -1,
-                new RecordSet([.. partition.Batches.Select(static batch => batch.Memory), skip]));
-        }));
+            Topic = topic,
+            Partition = one.Partition,
+            Offset = one.Offset,
+            MaxBytes = Math.Max(1, one.MaxBytes),
+            Isolation = request.ReadsCommitted ? Isolation.ReadCommitted : Isolation.ReadUncommitted,
+        });
+        var fetched = positions is [] ? [] : await Read(request, positions).ConfigureAwait(false);
+        return new(ThrottleMs: 0, KafkaError.None, SessionId: 0, request.Topics.Answer((_, i) => ResultOf(positions[i], fetched[i])));
     }
 
-    public async Task<ListOffsetsResponse> ListOffsets(ListOffsetsRequest request)
+    private static FetchResult ResultOf(PartitionPosition position, FetchedPartition fetched)
     {
-        var (topics, found) = (listener.Topics, new List<(ErrorCode Error, long Offset, long Timestamp)>());
-        TopicDetails? details = null;
-        foreach (var (topic, partition, timestamp) in request.Topics.Flatten(static (name, one) => (name, one.Partition, one.Timestamp)))
-        {
-            if (timestamp >= 0)
-            {
-                var first = await topics.Records.FindTime(topic, partition, timestamp, disconnected).ConfigureAwait(false);
-                found.Add((first.Error, first.Offset, first.Timestamp));
-                continue;
-            }
-
-            var query = new DescribeTopic { Name = topic, WithPartitions = true };
-            if (details?.Topic?.Name != topic)
-                details = await topics.Query<TopicDetails>(query, disconnected).ConfigureAwait(false);
-            found.Add((details.Partitions.ElementAtOrDefault(partition), timestamp) switch
-            {
-                (null, _) => (ErrorCode.UnknownTopicOrPartition, -1, -1),
-                (var known, ListOffsetsRequest.Earliest) => (ErrorCode.None, known.Start, -1),
-                (var known, ListOffsetsRequest.Latest) => (ErrorCode.None, known.End, -1),
-                _ => ((ErrorCode)KafkaError.UnsupportedVersion, -1, -1),
-            });
-        }
-
-        return new(ThrottleMs: 0, request.Topics.Answer((asked, i) => new ListOffsetsResult(
-            asked.Partition, (KafkaError)found[i].Error, found[i].Offset >= 0 && asked.MaxOffsets > 0 ? [found[i].Offset] : [],
-            found[i].Timestamp, found[i].Offset, LeaderEpoch: -1)));
+        // The epoch is not stored, and no checksum covers it.
+        var (parts, epoch) = (new List<ReadOnlyMemory<byte>>(), new byte[sizeof(int)]);
+        BinaryPrimitives.WriteInt32BigEndian(epoch, fetched.HasEpoch ? fetched.Epoch : -1);
+        foreach (var batch in fetched.Batches)
+            parts.AddRange([batch.Memory[..RecordBatch.LeaderEpochAt], epoch, batch.Memory[RecordBatch.VersionAt..]]);
+        if (fetched.SkipsToEnd)
+            parts.Add(BatchWriter.Empty(fetched.EndFor(position) - 1));
+        var aborted = fetched.Aborted.Select(static one => new AbortedRange(one.Producer, one.FirstOffset));
+        return new FetchResult(
+            position.Partition, (KafkaError)fetched.Error, fetched.End, fetched.HasStable ? fetched.Stable : fetched.End, fetched.Start,
+            [.. aborted.OrderBy(static one => one.FirstOffset)], PreferredReplica: -1, new RecordSet([.. parts]));
     }
 
     private async Task<FetchedPartition[]> Read(FetchRequest request, List<PartitionPosition> positions)
@@ -72,6 +57,8 @@ internal sealed class FetchHandler(ListenerContext listener, CancellationToken d
             .Fetch(positions, maxBytes, request.MinBytes, TimeSpan.FromMilliseconds(wait), disconnected).ConfigureAwait(false);
         foreach (var (i, position) in positions.Index())
         {
+            if (LossDetector.IsInDeletedTopic(position, fetched[i]))
+                fetched[i] = new FetchedPartition { Error = ErrorCode.OffsetOutOfRange, Start = fetched[i].Start, End = fetched[i].End };
             if (_losses.Check(position, fetched[i]) is not { } loss)
                 continue;
             fetched[i] = new FetchedPartition { Error = LossDetector.Error, Start = fetched[i].Start, End = fetched[i].End };

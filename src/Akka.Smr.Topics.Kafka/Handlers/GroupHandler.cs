@@ -15,9 +15,6 @@ internal sealed class GroupHandler(ListenerContext listener, string host, Cancel
     // A member then looks for the coordinator again, and keeps its generation.
     private const KafkaError Retry = KafkaError.NotCoordinator;
 
-    private string? _joinedGroup;
-    private (string Group, long Fork) _reported;
-
     private TopicsGateway Topics => listener.Topics;
 
     public async Task<JoinGroupResponse> Join(JoinGroupRequest request, RequestHeader header)
@@ -34,19 +31,9 @@ internal sealed class GroupHandler(ListenerContext listener, string host, Cancel
             ClientId = header.ClientId,
             ClientHost = host,
             RequiresMemberId = header.Version >= 4,
-            ReportedFork = _reported.Group == request.Group ? _reported.Fork : 0,
         };
-        _joinedGroup = request.Group;
         var joined = await Topics.Consumers.Join(command, disconnected)
             .Or(Retry, (error, _) => new Joined { Error = error, Member = request.Member }).ConfigureAwait(false);
-        if (joined.Fork > 0)
-        {
-            _reported = (request.Group, joined.Fork);
-            listener.Warn(
-                $"Refused a member of the consumer group {request.Group} once, because a restore, recovery or promotion may have lost "
-                + "records that the group has read. Check what it has derived. The member continues if it polls again.");
-        }
-
         var hasJoined = joined.Error == ErrorCode.None;
         return new(
             ThrottleMs: 0, (KafkaError)joined.Error, hasJoined ? joined.Generation : -1, hasJoined ? request.ProtocolType : null,
@@ -114,6 +101,7 @@ internal sealed class GroupHandler(ListenerContext listener, string host, Cancel
 
     public async Task<OffsetFetchResponse> Offsets(OffsetFetchRequest request)
     {
+        var unstable = request.RequiresStable ? await Topics.Consumers.Unstable(request.Group).ConfigureAwait(false) : [];
         var stored = (await Topics.Consumers.Offsets(request.Group).ConfigureAwait(false))
             .ToDictionary(static offset => (offset.Topic, offset.Partition));
         var partitions = request.Topics?.Flatten(static (topic, partition) => (topic, partition)).Distinct().ToList() ?? [.. stored.Keys];
@@ -121,18 +109,8 @@ internal sealed class GroupHandler(ListenerContext listener, string host, Cancel
             stored.TryAdd((start.Topic, start.Partition), start);
         var topics = partitions.Nest((topic, partition) =>
         {
-            var offset = stored.GetValueOrDefault((topic, partition));
-
-            // Tools do not join, and can therefore still show and move the offsets.
-            var isRefused = offset is { HasMissedTombstones: true } && request.Group == _joinedGroup;
-            if (isRefused)
-            {
-                listener.Warn(
-                    $"Refused the offsets of the consumer group {request.Group}, because tombstones of {offset!.Topic} have expired "
-                    + "unread. Move them with smr topics seek, and rebuild what the group has derived.");
-            }
-
-            var error = isRefused ? (KafkaError)LossDetector.Error : KafkaError.None;
+            var error = unstable.Contains((topic, partition)) ? (KafkaError)ErrorCode.UnstableOffsetCommit : KafkaError.None;
+            var offset = error == KafkaError.None ? stored.GetValueOrDefault((topic, partition)) : null;
             return new OffsetFetchResult(partition, offset?.Offset ?? -1, LeaderEpoch: -1, offset?.Metadata ?? "", error);
         });
         return new(ThrottleMs: 0, topics, KafkaError.None);

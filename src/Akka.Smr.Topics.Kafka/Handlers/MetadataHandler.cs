@@ -17,9 +17,11 @@ internal sealed class MetadataHandler(ListenerContext listener)
         var names = header.Version == 0 && request.Topics is [] ? null : request.Topics?.Select(static one => one.Name).Distinct().ToList();
         var listing = names is null ? listener.Topics.Topics() : listener.Topics.Topics(names);
         var known = (await listing.ConfigureAwait(false)).ToDictionary(static topic => topic.Name, StringComparer.Ordinal);
+        var head = header.Version >= 7 ? await listener.Topics.Query<TopicDetails>(new DescribeTopic()).ConfigureAwait(false) : new();
         var brokers = await listener.Brokers.Read().ConfigureAwait(false);
         var first = new MetadataPartition(
-            KafkaError.None, 0, brokers.Leader.Id, LeaderEpoch: -1, [.. brokers.Replicas], [.. brokers.InSync], Offline: []);
+            KafkaError.None, 0, brokers.Leader.Id, LeaderEpochs.Current(head.ForkedAtMs), [.. brokers.Replicas], [.. brokers.InSync],
+            Offline: []);
         var topics = await (names ?? [.. known.Keys]).InTurn(async name =>
         {
             var (error, topic) = known.TryGetValue(name, out var found) ? (KafkaError.None, found)
@@ -60,16 +62,8 @@ internal sealed class MetadataHandler(ListenerContext listener)
         return new(ThrottleMs: 0, [new(KafkaError.None, $"/{ClusterId}", Array.FindAll(topics, static one => one.Partitions.Length > 0))]);
     }
 
-    public async Task<FindCoordinatorResponse> FindCoordinator(FindCoordinatorRequest request)
+    public async Task<FindCoordinatorResponse> FindCoordinator(FindCoordinatorRequest _)
     {
-        if (request.IsForTransaction)
-        {
-            // Clients give up on a transactional id only at this error. kafkajs hides the text from its user, so it is logged too.
-            const string Text = "Transactions are not supported. Remove transactional.id.";
-            listener.Warn($"Refused a Kafka client. {Text}");
-            return new(ThrottleMs: 0, KafkaError.TransactionalIdAuthorizationFailed, Text, -1, "", -1);
-        }
-
         var leader = (await listener.Brokers.Read().ConfigureAwait(false)).Leader;
         return new(ThrottleMs: 0, KafkaError.None, null, leader.Id, leader.Host, leader.Port);
     }

@@ -1,6 +1,7 @@
 using Akka.Smr.Topics.Batches;
 using Akka.Smr.Topics.Kafka.Messages;
 using Akka.Smr.Topics.Kafka.Wire;
+using Akka.Smr.Topics.Model;
 using Akka.Smr.Topics.Protos;
 using Google.Protobuf;
 
@@ -16,14 +17,6 @@ internal sealed class ProduceHandler(ListenerContext listener, CancellationToken
 
     /// <summary>The reason why the connection must not serve further requests; null for none.</summary>
     public string? Failure { get; private set; }
-
-    public async Task<InitProducerIdResponse> InitProducerId(InitProducerIdRequest request)
-    {
-        if (request.TransactionalId is { Length: > 0 })
-            return new(ThrottleMs: 0, KafkaError.TransactionalIdAuthorizationFailed, -1, -1);
-        var producer = await listener.Topics.Execute<ProducerId>(new InitProducer()).ConfigureAwait(false);
-        return new(ThrottleMs: 0, KafkaError.None, producer.Id, Epoch: 0);
-    }
 
     /// <summary>Takes a request, which <see cref="Flush"/> answers at the latest.</summary>
     public async Task Add(RequestHeader header, ProduceRequest request, WireWriter to)
@@ -83,17 +76,18 @@ internal sealed class ProduceHandler(ListenerContext listener, CancellationToken
     /// <summary>Queues a valid batch and returns null, or returns its refusal.</summary>
     private OffsetResult? Admit(ProduceRequest request, string topic, int partition, Memory<byte> data)
     {
-        if (request.TransactionalId.Length > 0)
-            return Refuse(KafkaError.TransactionalIdAuthorizationFailed);
         if (request.Acks is < -1 or > 1)
             return Refuse(KafkaError.InvalidRequiredAcks);
         if (data.Length > listener.Settings.MaxMessageBytes)
             return Refuse(KafkaError.MessageTooLarge);
         try
         {
-            RecordBatch.Validate(data.Span, out var hasNullKey);
+            var isTransactional = RecordBatch.Validate(data.Span, out var hasNullKey).IsTransactional;
+            if (isTransactional && request.TransactionalId.Length is 0 or > Limits.TransactionalIdBytes)
+                return Refuse(KafkaError.TransactionalIdAuthorizationFailed);
             var bytes = UnsafeByteOperations.UnsafeWrap(data);
             _batches.Add(new() { Topic = topic, Partition = partition, Data = bytes, HasNullKey = hasNullKey, SentBytes = data.Length });
+            _batches[^1].TransactionalId = isTransactional ? request.TransactionalId : "";
             return null;
         }
         catch (InvalidBatchException invalid)

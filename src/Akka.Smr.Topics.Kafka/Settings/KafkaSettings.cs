@@ -20,6 +20,7 @@ internal sealed class KafkaSettings : IListenerSettings
         (Tls, Users) = (TlsSettings.Read(reader.Section("tls")), reader.TextsByKey("users"));
         (MaxMessageBytes, MaxRequestBytes) = (reader.Bytes("max-message-bytes"), reader.Bytes("max-request-bytes"));
         (MaxBufferedBytes, MaxConnections) = (reader.Bytes("max-buffered-bytes"), reader.Count("max-connections"));
+        MaxTransactionTimeout = reader.Time("max-transaction-timeout");
         if (Group.Length == 0 && TopicsSettings.Create(config).Groups is [var only])
             Group = only;
         var address = reader.Text("advertised-address");
@@ -34,6 +35,8 @@ internal sealed class KafkaSettings : IListenerSettings
         errors.Between("max-message-bytes", MaxMessageBytes, 1 << 10, MaxRequestBytes);
         errors.Between("max-buffered-bytes", MaxBufferedBytes, MaxRequestBytes, 1 << 30);
         errors.Between("max-connections", MaxConnections, 1, 1_000_000);
+        errors.Between(
+            "max-transaction-timeout", MaxTransactionTimeout, TimeSpan.FromSeconds(1), TimeSpan.FromMilliseconds(Limits.MaxTransactionMs));
         foreach (var (name, password) in Users)
             errors.Require(!string.IsNullOrEmpty(password), $"users.{name}", "", "a user needs a password");
         Tls.Check(errors);
@@ -68,4 +71,6 @@ internal sealed class KafkaSettings : IListenerSettings
     public int MaxBufferedBytes { get; }
 
     public int MaxConnections { get; }
+
+    public TimeSpan MaxTransactionTimeout { get; }
 }

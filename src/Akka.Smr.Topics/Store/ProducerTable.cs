@@ -41,7 +41,8 @@ internal sealed class ProducerTable(TopicTables tables, ApplyContext apply)
             return repeated;
 
         // A transaction ends before its producer can expire, so its first batch is never a forgotten one.
-        if (CheckSequence(head, partition.Row, row, producer, isTransactional ? long.MaxValue : timestamp) is not ErrorCode.None and var error)
+        if (CheckSequence(head, partition.Row, row, producer, isTransactional ? long.MaxValue : timestamp)
+            is not ErrorCode.None and var error)
             return new OffsetResult { Error = error, Offset = -1, Start = partition.Row.Start };
 
         if (producer.Epoch > row.Epoch)

@@ -56,9 +56,10 @@ public sealed class TopicsServerTests : IDisposable
         (await tool.Run("topics delete-consumers anonymous. --prefix --yes")).Expect(ExitCode.Success, "deleted: 2");
         await tool.Json("topics delete-consumers mailer --yes");
         Assert.Empty((await viewer.Json("topics list")).Items("consumer_groups"));
+        (await tool.Run("topics abort billing --yes")).Expect(ExitCode.Refused, "has no open transaction");
 
         using var http = new HttpClient { DefaultRequestHeaders = { Authorization = new("Bearer", DepotApp.Token) } };
-        foreach (var route in new[] { "create", "delete", "seek", "delete-consumers", "produce" })
+        foreach (var route in new[] { "create", "delete", "seek", "delete-consumers", "abort", "produce" })
         {
             using var misspelled = new StringContent(route == "produce" ? """{"topic":"pay","records":[{"key":"ann","v":"3"}]}""" : "{}");
             var response = await http.PostAsync($"{tool.Url}/topics/admin/topics/{route}", misspelled);

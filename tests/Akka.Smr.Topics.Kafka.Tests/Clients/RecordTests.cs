@@ -66,15 +66,6 @@ public sealed class RecordTests(KafkaNode node) : IClassFixture<KafkaNode>
     }
 
     [Fact]
-    public void Transactional_producer_fails_for_good_and_is_told_why()
-    {
-        using var producer = Producer(node.Server, "transactional.id=one");
-        var error = Assert.ThrowsAny<KafkaException>(() => producer.InitTransactions(TimeLimit)).Error;
-        Assert.True(error.IsFatal);
-        Assert.Matches("Transactions are not supported", error.Reason);
-    }
-
-    [Fact]
     public async Task Unknown_topic_is_created_only_if_the_listener_allows_it()
     {
         using var refused = Producer(node.Server, "topic.metadata.propagation.max.ms=1");

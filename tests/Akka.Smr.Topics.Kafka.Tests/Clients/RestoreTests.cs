@@ -30,13 +30,19 @@ public sealed class RestoreTests : IDisposable
         await first.System.Terminate();
 
         await using var second = new KafkaNode($"{port}, smr.groups.topics.restore-from = \"{_backup}\"");
+        using (var cache = Consumer(second.Server, "cache").Build())
+            Assert.Equal(1, cache.QueryWatermarkOffsets(new(topic, 0), TimeLimit).High.Value);
+        var kept = Assert.Single(ReadToEnd(second.Server, topic));
         var offset = (await producer.Send(topic, "key", "new")).Offset.Value;
 
         Assert.InRange(offset, lost + 1, long.MaxValue);
+        using var raw = new RawClient(second.Server);
+        var epochs = new Messages.OffsetForLeaderEpochRequest(-1, [new(topic, [new(0, -1, 0), new(0, -1, kept.LeaderEpoch!.Value)])]);
+        var ends = raw.Ask<Messages.OffsetForLeaderEpochResponse>(epochs).Topics[0].Partitions;
+        Assert.Equal([offset, offset + 1], ends.Select(static end => end.EndOffset));
 
         using var restarted = Consumer(second.Server, "mailer").Build();
         restarted.Subscribe(topic);
-        Assert.Equal(ErrorCode.PolicyViolation, Assert.Throws<ConsumeException>(restarted.Next).Error.Code);
         Assert.Equal(offset, restarted.Next().Offset.Value);
 
         // The running member may fetch at its old position before it rejoins.
@@ -47,11 +53,10 @@ public sealed class RestoreTests : IDisposable
                 seen.Add($"{Assert.IsType<ConsumeException>(failure).Error.Code}");
         }
 
-        Assert.Contains(nameof(ErrorCode.PolicyViolation), seen);
         Assert.Equal(["kept", "new"], ReadToEnd(second.Server, topic).Select(static record => record.Message.Value));
         Assert.Equal("new", Assert.Single(ReadToEnd(second.Server, topic, from: offset - 10)).Message.Value);
         using var resumed = Consumer(second.Server, "own-offsets").Build();
-        resumed.Assign(new TopicPartitionOffset(topic, 0, lost + 1));
+        resumed.Assign(new TopicPartitionOffset(topic, 0, lost + 1, leaderEpoch: 0));
         Assert.Equal(ErrorCode.PolicyViolation, Assert.Throws<ConsumeException>(resumed.Next).Error.Code);
         Assert.Equal("new", resumed.Next().Message.Value);
 
@@ -76,6 +81,7 @@ public sealed class RestoreTests : IDisposable
 
         await producer.Send(topic, "key", "new");
         Assert.Equal("new", Assert.Single(ReadToEnd(node.Server, topic)).Message.Value);
+        Assert.Matches("out of range", Assert.Throws<ConsumeException>(() => ReadToEnd(node.Server, topic, from: 1)).Message);
     }
 
     public void Dispose() => File.Delete(_backup);

@@ -11,7 +11,7 @@ namespace Akka.Smr.Topics.Kafka.Tests.Clients;
 public sealed class TombstoneTests
 {
     [Fact]
-    public async Task Group_that_has_missed_a_tombstone_is_refused_until_a_tool_moves_its_offsets()
+    public async Task Group_that_has_missed_a_tombstone_continues_and_appears_in_the_status()
     {
         await using var node = new KafkaNode();
         var topic = await node.NewTopic(config: new Protos.TopicConfig { Compact = true });
@@ -23,25 +23,10 @@ public sealed class TombstoneTests
         await producer.Send(topic, "bob", "2");
         await Polling.Until("the tombstone has expired", () => node.Gateway.Consumers.Offsets("cache"), all => all[0].HasMissedTombstones);
 
-        Assert.Equal(ErrorCode.PolicyViolation, Assert.Throws<ConsumeException>(FirstKey).Error.Code);
-        Assert.Equal(1, tool.Committed([new TopicPartition(topic, 0)], TimeLimit)[0].Offset.Value);
-        await Polling.Until("the member has left", () => node.Gateway.Consumers.Describe("cache"), group => group.MemberCount == 0);
-        tool.Commit([new TopicPartitionOffset(topic, 0, 0)]);
-        Assert.Equal("bob", FirstKey());
-
-        string? FirstKey()
-        {
-            using var member = Consumer(node.Server, "cache").Build();
-            member.Subscribe(topic);
-            try
-            {
-                return member.Next().Message.Key;
-            }
-            finally
-            {
-                member.Close();
-            }
-        }
+        using var member = Consumer(node.Server, "cache").Build();
+        member.Subscribe(topic);
+        Assert.Equal("bob", member.Next().Message.Key);
+        Assert.Single((await ReplicatedTopics.Get(node.System).Client().Status()).Losses);
     }
 
     [Fact]
@@ -59,20 +44,5 @@ public sealed class TombstoneTests
             losses.Prepare(position);
             return losses.Check(position, new() { CompactedTo = 5, IsCompactionUndone = position.CompactedTo > 5 });
         }
-    }
-
-    [Theory]
-    [InlineData(0, 1, true)]
-    [InlineData(9, 1, false)]
-    [InlineData(0, 0, false)]
-    [InlineData(0, 5, false)]
-    public void Fetch_is_refused_once_if_it_continues_a_read_from_before_an_expired_tombstone(long compacted, long next, bool isRefused)
-    {
-        var (losses, later) = (new LossDetector(), new Protos.FetchedPartition { CompactedTo = 9, TombstonesRemovedTo = 8 });
-        var batch = ByteString.CopyFrom(BatchWriter.Write([new BatchRecord(0, 0, [1], [1], [])]));
-
-        Assert.Null(losses.Check(new(), new() { CompactedTo = compacted, Batches = { batch } }));
-        Assert.Equal(isRefused, losses.Check(new() { Offset = next }, later) is not null);
-        Assert.Null(losses.Check(new() { Offset = next }, later));
     }
 }

@@ -53,7 +53,7 @@ internal sealed class OffsetTable(TopicTables tables, GroupTable groups)
     {
         var (group, reply) = (groups.LoadFor(command.Group, command.Member), new Committed());
         var generation = command.Generation < 0 ? group.Row.Generation : command.Generation;
-        var refusal = command.Member.Length > 0 ? group.Check(command.Member, generation)
+        var refusal = command.Member.Length > 0 ? group.Check(command.Member, generation, command.Instance)
             : generation == group.Row.Generation ? ErrorCode.None : ErrorCode.IllegalGeneration;
         foreach (var offset in command.Offsets)
         {
@@ -156,6 +156,7 @@ internal sealed class OffsetTable(TopicTables tables, GroupTable groups)
             var id = partition!.Topic.Id;
             group.Row.BegunTopics.Remove(id);
             tables.Offsets.Remove((id, name, offset.Partition));
+            new PendingOffsets(tables, group).Supersede(partition, long.MaxValue);
             if (tables.Offsets.Scan((id, name, 0), (id, name, int.MaxValue), 1).Count == 0)
                 group.Row.Topics.Remove(offset.Topic);
         }

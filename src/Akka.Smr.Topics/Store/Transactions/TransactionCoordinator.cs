@@ -148,8 +148,7 @@ internal sealed class TransactionCoordinator(
     {
         foreach (var partition in row.Open.Topics.SelectMany(static one => one.Partitions, (one, i) => tables.FindPartition(one.Topic, i)))
         {
-            if (partition is null
-                || !tables.TransactionsIn(partition).End(row.Producer, commits, tables.Now, apply.UtcNow.ToUnixTimeMilliseconds()))
+            if (partition is null || !tables.TransactionsIn(partition).End(row.Producer, commits, tables.Now, tables.Timestamp))
                 continue;
             cleaner.OnAppended(partition);
             tables.Save(partition);

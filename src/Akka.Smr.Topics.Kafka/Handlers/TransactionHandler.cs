@@ -1,0 +1,116 @@
+using Akka.Smr.Topics.Kafka.Messages;
+using Akka.Smr.Topics.Kafka.Settings;
+using Akka.Smr.Topics.Kafka.Wire;
+using Akka.Smr.Topics.Protos;
+
+namespace Akka.Smr.Topics.Kafka.Handlers;
+
+/// <summary>Serves the requests of transactions. The state machine is the coordinator, so any node serves any producer.</summary>
+internal sealed class TransactionHandler(ListenerContext listener)
+{
+    // A producer then finds its coordinator again, and repeats the request. It never concludes that its transaction was aborted.
+    private const KafkaError Retry = KafkaError.NotCoordinator;
+
+    // With these, the state machine tells whether an EndTxn may be older than the open transaction.
+    private readonly long _connection = Random.Shared.NextInt64();
+    private readonly long _connectedAfter = listener.Topics.Records.KnownIndex;
+
+    /// <summary>The reason why the connection must not serve further requests; null for none.</summary>
+    public string? Failure { get; private set; }
+
+    public async Task<InitProducerIdResponse> InitProducerId(InitProducerIdRequest request, RequestHeader header)
+    {
+        if (request.TransactionalId is not { Length: > 0 } id)
+        {
+            var idempotent = await listener.Topics.Execute<ProducerId>(new InitProducer()).ConfigureAwait(false);
+            return new(ThrottleMs: 0, KafkaError.None, idempotent.Id, Epoch: 0);
+        }
+
+        if (listener.Settings.MaxTransactionTimeout.TotalMilliseconds is var limit && request.TimeoutMs > limit)
+        {
+            listener.Warn(
+                $"Refused a Kafka producer whose transaction.timeout.ms is {request.TimeoutMs}, because the limit is {limit}. Lower it, "
+                + $"or raise {KafkaSettings.Path}.max-transaction-timeout.");
+            return new(ThrottleMs: 0, (KafkaError)ErrorCode.InvalidTransactionTimeout, -1, -1);
+        }
+
+        var command = new InitTransactions { Producer = ProducerOf(id, request.ProducerId, request.Epoch), TimeoutMs = request.TimeoutMs };
+        var reply = await OrClose(listener.Topics.Execute<TransactionsInitialized>(command), static error => new() { Error = error })
+            .ConfigureAwait(false);
+        return new(ThrottleMs: 0, For(header, reply.Error), reply.Producer?.Id ?? -1, (short)(reply.Producer?.Epoch ?? -1));
+    }
+
+    public async Task<AddPartitionsToTxnResponse> AddPartitions(AddPartitionsToTxnRequest request, RequestHeader header)
+    {
+        var command = new AddToTransaction
+        {
+            Producer = ProducerOf(request.TransactionalId, request.ProducerId, request.Epoch),
+            Topics = { request.Topics.Select(static one => new TopicPartitions { Topic = one.Topic, Partitions = { one.Partitions } }) },
+        };
+        var errors = await Add(command, request.Topics.Sum(static one => one.Partitions.Length)).ConfigureAwait(false);
+        return new(ThrottleMs: 0, request.Topics.Answer((partition, i) => new PartitionError(partition, For(header, errors[i]))));
+    }
+
+    public async Task<AddOffsetsToTxnResponse> AddOffsets(AddOffsetsToTxnRequest request, RequestHeader header)
+    {
+        var producer = ProducerOf(request.TransactionalId, request.ProducerId, request.Epoch);
+        var errors = await Add(new AddToTransaction { Producer = producer, Groups = { request.Group } }, 1).ConfigureAwait(false);
+        return new(ThrottleMs: 0, For(header, errors[0]));
+    }
+
+    public async Task<TxnOffsetCommitResponse> CommitOffsets(TxnOffsetCommitRequest request)
+    {
+        var command = new CommitOffsets
+        {
+            Group = request.Group,
+            Generation = request.Generation,
+            Member = request.Member,
+            Instance = request.Instance,
+        };
+        command.Offsets.Add(request.Topics.Flatten(static (topic, one) =>
+            new GroupOffset { Topic = topic, Partition = one.Partition, Offset = one.Offset, Metadata = one.Metadata }));
+        var staging = listener.Topics.Consumers.Commit(
+            command, ProducerOf(request.TransactionalId, request.ProducerId, request.Epoch), CancellationToken.None);
+        var errors = await OrClose(staging, error => [.. Enumerable.Repeat(error, command.Offsets.Count)]).ConfigureAwait(false);
+        return new(ThrottleMs: 0, request.Topics.Answer((one, i) => new PartitionError(one.Partition, (KafkaError)errors[i])));
+    }
+
+    public async Task<EndTxnResponse> End(EndTxnRequest request, RequestHeader header)
+    {
+        var command = new EndTransaction
+        {
+            Producer = ProducerOf(request.TransactionalId, request.ProducerId, request.Epoch),
+            Commits = request.Commits,
+            Connection = _connection,
+            ConnectedAfter = _connectedAfter,
+        };
+        var reply = await OrClose(listener.Topics.Records.End(command), static error => new() { Error = error }).ConfigureAwait(false);
+        if (reply.Error != ErrorCode.StaleConnection)
+            return new(ThrottleMs: 0, For(header, reply.Error));
+        Failure = "Its EndTxn may be meant for an earlier transaction. A running producer repeats it on a new connection.";
+        return new(ThrottleMs: 0, Retry);
+    }
+
+    private static TransactionalProducer ProducerOf(string id, long producer, short epoch) =>
+        new() { TransactionalId = id, Id = producer, Epoch = epoch };
+
+    /// <summary>Replaces PRODUCER_FENCED in the versions that lack it.</summary>
+    private static KafkaError For(RequestHeader header, ErrorCode error) =>
+        error == ErrorCode.ProducerFenced && header.Version < (header.Key == ApiKey.InitProducerId ? 4 : 2)
+            ? (KafkaError)ErrorCode.InvalidProducerEpoch
+            : (KafkaError)error;
+
+    private async Task<IReadOnlyList<ErrorCode>> Add(AddToTransaction command, int count)
+    {
+        command.Connection = _connection;
+        var adding = listener.Topics.Execute<Committed>(command);
+        return (await OrClose(adding, error => new() { Errors = { Enumerable.Repeat(error, count) } }).ConfigureAwait(false)).Errors;
+    }
+
+    /// <summary>A failed command may still take effect, so its connection must not open another transaction.</summary>
+    private Task<T> OrClose<T>(Task<T> command, Func<ErrorCode, T> reply) => command.Or(Retry, (error, detail) =>
+    {
+        Failure = $"Cannot run its transaction. {detail}";
+        return reply(error);
+    });
+}
