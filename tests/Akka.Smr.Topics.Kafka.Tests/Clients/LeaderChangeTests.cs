@@ -8,7 +8,7 @@ namespace Akka.Smr.Topics.Kafka.Tests.Clients;
 /// <summary>Moves the leadership under running clients. The example Payments, which the tool's tests run, kills the leader.</summary>
 public sealed class LeaderChangeTests
 {
-    private readonly int[] _ports = FreePorts.Take(2);
+    private readonly int[] _ports = FreePorts.Take(3);
 
     [Fact]
     public async Task Records_keep_their_order_while_the_producer_follows_transfers_of_leadership()
@@ -46,6 +46,28 @@ public sealed class LeaderChangeTests
             smr.site { name = {{name}}, initial-primary = east, nodes { east = [{{Member(0)}}], west = [{{Member(1)}}] } }
             persistence.snapshot-store.plugin = akka.persistence.snapshot-store.files
             """);
+    }
+
+    [Fact]
+    public async Task Only_a_recent_librdkafka_gets_a_substitute_for_a_member_that_is_down()
+    {
+        var members = $"smr.group.members = [{Member(0)}, {Member(1)}, {Member(2)}]";
+        await using KafkaNode first = Start(0, members), second = Start(1, members), third = Start(2, members);
+        await Task.WhenAll(new[] { first, second, third }.Select(Serving));
+        await third.System.Terminate();
+        await Serving(first);
+
+        using var admin = Admin(first.Server);
+        Confluent.Kafka.Metadata? metadata = null;
+        await Polling.Until("metadata", () => Record.Exception(() => metadata = admin.GetMetadata(TimeLimit)) is null);
+        Assert.Contains(metadata!.Brokers, broker => broker.BrokerId == 2);
+        var brokers = new Handlers.BrokerDirectory(first.System, first.Gateway, "smr-kafka%40topics", new Uri($"kafka://{first.Server}"));
+        var older = new Handlers.MetadataHandler(new(new(first.System.Settings.Config), first.Gateway, brokers, first.System.Log));
+        older.Identify("confluent-kafka-python", "2.12.0-rdkafka-2.8.0");
+        var header = new WireReader(RawClient.Request(ApiKey.Metadata, 1).AsMemory(sizeof(int))).Read<RequestHeader>();
+        Assert.DoesNotContain((await first.Gateway.Retry(() => older.Describe(new([]), header), default)).Brokers, one => one.Id == 2);
+
+        static Task Serving(KafkaNode node) => node.Gateway.Retry(() => node.Gateway.Topics(), default).WaitAsync(TimeLimit);
     }
 
     private static async Task AssertOrderDuring(KafkaNode first, KafkaNode second, string setting, Func<Task> change)

@@ -52,7 +52,7 @@ public sealed class RecordTests(KafkaNode node) : IClassFixture<KafkaNode>
     }
 
     [Fact]
-    public async Task Reader_of_a_compacted_topic_passes_gaps_and_reaches_an_end_whose_record_was_removed()
+    public async Task Reader_of_a_compacted_topic_passes_gaps_and_reaches_a_last_tombstone()
     {
         var topic = await node.NewTopic(config: new() { Compact = true, RetentionMs = -1, RetentionBytes = -1 });
         using var producer = Producer(node.Server, "compression.type=lz4");
@@ -61,8 +61,8 @@ public sealed class RecordTests(KafkaNode node) : IClassFixture<KafkaNode>
         await producer.Send(topic, "b", null);
 
         Assert.Equal(ErrorCode.InvalidRecord, keyless.Error.Code);
-        await Polling.Until("compaction", () => ReadToEnd(node.Server, topic, from: 1) is [{ Offset.Value: 3, Message.Key: "a" }]);
-        Assert.Empty(ReadToEnd(node.Server, topic, from: 4));
+        await Polling.Until("compaction", () => ReadToEnd(node.Server, topic, from: 1) is [{ Offset.Value: 3 }, { Offset.Value: 5 }]);
+        Assert.Null(Assert.Single(ReadToEnd(node.Server, topic, from: 4)).Message.Value);
     }
 
     [Fact]
