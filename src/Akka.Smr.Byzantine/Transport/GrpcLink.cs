@@ -29,10 +29,14 @@ internal sealed class GrpcLink(RemotePeer peer) : ILink
             // On a slow link, the repetitions of a block would otherwise fill the queue and displace the votes.
             if (QueuedBytes + size > MaxQueuedBytes || _large.Exists(queued => queued.Size == size && queued.Frame.Equals(frame)))
                 return;
+
+            // Slow clients must not silence the others that have their key.
+            if ((peer.IsCongested && QueuedBytes + size > LargeBytes) || !_queue.Writer.TryWrite((frame, size)))
+                return;
             QueuedBytes += size;
+            peer.CountQueued(size);
             if (size >= LargeBytes)
                 _large.Add((frame, size));
-            _queue.Writer.TryWrite((frame, size));
         }
     }
 
@@ -61,7 +65,10 @@ internal sealed class GrpcLink(RemotePeer peer) : ILink
     {
         while (await input.MoveNext(CancellationToken.None).ConfigureAwait(false))
         {
-            var done = await peer.BeginDelivery(input.Current.CalculateSize() >= LargeBytes, ended).ConfigureAwait(false);
+            // Each link holds a frame while it waits, and a client's key has many links.
+            if (input.Current.CalculateSize() is var size && size > peer.MaxFrameBytes)
+                continue;
+            var done = await peer.BeginDelivery(size >= LargeBytes, ended).ConfigureAwait(false);
             receiver.Tell(new ReceivedFrame(this, input.Current, done), ActorRefs.NoSender);
         }
     }
@@ -71,9 +78,15 @@ internal sealed class GrpcLink(RemotePeer peer) : ILink
         var buffered = new WriteOptions(WriteFlags.BufferHint);
         await foreach (var (frame, size) in _queue.Reader.ReadAllAsync().ConfigureAwait(false))
         {
-            output.WriteOptions = _queue.Reader.Count % 32 == 0 ? null : buffered;
-            await output.WriteAsync(frame).ConfigureAwait(false);
-            Release(size);
+            try
+            {
+                output.WriteOptions = _queue.Reader.Count % 32 == 0 ? null : buffered;
+                await output.WriteAsync(frame).ConfigureAwait(false);
+            }
+            finally
+            {
+                Release(size);
+            }
         }
     }
 
@@ -82,6 +95,7 @@ internal sealed class GrpcLink(RemotePeer peer) : ILink
         lock (_lock)
         {
             QueuedBytes -= size;
+            peer.CountQueued(-size);
             if (size >= LargeBytes)
                 _large.RemoveAt(0);
         }

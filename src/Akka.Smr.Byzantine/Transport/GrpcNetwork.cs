@@ -11,6 +11,8 @@ namespace Akka.Smr.Byzantine.Transport;
 /// <summary>Connects to validators with gRPC over mutual TLS. A <see cref="GrpcListener"/> adds the incoming connections.</summary>
 internal sealed class GrpcNetwork(SigningKey key, Signatures signatures) : Wire.Peering.PeeringBase, INetwork
 {
+    private const string RefusalHeader = "smr-refusal";
+
     public static readonly TimeSpan KeepAlive = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RedialDelay = TimeSpan.FromMilliseconds(500);
 
@@ -50,8 +52,16 @@ internal sealed class GrpcNetwork(SigningKey key, Signatures signatures) : Wire.
         IAsyncStreamReader<Wire.Frame> requestStream, IServerStreamWriter<Wire.Frame> responseStream, ServerCallContext context)
     {
         var http = context.GetHttpContext();
-        if (OwnerOf(http.Connection.ClientCertificate) is not { } peer || peer.Accept() is not { } link)
+        if (OwnerOf(http.Connection.ClientCertificate) is not { IsClosed: false } peer)
             throw new RpcException(new Grpc.Core.Status(StatusCode.PermissionDenied, "The roster does not list this key."));
+        if (peer.Accept() is not { } link)
+        {
+            var refusal = $"The key {peer.Key.Name} already has {RemotePeer.ClientLinks} connections, which is the limit. Use one "
+                + "ByzantineClient in each process, or add another client key to the roster.";
+            await context.WriteResponseHeadersAsync(new Metadata { { RefusalHeader, refusal } }).ConfigureAwait(false);
+            throw new RpcException(new Grpc.Core.Status(StatusCode.ResourceExhausted, refusal));
+        }
+
         try
         {
             await context.WriteResponseHeadersAsync([]).ConfigureAwait(false);
@@ -75,13 +85,15 @@ internal sealed class GrpcNetwork(SigningKey key, Signatures signatures) : Wire.
         {
             // The link already queues frames. The rest must not run on the receiver's thread.
             await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            var delay = RedialDelay;
             try
             {
                 using var channel = Open(peer);
                 using var call = new Wire.Peering.PeeringClient(channel).Exchange();
-                await call.ResponseHeadersAsync.WaitAsync(3 * KeepAlive).ConfigureAwait(false);
-                peer.Problem = null;
-                await link.Run(call.ResponseStream, call.RequestStream, _receiver, call.Dispose).ConfigureAwait(false);
+                var refusal = (await call.ResponseHeadersAsync.WaitAsync(3 * KeepAlive).ConfigureAwait(false)).GetValue(RefusalHeader);
+                (peer.Problem, delay) = refusal is null ? (null, RedialDelay) : (PeerText.Of(refusal), KeepAlive);
+                if (refusal is null)
+                    await link.Run(call.ResponseStream, call.RequestStream, _receiver, call.Dispose).ConfigureAwait(false);
             }
             catch (Exception thrown)
             {
@@ -90,7 +102,7 @@ internal sealed class GrpcNetwork(SigningKey key, Signatures signatures) : Wire.
             }
 
             link.Close();
-            await Task.Delay(RedialDelay).ConfigureAwait(false);
+            await Task.Delay(delay).ConfigureAwait(false);
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using Akka.Smr.Byzantine.Chain;
 using Akka.Smr.Ledger.Verification;
 
 namespace Akka.Smr.Byzantine.Transport;
@@ -8,6 +9,10 @@ namespace Akka.Smr.Byzantine.Transport;
 /// <param name="address">A validator's address; null for a client.</param>
 internal sealed class RemotePeer(VerifyingKey key, Uri? address)
 {
+    /// <summary>The number of clients that can share a key.</summary>
+    public const int ClientLinks = 256;
+
+    private const int MaxQueuedBytes = 64 << 20;
     private const int MaxDeliveries = 16;
 
     // A parsed frame can take many times its size in memory.
@@ -15,7 +20,6 @@ internal sealed class RemotePeer(VerifyingKey key, Uri? address)
 
     // A restarted validator connects before its old connection has timed out.
     private const int ValidatorLinks = 2;
-    private const int ClientLinks = 16;
 
     private readonly Channel<bool> _deliveries = Channel.CreateBounded<bool>(MaxDeliveries);
     private readonly Channel<bool> _largeDeliveries = Channel.CreateBounded<bool>(MaxLargeDeliveries);
@@ -23,12 +27,23 @@ internal sealed class RemotePeer(VerifyingKey key, Uri? address)
     private readonly Lock _lock = new();
     private GrpcLink? _dialed;
     private bool _isClosed;
+    private int _queuedBytes;
 
     public VerifyingKey Key => key;
 
     public Uri? Address => address;
 
     public string? Problem { get; set; }
+
+    public bool IsClosed => _isClosed;
+
+    /// <summary>True if the send queues of all links together have reached their limit.</summary>
+    public bool IsCongested => Volatile.Read(ref _queuedBytes) >= MaxQueuedBytes;
+
+    /// <summary>The largest frame that a correct peer sends.</summary>
+    public int MaxFrameBytes => address is null ? 2 * Limits.RequestBytes : Limits.FrameBytes;
+
+    public void CountQueued(int bytes) => Interlocked.Add(ref _queuedBytes, bytes);
 
     /// <summary>Waits until the receiver has room for a frame of this key. Returns the action that frees the room.</summary>
     public async ValueTask<Action> BeginDelivery(bool isLarge, CancellationToken cancellation)
@@ -45,14 +60,17 @@ internal sealed class RemotePeer(VerifyingKey key, Uri? address)
             return _dialed = _isClosed ? null : new GrpcLink(this);
     }
 
-    /// <summary>Returns the link for an incoming connection, which may replace the oldest, or null if the peer has been removed.</summary>
+    /// <summary>
+    /// Returns the link for an incoming connection; null if the peer has been removed, or is a client with too many. A validator's may
+    /// replace its oldest. Clients would evict each other without end.
+    /// </summary>
     public GrpcLink? Accept()
     {
         lock (_lock)
         {
-            if (_isClosed)
+            if (_isClosed || _accepted.Count == ClientLinks)
                 return null;
-            if (_accepted.Count == (address is null ? ClientLinks : ValidatorLinks))
+            if (address is not null && _accepted.Count == ValidatorLinks)
                 Remove(_accepted[0]);
             _accepted.Add(new GrpcLink(this));
             return _accepted[^1];

@@ -85,6 +85,33 @@ public sealed class GrpcNetworkTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Client_above_the_limit_of_its_key_is_told_so_and_evicts_no_other()
+    {
+        using var certificate = PeerCertificates.Create(Parties.Key("ann"), Signatures);
+        var peer = _networks[0].OwnerOf(certificate)!;
+        var links = Enumerable.Range(0, 256).Select(_ => peer.Accept()!).ToList();
+        var network = Dial("ann");
+        await Polling.Until("the refusal", () => network.ProblemOf(Server)?.Contains("256 connections", StringComparison.Ordinal) == true);
+        peer.Send(new Wire.Frame { Height = 1 });
+        Assert.All(links, static link => Assert.NotEqual(0, link.QueuedBytes));
+        peer.Remove(links[0]);
+        await Deliver(network, "ann");
+    }
+
+    [Fact]
+    public void Queues_of_one_key_share_a_limit_that_lets_small_frames_pass()
+    {
+        var (peer, block) = (new RemotePeer(Server, null), ByteString.CopyFrom(new byte[Limits.BlockBytes]));
+        var links = Enumerable.Range(0, 256).Select(_ => peer.Accept()!).ToList();
+        peer.Send(new Wire.Frame { Proposal = new Wire.Proposal { Block = block } });
+        peer.Send(new Wire.Frame { Height = 1 });
+        Assert.InRange(links.Sum(static link => link.QueuedBytes), 64 << 20, 66 << 20);
+        Assert.NotEqual(0, links[^1].QueuedBytes);
+        links.ForEach(peer.Remove);
+        Assert.False(peer.IsCongested);
+    }
+
+    [Fact]
     public void Proof_that_is_copied_to_another_TLS_key_names_no_owner()
     {
         using var genuine = PeerCertificates.Create(Parties.Key("v0"), Signatures);
