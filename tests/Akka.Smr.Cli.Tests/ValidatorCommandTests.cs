@@ -29,7 +29,7 @@ public sealed class ValidatorCommandTests : IAsyncLifetime
     [Fact]
     public async Task Operator_creates_a_group_and_replaces_a_validator_that_never_started()
     {
-        var (ports, file, key) = (FreePorts.Take(5), In("genesis.json"), In("op.key"));
+        var (ports, file, key) = (FreePorts.Take(6), In("genesis.json"), In("op.key"));
         List<string> roster = ["--operator", (await Run("keygen", key, "op")).Lines[0]];
         for (var i = 0; i < 5; i++)
             roster.AddRange("--validator", $"https://127.0.0.1:{ports[i]}={(await Run("init", In($"v{i}"), $"v{i}")).Lines[0]}");
@@ -49,6 +49,13 @@ public sealed class ValidatorCommandTests : IAsyncLifetime
         await Polling.Until("four ready validators", () =>
             Run("status", file, "--key", key, "--json"), one => one.Code == ExitCode.Success);
         (await Run("evidence", file, file)).Expect(ExitCode.Unhealthy, "evidence is invalid");
+
+        // Only three of these five run.
+        var absent = $"https://127.0.0.1:{ports[5]}={(await Run("init", In("v5"), "v5")).Lines[0]}";
+        (await Run("amend", [file, "--remove", "v1", .. roster[2..4], "--validator", absent])).Expect(ExitCode.Success);
+        (await Run("sign", file, "--key", key, "--yes")).Expect(ExitCode.Success);
+        (await Run("submit", file, "--key", key, "--timeout", "1")).Expect(ExitCode.Refused, "needs 4 of its 5");
+        (await Run("submit", file, "--key", key, "--force")).Expect(ExitCode.Success);
 
         Task Start(int i)
         {

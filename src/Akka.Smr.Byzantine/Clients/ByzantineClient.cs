@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Byzantine.Chain;
 using Akka.Smr.Byzantine.Clients;
 using Akka.Smr.Byzantine.Transport;
 using Akka.Smr.Clients;
@@ -10,7 +11,7 @@ namespace Akka.Smr.Byzantine;
 
 /// <summary>
 /// A thread-safe client that trusts no single validator. It signs each request, sends it to all validators, and accepts f + 1 equal signed
-/// replies. Concurrent requests may run in any order.
+/// replies. Concurrent requests may run in any order. Up to 256 clients can share a key.
 /// </summary>
 public sealed class ByzantineClient : IDisposable
 {
@@ -59,24 +60,31 @@ public sealed class ByzantineClient : IDisposable
 
     /// <summary>Runs a command at most once, and exactly once if the result is done. Cancellation only ends the wait.</summary>
     public Task<SmrResult<T>> Execute<T>(object command, CancellationToken cancellationToken = default) =>
-        Call<T>(Wire.RequestKind.Command, command, cancellationToken);
+        Call<T>(Wire.RequestKind.Command, command, mustRun: null, cancellationToken);
 
     /// <summary>Runs a linearizable query. It is ordered in a block, so it costs as much as a command.</summary>
     public Task<SmrResult<T>> Query<T>(object query, CancellationToken cancellationToken = default) =>
-        Call<T>(Wire.RequestKind.Query, query, cancellationToken);
+        Call<T>(Wire.RequestKind.Query, query, mustRun: null, cancellationToken);
 
-    /// <summary>Puts the last amendment of a genesis into effect. Repeating the call is safe.</summary>
+    /// <summary>
+    /// Puts the last amendment of a genesis into effect. Repeating the call is safe. If it changes the validators, a quorum of the new set
+    /// must first answer within the timeout. Otherwise it is rejected as <see cref="SmrRejection.InvalidChange"/>.
+    /// </summary>
     /// <exception cref="ArgumentException">The genesis is another group's, has no amendment, or lacks signatures.</exception>
     public Task<SmrResult<object?>> Amend(Genesis amended, CancellationToken cancellationToken = default)
     {
-        var problem = amended.Hash != _genesis.Hash ? "belongs to another group"
-            : amended.MissingSignatures > 0 ? $"needs the signatures of {amended.MissingSignatures} more operators"
-            : amended.Memberships.Count == 1 ? "has no amendment"
-            : null;
-        return problem is null
-            ? Call<object?>(Wire.RequestKind.Amendment, amended.Memberships[^1].Signed, cancellationToken)
-            : throw new ArgumentException($"The genesis {problem}.", nameof(amended));
+        var next = LastAmendmentOf(amended);
+        var keepsValidators = next.Roster.Validators.SequenceEqual(amended.Memberships[^2].Roster.Validators);
+        return Call<object?>(Wire.RequestKind.Amendment, next.Signed, keepsValidators ? null : next, cancellationToken);
     }
+
+    /// <summary>
+    /// Like <see cref="Amend"/>, without asking the new validators. The group stops until a quorum of them runs, and no amendment can undo
+    /// that.
+    /// </summary>
+    /// <exception cref="ArgumentException">The genesis is another group's, has no amendment, or lacks signatures.</exception>
+    public Task<SmrResult<object?>> ForceAmend(Genesis amended, CancellationToken cancellationToken = default) =>
+        Call<object?>(Wire.RequestKind.Amendment, LastAmendmentOf(amended).Signed, mustRun: null, cancellationToken);
 
     /// <summary>Asks every validator for its status. One that does not answer within the timeout has only a problem.</summary>
     public Task<IReadOnlyList<ValidatorStatus>> Status()
@@ -117,16 +125,26 @@ public sealed class ByzantineClient : IDisposable
         _ => null,
     };
 
-    private Task<SmrResult<T>> Call<T>(Wire.RequestKind kind, object message, CancellationToken cancellation)
+    private Membership LastAmendmentOf(Genesis amended)
+    {
+        var problem = amended.Hash != _genesis.Hash ? "belongs to another group"
+            : amended.MissingSignatures > 0 ? $"needs the signatures of {amended.MissingSignatures} more operators"
+            : amended.Memberships.Count == 1 ? "has no amendment"
+            : null;
+        return problem is null ? amended.Memberships[^1] : throw new ArgumentException($"The genesis {problem}.", nameof(amended));
+    }
+
+    private Task<SmrResult<T>> Call<T>(Wire.RequestKind kind, object message, Membership? mustRun, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(message);
         ObjectDisposedException.ThrowIf(_disposed.IsCancellationRequested, this);
         var completion = new TaskRequestCompletion<T>(Continuations);
         completion.StopWaitingWith(cancellation, _disposed.Token);
+        var (call, deadline) = (new ClientActor.Call(kind, message, Timeout, completion), _system.Scheduler.MonotonicClock + Timeout);
         if (RefusalOf(message) is { } refusal)
             completion.Answer(Results.Rejected(SmrRejection.NotHandled, refusal));
         else if (!cancellation.IsCancellationRequested)
-            _actor.Tell(new ClientActor.Call(kind, message, Timeout, completion), ActorRefs.NoSender);
+            _actor.Tell(mustRun is null ? call : new AmendmentCheck(mustRun, call, deadline), ActorRefs.NoSender);
         return completion.Result;
     }
 }

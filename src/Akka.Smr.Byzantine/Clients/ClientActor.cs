@@ -23,6 +23,7 @@ internal sealed class ClientActor(Genesis genesis, SigningKey key, INetwork netw
     private readonly Dictionary<VerifyingKey, Wire.Roster> _nextRosters = [];
     private readonly Dictionary<Hash, Pending> _pending = [];
     private readonly Dictionary<long, StatusSurvey> _surveys = [];
+    private readonly Dictionary<long, AmendmentCheck> _amendments = [];
     private readonly SessionPool _sessions = new();
     private readonly DirectCalls _direct = new(network);
     private (object? Serialization, RequestEncoder Encoder) _encoding;
@@ -39,7 +40,7 @@ internal sealed class ClientActor(Genesis genesis, SigningKey key, INetwork netw
 
     private RosterChecks Checks => field ??= new(Broadcast);
 
-    protected override void PreStart() => network.Connect(Self, Membership.Roster.Validators, []);
+    protected override void PreStart() => Connect();
 
     protected override void PostStop() => network.Connect(Self, [], []);
 
@@ -50,6 +51,11 @@ internal sealed class ClientActor(Genesis genesis, SigningKey key, INetwork netw
             case Call call:
                 if (Begin(call) is { } rejection)
                     call.Completion.Answer(rejection);
+                break;
+            case AmendmentCheck check:
+                _amendments.Add(++_lastSurvey, check);
+                Connect();
+                Survey(_lastSurvey, check);
                 break;
             case DirectCall call:
                 _direct.Begin(call, Membership);
@@ -68,8 +74,36 @@ internal sealed class ClientActor(Genesis genesis, SigningKey key, INetwork netw
                 break;
         }
 
-        if (_pending.Count + _surveys.Count + _direct.Count > 0 && !Timers.IsTimerActive(Signal.Retry))
+        if (_pending.Count + _surveys.Count + _amendments.Count + _direct.Count > 0 && !Timers.IsTimerActive(Signal.Retry))
             Timers.StartSingleTimer(Signal.Retry, RetryInterval / 2);
+    }
+
+    // A validator that an amendment moves must answer at its new address.
+    private void Connect() => network.Connect(
+        Self, [.. _amendments.Values.SelectMany(static check => check.Next.Roster.Validators), .. Membership.Roster.Validators], []);
+
+    private void Survey(long number, AmendmentCheck check)
+    {
+        if (Clock < check.Deadline)
+        {
+            foreach (var validator in check.Next.Validators.Union(Membership.Validators))
+                network.Send(validator, new Wire.Frame { StatusRequest = number });
+            return;
+        }
+
+        check.Call.Completion.Answer(Results.Rejected(SmrRejection.InvalidChange, check.DescribeFailure(network)));
+        _amendments.Remove(number);
+        Connect();
+    }
+
+    private void OnAnswer(AmendmentCheck check, VerifyingKey validator, Wire.Status status)
+    {
+        check.Add(validator, status);
+        if (!check.HasPassed(Membership))
+            return;
+        _amendments.Remove(status.Request);
+        Connect();
+        Self.Tell(check.Call);
     }
 
     private SmrResult<object?>? Begin(Call call)
@@ -101,7 +135,9 @@ internal sealed class ClientActor(Genesis genesis, SigningKey key, INetwork netw
     {
         try
         {
-            if (Membership.Validators.Find(delivery.Link.Peer.Equals) is { } validator)
+            if (delivery.Frame.Status is { } status && _amendments.TryGetValue(status.Request, out var check))
+                OnAnswer(check, delivery.Link.Peer, status);
+            else if (Membership.Validators.Find(delivery.Link.Peer.Equals) is { } validator)
                 OnFrame(validator, delivery.Frame);
         }
         catch (Exception thrown) when (WireCodec.IsMalformed(thrown))
@@ -172,7 +208,7 @@ internal sealed class ClientActor(Genesis genesis, SigningKey key, INetwork netw
             return;
         _memberships.Add(Membership.Amend(next, genesis.Signatures));
         _nextRosters.Clear();
-        network.Connect(Self, Membership.Roster.Validators, []);
+        Connect();
         Checks.Start(Membership);
     }
 
@@ -191,6 +227,8 @@ internal sealed class ClientActor(Genesis genesis, SigningKey key, INetwork netw
         }
 
         Checks.Start(Membership);
+        foreach (var (number, check) in _amendments.ToList())
+            Survey(number, check);
         foreach (var (number, survey) in _surveys.ToList())
         {
             if (Clock < survey.Deadline)

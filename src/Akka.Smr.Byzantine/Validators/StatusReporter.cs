@@ -62,6 +62,7 @@ internal sealed class StatusReporter(ValidatorContext context, CatchUp catchUp, 
         Pending = pool.Count,
         Missing = { IsHalted ? [] : catchUp.Missing.Select(static key => key.Name) },
         Problem = _halt ?? ProblemOf(height) ?? "",
+        IsStopped = IsHalted || _replicaFault is not null,
     };
 
     private string? ProblemOf(HeightDriver? height)

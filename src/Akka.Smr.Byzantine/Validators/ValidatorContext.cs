@@ -84,7 +84,10 @@ internal sealed class ValidatorContext
         var validators = (latest.Number > Membership.Number ? latest.Roster.Validators : []).Concat(roster.Validators)
             .DistinctBy(static one => one.Key).Where(one => !one.Key.Equals(Key.PublicKey)).ToList();
         Peers = [.. validators.Select(static one => one.Key)];
-        Network.Connect(receiver, validators, roster.Clients.Concat(roster.Operators));
+
+        // A new validator has no blocks yet, but must answer the operator that is about to submit its amendment.
+        var later = Genesis.Memberships.TakeLast(2).Where(one => one.Number > Membership.Number);
+        Network.Connect(receiver, validators, [.. roster.Clients, .. roster.Operators, .. later.SelectMany(one => one.Roster.Operators)]);
     }
 
     public void Broadcast(Wire.Frame frame)

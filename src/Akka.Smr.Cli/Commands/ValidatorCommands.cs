@@ -24,12 +24,15 @@ internal static class ValidatorCommands
     private static Command Submit(Verbs verbs)
     {
         var (file, key) = (GenesisCommands.GenesisFile(), GenesisCommands.KeyFile("an operator"));
-        return verbs.Create("submit", "Put the signed amendment of a genesis file into effect.", [file, key], async call =>
+        var force = Parameters.Flag("--force", "Submit it even if no quorum of its validators answers. The group stops until one runs.");
+        return verbs.Create("submit", "Put the signed amendment of a genesis file into effect.", [file, key, force], async call =>
         {
             var amended = Genesis.Load(call.Get(file));
             var result = await WithClient(
                 call, amended.Previous ?? amended, call.Get(key)!, seconds: 30, client =>
-                    GenesisCommands.Checked(() => client.Amend(amended)));
+                    GenesisCommands.Checked(() => call.Get(force) ? client.ForceAmend(amended) : client.Amend(amended)));
+            if (result.Rejection == SmrRejection.InvalidChange)
+                throw new CommandException(ExitCode.Refused, result.Detail!);
             if (!result.IsDone)
                 throw new CommandException(ExitCode.Unknown, $"{result.Detail} Submitting again is safe.");
             call.Printer.Done("The amendment is in effect. Give the file to all clients.");

@@ -32,6 +32,34 @@ public sealed class AmendmentTests
         Assert.Equal(11, group.Await(waiting).ValueOrThrow());
     });
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Amendment_whose_quorum_does_not_answer_is_refused_until_it_runs_or_is_forced(bool isForced) => VirtualGroup.Run(group =>
+    {
+        // The new validator knows the operator only from an earlier amendment.
+        var (roster, key) = (group.Genesis.Roster, Parties.Key("op9"));
+        var first = group.Genesis.Amended(roster with { Operators = [key.PublicKey] });
+        var second = first.Amend(first.Roster with { Validators = [.. roster.Validators, Parties.Endpoint("v4")] }).SignedBy(key);
+        group.Await(group.Client("op0").Amend(first)).ValueOrThrow();
+        group.World["v3"].Crash();
+        var client = new ByzantineClient(group.World["clients"].System, first, key, group.Network.Attach(key.PublicKey));
+
+        var refused = group.Await(client.Amend(second));
+        Assert.Equal(SmrRejection.InvalidChange, refused.Rejection);
+        Assert.Contains("needs 4 of its 5 validators, but 3 run. v3: It has not answered. v4:", refused.Detail);
+        Assert.Equal(1, group.Add());
+        if (isForced)
+        {
+            group.Await(client.ForceAmend(second)).ValueOrThrow();
+            group.Await(client.Amend(second)).ValueOrThrow();
+        }
+
+        group.Restart("v4", second);
+        group.Await(client.Amend(second)).ValueOrThrow();
+        Assert.Equal(2, group.Add());
+    });
+
     [Fact]
     public void Clients_change_by_amendments_which_survive_a_restart() => VirtualGroup.Run(static group =>
     {
