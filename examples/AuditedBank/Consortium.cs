@@ -72,6 +72,19 @@ internal sealed class Consortium : IAsyncDisposable
             await Task.Delay(50);
     }
 
+    /// <summary>Waits until a member's URL has a checkpoint. It serves its own copy, which may lag.</summary>
+    public async Task WaitUntilServes(string name, LedgerCheckpoint checkpoint)
+    {
+        using var http = new HttpClient();
+        while (true)
+        {
+            using var response = await http.GetAsync(new Uri($"{UrlOf(name)}/checkpoint"));
+            if (response.IsSuccessStatusCode && LedgerCheckpoint.Parse(await response.Content.ReadAsStringAsync()).Size >= checkpoint.Size)
+                return;
+            await Task.Delay(50);
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         await Task.WhenAll(_running.Keys.ToList().Select(Stop));

@@ -23,6 +23,7 @@ using var http = new HttpClient();
 List<string> altered = [];
 foreach (var name in Consortium.Names)
 {
+    await members.WaitUntilServes(name, auditor.Checkpoint!);
     try
     {
         var report = await auditor.Audit(new HttpLedgerSource(http, members.UrlOf(name)));

@@ -33,6 +33,7 @@ public static class ByzantineLedger
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(settings);
         ArgumentNullException.ThrowIfNull(clientKey);
+        settings.Validate();
         if (options.Genesis?.Roster.Clients.Any(key => key.Name == clientKey.Name && key.Equals(clientKey.PublicKey)) == false)
         {
             throw new ConfigurationException(

@@ -7,29 +7,11 @@ using Microsoft.AspNetCore.Http;
 
 namespace Akka.Smr.Ledger.Hosting;
 
-/// <summary>Serves a ledger's resources, to the public and to operators, and the appends of operators.</summary>
+/// <summary>Serves the linearizable reads and the appends of operators.</summary>
 internal sealed class LedgerEndpoint : ILedgerEndpoint
 {
     // JSON may escape each character of the base64 text.
     private const int MaxBodyBytes = 9 * LedgerEntry.MaxBytes;
-
-    public static async Task<IResult> ServePublic(ActorSystem system, string name, HttpContext http)
-    {
-        http.Response.Headers.CacheControl = "no-store";
-        try
-        {
-            return ReplicatedLedgers.Get(system).Find(name) is { } ledger
-                ? await Read(ledger, (string?)http.Request.RouteValues["path"] ?? "", http).ConfigureAwait(false)
-                : Unavailable($"This node has not started the ledger {name}.");
-        }
-        catch (AkkaException)
-        {
-            // The message may name the members' addresses.
-            return Unavailable("The ledger's members do not answer. Try again.");
-        }
-
-        static IResult Unavailable(string text) => Results.Text(text, statusCode: StatusCodes.Status503ServiceUnavailable);
-    }
 
     public Task<IResult> Serve(ActorSystem system, string group, HttpContext http)
     {
@@ -38,18 +20,10 @@ internal sealed class LedgerEndpoint : ILedgerEndpoint
         return HttpMethods.IsPost(http.Request.Method) ? Append(ledger, http) : Read(ledger, $"{http.Request.Query["path"]}", http);
     }
 
-    private static async Task<IResult> Read(LedgerClient ledger, string path, HttpContext http)
-    {
-        if (await ledger.Fetch(path, int.MaxValue, http.RequestAborted).ConfigureAwait(false) is not { } bytes)
-            return Results.NotFound();
-
-        // Without an origin's id in its path, a tile may change in a restore.
-        if (path.Contains("/tile/", StringComparison.Ordinal))
-            http.Response.Headers.CacheControl = "max-age=31536000, immutable";
-        http.Response.Headers.XContentTypeOptions = "nosniff";
-        return Results.Bytes(
-            bytes, path.Contains("tile/", StringComparison.Ordinal) ? "application/octet-stream" : "text/plain; charset=utf-8");
-    }
+    private static async Task<IResult> Read(LedgerClient ledger, string path, HttpContext http) =>
+        await ledger.Resources(isLocal: false, http.RequestAborted).Open(path).ConfigureAwait(false) is { } page
+            ? new ResourceResult(page, static next => next())
+            : Results.NotFound();
 
     private static async Task<IResult> Append(LedgerClient ledger, HttpContext http)
     {

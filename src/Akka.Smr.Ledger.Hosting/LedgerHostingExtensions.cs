@@ -1,10 +1,9 @@
-using Akka.Actor;
 using Akka.Hosting;
 using Akka.Smr.Hosting;
 using Akka.Smr.Hosting.Startup;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Akka.Smr.Ledger.Hosting;
 
@@ -31,7 +30,7 @@ public static class LedgerHostingExtensions
 
     /// <summary>
     /// Serves the checkpoint, the tiles and all entries of a ledger, as c2sp.org/tlog-tiles defines. The routes change nothing, and are
-    /// public unless you add <c>RequireAuthorization</c>.
+    /// public unless you add <c>RequireAuthorization</c>. They read this node's copy, which may lag.
     /// </summary>
     /// <param name="routes">The application.</param>
     /// <param name="prefix">The path of the ledger's URL.</param>
@@ -40,12 +39,7 @@ public static class LedgerHostingExtensions
     {
         ArgumentNullException.ThrowIfNull(routes);
         ArgumentException.ThrowIfNullOrEmpty(name);
-        return routes.MapGroup(prefix).MapGet("/{**path}", async http =>
-        {
-            var response = await LedgerEndpoint.ServePublic(http.RequestServices.GetRequiredService<ActorSystem>(), name, http)
-                .ConfigureAwait(false);
-            await response.ExecuteAsync(http).ConfigureAwait(false);
-        });
+        return routes.MapGroup(prefix).MapMethods("/{**path}", [HttpMethods.Get, HttpMethods.Head], new PublicLedgerRoute(name).Serve);
     }
 
     private static AkkaConfigurationBuilder Add(

@@ -16,7 +16,7 @@ internal sealed class EntryReplay(LedgerCheckpoint checkpoint, LedgerPolicy trus
 
     private LedgerAuditReport Report { get; set; } = new(checkpoint);
 
-    public LedgerAuditReport Finish() => _policy is null || _policy.Text == trusted.Text ? Report : throw Untrusted(_policy);
+    public LedgerAuditReport Finish() => _policy is null || _policy.Rules == trusted.Rules ? Report : throw Untrusted(_policy);
 
     public void Apply(long index, ReadOnlySpan<byte> entry)
     {
@@ -55,9 +55,9 @@ internal sealed class EntryReplay(LedgerCheckpoint checkpoint, LedgerPolicy trus
     private void Adopt(LedgerPolicy policy)
     {
         var expected = trusted.VersionNumbered(policy.Version) ?? (_policy?.Version == policy.Version ? _policy : policy);
-        if (policy.Text != expected.Text || policy.Version > trusted.Version || policy.Version < _policy?.Version)
+        if (policy.Rules != expected.Rules || policy.Version > trusted.Version || policy.Version < _policy?.Version)
             throw Untrusted(policy);
-        if (_policy is not null && _policy.Text != policy.Text)
+        if (_policy is not null && _policy.Rules != policy.Rules)
             Report = Report with { PolicyChanges = Report.PolicyChanges + 1 };
         _policy = policy;
     }

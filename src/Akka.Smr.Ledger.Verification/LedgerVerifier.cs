@@ -138,7 +138,7 @@ public sealed class LedgerVerifier
         try
         {
             // Signers must not be able to disown a checkpoint by retiring their keys at a smaller size.
-            Array.ForEach([known, next], checkpoint => policy.Check(checkpoint, atAnySize: true));
+            Array.ForEach([known, next], checkpoint => policy.Check(checkpoint, asEvidence: true));
         }
         catch (LedgerVerificationException invalid)
         {
@@ -169,7 +169,7 @@ public sealed class LedgerVerifier
         var before = _trust;
         var latest = LedgerCheckpoint.Parse(await Text(LedgerPaths.Checkpoint, LedgerCheckpoint.Format).ConfigureAwait(false)
             ?? throw new LedgerVerificationException(
-                LedgerFailure.Mismatch, "The source has no checkpoint. Check its URL, and that enough members have their keys."));
+                LedgerFailure.Mismatch, "The source has no checkpoint. Check its URL, and that enough members and witnesses sign."));
         List<LedgerCheckpoint> prefixes = before.Checkpoint is { } known ? [known] : [];
         var policy = before.Policy;
         while (await Text($"{LedgerPaths.Policy}/{policy.Version + 1}", LedgerProof.Format).ConfigureAwait(false) is { } text

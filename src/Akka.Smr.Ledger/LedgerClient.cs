@@ -86,8 +86,7 @@ public sealed class LedgerClient : ILedgerSource
     public Task<byte[]?> Fetch(string path, int maxBytes, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(path);
-        var isMember = Calls.Transport is RaftTransport { Member.IsWitness: false };
-        return new TreeReader(Calls, cancellationToken) { ReadsOwnCopy = isMember }.Resource(path);
+        return Resources(isLocal: false, cancellationToken).Fetch(path);
     }
 
     /// <summary>Has a transaction endorsed, without submitting it.</summary>
@@ -141,12 +140,22 @@ public sealed class LedgerClient : ILedgerSource
     public async Task<LedgerStatus> Status(CancellationToken cancellationToken = default)
     {
         var reader = new TreeReader(Calls, cancellationToken);
-        var votes = (await reader.Latest<Head>(new GetHead()).ConfigureAwait(false))!.Votes.Reverse().DistinctBy(static one => one.Member);
+        var head = (await reader.Latest<Head>(new GetHead()).ConfigureAwait(false))!;
+        var votes = head.Votes.Reverse().DistinctBy(static one => one.Member);
         var policy = (await reader.Latest<Policies>(new GetPolicies()).ConfigureAwait(false))!.Signing;
         return new LedgerStatus(
             await reader.Checkpoint().ConfigureAwait(false), policy.Length > 0 ? LedgerPolicy.Parse(policy) : null,
-            votes.Where(static vote => vote.Root.IsEmpty).ToDictionary(static vote => vote.Member, static vote => vote.Problem));
+            votes.Where(static vote => vote.Root.IsEmpty).ToDictionary(static vote => vote.Member, static vote => vote.Problem))
+        {
+            Origin = head.Origin.Length > 0 ? head.Origin : null,
+        };
     }
+
+    internal ResourceReader Resources(bool isLocal, CancellationToken cancellation) => new(new TreeReader(Calls, cancellation)
+    {
+        ReadsOwnCopy = Calls.Transport is RaftTransport { Member.IsWitness: false },
+        IsLocal = isLocal,
+    });
 
     private async Task<LedgerVerdict> VerdictOf(SignedTransaction transaction, Validated validated, CancellationToken cancellation)
     {

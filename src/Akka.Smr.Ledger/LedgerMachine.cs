@@ -26,9 +26,10 @@ public class LedgerMachine : TableStateMachine
 
     private protected LedgerMachine(LedgerContract? contract)
     {
+        var api = new StateMachineApi(this);
         var (meta, counters, values) = (Table<string, byte[]>("meta"), Table<string, long>("counters"), Table<string, byte[]>("values"));
         var tree = new StoredTree(counters, Table<long, byte[]>("entries"), Table<long, byte[]>("hashes"));
-        var policies = new StoredPolicies(meta, Table<long, byte[]>("policies"), tree);
+        var policies = new StoredPolicies(meta, Table<long, byte[]>("policies"), tree, api);
         var published = new PublishedTrees(tree, Table<string, byte[]>("checkpoints"));
         var rounds = new SigningRounds(meta, tree, policies, published, Timers, Apply);
         var transactions = new TransactionValidator(
@@ -46,10 +47,9 @@ public class LedgerMachine : TableStateMachine
         Command(rounds.Handler<EndOrigin>(rounds.EndOrigin));
         Command(rounds.Handler<SetPolicy>(rounds.SetPolicy));
         Command(rounds.Handler<ApprovePolicy>(rounds.Approve));
-        var api = new StateMachineApi(this);
         api.DeclareSuccession(succession => rounds.Handler<Succession>(rounds.Succeed)(succession));
 
-        Query<GetHead>(_ => new Head(rounds.Head) { JsonFormat = (int)NewestFormat() });
+        Query<GetHead>(_ => new Head(rounds.Head) { JsonFormat = (int)NewestFormat(), AllowsWitnesses = api.Has(Feature.LedgerWitnesses) });
         Query<GetCheckpoint>(published.Read);
         Query<ReadNodes>(query => MayAnswer(query.Process) ? published.Read(query) : new Missing());
         Query<ReadEntries>(query => MayAnswer(query.Process) ? published.Read(query) : new Missing());
@@ -59,6 +59,7 @@ public class LedgerMachine : TableStateMachine
         Query<FindEvent>(sources.Find);
         Query<GetValue>(query => MayAnswer(query.Process) ? transactions.Read(query) : UnlessOwn(query.Process));
         Query<CheckTree>(query => UnlessOwn(query.Process) ?? Check(tree, rounds.Head, query.Signed));
+        Query<ReadGrowth>(query => UnlessOwn(query.Process) ?? ProveGrowth(tree, rounds.Head, query));
         Query<RunContract>(query => UnlessOwn(query.Process)
             ?? (contract is null ? Fail("It has no contract. Start the ledger there with the contract's type.")
                 : Proposal.Parser.ParseFrom(query.Proposal).Origin != rounds.Head.Origin ? Fail("It has another origin.")
@@ -73,6 +74,14 @@ public class LedgerMachine : TableStateMachine
         var root = tree.HashOf(new LeafRange(0, size));
         var isIntact = tree.Extends(head.Agreed, size, root) && tree.Extends(signed, size, root);
         return new CheckedTree { Head = head, Root = isIntact ? ByteString.CopyFrom(root) : ByteString.Empty };
+    }
+
+    private static IMessage ProveGrowth(StoredTree tree, Head head, ReadGrowth query)
+    {
+        if (query.Origin != head.Origin || query.From < 0 || query.From > query.To || query.To > (head.Agreed?.Size ?? 0))
+            return new Missing();
+        var path = Merkle.ConsistencyPath(query.From, query.To);
+        return new Chunk { Data = ByteString.CopyFrom([.. path.SelectMany(tree.HashOf)]), Count = path.Count };
     }
 
     private bool MayAnswer(ulong process) => process == 0 || process == _process;

@@ -15,9 +15,12 @@ public sealed record LedgerSettings(LedgerPolicy Policy, IReadOnlyList<SigningKe
 
     /// <summary>
     /// True to keep the origin when all members restart at the same addresses. If their volumes are then old copies, a key can sign two
-    /// inconsistent trees.
+    /// inconsistent trees. A ledger whose policy has witnesses keeps its origin anyway.
     /// </summary>
     public bool KeepOrigin { get; init; }
+
+    /// <summary>The client for calls to witnesses, such as one with a private certificate authority; null for the default.</summary>
+    public HttpMessageInvoker? WitnessHttp { get; init; }
 
     internal static Config Reference { get; } =
         ConfigurationFactory.FromResource<LedgerSettings>("Akka.Smr.Ledger.reference.conf").WithFallback(LedgerSerializer.Bindings);
@@ -52,5 +55,11 @@ public sealed record LedgerSettings(LedgerPolicy Policy, IReadOnlyList<SigningKe
                 throw new ConfigurationException($"{rule}, but {file} cannot be used. {failure.Message}", failure);
             }
         }
+    }
+
+    internal void Validate()
+    {
+        if (Policy.Witnesses.FirstOrDefault(static witness => witness.Url is null) is { } unreachable)
+            throw new ConfigurationException($"A member's policy lacks the URL of the witness {unreachable.Name}. Add it after the key.");
     }
 }

@@ -118,7 +118,8 @@ internal static class LedgerCommands
         $"Entry {proof.Index} is among the {proof.Checkpoint.Size} signed entries of {proof.Checkpoint.Origin}."
         + (TransactionEntry.Is(entry) ? $" The transaction {TransactionEntry.Parse(entry)}" : ""));
 
-    private static Argument<string> NameOrUrl() => Parameters.Name("ledger", "The ledger's name at --url, or its public URL.");
+    private static Argument<string> NameOrUrl() =>
+        Parameters.Name("ledger", "The ledger's name at --url, its public URL, or the path of a copy, such as ./mirror.");
 
     private static Argument<string> EntryFile() => Parameters.Name("entry", "The entry's file.");
 

@@ -49,7 +49,7 @@ public sealed class LedgerCheckpoint
     internal byte[] SignedBytes => TextFormat.Utf8.GetBytes(_body);
 
     /// <summary>The last part of the origin, which also starts the paths of its tiles.</summary>
-    internal string OriginId => Origin[(Origin.LastIndexOf('/') + 1)..];
+    internal string OriginId => LedgerPaths.IdOf(Origin);
 
     /// <summary>Parses a signed note.</summary>
     /// <exception cref="LedgerVerificationException">The note is malformed.</exception>
@@ -73,6 +73,10 @@ public sealed class LedgerCheckpoint
         new($"{origin}\n{size}\n{Convert.ToBase64String(root)}\n", "");
 
     internal LedgerCheckpoint With(IEnumerable<string> signatureLines) => Parse($"{this}{string.Concat(signatureLines)}");
+
+    /// <summary>Returns the note with only the signatures of some keys.</summary>
+    internal LedgerCheckpoint WithOnly(IEnumerable<NoteKey> keys) =>
+        new(_body, string.Concat(keys.Select(key => SignatureOf(key) is { } signature ? key.SignatureLine(signature) : "")));
 
     internal byte[]? SignatureOf(NoteKey key) => _signatures.GetValueOrDefault((key.Name, key.Id));
 

@@ -13,6 +13,8 @@ namespace Akka.Smr.Ledger.Verification;
 /// signer n3+…
 /// endorsers 2 n1 n2
 /// client till+…
+/// witnesses 1
+/// witness witness.example+… https://witness.example
 /// </code>
 /// A line <c>after SIZE</c> starts a later version, which applies to larger checkpoints. A verifier adds it when it learns of a change.
 /// </summary>
@@ -43,14 +45,20 @@ public sealed class LedgerPolicy
     /// <summary>The keys that may propose transactions. If there are none, proposals are anonymous.</summary>
     public IReadOnlyList<VerifyingKey> Clients { get; internal init; } = [];
 
+    /// <summary>The outside witnesses. A ledger that has any changes its origin only at a fork.</summary>
+    public IReadOnlyList<LedgerWitness> Witnesses { get; internal init; } = [];
+
+    /// <summary>The number of witnesses that must cosign a checkpoint; by default a majority, and zero if there are none.</summary>
+    public int WitnessQuorum { get; internal init; }
+
     /// <summary>The earlier versions, oldest first, each with the size of the last checkpoint to which it applies.</summary>
     internal IReadOnlyList<(LedgerPolicy Policy, long UpTo)> Earlier { get; private set; } = [];
 
     /// <summary>The canonical text of this version alone.</summary>
-    internal string Text => field ??= $"origin {Origin}\nversion {Version}\nquorum {Quorum}\n"
-        + string.Concat(Signers.Select(static key => $"signer {key}\n"))
-        + $"endorsers {EndorsementQuorum} {string.Join(' ', Endorsers.Select(static key => key.Name))}\n"
-        + string.Concat(Clients.Select(static key => $"client {key}\n"));
+    internal string Text => field ??= Print(static witness => $"{witness}");
+
+    /// <summary>The <see cref="Text"/> without the witnesses' URLs, in which two copies of a version may differ.</summary>
+    internal string Rules => field ??= Print(static witness => $"{witness.Key}");
 
     /// <summary>Creates a policy with the default endorsers and no clients.</summary>
     /// <exception cref="LedgerVerificationException">The policy is invalid.</exception>
@@ -87,17 +95,19 @@ public sealed class LedgerPolicy
     /// <summary>Throws if a valid checkpoint has only retired keys. They vouch for old proofs, but not for the present.</summary>
     internal void CheckNotRetired(LedgerCheckpoint checkpoint)
     {
-        if (Earlier.Count > 0 && Signers.Count(key => key.HasSigned(checkpoint)) < Quorum)
+        if (Earlier.Count > 0 && !(IsSigned(checkpoint) && IsCosigned(checkpoint)))
         {
             throw new LedgerVerificationException(
                 LedgerFailure.Untrusted,
-                $"The checkpoint of size {checkpoint.Size} is signed with keys that were retired before version {Version} of the policy. "
+                $"The checkpoint of size {checkpoint.Size} is signed under a policy that was retired before version {Version}. "
                 + "The source is an old copy of the ledger, or a forgery. Ask another member.");
         }
     }
 
     /// <summary>Throws unless a checkpoint is of this ledger, and is signed under a version that was not retired before its size.</summary>
-    internal void Check(LedgerCheckpoint checkpoint, bool atAnySize = false)
+    /// <param name="checkpoint">The checkpoint.</param>
+    /// <param name="asEvidence">True to check only that the signers of any version have signed it.</param>
+    internal void Check(LedgerCheckpoint checkpoint, bool asEvidence = false)
     {
         if (checkpoint.Origin != $"{Origin}/{checkpoint.OriginId}" || !LedgerPaths.IsOriginId(checkpoint.OriginId))
         {
@@ -106,16 +116,32 @@ public sealed class LedgerPolicy
         }
 
         // Later keys sign a smaller tree after a loss.
-        List<LedgerPolicy> valid = [.. Earlier.Where(one => atAnySize || checkpoint.Size <= one.UpTo).Select(one => one.Policy), this];
-        if (!valid.Exists(version => CountSigners(version) >= version.Quorum))
-        {
-            var (policy, count) = (valid[0], CountSigners(valid[0]));
-            throw new LedgerVerificationException(
-                LedgerFailure.Untrusted,
-                $"The checkpoint of size {checkpoint.Size} has valid signatures of {count} signers, but version {policy.Version} of the "
-                + $"policy requires {policy.Quorum}. It was altered, or is signed under another version of the policy.");
-        }
-
-        int CountSigners(LedgerPolicy version) => version.Signers.Count(key => key.HasSigned(checkpoint));
+        List<LedgerPolicy> valid = [.. Earlier.Where(one => asEvidence || checkpoint.Size <= one.UpTo).Select(one => one.Policy), this];
+        if (valid.Exists(version => version.IsSigned(checkpoint) && (asEvidence || version.IsCosigned(checkpoint))))
+            return;
+        var problem = valid.Find(version => version.IsSigned(checkpoint)) is { } signed
+            ? $"cosignatures of {signed.CountWitnesses(checkpoint)} witnesses, but version {signed.Version} of the policy requires "
+                + $"{signed.WitnessQuorum}"
+            : $"signatures of {valid[0].CountSigners(checkpoint)} signers, but version {valid[0].Version} of the policy requires "
+                + $"{valid[0].Quorum}";
+        throw new LedgerVerificationException(
+            LedgerFailure.Untrusted,
+            $"The checkpoint of size {checkpoint.Size} has valid {problem}. It was altered, or is signed under another version of the "
+            + "policy.");
     }
+
+    private bool IsSigned(LedgerCheckpoint checkpoint) => CountSigners(checkpoint) >= Quorum;
+
+    private bool IsCosigned(LedgerCheckpoint checkpoint) => CountWitnesses(checkpoint) >= WitnessQuorum;
+
+    private int CountSigners(LedgerCheckpoint checkpoint) => Signers.Count(key => key.HasSigned(checkpoint));
+
+    private int CountWitnesses(LedgerCheckpoint checkpoint) => Witnesses.Count(witness => witness.CosignatureIn(checkpoint) is not null);
+
+    private string Print(Func<LedgerWitness, string> describe) => $"origin {Origin}\nversion {Version}\nquorum {Quorum}\n"
+        + string.Concat(Signers.Select(static key => $"signer {key}\n"))
+        + $"endorsers {EndorsementQuorum} {string.Join(' ', Endorsers.Select(static key => key.Name))}\n"
+        + string.Concat(Clients.Select(static key => $"client {key}\n"))
+        + (WitnessQuorum > 0 ? $"witnesses {WitnessQuorum}\n" : "")
+        + string.Concat(Witnesses.Select(witness => $"witness {describe(witness)}\n"));
 }

@@ -5,21 +5,25 @@ internal static class PolicyParser
 {
     // With post-quantum keys, a version must still fit in an entry, and a checkpoint in a message.
     private const int MaxSigners = 16;
+    private const int MaxWitnesses = 16;
     private const int MaxVersionBytes = 32 << 10;
 
-    private static readonly string[] Keywords = ["origin", "version", "quorum", "signer", "endorsers", "client", "after"];
+    private static readonly string[] BasicKeywords = ["origin", "version", "quorum", "signer", "endorsers", "client", "after"];
+    private static readonly string[] AllKeywords = [.. BasicKeywords, "witness", "witnesses"];
 
     public static TextFormat Format { get; } = new("policy", 1 << 20);
 
-    public static LedgerPolicy Parse(string text)
+    /// <summary>Parses a policy. Without witnesses, the results and errors are those of version 1.2.0.</summary>
+    public static LedgerPolicy Parse(string text, bool allowsWitnesses = true)
     {
+        var keywords = allowsWitnesses ? AllKeywords : BasicKeywords;
         List<(long After, List<string[]> Lines)> versions = [(0, [])];
         foreach (var (index, line) in Format.Bounded(text).Split('\n', StringSplitOptions.TrimEntries).Index())
         {
             if (line is "" or ['#', ..])
                 continue;
-            if (line.Split([' ', '\t'], 2, StringSplitOptions.TrimEntries) is not [var keyword, var value] || !Keywords.Contains(keyword))
-                throw Format.Error($"line {index + 1} must have one of the words {string.Join(", ", Keywords)}, and a value");
+            if (line.Split([' ', '\t'], 2, StringSplitOptions.TrimEntries) is not [var keyword, var value] || !keywords.Contains(keyword))
+                throw Format.Error($"line {index + 1} must have one of the words {string.Join(", ", keywords)}, and a value");
             if (keyword == "after")
                 versions.Add((Format.Number(value, "the size in an \"after\" line"), []));
             else
@@ -40,6 +44,9 @@ internal static class PolicyParser
         var endorsers = signers.FindAll(key => endorsement.Length == 1 || endorsement.Skip(1).Contains(key.Name));
         if (endorsement.Length > 1 && endorsers.Count != endorsement.Length - 1)
             throw Format.Error("each endorser must be the name of a signer, and be listed once");
+        var witnesses = DistinctWitnesses(values["witness"], signers);
+        if (witnesses.Count == 0 && values.Contains("witnesses"))
+            throw Format.Error("it requires witnesses, but has no witness line");
         var policy = new LedgerPolicy
         {
             Origin = Format.Name(One("origin"), "the origin"),
@@ -49,6 +56,10 @@ internal static class PolicyParser
             EndorsementQuorum = Count(endorsement[0], "the number of endorsers", endorsers.Count),
             Endorsers = endorsers,
             Clients = clients,
+            Witnesses = witnesses,
+            WitnessQuorum = witnesses.Count == 0
+                ? 0
+                : Count(One("witnesses", $"{(witnesses.Count / 2) + 1}"), "the number of witnesses", witnesses.Count),
         };
         return policy.Text.Length <= MaxVersionBytes
             ? policy
@@ -74,6 +85,22 @@ internal static class PolicyParser
         }
 
         return keys;
+    }
+
+    private static List<LedgerWitness> DistinctWitnesses(IEnumerable<string> lines, List<VerifyingKey> signers)
+    {
+        var witnesses = lines.Select(LedgerWitness.Parse).OrderBy(static witness => witness.Name, StringComparer.Ordinal).ToList();
+        if (witnesses.Count > MaxWitnesses)
+            throw Format.Error($"it can have up to {MaxWitnesses} witness lines, but has {witnesses.Count}");
+        var taken = signers.SelectMany(static key => new[] { key.Classical, key.PostQuantum }).ToList();
+        foreach (var key in witnesses.Select(static witness => witness.Key))
+        {
+            if (taken.Find(other => other?.Name == key.Name || key.Material.AsSpan().SequenceEqual(other?.Material)) is { } same)
+                throw Format.Error($"{same.Name} and the witness {key.Name} have the same name or key. Each witness needs its own");
+            taken.Add(key);
+        }
+
+        return witnesses;
     }
 
     private static bool SharePostQuantumKey(VerifyingKey one, VerifyingKey other) =>

@@ -8,6 +8,7 @@ namespace Akka.Smr.Ledger.Verification.Keys;
 internal sealed record NoteKey(string Name, uint Id, byte Type, byte[] Material)
 {
     public const byte Ed25519 = 1;
+    public const byte Ed25519Cosignature = 4;
     public const byte MLDsa44 = 6;
 
     public static TextFormat Format { get; } = new("key", 16 << 10);

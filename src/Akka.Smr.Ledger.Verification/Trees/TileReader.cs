@@ -14,6 +14,9 @@ internal sealed class TileReader
     private readonly CancellationToken _cancellation;
     private readonly Dictionary<(int Level, int Width), (long Index, byte[] Hashes)> _tiles = [];
 
+    // What precedes a tile's path in this source; null until the first tile is found.
+    private string? _prefix;
+
     private TileReader(ILedgerSource source, LedgerCheckpoint checkpoint, CancellationToken cancellation) =>
         (_source, _checkpoint, _cancellation) = (source, checkpoint, cancellation);
 
@@ -44,7 +47,8 @@ internal sealed class TileReader
         var tile = Tile.In(_checkpoint.Size, 0, bundle);
         var hashes = await HashesOf(tile).ConfigureAwait(false);
         tile = tile with { IsBundle = true };
-        ReadOnlyMemory<byte> rest = await Read(tile, tile.Width * (sizeof(ushort) + LedgerEntry.MaxBytes)).ConfigureAwait(false);
+        var (bytes, width) = await Read(tile).ConfigureAwait(false);
+        ReadOnlyMemory<byte> rest = bytes;
         List<ReadOnlyMemory<byte>> entries = [];
         for (var i = 0; i < tile.Width; i++)
         {
@@ -56,7 +60,7 @@ internal sealed class TileReader
                 throw Mismatch($"Entry {tile.NodeAt(i).Start}");
         }
 
-        return rest.IsEmpty ? entries : throw Malformed(tile, $"it has {rest.Length} bytes after its last entry");
+        return rest.IsEmpty || width > tile.Width ? entries : throw Malformed(tile, $"it has {rest.Length} bytes after its last entry");
     }
 
     private static LedgerVerificationException Malformed(Tile tile, string problem) =>
@@ -66,9 +70,10 @@ internal sealed class TileReader
     {
         if (_tiles.TryGetValue((tile.Level, tile.Width), out var known) && known.Index == tile.Index)
             return known.Hashes;
-        var hashes = await Read(tile, tile.Width * Merkle.HashBytes).ConfigureAwait(false);
-        if (hashes.Length != tile.Width * Merkle.HashBytes)
-            throw Malformed(tile, $"it has {hashes.Length} bytes instead of {tile.Width * Merkle.HashBytes}");
+        var (bytes, width) = await Read(tile).ConfigureAwait(false);
+        if (bytes.Length != width * Merkle.HashBytes)
+            throw Malformed(tile with { Width = width }, $"it has {bytes.Length} bytes instead of {width * Merkle.HashBytes}");
+        var hashes = bytes[..(tile.Width * Merkle.HashBytes)];
         if (tile.Width == Tile.FullWidth)
         {
             var expected = await HashOf(new LeafRange(tile.NodeAt(0).Start, tile.NodeAt(tile.Width - 1).End)).ConfigureAwait(false);
@@ -80,10 +85,34 @@ internal sealed class TileReader
         return hashes;
     }
 
-    private async Task<byte[]> Read(Tile tile, int maxBytes) =>
-        await _source.Fetch(LedgerPaths.Of(_checkpoint, tile), maxBytes, _cancellation).ConfigureAwait(false)
-        ?? throw new LedgerVerificationException(
+    /// <summary>
+    /// Reads a tile, or the full one that has replaced it. A member has it below the origin's id, where no fork changes it. A copy in the
+    /// standard layout has it beside the checkpoint.
+    /// </summary>
+    private async Task<(byte[] Bytes, int Width)> Read(Tile tile)
+    {
+        string[] prefixes = _prefix is null ? [$"{_checkpoint.OriginId}/", ""] : [_prefix];
+        foreach (var width in new[] { tile.Width, Tile.FullWidth }.Distinct())
+        {
+            var maxBytes = width * (tile.IsBundle ? sizeof(ushort) + LedgerEntry.MaxBytes : Merkle.HashBytes);
+            foreach (var prefix in prefixes)
+            {
+                var bytes = await _source.Fetch($"{prefix}{tile with { Width = width }}", maxBytes, _cancellation).ConfigureAwait(false);
+                if (bytes is null || (_prefix is null && prefix.Length == 0 && !await HasSameOrigin().ConfigureAwait(false)))
+                    continue;
+                _prefix = prefix;
+                return (bytes, width);
+            }
+        }
+
+        throw new LedgerVerificationException(
             LedgerFailure.Mismatch, $"The source lacks {tile} of its checkpoint of size {_checkpoint.Size}. Retry, or ask another member.");
+    }
+
+    // A member that was restored after it gave the checkpoint has other tiles, and must not be reported as altered.
+    private async Task<bool> HasSameOrigin() =>
+        await _source.Fetch(LedgerPaths.Checkpoint, LedgerCheckpoint.Format.MaxBytes, _cancellation).ConfigureAwait(false) is { } note
+        && LedgerCheckpoint.Parse(LedgerCheckpoint.Format.Decode(note)).Origin == _checkpoint.Origin;
 
     private LedgerVerificationException Mismatch(string subject) => new(
         LedgerFailure.Mismatch,

@@ -14,6 +14,9 @@ internal sealed record KnownPolicies(ByteString Hash, LedgerPolicy Signing, Ledg
 /// <summary>Sends requests to a ledger's group, and throws unless they succeed. Thread-safe.</summary>
 internal sealed class LedgerCalls(ActorSystem system, ILedgerTransport transport)
 {
+    /// <summary>The bound of a query that must not be ordered, even by validators that have no block yet.</summary>
+    public const long Unordered = -1;
+
     public static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
     private KnownPolicies? _policies;
@@ -83,8 +86,16 @@ internal sealed class LedgerCalls(ActorSystem system, ILedgerTransport transport
     public async Task<string> DescribeWait(Head head, long index)
     {
         if (head.Round is not { } round)
-            return $"The ledger \"{transport.Group}\" has no policy yet. Start a majority of its members with the same policy.";
+            return $"The ledger \"{transport.Group}\" has no policy yet. Start a majority of its members with the same policy."
+                + (head.AllowsWitnesses ? "" : " A policy with witnesses also waits for the feature level; see the members' warnings.");
         var policy = (await PoliciesOf(head, index, CancellationToken.None).ConfigureAwait(false)).Signing;
+        if (round.SignedAt > 0)
+        {
+            var missing = policy.Witnesses.Select(static one => one.Name).Except(round.Cosignatures.Select(static one => one.Key));
+            return $"The ledger \"{transport.Group}\" needs {policy.WitnessQuorum} witnesses to cosign under the origin {head.Origin}, but "
+                + $"lacks the cosignatures of {string.Join(", ", missing)}. The members' warnings have the reasons.";
+        }
+
         var states = policy.Signers.Select(key => head.Votes.LastOrDefault(one => one.Key == key.Name && one.Round == round.Number) switch
         {
             null => $"{key.Name} is silent",

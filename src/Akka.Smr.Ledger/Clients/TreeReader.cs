@@ -1,9 +1,6 @@
-using System.Buffers;
-using System.Text;
 using Akka.Smr.Ledger.Protos;
 using Akka.Smr.Ledger.Store;
 using Akka.Smr.Ledger.Verification;
-using Akka.Smr.Ledger.Verification.Formats;
 using Akka.Smr.Ledger.Verification.Trees;
 using Google.Protobuf;
 
@@ -14,6 +11,9 @@ internal sealed class TreeReader(LedgerCalls calls, CancellationToken cancellati
 {
     /// <summary>True if only this node's replica may supply hashes and entries, so that an audit of a member checks its copy.</summary>
     public bool ReadsOwnCopy { get; init; }
+
+    /// <summary>True to read only what the nearest replica has applied. That needs no majority, and adds nothing to the log.</summary>
+    public bool IsLocal { get; init; }
 
     private ulong Process => ReadsOwnCopy ? calls.Process : 0;
 
@@ -44,7 +44,7 @@ internal sealed class TreeReader(LedgerCalls calls, CancellationToken cancellati
 
     public async Task<(byte[] Entry, LedgerProof Proof)> Prove(long index, LedgerCheckpoint checkpoint)
     {
-        var entry = (await Bundle(checkpoint.OriginId, index, index + 1).ConfigureAwait(false))[sizeof(ushort)..];
+        var entry = (await Entries(checkpoint.OriginId, index, index + 1).ConfigureAwait(false)).Data.Span[sizeof(ushort)..].ToArray();
         var path = await Hashes(checkpoint.OriginId, Merkle.InclusionPath(index, checkpoint.Size)).ConfigureAwait(false);
         var proof = new LedgerProof(index, path, checkpoint);
         return proof.Includes(Merkle.Leaf(entry)) ? (entry, proof) : throw new LedgerVerificationException(
@@ -52,35 +52,22 @@ internal sealed class TreeReader(LedgerCalls calls, CancellationToken cancellati
             $"Entry {index} does not match the signed checkpoint. The answering replica was altered. Audit each member to find it.");
     }
 
-    /// <summary>Returns a resource of c2sp.org/tlog-tiles, with or without an origin's id, or a change of the policy.</summary>
-    public async Task<byte[]?> Resource(string path)
-    {
-        var (originId, rest) =
-            path.Split('/', 2) is [var first, var second] && LedgerPaths.IsOriginId(first) ? (first, second) : ("", path);
-        if (rest == LedgerPaths.Checkpoint)
-            return Encode(await Checkpoint(originId).ConfigureAwait(false));
-        if (path.Split('/') is [LedgerPaths.Policy, var number] && int.TryParse(number, out var version))
-            return Encode(await PolicyChange(version).ConfigureAwait(false));
-        if (Tile.Parse(rest, long.MaxValue) is not { } tile)
-            return null;
+    /// <summary>Returns as many entries as fit into one message, and at least one.</summary>
+    public Task<Chunk> Entries(string originId, long start, long end) =>
+        ReadChunk(new ReadEntries { OriginId = originId, Start = start, End = end, Process = Process });
 
-        var (start, end) = (tile.NodeAt(0).Start, tile.NodeAt(tile.Width - 1).End);
-        if (await Immutable<Published>(new GetCheckpoint { OriginId = originId, MinSize = end }).ConfigureAwait(false) is not { } covering)
-            return null;
-        originId = LedgerCheckpoint.Parse(covering.Note).OriginId;
-        if (tile.IsBundle)
-            return await Bundle(originId, start, end).ConfigureAwait(false);
-        var hashes = await Hashes(originId, Enumerable.Range(0, tile.Width).Select(tile.NodeAt)).ConfigureAwait(false);
-        return [.. hashes.SelectMany(static hash => hash)];
-    }
+    /// <summary>Reads data that never changes once it exists, so that the nearest replica can answer if it has it.</summary>
+    public async Task<T?> Immutable<T>(IMessage query)
+        where T : class => (IsLocal ? null : (await calls.Query<T>(query, 0, cancellation).ConfigureAwait(false)).Reply)
+        ?? await Latest<T>(query).ConfigureAwait(false);
 
-    /// <summary>Reads linearizably, or from the copy at a standby.</summary>
+    /// <summary>Reads linearizably, except if <see cref="IsLocal"/> or at a standby.</summary>
     public async Task<T?> Latest<T>(IMessage query)
         where T : class
     {
         try
         {
-            return (await calls.Query<T>(query, null, cancellation).ConfigureAwait(false)).Reply;
+            return (await calls.Query<T>(query, IsLocal ? LedgerCalls.Unordered : null, cancellation).ConfigureAwait(false)).Reply;
         }
         catch (SmrRejectedException rejected) when (rejected.Reason == SmrRejection.NotPrimary)
         {
@@ -88,32 +75,8 @@ internal sealed class TreeReader(LedgerCalls calls, CancellationToken cancellati
         }
     }
 
-    private static byte[]? Encode(object? text) => text is null ? null : Encoding.UTF8.GetBytes($"{text}");
-
     private static SmrRejectedException Lost() => new(
         SmrRejection.StateGone, "The ledger does not have the tree of this checkpoint. It may have been restored. Use a newer checkpoint.");
-
-    private async Task<LedgerProof?> PolicyChange(long version)
-    {
-        if (await Latest<PolicyChange>(new GetPolicyChange { Version = version }).ConfigureAwait(false) is not { } change)
-            return null;
-        var (entry, proof) = await Prove(change.Index, LedgerCheckpoint.Parse(change.Note)).ConfigureAwait(false);
-        return new LedgerProof(proof.Index, proof.Path, proof.Checkpoint, entry);
-    }
-
-    private async Task<byte[]> Bundle(string originId, long start, long end)
-    {
-        var bundle = new ArrayBufferWriter<byte>();
-        while (start < end)
-        {
-            var query = new ReadEntries { OriginId = originId, Start = start, End = end, Process = Process };
-            var chunk = await ReadChunk(query).ConfigureAwait(false);
-            bundle.Write(chunk.Data.Span);
-            start += chunk.Count;
-        }
-
-        return bundle.WrittenSpan.ToArray();
-    }
 
     private async Task<Chunk> ReadChunk(IMessage query)
     {
@@ -129,9 +92,4 @@ internal sealed class TreeReader(LedgerCalls calls, CancellationToken cancellati
                     SmrRejection.Unavailable, "This member's own replica does not serve the tree. See its status, or ask another member.");
         }
     }
-
-    /// <summary>Reads data that never changes once it exists, so that the nearest replica can answer if it has it.</summary>
-    private async Task<T?> Immutable<T>(IMessage query)
-        where T : class =>
-        (await calls.Query<T>(query, 0, cancellation).ConfigureAwait(false)).Reply ?? await Latest<T>(query).ConfigureAwait(false);
 }

@@ -5,6 +5,7 @@ using Akka.Smr.Ledger.Protos;
 using Akka.Smr.Ledger.Signing;
 using Akka.Smr.Ledger.Verification;
 using Akka.Smr.Ledger.Verification.Transactions;
+using Akka.Smr.Ledger.Witnessing;
 using Akka.Smr.Runtime;
 using Google.Protobuf;
 using Envelope = Akka.Smr.Ledger.Verification.Transactions.Envelope;
@@ -20,9 +21,14 @@ public sealed class LedgerMember
     private static readonly TimeSpan StallTime = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(250);
 
+    // One member submits a round to the witnesses. After this time all do, because that member may be unable to.
+    private static readonly TimeSpan TakeoverTime = TimeSpan.FromSeconds(1);
+
     private readonly LedgerCalls _calls;
     private readonly LedgerSettings _settings;
     private readonly Signer _signer;
+    private readonly CosignatureCollector _cosignatures;
+    private readonly TimeSpan _startedAt;
     private (long Fork, long Round, TimeSpan At) _firstSeen;
     private long? _proposedInFork;
     private bool? _isWitness;
@@ -30,8 +36,11 @@ public sealed class LedgerMember
     // The policy for transactions, once this member has accepted it.
     private volatile LedgerPolicy? _policy;
 
-    private LedgerMember(LedgerCalls calls, LedgerSettings settings) =>
-        (_calls, _settings, _signer) = (calls, settings, new Signer(calls, settings.KeepOrigin));
+    private LedgerMember(LedgerCalls calls, LedgerSettings settings)
+    {
+        (_calls, _settings, _startedAt) = (calls, settings, calls.Clock.Now);
+        (_signer, _cosignatures) = (new Signer(calls, settings.KeepOrigin), new CosignatureCollector(calls, settings));
+    }
 
     /// <summary>True once this member is known to be a witness, which has no entries.</summary>
     internal bool IsWitness => _isWitness == true;
@@ -44,6 +53,7 @@ public sealed class LedgerMember
         ArgumentNullException.ThrowIfNull(system);
         ArgumentNullException.ThrowIfNull(transport);
         ArgumentNullException.ThrowIfNull(settings);
+        settings.Validate();
         var member = new LedgerMember(new LedgerCalls(system, transport), settings with { Keys = [.. settings.Keys] });
         _ = member.Run();
         return member;
@@ -97,6 +107,8 @@ public sealed class LedgerMember
                     Warn($"It cannot sign the ledger: {failure.Message}");
                 else if (isStandby || _signer.Problem is not null)
                     Warn(_signer.Problem);
+                if (isStandby)
+                    _cosignatures.Stop();
                 index = 0;
                 await _calls.Clock.Delay(isStandby ? 4 * RetryDelay : RetryDelay).ConfigureAwait(false);
             }
@@ -106,6 +118,12 @@ public sealed class LedgerMember
     /// <summary>Does what a head calls for. Returns the log index of the last command, or zero if it sent none.</summary>
     private async Task<long> Step(Head head, long index)
     {
+        if (!CanUseOwnPolicy(head) && head.Round is null)
+        {
+            Warn(FindLevelProblem(head));
+            return 0;
+        }
+
         if (head.Round is not { } round)
         {
             if (head.Replacements.Values.Distinct().Count() > 1)
@@ -119,11 +137,15 @@ public sealed class LedgerMember
         var (_, policy, latest) = await _calls.PoliciesOf(head, index, CancellationToken.None).ConfigureAwait(false);
 
         // The old keys get the time to sign the next version, because verifiers can follow only such a change.
-        if (head.Origin.Length == 0 && Own.Text != policy.Text && _proposedInFork != head.ForkIndex
+        if (head.Origin.Length == 0 && Own.Rules != policy.Rules && _proposedInFork != head.ForkIndex && CanUseOwnPolicy(head)
             && (Own.Version != policy.Version + 1 || isStalled))
             return await Propose(head).ConfigureAwait(false);
 
-        if (Own.Origin != policy.Origin || Own.Version < head.BaseVersion || (Own.Version == policy.Version && Own.Text != policy.Text))
+        // A quorum below the majority could otherwise start the origin with the witnesses that the proposals are about to replace.
+        if (head.Origin.Length == 0 && policy.WitnessQuorum > 0 && Own.Version > policy.Version + 1 && !isStalled)
+            return 0;
+
+        if (Own.Origin != policy.Origin || Own.Version < head.BaseVersion || (Own.Version == policy.Version && Own.Rules != policy.Rules))
         {
             _policy = null;
             Warn($"It does not sign, because its policy differs from the ledger's, which is version {policy.Version} of {policy.Origin}. "
@@ -140,7 +162,12 @@ public sealed class LedgerMember
 
         _policy = _signer.Problem is null ? latest : null;
         var last = keys.Count == 0 ? 0 : await _signer.Step(head, index, keys, CancellationToken.None).ConfigureAwait(false);
-        Warn(_signer.Problem ?? FindSettingProblem(policy, keys)
+        var hasTurn = _signer.HasVotedFirst(head) || _calls.Clock.Now - _firstSeen.At > TakeoverTime;
+        if (keys.Count > 0 && _signer.Problem is null && head.AllowsWitnesses)
+            await _cosignatures.Step(head, index, policy, hasTurn).ConfigureAwait(false);
+        else
+            _cosignatures.Stop();
+        Warn(_signer.Problem ?? _cosignatures.Problem ?? FindLevelProblem(head) ?? FindSettingProblem(policy, keys)
             ?? (isStalled && last == 0 ? await _calls.DescribeWait(head, index).ConfigureAwait(false) : null));
         return Math.Max(last, await Approve(head, policy, keys).ConfigureAwait(false));
     }
@@ -157,6 +184,14 @@ public sealed class LedgerMember
         return index;
     }
 
+    private bool CanUseOwnPolicy(Head head) => Own.WitnessQuorum == 0 || head.AllowsWitnesses;
+
+    // A new group needs a moment to raise its level.
+    private string? FindLevelProblem(Head head) => CanUseOwnPolicy(head) || _calls.Clock.Now - _startedAt < StallTime
+        ? null
+        : $"{Feature.LedgerWitnesses.Name} needs feature level {Feature.LedgerWitnesses.Level}. Run version 1.3.0 or later on all members, "
+            + "without hold-feature-level.";
+
     private string? FindSettingProblem(LedgerPolicy policy, List<SigningKey> keys) =>
         Own.Version > policy.Version + 1
             ? $"Its policy has version {Own.Version}, but the ledger's has {policy.Version}. Raise the version by one at a time."
@@ -168,7 +203,8 @@ public sealed class LedgerMember
 
     private async Task<long> Approve(Head head, LedgerPolicy current, List<SigningKey> currentKeys)
     {
-        if (Own.Version != current.Version + 1)
+        // Witnesses that never cosign would stop the ledger, and also the change that removes them.
+        if (Own.Version != current.Version + 1 || !CanUseOwnPolicy(head) || (currentKeys.Count > 0 && !_cosignatures.CanSatisfy(Own)))
             return 0;
         var hash = Statements.HashOf(Own.Text);
         var given = head.Approvals.Where(approval => approval.PolicyHash == hash).Select(static approval => approval.PublicKey).ToList();

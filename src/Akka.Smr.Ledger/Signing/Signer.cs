@@ -23,6 +23,10 @@ internal sealed class Signer(LedgerCalls calls, bool keepsOrigin)
     /// <summary>Why this member refuses to sign; null if it signs.</summary>
     public string? Problem => _ballot?.Root.IsEmpty == true ? Altered : null;
 
+    /// <summary>Returns true if this member was the first to vote for the root of a head's round.</summary>
+    public bool HasVotedFirst(Head head) =>
+        head.Votes.FirstOrDefault(vote => vote.Round == head.Round.Number && vote.Root == head.Round.Root)?.Member == _member?.Name;
+
     /// <summary>Votes or signs if a head calls for it. Returns the log index of the last command, or zero if it sent none.</summary>
     public async Task<long> Step(Head head, long index, IReadOnlyList<SigningKey> keys, CancellationToken cancellation)
     {

@@ -21,6 +21,10 @@ namespace Akka.Smr.Ledger.Store;
 /// round. Two copies of this state share their roster, so at most one of them can agree on a different next round. A copy without that
 /// majority starts a new origin, whose id is derived from its own roster.
 /// </para>
+/// <para>
+/// If the policy has witnesses, their memory is the guard instead. A copy without that majority starts a new roster under the same origin.
+/// Keys may then sign an inconsistent tree, but no witness cosigns it, so it is not published.
+/// </para>
 /// <para>No handler reads a stored hash, so all replicas have the same head even if their trees differ.</para>
 /// </remarks>
 internal sealed class SigningRounds(
@@ -36,11 +40,17 @@ internal sealed class SigningRounds(
 
     private static readonly TimeSpan SealDelay = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan RosterTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan WitnessTimeout = TimeSpan.FromSeconds(30);
 
     public Head Head => Head.Parser.ParseFrom(meta.Get(HeadKey) ?? []);
 
     /// <summary>True if the head has an origin. It has its own row, so that an append need not parse the head.</summary>
     public bool IsOpen => meta.Contains(OpenKey);
+
+    /// <summary>Returns the checkpoint of an unpublished round, with the signatures and cosignatures that it has.</summary>
+    public static LedgerCheckpoint CheckpointOf(Head head) => LedgerCheckpoint.Unsigned(head.Origin, head.Round.Size, head.Round.Root.Span)
+        .With(new[] { head.Round.Signatures, head.Round.Cosignatures }
+            .SelectMany(static kind => kind.Select(static one => one.Lines).Order(StringComparer.Ordinal)));
 
     /// <summary>Returns the handler of a command that changes the head.</summary>
     public Func<T, object?> Handler<T>(Action<Head, T> change) => command =>
@@ -66,7 +76,7 @@ internal sealed class SigningRounds(
     /// <summary>Accepts a policy while there is no origin: for a new ledger, or because a restored state has retired keys.</summary>
     public void SetPolicy(Head head, SetPolicy command)
     {
-        var policy = LedgerPolicy.Parse(command.Policy);
+        var policy = policies.ParseProposed(command.Policy);
         if (head.Origin.Length == 0
             && policies.TryReplace(head, policy, apply.Caller ?? command.Member, Math.Max(head.Founders, command.Members)))
             StartRound(head);
@@ -84,7 +94,10 @@ internal sealed class SigningRounds(
         if (head.Round is not { } round)
             return;
         head.IsNextRoundDue = tree.Size > round.Size || policies.HasApprovedChange || !RosterOf(head).SequenceEqual(round.Roster);
-        if (head.IsNextRoundDue && round.IsPublished)
+
+        // A witness cosigns no smaller tree than it has seen, even a consistent one, so a round must not wait for ever.
+        var isOverdue = round.SignedAt > 0 && apply.UtcNow.Ticks - round.SignedAt > WitnessTimeout.Ticks;
+        if (head.IsNextRoundDue && (round.IsPublished || isOverdue))
             StartRound(head);
     }
 
@@ -120,21 +133,28 @@ internal sealed class SigningRounds(
 
     public void Sign(Head head, SignCheckpoint command)
     {
-        if (head.Round is not { Root.IsEmpty: false, IsPublished: false } round || round.Number != command.Round
-            || command.Signature is not { } signature || round.Signatures.Any(other => other.Key == signature.Key))
+        if (head.Round is not { Root.IsEmpty: false, IsPublished: false } round || round.Number != command.Round)
             return;
         var (policy, unsigned) = (policies.Signing!, LedgerCheckpoint.Unsigned(head.Origin, round.Size, round.Root.Span));
-        var signed = unsigned.With([signature.Lines]);
-        if (policy.SignerNamed(signature.Key) is not { } key || !key.HasSigned(signed))
-            throw new InvalidOperationException("The signature is not that of the agreed checkpoint by a key of the policy.");
-        round.Signatures.Add(new SignatureLines { Key = key.Name, Lines = signed.LinesOf(key) });
+        if (command.Signature is { } signature && round.Signatures.All(other => other.Key != signature.Key))
+            AddSignature(round, policy, signature.Key, unsigned.With([signature.Lines]));
+        else if (round.SignedAt > 0 && command.Cosignature is { } given && round.Cosignatures.All(other => other.Key != given.Key))
+            AddCosignature(round, policy, given.Key, unsigned.With([given.Lines]));
+        else
+            return;
         if (round.Signatures.Count < policy.Quorum)
             return;
+        if (round.Cosignatures.Count < policy.WitnessQuorum)
+        {
+            round.SignedAt = round.SignedAt > 0 ? round.SignedAt : apply.UtcNow.Ticks;
+            return;
+        }
 
-        var checkpoint = unsigned.With(round.Signatures.Select(static one => one.Lines).Order(StringComparer.Ordinal));
+        var checkpoint = CheckpointOf(head);
         published.Publish(checkpoint);
-        round.IsPublished = true;
+        (round.IsPublished, round.SignedAt) = (true, 0);
         round.Signatures.Clear();
+        round.Cosignatures.Clear();
 
         // New keys sign at once, for verifiers that know only them.
         if (policies.TryRetire(head, checkpoint))
@@ -169,6 +189,20 @@ internal sealed class SigningRounds(
             head.Votes.Remove(vote);
     }
 
+    private static void AddSignature(Round round, LedgerPolicy policy, string name, LedgerCheckpoint signed)
+    {
+        if (policy.SignerNamed(name) is not { } key || !key.HasSigned(signed))
+            throw new InvalidOperationException("The signature is not that of the agreed checkpoint by a key of the policy.");
+        round.Signatures.Add(new SignatureLines { Key = name, Lines = signed.LinesOf(key) });
+    }
+
+    private static void AddCosignature(Round round, LedgerPolicy policy, string name, LedgerCheckpoint signed)
+    {
+        var line = policy.Witnesses.FirstOrDefault(witness => witness.Name == name)?.CosignatureIn(signed)
+            ?? throw new InvalidOperationException("The cosignature is not that of the agreed checkpoint by a witness of the policy.");
+        round.Cosignatures.Add(new SignatureLines { Key = name, Lines = line });
+    }
+
     private void StartRound(Head head)
     {
         var (policy, last) = (policies.Signing!, head.Round?.Number ?? 0);
@@ -195,7 +229,10 @@ internal sealed class SigningRounds(
         else if (!waitsForRoster || !IsMajority(RosterOf(head)))
         {
             RemoveVotes(head, vote => !votes.Contains(vote));
-            BeginOrigin(head);
+            if (head.Origin.Length == 0 || policies.Signing.WitnessQuorum == 0)
+                BeginOrigin(head);
+            StartRound(head);
+            AdoptRoster(head);
         }
         else if (!timers.IsTimerActive(RosterTimer))
         {
@@ -214,8 +251,6 @@ internal sealed class SigningRounds(
         head.Origin = $"{policy.Origin}/{time}-{Convert.ToHexStringLower(unique, 0, 8)}";
         tree.Append(ReservedEntries.Origin(head.Origin, previous, tree.Size, cause, policy));
         meta[OpenKey] = [];
-        StartRound(head);
-        AdoptRoster(head);
     }
 
     private void AdoptRoster(Head head)

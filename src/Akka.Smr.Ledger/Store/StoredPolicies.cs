@@ -11,7 +11,7 @@ namespace Akka.Smr.Ledger.Store;
 /// The replicated policy. A change is approved by a quorum of both the old and the new keys, so it cannot name keys that no member has. It
 /// then becomes an entry, which the old keys sign in one last checkpoint. That checkpoint lets a verifier follow the change.
 /// </summary>
-internal sealed class StoredPolicies(Table<string, byte[]> meta, Table<long, byte[]> changes, StoredTree tree)
+internal sealed class StoredPolicies(Table<string, byte[]> meta, Table<long, byte[]> changes, StoredTree tree, StateMachineApi api)
 {
     private const string SigningKey = "policy.signing";
     private const string LatestKey = "policy.latest";
@@ -27,6 +27,9 @@ internal sealed class StoredPolicies(Table<string, byte[]> meta, Table<long, byt
     public LedgerPolicy? Latest => Read(LatestKey);
 
     public bool HasApprovedChange => meta.Contains(ApprovedKey);
+
+    /// <summary>Parses the policy in a command. All other rules for witnesses depend on such a policy, and so on this gate.</summary>
+    public LedgerPolicy ParseProposed(string text) => PolicyParser.Parse(text, api.CommandHas(Feature.LedgerWitnesses));
 
     public Policies Describe(Head head) => new() { Signing = Signing?.Text ?? "", Latest = Latest?.Text ?? "", Hash = head.PoliciesHash };
 
@@ -55,7 +58,7 @@ internal sealed class StoredPolicies(Table<string, byte[]> meta, Table<long, byt
 
     public void Approve(Head head, ApprovePolicy command)
     {
-        var next = LedgerPolicy.Parse(command.Policy);
+        var next = ParseProposed(command.Policy);
         if (Signing is not { } current || next.Origin != current.Origin || next.Version != current.Version + 1)
             return;
         var approval = new Approval { PublicKey = command.PublicKey, PolicyHash = Statements.HashOf(next.Text) };

@@ -23,6 +23,9 @@ internal sealed record Feature(string Name, int Level)
     /// <summary>Enum names, former names and a canonical order in the JSON of a ledger's contracts.</summary>
     public static Feature StableContractJson { get; } = new("The stable JSON of contracts", 8);
 
+    /// <summary>A ledger's policy with witnesses, and their cosignatures in its rounds.</summary>
+    public static Feature LedgerWitnesses { get; } = new("A policy with witnesses", 8);
+
     /// <summary>Receipts and digests that ignore the order of hashed collections, whatever serializer writes them.</summary>
     public static Feature UnorderedResults { get; } = new("Comparing results without their order", 8);
 

@@ -5,6 +5,7 @@ using Akka.Smr.Byzantine.Tests.Support;
 using Akka.Smr.Ledger;
 using Akka.Smr.Ledger.Byzantine;
 using Akka.Smr.Ledger.Protos;
+using Akka.Smr.Ledger.Tests.Support;
 using Akka.Smr.Ledger.Verification;
 using Google.Protobuf;
 using Microsoft.Extensions.DependencyInjection;
@@ -45,6 +46,32 @@ public sealed class LedgerTests
         var height = group["v2"].Status.Height;
         group.RunFor(5);
         Assert.Equal(height, group["v2"].Status.Height);
+    });
+
+    [Fact]
+    public void Witnessed_ledger_keeps_its_origin_and_public_reads_need_neither_blocks_nor_a_quorum() => Run(static group =>
+    {
+        var witness = new ModelWitness("x", Members);
+        var (policy, ledger) = (LedgerPolicy.Parse($"{Policy}{witness.PolicyLine}"), group.Client().AsLedger());
+        group.Names.ForEach(name => Start(group, name, policy, witness));
+        var first = group.Await(ledger.Append("a"u8.ToArray()));
+        group.Names.ForEach(name => Start(group, name, policy, witness));
+        var second = group.Await(ledger.Append("b"u8.ToArray()));
+        new LedgerVerifier(policy).Verify("b"u8, second);
+        Assert.Equal(first.Checkpoint.Origin, second.Checkpoint.Origin);
+
+        group.RunFor(3);
+        var height = group["v0"].Status.Height;
+        var reader = ReplicatedLedgers.Get(group.World["v0"].System).Client("counter").Resources(isLocal: true, default);
+        Read();
+        group.Names[1..].ForEach(name => group.World[name].Crash());
+        group.RunFor(5);
+        Read();
+        Assert.Equal(height, group["v0"].Status.Height);
+
+        void Read() => Assert.Equal(
+            [true, true, false, false],
+            "checkpoint tile/entries/000.p/3 tile/0/000 policy/2".Split(' ').Select(path => group.Await(reader.Fetch(path)) is not null));
     });
 
     [Fact]
@@ -91,13 +118,14 @@ public sealed class LedgerTests
             Machine = static _ => Props.Create<LedgerMachine<Sums>>(),
         }));
 
-    private static void Start(VirtualGroup group, string name, LedgerPolicy? policy = null)
+    private static void Start(VirtualGroup group, string name, LedgerPolicy? policy = null, params ModelWitness[] witnesses)
     {
         var key = MemberOn(name);
-        var application = new LedgerApplication(new LedgerSettings(policy ?? Policy, [key]));
+        LedgerApplication application = null!;
         group.Prepare = (system, setup) =>
         {
             ReplicatedLedgers.Get(system);
+            application = new(new LedgerSettings(policy ?? Policy, [key]) { WitnessHttp = ModelWitness.Connect(system, witnesses) });
             return setup with { Application = application };
         };
         group.Restart(name);

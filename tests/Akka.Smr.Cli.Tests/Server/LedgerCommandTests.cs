@@ -32,10 +32,18 @@ public sealed class LedgerCommandTests : IDisposable
             (await Run("prove ledger 2 ./copy ./second --policy ./policy")).Expect(ExitCode.Refused, "0 to 1");
             (await Run("prove ledger 1 ./copy ./second --policy ./policy")).Expect(ExitCode.Success);
             Assert.Equal(2, (await Run($"audit {PublicUrl} --policy ./policy --save ./last --json")).Json.Number("size"));
+            using var http = new HttpClient();
+            foreach (var tile in "tile/0/000.p tile/entries/000.p".Split(' '))
+            {
+                Directory.CreateDirectory(PathOf($"last/{tile}"));
+                await File.WriteAllBytesAsync(PathOf($"last/{tile}/2"), await http.GetByteArrayAsync(new Uri($"{PublicUrl}/{tile}/2")));
+            }
+
             server.Terminate();
             await server.ExpectExit(0);
         }
 
+        (await Run("audit ./last --policy ./policy")).Expect(ExitCode.Success, "All 2 entries");
         (await Run("verify ./copy ./proof --policy ./policy")).Expect(ExitCode.Success, "Entry 1 is among");
         (await Run("verify ./reserved ./second --policy ./policy")).Expect(ExitCode.Unhealthy, "does not show");
         (await Run("verify ./entry ./entry --policy ./policy")).Expect(ExitCode.Unhealthy, "malformed");

@@ -26,12 +26,16 @@ public sealed class RunningClusterTests
         var latest = await ledger.Checkpoint();
         var growth = (await ledger.ProveGrowth(proof.Checkpoint.Size, latest)).Select(Convert.ToBase64String);
 
+        // A public read shows only what the member has applied.
+        await Task.WhenAll(Consortium.Names.Select(name => members.WaitUntilServes(name, latest)));
         Assert.Equal($"verified {latest.Size} entries\n", await Go("n2"));
         Assert.Contains("the entries do not have the signed root", await Go("n3"));
 
         using var http = new HttpClient();
         Assert.Equal((HttpStatusCode.OK, "max-age=31536000, immutable"), await Get($"{latest.OriginId}/tile/0/000"));
-        Assert.Equal((HttpStatusCode.OK, "no-store"), await Get("tile/0/000"));
+        Assert.Equal((HttpStatusCode.OK, "max-age=60"), await Get("tile/0/000"));
+        using var head = await http.SendAsync(new HttpRequestMessage(HttpMethod.Head, $"{members.UrlOf("n1")}/tile/0/000"));
+        Assert.Equal(8192, head.Content.Headers.ContentLength);
         foreach (var path in new[] { "", $"{latest.OriginId}/tile/0/003", "1/checkpoint", "policy/2", "tile/7/000.p/127" })
             Assert.Equal((HttpStatusCode.NotFound, "no-store"), await Get(path));
 

@@ -17,6 +17,9 @@ internal static class Fixtures
     public static LedgerPolicy PolicyOf(string signers, int quorum = 2, int version = 1) =>
         LedgerPolicy.Create(Origin, quorum, signers.Split(' ').Select(static name => Key(name).PublicKey), version);
 
+    public static LedgerPolicy With(this LedgerPolicy policy, params IEnumerable<ModelWitness> witnesses) =>
+        LedgerPolicy.Parse($"{policy}{string.Concat(witnesses.Select(static witness => witness.PolicyLine))}");
+
     public static void Fails(LedgerFailure expected, Action verify, string words = "") =>
         Assert.Equal(expected, Throws<LedgerVerificationException>(verify, words).Failure);
 

@@ -33,6 +33,10 @@ internal sealed class LedgerWorld(SimulatedWorld world) : IDisposable
 
     public bool KeepsOrigin { get; set; }
 
+    /// <summary>Three witnesses that know the keys of both sites. Only a policy that lists them makes use of them.</summary>
+    public ModelWitness[] Witnesses { get; } =
+        [.. "xyz".Select(static name => new ModelWitness($"{name}", PolicyOf("n1 n2 n3 e1 e2 e3 w1 w2 w3").Signers))];
+
     public string Settings { get; set; } = "";
 
     public Action<SimulatedNode>? OnStart { get; set; }
@@ -75,7 +79,11 @@ internal sealed class LedgerWorld(SimulatedWorld world) : IDisposable
         {
             Smr.Get(system).Start(Name, Props.Create<LedgerMachine<Registry>>());
             var transport = new RaftTransport(system, Group(node.Name), TimeSpan.FromSeconds(4));
-            var settings = new LedgerSettings(Policy, Keys.GetValueOrDefault(node.Name, [Key(node.Name)])) { KeepOrigin = KeepsOrigin };
+            var settings = new LedgerSettings(Policy, Keys.GetValueOrDefault(node.Name, [Key(node.Name)]))
+            {
+                KeepOrigin = KeepsOrigin,
+                WitnessHttp = ModelWitness.Connect(system, Witnesses),
+            };
             transport.Member = LedgerMember.Start(system, Signatures.Wrap(transport, process), settings);
             _clients[node.Name] = new LedgerClient(system, transport);
         }

@@ -23,7 +23,7 @@ internal sealed class SignatureWatch
 
         public async Task<SmrResult<object>> Execute(object command, CancellationToken cancellationToken)
         {
-            if (command is SignCheckpoint sign)
+            if (command is SignCheckpoint { Signature: not null } sign)
                 await Check(_head.Origin, new TreeHead { Size = _head.Round.Size, Root = _head.Round.Root }, sign.Signature.Key);
             return await inner.Execute(command, cancellationToken);
         }

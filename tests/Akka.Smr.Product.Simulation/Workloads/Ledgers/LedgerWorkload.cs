@@ -2,13 +2,15 @@ using System.Security.Cryptography;
 using System.Text;
 using Akka.Actor;
 using Akka.Smr.Ledger;
+using Akka.Smr.Ledger.Tests.Support;
 using Akka.Smr.Ledger.Verification;
 
 namespace Akka.Smr.Product.Simulation.Workloads.Ledgers;
 
 /// <summary>
 /// Appends entries, submits transactions and audits. All servers and their clones share one key, which suffices to sign, so that only the
-/// choice of origins keeps it from signing two histories. Release 2 rotates the key.
+/// choice of origins or the witness keeps two histories from being published. Release 2 rotates the key, and adds the witness if the
+/// ledger began without it.
 /// </summary>
 internal sealed class LedgerWorkload(IRun run) : IWorkload
 {
@@ -16,12 +18,8 @@ internal sealed class LedgerWorkload(IRun run) : IWorkload
 
     private static readonly SigningKey[] Keys =
         [.. "ab".Select(static name => SigningKey.FromSeed($"{name}", SHA256.HashData([(byte)name])))];
-    private static readonly LedgerPolicy[] Policies =
-        [.. Keys.Select(static (key, i) => LedgerPolicy.Create(Name, quorum: 1, [key.PublicKey], version: i + 1))];
 
-    // A fork can undo the rotation.
-    private static readonly LedgerPolicy EitherPolicy = LedgerPolicy.Parse($"{Policies[0]}after {long.MaxValue}\n{Policies[1]}");
-
+    private readonly ModelWitness _witness = new("witness", [.. Keys.Select(static key => key.PublicKey)]);
     private readonly SeededRandom _random = run.World.RandomOf(Name);
     private readonly Dictionary<(string Origin, long Index), string> _signed = [];
     private readonly List<(LedgerProof Proof, TimeSpan SentAt, TimeSpan ProvenAt)> _proofs = [];
@@ -33,12 +31,20 @@ internal sealed class LedgerWorkload(IRun run) : IWorkload
 
     public long Acknowledged => _proofs.Count;
 
+    private LedgerPolicy[] Policies { get; set; } = [];
+
+    // A fork can undo the rotation.
+    private LedgerPolicy EitherPolicy => field ??= LedgerPolicy.Parse($"{Policies[0]}after {long.MaxValue}\n{Policies[1]}");
+
     public string Settings(Host host) => $"akka.smr.groups.{Name}.compute-threads = {run.Choose("compute threads of the ledger", 0, 2)}";
 
     public void Start(Host host)
     {
         _hasRotated |= host.Release >= 2;
-        ReplicatedLedgers.Get(host.System).Start<Counting>(Name, new LedgerSettings(Policies[host.Release / 2], Keys));
+        if (Policies.Length == 0)
+            SetUp(isHeld: host.System.Settings.Config.GetString("akka.smr-upgrade.hold-feature-level") != "off");
+        var settings = new LedgerSettings(Policies[host.Release / 2], Keys) { WitnessHttp = ModelWitness.Connect(host.System, _witness) };
+        ReplicatedLedgers.Get(host.System).Start<Counting>(Name, settings);
     }
 
     public void Tick()
@@ -56,9 +62,34 @@ internal sealed class LedgerWorkload(IRun run) : IWorkload
         // Transactions that are still being endorsed would change the count.
         run.World.RunFor(TimeSpan.FromSeconds(5));
         run.World.RunUntil(CheckHistory(host), TimeSpan.FromMinutes(2));
+        KeepAppending();
     }
 
     private static LedgerClient ClientOn(Host host) => ReplicatedLedgers.Get(host.System).Client(Name);
+
+    private void SetUp(bool isHeld)
+    {
+        var first = isHeld ? 2 : run.Choose("first version of the ledger with a witness", 1, 1, 1, 2);
+        Policies = [PolicyOf(1), PolicyOf(2)];
+
+        // The witness has stored the checkpoint although the member sees a failure.
+        _witness.Alter = response =>
+        {
+            run.Count($"ledger witness answers {response.Status}");
+            return _random.Chance(0.05) ? (502, "") : response;
+        };
+
+        LedgerPolicy PolicyOf(int version) => LedgerPolicy.Parse(
+            $"{LedgerPolicy.Create(Name, 1, [Keys[version - 1].PublicKey], version)}{(version >= first ? _witness.PolicyLine : "")}");
+    }
+
+    // Volumes are rolled back only after the final checks, when the clients are otherwise idle.
+    private void KeepAppending() => run.World.After(TimeSpan.FromSeconds(0.5), "ledger append", () =>
+    {
+        if (run.Pick(_random) is { } host)
+            _ = Attempt(Append(host));
+        KeepAppending();
+    });
 
     private async Task<bool> Attempt(Task operation)
     {
@@ -143,6 +174,8 @@ internal sealed class LedgerWorkload(IRun run) : IWorkload
             run.Fail("ledger has an extra entry", "An entry was appended twice, or although it was rejected.");
         if (await ClientOn(host).Get<long>(Name) is var count && count != report.AppliedTransactions)
             run.Fail("ledger has a wrong state", $"{report.AppliedTransactions} transactions were applied, but the count is {count}.");
+        if (Policies[0].WitnessQuorum > 0 && report.Origins > 1 && run.Forks.Count == 0)
+            run.Fail("ledger has changed its origin", $"It has a witness and no fork, but {report.Origins} origins.");
         foreach (var (proof, sentAt, provenAt) in _proofs)
         {
             if (entries.ElementAtOrDefault((int)proof.Index) == _signed[(proof.Checkpoint.Origin, proof.Index)])
