@@ -14,8 +14,11 @@ internal sealed class ClientConnection : IDisposable
     /// <summary>Kafka's default, which clients expect.</summary>
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(10);
 
+    private static readonly TimeSpan GroupingWait = TimeSpan.FromMilliseconds(2);
+
     private readonly Stream _stream;
     private readonly RequestQueue _queue;
+    private readonly RequestGrouper _grouper;
     private readonly ClientSession _session;
     private readonly CancellationTokenSource _closing;
 
@@ -26,6 +29,7 @@ internal sealed class ClientConnection : IDisposable
         Stream stream, ListenerContext listener, Passwords passwords, ConcurrencyLimiter memory, string host, CancellationToken stopping)
     {
         (_stream, _queue) = (stream, new RequestQueue(listener.Settings, memory));
+        _grouper = new RequestGrouper(_queue.Requests, GroupingWait);
         _closing = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         _disconnected = CancellationTokenSource.CreateLinkedTokenSource(_closing.Token);
         _session = new ClientSession(listener, passwords, host, _disconnected.Token);
@@ -77,12 +81,11 @@ internal sealed class ClientConnection : IDisposable
 
     private async Task ServeNext(WireWriter responses)
     {
-        List<ReceivedRequest> taken = [await _queue.Requests.ReadAsync().ConfigureAwait(false)];
+        var taken = await _grouper.Take().ConfigureAwait(false);
         try
         {
-            while (taken[0].IsProduce && taken.Count < RequestQueue.MaxRequests && _queue.Requests.TryPeek(out var next) && next.IsProduce)
-                taken.Add(await _queue.Requests.ReadAsync().ConfigureAwait(false));
             await _session.Serve(taken.ConvertAll(static request => request.Bytes), responses).ConfigureAwait(false);
+            _grouper.OnServed(taken);
         }
         finally
         {
