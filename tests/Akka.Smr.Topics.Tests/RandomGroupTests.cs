@@ -9,8 +9,10 @@ namespace Akka.Smr.Topics.Tests;
 /// <summary>Sends a consumer group the requests of members that follow no protocol.</summary>
 public sealed class RandomGroupTests
 {
-    [Fact]
-    public void Members_of_a_generation_agree_and_the_group_leaves_no_rows_when_they_are_gone() => Machine.Run(static machine =>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Members_of_a_generation_agree_and_the_group_leaves_no_rows_when_they_are_gone(bool areStatic) => Machine.Run(machine =>
     {
         var (random, members) = (new SeededRandom(1, "requests"), new List<string> { "" });
         var (generations, stable) = (new Dictionary<int, (string, string)>(), 0);
@@ -22,14 +24,18 @@ public sealed class RandomGroupTests
         {
             var group = machine.Send<GroupDetails>(new DescribeGroup { Group = "g" });
             var member = random.Pick(["", members[^1], .. group.Members.SelectMany(static one => Enumerable.Repeat(one.Member, 5))]);
-            if (machine.Send<object>(Draw(random, member, group)) is Joined { Member: not "" } reply)
+            var request = Draw(random, member, group);
+            if (areStatic && request is JoinGroup join)
+                (join.Instance, join.RebalanceTimeoutMs) = (member.Length > 0 ? member.Split('-')[0] : random.Pick(["", "x", "y"]), 500);
+            if (machine.Send<object>(request) is Joined { Member: not "" } reply)
                 members.Add(reply.Member);
             if (machine.Send<Joined>(new GetJoined { Group = "g", Member = member }) is { Error: 0, IsPending: false } joined)
             {
-                generations.TryAdd(joined.Generation, (joined.Leader, joined.Protocol));
-                Assert.Equal(generations[joined.Generation], (joined.Leader, joined.Protocol));
+                generations.TryAdd(joined.Generation, (NameOf(joined.Leader), joined.Protocol));
+                Assert.Equal(generations[joined.Generation], (NameOf(joined.Leader), joined.Protocol));
             }
 
+            Assert.Distinct(group.Members.Select(static one => NameOf(one.Member)));
             Assert.Equal(group.MemberCount == 0, group.Phase == GroupPhase.Empty);
             if (group.Phase == GroupPhase.Stable)
                 Assert.All(group.Members, one => Assert.Equal($"{group.Generation}", one.Assignment.ToStringUtf8()));
@@ -47,6 +53,9 @@ public sealed class RandomGroupTests
         machine.Send<Ack>(new DeleteGroup { Group = "g" });
         Assert.Equal(0, machine.RowsIn("groups", "members", "offsets"));
     });
+
+    /// <summary>Returns the instance name of a static member, and the id of any other.</summary>
+    private static string NameOf(string member) => member is [not '-', ..] ? member[..1] : member;
 
     private static IMessage Draw(SeededRandom random, string member, GroupDetails group) => random.Next(20) switch
     {

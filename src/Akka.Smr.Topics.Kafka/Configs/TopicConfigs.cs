@@ -23,6 +23,10 @@ internal sealed class TopicConfigs(int maxMessageBytes, int commitQuorum)
     // In the order of their numbers in a batch.
     private static readonly string[] Codecs = ["uncompressed", "gzip", "snappy", "lz4", "zstd"];
 
+    // Kafka compacts a record once its segment is closed, for which the default lag stands here. So the settings that close segments
+    // sooner lower that default. A size counts as one millisecond for each byte.
+    private static readonly string[] LagLimits = [MaxLag, "segment.ms", "segment.bytes"];
+
     public List<TopicSetting> All { get; } =
     [
         new(Policy, "delete", List, static value => Items(value).All(one => one is "compact" or "delete"), "compact, delete or both"),
@@ -44,7 +48,7 @@ internal sealed class TopicConfigs(int maxMessageBytes, int commitQuorum)
         Number("flush.messages", long.MaxValue, 0) with { BrokerName = "log.flush.interval.messages" },
         Number("flush.ms", long.MaxValue, 0) with { BrokerName = "log.flush.interval.ms" },
 
-        // These tune Kafka's files, or requests that are not served. They are only reported back.
+        // These tune Kafka's files, or requests that are not served. Apart from LagLimits, they are only reported back.
         Choice("message.downconversion.enable", TopicSetting.Boolean, "true", "false"),
         Choice("preallocate", TopicSetting.Boolean, "false", "true"),
         new("min.cleanable.dirty.ratio", "0.5", TopicSetting.Double, IsRatio, "0 to 1") { BrokerName = "log.cleaner.min.cleanable.ratio" },
@@ -70,7 +74,6 @@ internal sealed class TopicConfigs(int maxMessageBytes, int commitQuorum)
     public static StatedSettings Stated(Dictionary<string, string> own) =>
         new() { Values = { own.Select(static one => new StatedSetting { Name = one.Key, Value = one.Value }) } };
 
-    /// <summary>A record is compacted as soon as it has the minimum age, so a maximum only lowers the default of that age.</summary>
     public static TopicConfig ConfigOf(Dictionary<string, string> own)
     {
         var (defaults, policies) = (TopicDefaults.Config, Items(own.GetValueOrDefault(Policy, "delete")));
@@ -80,7 +83,8 @@ internal sealed class TopicConfigs(int maxMessageBytes, int commitQuorum)
             Delete = policies.Contains("delete"),
             RetentionMs = NumberIn(own, RetentionMs) ?? defaults.RetentionMs,
             RetentionBytes = NumberIn(own, RetentionBytes) ?? defaults.RetentionBytes,
-            CompactionLagMs = NumberIn(own, MinLag) ?? Math.Min(defaults.CompactionLagMs, NumberIn(own, MaxLag) ?? long.MaxValue),
+            CompactionLagMs = NumberIn(own, MinLag)
+                ?? Math.Min(defaults.CompactionLagMs, LagLimits.Min(one => NumberIn(own, one) ?? long.MaxValue)),
             TombstoneRetentionMs = NumberIn(own, TombstoneMs) ?? defaults.TombstoneRetentionMs,
         };
     }

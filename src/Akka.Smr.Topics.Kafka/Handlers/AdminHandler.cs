@@ -106,6 +106,19 @@ internal sealed class AdminHandler(ListenerContext listener)
         static OffsetResult Failed(ErrorCode error, string detail) => new() { Error = error, Detail = detail, Offset = -1 };
     }
 
+    /// <summary>The group's leader leads every partition, so there is no other to prefer.</summary>
+    public async Task<ElectLeadersResponse> ElectLeaders(ElectLeadersRequest request)
+    {
+        var topics = await Find(request.Topics.Select(static one => one.Topic)).ConfigureAwait(false);
+        var exist = request.Topics.Flatten((topic, partition) => partition >= 0 && partition < topics.GetValueOrDefault(topic)?.Partitions);
+        return new(ThrottleMs: 0, KafkaError.None, request.Topics.Answer((partition, i) =>
+            new ElectionResult(partition, exist[i] ? KafkaError.ElectionNotNeeded : KafkaError.UnknownTopicOrPartition)));
+    }
+
+    /// <summary>No partition ever moves, but tools ask before they describe or change a topic.</summary>
+    public static Task<ListPartitionReassignmentsResponse> ListReassignments(ListPartitionReassignmentsRequest _) =>
+        Task.FromResult(new ListPartitionReassignmentsResponse(ThrottleMs: 0, KafkaError.None, null, []));
+
     private async Task<Dictionary<string, TopicEntry>> Find(IEnumerable<string> names) =>
         (await listener.Topics.Topics(names).ConfigureAwait(false)).ToDictionary(static topic => topic.Name);
 }

@@ -48,7 +48,10 @@ internal sealed record Api(
         Of<SaslAuthenticateRequest, SaslAuthenticateResponse>(ApiKey.SaslAuthenticate, 0, 2, 2, static on => on.Sasl.Authenticate),
         Of<CreatePartitionsRequest, CreatePartitionsResponse>(ApiKey.CreatePartitions, 0, 3, 2, static on => on.Admin.CreatePartitions),
         Of<DeleteGroupsRequest, DeleteGroupsResponse>(ApiKey.DeleteGroups, 0, 2, 2, static on => on.Groups.Delete),
+        Of<ElectLeadersRequest, ElectLeadersResponse>(ApiKey.ElectLeaders, 0, 2, 2, static on => on.Admin.ElectLeaders),
         Of<IncrementalAlterConfigsRequest, AlterConfigsResponse>(ApiKey.IncrementalAlterConfigs, 0, 1, 1, static on => on.Configs.Change),
+        Of<ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse>(
+            ApiKey.ListPartitionReassignments, 0, 0, 0, static _ => AdminHandler.ListReassignments),
         Of<OffsetDeleteRequest, OffsetDeleteResponse>(ApiKey.OffsetDelete, 0, 0, Never, static on => on.Groups.DeleteOffsets),
         Of<DescribeClusterRequest, DescribeClusterResponse>(ApiKey.DescribeCluster, 0, 0, 0, static on => on.Metadata.DescribeCluster),
     ];

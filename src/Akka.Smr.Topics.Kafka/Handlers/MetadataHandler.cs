@@ -36,10 +36,10 @@ internal sealed class MetadataHandler(ListenerContext listener)
             Offline: []);
         var topics = await (names ?? [.. known.Keys]).InTurn(async name =>
         {
-            var (error, topic) = known.TryGetValue(name, out var found) ? (KafkaError.None, found)
-                : !Limits.IsTopicName(name) ? (KafkaError.InvalidTopic, null)
+            var error = known.TryGetValue(name, out var topic) ? KafkaError.None
+                : !Limits.IsTopicName(name) ? KafkaError.InvalidTopic
                 : request.AllowsCreation && listener.Settings.CreatesTopics ? await Create(name).ConfigureAwait(false)
-                : (KafkaError.UnknownTopicOrPartition, null);
+                : KafkaError.UnknownTopicOrPartition;
             return new MetadataTopic(
                 error, name, Uuid.OfTopic(topic?.Id ?? 0), IsInternal: false,
                 [.. Enumerable.Range(0, topic?.Partitions ?? 0).Select(partition => first with { Partition = partition })],
@@ -82,14 +82,10 @@ internal sealed class MetadataHandler(ListenerContext listener)
         return new(ThrottleMs: 0, KafkaError.None, null, leader.Id, leader.Host, leader.Port);
     }
 
-    private async Task<(KafkaError, TopicEntry?)> Create(string name)
+    /// <summary>As in Kafka, the request that creates a topic gets an error that makes the client ask again.</summary>
+    private async Task<KafkaError> Create(string name)
     {
         var created = await listener.Topics.Execute<Ack>(new CreateTopic { Name = name, Partitions = 1 }).ConfigureAwait(false);
-        if (created.Error is not (ErrorCode.None or ErrorCode.TopicAlreadyExists))
-            return ((KafkaError)created.Error, null);
-
-        // Another client may have deleted it since. This error makes the client ask again.
-        var topic = (await listener.Topics.Query<TopicDetails>(new DescribeTopic { Name = name }).ConfigureAwait(false)).Topic;
-        return (topic is null ? KafkaError.LeaderNotAvailable : KafkaError.None, topic);
+        return created.Error is ErrorCode.None or ErrorCode.TopicAlreadyExists ? KafkaError.LeaderNotAvailable : (KafkaError)created.Error;
     }
 }

@@ -42,3 +42,16 @@ internal sealed record DescribeLogDirsResponse(int ThrottleMs, LogDir[] Dirs);
 internal sealed record LogDir(KafkaError Error, string Path, ByTopic<PartitionSize>[] Topics);
 
 internal sealed record PartitionSize(int Partition, long Bytes, long Lag = 0, bool IsFuture = false);
+
+internal sealed record ElectLeadersRequest([Versions(1)] bool IsUnclean, ByTopic<int>[] Topics, int TimeoutMs);
+
+internal sealed record ElectLeadersResponse(int ThrottleMs, [Versions(1)] KafkaError Error, ByTopic<ElectionResult>[] Topics);
+
+internal sealed record ElectionResult(int Partition, KafkaError Error, string? Message = null);
+
+internal sealed record ListPartitionReassignmentsRequest(int TimeoutMs, ByTopic<int>[] Topics);
+
+internal sealed record ListPartitionReassignmentsResponse(
+    int ThrottleMs, KafkaError Error, string? Message, ByTopic<Reassignment>[] Topics);
+
+internal sealed record Reassignment(int Partition, int[] Replicas, int[] Adding, int[] Removing);

@@ -24,5 +24,6 @@ internal enum KafkaError : short
     TransactionalIdAuthorizationFailed = 53,
     SaslAuthenticationFailed = 58,
     FetchSessionIdNotFound = 70,
+    ElectionNotNeeded = 84,
     UnknownTopicId = 100,
 }

@@ -17,13 +17,14 @@ public sealed class SettingsTests(KafkaNode node) : IClassFixture<KafkaNode>, ID
     [Fact]
     public async Task Stated_settings_are_read_back_until_they_are_deleted_or_the_native_client_replaces_them()
     {
-        var topic = await NewTopic("retention.ms=604800000", "segment.ms=5", "min.insync.replicas=1");
+        var topic = await NewTopic("retention.ms=604800000", "segment.jitter.ms=5", "min.insync.replicas=1");
         await Change(_admin, topic, AlterConfigOpType.Append, "cleanup.policy=compact");
         await Change(_admin, topic, AlterConfigOpType.Delete, "min.insync.replicas=");
-        Assert.Equal(["cleanup.policy=delete,compact", "retention.ms=604800000", "segment.ms=5"], await Own(_admin, topic));
+        Assert.Equal(["cleanup.policy=delete,compact", "retention.ms=604800000", "segment.jitter.ms=5"], await Own(_admin, topic));
 
         await Native.Alter(topic, options: new TopicOptions { RetentionBytes = 7 });
-        Assert.Equal(["cleanup.policy=delete", "retention.bytes=7", "retention.ms=604800000", "segment.ms=5"], await Own(_admin, topic));
+        Assert.Equal(
+            ["cleanup.policy=delete", "retention.bytes=7", "retention.ms=604800000", "segment.jitter.ms=5"], await Own(_admin, topic));
 
         await Native.Delete(topic);
         await Native.Create(topic, 1);
@@ -75,10 +76,13 @@ public sealed class SettingsTests(KafkaNode node) : IClassFixture<KafkaNode>, ID
         Assert.Equal(Enumerable.Repeat(value, 5), ReadToEnd(node.Server, topic).Select(static record => record.Message.Value));
     }
 
-    [Fact]
-    public async Task Append_time_replaces_the_producers_timestamps_and_survives_compaction_within_the_maximum_lag()
+    [Theory]
+    [InlineData("max.compaction.lag.ms=1")]
+    [InlineData("segment.ms=1")]
+    [InlineData("segment.bytes=14")]
+    public async Task Append_time_replaces_the_producers_timestamps_and_survives_an_early_compaction(string early)
     {
-        var topic = await NewTopic("message.timestamp.type=LogAppendTime", "cleanup.policy=compact", "max.compaction.lag.ms=1");
+        var topic = await NewTopic("message.timestamp.type=LogAppendTime", "cleanup.policy=compact", early);
         using var client = new RawClient(node.Server);
         var batch = BatchWriter.Write([new(0, 1, [65], [65], []), new(1, 2, [65], [66], [])]);
         var produced = client.Ask<Messages.ProduceResponse>(new Messages.ProduceRequest("", -1, 0, [new(topic, [new(0, batch)])]));
@@ -96,7 +100,7 @@ public sealed class SettingsTests(KafkaNode node) : IClassFixture<KafkaNode>, ID
         await using var held = new KafkaNode("smr-upgrade.hold-feature-level = 7");
         var topic = await held.NewTopic();
         using var admin = Admin(held.Server);
-        await Change(admin, topic, AlterConfigOpType.Set, "retention.ms=5", "segment.ms=5");
+        await Change(admin, topic, AlterConfigOpType.Set, "retention.ms=5", "segment.jitter.ms=5");
         var refused = await Assert.ThrowsAsync<IncrementalAlterConfigsException>(
             () => Change(admin, topic, AlterConfigOpType.Set, "message.timestamp.type=LogAppendTime"));
 

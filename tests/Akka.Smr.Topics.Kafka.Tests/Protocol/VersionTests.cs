@@ -65,5 +65,13 @@ public sealed class VersionTests(KafkaNode node) : IClassFixture<KafkaNode>, IDi
         Assert.Equal(new PartitionSize(0, batch.Length), Assert.Single(Assert.Single(sizes).Partitions));
     }
 
+    [Fact]
+    public async Task Election_is_not_needed_for_a_partition_that_exists()
+    {
+        var elected = _client.Ask<ElectLeadersResponse>(new ElectLeadersRequest(false, [new(await node.NewTopic(), [0, 1])], 0));
+        Assert.Equal(
+            [KafkaError.ElectionNotNeeded, KafkaError.UnknownTopicOrPartition], elected.Topics.Flatten(static (_, one) => one.Error));
+    }
+
     public void Dispose() => _client.Dispose();
 }
