@@ -8,18 +8,15 @@ internal abstract class BrokerCluster(string parentFolder) : IAsyncDisposable
 {
     protected const int Nodes = 3;
 
-    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(40);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(2);
 
     private readonly Processes _processes = new(parentFolder);
     private readonly List<ChildProcess> _started = [];
 
     protected string Folder => _processes.Folder;
 
-    /// <summary>Starts the processes, and waits until a queue with three replicas exists.</summary>
-    public abstract Task Start(int clients);
-
-    /// <summary>Completes when the broker has acknowledged the record.</summary>
-    public abstract Task Send(int client, byte[] value);
+    /// <summary>Starts the processes, waits until a queue with three replicas exists, and adds the rows that write to it.</summary>
+    public abstract Task Start(int clients, Dictionary<string, Func<TimeSpan, Task<double>>> rows);
 
     public virtual ValueTask DisposeAsync()
     {

@@ -7,11 +7,13 @@ namespace Akka.Smr.Benchmarks.Topics;
 /// <summary>NATS with its defaults and one JetStream stream in files. It acknowledges a message without waiting for a disk.</summary>
 internal sealed class NatsCluster(string parentFolder) : BrokerCluster(parentFolder)
 {
+    public const string Row = "nats";
+
     private const string Subject = "bench";
 
     private NatsJSContext? _streams;
 
-    public override async Task Start(int clients)
+    public override async Task Start(int clients, Dictionary<string, Func<TimeSpan, Task<double>>> rows)
     {
         var (ports, routes) = (FreePorts.Take(Nodes), Array.ConvertAll(FreePorts.Take(Nodes), static port => $"nats://127.0.0.1:{port}"));
         foreach (var (port, route) in ports.Zip(routes))
@@ -30,9 +32,8 @@ internal sealed class NatsCluster(string parentFolder) : BrokerCluster(parentFol
             return stream.Info.Cluster?.Leader ?? throw new InvalidOperationException("The stream has no leader.");
         });
         _streams = new NatsJSContext(Connect(leader));
+        rows[Row] = time => Rates.OfRecords(clients, Rates.BatchRecords, time, Send);
     }
-
-    public override async Task Send(int client, byte[] value) => (await _streams!.PublishAsync(Subject, value)).EnsureSuccess();
 
     public override async ValueTask DisposeAsync()
     {
@@ -43,4 +44,6 @@ internal sealed class NatsCluster(string parentFolder) : BrokerCluster(parentFol
 
     private static NatsConnection Connect(string port) =>
         new(new NatsOpts { Url = $"nats://127.0.0.1:{port}", RequestReplyMode = NatsRequestReplyMode.Direct });
+
+    private async Task Send(int client, byte[] value) => (await _streams!.PublishAsync(Subject, value)).EnsureSuccess();
 }

@@ -5,6 +5,8 @@ namespace Akka.Smr.Benchmarks.Topics;
 /// <summary>RabbitMQ with its defaults and one quorum queue, which confirms a message once a majority has flushed it.</summary>
 internal sealed class RabbitCluster(string parentFolder) : BrokerCluster(parentFolder)
 {
+    public const string Row = "rabbitmq";
+
     // Debian's script on the path switches to the user of the system's own broker.
     private const string DebianProgram = "/usr/lib/rabbitmq/bin/rabbitmq-server";
     private const string Queue = "bench";
@@ -13,7 +15,7 @@ internal sealed class RabbitCluster(string parentFolder) : BrokerCluster(parentF
     private readonly List<IConnection> _connections = [];
     private readonly List<IChannel> _channels = [];
 
-    public override async Task Start(int clients)
+    public override async Task Start(int clients, Dictionary<string, Func<TimeSpan, Task<double>>> rows)
     {
         var names = FreePorts.Take(1)[0];
         Run(new ProcessLauncher("epmd", ["-address", "127.0.0.1", "-port", $"{names}"]));
@@ -33,10 +35,8 @@ internal sealed class RabbitCluster(string parentFolder) : BrokerCluster(parentF
         // This throws if a node has not joined.
         foreach (var connection in _connections)
             await (await connection.CreateChannelAsync()).QueueDeclarePassiveAsync(Queue);
+        rows[Row] = time => Rates.OfRecords(clients, Rates.BatchRecords, time, Send);
     }
-
-    public override Task Send(int client, byte[] value) =>
-        _channels[client].BasicPublishAsync("", Queue, false, _persistent, value).AsTask();
 
     public override async ValueTask DisposeAsync()
     {
@@ -73,4 +73,7 @@ internal sealed class RabbitCluster(string parentFolder) : BrokerCluster(parentF
         });
         return ports[0];
     }
+
+    private Task Send(int client, byte[] value) =>
+        _channels[client].BasicPublishAsync("", Queue, false, _persistent, value).AsTask();
 }

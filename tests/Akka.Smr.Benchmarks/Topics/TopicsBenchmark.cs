@@ -4,24 +4,25 @@ using Akka.Smr.Benchmarks.Reports;
 namespace Akka.Smr.Benchmarks.Topics;
 
 /// <summary>
-/// Compares topics with groups that do less, with RabbitMQ's quorum queues and with NATS JetStream, each on three nodes. The rows take
-/// turns. Native clients run in the leader's process, and those of Kafka, RabbitMQ and NATS in this one.
+/// Compares topics with groups that do less, with Apache Kafka, RabbitMQ's quorum queues and NATS JetStream, each on three nodes. The rows
+/// take turns. Native clients run in the leader's process, and those of Kafka, RabbitMQ and NATS in this one.
 /// </summary>
 internal static class TopicsBenchmark
 {
     private const string KafkaWrite = "KafkaWrite", KafkaRead = "KafkaRead", KafkaSingle = "KafkaSingle";
-    private const string Rabbit = "rabbitmq", Nats = "nats";
+    private const string Rabbit = RabbitCluster.Row, Nats = NatsCluster.Row;
 
     private static readonly (string Row, string Baseline, double Aim)[] Ratios =
     [
         (nameof(NodeRow.NativeWrite), nameof(NodeRow.TableWrite), 0.7), (KafkaWrite, nameof(NodeRow.TableWrite), 0.7),
         (nameof(NodeRow.NativeSingle), nameof(NodeRow.PlainSingle), 0.5), (KafkaSingle, nameof(NodeRow.PlainSingle), 0.5),
         (nameof(NodeRow.NativeRead), nameof(NodeRow.NativeWrite), 2), (KafkaRead, KafkaWrite, 2), (KafkaWrite, Rabbit, 3),
+        (KafkaWrite, nameof(NodeRow.NativeWrite), 0.85), (KafkaWrite, KafkaCluster.Flushing, 1.5),
     ];
 
     public static async Task Run(string[] words)
     {
-        var options = new Options(words, "clients", "compile", "seconds", "runs", "rivals", "rows", "folder");
+        var options = new Options(words, "clients", "compile", "seconds", "runs", "rivals", "rows", "folder", "kafka-libs", "java");
         var clients = options.Number("clients", 16);
         using var nodes = await Deployment.Start(NodeKind.Topics, options.Folder, 3, TopicsNode.Settings);
         var leader = await nodes.WaitForLeader();
@@ -34,12 +35,9 @@ internal static class TopicsBenchmark
         (rows[KafkaWrite], rows[KafkaRead], rows[KafkaSingle]) = (batched.Write, time => Task.Run(() => batched.Read(time)), single.Write);
 
         await using BrokerCluster rabbit = new RabbitCluster(options.Folder), nats = new NatsCluster(options.Folder);
-        foreach (var name in options.Choices("rivals", [Rabbit, Nats]))
-        {
-            var rival = name == Rabbit ? rabbit : nats;
-            if (await Succeeds(name, () => rival.Start(clients)))
-                rows[name] = time => Rates.OfRecords(clients, Rates.BatchRecords, time, rival.Send);
-        }
+        await using var kafka = new KafkaCluster(options.Folder, options.Text("java") ?? "java", options.Text("kafka-libs"));
+        foreach (var name in options.Choices("rivals", [KafkaCluster.Buffering, Rabbit, Nats]))
+            await Succeeds(name, () => (name == Rabbit ? rabbit : name == Nats ? nats : kafka).Start(clients, rows));
 
         // Round 0 warms the code up. A turn must be long enough to include its own table checkpoints.
         var rates = options.Choices("rows", [.. rows.Keys]).ToDictionary(static name => name, static _ => new List<double>());
