@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Text;
 using System.Globalization;
 using System.Security.Cryptography;
@@ -21,15 +22,20 @@ internal sealed record Token(string User, long Expiry)
     /// <summary>Returns null unless the text is the only spelling of a token. The proof is not checked.</summary>
     public static Token? Parse(string text)
     {
-        if (text.Split('.') is not [var name, var time, var proof] || !Base64Url.IsValid(name)
-            || !Base64Url.IsValid(proof, out var length) || length != HMACSHA256.HashSizeInBytes
+        if (text.Split('.') is not [var name, var time, var signed] || Decode(name) is not { } user
+            || Decode(signed) is not { Length: HMACSHA256.HashSizeInBytes } proof
             || !long.TryParse(time, NumberStyles.None, CultureInfo.InvariantCulture, out var expiry))
             return null;
-        var user = Encoding.UTF8.GetString(Base64Url.DecodeFromChars(name));
-        var token = new Token(user, expiry) { Proof = Base64Url.DecodeFromChars(proof) };
+        var token = new Token(Encoding.UTF8.GetString(user), expiry) { Proof = proof };
         return token.Text == text ? token : null;
     }
 
     /// <summary>Signs the name and the expiry.</summary>
     public byte[] Signature(ReadOnlySpan<byte> key) => HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(Claim));
+
+    private static byte[]? Decode(string text)
+    {
+        var bytes = new byte[text.Length];
+        return Base64Url.DecodeFromChars(text, bytes, out _, out var length) == OperationStatus.Done ? bytes[..length] : null;
+    }
 }
