@@ -11,6 +11,9 @@ internal sealed class TransactionHandler(ListenerContext listener)
     // A producer then finds its coordinator again, and repeats the request. It never concludes that its transaction was aborted.
     private const KafkaError Retry = KafkaError.NotCoordinator;
 
+    // Kafka looks for overdue transactions only every ten seconds, so clients get away with timeouts that are too short.
+    private const int MinTimeoutMs = 5000;
+
     // With these, the state machine tells whether an EndTxn may be older than the open transaction.
     private readonly long _connection = Random.Shared.NextInt64();
     private readonly long _connectedAfter = listener.Topics.Records.KnownIndex;
@@ -34,7 +37,8 @@ internal sealed class TransactionHandler(ListenerContext listener)
             return new(ThrottleMs: 0, (KafkaError)ErrorCode.InvalidTransactionTimeout, -1, -1);
         }
 
-        var command = new InitTransactions { Producer = ProducerOf(id, request.ProducerId, request.Epoch), TimeoutMs = request.TimeoutMs };
+        var timeout = request.TimeoutMs > 0 ? Math.Max(request.TimeoutMs, MinTimeoutMs) : 0;
+        var command = new InitTransactions { Producer = ProducerOf(id, request.ProducerId, request.Epoch), TimeoutMs = timeout };
         var reply = await OrClose(listener.Topics.Execute<TransactionsInitialized>(command), static error => new() { Error = error })
             .ConfigureAwait(false);
         return new(ThrottleMs: 0, For(header, reply.Error), reply.Producer?.Id ?? -1, (short)(reply.Producer?.Epoch ?? -1));

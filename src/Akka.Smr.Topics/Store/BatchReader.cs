@@ -29,7 +29,7 @@ internal sealed class BatchReader(TopicTables tables)
             if (fetched.Error != ErrorCode.None || position.Offset >= fetched.EndFor(position) || (left <= 0 && !mayExceed))
                 continue;
 
-            left -= Fill(fetched, partition!, position, position.MaxBytes > 0 ? Math.Min(position.MaxBytes, left) : left, mayExceed);
+            left -= Fill(fetched, partition!, position, left, mayExceed);
             mayExceed &= fetched.Batches.Count == 0;
             if (position.Isolation != Isolation.Filtered)
                 fetched.Epoch = LeaderEpochs.Current((head ??= tables.Head).ForkedAtMs);
@@ -94,11 +94,14 @@ internal sealed class BatchReader(TopicTables tables)
     }
 
     /// <summary>Adds a partition's batches. Returns the size of all that it has examined, which bounds what the query reads.</summary>
-    private long Fill(FetchedPartition fetched, Partition partition, PartitionPosition position, long room, bool mayExceed)
+    private long Fill(FetchedPartition fetched, Partition partition, PartitionPosition position, long left, bool mayExceed)
     {
         var (isFiltered, aborted, examined) = (position.Isolation == Isolation.Filtered, new AbortedLookup(tables, partition), 0L);
         var end = isFiltered ? Math.Min(fetched.End, partition.CommittedEnd) : fetched.EndFor(position);
         var (from, listed) = (Math.Max(position.Offset, position.SkipTo), new HashSet<long>());
+
+        // As in Kafka, the partition's own limit counts only the batches.
+        var room = position.MaxBytes > 0 ? Math.Min(position.MaxBytes, left) : left;
         do
         {
             var batches = from < end ? tables.BatchesFrom(partition, from, MaxRows, Math.Max(room, 1)) : [];
@@ -110,7 +113,8 @@ internal sealed class BatchReader(TopicTables tables)
                 examined += size;
                 if (isFiltered && aborted.IsHidden(batch.Header))
                     continue;
-                if ((room -= size) < 0 && !(mayExceed && fetched.Batches.Count == 0))
+                (room, left) = (room - batch.Data.Length, left - size);
+                if (Math.Min(room, left) < 0 && !(mayExceed && fetched.Batches.Count == 0))
                     return examined;
                 fetched.Batches.Add(UnsafeByteOperations.UnsafeWrap(batch.Data));
                 if (transaction is not null && listed.Add(transaction.FirstOffset))
