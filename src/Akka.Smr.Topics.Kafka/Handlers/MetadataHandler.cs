@@ -18,10 +18,15 @@ internal sealed class MetadataHandler(ListenerContext listener)
     /// group's coordinator, send_offsets_to_transaction waits for it without a timeout. So these clients get the leader's address for each
     /// unreachable member. Earlier versions would confuse two brokers with one address.
     /// </summary>
-    public void Identify(string software, string version) => _needsAllBrokers =
-        (software.Contains("rdkafka", StringComparison.Ordinal) || software.StartsWith("confluent-kafka", StringComparison.Ordinal))
-        && version.Split('-', 8).Select(static part => Version.TryParse(part, out var parsed) ? parsed : null).OfType<Version>()
-            .LastOrDefault() >= new Version(2, 10);
+    public void Identify(string software, string version)
+    {
+        // Bindings put librdkafka's version last. Streamiz reports only its own.
+        var last = version.Split('-', 8).Select(static part => Version.TryParse(part, out var parsed) ? parsed : null)
+            .OfType<Version>().LastOrDefault();
+        var isLibrdkafka = software.Contains("rdkafka", StringComparison.Ordinal)
+            || software.StartsWith("confluent-kafka", StringComparison.Ordinal);
+        _needsAllBrokers = (isLibrdkafka && last >= new Version(2, 10)) || (software == "streamiz-dotnet" && last >= new Version(1, 8));
+    }
 
     public async Task<MetadataResponse> Describe(MetadataRequest request, RequestHeader header)
     {
