@@ -1,11 +1,13 @@
 using Akka.Actor;
 using Akka.Smr.Coordination;
+using Akka.Smr.Coordination.Clients;
 using Akka.Smr.Coordination.Keys;
 using Akka.Smr.Coordination.Tests.Nemesis;
 using Akka.Smr.Product.Simulation.Oracle;
 using Akka.Smr.Product.Simulation.Workloads.Lists;
 using Xunit.Sdk;
 using LeaseOptions = Akka.Smr.Coordination.Sessions.SessionOptions;
+using PutResponse = Akka.Smr.Coordination.Protos.PutResponse;
 using Store = Akka.Smr.Coordination.Coordination;
 
 namespace Akka.Smr.Product.Simulation.Workloads.Locks;
@@ -18,6 +20,7 @@ internal sealed class LockWorkload : ListWorkload
     private const string Prefix = "list/";
     private const string LockName = "lock";
     private const int MaxSessions = 3;
+    private const int LargePutAt = 40;
 
     private static readonly LeaseOptions Lease = new() { TimeToLive = TimeSpan.FromSeconds(2) };
 
@@ -25,6 +28,7 @@ internal sealed class LockWorkload : ListWorkload
     private readonly GuardedStorage _storage = new();
     private readonly List<(long Token, LockHolderHistory Holders)> _holders = [];
     private readonly List<(Host Host, int Starts)> _sessions = [];
+    private int _operations;
 
     public LockWorkload(IRun run)
         : base(run, listsPerPart: 4, new Part("coordination")) => _watches = new StoreWatches(Clients, "", Prefix);
@@ -48,6 +52,8 @@ internal sealed class LockWorkload : ListWorkload
         _sessions.RemoveAll(static session => session.Host.Starts != session.Starts || session.Host.Node.State == NodeState.Down);
         if (_sessions.Count < MaxSessions && Random.Chance(0.5))
             Clients.Watch(UseSession(host));
+        if (++_operations == LargePutAt)
+            Clients.Watch(Try(() => PutLargeValue(Store.Get(host.System))));
         if (Links.TakeTurn() is { } client)
             Clients.Watch(Try(() => HoldWhileCutOff(client)));
         if (Random.Chance(0.05))
@@ -155,6 +161,17 @@ internal sealed class LockWorkload : ListWorkload
             return new Answer(SmrOutcome.Failed);
         _watches.HistoryOf(result.Revision)?.Revisions.Wrote(result.Revision, changes.Select(static one => (one.Key, one.Next.Text)));
         return new Answer(SmrOutcome.Done, [.. changes.Select(static one => one.Next.ToArray())]);
+    }
+
+    /// <summary>Writes a value in parts, as etcd's API does. The watch of all keys must receive it whole.</summary>
+    private async Task<Answer> PutLargeValue(Store store)
+    {
+        var value = string.Join(' ', Enumerable.Range(100_000, (store.Store.MaxEntryBytes / 7) + 1));
+        var put = await store.Store.ExecuteAnySize<PutResponse>(KeyOperation.Put("large", value).Request.RequestPut);
+        _watches.HistoryOf(put.Header.Revision)?.Revisions.Wrote(put.Header.Revision, [("large", value)]);
+        Run.Count("large value");
+        await store.Keys.Delete(KeyRange.One("large"));
+        return Answer.None;
     }
 
     /// <summary>Compacts revisions that the checker knows in full, but that a watch may not have received yet.</summary>
