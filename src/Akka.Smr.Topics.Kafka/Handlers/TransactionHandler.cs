@@ -29,6 +29,9 @@ internal sealed class TransactionHandler(ListenerContext listener)
             return new(ThrottleMs: 0, KafkaError.None, idempotent.Id, Epoch: 0);
         }
 
+        // kafka-go sends zero for a producer that has no id yet. No producer is ever given that id.
+        if (request.ProducerId == 0)
+            request = request with { ProducerId = -1, Epoch = -1 };
         if (listener.Settings.MaxTransactionTimeout.TotalMilliseconds is var limit && request.TimeoutMs > limit)
         {
             listener.Warn(

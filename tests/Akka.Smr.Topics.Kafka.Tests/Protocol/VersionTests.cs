@@ -73,5 +73,12 @@ public sealed class VersionTests(KafkaNode node) : IClassFixture<KafkaNode>, IDi
             [KafkaError.ElectionNotNeeded, KafkaError.UnknownTopicOrPartition], elected.Topics.Flatten(static (_, one) => one.Error));
     }
 
+    [Fact]
+    public void Transactional_producer_that_sends_the_id_zero_is_new()
+    {
+        var request = new InitProducerIdRequest("zero", 6000, ProducerId: 0, Epoch: 0);
+        Assert.Equal(KafkaError.None, _client.Ask<InitProducerIdResponse>(request).Error);
+    }
+
     public void Dispose() => _client.Dispose();
 }
