@@ -10,7 +10,7 @@ public static class ValidatorHostingExtensions
 {
     /// <summary>
     /// Runs a validator, with the health check <c>akka.smr.GROUP.validator</c> under the tag <c>ready</c>. The check is degraded while a
-    /// validator is missing or accused, and unhealthy while this one cannot serve requests.
+    /// validator is missing or accused or its ledger has a warning, and unhealthy while this one cannot serve requests.
     /// </summary>
     /// <typeparam name="TMachine">The state machine. Its constructor can take services.</typeparam>
     public static AkkaConfigurationBuilder WithValidator<TMachine>(
@@ -29,15 +29,15 @@ public static class ValidatorHostingExtensions
         return builder.AddHocon(Validator.Config, HoconAddMode.Prepend)
             .WithActors(async (system, _) => validator = await start(system, options).ConfigureAwait(false))
             .WithHealthCheck(
-                $"akka.smr.{options.Genesis?.Name}.validator", (_, _, _) => Task.FromResult(HealthOf(validator?.Status)),
+                $"akka.smr.{options.Genesis?.Name}.validator", (_, _, _) => Task.FromResult(HealthOf(validator)),
                 tags: ["akka", "smr", "ready"]);
     }
 
-    internal static HealthCheckResult HealthOf(ValidatorStatus? status) => status switch
+    internal static HealthCheckResult HealthOf(Validator? validator) => validator?.Status switch
     {
         null => HealthCheckResult.Unhealthy("It is starting."),
         { Problem: { } problem } => HealthCheckResult.Unhealthy(problem),
-        { Warning: { } warning } => HealthCheckResult.Degraded(warning),
-        _ => HealthCheckResult.Healthy($"It has {status.Height} blocks."),
+        _ when validator.Warnings is { } warnings => HealthCheckResult.Degraded(warnings),
+        var status => HealthCheckResult.Healthy($"It has {status.Height} blocks."),
     };
 }

@@ -54,6 +54,9 @@ public sealed class Validator
     /// <remarks>Events and answers wait until a quorum has had the same results. The state itself is not compared.</remarks>
     public SmrClient Replica => _smr.Client(_group);
 
+    /// <summary>The warnings of this validator and of its ledger; null if there are none.</summary>
+    internal string? Warnings => PackageWarnings.Of(_smr.System).About(_group);
+
     /// <summary>Creates a validator's key in its data folder, unless it is there already. Returns the public key for the roster.</summary>
     /// <exception cref="IOException">The folder cannot be written, or belongs to another validator.</exception>
     public static VerifyingKey CreateKey(string dataFolder, string name) => new ValidatorFolder(dataFolder).CreateKey(name);

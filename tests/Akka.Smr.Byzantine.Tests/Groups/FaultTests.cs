@@ -106,7 +106,7 @@ public sealed class FaultTests
         group.AwaitAgreement(group.Names);
         var evidence = Assert.Single(group.Await(group.Client().Status())[1].Evidence);
         Assert.Equal("v0", ValidatorEvidence.Verify(evidence.ToJson(), Genesis.Parse(group.Genesis.ToJson())).Key.Name);
-        Assert.Equal(HealthStatus.Degraded, ValidatorHostingExtensions.HealthOf(group["v1"].Status).Status);
+        Assert.Equal(HealthStatus.Degraded, ValidatorHostingExtensions.HealthOf(group["v1"]).Status);
     });
 
     [Fact]
@@ -214,7 +214,7 @@ public sealed class FaultTests
         var waiting = group.Client().Execute<long>(new Add(1));
         group.RunFor(10);
         Assert.Contains("storage has failed", group["v1"].Status.Problem);
-        Assert.Contains("needs 3 of the 4", ValidatorHostingExtensions.HealthOf(group["v2"].Status).Description);
+        Assert.Contains("needs 3 of the 4", ValidatorHostingExtensions.HealthOf(group["v2"]).Description);
         group.Restart("v1");
         Assert.Equal(1, group.Await(waiting).ValueOrThrow());
     });

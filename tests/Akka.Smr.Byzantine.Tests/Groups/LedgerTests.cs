@@ -53,7 +53,11 @@ public sealed class LedgerTests
     {
         var witness = new ModelWitness("x", Members);
         var (policy, ledger) = (LedgerPolicy.Parse($"{Policy}{witness.PolicyLine}"), group.Client().AsLedger());
+        witness.IsDown = true;
         group.Names.ForEach(name => Start(group, name, policy, witness));
+        group.RunFor(12);
+        Assert.Contains("The witness x", ValidatorHostingExtensions.HealthOf(group["v0"]).Description);
+        witness.IsDown = false;
         var first = group.Await(ledger.Append("a"u8.ToArray()));
         group.Names.ForEach(name => Start(group, name, policy, witness));
         var second = group.Await(ledger.Append("b"u8.ToArray()));
