@@ -29,7 +29,7 @@ internal sealed class PublicLedgerRoute(string name)
         try
         {
             await (ReplicatedLedgers.Get(http.RequestServices.GetRequiredService<ActorSystem>()).Find(name) is { } ledger
-                ? Admit(_requests, http, () => Respond(ledger.Resources(isLocal: true, http.RequestAborted), http))
+                ? Admit(_requests, http, () => Respond(ledger, http))
                 : Refuse(http, $"This node has not started the ledger {name}.")).ConfigureAwait(false);
         }
         catch (AkkaException)
@@ -43,6 +43,7 @@ internal sealed class PublicLedgerRoute(string name)
     {
         if (!slots.Writer.TryWrite(true))
         {
+            http.Response.Headers.RetryAfter = "1";
             await Refuse(http, "This node serves too many readers. Try again, or ask another member.").ConfigureAwait(false);
             return;
         }
@@ -60,7 +61,7 @@ internal sealed class PublicLedgerRoute(string name)
     private static Task Refuse(HttpContext http, string text)
     {
         var headers = http.Response.Headers;
-        (headers.CacheControl, headers.RetryAfter, headers.ETag) = ("no-store", "1", default);
+        (headers.CacheControl, headers.ETag) = ("no-store", default);
         return Results.Text(text, statusCode: StatusCodes.Status503ServiceUnavailable).ExecuteAsync(http);
     }
 
@@ -74,10 +75,21 @@ internal sealed class PublicLedgerRoute(string name)
         return http.Request.GetTypedHeaders().IfNoneMatch.Any(known => known.Compare(tag, useStrongComparison: false));
     }
 
-    private async Task Respond(ResourceReader reader, HttpContext http)
+    private async Task Respond(LedgerClient ledger, HttpContext http)
     {
         var path = (string?)http.Request.RouteValues["path"] ?? "";
+        var reader = ledger.Resources(isLocal: true, http.RequestAborted);
+        if (ResourceReader.IsCheckpoint(path))
+            await ledger.Pending.Wait(await Query(reader.Head, http).ConfigureAwait(false)).ConfigureAwait(false);
         var page = await Open(reader, path, http).ConfigureAwait(false);
+
+        // A member that restarts without a majority applies nothing after its snapshot. A verifier would report 404 as a mismatch.
+        if (page is null && (await Query(reader.Head, http).ConfigureAwait(false)).Round is null)
+        {
+            await Refuse(http, "This member's copy of the ledger is still empty. Try again, or ask another member.").ConfigureAwait(false);
+            return;
+        }
+
         if (await Query(() => reader.SuccessorOf(path), http).ConfigureAwait(false) is { } successor)
         {
             // A relative link stays right behind a proxy that changes the prefix.

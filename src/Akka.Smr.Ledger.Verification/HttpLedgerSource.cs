@@ -5,10 +5,12 @@ using Akka.Smr.Ledger.Verification.Formats;
 namespace Akka.Smr.Ledger.Verification;
 
 /// <summary>Reads a ledger over HTTP, from a member or from a static copy in the layout of c2sp.org/tlog-tiles.</summary>
-/// <param name="http">The client. Its timeout also covers the body of each response.</param>
+/// <param name="http">The client. Its timeout also covers the body of each response, and the retries at a busy server.</param>
 /// <param name="url">The ledger's URL, to which <c>/checkpoint</c> is appended.</param>
 public sealed class HttpLedgerSource(HttpClient http, Uri url) : ILedgerSource
 {
+    private const int MaxRetries = 10;
+
     /// <inheritdoc />
     /// <exception cref="HttpRequestException">The request failed.</exception>
     public async Task<byte[]?> Fetch(string path, int maxBytes, CancellationToken cancellationToken = default)
@@ -16,7 +18,7 @@ public sealed class HttpLedgerSource(HttpClient http, Uri url) : ILedgerSource
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         timeout.CancelAfter(http.Timeout);
         var resource = new Uri($"{url.GetLeftPart(UriPartial.Path).TrimEnd('/')}/{path}{url.Query}");
-        using var response = await http.GetAsync(resource, HttpCompletionOption.ResponseHeadersRead, timeout.Token).ConfigureAwait(false);
+        using var response = await Get(resource, timeout.Token).ConfigureAwait(false);
 
         // An object store answers 403 for a missing file if the reader may not list its files.
         if (response.StatusCode == HttpStatusCode.NotFound
@@ -43,6 +45,20 @@ public sealed class HttpLedgerSource(HttpClient http, Uri url) : ILedgerSource
         catch (InvalidDataException)
         {
             throw new LedgerVerificationException(LedgerFailure.Malformed, $"{path} is malformed: its gzip encoding is corrupt.");
+        }
+    }
+
+    // An audit reads thousands of files, and would have to start again if a busy server refused one.
+    private async Task<HttpResponseMessage> Get(Uri resource, CancellationToken cancellation)
+    {
+        for (var retries = 0; ; retries++)
+        {
+            var response = await http.GetAsync(resource, HttpCompletionOption.ResponseHeadersRead, cancellation).ConfigureAwait(false);
+            if (retries == MaxRetries || response.StatusCode is not (HttpStatusCode.ServiceUnavailable or HttpStatusCode.TooManyRequests)
+                || response.Headers.RetryAfter?.Delta is not { TotalSeconds: <= 5 } delay)
+                return response;
+            response.Dispose();
+            await Task.Delay(delay, cancellation).ConfigureAwait(false);
         }
     }
 }

@@ -27,12 +27,15 @@ public sealed class LedgerClient : ILedgerSource
         ArgumentNullException.ThrowIfNull(transport);
         Calls = new LedgerCalls(system, transport);
         (_appends, _proofs, _endorsements) = (new AppendBatcher(Calls), new ProofBatcher(Calls), new EndorsementCollector(Calls));
+        Pending = new PendingCheckpoint(Calls);
     }
 
     /// <summary>The name of the ledger and of its group.</summary>
     public string Name => Calls.Transport.Group;
 
     internal LedgerCalls Calls { get; }
+
+    internal PendingCheckpoint Pending { get; }
 
     /// <summary>Appends an entry, and completes when a signed checkpoint covers it.</summary>
     /// <exception cref="ArgumentException">The entry is too large, or reserved; see <see cref="LedgerEntry"/>.</exception>

@@ -38,12 +38,16 @@ public sealed class LedgerWitness
         if (parts.Length > 2 || parts[0].Split('+', 3) is not [var name, _, var encoded])
             throw format.Error("a witness line must have a key of the form name+id+base64, and then the witness's URL");
         if (format.Base64(encoded, "the last part of a witness's key") is not [var type, .. var material] || (type, material.Length) is not
-            ((NoteKey.Ed25519Cosignature, Ed25519KeyBytes) or (NoteKey.MLDsa44, PostQuantumCosignature.PublicKeyBytes)))
-            throw format.Error("a witness's key must be a cosignature key of type 4 (Ed25519) or 6 (ML-DSA-44). Ask its operator for that");
+            ((NoteKey.Ed25519 or NoteKey.Ed25519Cosignature, Ed25519KeyBytes) or (NoteKey.MLDsa44, PostQuantumCosignature.PublicKeyBytes)))
+            throw format.Error("a witness's key must be of type 1 or 4 (Ed25519), or 6 (ML-DSA-44). Ask its operator for that");
         if (parts is [_, var url] && !IsPlainUrl(url))
             throw format.Error("a witness's URL must be an http or https URL in ASCII, without a user, a query or a fragment");
-        var key = NoteKey.OfPublic(name, type, material);
-        return $"{key}" == parts[0] ? new LedgerWitness(key, parts.ElementAtOrDefault(1)) : throw NoteKey.WrongId();
+        if ($"{NoteKey.OfPublic(name, type, material)}" != parts[0])
+            throw NoteKey.WrongId();
+
+        // Some operators publish the key as a plain Ed25519 key. Its cosignatures still have the id of type 4.
+        var key = NoteKey.OfPublic(name, type == NoteKey.Ed25519 ? NoteKey.Ed25519Cosignature : type, material);
+        return new LedgerWitness(key, parts.ElementAtOrDefault(1));
     }
 
     /// <summary>Returns this witness's signature line in a checkpoint; null unless it is valid.</summary>

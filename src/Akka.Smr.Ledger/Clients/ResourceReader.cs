@@ -18,6 +18,10 @@ internal sealed class ResourceReader(TreeReader tree)
 {
     public static bool HasOrigin(string path) => LedgerPaths.Split(path).OriginId.Length > 0;
 
+    public static bool IsCheckpoint(string path) => LedgerPaths.Split(path).Resource == LedgerPaths.Checkpoint;
+
+    public async Task<Head> Head() => (await tree.Latest<Head>(new GetHead()).ConfigureAwait(false))!;
+
     /// <summary>Returns a whole resource; null if it does not exist.</summary>
     public async Task<byte[]?> Fetch(string path)
     {
@@ -72,8 +76,6 @@ internal sealed class ResourceReader(TreeReader tree)
     private static long EndOf(Tile tile) => tile.NodeAt(tile.Width - 1).End;
 
     private static ResourcePage? Encode(object? text) => text is null ? null : new ResourcePage(Encoding.UTF8.GetBytes($"{text}"));
-
-    private async Task<Head> Head() => (await tree.Latest<Head>(new GetHead()).ConfigureAwait(false))!;
 
     private async Task<ResourcePage> Entries(string originId, long start, long end)
     {

@@ -58,6 +58,8 @@ internal sealed class Signer(LedgerCalls calls, bool keepsOrigin)
 
         _memory.OnSigning(head.Origin, new TreeHead { Size = round.Size, Root = round.Root });
         var checkpoint = LedgerCheckpoint.Unsigned(head.Origin, round.Size, round.Root.Span);
+
+        // The keys sign in order, so every checkpoint has a key that all members list first.
         foreach (var key in keys.Where(key => round.Signatures.All(signature => signature.Key != key.Name)))
         {
             var signature = new SignatureLines { Key = key.Name, Lines = key.SignatureLines(checkpoint) };

@@ -1,3 +1,4 @@
+using System.Text;
 using Akka.Smr.Ledger.Hosting;
 using Akka.Smr.Ledger.Verification;
 using Microsoft.AspNetCore.Http;
@@ -37,12 +38,40 @@ public sealed class PublicReadTests
         Assert.Equal(200, Get(ledger, "tile/0/000.p/2", http => http.Request.Headers.IfNoneMatch = $"\"{ended.OriginId}\"").StatusCode);
         Assert.ThrowsAny<Actor.AkkaException>(() => ledger.Await(ledger["n1"].Fetch("checkpoint", int.MaxValue)));
 
+        ledger.Restart("n1");
+        ledger.RunFor(15);
+        Assert.Equal((503, "no-store", ""), Summary("checkpoint"));
+
         (int, string, string) Summary(string path)
         {
             var response = Get(ledger, path);
             return (response.StatusCode, $"{response.Headers.CacheControl}", $"{response.Headers.Link}");
         }
     });
+
+    [Fact]
+    public void Reader_waits_for_a_checkpoint_that_is_being_signed_but_only_once_if_it_is_stuck() => Run(
+        ledger =>
+        {
+            var (witness, size) = (ledger.Witnesses[0], ledger.Append("a").Checkpoint.Size);
+            var submitted = new TaskCompletionSource();
+            ledger.RunFor(3);
+            witness.KnowsOrigin = _ => submitted.TrySetResult();
+            _ = ledger.Client.Append(Bytes("b"));
+            ledger.Await(submitted.Task);
+            Assert.Equal(size + 1, ServedSize());
+
+            ledger.Await(ledger.Client.AppendWithoutProof(Bytes("refused by the witness")));
+            ledger.RunFor(1);
+            Assert.Equal(size + 1, ServedSize());
+            var start = ledger.World.Now;
+            Assert.Equal(size + 1, ServedSize());
+            Assert.InRange((ledger.World.Now - start).TotalSeconds, 0, 0.1);
+
+            long ServedSize() =>
+                LedgerCheckpoint.Parse(Encoding.UTF8.GetString(((MemoryStream)Get(ledger, "checkpoint").Body).ToArray())).Size;
+        },
+        static ledger => ledger.Policy = ledger.Policy.With(ledger.Witnesses[0]));
 
     [Fact]
     public void Stalled_readers_of_a_bundle_hold_one_page_each_and_are_limited() => Run(ledger =>
@@ -58,7 +87,7 @@ public sealed class PublicReadTests
         }
 
         var refused = Get(ledger, Bundle);
-        Assert.Equal((503, "no-store"), (refused.StatusCode, $"{refused.Headers.CacheControl}"));
+        Assert.Equal((503, "no-store", "1"), (refused.StatusCode, $"{refused.Headers.CacheControl}", $"{refused.Headers.RetryAfter}"));
         Assert.Equal(200, Get(ledger, "checkpoint").StatusCode);
         ledger.World.After(TimeSpan.Zero, "resume", readers[0].Resumed.SetResult);
         ledger.RunFor(1);

@@ -179,6 +179,28 @@ public sealed class WitnessTests
         Assert.Equal(["kept", "new"], ledger.Entries());
     });
 
+    [Fact]
+    public void Key_that_all_members_list_first_satisfies_a_witness_that_knows_no_other() => Run(
+        static ledger =>
+        {
+            Assert.All(Members, name =>
+            {
+                ledger.Kill(name);
+                ledger.RunFor(5);
+                Assert.True(Key("log").PublicKey.HasSigned(ledger.Append(name).Checkpoint));
+                ledger.Restart(name);
+            });
+            ledger.Witnesses[0].Alter = static response => response.Status == 403 ? null : response;
+            Assert.All(Members, name => ledger.Append(name, name));
+            Assert.All(Members, name => Assert.Null(ledger.WarningOf(name)));
+        },
+        static ledger =>
+        {
+            ledger.Witnesses[0] = new ModelWitness("x", [Key("log").PublicKey]);
+            ledger.Policy = PolicyOf("n1 n2 n3 log", quorum: 3).With(ledger.Witnesses[0]);
+            Array.ForEach(Members, name => ledger.Keys[name] = [Key("log"), Key(name)]);
+        });
+
     private static void RunWitnessed(Action<LedgerWorld> script) =>
         Run(script, static ledger => ledger.Policy = ledger.Policy.With(ledger.Witnesses));
 }

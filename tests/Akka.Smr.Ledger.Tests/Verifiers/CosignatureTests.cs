@@ -44,13 +44,22 @@ public sealed class CosignatureTests
     }
 
     [Fact]
+    public void Both_published_forms_of_a_witness_key_give_the_same_policy()
+    {
+        const string Line = "witness transparency.dev/DEV:witness-little-garden";
+        Assert.Equal(
+            $"{Plain}witnesses 1\n{Line}+d8042a87+BCtusOxINQNUTN5Oj8HObRkh2yHf/MwYaGX4CPdiVEPM\n",
+            $"{LedgerPolicy.Parse($"{Plain}{Line}+4b7fca75+AStusOxINQNUTN5Oj8HObRkh2yHf/MwYaGX4CPdiVEPM")}");
+    }
+
+    [Fact]
     public void Mistaken_witness_lines_are_refused()
     {
         Refuses("witnesses 1", "no witness line");
         Refuses($"{_x.PolicyLine}witnesses 2", "from 1 to 1");
         Refuses($"{_x.PolicyLine}{_x.PolicyLine}", "same name or key");
         Refuses(new ModelWitness("n1", []).PolicyLine, "same name or key");
-        Refuses($"witness {Key("x").PublicKey}", "type 4");
+        Refuses("witness x+00000000+AgAA", "type 1 or 4");
         Refuses(_x.PolicyLine.Replace(" x+", " renamed+", StringComparison.Ordinal), "its id");
         Refuses(_x.PolicyLine.Replace("http://", "http://user:secret@", StringComparison.Ordinal), "without a user");
 

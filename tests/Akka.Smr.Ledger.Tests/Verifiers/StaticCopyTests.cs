@@ -48,6 +48,23 @@ public sealed class StaticCopyTests
         await FailsAsync(LedgerFailure.Mismatch, new LedgerVerifier(Policy).Advance(source), "Retry");
     }
 
+    [Fact]
+    public async Task Request_that_a_busy_server_refuses_is_retried_ten_times()
+    {
+        using var http = new HttpClient(new BusyServer(refusals: 21));
+        var source = new HttpLedgerSource(http, new Uri("http://127.0.0.1"));
+        await Assert.ThrowsAsync<HttpRequestException>(() => source.Fetch("checkpoint", 1));
+        Assert.NotNull(await source.Fetch("checkpoint", 1));
+    }
+
+    private sealed class BusyServer(int refusals) : HttpMessageHandler
+    {
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
+            Task.FromResult(refusals-- > 0
+                ? new HttpResponseMessage(HttpStatusCode.ServiceUnavailable) { Headers = { RetryAfter = new(TimeSpan.Zero) } }
+                : new HttpResponseMessage());
+    }
+
     private sealed class ObjectStore(FolderLedgerSource files) : HttpMessageHandler
     {
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
