@@ -34,11 +34,11 @@ internal sealed class MetadataHandler(ListenerContext listener)
         var names = header.Version == 0 && request.Topics is [] ? null : request.Topics?.Select(static one => one.Name).Distinct().ToList();
         var listing = names is null ? listener.Topics.Topics() : listener.Topics.Topics(names);
         var known = (await listing.ConfigureAwait(false)).ToDictionary(static topic => topic.Name, StringComparer.Ordinal);
-        var head = header.Version >= 7 ? await listener.Topics.Query<TopicDetails>(new DescribeTopic()).ConfigureAwait(false) : new();
         var brokers = await listener.Brokers.Read().ConfigureAwait(false);
+
+        // The leader changes within an epoch. Once it knows an epoch, librdkafka 2.4 to 2.6 accepts another leader only with a higher one.
         var first = new MetadataPartition(
-            KafkaError.None, 0, brokers.Leader.Id, LeaderEpochs.Current(head.ForkedAtMs), [.. brokers.Replicas], [.. brokers.InSync],
-            Offline: []);
+            KafkaError.None, 0, brokers.Leader.Id, LeaderEpoch: -1, [.. brokers.Replicas], [.. brokers.InSync], Offline: []);
         var topics = await (names ?? [.. known.Keys]).InTurn(async name =>
         {
             var error = known.TryGetValue(name, out var topic) ? KafkaError.None

@@ -8,7 +8,7 @@ internal static class LeaderEpochs
 {
     private const long Year2020Ms = 1_577_836_800_000;
 
-    /// <summary>Follows the clock, because clients ignore metadata with a lower epoch, even from a second restore of one backup.</summary>
+    /// <summary>Follows the clock, because clients order positions by epoch, even across a second restore of one backup.</summary>
     public static int Current(long forkedAtMs) =>
         forkedAtMs == 0 ? 0 : (int)Math.Clamp((forkedAtMs - Year2020Ms) / TimeSpan.MillisecondsPerSecond, 1, int.MaxValue);
 }

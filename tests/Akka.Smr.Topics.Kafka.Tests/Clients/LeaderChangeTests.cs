@@ -1,3 +1,4 @@
+using Akka.Smr.Topics.Kafka.Messages;
 using Akka.Smr.Topics.Kafka.Tests.Support;
 using Akka.Smr.Topics.Kafka.Wire;
 using Xunit;
@@ -24,6 +25,10 @@ public sealed class LeaderChangeTests
                 await Polling.Until("a transfer", () => first.Gateway.Group.TransferLeadership($"n{next}"), static done => done.IsDone);
                 await Polling.Until("the new leader", () => admin.GetMetadata(TimeLimit).Topics[0].Partitions[0].Leader == next);
             }
+
+            // Some clients follow a new leader only if its epoch is higher or unknown.
+            await Polling.Until("an unknown leader epoch", () => TryAsk<MetadataResponse>(first, new MetadataRequest(null))
+                is { Topics: [{ Partitions: [{ LeaderEpoch: -1 }] }] });
         });
     }
 
@@ -68,6 +73,21 @@ public sealed class LeaderChangeTests
         Assert.DoesNotContain((await first.Gateway.Retry(() => older.Describe(new([]), header), default)).Brokers, one => one.Id == 2);
 
         static Task Serving(KafkaNode node) => node.Gateway.Retry(() => node.Gateway.Topics(), default).WaitAsync(TimeLimit);
+    }
+
+    /// <summary>Returns null if the listener closes the connection, as it does during an election.</summary>
+    private static T? TryAsk<T>(KafkaNode node, object request)
+        where T : class
+    {
+        using var client = new RawClient(node.Server);
+        try
+        {
+            return client.Ask<T>(request);
+        }
+        catch (IOException)
+        {
+            return null;
+        }
     }
 
     private static async Task AssertOrderDuring(KafkaNode first, KafkaNode second, string setting, Func<Task> change)
