@@ -56,6 +56,9 @@ internal sealed class BrokerDirectory(ActorSystem system, TopicsGateway topics, 
                 : null;
     }
 
+    /// <summary>Returns true if clients are directed to this listener.</summary>
+    public async Task<bool> IsCoordinator() => (await Read().ConfigureAwait(false)).Leader is var leader && leader == At(leader.Id, own);
+
     private static BrokerAddress At(int id, Uri url) => new(id, url.IdnHost, url.Port);
 
     private static int HashOf(string name) => BinaryPrimitives.ReadInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(name))) >>> 3;

@@ -138,12 +138,17 @@ internal sealed class GroupHandler(ListenerContext listener, string host, Cancel
         return new(KafkaError.None, ThrottleMs: 0, request.Topics.Answer((one, i) => new PartitionError(one, (KafkaError)errors[i])));
     }
 
+    /// <summary>As in Kafka, only the coordinator lists a group, because clients concatenate the lists of all brokers.</summary>
     public async Task<ListGroupsResponse> List(ListGroupsRequest request)
     {
         // The phases have Kafka's names.
         var states = request.States.ToHashSet(StringComparer.OrdinalIgnoreCase);
         var groups = (await Topics.Consumers.List().ConfigureAwait(false))
             .Select(static group => new ListedGroup(group.Group, group.ProtocolType, group.Phase.ToString()));
+
+        // The query waits for an election, so it precedes the list of brokers.
+        if (!await listener.Brokers.IsCoordinator().ConfigureAwait(false))
+            groups = [];
         return new(ThrottleMs: 0, KafkaError.None, [.. groups.Where(group => states.Count == 0 || states.Contains(group.State))]);
     }
 

@@ -29,6 +29,9 @@ public sealed class LeaderChangeTests
             // Some clients follow a new leader only if its epoch is higher or unknown.
             await Polling.Until("an unknown leader epoch", () => TryAsk<MetadataResponse>(first, new MetadataRequest(null))
                 is { Topics: [{ Partitions: [{ LeaderEpoch: -1 }] }] });
+            await Polling.Until("the group in one broker's list", () => GroupsAt(first) + GroupsAt(second) == 1);
+
+            static int? GroupsAt(KafkaNode node) => TryAsk<ListGroupsResponse>(node, new ListGroupsRequest([]))?.Groups.Length;
         });
     }
 
