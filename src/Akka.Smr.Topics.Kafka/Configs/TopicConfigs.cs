@@ -89,10 +89,10 @@ internal sealed class TopicConfigs(int maxMessageBytes, int commitQuorum)
         };
     }
 
-    public AppendRules RulesOf(Dictionary<string, string> own)
+    public static AppendRules RulesOf(Dictionary<string, string> own)
     {
         var rules = new AppendRules { UsesAppendTime = own.GetValueOrDefault(TimestampType) == "LogAppendTime" };
-        if (NumberIn(own, MaxBytes) is { } limit && limit != maxMessageBytes)
+        if (NumberIn(own, MaxBytes) is { } limit)
             rules.MaxBatchBytes = (int)limit;
         if (Array.IndexOf(Codecs, own.GetValueOrDefault(Compression)) is >= 0 and var codec)
             rules.Codec = codec;
@@ -120,7 +120,7 @@ internal sealed class TopicConfigs(int maxMessageBytes, int commitQuorum)
             if (value.Length > MaxValueLength || !System.Text.Ascii.IsValid(value) || !setting.Accepts(value))
                 return $"Cannot set {name} to [{value}]: it must be {setting.Rule}.";
             own[name] = value;
-            if (!hasAdministration && RulesOf(own).CalculateSize() > 0)
+            if (!hasAdministration && NeedsAdministration(RulesOf(own)))
                 return $"Cannot set {name} to [{value}]: {SettingsGateway.NeedsUpgrade}.";
         }
 
@@ -164,4 +164,7 @@ internal sealed class TopicConfigs(int maxMessageBytes, int commitQuorum)
 
     private static TopicSetting NoThrottle(string name) =>
         new(name, "", List, static value => value.Length == 0, "empty, because quotas are not supported") { BrokerName = name };
+
+    private bool NeedsAdministration(AppendRules rules) =>
+        rules.UsesAppendTime || rules.HasCodec || (rules.HasMaxBatchBytes && rules.MaxBatchBytes != maxMessageBytes);
 }

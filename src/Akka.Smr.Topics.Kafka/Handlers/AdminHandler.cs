@@ -36,7 +36,7 @@ internal sealed class AdminHandler(ListenerContext listener)
                 Partitions = partitions,
                 Config = TopicConfigs.ConfigOf(own),
                 Stated = TopicConfigs.Stated(own),
-                Rules = configs.RulesOf(own),
+                Rules = TopicConfigs.RulesOf(own),
                 ValidateOnly = request.ValidateOnly,
             }).ConfigureAwait(false);
             if (result.Error != ErrorCode.None)

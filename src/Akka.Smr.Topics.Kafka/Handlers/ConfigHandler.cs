@@ -98,7 +98,7 @@ internal sealed class ConfigHandler(ListenerContext listener)
                 Name = resource.Name,
                 Config = TopicConfigs.ConfigOf(own),
                 Stated = TopicConfigs.Stated(own),
-                Rules = configs.RulesOf(own),
+                Rules = TopicConfigs.RulesOf(own),
                 ExpectedConfig = found.Topic.Config,
                 ExpectedStated = found.Stated,
                 ValidateOnly = validateOnly,

@@ -49,12 +49,14 @@ public sealed class SettingsTests(KafkaNode node) : IClassFixture<KafkaNode>, ID
     }
 
     [Fact]
-    public async Task Batch_above_the_topics_limit_is_refused()
+    public async Task Batch_above_the_topics_limit_is_refused_even_after_the_listeners_limit_has_risen()
     {
-        var topic = await NewTopic("max.message.bytes=500");
+        var topic = await NewTopic();
+        using var earlier = Admin(node.Listen("max-message-bytes = 1024"));
+        await Change(earlier, topic, AlterConfigOpType.Set, "max.message.bytes=1024");
         using var producer = Producer(node.Server, "enable.idempotence=false");
-        await producer.Send(topic, "key", new string('x', 400));
-        var refused = await Assert.ThrowsAnyAsync<KafkaException>(() => producer.Send(topic, "key", new string('x', 500)));
+        await producer.Send(topic, "key", new string('x', 900));
+        var refused = await Assert.ThrowsAnyAsync<KafkaException>(() => producer.Send(topic, "key", new string('x', 1024)));
         Assert.Equal(ErrorCode.MsgSizeTooLarge, refused.Error.Code);
     }
 
