@@ -14,6 +14,9 @@ internal sealed record ListenerContext(KafkaSettings Settings, TopicsGateway Top
 {
     private long _warnedInSecond;
 
+    /// <summary>Tells this listener's commands from those of others.</summary>
+    public long Id { get; } = Random.Shared.NextInt64();
+
     /// <summary>Executes a command that Kafka's clients send to the controller.</summary>
     public Task<Ack> Administer(IMessage command) => Topics.Execute<Ack>(command)
         .Or(KafkaError.NotController, static (error, text) => new Ack { Error = error, Detail = text }, KafkaError.RequestTimedOut);

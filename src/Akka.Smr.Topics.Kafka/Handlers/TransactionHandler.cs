@@ -14,7 +14,7 @@ internal sealed class TransactionHandler(ListenerContext listener)
     // Kafka looks for overdue transactions only every ten seconds, so clients get away with timeouts that are too short.
     private const int MinTimeoutMs = 5000;
 
-    // With these, the state machine tells whether an EndTxn may be older than the open transaction.
+    // With these, the state machine tells whether a request may be a late copy.
     private readonly long _connection = Random.Shared.NextInt64();
     private readonly long _connectedAfter = listener.Topics.Records.KnownIndex;
 
@@ -42,8 +42,8 @@ internal sealed class TransactionHandler(ListenerContext listener)
 
         var timeout = request.TimeoutMs > 0 ? Math.Max(request.TimeoutMs, MinTimeoutMs) : 0;
         var command = new InitTransactions { Producer = ProducerOf(id, request.ProducerId, request.Epoch), TimeoutMs = timeout };
-        var reply = await OrClose(listener.Topics.Execute<TransactionsInitialized>(command), static error => new() { Error = error })
-            .ConfigureAwait(false);
+        var initializing = listener.Topics.Records.Execute<TransactionsInitialized>(command);
+        var reply = await OrClose(initializing, static error => new() { Error = error }).ConfigureAwait(false);
         return new(ThrottleMs: 0, For(header, reply.Error), reply.Producer?.Id ?? -1, (short)(reply.Producer?.Epoch ?? -1));
     }
 
@@ -65,7 +65,7 @@ internal sealed class TransactionHandler(ListenerContext listener)
         return new(ThrottleMs: 0, For(header, errors[0]));
     }
 
-    public async Task<TxnOffsetCommitResponse> CommitOffsets(TxnOffsetCommitRequest request)
+    public async Task<TxnOffsetCommitResponse> CommitOffsets(TxnOffsetCommitRequest request, RequestHeader header)
     {
         var command = new CommitOffsets
         {
@@ -79,7 +79,7 @@ internal sealed class TransactionHandler(ListenerContext listener)
         var staging = listener.Topics.Consumers.Commit(
             command, ProducerOf(request.TransactionalId, request.ProducerId, request.Epoch), CancellationToken.None);
         var errors = await OrClose(staging, error => [.. Enumerable.Repeat(error, command.Offsets.Count)]).ConfigureAwait(false);
-        return new(ThrottleMs: 0, request.Topics.Answer((one, i) => new PartitionError(one.Partition, (KafkaError)errors[i])));
+        return new(ThrottleMs: 0, request.Topics.Answer((one, i) => new PartitionError(one.Partition, For(header, errors[i]))));
     }
 
     public async Task<EndTxnResponse> End(EndTxnRequest request, RequestHeader header)
@@ -89,28 +89,32 @@ internal sealed class TransactionHandler(ListenerContext listener)
             Producer = ProducerOf(request.TransactionalId, request.ProducerId, request.Epoch),
             Commits = request.Commits,
             Connection = _connection,
-            ConnectedAfter = _connectedAfter,
         };
         var reply = await OrClose(listener.Topics.Records.End(command), static error => new() { Error = error }).ConfigureAwait(false);
-        if (reply.Error != ErrorCode.StaleConnection)
-            return new(ThrottleMs: 0, For(header, reply.Error));
-        Failure = "Its EndTxn may be meant for an earlier transaction. A running producer repeats it on a new connection.";
-        return new(ThrottleMs: 0, Retry);
+        return new(ThrottleMs: 0, For(header, reply.Error));
     }
 
-    private static TransactionalProducer ProducerOf(string id, long producer, short epoch) =>
-        new() { TransactionalId = id, Id = producer, Epoch = epoch };
+    private TransactionalProducer ProducerOf(string id, long producer, short epoch) =>
+        new() { TransactionalId = id, Id = producer, Epoch = epoch, Listener = listener.Id, ConnectedAfter = _connectedAfter };
 
-    /// <summary>Replaces PRODUCER_FENCED in the versions that lack it.</summary>
-    private static KafkaError For(RequestHeader header, ErrorCode error) =>
-        error == ErrorCode.ProducerFenced && header.Version < (header.Key == ApiKey.InitProducerId ? 4 : 2)
+    /// <summary>Replaces the errors that a request's version lacks, and closes a stale connection.</summary>
+    private KafkaError For(RequestHeader header, ErrorCode error)
+    {
+        if (error == ErrorCode.StaleConnection)
+        {
+            Failure = $"Its {header.Key} may be meant for an earlier transaction. A running producer repeats it on a new connection.";
+            return Retry;
+        }
+
+        return error == ErrorCode.ProducerFenced && header.Version < (header.Key == ApiKey.InitProducerId ? 4 : 2)
             ? (KafkaError)ErrorCode.InvalidProducerEpoch
             : (KafkaError)error;
+    }
 
     private async Task<IReadOnlyList<ErrorCode>> Add(AddToTransaction command, int count)
     {
         command.Connection = _connection;
-        var adding = listener.Topics.Execute<Committed>(command);
+        var adding = listener.Topics.Records.Execute<Committed>(command);
         return (await OrClose(adding, error => new() { Errors = { Enumerable.Repeat(error, count) } }).ConfigureAwait(false)).Errors;
     }
 

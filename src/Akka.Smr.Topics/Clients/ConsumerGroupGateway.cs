@@ -49,8 +49,10 @@ internal sealed class ConsumerGroupGateway(TopicsGateway gateway)
                 bytes += CodedOutputStream.ComputeMessageSize(command.Offsets[i]);
             }
 
-            IMessage message = producer is null ? part : new StageOffsets { Producer = producer, Commit = part };
-            errors.AddRange((await gateway.Execute<Committed>(message, cancellation).ConfigureAwait(false)).Errors);
+            var committing = producer is null
+                ? gateway.Execute<Committed>(part, cancellation)
+                : gateway.Records.Execute<Committed>(new StageOffsets { Producer = producer, Commit = part });
+            errors.AddRange((await committing.ConfigureAwait(false)).Errors);
         }
 
         return [.. errors];

@@ -31,10 +31,13 @@ internal sealed class RecordGateway(TopicsGateway gateway)
     /// <summary>A log index that this node has recently seen committed.</summary>
     public long KnownIndex => Volatile.Read(ref _index);
 
-    /// <summary>Ends a transaction. This node's later fetches see the result, and so does <see cref="KnownIndex"/>.</summary>
-    public async Task<Ack> End(EndTransaction command)
+    /// <summary>Ends a transaction.</summary>
+    public Task<Ack> End(EndTransaction command) => Execute<Ack>(command);
+
+    /// <summary>Runs a transaction's command. This node's later fetches see the result, and so does <see cref="KnownIndex"/>.</summary>
+    public async Task<T> Execute<T>(IMessage command)
     {
-        var outcome = await gateway.Group.Execute<Ack>(command).ConfigureAwait(false);
+        var outcome = await gateway.Group.Execute<T>(command).ConfigureAwait(false);
         var reply = outcome.ValueOrThrow()!;
         Volatile.Write(ref _index, outcome.Index);
         return reply;

@@ -87,6 +87,32 @@ public sealed class TransactionTests(KafkaNode node) : IClassFixture<KafkaNode>,
     }
 
     [Fact]
+    public async Task Late_requests_through_a_former_coordinator_neither_fence_the_producer_nor_move_its_offsets_back()
+    {
+        var (id, former) = (await node.NewTopic(), node.Listen(""));
+        using RawClient lateInit = new(former), lateAdd = new(former), lateOffset = new(former), current = new(node.Server);
+        Array.ForEach([lateInit, lateAdd, lateOffset], static client => client.AssertServed());
+        var init = new InitProducerIdRequest(id, TimeoutMs);
+        var producer = current.Ask<InitProducerIdResponse>(init).ProducerId;
+        var add = new AddOffsetsToTxnRequest(id, producer, 0, id);
+        current.Ask<AddOffsetsToTxnResponse>(add);
+        Stage(current, 20);
+
+        Assert.Equal(KafkaError.NotCoordinator, Stage(lateOffset, 10));
+        Assert.Equal(KafkaError.NotCoordinator, lateInit.Ask<InitProducerIdResponse>(init).Error);
+        current.Ask<EndTxnResponse>(new EndTxnRequest(id, producer, 0, true));
+        Assert.Equal(20, Assert.Single(await node.Gateway.Consumers.Offsets(id)).Offset);
+        Assert.Equal(KafkaError.NotCoordinator, lateAdd.Ask<AddOffsetsToTxnResponse>(add).Error);
+        lateAdd.AssertClosed();
+        using var returned = new RawClient(former);
+        Assert.Equal((KafkaError.None, KafkaError.None), (returned.Ask<AddOffsetsToTxnResponse>(add).Error, Stage(returned, 30)));
+
+        KafkaError Stage(RawClient client, long offset) => client
+            .Ask<TxnOffsetCommitResponse>(new TxnOffsetCommitRequest(id, id, producer, 0, -1, "", "", [new(id, [new(0, offset, -1, "")])]))
+            .Topics[0].Partitions[0].Error;
+    }
+
+    [Fact]
     public void Timeout_of_an_hour_needs_the_setting()
     {
         using RawClient usual = new(node.Server), raised = new(node.Listen("max-transaction-timeout = 1 h"));

@@ -56,8 +56,12 @@ internal sealed class Transactor
         return ((Committed)Send(new StageOffsets { Producer = Producer, Commit = commit })).Errors[0];
     }
 
-    public ErrorCode End(bool commits, long connection = 0, long connectedAfter = 0) => ((Ack)Send(
-        new EndTransaction { Producer = Producer, Commits = commits, Connection = connection, ConnectedAfter = connectedAfter })).Error;
+    public ErrorCode End(bool commits, long connection = 0, long connectedAfter = 0) => ((Ack)Send(new EndTransaction
+    {
+        Producer = new(Producer) { ConnectedAfter = connectedAfter },
+        Commits = commits,
+        Connection = connection,
+    })).Error;
 
     public void Commit() => Assert.Equal(ErrorCode.None, End(commits: true));
 

@@ -18,7 +18,8 @@ internal sealed class TransactionCoordinator(
 
     public TransactionsInitialized Init(InitTransactions command)
     {
-        var (caller, id) = (command.Producer, command.Producer.TransactionalId);
+        var caller = new TransactionalProducer(command.Producer) { Listener = 0, ConnectedAfter = 0 };
+        var id = caller.TransactionalId;
         if (Encoding.UTF8.GetByteCount(id) is 0 or > Limits.TransactionalIdBytes)
             return new TransactionsInitialized { Error = ErrorCode.InvalidRequest };
         if (command.TimeoutMs is <= 0 or > Limits.MaxTransactionMs)
@@ -30,6 +31,8 @@ internal sealed class TransactionCoordinator(
             var mayStart = caller.Id < 0 || (row.Producer == 0 ? !transactions.PrecedesFork(caller.Id) : Check(row, caller) == default);
             if (!mayStart)
                 return new TransactionsInitialized { Error = ErrorCode.ProducerFenced };
+            if (!TryUse(row.Coordinator ??= new(), command.Producer))
+                return new TransactionsInitialized { Error = ErrorCode.StaleConnection };
             row.TimeoutMs = command.TimeoutMs;
             StartEpoch(id, row, caller.Id < 0 ? null : caller);
         }
@@ -47,6 +50,8 @@ internal sealed class TransactionCoordinator(
             return new Committed { Errors = { errors.Select(static one => one == default ? ErrorCode.OperationNotAttempted : one) } };
         if (Check(row, command.Producer) is not ErrorCode.None and var refusal)
             return All(refusal, errors.Count);
+        if (!TryUse(row.Coordinator ??= new(), command.Producer))
+            return All(ErrorCode.StaleConnection, errors.Count);
 
         var open = row.Open ?? new OpenTransaction { Index = apply.Index, Connection = command.Connection };
         var added = partitions.OfType<Partition>().DistinctBy(static one => one.ChangeKey)
@@ -76,6 +81,8 @@ internal sealed class TransactionCoordinator(
             return All(ErrorCode.InvalidProducerEpoch, commit.Offsets.Count);
         if (row.Open?.Groups.Contains(commit.Group) != true)
             return All(ErrorCode.InvalidTxnState, commit.Offsets.Count);
+        if (!TryUse(row.GroupCoordinator ??= new(), command.Producer))
+            return All(ErrorCode.StaleConnection, commit.Offsets.Count);
         var reply = offsets.Stage(commit, row, apply.Index);
         transactions.Save(command.Producer.TransactionalId, row);
         return reply;
@@ -91,7 +98,8 @@ internal sealed class TransactionCoordinator(
             return new Ack { Error = row.LastResult == result ? ErrorCode.None : ErrorCode.InvalidTxnState };
 
         // The protocol does not number transactions. A request from an older connection may be a late copy that was meant for the last one.
-        if (row.LastResult != TransactionResult.NoResult && command.Connection != open.Connection && command.ConnectedAfter < open.Index)
+        if (row.LastResult != TransactionResult.NoResult && command.Connection != open.Connection
+            && command.Producer.ConnectedAfter < open.Index)
             return new Ack { Error = ErrorCode.StaleConnection };
         Finish(id, row, command.Commits);
         (row.LastResult, row.ChangedAt) = (result, tables.Now);
@@ -134,6 +142,17 @@ internal sealed class TransactionCoordinator(
     private static Committed All(ErrorCode error, int count) => new() { Errors = { Enumerable.Repeat(error, count) } };
 
     private ErrorCode Check(TransactionRow row, TransactionalProducer caller) => transactions.Check(row, caller.Id, caller.Epoch);
+
+    /// <summary>
+    /// Notes a command's listener. Returns false if the producer has turned to another one since that connection began. A node that was
+    /// paused or cut off forwards requests that the producer has long repeated, and they must not affect its later transactions.
+    /// </summary>
+    private bool TryUse(UsedListener used, TransactionalProducer caller)
+    {
+        if (caller.Listener != used.Id && caller.ConnectedAfter >= used.Since)
+            (used.Id, used.Since) = (caller.Listener, apply.Index);
+        return caller.Listener == used.Id;
+    }
 
     private void StartEpoch(string id, TransactionRow row, TransactionalProducer? askedBy)
     {
