@@ -58,7 +58,7 @@ public static class EtcdEndpointExtensions
     }
 
     /// <summary>
-    /// Maps etcd's JSON gateway under <c>/v3</c> and <c>/v3beta</c>, and <c>/version</c> and <c>/health</c>. It also works over HTTP/1.1.
+    /// Maps etcd's JSON gateway under <c>/v3</c> and <c>/v3beta</c>, <c>/version</c> and the health probes. It also works over HTTP/1.1.
     /// As for <see cref="MapEtcd"/>, call <c>RequireAuthorization</c> or <c>AllowAnonymous</c> on the result.
     /// </summary>
     /// <param name="endpoints">The application, after <see cref="AddEtcd"/>.</param>

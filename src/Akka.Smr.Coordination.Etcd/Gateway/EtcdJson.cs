@@ -95,11 +95,19 @@ internal static class EtcdJson
         FieldType.String => json.GetString() ?? "",
         FieldType.Bool => json.GetBoolean(),
         FieldType.Enum => field.EnumType.FindValueByName(json.ToString())?.Number ?? json.GetInt32(),
+
+        // Lua's cjson rounds to 14 digits. A watch from the rounded revision would miss or repeat changes.
+        FieldType.Int64 when field.Name.EndsWith("revision", StringComparison.Ordinal) && HasExponent(json) => throw new JsonException(
+            $"\"{field.Name}\" is {json}, which may be rounded. Revisions have 16 digits after a restore, recovery or promotion. Send all "
+            + "digits; in OpenResty and APISIX, call require('cjson.safe').encode_number_precision(16)."),
         FieldType.Int64 => long.Parse(json.ToString(), CultureInfo.InvariantCulture),
         FieldType.UInt64 => ulong.Parse(json.ToString(), CultureInfo.InvariantCulture),
         FieldType.Int32 => int.Parse(json.ToString(), CultureInfo.InvariantCulture),
         _ => throw new JsonException($"\"{field.Name}\" is not a field of etcd's requests."),
     };
+
+    private static bool HasExponent(JsonElement json) =>
+        json.ValueKind == JsonValueKind.Number && json.GetRawText().Contains('e', StringComparison.OrdinalIgnoreCase);
 
     private static IMessage MessageOf(MessageDescriptor type, JsonElement json)
     {

@@ -73,8 +73,10 @@ internal static class GatewayRoutes
                 routes.MapPost($"{prefix}/{path}", http => http.RequestServices.GetRequiredService<JsonGateway>().Serve(http, method));
         }
 
-        // An application's own route for either path has precedence.
+        // An application's own route for one of these paths has precedence.
         routes.MapGet("/version", Probes.Version).WithOrder(1);
         routes.MapGet("/health", Probes.Health).WithOrder(1);
+        routes.MapGet("/livez", Probes.Live).WithOrder(1);
+        routes.MapGet("/readyz", Probes.Ready).WithOrder(1);
     }
 }

@@ -73,6 +73,7 @@ public sealed class GatewayTests(EtcdNode node) : IClassFixture<EtcdNode>
     [InlineData("kv/txn {'compare':[{'key':`a`,'target':'MODIFIED'}]}", "must be VERSION or CREATE")]
     [InlineData("lease/grant {'TTL':1e99}", "must be Int64")]
     [InlineData("kv/put {'key':`a`", "cannot be parsed")]
+    [InlineData("watch {'create_request':{'key':`a`,'start_revision':1.7987553882951e+15}}", "encode_number_precision")]
     [InlineData("kv/put []", "must be an object")]
     [InlineData("watch nonsense", "grpc_code")]
     [InlineData("kv/put {'key':'LARGE'}", "request is too large")]
@@ -103,6 +104,25 @@ public sealed class GatewayTests(EtcdNode node) : IClassFixture<EtcdNode>
         await using var leaderless = new EtcdNode("", "bootstrap = join, request-timeout = 3 s");
         using var response = await client.Http.GetAsync(new Uri(leaderless.Server.Address, "health"));
         Assert.Equal(HttpStatusCode.ServiceUnavailable, response.StatusCode);
+    }
+
+    [Fact]
+    public async Task Store_is_live_but_not_ready_during_an_import()
+    {
+        await using var target = new EtcdNode();
+        await target.InitializeAsync();
+        using var client = new ApiClient(target.Server.Address);
+        Assert.Equal("ok\n", await client.Http.GetStringAsync("readyz"));
+
+        await target.Coordination.Store.Execute<ImportStatus>(new ImportStep { Kind = ImportStep.Types.Kind.Begin, Source = 1, Run = 1 });
+        Assert.Equal((503, 503), (await StatusOf("health"), await StatusOf("readyz")));
+        Assert.Equal((200, 200), (await StatusOf("health?serializable=true"), await StatusOf("livez")));
+
+        async Task<int> StatusOf(string path)
+        {
+            using var response = await client.Http.GetAsync(path);
+            return (int)response.StatusCode;
+        }
     }
 
     [Fact]
