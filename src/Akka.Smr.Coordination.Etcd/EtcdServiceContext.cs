@@ -25,6 +25,7 @@ internal sealed record EtcdServiceContext(EtcdSettings Settings, GroupStore Stor
 
     public void Dispose()
     {
+        Store.Dispose();
         Users.Dispose();
         Access.Dispose();
     }

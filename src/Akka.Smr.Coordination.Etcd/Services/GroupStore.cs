@@ -17,8 +17,15 @@ namespace Akka.Smr.Coordination.Etcd.Services;
 /// <summary>
 /// The coordination store, as the gRPC services use it. Refusals and failures are exceptions, which <see cref="Errors.Failures"/> maps.
 /// </summary>
-internal sealed class GroupStore(Coordination coordination, int maxRequestBytes)
+internal sealed class GroupStore(Coordination coordination, int maxRequestBytes) : IDisposable
 {
+    private const int MaxLargeInFlight = 4;
+
+    private static readonly TimeSpan MaxLargeWait = TimeSpan.FromMinutes(1);
+
+    // A request fails with any of its parts. If a whole burst sent its parts at once, almost no request would complete.
+    private readonly SemaphoreSlim _large = new(MaxLargeInFlight);
+
     /// <summary>Executes a command exactly once.</summary>
     public Task<T> Execute<T>(IMessage command, CancellationToken cancellationToken)
         where T : class, IMessage => command.CalculateSize() is var size && size > maxRequestBytes
@@ -131,6 +138,8 @@ internal sealed class GroupStore(Coordination coordination, int maxRequestBytes)
         }
     }
 
+    public void Dispose() => _large.Dispose();
+
     private async Task<T> ExecuteLarge<T>(IMessage command, CancellationToken cancellationToken)
         where T : class, IMessage
     {
@@ -141,6 +150,8 @@ internal sealed class GroupStore(Coordination coordination, int maxRequestBytes)
             await Query<StoreStatus>(login, allowStale: false, cancellationToken).ConfigureAwait(false);
         }
 
+        if (!await _large.WaitAsync(MaxLargeWait, cancellationToken).ConfigureAwait(false))
+            throw new SmrRejectedException(SmrRejection.Overloaded, $"The request has waited {MaxLargeWait} for other large ones. Retry.");
         try
         {
             return await coordination.Store.ExecuteAnySize<T>(command, cancellationToken).ConfigureAwait(false);
@@ -151,6 +162,10 @@ internal sealed class GroupStore(Coordination coordination, int maxRequestBytes)
             Logging.GetLogger(coordination.Host, typeof(EtcdServer)).Warning(
                 "An etcd request of {0} bytes is too large until the upgrade is complete. {1}", command.CalculateSize(), rejected.Message);
             throw new SmrRejectedException(SmrRejection.TooLarge, rejected.Message);
+        }
+        finally
+        {
+            _large.Release();
         }
     }
 

@@ -1,4 +1,5 @@
 using Akka.Smr.Coordination.Etcd.Protos;
+using Akka.Smr.Coordination.Etcd.Services;
 using Akka.Smr.Coordination.Etcd.Tests.Comparison;
 using Akka.Smr.Coordination.Etcd.Tests.Nodes;
 using Akka.Smr.Coordination.Protos;
@@ -52,6 +53,18 @@ public class LargeRequestTests(ComparedServers servers)
         var refused = await Assert.ThrowsAsync<RpcException>(async () => await store.PutAsync(tooLarge));
         Assert.Equal((StatusCode.InvalidArgument, "etcdserver: request is too large"), (refused.StatusCode, refused.Status.Detail));
         Assert.True(second == (await store.DeleteRangeAsync(new DeleteRangeRequest { Key = key, PrevKv = true })).PrevKvs[0].Value);
+    }
+
+    [Fact]
+    public async Task Burst_of_large_puts_waits_instead_of_overloading_the_group()
+    {
+        await using var node = new EtcdNode("", "max-command-bytes = 64 KiB, max-pending-bytes = 1 MiB");
+        using var store = new GroupStore(node.Coordination, 1 << 20);
+        var put = new PutRequest { Key = Bytes("k"), Value = ByteString.CopyFrom(new byte[100_000]) };
+
+        await Task.WhenAll(Enumerable.Range(0, 64).Select(_ => store.Put(put, CancellationToken.None)));
+
+        Assert.Equal(64, (await store.Range(new RangeRequest { Key = put.Key }, CancellationToken.None)).Kvs[0].Version);
     }
 
     [Fact]
