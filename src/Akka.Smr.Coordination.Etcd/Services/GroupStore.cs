@@ -19,7 +19,7 @@ namespace Akka.Smr.Coordination.Etcd.Services;
 /// </summary>
 internal sealed class GroupStore(Coordination coordination, int maxRequestBytes) : IDisposable
 {
-    private const int MaxLargeInFlight = 4;
+    private const int MaxLargeInFlight = 1;
 
     private static readonly TimeSpan MaxLargeWait = TimeSpan.FromMinutes(1);
 
