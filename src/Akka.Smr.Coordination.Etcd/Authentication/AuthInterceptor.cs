@@ -73,8 +73,8 @@ internal sealed class AuthInterceptor(EtcdServiceContext front) : Interceptor
                 + "in the application, or .AllowAnonymous() to leave access to etcd's users, if any. The same applies to the gateway."));
         }
 
-        if (NeedsLeader(context) && !await front.Members.HasLeader(context.CancellationToken).ConfigureAwait(false))
-            throw new RpcException(EtcdError.NoLeader);
+        if (NeedsLeader(context))
+            await front.Members.RequireLeader(context.CancellationToken).ConfigureAwait(false);
         if (MethodRules.IsOpen(context.Method))
             return;
         var principal = await front.Users.Identify(Credentials.Of(context), context.CancellationToken).ConfigureAwait(false);

@@ -26,7 +26,10 @@ internal sealed class GroupMembers(SmrClient group, string cluster)
     private const int MaxLeaderlessChecks = 3;
 
     private const int LeaderValidityMs = 100;
+    private const int JoinTimeoutMs = 60_000;
 
+    private readonly long _joinDeadline = Environment.TickCount64 + JoinTimeoutMs;
+    private volatile bool _hasJoined;
     private GroupStatus? _last;
     private ulong _memberId;
     private long _readAt;
@@ -48,6 +51,8 @@ internal sealed class GroupMembers(SmrClient group, string cluster)
         Volatile.Write(ref _readAt, Environment.TickCount64);
         Volatile.Write(ref _memberId, IdOfMember(status.Node));
         Volatile.Write(ref _last, status);
+        if (status.Leader is { Length: > 0 })
+            _hasJoined = true;
         return status;
     }
 
@@ -98,6 +103,20 @@ internal sealed class GroupMembers(SmrClient group, string cluster)
         catch (SmrRejectedException)
         {
             return false;
+        }
+    }
+
+    /// <summary>
+    /// Throws if this node knows no leader. A starting node first waits for one, because the error ends a reconnecting watch for good.
+    /// </summary>
+    public async Task RequireLeader(CancellationToken cancellationToken)
+    {
+        // It is read before each check, since another call may find the first leader in between.
+        for (var hadJoined = _hasJoined; !await HasLeader(cancellationToken).ConfigureAwait(false); hadJoined = _hasJoined)
+        {
+            if (hadJoined || Environment.TickCount64 > _joinDeadline)
+                throw new RpcException(EtcdError.NoLeader);
+            await Task.Delay(LeaderValidityMs, cancellationToken).ConfigureAwait(false);
         }
     }
 

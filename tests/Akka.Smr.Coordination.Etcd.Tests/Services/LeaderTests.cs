@@ -34,6 +34,20 @@ public class LeaderTests
     }
 
     [Fact]
+    public async Task Request_with_hasleader_waits_until_a_starting_node_has_joined()
+    {
+        var ports = FreePorts.Take(2);
+        var first = Start(ports, 0);
+        using var channel = GrpcChannel.ForAddress(EtcdServer.Get(first).Address);
+        await channel.ConnectAsync();
+        var waiting = Ask(channel, new Metadata { { "hasleader", "true" } });
+        var second = Start(ports, 1);
+
+        Assert.Equal(Status.DefaultSuccess, await waiting);
+        await Task.WhenAll(first.Terminate(), second.Terminate());
+    }
+
+    [Fact]
     public async Task MoveLeader_makes_the_named_member_the_leader()
     {
         var ports = FreePorts.Take(2);
