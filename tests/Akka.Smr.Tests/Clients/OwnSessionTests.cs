@@ -90,8 +90,9 @@ public sealed class OwnSessionTests : ProxyTest
     public void Inflight_sequence_numbers_stay_within_the_window_and_later_commands_wait()
     {
         var proxy = Proxy(Group with { Sessions = new SessionOptions { WindowCommands = 4 } }, _n1);
-        for (var i = 1; i <= 10; i++)
-            proxy.Tell(new Add(i), TestActor);
+
+        // Commands that arrive apart could use up the batches in flight before they fill the window.
+        RunBetweenMessages(proxy, () => SendOneByOne(proxy, [.. Enumerable.Range(1, 10)]));
 
         // Loop, because commands sent while the session opens may be split into two batches.
         var sent = new List<Request>();
