@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Akka.Smr.Coordination.Etcd.Authentication;
 
-/// <summary>What a client has presented with a call.</summary>
+/// <summary>The credentials of a client's call.</summary>
 /// <param name="Token">The token, not yet checked.</param>
 /// <param name="CommonName">The common name of a verified certificate.</param>
 /// <param name="MayBeExpired">True if the call accepts a token whose only fault is its age.</param>

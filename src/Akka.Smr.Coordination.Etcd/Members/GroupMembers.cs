@@ -107,7 +107,7 @@ internal sealed class GroupMembers(SmrClient group, string cluster)
     }
 
     /// <summary>
-    /// Throws if this node knows no leader. A starting node first waits for one, because the error ends a reconnecting watch for good.
+    /// Throws if this node knows no leader. A starting node first waits for one, because the error terminates a reconnecting watch.
     /// </summary>
     public async Task RequireLeader(CancellationToken cancellationToken)
     {

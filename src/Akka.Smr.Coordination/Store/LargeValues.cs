@@ -50,7 +50,7 @@ internal static class LargeValues
         ? new KeyValue(entry) { Value = ByteString.Empty, OmittedBytes = entry.Value.Length }
         : null;
 
-    /// <summary>An entry is current, or part of the change that has put it, or part of the one that has replaced it.</summary>
+    /// <summary>An entry is current, or it is the new or the previous value of a change.</summary>
     private static IEnumerable<KeyValue?> Candidates(StoreState state, ReadValue request)
     {
         yield return state.Keys.Find(request.Key);

@@ -23,7 +23,7 @@ internal sealed class TopicConfigs(int maxMessageBytes, int commitQuorum)
     // In the order of their numbers in a batch.
     private static readonly string[] Codecs = ["uncompressed", "gzip", "snappy", "lz4", "zstd"];
 
-    // Kafka compacts a record once its segment is closed, for which the default lag stands here. So the settings that close segments
+    // Kafka compacts a record once its segment is closed. The default lag models that delay. So the settings that close segments
     // sooner lower that default. A size counts as one millisecond for each byte.
     private static readonly string[] LagLimits = [MaxLag, "segment.ms", "segment.bytes"];
 

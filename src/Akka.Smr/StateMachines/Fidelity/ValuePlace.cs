@@ -1,7 +1,7 @@
 namespace Akka.Smr.StateMachines.Fidelity;
 
 /// <summary>
-/// Identifies the member to which the current value of a JSON object or array belongs. It hashes the member and the one that holds its
+/// Identifies the member to which the current value of a JSON object or array belongs. It hashes that member and the member with its
 /// owner, because a recursive type has any number of whole paths. The items of a collection have the place of the collection.
 /// </summary>
 internal struct ValuePlace
