@@ -33,6 +33,14 @@ internal static class ElectionTimeout
     public static TimeSpan AfterStart(RaftOptions options, CampaignOrder order, MemberId member, Term term) =>
         Within(options.ElectionTimeoutMin / 4, options, order, member, term, attempt: 0);
 
+    /// <summary>
+    /// Returns how long a candidate waits at least after the write of its own vote. The voters get twice the time of that write, and so
+    /// does each earlier member of the order to announce its next term after a split vote. A paused process also measures a slow write, so
+    /// that time counts only up to the longest election timeout.
+    /// </summary>
+    public static TimeSpan AfterWrite(RaftOptions options, CampaignOrder order, TimeSpan write) =>
+        2 * (1 + order.Position) * (write < options.ElectionTimeoutMax ? write : options.ElectionTimeoutMax);
+
     private static TimeSpan Within(TimeSpan spread, RaftOptions options, CampaignOrder order, MemberId member, Term term, int attempt) =>
         DrawInSlot(spread, order, options.Seed, member, term, attempt) + (order.PrioritySteps * options.PriorityDelay / 4);
 

@@ -4,17 +4,24 @@ using Akka.Smr.Raft.Messages;
 
 namespace Akka.Smr.Raft.Roles;
 
-/// <summary>Campaigns for election in a new term (§3.4). Its own vote, like any other, counts only once it is durable.</summary>
+/// <summary>
+/// Campaigns for election in a new term (§3.4). Its own vote, like any other, counts only once it is durable. The requests leave only then,
+/// and each voter writes before it answers. So on slow storage the election lasts longer than its timeout, or no election would succeed.
+/// </summary>
 internal sealed class Candidate : Role
 {
     private readonly Ballot _ballot;
-    private readonly TimeSpan _deadline;
+    private TimeSpan _deadline;
 
-    private Candidate(RaftState state, Ballot ballot, TimeSpan deadline)
+    // Null once the candidate's own vote is durable.
+    private TimeSpan? _writingSince;
+
+    private Candidate(RaftState state, Ballot ballot, TimeSpan deadline, TimeSpan? writingSince)
         : base(state)
     {
         _ballot = ballot;
         _deadline = deadline;
+        _writingSince = writingSince;
     }
 
     public override RoleKind Kind => RoleKind.Candidate;
@@ -24,7 +31,7 @@ internal sealed class Candidate : Role
     public static Role Start(RaftState state, bool force)
     {
         state.EnterTerm(state.Term.Next, state.Self);
-        var role = new Candidate(state, new Ballot(state.Quorum!), state.Now.Monotonic + Campaign.Timeout(state));
+        var role = new Candidate(state, new Ballot(state.Quorum!), state.Now.Monotonic + Campaign.Timeout(state), state.Now.Monotonic);
         Campaign.RequestVotes(state, state.Term, new RequestVote(state.Log.Last, force));
         return role;
     }
@@ -33,15 +40,30 @@ internal sealed class Candidate : Role
     {
         if (State.Now.Monotonic < _deadline)
             return this;
+        if (_writingSince is not null)
+        {
+            _deadline = State.Now.Monotonic + Campaign.Timeout(State);
+            return this;
+        }
+
         State.Attempt++;
         return Campaign.IsPossible(State) ? PreCandidate.Start(State) : new Follower(State);
     }
 
-    public override Role OnPersisted() => State.Storage.HasDurable(State.Hard) ? Count(State.Self, granted: true) : this;
+    public override Role OnPersisted()
+    {
+        if (_writingSince is not { } since || !State.Storage.HasDurable(State.Hard))
+            return this;
+        _writingSince = null;
+        var earliest = State.Now.Monotonic + ElectionTimeout.AfterWrite(State.Options, State.Order, State.Now.Monotonic - since);
+        if (earliest > _deadline)
+            _deadline = earliest;
+        return Count(State.Self, granted: true);
+    }
 
     public override Role OnStorageStalled() => new Follower(State);
 
-    public override Role Clone(RaftState state) => new Candidate(state, _ballot.Clone(), _deadline);
+    public override Role Clone(RaftState state) => new Candidate(state, _ballot.Clone(), _deadline, _writingSince);
 
     public override void Encode(IStateWriter writer)
     {

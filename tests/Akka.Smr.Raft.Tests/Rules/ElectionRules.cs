@@ -27,6 +27,49 @@ public sealed class ElectionRules
         Assert.Single(group.Members, member => member.Replica.Role == RoleKind.Leader);
     }
 
+    [Theory]
+    [InlineData(1, 1.5)]
+    [InlineData(3, 0.45)]
+    [InlineData(3, 1.5)]
+    [InlineData(5, 0.45)]
+    [InlineData(5, 1.5)]
+    public void Group_with_slow_writes_elects_a_leader_that_commits(int voters, double timeoutsPerWrite)
+    {
+        var group = TestGroup.Of(voters);
+        var (tick, write) = (group.Options.HeartbeatInterval, group.Options.ElectionTimeoutMax * timeoutsPerWrite);
+        var writing = new Dictionary<TestMember, TimeSpan>();
+        group.Members.ForEach(member => member.WritesAtOnce = false);
+
+        while (group.Now.Monotonic < write * 15)
+        {
+            group.Run(tick);
+            foreach (var member in group.Members.Where(member => member.Writing is not null))
+            {
+                writing.TryAdd(member, group.Now.Monotonic);
+                if (group.Now.Monotonic - writing[member] >= write && writing.Remove(member))
+                    member.FinishWrite();
+            }
+        }
+
+        Assert.NotNull(group.Leader);
+        Assert.Equal(group.Leader.Replica.LastEntry.Index, group.Leader.State.Commit);
+    }
+
+    [Fact]
+    public void Candidate_that_was_paused_during_its_write_waits_for_a_limited_time()
+    {
+        var group = TestGroup.Of(3);
+        group[1].WritesAtOnce = false;
+        VoteRules.StartCampaign(group, 1);
+        group.Settle();
+        Assert.Equal(RoleKind.Candidate, group[1].Replica.Role);
+
+        group.Advance(TimeSpan.FromHours(1));
+        group[1].FinishAllWrites();
+
+        Assert.InRange((group[1].Replica.Deadline!.Value - group.Now.Monotonic) / group.Options.ElectionTimeoutMax, 2, 6);
+    }
+
     [Fact]
     [Hazard(10)]
     public void Election_timeout_depends_only_on_seed_member_term_and_attempt()
