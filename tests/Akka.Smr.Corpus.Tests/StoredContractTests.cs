@@ -20,6 +20,9 @@ public sealed class StoredContractTests
     private const string TwoSteps = "in two steps";
     private const string Voucher = @"  \[subtype\] .*Voucher.*\n";
 
+    private static readonly string KnownSetting =
+        $"akka.actor.serialization-settings.hyperion.known-types-provider = \"{typeof(Known).TypeQualifiedName()}\"";
+
     private static readonly Config Bindings = ConfigurationFactory.ParseString($$"""
         akka.actor.serializers.hyperion = "{{typeof(HyperionSerializer).TypeQualifiedName()}}"
         akka.actor.serializers.pack = "{{typeof(PackSerializer).TypeQualifiedName()}}"
@@ -58,6 +61,7 @@ public sealed class StoredContractTests
     [InlineData("0 Sum(.*\n)  1 Fees", "0 Fees$1  1 Sum", "Put [Key(1)] on it")]
     [InlineData("  0 Sum", "  9 Note: string\n$0", "put [DroppedMember(\"Note\")]")]
     [InlineData("1 Fees", "1 Fax", "Give it a new key")]
+    [InlineData("  1 Fees.*\n", "  [retired] 1 Fax\n", "has the key 1 of the dropped Fax")]
     [InlineData("\"Hours\" Hours", "\"Time\" Time", "put [Key(\"Time\")] on it")]
     [InlineData("Sum: long", "Sum: int", TwoSteps)]
     [InlineData("Later: 1", "Later: 2", "Declare it as Later = 2")]
@@ -73,12 +77,36 @@ public sealed class StoredContractTests
     [Fact]
     public void Added_subtype_needs_two_steps_unless_the_leader_can_hold_it_back()
     {
-        var known = $"akka.actor.serialization-settings.hyperion.known-types-provider = \"{typeof(Known).TypeQualifiedName()}\"";
-
         Check<SerializerChanges.Tendered>(Voucher, "", remedy: null);
-        Check<SerializerChanges.Tendered>(Voucher, "", TwoSteps, known);
+        Check<SerializerChanges.Tendered>(Voucher, "", TwoSteps, KnownSetting);
         Check<WithoutContract>(Voucher, "", TwoSteps);
     }
+
+    [Fact]
+    public void Key_of_a_dropped_member_stays_in_the_file_also_after_its_type_is_renamed()
+    {
+        using var folder = new TemporaryFolder();
+        var file = Path.Combine(folder.Path, "Stored.types");
+        StoredTypesCheck.Of<Keeping<Invoice>>(file, config: Bindings);
+        File.WriteAllText(file, File.ReadAllText(file).Replace("  0 Sum", "  9 Fax: string\n  0 Sum", StringComparison.Ordinal)
+            .Replace("  0 Term", "  [retired] 7 Colour\n  0 Term", StringComparison.Ordinal)
+            .Replace("+Goods", "+Wares", StringComparison.Ordinal));
+
+        StoredTypesCheck.Of<Keeping<Invoice>>(file, config: Bindings);
+        StoredTypesCheck.Of<Keeping<Invoice>>(file, config: Bindings);
+
+        Assert.Equal(
+            ["  [retired] 7 Colour", "  [retired] 9 Fax"],
+            File.ReadLines(file).Where(static line => line.Contains("[retired]", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData("(known .*\n)(known .*\n)", "$2$1", "known type number 0 was")]
+    [InlineData("known .*Invoice\n", "", "known type number 1 was absent")]
+    [InlineData("known .*\n", "", "known type number 0 was absent")]
+    [InlineData("known .*Invoice\n", "$0known Gone\n", "was Gone, and is now absent")]
+    public void Change_of_the_known_types_of_Hyperion(string pattern, string earlier, string remedy) =>
+        Check<SerializerChanges.Tendered>(pattern, earlier, remedy, KnownSetting);
 
     private static void Check<TState>(string pattern, string earlier, string? remedy, string settings = "", Type[]? results = null)
     {
@@ -109,7 +137,7 @@ public sealed class StoredContractTests
 
     public sealed class Known : IKnownTypesProvider
     {
-        public IEnumerable<Type> GetKnownTypes() => [typeof(SerializerChanges.VoucherNewBuild)];
+        public IEnumerable<Type> GetKnownTypes() => [typeof(SerializerChanges.VoucherNewBuild), typeof(Invoice)];
     }
 
     public sealed class Keeping<T> : StateMachineActor

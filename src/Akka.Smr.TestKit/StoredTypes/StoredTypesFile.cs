@@ -24,11 +24,12 @@ internal sealed class StoredTypesFile(string path)
         var accepted = lines.Where(IsAcceptance).Select(static line => line.TrimStart()[Accept.Length..].Trim()).ToHashSet();
         var losses = code.LossesIn(current).Distinct().OrderBy(static loss => loss.Subject, StringComparer.Ordinal).ToList();
         var kept = losses.Select(static loss => loss.Subject).Where(accepted.Contains).Select(static subject => $"{Accept}{subject}\n");
+        var changes = CompareAndRetireKeys(lines, accepted, current, code);
         var text = Comment + string.Concat(kept) + current;
         if (stored.ReplaceLineEndings("\n") != text)
         {
             ThrowIfAny(
-                UnsafeChanges(lines, accepted, current, code), $"These changes to the stored types of {owner} are not safe to deploy:",
+                changes, $"These changes to the stored types of {owner} are not safe to deploy:",
                 "If no stored data and no running node is affected, accept a change");
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);
             File.WriteAllText(path, stored.Contains("\r\n", StringComparison.Ordinal) ? text.ReplaceLineEndings("\r\n") : text);
@@ -41,11 +42,12 @@ internal sealed class StoredTypesFile(string path)
 
     private static bool IsAcceptance(string line) => line.TrimStart().StartsWith(Accept, StringComparison.Ordinal);
 
-    private List<TypeChange> UnsafeChanges(string[] lines, HashSet<string> accepted, TypeDescription current, TypeDescriber code)
+    private List<TypeChange> CompareAndRetireKeys(string[] lines, HashSet<string> accepted, TypeDescription current, TypeDescriber code)
     {
         try
         {
             var recorded = TypeDescription.Parse(lines.Select(static line => IsAcceptance(line) ? "" : line));
+            MessagePackShapes.RetireKeys(recorded, current);
             return
             [
                 .. new TypeComparison(recorded, current, code).Run().Where(change => !accepted.Contains(change.Subject))

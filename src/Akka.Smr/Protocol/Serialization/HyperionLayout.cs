@@ -20,8 +20,8 @@ internal sealed class HyperionLayout
     private Type[] _surrogated = [];
     private Func<string, string>[] _renames = [];
 
-    /// <summary>True if the settings list known types, which are stored by number instead of by name.</summary>
-    public bool HasKnownTypes { get; private init; }
+    /// <summary>The types that are stored by their position in this list instead of by name.</summary>
+    public Type[] Known { get; private init; } = [];
 
     /// <summary>Returns the layout with a serializer's settings; null for another serializer than Hyperion.</summary>
     public static HyperionLayout? Of(Serializer serializer)
@@ -31,13 +31,15 @@ internal sealed class HyperionLayout
         var settings = ValueOf(serializer, "Settings");
         return new HyperionLayout
         {
-            HasKnownTypes = ValueOf(settings, "KnownTypesProvider") is Type { Name: not "NoKnownTypes" },
+            Known = ValueOf(ValueOf(ValueOf(serializer, "_serializer"), "Options"), "KnownTypes") as Type[] ?? [],
             _renames = [.. ItemsOf(ValueOf(settings, "PackageNameOverrides")).OfType<Func<string, string>>()],
             _surrogated = [.. ItemsOf(ValueOf(settings, "Surrogates")).Select(static one => ValueOf(one, "From")).OfType<Type>()],
         };
 
-        static object? ValueOf(object? owner, string member) =>
-            owner?.GetType().GetField(member)?.GetValue(owner) ?? owner?.GetType().GetProperty(member)?.GetValue(owner);
+        static object? ValueOf(object? owner, string member) => owner is null
+            ? null
+            : TypeHierarchy.Of(owner.GetType()).Select(level => level.GetField(member, Instance)).OfType<FieldInfo>().FirstOrDefault()
+                ?.GetValue(owner) ?? owner.GetType().GetProperty(member)?.GetValue(owner);
 
         static IEnumerable<object> ItemsOf(object? list) => (list as IEnumerable)?.Cast<object>() ?? [];
     }

@@ -10,8 +10,8 @@ internal sealed class HyperionShapes(Func<Type, string> register)
 {
     private HyperionLayout _layout = new();
 
-    /// <inheritdoc cref="HyperionLayout.HasKnownTypes" />
-    public bool HasKnownTypes => _layout.HasKnownTypes;
+    /// <inheritdoc cref="HyperionLayout.Known" />
+    public Type[] Known => _layout.Known;
 
     /// <summary>Returns the type's own name, with assemblies but without their versions.</summary>
     public static string StoredNameOf(Type type) => $"{FullNameOf(type)}, {type.Assembly.GetName().Name}";

@@ -28,7 +28,7 @@ internal sealed class MessagePackComparison(TypeDescription recorded, TypeDescri
             }
             else if (reader is not null && isDropped)
             {
-                Report(before, name, $"{before.Name}.{PartsOf(reader).Name} has the key {key} of the dropped {name}. Give it a new key.");
+                ReportReuse(reader, name);
             }
             else if (reader is not null)
             {
@@ -36,8 +36,18 @@ internal sealed class MessagePackComparison(TypeDescription recorded, TypeDescri
             }
         }
 
+        foreach (var (key, name) in before.Retired.Select(PartsOf))
+        {
+            if (now.Members.Find(other => PartsOf(other).Key == key) is { } reader)
+                ReportReuse(reader, name);
+        }
+
         if (isCompared && !KeysOf(before).SequenceEqual(KeysOf(now)))
             Report(before, null, $"{before.Name} has other keys, and MessagePack also writes unset members. {ChangesResults}");
+
+        void ReportReuse(ShapeMember reader, string dropped) => Report(
+            before, dropped,
+            $"{before.Name}.{PartsOf(reader).Name} has the key {PartsOf(reader).Key} of the dropped {dropped}. Give it a new key.");
 
         static IEnumerable<string> KeysOf(TypeShape shape) => shape.Members.Select(static member => PartsOf(member).Key);
     }

@@ -24,9 +24,28 @@ internal sealed class MessagePackShapes(Func<Type, string> register)
         || serializer.GetType().Name.Contains("MsgPack", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Splits the name of a record's member.</summary>
-    public static (string Key, string Name) PartsOf(ShapeMember member) => member.Name.LastIndexOf(' ') is >= 0 and var space
-        ? (member.Name[..space], member.Name[(space + 1)..])
-        : throw new FormatException($"The member {member.Name} lacks its key.");
+    public static (string Key, string Name) PartsOf(string member) => member.LastIndexOf(' ') is >= 0 and var space
+        ? (member[..space], member[(space + 1)..])
+        : throw new FormatException($"The member {member} lacks its key.");
+
+    /// <inheritdoc cref="PartsOf(string)" />
+    public static (string Key, string Name) PartsOf(ShapeMember member) => PartsOf(member.Name);
+
+    /// <summary>Adds to a new description the keys that earlier ones had, because stored data still has values under them.</summary>
+    public static void RetireKeys(TypeDescription recorded, TypeDescription current)
+    {
+        foreach (var before in recorded.Shapes.Where(static shape => shape is { IsOfMessagePack: true, Kind: ShapeKind.Record }))
+        {
+            // The name of a contained type is not stored, so it may have been renamed.
+            var now = current.Find(before.Format, before.Name) ?? current.Shapes.FirstOrDefault(shape =>
+                recorded.Find(shape.Format, shape.Name) is null && shape.Members.SequenceEqual(before.Members));
+            if (now is not { Kind: ShapeKind.Record })
+                continue;
+            var used = now.Members.Select(static member => PartsOf(member).Key);
+            now.Retired.AddRange(
+                before.Members.Select(static member => member.Name).Concat(before.Retired).ExceptBy(used, static one => PartsOf(one).Key));
+        }
+    }
 
     /// <summary>Adds to an opaque shape what MessagePack stores of the type.</summary>
     public TypeShape Describe(Type type, TypeShape opaque)

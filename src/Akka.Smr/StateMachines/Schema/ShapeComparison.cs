@@ -98,7 +98,7 @@ internal abstract class ShapeComparison(TypeDescription recorded, TypeDescriber 
 
         // An added subtype does not affect a snapshot, whose description has no versions.
         var hidesSubtypes = before.IsOfUnknownSerializer
-            || (!isRoot && (before.IsOfMessagePack || (before.Format == TypeShape.Hyperion && code.HasKnownHyperionTypes)));
+            || (!isRoot && (before.IsOfMessagePack || (before.Format == TypeShape.Hyperion && code.KnownHyperionTypes is not [])));
         foreach (var added in hidesSubtypes && recorded.Versions is not null ? now.Subtypes.Except(before.Subtypes) : [])
             ReportAddedSubtype(before, added);
     }

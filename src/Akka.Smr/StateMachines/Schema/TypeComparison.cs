@@ -19,7 +19,7 @@ internal sealed class TypeComparison(TypeDescription recorded, TypeDescription c
     /// <summary>Returns the unsafe changes. One that several roots contain is listed for each of them.</summary>
     public List<TypeChange> Run()
     {
-        List<TypeChange> changes = [.. CompareVersions(), .. CompareTables()];
+        List<TypeChange> changes = [.. CompareVersions(), .. CompareTables(), .. CompareKnownTypes()];
         foreach (var root in recorded.Roots.Distinct())
         {
             if (recorded.Find(root.Format, root.Name) is not { } shape)
@@ -65,6 +65,20 @@ internal sealed class TypeComparison(TypeDescription recorded, TypeDescription c
                         + $"put [DroppedTable(\"{name}\")] on the class."
                     : $"The keys of the table \"{name}\" were {key}, and are now {now}. Keep {key}, or copy the rows to another table.");
         }
+    }
+
+    private IEnumerable<TypeChange> CompareKnownTypes()
+    {
+        if (recorded.Known.SequenceEqual(current.Known) || !HasHyperion(recorded) || !HasHyperion(current))
+            yield break;
+        var at = recorded.Known.Zip(current.Known).TakeWhile(static pair => pair.First == pair.Second).Count();
+        yield return new TypeChange(
+            "known types",
+            $"Hyperion's known type number {at} was {recorded.Known.ElementAtOrDefault(at) ?? "absent"}, and is now "
+            + $"{current.Known.ElementAtOrDefault(at) ?? "absent"}. Hyperion stores a known type by its position, and numbers the other "
+            + "types of a payload from the end of the list. Restore the list, and leave new types out of it.");
+
+        static bool HasHyperion(TypeDescription description) => description.Roots.Exists(static root => root.Format == TypeShape.Hyperion);
     }
 
     private List<TypeChange> Compare(StoredRoot root, TypeShape shape)

@@ -30,8 +30,8 @@ internal sealed class TypeDescriber
 
     public IReadOnlyList<DeclaredTypes> Versions { get; }
 
-    /// <inheritdoc cref="HyperionLayout.HasKnownTypes" />
-    public bool HasKnownHyperionTypes => _hyperion.HasKnownTypes;
+    /// <inheritdoc cref="HyperionLayout.Known" />
+    public Type[] KnownHyperionTypes => _hyperion.Known;
 
     /// <summary>Describes everything. Throws <see cref="NameDeclarationException"/> if former names conflict.</summary>
     /// <param name="isForSnapshot">True to omit the versions, the tables and the types of custom serializers.</param>
@@ -56,6 +56,8 @@ internal sealed class TypeDescriber
         // A shape adds the types of its members.
         for (var i = 0; i < _named.Count; i++)
             description.Add(ShapeOf(_named.GetAt(i).Key.Format, _named.GetAt(i).Value));
+        if (description.Roots.Exists(static root => root.Format == TypeShape.Hyperion))
+            description.Known.AddRange(KnownHyperionTypes.Select(HyperionShapes.StoredNameOf).Select(TypeReferences.ShortName));
         return description;
     }
 

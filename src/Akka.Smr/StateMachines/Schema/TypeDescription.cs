@@ -9,6 +9,8 @@ namespace Akka.Smr.StateMachines.Schema;
 /// </summary>
 internal sealed class TypeDescription
 {
+    private const string KnownPrefix = "known ";
+    private const string RetiredPrefix = "[retired] ";
     private const string DroppedPrefix = "[dropped] ";
     private const string SubtypePrefix = "[subtype] ";
     private const string ValuePrefix = "[value] ";
@@ -23,6 +25,11 @@ internal sealed class TypeDescription
     public SortedDictionary<string, string> Tables { get; } = new(StringComparer.Ordinal);
 
     public List<StoredRoot> Roots { get; } = [];
+
+    /// <summary>The names of Hyperion's known types in their order; empty if Hyperion stores no root.</summary>
+    public List<string> Known { get; } = [];
+
+    public IEnumerable<TypeShape> Shapes => _shapes.Values;
 
     /// <summary>Parses lines of the text, and ignores comments. Throws <see cref="FormatException"/> for any other line.</summary>
     public static TypeDescription Parse(IEnumerable<string> lines)
@@ -58,6 +65,8 @@ internal sealed class TypeDescription
             Line($"table {name} {key}");
         foreach (var root in Roots.Select(static root => $"{root.Role} {root.Format} {root.Name}").Distinct().Order(StringComparer.Ordinal))
             Line(root);
+        foreach (var name in Known)
+            Line($"{KnownPrefix}{name}");
         foreach (var shape in _shapes.Values.OrderBy(static shape => $"{shape.Name} {shape.Format}", StringComparer.Ordinal))
         {
             Line("");
@@ -68,6 +77,8 @@ internal sealed class TypeDescription
                 Line($"  {NoConstructor}");
             foreach (var name in shape.Dropped.Order(StringComparer.Ordinal))
                 Line($"  {DroppedPrefix}{name}");
+            foreach (var member in shape.Retired.Order(StringComparer.Ordinal))
+                Line($"  {RetiredPrefix}{member}");
             foreach (var value in shape.Values.Order(StringComparer.Ordinal))
                 Line($"  {ValuePrefix}{value}");
             foreach (var name in shape.Subtypes.Order(StringComparer.Ordinal))
@@ -85,6 +96,8 @@ internal sealed class TypeDescription
             shape.LacksConstructor = true;
         else if (line.StartsWith(DroppedPrefix, StringComparison.Ordinal))
             shape.Dropped.Add(line[DroppedPrefix.Length..]);
+        else if (line.StartsWith(RetiredPrefix, StringComparison.Ordinal))
+            shape.Retired.Add(line[RetiredPrefix.Length..]);
         else if (line.StartsWith(ValuePrefix, StringComparison.Ordinal))
             shape.Values.Add(line[ValuePrefix.Length..]);
         else if (line.StartsWith(SubtypePrefix, StringComparison.Ordinal))
@@ -105,6 +118,9 @@ internal sealed class TypeDescription
         {
             case ["versions", var first, var last] when NumberOf(first) is { } oldest && NumberOf(last) is { } newest:
                 Versions = (oldest, newest);
+                return true;
+            case ["known", _, ..]:
+                Known.Add(line[KnownPrefix.Length..]);
                 return true;
             case ["table", var name, var key]:
                 Tables[name] = key;

@@ -24,6 +24,9 @@ internal sealed record TypeShape(string Format, ShapeKind Kind, string StoredNam
     /// <summary>The names in the type's <see cref="DroppedMemberAttribute"/>s.</summary>
     public List<string> Dropped { get; init; } = [];
 
+    /// <summary>The members of earlier releases whose keys of MessagePack must stay unused, each as <c>KEY NAME</c>.</summary>
+    public List<string> Retired { get; init; } = [];
+
     /// <summary>The names of the concrete types that derive from this one; for an unknown serializer, from any type in it.</summary>
     public List<string> Subtypes { get; init; } = [];
 
