@@ -16,6 +16,9 @@ internal sealed class ClientConnection : IDisposable
 
     private static readonly TimeSpan GroupingWait = TimeSpan.FromMilliseconds(2);
 
+    /// <summary>A producer sends a transaction's offsets as soon as it has announced them.</summary>
+    private static readonly TimeSpan OffsetsTimeout = TimeSpan.FromSeconds(1);
+
     private readonly Stream _stream;
     private readonly RequestQueue _queue;
     private readonly RequestGrouper _grouper;
@@ -47,7 +50,7 @@ internal sealed class ClientConnection : IDisposable
             do
             {
                 CloseAfter(IdleTimeout);
-                await _queue.Requests.WaitToReadAsync(_closing.Token).ConfigureAwait(false);
+                await WaitForRequest().ConfigureAwait(false);
                 CloseAfter(Timeout.InfiniteTimeSpan);
                 using var responses = new WireWriter();
                 await ServeNext(responses).ConfigureAwait(false);
@@ -77,6 +80,19 @@ internal sealed class ClientConnection : IDisposable
         var buffered = new BufferedStream(_stream, RequestQueue.SmallBytes);
         await _queue.Fill(buffered, () => _session.Sasl.IsAuthenticated, _closing.Token).ConfigureAwait(false);
         await _disconnected.CancelAsync().ConfigureAwait(false);
+    }
+
+    private async Task WaitForRequest()
+    {
+        Task arrival = _queue.Requests.WaitToReadAsync(_closing.Token).AsTask();
+        if (_session.Transactions.ExpectsOffsets)
+        {
+            await arrival.WaitAsync(OffsetsTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!arrival.IsCompleted)
+                await _session.Transactions.RequireOffsets().ConfigureAwait(false);
+        }
+
+        await arrival.ConfigureAwait(false);
     }
 
     private async Task ServeNext(WireWriter responses)

@@ -4,34 +4,46 @@ using Akka.Smr.Topics.Kafka.Wire;
 namespace Akka.Smr.Topics.Kafka.Handlers;
 
 /// <summary>The protocol state of one connection. It turns requests into responses, and does no I/O.</summary>
-internal sealed class ClientSession(ListenerContext listener, Passwords passwords, string host, CancellationToken disconnected)
+internal sealed class ClientSession
 {
-    public SaslHandler Sasl { get; } = new(passwords, disconnected);
+    private readonly ListenerContext _listener;
+    private readonly ConnectionOrigin _origin;
+    private bool _hasServed;
 
-    public ProduceHandler Producer { get; } = new(listener, disconnected);
+    public ClientSession(ListenerContext listener, Passwords passwords, string host, CancellationToken disconnected)
+    {
+        (_listener, _origin) = (listener, new(listener));
+        (Sasl, Metadata, Admin, Configs) = (new(passwords, disconnected), new(listener), new(listener), new(listener));
+        (Producer, Reader, Positions) = (new(listener, _origin, disconnected), new(listener, disconnected), new(listener, disconnected));
+        (Transactions, Groups) = (new(listener, _origin), new(listener, _origin, host, disconnected));
+    }
 
-    public FetchHandler Reader { get; } = new(listener, disconnected);
+    public SaslHandler Sasl { get; }
 
-    public PositionHandler Positions { get; } = new(listener, disconnected);
+    public ProduceHandler Producer { get; }
 
-    public TransactionHandler Transactions { get; } = new(listener);
+    public FetchHandler Reader { get; }
 
-    public GroupHandler Groups { get; } = new(listener, host, disconnected);
+    public PositionHandler Positions { get; }
 
-    public MetadataHandler Metadata { get; } = new(listener);
+    public TransactionHandler Transactions { get; }
 
-    public AdminHandler Admin { get; } = new(listener);
+    public GroupHandler Groups { get; }
 
-    public ConfigHandler Configs { get; } = new(listener);
+    public MetadataHandler Metadata { get; }
+
+    public AdminHandler Admin { get; }
+
+    public ConfigHandler Configs { get; }
 
     /// <summary>The reason to close the connection after the responses so far; null to continue.</summary>
-    public string? CloseReason => Sasl.Failure ?? Producer.Failure ?? Transactions.Failure;
+    public string? CloseReason => Sasl.Failure ?? Producer.Failure ?? Transactions.Failure ?? _origin.Failure;
 
     /// <summary>Serves one request, or consecutive produce requests. Throws if the connection must close without a response.</summary>
     public async Task Serve(List<byte[]> requests, WireWriter to)
     {
         // A client keeps asking any node that has answered its first request, and would never try the other site.
-        if (listener.Topics.IsCopy)
+        if (_listener.Topics.IsCopy)
             throw new SmrRejectedException(SmrRejection.NotPrimary, "This site is not the primary. Connect Kafka's clients to the other.");
         if (Sasl.ExpectsBareToken)
         {
@@ -42,6 +54,9 @@ internal sealed class ClientSession(ListenerContext listener, Passwords password
         var key = (ApiKey)new WireReader(requests[0]).Int16();
         if (!Sasl.IsAuthenticated && key is not (ApiKey.ApiVersions or ApiKey.SaslHandshake or ApiKey.SaslAuthenticate))
             throw new InvalidDataException($"The client sent {key} before it authenticated. Configure it for SASL PLAIN.");
+        if (!_hasServed && key == ApiKey.ApiVersions)
+            await _origin.Update().ConfigureAwait(false);
+        _hasServed = true;
         foreach (var request in requests)
             await Api.Parse(request)(this, to).ConfigureAwait(false);
         await Producer.Flush(to).ConfigureAwait(false);

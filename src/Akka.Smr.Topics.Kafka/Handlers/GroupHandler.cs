@@ -10,7 +10,7 @@ using static Akka.Smr.Topics.Kafka.Handlers.Responses;
 namespace Akka.Smr.Topics.Kafka.Handlers;
 
 /// <summary>Serves the requests of consumer groups. The state machine is the coordinator, so any node serves any group.</summary>
-internal sealed class GroupHandler(ListenerContext listener, string host, CancellationToken disconnected)
+internal sealed class GroupHandler(ListenerContext listener, ConnectionOrigin origin, string host, CancellationToken disconnected)
 {
     // A member then looks for the coordinator again, and keeps its generation.
     private const KafkaError Retry = KafkaError.NotCoordinator;
@@ -31,13 +31,14 @@ internal sealed class GroupHandler(ListenerContext listener, string host, Cancel
             ClientId = header.ClientId,
             ClientHost = host,
             RequiresMemberId = header.Version >= 4,
+            Origin = origin.Value,
         };
         var joined = await Topics.Consumers.Join(command, disconnected)
             .Or(Retry, (error, _) => new Joined { Error = error, Member = request.Member }).ConfigureAwait(false);
         var hasJoined = joined.Error == ErrorCode.None;
         return new(
-            ThrottleMs: 0, (KafkaError)joined.Error, hasJoined ? joined.Generation : -1, hasJoined ? request.ProtocolType : null,
-            joined.Protocol, joined.Leader, joined.Member,
+            ThrottleMs: 0, origin.Translate(joined.Error, Retry), hasJoined ? joined.Generation : -1,
+            hasJoined ? request.ProtocolType : null, joined.Protocol, joined.Leader, joined.Member,
             [.. joined.Members.Select(static member => new JoinedMember(member.Name, NullIfEmpty(member.Instance), member.Data.Memory))]);
     }
 
@@ -91,12 +92,13 @@ internal sealed class GroupHandler(ListenerContext listener, string host, Cancel
             Generation = request.Generation,
             Member = request.Member,
             Instance = request.Instance,
+            Origin = origin.Value,
         };
         command.Offsets.Add(request.Topics.Flatten(static (topic, one) =>
             new GroupOffset { Topic = topic, Partition = one.Partition, Offset = one.Offset, Metadata = one.Metadata }));
         var errors = await Topics.Consumers.Commit(command)
             .Or(Retry, (error, _) => [.. Enumerable.Repeat(error, command.Offsets.Count)]).ConfigureAwait(false);
-        return new(ThrottleMs: 0, request.Topics.Answer((one, i) => new PartitionError(one.Partition, (KafkaError)errors[i])));
+        return new(ThrottleMs: 0, request.Topics.Answer((one, i) => new PartitionError(one.Partition, origin.Translate(errors[i], Retry))));
     }
 
     public async Task<OffsetFetchResponse> Offsets(OffsetFetchRequest request)

@@ -8,7 +8,7 @@ using Google.Protobuf;
 namespace Akka.Smr.Topics.Kafka.Handlers;
 
 /// <summary>Validates the batches of a connection's waiting produce requests, and appends them together.</summary>
-internal sealed class ProduceHandler(ListenerContext listener, CancellationToken disconnected)
+internal sealed class ProduceHandler(ListenerContext listener, ConnectionOrigin origin, CancellationToken disconnected)
 {
     // A result is null while its batch is in _batches.
     private readonly List<(RequestHeader Header, ProduceRequest Request, OffsetResult?[] Results)> _waiting = [];
@@ -67,11 +67,11 @@ internal sealed class ProduceHandler(ListenerContext listener, CancellationToken
         _results = 0;
     }
 
-    private static ProduceResult ResultOf(int partition, OffsetResult result) => new(
-        partition, (KafkaError)result.Error, result.Offset, result.HasAppendTime ? result.AppendTime : -1, result.Start, [],
-        Responses.Message(result.Detail));
-
     private static OffsetResult Refuse(KafkaError error, string why = "") => new() { Error = (ErrorCode)error, Offset = -1, Detail = why };
+
+    private ProduceResult ResultOf(int partition, OffsetResult result) => new(
+        partition, origin.Translate(result.Error, KafkaError.NotLeaderOrFollower), result.Offset,
+        result.HasAppendTime ? result.AppendTime : -1, result.Start, [], Responses.Message(result.Detail));
 
     /// <summary>Queues a valid batch and returns null, or returns its refusal.</summary>
     private OffsetResult? Admit(ProduceRequest request, string topic, int partition, Memory<byte> data)
@@ -87,7 +87,8 @@ internal sealed class ProduceHandler(ListenerContext listener, CancellationToken
                 return Refuse(KafkaError.TransactionalIdAuthorizationFailed);
             var bytes = UnsafeByteOperations.UnsafeWrap(data);
             _batches.Add(new() { Topic = topic, Partition = partition, Data = bytes, HasNullKey = hasNullKey, SentBytes = data.Length });
-            _batches[^1].TransactionalId = isTransactional ? request.TransactionalId : "";
+            if (isTransactional)
+                (_batches[^1].TransactionalId, _batches[^1].Origin) = (request.TransactionalId, origin.Value);
             return null;
         }
         catch (InvalidBatchException invalid)

@@ -6,7 +6,7 @@ using Akka.Smr.Topics.Protos;
 namespace Akka.Smr.Topics.Kafka.Handlers;
 
 /// <summary>Serves the requests of transactions. The state machine is the coordinator, so any node serves any producer.</summary>
-internal sealed class TransactionHandler(ListenerContext listener)
+internal sealed class TransactionHandler(ListenerContext listener, ConnectionOrigin origin)
 {
     // A producer then finds its coordinator again, and repeats the request. It never concludes that its transaction was aborted.
     private const KafkaError Retry = KafkaError.NotCoordinator;
@@ -14,12 +14,28 @@ internal sealed class TransactionHandler(ListenerContext listener)
     // Kafka looks for overdue transactions only every ten seconds, so clients get away with timeouts that are too short.
     private const int MinTimeoutMs = 5000;
 
-    // With these, the state machine tells whether a request may be a late copy.
     private readonly long _connection = Random.Shared.NextInt64();
-    private readonly long _connectedAfter = listener.Topics.Records.KnownIndex;
+
+    // The transactional id whose offsets should follow; null for none.
+    private string? _announced;
 
     /// <summary>The reason why the connection must not serve further requests; null for none.</summary>
     public string? Failure { get; private set; }
+
+    /// <summary>True if the producer has announced offsets, which it may send on another connection.</summary>
+    public bool ExpectsOffsets => _announced is not null;
+
+    /// <summary>
+    /// Throws if the announced offsets have not arrived. From 2.10 on, librdkafka can wait without a timeout for a group's coordinator that
+    /// the metadata no longer lists (confluentinc/librdkafka 5511). It looks for the new one when any of its connections closes.
+    /// </summary>
+    public async Task RequireOffsets()
+    {
+        var page = await listener.Topics.Query<TransactionPage>(new ListTransactions { Only = _announced }).ConfigureAwait(false);
+        _announced = null;
+        if (page.Transactions is [{ AwaitsOffsets: true }])
+            throw new InvalidDataException("It has not sent the offsets of its transaction. The disconnect makes it find its coordinator.");
+    }
 
     public async Task<InitProducerIdResponse> InitProducerId(InitProducerIdRequest request, RequestHeader header)
     {
@@ -62,6 +78,7 @@ internal sealed class TransactionHandler(ListenerContext listener)
     {
         var producer = ProducerOf(request.TransactionalId, request.ProducerId, request.Epoch);
         var errors = await Add(new AddToTransaction { Producer = producer, Groups = { request.Group } }, 1).ConfigureAwait(false);
+        _announced = errors[0] == ErrorCode.None ? request.TransactionalId : null;
         return new(ThrottleMs: 0, For(header, errors[0]));
     }
 
@@ -90,26 +107,19 @@ internal sealed class TransactionHandler(ListenerContext listener)
             Commits = request.Commits,
             Connection = _connection,
         };
+        _announced = null;
         var reply = await OrClose(listener.Topics.Records.End(command), static error => new() { Error = error }).ConfigureAwait(false);
         return new(ThrottleMs: 0, For(header, reply.Error));
     }
 
     private TransactionalProducer ProducerOf(string id, long producer, short epoch) =>
-        new() { TransactionalId = id, Id = producer, Epoch = epoch, Listener = listener.Id, ConnectedAfter = _connectedAfter };
+        new() { TransactionalId = id, Id = producer, Epoch = epoch, Listener = listener.Id, ConnectedAfter = origin.Value.ConnectedAfter };
 
     /// <summary>Replaces the errors that a request's version lacks, and closes a stale connection.</summary>
-    private KafkaError For(RequestHeader header, ErrorCode error)
-    {
-        if (error == ErrorCode.StaleConnection)
-        {
-            Failure = $"Its {header.Key} may be meant for an earlier transaction. A running producer repeats it on a new connection.";
-            return Retry;
-        }
-
-        return error == ErrorCode.ProducerFenced && header.Version < (header.Key == ApiKey.InitProducerId ? 4 : 2)
+    private KafkaError For(RequestHeader header, ErrorCode error) =>
+        error == ErrorCode.ProducerFenced && header.Version < (header.Key == ApiKey.InitProducerId ? 4 : 2)
             ? (KafkaError)ErrorCode.InvalidProducerEpoch
-            : (KafkaError)error;
-    }
+            : origin.Translate(error, Retry);
 
     private async Task<IReadOnlyList<ErrorCode>> Add(AddToTransaction command, int count)
     {

@@ -42,7 +42,7 @@ internal sealed class ConsumerGroupGateway(TopicsGateway gateway)
         while (errors.Count < command.Offsets.Count)
         {
             var part = new CommitOffsets { Group = command.Group, Member = command.Member, Generation = command.Generation };
-            part.Instance = command.Instance;
+            (part.Instance, part.Origin) = (command.Instance, command.Origin);
             for (var (i, bytes) = (errors.Count, 0); i < command.Offsets.Count && bytes < Limits.PageBytes / 2; i++)
             {
                 part.Offsets.Add(command.Offsets[i]);

@@ -6,6 +6,8 @@ namespace Akka.Smr.Topics.Clients;
 /// <summary>Collects a <see cref="TopicsStatus"/>.</summary>
 internal sealed class StatusReader(TopicsGateway gateway, CancellationToken cancellation)
 {
+    private const int NamedGroups = 20;
+
     private readonly SortedDictionary<string, TopicDetails> _topics = new(StringComparer.Ordinal);
     private readonly List<string> _missedTombstones = [];
 
@@ -23,14 +25,14 @@ internal sealed class StatusReader(TopicsGateway gateway, CancellationToken canc
                 _topics[topic.Name] = details;
         }
 
-        var groups = new List<ConsumerGroupStatus>();
-        foreach (var group in await gateway.Consumers.List(cancellation).ConfigureAwait(false))
+        var (groups, listed) = (new List<ConsumerGroupStatus>(), await gateway.Consumers.List(cancellation).ConfigureAwait(false));
+        foreach (var group in listed)
             groups.Add(new(group.Group, group.Phase.ToString(), group.MemberCount, await OffsetsOf(group).ConfigureAwait(false)));
         var head = await gateway.Query<TopicDetails>(new DescribeTopic(), cancellation).ConfigureAwait(false);
         var (leader, members, inSync) = await gateway.Replicas(cancellation).ConfigureAwait(false);
         return new TopicsStatus(leader?.Name, NamesOf(members), NamesOf(inSync), [.. _topics.Values.Select(StatusOf)], groups)
         {
-            Losses = [.. Losses(head.ForkedAtMs, groups), .. _missedTombstones.Distinct()],
+            Losses = [.. Fork(head.ForkedAtMs, listed), .. MissedRecords(groups), .. _missedTombstones.Distinct()],
             OpenTransactions = head.OpenTransactions > 0 ? await Transactions().ConfigureAwait(false) : [],
         };
     }
@@ -40,14 +42,20 @@ internal sealed class StatusReader(TopicsGateway gateway, CancellationToken canc
 
     private static string[] NamesOf(IEnumerable<GroupMember> members) => [.. members.Select(static member => member.Name)];
 
-    private static IEnumerable<string> Losses(long forkedAt, List<ConsumerGroupStatus> groups)
+    /// <summary>Names the groups that may have read lost records, because a Kafka member that rejoins gets no error.</summary>
+    private static IEnumerable<string> Fork(long forkedAt, List<GroupDetails> groups)
     {
-        if (forkedAt > 0)
-        {
-            yield return $"The restore, recovery or promotion at {DateTimeOffset.FromUnixTimeMilliseconds(forkedAt):u} may have lost "
-                + "acknowledged records. Consumers that have restarted since may get no error. Check what they have derived.";
-        }
+        if (forkedAt == 0)
+            yield break;
+        var older = groups.Where(static group => group.PrecedesFork).Select(static group => $"\"{group.Group}\"").ToList();
+        var more = older.Count > NamedGroups ? $" and {older.Count - NamedGroups} more" : "";
+        yield return $"The restore, recovery or promotion at {DateTimeOffset.FromUnixTimeMilliseconds(forkedAt):u} may have lost "
+            + "acknowledged records. Consumers that have restarted or rejoined since may get no error. Check what they have derived."
+            + (older.Count > 0 ? $" These consumer groups are older: {string.Join(", ", older.Take(NamedGroups))}{more}." : "");
+    }
 
+    private static IEnumerable<string> MissedRecords(List<ConsumerGroupStatus> groups)
+    {
         foreach (var group in groups)
         {
             foreach (var topic in group.Offsets.Where(static offset => offset.Missed > 0).GroupBy(static offset => offset.Topic))

@@ -22,6 +22,7 @@ internal sealed class TopicsGateway
     private static readonly TimeSpan LeaderTimeout = TimeSpan.FromSeconds(2);
 
     private readonly PackageGroup _group;
+    private long _commandIndex;
 
     public TopicsGateway(ExtendedActorSystem system, PackageGroup group, TopicsSettings settings)
     {
@@ -50,8 +51,16 @@ internal sealed class TopicsGateway
     /// <summary>True if this node's site has only a copy of the topics, which may lag behind the other site.</summary>
     public bool IsCopy => _group.Site.HasCopies;
 
-    public async Task<T> Execute<T>(IMessage command, CancellationToken cancellation = default) =>
-        ValueOf(await Group.Execute<T>(command, cancellation).ConfigureAwait(false), cancellation);
+    /// <summary>A log index that this node has recently seen committed.</summary>
+    public long KnownIndex => Math.Max(Volatile.Read(ref _commandIndex), Records.KnownIndex);
+
+    public async Task<T> Execute<T>(IMessage command, CancellationToken cancellation = default)
+    {
+        var result = await Group.Execute<T>(command, cancellation).ConfigureAwait(false);
+        var reply = ValueOf(result, cancellation);
+        Volatile.Write(ref _commandIndex, result.Index);
+        return reply;
+    }
 
     /// <summary>Runs a query linearizably. At a standby it reads the copy instead.</summary>
     public async Task<T> Query<T>(IMessage query, CancellationToken cancellation = default) =>

@@ -68,6 +68,8 @@ internal sealed class BatchAppender(TopicTables tables, ProducerTable producers,
         var part = header.IsTransactional ? open.Find(header.Producer.Id) : null;
         if (header.IsTransactional && part?.Epoch != header.Producer.Epoch)
             return RefuseOutsideTransaction(batch.TransactionalId, header.Producer);
+        if (batch.Origin is { } origin && part?.Sender?.Allows(origin) == false)
+            return new OffsetResult { Error = ErrorCode.StaleConnection, Offset = -1 };
         if (producers.Admit(partition!, header.Producer, header.Count, header.MaxTimestamp, header.IsTransactional) is { } decided)
             return decided;
 

@@ -42,7 +42,7 @@ internal sealed class TopicsMachine : TableStateMachine
         Query<FindTime>(reader.FindTime);
 
         var groups = new GroupTable(tables, Apply, Timers);
-        var (coordinator, offsets) = (new GroupCoordinator(tables, groups, Apply, api), new OffsetTable(tables, groups));
+        var (coordinator, offsets) = (new GroupCoordinator(tables, groups, Apply, api), new OffsetTable(tables, groups, Apply, api));
         Command<JoinGroup>(coordinator.Join);
         Command<SyncGroup>(coordinator.Sync);
         Command<Heartbeat>(coordinator.Heartbeat);

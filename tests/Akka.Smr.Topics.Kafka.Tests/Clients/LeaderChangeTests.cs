@@ -56,26 +56,40 @@ public sealed class LeaderChangeTests
             """);
     }
 
-    [Fact]
-    public async Task Only_a_recent_librdkafka_gets_a_substitute_for_a_member_that_is_down()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Transactions_with_offsets_continue_after_their_coordinator_has_left_the_metadata(bool isRemoved)
     {
         var members = $"smr.group.members = [{Member(0)}, {Member(1)}, {Member(2)}]";
         await using KafkaNode first = Start(0, members), second = Start(1, members), third = Start(2, members);
-        await Task.WhenAll(new[] { first, second, third }.Select(Serving));
+        await Polling.Until("the feature level", () => first.Gateway.Group.Status(), static status => status.FeatureLevel >= 8);
+        var (topic, servers) = (await first.NewTopic(), $"{first.Server},{second.Server},{third.Server}");
+        await Polling.Until("a transfer", () => first.Gateway.Group.TransferLeadership("n2"), static done => done.IsDone);
+        using var consumer = Consumer(servers, "mailer").Build();
+        using var producer = Producer(servers, "transactional.id=mailer", "topic.metadata.refresh.interval.ms=100");
+        using var admin = new Confluent.Kafka.DependentAdminClientBuilder(producer.Handle).Build();
+        producer.InitTransactions(TimeLimit);
+        await Transact(1);
+
+        if (isRemoved)
+            await Polling.Until("the removal", () => first.Gateway.Group.RemoveMember("n2"), static done => done.IsDone);
         await third.System.Terminate();
-        await Serving(first);
+        await Polling.Until(
+            "two brokers", () => Record.Exception(() => Assert.Equal(2, admin.GetMetadata(TimeLimit).Brokers.Count)) is null);
+        await Transact(2);
 
-        using var admin = Admin(first.Server);
-        Confluent.Kafka.Metadata? metadata = null;
-        await Polling.Until("metadata", () => Record.Exception(() => metadata = admin.GetMetadata(TimeLimit)) is null);
-        Assert.Contains(metadata!.Brokers, broker => broker.BrokerId == 2);
-        var brokers = new Handlers.BrokerDirectory(first.System, first.Gateway, "smr-kafka%40topics", new Uri($"kafka://{first.Server}"));
-        var older = new Handlers.MetadataHandler(new(new(first.System.Settings.Config), first.Gateway, brokers, first.System.Log));
-        older.Identify("confluent-kafka-python", "2.12.0-rdkafka-2.8.0");
-        var header = new WireReader(RawClient.Request(ApiKey.Metadata, 1).AsMemory(sizeof(int))).Read<RequestHeader>();
-        Assert.DoesNotContain((await first.Gateway.Retry(() => older.Describe(new([]), header), default)).Brokers, one => one.Id == 2);
+        Assert.Equal(2, Assert.Single(await first.Gateway.Consumers.Offsets("mailer")).Offset);
+        Assert.Equal(["1", "2"], ReadToEnd(servers, topic).Select(static record => record.Message.Value));
 
-        static Task Serving(KafkaNode node) => node.Gateway.Retry(() => node.Gateway.Topics(), default).WaitAsync(TimeLimit);
+        // The client ignores its timeout while it waits for a coordinator.
+        Task Transact(int offset) => Task.Run(async () =>
+        {
+            producer.BeginTransaction();
+            await producer.Send(topic, "key", $"{offset}");
+            producer.SendOffsetsToTransaction([new(topic, 0, offset)], consumer.ConsumerGroupMetadata, TimeLimit);
+            producer.CommitTransaction(TimeLimit);
+        }).WaitAsync(TimeLimit);
     }
 
     /// <summary>Returns null if the listener closes the connection, as it does during an election.</summary>

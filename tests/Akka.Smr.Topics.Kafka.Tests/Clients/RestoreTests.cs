@@ -53,6 +53,11 @@ public sealed class RestoreTests : IDisposable
                 seen.Add($"{Assert.IsType<ConsumeException>(failure).Error.Code}");
         }
 
+        // The backup has only the first group. The other is known from its member, which has rejoined.
+        var status = await ReplicatedTopics.Get(second.System).Client().Status();
+        Assert.EndsWith("older: \"lost\", \"mailer\".", Assert.Single(status.Losses), StringComparison.Ordinal);
+        Assert.Equal(lost, status.Topics[0].Partitions[0].LostFrom);
+
         Assert.Equal(["kept", "new"], ReadToEnd(second.Server, topic).Select(static record => record.Message.Value));
         Assert.Equal("new", Assert.Single(ReadToEnd(second.Server, topic, from: offset - 10)).Message.Value);
         using var resumed = Consumer(second.Server, "own-offsets").Build();

@@ -131,7 +131,7 @@ public sealed class ConnectionTests(KafkaNode node) : IClassFixture<KafkaNode>
         using var response = new WireWriter();
 
         await Assert.ThrowsAsync<OperationCanceledException>(() =>
-            new ProduceHandler(listener, new CancellationToken(canceled: true)).Add(new(ApiKey.Produce, 3, 0, ""), request, response));
+            new ProduceHandler(listener, new(listener), new(canceled: true)).Add(new(ApiKey.Produce, 3, 0, ""), request, response));
     }
 
     [Fact]

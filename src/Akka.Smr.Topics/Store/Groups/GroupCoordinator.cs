@@ -20,8 +20,8 @@ internal sealed class GroupCoordinator(TopicTables tables, GroupTable groups, Ap
 
     public Joined Join(JoinGroup command)
     {
-        if (command.Instance.Length > 0 && !HasAdministration)
-            command = new JoinGroup(command) { Instance = "" };
+        if (!HasAdministration)
+            command = new JoinGroup(command) { Instance = "", Origin = null };
         var group = groups.LoadFor(command.Group, command.Member);
         if (CheckJoin(group, command) is not ErrorCode.None and var error)
             return new Joined { Error = error, Generation = -1, Member = command.Member };
@@ -35,9 +35,11 @@ internal sealed class GroupCoordinator(TopicTables tables, GroupTable groups, Ap
 
         var id = isNew ? NewId(command.Instance.Length > 0 ? command.Instance : command.ClientId) + group.IdSuffix : command.Member;
         var (restarted, leader) = (isNew ? group.FindStatic(command.Instance) : null, row.Leader);
+        var member = restarted ?? group.Find(id) ?? new MemberState { Id = id };
+        if (command.Origin is { } origin && !(member.Listener ??= new()).TryUse(origin, apply.Index))
+            return new Joined { Error = ErrorCode.StaleConnection, Generation = -1, Member = command.Member };
         if (restarted is not null)
             group.Rename(restarted, id, command);
-        var member = group.Find(id) ?? new MemberState { Id = id };
         member.SessionTimeoutMs = command.SessionTimeoutMs;
         member.RebalanceTimeoutMs = command.RebalanceTimeoutMs > 0 ? command.RebalanceTimeoutMs : command.SessionTimeoutMs;
         group.Renew(member);

@@ -109,5 +109,6 @@ internal sealed class GroupTable(TopicTables tables, ApplyContext apply, Replica
         Generation = group.Row.Generation,
         MemberCount = group.Row.Members.Count,
         IsResuming = group.IsResuming,
+        PrecedesFork = group.Row.AwaitsResumption || group.Row.ResumedAt > 0,
     };
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using Akka.Smr.StateMachines;
 using Akka.Smr.Topics.Model;
 using Akka.Smr.Topics.Protos;
 using Akka.Smr.Topics.Protos.Rows;
@@ -8,7 +9,7 @@ using Google.Protobuf;
 namespace Akka.Smr.Topics.Store.Groups;
 
 /// <summary>Stores the offsets of consumer groups. They never expire, because a consumer would then skip or repeat records.</summary>
-internal sealed class OffsetTable(TopicTables tables, GroupTable groups)
+internal sealed class OffsetTable(TopicTables tables, GroupTable groups, ApplyContext apply, StateMachineApi api)
 {
     public static ErrorCode Check(GroupOffset offset, Partition? partition) => partition is null ? ErrorCode.UnknownTopicOrPartition
         : offset.TopicId != 0 && partition.LostFrom(offset.TopicId, offset.Offset) is not null ? ErrorCode.RecordsLost
@@ -28,6 +29,10 @@ internal sealed class OffsetTable(TopicTables tables, GroupTable groups)
             : group.Check(command.Member, command.Generation, command.Instance);
         if (refusal == ErrorCode.None && group.Row.Phase == GroupPhase.CompletingRebalance)
             refusal = ErrorCode.RebalanceInProgress;
+        var (member, origin) = (group.Find(command.Member), api.CommandHas(Feature.KafkaAdministration) ? command.Origin : null);
+        if (refusal == ErrorCode.None && origin is not null && member is not null
+            && !(member.Listener ??= new()).TryUse(origin, apply.Index))
+            refusal = ErrorCode.StaleConnection;
         if (refusal != ErrorCode.None)
             return new Committed { Errors = { Enumerable.Repeat(refusal, command.Offsets.Count) } };
 
@@ -37,11 +42,20 @@ internal sealed class OffsetTable(TopicTables tables, GroupTable groups)
             reply.Errors.Add(Check(offset, partition));
             if (reply.Errors[^1] != ErrorCode.None)
                 continue;
-            Store(group, partition!, offset, isSeek: command.Generation < 0);
+
+            // Clients that are no members share a group without knowing of each other, so each partition has its own listener.
+            var committer = origin is not null && member is null ? Find(group.Name, partition!)?.Committer ?? new() : null;
+            if (committer?.TryUse(origin!, apply.Index) == false)
+            {
+                reply.Errors[^1] = ErrorCode.StaleConnection;
+                continue;
+            }
+
+            Store(group, partition!, offset, isSeek: command.Generation < 0, committer);
             new PendingOffsets(tables, group).Supersede(partition!, long.MaxValue);
         }
 
-        if (group.Find(command.Member) is { } member)
+        if (member is not null)
             group.Renew(member);
         group.Resume();
         groups.Save(group);
@@ -49,7 +63,7 @@ internal sealed class OffsetTable(TopicTables tables, GroupTable groups)
     }
 
     /// <summary>Stores offsets of an open transaction. The member and the generation are each checked only if they are given.</summary>
-    public Committed Stage(CommitOffsets command, TransactionRow transaction, long index)
+    public Committed Stage(CommitOffsets command, TransactionRow transaction)
     {
         var (group, reply) = (groups.LoadFor(command.Group, command.Member), new Committed());
         var generation = command.Generation < 0 ? group.Row.Generation : command.Generation;
@@ -59,7 +73,7 @@ internal sealed class OffsetTable(TopicTables tables, GroupTable groups)
         {
             var partition = tables.FindPartition(offset.Topic, offset.Partition);
             var error = refusal == ErrorCode.None ? Check(offset, partition) : refusal;
-            var isFull = error == ErrorCode.None && !new PendingOffsets(tables, group).TryAdd(transaction, partition!, offset, index);
+            var isFull = error == ErrorCode.None && !new PendingOffsets(tables, group).TryAdd(transaction, partition!, offset, apply.Index);
             reply.Errors.Add(isFull ? ErrorCode.InvalidCommitOffsetSize : error);
         }
 
@@ -178,7 +192,7 @@ internal sealed class OffsetTable(TopicTables tables, GroupTable groups)
             foreach (var (key, row) in tables.Offsets.Scan(first, (topic.Id, query.Group, int.MaxValue), topic.Partitions))
             {
                 var (offset, partition) = (GroupOffset.Parser.ParseFrom(row), tables.FindPartition(topic, key.Partition)!);
-                (offset.Topic, offset.TopicId, offset.Partition) = (topic.Name, topic.Id, key.Partition);
+                (offset.Topic, offset.TopicId, offset.Partition, offset.Committer) = (topic.Name, topic.Id, key.Partition, null);
                 offset.Lag = partition.Count(Math.Max(offset.Offset, partition.Row.Start), partition.CommittedEnd);
                 offset.Missed = offset.Offset < 0 ? 0 : partition.Count(offset.Offset, partition.DeletedEnd);
                 var mark = CompactionMark.Unread with { Lowest = offset.CompactedAtStart };
@@ -201,13 +215,14 @@ internal sealed class OffsetTable(TopicTables tables, GroupTable groups)
     private GroupOffset? Find(string group, Partition partition) =>
         tables.Offsets.Get((partition.Topic.Id, group, partition.Number)) is { } row ? GroupOffset.Parser.ParseFrom(row) : null;
 
-    private void Store(ConsumerGroup group, Partition partition, GroupOffset offset, bool isSeek)
+    private void Store(ConsumerGroup group, Partition partition, GroupOffset offset, bool isSeek, UsedListener? committer = null)
     {
         var compacted = !isSeek && Find(group.Name, partition) is { } earlier && earlier.Offset <= offset.Offset
             ? earlier.CompactedAtStart
             : partition.Row.CompactedTo;
-        tables.Offsets[(partition.Topic.Id, group.Name, partition.Number)] =
-            new GroupOffset { Offset = offset.Offset, Metadata = offset.Metadata, CompactedAtStart = compacted }.ToByteArray();
+        var row = new GroupOffset { Offset = offset.Offset, Metadata = offset.Metadata, CompactedAtStart = compacted };
+        row.Committer = committer;
+        tables.Offsets[(partition.Topic.Id, group.Name, partition.Number)] = row.ToByteArray();
         if (group.Row.Topics.Contains(offset.Topic))
             return;
         var topics = group.Row.Topics.Where(tables.Topics.Contains).Append(offset.Topic).Order(StringComparer.Ordinal).ToList();

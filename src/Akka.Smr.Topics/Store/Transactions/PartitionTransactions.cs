@@ -11,7 +11,7 @@ internal readonly struct PartitionTransactions(TopicTables tables, Partition par
 {
     public PartRow? Find(long producer) => tables.Parts.Get(partition.At(producer)) is { } row ? PartRow.Parser.ParseFrom(row) : null;
 
-    public void Add(long producer, int epoch) => tables.Parts[partition.At(producer)] = new PartRow { Epoch = epoch }.ToByteArray();
+    public void Add(long producer, PartRow part) => tables.Parts[partition.At(producer)] = part.ToByteArray();
 
     /// <summary>Lists the producers whose open transactions have records here, with the first offset of each.</summary>
     public IEnumerable<(long Producer, long FirstOffset)> Writers() =>

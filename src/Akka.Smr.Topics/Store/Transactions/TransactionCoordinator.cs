@@ -69,7 +69,10 @@ internal sealed class TransactionCoordinator(
             tables.ChangeHead(static head => head.OpenTransactions++);
         }
 
-        added.ForEach(partition => tables.TransactionsIn(partition).Add(row.Producer, row.Epoch));
+        // A batch of an aborted transaction may still be on its way, with a sequence number that fits this one.
+        var sender = row.AbortedAt > 0 ? new UsedListener { Id = row.Coordinator.Id, Since = row.AbortedAt } : null;
+        added.ForEach(partition => tables.TransactionsIn(partition).Add(row.Producer, new PartRow { Epoch = row.Epoch, Sender = sender }));
+        open.AwaitsOffsets |= command.Groups.Count > 0;
         transactions.Save(id, row);
         return All(ErrorCode.None, errors.Count);
     }
@@ -83,7 +86,8 @@ internal sealed class TransactionCoordinator(
             return All(ErrorCode.InvalidTxnState, commit.Offsets.Count);
         if (!TryUse(row.GroupCoordinator ??= new(), command.Producer))
             return All(ErrorCode.StaleConnection, commit.Offsets.Count);
-        var reply = offsets.Stage(commit, row, apply.Index);
+        var reply = offsets.Stage(commit, row);
+        row.Open.AwaitsOffsets = false;
         transactions.Save(command.Producer.TransactionalId, row);
         return reply;
     }
@@ -102,7 +106,7 @@ internal sealed class TransactionCoordinator(
             && command.Producer.ConnectedAfter < open.Index)
             return new Ack { Error = ErrorCode.StaleConnection };
         Finish(id, row, command.Commits);
-        (row.LastResult, row.ChangedAt) = (result, tables.Now);
+        (row.LastResult, row.ChangedAt, row.AbortedAt) = (result, tables.Now, command.Commits ? row.AbortedAt : apply.Index);
         transactions.Save(id, row);
         return new Ack();
     }
@@ -143,23 +147,15 @@ internal sealed class TransactionCoordinator(
 
     private ErrorCode Check(TransactionRow row, TransactionalProducer caller) => transactions.Check(row, caller.Id, caller.Epoch);
 
-    /// <summary>
-    /// Notes a command's listener. Returns false if the producer has turned to another one since that connection began. A node that was
-    /// paused or cut off forwards requests that the producer has long repeated, and they must not affect its later transactions.
-    /// </summary>
-    private bool TryUse(UsedListener used, TransactionalProducer caller)
-    {
-        if (caller.Listener != used.Id && caller.ConnectedAfter >= used.Since)
-            (used.Id, used.Since) = (caller.Listener, apply.Index);
-        return caller.Listener == used.Id;
-    }
+    private bool TryUse(UsedListener used, TransactionalProducer caller) =>
+        used.TryUse(new Origin { Listener = caller.Listener, ConnectedAfter = caller.ConnectedAfter }, apply.Index);
 
     private void StartEpoch(string id, TransactionRow row, TransactionalProducer? askedBy)
     {
         if (row.Open is not null)
             Finish(id, row, commits: false);
         (row.Producer, row.Epoch) = row.Producer == 0 || row.Epoch == MaxEpoch ? (producers.Issue().Id, 0) : (row.Producer, row.Epoch + 1);
-        (row.Previous, row.LastResult, row.ChangedAt) = (askedBy, TransactionResult.NoResult, tables.Now);
+        (row.Previous, row.LastResult, row.ChangedAt, row.AbortedAt) = (askedBy, TransactionResult.NoResult, tables.Now, 0);
         transactions.Save(id, row);
     }
 

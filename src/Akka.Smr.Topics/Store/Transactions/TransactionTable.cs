@@ -64,8 +64,13 @@ internal sealed class TransactionTable(TopicTables tables, ReplicatedTimers time
             timers.StartSingleTimer(TimerKey, new ExpireTransactions(), TimeSpan.FromMilliseconds(Math.Max(next - tables.Now, 1)));
     }
 
-    public TransactionPage List(ListTransactions query) =>
-        new() { Transactions = { tables.Open.Range(query.After, PageIds).Select(open => Describe(open.Key, Load(open.Key))) } };
+    public TransactionPage List(ListTransactions query)
+    {
+        var ids = query.Only.Length > 0
+            ? new[] { query.Only }.Where(tables.Open.Contains)
+            : tables.Open.Range(query.After, PageIds).Select(static open => open.Key);
+        return new TransactionPage { Transactions = { ids.Select(id => Describe(id, Load(id))) } };
+    }
 
     private TransactionDetails Describe(string id, TransactionRow row) => new()
     {
@@ -73,5 +78,6 @@ internal sealed class TransactionTable(TopicTables tables, ReplicatedTimers time
         AgeMs = tables.Now - row.ChangedAt,
         TimeoutMs = row.TimeoutMs,
         Partitions = row.Open.Topics.Sum(static topic => topic.Partitions.Count),
+        AwaitsOffsets = row.Open.AwaitsOffsets,
     };
 }
