@@ -136,7 +136,7 @@ public sealed class RuleTests
     [InlineData("return new SortedSet<string>(_set, StringComparer.Ordinal);")]
     [InlineData("return command.Time.Kind == DateTimeKind.Local ? null : command.Time;")]
     [InlineData("lock (_map) { return _map.Count; }")]
-    [InlineData("return new MemoryStream([1]).ReadByte() + Path.Combine(\"a\", \"b\").Length;")]
+    [InlineData("return new MemoryStream([1]).ReadByte() + Path.GetExtension(\"a.b\").Length;")]
     public async Task Deterministic_code_is_not_reported(string statements) =>
         Assert.Empty((await Handler.Of(statements).Compiles().Diagnostics()).Select(diagnostic => diagnostic.ToString()));
 }

@@ -13,6 +13,8 @@ internal static class DetectorSet
         if ((ApiDetector.Of(operation) ?? RandomDetector.Of(operation) ?? StaticStateDetector.Of(operation)
             ?? HashCodeDetector.Of(operation) ?? TimeZoneDetector.Of(operation, code)) is { } finding)
             findings.Add(finding);
+        if (PlatformDetector.Of(operation, code) is { } platform)
+            findings.Add(platform);
         if (DecisionDetector.Of(operation) is { } decision)
             findings.Add(decision);
         if (CommandContextDetector.Of(operation) is { } commandContext)

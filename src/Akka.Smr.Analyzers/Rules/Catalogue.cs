@@ -71,6 +71,9 @@ internal static class Catalogue
         "'{0}' is part of the command context, but each replica may run the upgrade in a different command, in a query or in a "
         + "snapshot: {1}{2}", Category, DiagnosticSeverity.Warning, true);
 
+    private static readonly DiagnosticDescriptor PlatformDescriptor = new(
+        "SMR0025", "A state machine's result depends on the platform", "'{0}' {3}: {1}{2}", Category, DiagnosticSeverity.Info, true);
+
     public static readonly Rule Clock = new(ClockDescriptor, "use Apply.UtcNow, or Apply.ClusterTime for durations", HandlerKinds.All);
 
     public static readonly Rule RandomNumbers = new(RandomNumbersDescriptor, "use Apply.Random in a command", HandlerKinds.All);
@@ -112,11 +115,27 @@ internal static class Catalogue
     public static readonly Rule Formatting = new(FormattingDescriptor, "pass CultureInfo.InvariantCulture", HandlerKinds.Handlers);
 
     public static readonly Rule Comparison = new(
-        ComparisonDescriptor, "pass StringComparison.Ordinal or StringComparer.Ordinal", HandlerKinds.All);
+        ComparisonDescriptor, "pass StringComparison.Ordinal or StringComparer.Ordinal", HandlerKinds.All)
+    {
+        AdvisesConstruction = true,
+    };
 
     public static readonly Rule TimeZone = new(TimeZoneDescriptor, "use UTC", HandlerKinds.All);
 
     public static readonly Rule CommandContext = new(CommandContextDescriptor, Rule.UpgradeAdvice, HandlerKinds.Upgrade);
+
+    public static readonly Rule PlatformMath = OfPlatform(
+        "rounds differently with each C library and processor", "use decimal or basic arithmetic, or pass the result in the command");
+
+    public static readonly Rule PlatformNewLine = OfPlatform("ends lines differently on Windows", "write \"\\n\"");
+
+    public static readonly Rule PlatformPath = OfPlatform("follows other rules on Windows", "join and split the text at '/'");
+
+    public static readonly Rule PlatformIcu = OfPlatform(
+        "depends on the presence and the version of ICU", "use an ordinal comparison and the invariant culture's formats");
+
+    public static readonly Rule PlatformTimeZones = OfPlatform(
+        "depends on the node's time zone data", "pass the offset or the TimeZoneInfo in the command");
 
     public static readonly ImmutableArray<DiagnosticDescriptor> Descriptors =
     [
@@ -125,6 +144,10 @@ internal static class Catalogue
         StaticStateDescriptor, HashCodeDescriptor, OrderDescriptor, FormattingDescriptor, ComparisonDescriptor, TimeZoneDescriptor,
         CommandContextDescriptor, StateRules.LostContent, StateRules.Mutation, StateRules.CopiedState, StateRules.AggregateField,
         DiscardedTransaction.Descriptor, RuleLevel.Invalid, StateRules.IgnoredAttribute, StaticCompute.Descriptor,
-        StateRules.CopiedInstance, StateRules.LostSubscriber,
+        StateRules.CopiedInstance, StateRules.LostSubscriber, PlatformDescriptor,
     ];
+
+    // A query changes nothing, and no replica repeats it.
+    private static Rule OfPlatform(string reason, string advice) =>
+        new(PlatformDescriptor, advice, HandlerKinds.All & ~HandlerKinds.Query) { Reason = reason, AdvisesConstruction = true };
 }

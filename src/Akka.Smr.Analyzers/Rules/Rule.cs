@@ -22,6 +22,9 @@ internal sealed class Rule(DiagnosticDescriptor descriptor, string advice, Handl
     /// <summary>The reason and the advice in an aggregate's command handlers; null if they are the same as elsewhere.</summary>
     public (string Reason, string Advice)? InDecisions { get; init; }
 
+    /// <summary>True if the advice also holds for the initial state.</summary>
+    public bool AdvisesConstruction { get; init; }
+
     public string ReasonFor(HandlerKinds kind) => (kind & HandlerKinds.Decisions) != 0 && InDecisions is { } own ? own.Reason : Reason;
 
     /// <summary>Returns true if the rule applies to this kind of handler.</summary>
@@ -33,7 +36,7 @@ internal sealed class Rule(DiagnosticDescriptor descriptor, string advice, Handl
     /// </summary>
     public string AdviceFor(HandlerKinds kind) => kind switch
     {
-        HandlerKinds.Construction when this != Catalogue.Comparison => ConstructionAdvice,
+        HandlerKinds.Construction when !AdvisesConstruction => ConstructionAdvice,
         HandlerKinds.Upgrade when advice.Contains("Apply.") || advice.Contains("Effects.") => UpgradeAdvice,
         HandlerKinds.Decision or HandlerKinds.AsyncDecision when InDecisions is { } own => own.Advice,
         _ => advice,

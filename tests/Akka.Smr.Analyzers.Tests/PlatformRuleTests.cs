@@ -1,0 +1,58 @@
+using Akka.Smr.Analyzers.Tests.Support;
+using Microsoft.CodeAnalysis;
+using Xunit;
+
+namespace Akka.Smr.Analyzers.Tests;
+
+public sealed class PlatformRuleTests
+{
+    private const string Loans = """
+        using System.Globalization;
+        using System.Text;
+        using Akka.Smr.StateMachines;
+        record Do<T>(string Text, double Rate, int Months);
+        class Loans : StateMachineActor
+        {
+            readonly SortedSet<string> _names = new(StringComparer.InvariantCulture); // SMR0025
+
+            public Loans()
+            {
+                Command<Do<int>>(loan => Math.Pow(1 + loan.Rate, loan.Months)); // SMR0025
+                Command<Do<uint>>(loan => Math.Pow(2, loan.Rate)); // SMR0025
+                Command<Do<long>>(loan => float.Log10(loan.Months)); // SMR0025
+                Command<Do<ulong>>(loan => new[] { loan.Rate }.Sum(Math.Exp)); // SMR0025
+                Command<Do<char>>(loan => new StringBuilder().AppendLine(loan.Text).ToString()); // SMR0025
+                Command<Do<byte>>(loan => loan.Text + Environment.NewLine); // SMR0025
+                Command<Do<sbyte>>(loan => loan.Text.ReplaceLineEndings()); // SMR0025
+                Command<Do<bool>>(loan => Path.Combine("loans", loan.Text)); // SMR0025
+                Command<Do<short>>(loan => TimeZoneInfo.FindSystemTimeZoneById(loan.Text).BaseUtcOffset); // SMR0025
+                Command<Do<ushort>>(loan => loan.Rate.ToString(new CultureInfo(loan.Text))); // SMR0025
+                Command<Do<float>>(Write);
+                Command<Do<double>>(loan => Math.Pow(2, loan.Months) + Math.Sqrt(loan.Rate) + int.Log2(loan.Months));
+                Command<Do<string>>(loan => loan.Text.ReplaceLineEndings("\n") + loan.Rate.ToString(new CultureInfo("")));
+                Command<Do<Guid>>(loan => Fail(loan.Text + Environment.NewLine));
+                Query<Do<decimal>>(loan => Math.Pow(loan.Rate, loan.Months) + _names.Count);
+            }
+
+            static string Write(Do<float> loan)
+            {
+                Console.Out.WriteLine(loan.Text);
+                var writer = new StringWriter(CultureInfo.InvariantCulture);
+                writer.WriteLine(loan.Text); // SMR0025
+                return writer.ToString();
+            }
+        }
+        """;
+
+    [Theory]
+    [InlineData("1.2.0", DiagnosticSeverity.Info)]
+    [InlineData("1.3.0", DiagnosticSeverity.Warning)]
+    public async Task Results_that_depend_on_the_platform_are_warnings_from_their_level(string level, DiagnosticSeverity severity)
+    {
+        var project = new UserProject(("Loans.cs", $"// editorconfig: akka_smr.rule_level = {level}\n{Loans}"));
+
+        await project.AssertExpectedDiagnostics();
+
+        Assert.All(await UserProject.DiagnosticsOf(project.Compilation), found => Assert.Equal(severity, found.Severity));
+    }
+}
