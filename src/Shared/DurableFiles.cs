@@ -219,7 +219,8 @@ internal static class DurableFiles
         $"Cannot flush {path} to the disk: {Marshal.GetPInvokeErrorMessage(error).TrimEnd('.')}. The data is not stored safely. " +
         "Check the disk and its free space.");
 
-    private static string LongPath(string path) => Path.GetFullPath(path) switch
+    /// <summary>Returns the form of a path that Windows accepts at any length.</summary>
+    public static string LongPath(string path) => Path.GetFullPath(path) switch
     {
         ['\\', '\\', '?' or '.', '\\', ..] and var device => device,
         ['\\', '\\', .. var share] => $@"\\?\UNC\{share}",

@@ -47,8 +47,7 @@ internal sealed class PhysicalDisk : IDisk
     {
         try
         {
-            var drive = new DriveInfo(folder);
-            return (drive.AvailableFreeSpace, drive.TotalSize);
+            return VolumeSpace.Of(folder);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
         {

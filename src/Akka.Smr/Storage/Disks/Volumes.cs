@@ -54,8 +54,8 @@ internal sealed class Volumes(Config config, GroupSettings settings, ITimeProvid
         try
         {
             // Some virtual file systems report a size of zero.
-            return Paths.IsFolder(folder) && new DriveInfo(folder) is { TotalSize: > 0 and var total } drive
-                ? new DiskSpace(folder, drive.AvailableFreeSpace, total)
+            return Paths.IsFolder(folder) && VolumeSpace.Of(folder) is (var free, > 0 and var total)
+                ? new DiskSpace(folder, free, total)
                 : null;
         }
         catch (Exception unknown) when (unknown is IOException or UnauthorizedAccessException or ArgumentException)

@@ -1,3 +1,5 @@
+using Akka.Shared;
+
 namespace Akka.Smr.Protocol.Backups.Stores;
 
 /// <summary>
@@ -35,7 +37,7 @@ internal sealed class LocalCopies : IDisposable
     {
         try
         {
-            var (capacity, path) = (new DriveInfo(Path.GetTempPath()).AvailableFreeSpace / 2, Path.GetTempFileName());
+            var (capacity, path) = (VolumeSpace.Of(Path.GetTempPath()).Free / 2, Path.GetTempFileName());
             var file = new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.Delete, bufferSize: 0);
 
             // A process that dies must leave no data behind.
