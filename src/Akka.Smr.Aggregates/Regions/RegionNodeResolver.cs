@@ -21,9 +21,7 @@ internal static class RegionNodeResolver
             LeaderZone = requested.LeaderZone.Length > 0 ? requested.LeaderZone : requested.Group.LeaderZone,
             StorageName = requested.Group.StorageName.Length > 0 ? requested.Group.StorageName : requested.Name,
         };
-        group = RegionSections.Complete(system, group, requested.ZoneRole, out var zone);
-        if (requested.State == AggregateStorage.Disk)
-            group = RegionSections.ForDisk(system, group);
+        group = RegionSections.FitToMemory(system, RegionSections.Complete(system, group, requested.ZoneRole, out var zone));
         return requested with { Group = group with { Members = [] }, Members = group.Members, Zone = zone };
     }
 

@@ -57,9 +57,9 @@ internal static class RegionSections
         return NodeSettingsResolver.Complete(system, groups with { Zone = zone }, hostsReplica: true);
     }
 
-    /// <inheritdoc cref="MemoryDefaults.ForShardsOnDisk" />
-    public static GroupSettings ForDisk(ActorSystem system, GroupSettings groups) =>
-        TableMemory.Of(system).Defaults?.ForShardsOnDisk(groups) ?? groups;
+    /// <inheritdoc cref="MemoryDefaults.ForShards" />
+    public static GroupSettings FitToMemory(ActorSystem system, GroupSettings groups) =>
+        TableMemory.Of(system).Defaults?.ForShards(groups) ?? groups;
 
     /// <inheritdoc cref="MemoryDefaults.Scaled" />
     public static long ScaledToMemory(ActorSystem system, long limit) => TableMemory.Of(system).Scaled(limit);

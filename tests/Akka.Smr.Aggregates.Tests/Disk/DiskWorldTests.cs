@@ -70,10 +70,10 @@ public sealed class DiskWorldTests : IDisposable
     {
         var defaults = RegionSettings.Create("orders", Config.Empty).Group;
 
-        var small = new MemoryDefaults(128 << 20).ForShardsOnDisk(defaults).Raft;
+        var small = new MemoryDefaults(128 << 20).ForShards(defaults).Raft;
 
         Assert.Equal((16L << 20, 4L << 20, 256L << 10), (small.MaxLogBytes, small.SnapshotAfterBytes, small.TrailingBytes));
-        Assert.Equal(defaults, new MemoryDefaults(2L << 30).ForShardsOnDisk(defaults));
+        Assert.Equal(defaults, new MemoryDefaults(2L << 30).ForShards(defaults));
     }
 
     [Fact]

@@ -26,7 +26,7 @@ public sealed class TableMemoryTests
         for (var i = 0; i <= replicas; i++)
             memory.AddReplica();
         memory.RemoveReplica();
-        var shard = new MemoryDefaults(available).ForShardsOnDisk(Shard);
+        var shard = new MemoryDefaults(available).ForShards(Shard);
 
         Assert.Equal((overlay, cache, log), (memory.OverlayBytes(shard), memory.CacheBytes(shard), memory.LogBytes(shard)));
     }
@@ -39,7 +39,7 @@ public sealed class TableMemoryTests
 
         Assert.Equal(new TableSettings { OverlayBytes = 8 * MiB, CacheBytes = 8 * MiB }, settings.Tables);
         Assert.Equal((8 * MiB, 8 * MiB, null), (memory.OverlayBytes(settings), memory.CacheBytes(settings), memory.LogBytes(settings)));
-        Assert.Same(settings, new MemoryDefaults(64 * MiB).ForShardsOnDisk(settings));
+        Assert.Same(settings, new MemoryDefaults(64 * MiB).ForShards(settings));
         Assert.Null(memory.LogBytes(Parse("raft.snapshot-after-bytes = 20 MiB")));
     }
 
@@ -48,7 +48,7 @@ public sealed class TableMemoryTests
     [InlineData(384 * MiB)]
     public void Small_process_keeps_the_size_limit_of_a_decision(long available)
     {
-        var raft = new MemoryDefaults(available).ForShardsOnDisk(Shard).Raft;
+        var raft = new MemoryDefaults(available).ForShards(Shard).Raft;
 
         Assert.Equal(16 * MiB, Math.Min(raft.MaxUncommittedBytes, raft.MaxLogBytes));
     }

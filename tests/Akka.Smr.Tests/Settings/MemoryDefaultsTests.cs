@@ -1,4 +1,5 @@
 using Akka.Smr.Model.Settings;
+using Akka.Smr.Node;
 using Xunit;
 
 namespace Akka.Smr.Tests.Settings;
@@ -32,11 +33,19 @@ public class MemoryDefaultsTests
         Assert.Contains("sessions.max-reply-bytes", warning, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void A_container_of_256_MiB_needs_no_warning()
+    /// <summary>.NET takes three quarters of a container for its heap.</summary>
+    [Theory]
+    [InlineData(256, 24)]
+    [InlineData(512, 48)]
+    [InlineData(1024, 64)]
+    public void Defaults_cause_no_warning_in_a_container(long container, int replayRecords)
     {
-        var defaults = new MemoryDefaults(192 * MiB);
-        var settings = new GroupSettings { Name = "g", MaxPendingBytes = defaults.PartBytes };
-        Assert.Null(defaults.WarningFor(settings with { Raft = settings.Raft with { MaxLogBytes = defaults.LogBytes } }));
+        var defaults = new MemoryDefaults(container * MiB * 3 / 4);
+        var settings = new GroupSettings { Name = "g", MaxPendingBytes = defaults.PartBytes, ReplayRecords = defaults.ReplayRecords };
+        settings = settings with { Raft = settings.Raft with { MaxLogBytes = defaults.LogBytes } };
+
+        Assert.Null(defaults.WarningFor(settings));
+        Assert.Empty(ActorSystemValidator.Warnings("", settings, usesRemoting: true));
+        Assert.Equal(replayRecords, settings.ReplayRecords);
     }
 }

@@ -86,7 +86,7 @@ public class ValidationTests() : ActorSystemTest(Basis)
         { "past-entries", "-1", "0" },
         { "scrub-interval", "999 ms", "off" },
         { "scrub-rate", "63 KiB", "64 KiB" },
-        { "replay-records", "0", "1" },
+        { "replay-records", "-1", "1" },
         { "replay-records", "10001", "10000" },
         { "trim-records", "1001", "1000" },
         { "stuck-handler-report-after", "100 ms", "500 ms" },

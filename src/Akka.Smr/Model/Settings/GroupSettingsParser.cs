@@ -81,7 +81,7 @@ internal static class GroupSettingsParser
         SnapshotRetryInterval = reader.Time("snapshot-retry-interval"),
         SnapshotAfterRecords = reader.LongCount("snapshot-after-records"),
         PastEntries = reader.LongCount("past-entries"),
-        ReplayRecords = reader.Count("replay-records"),
+        ReplayRecords = reader.Count("replay-records") is var records and not 0 ? records : MemoryDefaults.Current.ReplayRecords,
         TrimRecords = reader.Count("trim-records"),
         StuckHandlerReportAfter = reader.Time("stuck-handler-report-after"),
         StuckHandlerTimeout = reader.Time("stuck-handler-timeout"),

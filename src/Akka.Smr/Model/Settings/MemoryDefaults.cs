@@ -14,6 +14,7 @@ internal readonly record struct MemoryDefaults(long AvailableBytes)
 
     private const long MaxLogBytes = 256L << 20;
     private const long MaxPartBytes = MaxLogBytes / 4;
+    private const int MaxReplayRecords = 64;
     private const long MinBytes = 1L << 20;
     private const long AmpleBytes = 2L << 30;
 
@@ -26,11 +27,14 @@ internal readonly record struct MemoryDefaults(long AvailableBytes)
     /// <summary>The limit for parts of the log and for pending requests: a quarter of the log size limit.</summary>
     public long PartBytes => Math.Clamp(AvailableBytes / 32, MinBytes, MaxPartBytes);
 
-    /// <summary>Like <see cref="PartBytes"/>, for a shard on disk.</summary>
+    /// <summary>The number of journal records that are read at a time: as many as the log could hold, at 1 MiB each.</summary>
+    public int ReplayRecords => (int)Math.Min(MaxReplayRecords, LogBytes >> 20);
+
+    /// <summary>Like <see cref="PartBytes"/>, for a shard.</summary>
     public long ShardPartBytes => Math.Min(MaxShardPartBytes, PartBytes);
 
     /// <summary>Reduces the log limits of shards in a small process. They depend on each other, so all must have their defaults.</summary>
-    public GroupSettings ForShardsOnDisk(GroupSettings groups)
+    public GroupSettings ForShards(GroupSettings groups)
     {
         var hasDefaults = groups is { Tables.ExplicitOverlayBytes: null, MaxPendingBytes: MaxShardPartBytes, PastEntries: 0 }
             && groups.Raft is { MaxLogBytes: ShardLogBytes, TrailingBytes: ShardTrailingBytes }
