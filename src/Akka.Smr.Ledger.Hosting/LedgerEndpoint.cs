@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using Akka.Actor;
 using Akka.Smr.Hosting.Dashboard;
 using Akka.Smr.Hosting.Dashboard.Api;
@@ -12,6 +13,9 @@ internal sealed class LedgerEndpoint : ILedgerEndpoint
 {
     // JSON may escape each character of the base64 text.
     private const int MaxBodyBytes = 9 * LedgerEntry.MaxBytes;
+
+    private static readonly JsonSerializerOptions Options =
+        new(JsonSerializerDefaults.Web) { TypeInfoResolver = new DefaultJsonTypeInfoResolver() };
 
     public Task<IResult> Serve(ActorSystem system, string group, HttpContext http)
     {
@@ -31,9 +35,9 @@ internal sealed class LedgerEndpoint : ILedgerEndpoint
         var length = await http.Request.Body.ReadAtLeastAsync(body, body.Length, false, http.RequestAborted).ConfigureAwait(false);
         try
         {
-            var entry = JsonSerializer.Deserialize<AppendRequest>(body.AsSpan(0, length), JsonSerializerOptions.Web)?.Entry;
+            var entry = JsonSerializer.Deserialize<AppendRequest>(body.AsSpan(0, length), Options)?.Entry;
             var proof = await ledger.Append(entry ?? throw new JsonException(), http.RequestAborted).ConfigureAwait(false);
-            return Results.Json(new { Done = true, proof.Index, Proof = proof.ToString() }, JsonSerializerOptions.Web);
+            return Results.Json(new { Done = true, proof.Index, Proof = proof.ToString() }, Options);
         }
         catch (JsonException)
         {

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 using Akka.Actor;
 using Akka.Smr.Hosting.Dashboard;
 using Akka.Smr.Hosting.Dashboard.Api;
@@ -11,8 +12,9 @@ namespace Akka.Smr.Persistence.Hosting;
 /// <summary>Serves a page of the events or snapshots of a persistence id.</summary>
 internal sealed class JournalEndpoint : IJournalEndpoint
 {
-    private static readonly JsonSerializerOptions Options = new(JsonSerializerOptions.Default)
+    private static readonly JsonSerializerOptions Options = new()
     {
+        TypeInfoResolver = new DefaultJsonTypeInfoResolver(),
         PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
     };

@@ -63,7 +63,7 @@ internal sealed record TransferPayload(int Version, TransferBatch Batch, ShardPa
 
     public byte[] Write()
     {
-        var (batch, aggregates) = (JsonSerializer.SerializeToUtf8Bytes(Batch), PartCodec.Write(Aggregates));
+        var (batch, aggregates) = (JsonSerializer.SerializeToUtf8Bytes(Batch, ReflectedJson.Options), PartCodec.Write(Aggregates));
         var writer = new ProtoWriter(32 + batch.Length + aggregates.Length + Sessions.Length);
         writer.Int64(1, Version);
         writer.Bytes(2, batch);
@@ -81,7 +81,7 @@ internal sealed record TransferPayload(int Version, TransferBatch Batch, ShardPa
     {
         try
         {
-            return JsonSerializer.Deserialize<TransferBatch>(json);
+            return JsonSerializer.Deserialize<TransferBatch>(json, ReflectedJson.Options);
         }
         catch (JsonException malformed)
         {

@@ -6,6 +6,7 @@ using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Extensibility;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Runtime;
 
@@ -293,7 +294,7 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
         foreach (var (name, json) in view.GroupsToCopyOf(settings.Name))
         {
             if (groups.NumberOf(name) is { } number and > 0 && !shards.ContainsKey(number))
-                shards[number] = JsonSerializer.Deserialize<ShardParameters>(json)!;
+                shards[number] = JsonSerializer.Deserialize<ShardParameters>(json, ReflectedJson.Options)!;
         }
 
         return shards;

@@ -6,6 +6,7 @@ using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Sites;
 
 namespace Akka.Smr.Aggregates.Regions;
@@ -20,7 +21,7 @@ internal sealed class RegionParticipant(SmrClient coordinator, RegionGroups grou
     {
         var plan = await ReadPlan(cancellationToken).ConfigureAwait(false);
         var (shards, omitted) = await ShardsWithData.Read(groups, plan, cancellationToken).ConfigureAwait(false);
-        var parameters = JsonSerializer.Serialize(new ShardParameters(plan.InitialShards, plan.ReplicatesDecisions));
+        var parameters = JsonSerializer.Serialize(new ShardParameters(plan.InitialShards, plan.ReplicatesDecisions), ReflectedJson.Options);
         var seeds = groups.Settings.CoordinatorMembers.Select(static member => member.Address);
         var first = new ScopedGroup(groups.NameOf(0), plan.IsFounded ? AddressesOf(plan.Find(0)!) : [.. seeds.Union(plan.AddressesOf(0))]);
         var others = shards.Where(shard => !plan.AbandonedShards.Contains(shard.Number))

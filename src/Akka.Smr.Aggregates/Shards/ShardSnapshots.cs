@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Text.Json;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Keys;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Fidelity;
 
@@ -36,7 +37,7 @@ internal sealed class ShardSnapshots(ShardContext shard, AggregateRecordCodec co
             DigestLayout(destination);
             shard.Store.Keys.Digest(destination);
             foreach (var ownership in OwnershipParts)
-                destination.Write(JsonSerializer.SerializeToUtf8Bytes(ownership.ForDigest()));
+                destination.Write(JsonSerializer.SerializeToUtf8Bytes(ownership.ForDigest(), ReflectedJson.Options));
         });
         if (shard.Definition.Upgrade is { } upgrade)
             shard.Api.DeclareUpgrade(ShardMachine.Props(upgrade.Before, shard.Options), part =>
@@ -79,7 +80,7 @@ internal sealed class ShardSnapshots(ShardContext shard, AggregateRecordCodec co
             return;
         var incoming = layout.Incoming is { } pages ? pages with { Segments = WithoutSizes(pages.Segments) } : null;
         layout = layout with { Segments = WithoutSizes(layout.Segments), Incoming = incoming };
-        destination.Write(JsonSerializer.SerializeToUtf8Bytes(layout));
+        destination.Write(JsonSerializer.SerializeToUtf8Bytes(layout, ReflectedJson.Options));
 
         static SegmentInfo[] WithoutSizes(SegmentInfo[] segments) => [.. segments.Select(static segment => segment with { Bytes = 0 })];
     }

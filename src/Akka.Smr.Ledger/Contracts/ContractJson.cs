@@ -17,6 +17,7 @@ internal static class ContractJson
     // An older contract would otherwise drop what a newer one has stored, and endorse the result.
     private static readonly JsonSerializerOptions Plain = new()
     {
+        TypeInfoResolver = new DefaultJsonTypeInfoResolver(),
         IncludeFields = true,
         UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
     };

@@ -58,7 +58,7 @@ internal static class CanonicalJson
             // The value is not a tree of public members, so fall back to its bytes.
         }
 
-        return JsonSerializer.Serialize($"{value} {Convert.ToHexStringLower(bytes)}");
+        return JsonSerializer.Serialize($"{value} {Convert.ToHexStringLower(bytes)}", ReflectedJson.Options);
     }
 
     private static string WithoutMark(ReadOnlySpan<byte> json) =>
@@ -69,7 +69,7 @@ internal static class CanonicalJson
     {
         JsonValueKind.Object => $"{{{string.Join(',', value.EnumerateObject()
             .OrderBy(static member => member.Name, StringComparer.Ordinal)
-            .Select(static member => $"{JsonSerializer.Serialize(member.Name)}:{Sorted(member.Value)}"))}}}",
+            .Select(static member => $"{JsonSerializer.Serialize(member.Name, ReflectedJson.Options)}:{Sorted(member.Value)}"))}}}",
         JsonValueKind.Array => $"[{string.Join(',', value.EnumerateArray().Select(Sorted).Order(StringComparer.Ordinal))}]",
         _ => value.GetRawText(),
     };

@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr;
 
@@ -10,5 +11,12 @@ public static class SmrDefaults
     /// settings take precedence: <c>ActorSystem.Create("bank", mine.WithFallback(SmrDefaults.Config))</c>. A replica works without them,
     /// but logs a warning for each important setting that is missing.
     /// </summary>
-    public static Config Config { get; } = ConfigurationFactory.FromResource<SmrSettings>("Akka.Smr.defaults.conf");
+    public static Config Config { get; } = Load();
+
+    // A program reads the defaults before it creates the actor system, which would fail without naming the cause.
+    private static Config Load()
+    {
+        PublishingCheck.Run();
+        return ConfigurationFactory.FromResource<SmrSettings>("Akka.Smr.defaults.conf");
+    }
 }

@@ -35,6 +35,7 @@ public sealed class Smr : IExtension
 
     internal Smr(ExtendedActorSystem system)
     {
+        PublishingCheck.Run();
         _system = system;
         Rollout = new Rollout(this);
 

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
 
 namespace Akka.Smr.Protocol.Backups;
 
@@ -17,7 +18,7 @@ internal sealed record BackupManifest(long UtcTicks, string? Region, byte[] Plan
     /// <summary>Marks the backup of a cluster. Without a region, version 1.1.0 would restore its first group under any name.</summary>
     public const string Cluster = "*";
 
-    private static readonly JsonSerializerOptions Json = new()
+    private static readonly JsonSerializerOptions Json = new(ReflectedJson.Options)
     {
         RespectNullableAnnotations = true,
         RespectRequiredConstructorParameters = true,

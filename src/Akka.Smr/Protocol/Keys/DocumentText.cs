@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 
 namespace Akka.Smr.Protocol.Keys;
@@ -35,5 +36,6 @@ internal static class DocumentText
         _ => value.GetRawText(),
     };
 
-    private static string Sorted(JsonProperty member) => $"{JsonSerializer.Serialize(member.Name)}:{Sorted(member.Value)}";
+    private static string Sorted(JsonProperty member) =>
+        $"{JsonSerializer.Serialize(member.Name, ReflectedJson.Options)}:{Sorted(member.Value)}";
 }

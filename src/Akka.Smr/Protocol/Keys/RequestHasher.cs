@@ -170,7 +170,7 @@ internal sealed class RequestHasher(Akka.Serialization.Serialization serializati
         byte[] bytes => Convert.ToBase64String(bytes),
         System.Text.Json.JsonElement { ValueKind: System.Text.Json.JsonValueKind.Undefined } => "",
         System.Text.Json.JsonElement or System.Text.Json.JsonDocument or System.Text.Json.Nodes.JsonNode =>
-            System.Text.Json.JsonSerializer.Serialize(value),
+            System.Text.Json.JsonSerializer.Serialize(value, ReflectedJson.Options),
         _ => value.GetType().IsPrimitive ? Convert.ToString(value, CultureInfo.InvariantCulture) : null,
     };
 

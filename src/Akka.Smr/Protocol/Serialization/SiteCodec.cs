@@ -14,7 +14,7 @@ internal static class SiteCodec
     // Bounds what a false length makes a reader allocate.
     private const int MaxRatio = 200;
 
-    private static readonly JsonSerializerOptions Options = new()
+    private static readonly JsonSerializerOptions Options = new(ReflectedJson.Options)
     {
         RespectNullableAnnotations = true,
         RespectRequiredConstructorParameters = true,

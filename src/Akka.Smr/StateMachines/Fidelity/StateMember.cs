@@ -101,10 +101,12 @@ internal sealed class StateMember
             : null;
 
     /// <summary>Reads the member. A struct is returned in a new box.</summary>
-    public object? Get(object owner) => (_get ??= Compile<Func<object, object?>>(isSetter: false))(owner);
+    public object? Get(object owner) =>
+        (_get ??= RuntimeFeature.IsDynamicCodeSupported ? Compile<Func<object, object?>>(isSetter: false) : Field.GetValue)(owner);
 
     /// <summary>Writes the field, even if it is read-only. A boxed owner is changed in place.</summary>
-    public void Set(object owner, object? value) => (_set ??= Compile<Action<object, object?>>(isSetter: true))(owner, value);
+    public void Set(object owner, object? value) =>
+        (_set ??= RuntimeFeature.IsDynamicCodeSupported ? Compile<Action<object, object?>>(isSetter: true) : Field.SetValue)(owner, value);
 
     // System.Text.Json's attribute with a condition other than Always (1) omits only default values.
     public static bool IsMarked(MemberInfo member) => member.CustomAttributes.Any(static mark =>

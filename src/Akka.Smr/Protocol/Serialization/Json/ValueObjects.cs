@@ -44,8 +44,10 @@ internal static class ValueObjects
         if (HasTextJsonConverter(type))
         {
             // As a string, the JSON keeps the digits of its numbers, and none of its properties is taken for a type name.
-            var json = TextFor("$json", value => TextJson.JsonSerializer.Serialize(value, type));
-            members.Intercept(json.AddTo(contract, reads), content => NotNull(TextJson.JsonSerializer.Deserialize((string)content, type)));
+            var json = TextFor("$json", value => TextJson.JsonSerializer.Serialize(value, type, ReflectedJson.Options));
+            members.Intercept(
+                json.AddTo(contract, reads),
+                content => NotNull(TextJson.JsonSerializer.Deserialize((string)content, type, ReflectedJson.Options)));
             return;
         }
 
@@ -70,7 +72,7 @@ internal static class ValueObjects
         try
         {
             return type.IsDefined(typeof(TextJson.Serialization.JsonConverterAttribute), inherit: false)
-                && TextJson.JsonSerializerOptions.Default.GetConverter(type) is not null;
+                && ReflectedJson.Options.GetConverter(type) is not null;
         }
         catch (Exception unusable) when (unusable is InvalidOperationException or NotSupportedException or MissingMethodException)
         {
