@@ -1,5 +1,6 @@
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr;
 
@@ -149,6 +150,18 @@ public sealed record GroupStatus
     /// for a version before 1.2.0. A member whose culture differs from the leader's makes the group's health degraded.
     /// </summary>
     public string Culture { get; init; } = "";
+
+    /// <summary>
+    /// Says that this replica's node has no time zones or no ICU; null if it has both, and before version 1.3.0. It makes the group's
+    /// health degraded only if another member has what this one lacks.
+    /// </summary>
+    public string? PlatformWarning => MissingPlatformData is { } missing and not PlatformData.None
+        ? $"The node lacks {NodePlatform.NameOf(missing)}, so a handler that looks up a time zone or culture, or sorts text, may give "
+            + $"other results than on a complete node. {NodePlatform.RemedyFor(missing)}"
+        : null;
+
+    /// <summary>The data that this replica's node lacks; null before version 1.3.0.</summary>
+    internal PlatformData? MissingPlatformData { get; init; }
 
     /// <summary>
     /// The number of published events that this replica must still fetch from other members, for example after installing a snapshot.

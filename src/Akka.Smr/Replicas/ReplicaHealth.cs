@@ -36,6 +36,8 @@ internal sealed class ReplicaHealth(ReplicaContext host)
     /// <summary>See <see cref="GroupStatus.Culture"/>.</summary>
     public string Culture => HandlerCulture.Of(host.Context.System).Description;
 
+    public NodePlatform Platform => NodePlatform.Of(host.Context.System);
+
     public int HeldFeatureLevel => host.HeldLevel;
 
     /// <summary>See <see cref="GroupStatus.CopyWarning"/>.</summary>

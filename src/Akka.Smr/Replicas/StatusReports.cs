@@ -86,6 +86,7 @@ internal static class StatusReports
             IsScheduledWorkSuspended = health.IsWorkSuspended,
             SerializationLoss = health.SerializationLoss,
             Culture = health.Culture,
+            MissingPlatformData = health.Platform.Missing,
             Version = FeatureLevels.ProductVersion,
             SupportedFeatureLevel = FeatureLevels.Newest,
             HeldFeatureLevel = health.HeldFeatureLevel,

@@ -1,4 +1,5 @@
 using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Sites;
 
@@ -47,6 +48,15 @@ internal static class SettingsComparison
                 + "without naming a culture gives different results there. Give all nodes of both sites the same culture, with the LANG "
                 + "variable or CultureInfo.DefaultThreadCurrentCulture.";
     }
+
+    /// <summary>Describes the data that some of the nodes that run handlers lack, and others have.</summary>
+    public static IEnumerable<string> PlatformDifferences(IEnumerable<SiteReport> reports) =>
+        from data in new[] { PlatformData.TimeZones, PlatformData.Icu }
+        let lack = reports.Where(static report => report.Replicas.Any(static one => !one.IsWitness))
+            .ToLookup(report => report.MissingPlatformData?.HasFlag(data), static report => report.Node)
+        where lack.Contains(true) && lack.Contains(false)
+        select $"Handlers run without {NodePlatform.NameOf(data)} on {SitePicture.List(lack[true])}, unlike on "
+            + $"{SitePicture.List(lack[false])}, and may give other results there. {NodePlatform.RemedyFor(data)}";
 
     // A node of version 1.1.0 reports only whether it has a lease.
     private static IReadOnlyDictionary<string, string> ValuesOf(SiteReport report) =>

@@ -18,6 +18,7 @@ namespace Akka.Smr.Sites;
 internal sealed class SiteActor : TimerActor, IDisposable
 {
     private readonly HandlerCulture _culture = HandlerCulture.Of(Context.System);
+    private readonly NodePlatform _platform = NodePlatform.Of(Context.System);
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly SiteContext _site = SiteContext.Of(Context.System);
     private readonly int _announcedLevel = FeatureLevelHold.AnnouncedBy(Context.System);
@@ -242,6 +243,7 @@ internal sealed class SiteActor : TimerActor, IDisposable
                 LacksLease = !_site.Lease.IsHeld,
                 Settings = request.WantsSettings ? SettingsComparison.ValuesOf(Settings) : null,
                 Culture = request.WantsSettings ? _culture.Description : null,
+                MissingPlatformData = request.WantsSettings ? _platform.Missing : null,
             };
             if (request.Step == SiteStep.Update)
                 requester.Tell(WithProgress(report), self);

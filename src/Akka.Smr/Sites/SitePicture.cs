@@ -167,6 +167,8 @@ internal sealed class SitePicture
             yield return difference;
         if (SettingsComparison.CultureDifference(Own.Concat(Others)) is { } cultures)
             yield return cultures;
+        foreach (var difference in SettingsComparison.PlatformDifferences(Own.Concat(Others)))
+            yield return difference;
         if (Lease.IsLeaseExpected && standby.Count > 0 && Record.RoleOf(other) == SiteRole.Standby
             && Lease.Obstacle(other, primary) is { } obstacle)
             yield return $"A promotion would need the operator's confirmation. {obstacle}";

@@ -29,6 +29,9 @@ internal sealed class CommandRunner(
     /// <summary>True if the last command's handler threw partway, which may have left the state partially modified.</summary>
     public bool NeedsRollback { get; private set; }
 
+    /// <summary>The exception of the last command's handler; null if it did not throw.</summary>
+    public Exception? Thrown { get; private set; }
+
     /// <summary>True if the last command ran to completion.</summary>
     public bool IsDone { get; private set; }
 
@@ -83,7 +86,7 @@ internal sealed class CommandRunner(
         catch (Exception thrown) when (!NonDeterministicFailure.InHandler(thrown))
         {
             definition.Rows?.ThrowIfFaulted();
-            NeedsRollback = definition.Accept is null;
+            (NeedsRollback, Thrown) = (definition.Accept is null, thrown);
             return TextOutcome(ReplyKind.Failed, entry.Id, MessageOf(thrown));
         }
         finally
@@ -177,7 +180,7 @@ internal sealed class CommandRunner(
     public static string MessageOf(Exception thrown) => (string?)thrown.Message ?? thrown.GetType().Name;
 
     /// <summary>Clears the results of the last command, because the current entry has not run a user command.</summary>
-    public void ClearLastCommand() => (NeedsRollback, IsDone, Unbuilt, _reply) = (false, false, null, default);
+    public void ClearLastCommand() => (NeedsRollback, Thrown, IsDone, Unbuilt, _reply) = (false, null, false, null, default);
 
     /// <summary>
     /// Returns the bytes that stand for an outcome's payload in digests and receipts. A checked command's reply in Akka's own JSON is

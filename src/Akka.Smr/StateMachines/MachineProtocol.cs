@@ -224,6 +224,9 @@ internal sealed record StartMachine(GroupSettings Settings) : ILocalMessage
     /// <summary>True if the parent sends <see cref="EventWindowStored"/>, as a replica does.</summary>
     public bool AwaitsStoredEvents { get; init; }
 
+    /// <summary>The node's platform, if the parent answers <see cref="CheckPlatform"/>; otherwise null.</summary>
+    public NodePlatform? Platform { get; init; }
+
     /// <summary>The group that the state machine belongs to.</summary>
     public GroupId Group { get; init; }
 
@@ -233,6 +236,18 @@ internal sealed record StartMachine(GroupSettings Settings) : ILocalMessage
     /// <summary>See <see cref="ResultLedger.PendingAcceptance"/>.</summary>
     public long? PendingAcceptance { get; init; }
 }
+
+/// <summary>
+/// From the state machine: a command has failed for a name that a node with more data may know. The state machine reports nothing more
+/// until it gets <see cref="PlatformChecked"/>.
+/// </summary>
+/// <param name="At">The command's index.</param>
+/// <param name="Needed">See <see cref="NodePlatform.NeededToAvoid"/>.</param>
+/// <param name="Failure">The message of the handler's exception.</param>
+internal sealed record CheckPlatform(LogIndex At, PlatformData Needed, string Failure) : ILocalMessage;
+
+/// <summary>To the state machine: the failure in <see cref="CheckPlatform"/> may be reported.</summary>
+internal sealed record PlatformChecked : ILocalMessage;
 
 /// <summary>From the state machine: a state or message loses content in serialization.</summary>
 /// <param name="Report">The member, the consequence and the remedy.</param>

@@ -1,4 +1,5 @@
 using Akka.Smr.Model.Health;
+using Akka.Smr.Runtime;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Health;
@@ -44,6 +45,11 @@ public sealed class VerdictRules
     [InlineData("voter voter voter:warning", "degraded 1 n3=warning")]
     [InlineData("voter:en voter:en voter:de", "degraded 1 n3=warning")]
     [InlineData("voter:en voter witness:de", "healthy 1")]
+    [InlineData("voter:no-icu voter:complete voter:complete", "degraded 1 n1=warning")]
+    [InlineData("voter:no-icu voter:no-zones voter", "degraded 1 n1=warning n2=warning")]
+    [InlineData("voter:no-icu voter:no-icu voter", "healthy 1")]
+    [InlineData("voter:no-icu voter:no-icu witness:complete", "healthy 1")]
+    [InlineData("voter:complete voter:complete witness:no-icu", "healthy 1")]
     [InlineData("voter voter voter:restore-ignored", "degraded 1 n3=warning")]
     [InlineData("voter voter voter:partly-lost", "degraded 1 n3=warning")]
     [InlineData("voter voter:apart voter:apart", "degraded 0 n3=broken_link")]
@@ -202,6 +208,9 @@ public sealed class VerdictRules
         "recovering" => status with { Role = "Recovering", Leader = null, IsHealthy = false },
         "warning" => status with { SnapshotFault = "Full." },
         "en" or "de" => status with { Culture = condition },
+        "complete" => status with { MissingPlatformData = PlatformData.None },
+        "no-icu" => status with { MissingPlatformData = PlatformData.Icu },
+        "no-zones" => status with { MissingPlatformData = PlatformData.TimeZones },
         "restore-ignored" => status with { RestoreWarning = "Ignored." },
         "partly-lost" => status with { PartialTransactions = "Lost." },
         "fetching" => status with { MissingEvents = 7 },

@@ -1,3 +1,5 @@
+using Akka.Smr.Runtime;
+
 namespace Akka.Smr.Model.Health;
 
 /// <summary>The part of <see cref="HealthRules"/> that judges single members, by their own statuses and by that of their leader.</summary>
@@ -80,7 +82,7 @@ internal sealed class MemberProblems
 
     private HealthProblem? Of(GroupMember member) => _seen.StatusOf(member) is { } status
         ? OfReplica(status) ?? OfRepair(status) ?? OfReplication(member, status) ?? OfStateMachine(status) ?? OfLinks(member)
-            ?? OfChange(member) ?? InService(status) ?? OfCulture(member, status)
+            ?? OfChange(member) ?? InService(status) ?? OfPlatform(member, status) ?? OfCulture(member, status)
         : Silent(member);
 
     private bool Works(GroupMember member) => Stores(member) && _seen.StatusOf(member) is { } status
@@ -124,6 +126,23 @@ internal sealed class MemberProblems
                 member.Name, ProblemKind.CatchingUp, "is catching up",
                 $"It is still receiving older entries or a snapshot from the leader, {Leader}, and helps to commit nothing until then.")
             : null;
+    }
+
+    /// <summary>Members that lack the same data compute the same results.</summary>
+    private HealthProblem? OfPlatform(GroupMember member, GroupStatus status)
+    {
+        if (member.IsWitness() || status.MissingPlatformData is not { } missing)
+            return null;
+        foreach (var other in _seen.Members.Where(static other => !other.IsWitness()))
+        {
+            if ((missing & ~_seen.StatusOf(other)?.MissingPlatformData) is { } lacked and not PlatformData.None)
+            {
+                return new HealthProblem(
+                    member.Name, ProblemKind.Warning, $"lacks {NodePlatform.NameOf(lacked)}, unlike {other.Name}", status.PlatformWarning);
+            }
+        }
+
+        return null;
     }
 
     /// <summary>A witness runs no handlers, and versions before 1.2.0 report no culture.</summary>

@@ -1,5 +1,6 @@
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Runtime;
 using Google.Protobuf;
 using static Akka.Smr.Protocol.Serialization.ProtoMessages;
 
@@ -97,6 +98,8 @@ internal static class AdministrationCodec
             message.ScheduledWorkFault = blocked;
         if (status.SerializationLoss is { } loss)
             message.SerializationLoss = loss;
+        if (status.MissingPlatformData is { } missing)
+            message.MissingPlatformData = (uint)missing;
         return message.ToByteArray();
     }
 
@@ -109,6 +112,7 @@ internal static class AdministrationCodec
             Node = message.Node,
             Zone = message.Zone,
             Culture = message.Culture,
+            MissingPlatformData = message.HasMissingPlatformData ? (PlatformData)message.MissingPlatformData : null,
             LeaderZone = message.LeaderZone,
             LeaderZoneWarning = message.HasLeaderZoneWarning ? message.LeaderZoneWarning : null,
             CopyWarning = message.HasCopyWarning ? message.CopyWarning : null,

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Akka.Event;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Protocol.Sites;
 
@@ -175,6 +176,10 @@ internal sealed record SiteReport(long Id, string Node, string Address, SiteStat
     /// <summary>See <see cref="GroupStatus.Culture"/>; null unless the settings were requested.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public string? Culture { get; init; }
+
+    /// <summary>See <see cref="GroupStatus.MissingPlatformData"/>; null unless the settings were requested.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public PlatformData? MissingPlatformData { get; init; }
 
     /// <summary>True at a primary that has lost a group or region, and does not bootstrap it. <see cref="Problem"/> names it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

@@ -56,6 +56,7 @@ internal sealed class MachineReports(ReplicaIncarnation incarnation, ReplicaComp
 
         components.Confirmations.OnApplied(applied);
         components.Divergence.OnApplied(applied);
+        components.Platform.OnConfirmed(applied.Confirmed);
         components.Accepting.OnApplied(applied);
         components.Transfers.Check();
         if (applied.IsSnapshotOutdated)

@@ -42,6 +42,7 @@ internal sealed class ReplicaComponents
             Machine = actor.Watch(actor.ActorOf(stateMachine.OnStateMachineDispatcher(), $"{ChildNames.Machine}-{number}"));
             var start = new StartMachine(host.Settings) { Group = incarnation.Core.Group, TrustsCheckpoints = host.TrustsCheckpoints };
             start = start with { PendingAcceptance = host.Acceptance?.Id, Speculates = host.Settings.ComputeThreads > 0 };
+            start = start with { Platform = host.Settings.ExternalOrder is null ? host.Health.Platform : null };
             Machine.Tell(start with { AwaitsStoredEvents = true, MovesKeys = true }, host.Me);
         }
 
@@ -71,6 +72,7 @@ internal sealed class ReplicaComponents
         Accepting = new AcceptanceDriver(incarnation, ReceiptWriter);
         Transfers = new TransferGate(incarnation, ReceiptWriter, Requests.Admission);
         var successors = new SuccessorSurvey(incarnation);
+        Platform = new PlatformGuard(incarnation, Machine, successors);
         Handover = new HandoverCorrection(incarnation, successors);
         LeaderZone = new LeaderZoneDriver(
             incarnation,
@@ -107,7 +109,7 @@ internal sealed class ReplicaComponents
             new CampaignHold(incarnation, store, startup.State.Snapshot),
             new RepairProgress(incarnation, Membership, Snapshots),
             new CutHandler(incarnation, cuts),
-            disk, Memory, scrubber, Requests.Levels, OutdatedMembers,
+            disk, Memory, Platform, scrubber, Requests.Levels, OutdatedMembers,
             new StatusResponder(incarnation, AddStatus, scrubber),
         ];
         if (External is not null)
@@ -176,6 +178,8 @@ internal sealed class ReplicaComponents
     public LeaderZoneDriver LeaderZone { get; }
 
     public MemoryGuard Memory { get; }
+
+    public PlatformGuard Platform { get; }
 
     public StandbyFollower Follower { get; }
 

@@ -7,6 +7,7 @@ using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Replicas.Membership;
 using Akka.Smr.Replicas.Requests;
+using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Replicas.Receipts;
@@ -30,6 +31,11 @@ internal sealed class DivergenceHandler(
 
     private ReplicaTimer CheckTimer => field ??= new(incarnation, Check);
 
+    private string PlatformHint => _host.Health.Platform.Missing is var missing and not PlatformData.None
+        ? $"This node lacks {NodePlatform.NameOf(missing)}, which may be the cause if the leader does not. "
+            + $"{NodePlatform.RemedyFor(missing)} Otherwise: "
+        : "";
+
     public override void Register(ComponentRoutes routes) => routes.On<ReplaceState>(_ => Replace(_host.Sender));
 
     /// <summary>Handles the state machine's report of a contradicted result.</summary>
@@ -39,7 +45,8 @@ internal sealed class DivergenceHandler(
         if (!incarnation.Core.IsDiverged || incarnation.HasEnded)
             return;
         (_isDiverged, _scanned) = (true, incarnation.Core.AppliedIndex);
-        _host.Health.ReportDivergence($"The replica has stopped applying at entry {failed.At}. {failed.Cause.Message} {Remedy}");
+        _host.Health.ReportDivergence(
+            $"The replica has stopped applying at entry {failed.At}. {failed.Cause.Message} {PlatformHint}{Remedy}");
         _host.Publish(new SmrDiverged(_host.Settings.Name, failed.At.Value, _host.Settings.NodeName));
         gate.DropAll();
         requests.FailPending();

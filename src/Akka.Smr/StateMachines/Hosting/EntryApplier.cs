@@ -3,6 +3,7 @@ using Akka.Event;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines.Pipeline;
 
 namespace Akka.Smr.StateMachines.Hosting;
@@ -21,6 +22,9 @@ internal sealed class EntryApplier(
 
     // The batch that waits for a rollback base to be read, for data to be written, or for a worker.
     private EntryBatch? _interrupted;
+
+    // The failure of that batch's last entry, if the replica must check it before the batch continues.
+    private CheckPlatform? _platformCheck;
 
     public void Apply(ApplyEntries request)
     {
@@ -46,7 +50,7 @@ internal sealed class EntryApplier(
 
     public void DropInterrupted()
     {
-        _interrupted = null;
+        (_interrupted, _platformCheck) = (null, null);
         context.Speculator?.Clear();
     }
 
@@ -107,6 +111,8 @@ internal sealed class EntryApplier(
     private void Continue(EntryBatch batch)
     {
         var entries = batch.Entries.Span;
+        if (WaitsForPlatformCheck(batch))
+            return;
         while (batch.Next < entries.Length)
         {
             var entry = entries[batch.Next];
@@ -128,6 +134,7 @@ internal sealed class EntryApplier(
 
             read ??= entry.Kind == EntryKind.Decision ? _pipeline?.StagedFor(batch.Waiter) : batch.DecodedCommand;
             var outcome = _entries.Run(entry, read);
+            _platformCheck = PlatformCheckOf(entry);
             _pipeline?.OnApplied(entry, batch.Waiter, outcome);
             var isOwnTimer = batch.Waiter < 0;
             batch.Complete(outcome);
@@ -147,6 +154,9 @@ internal sealed class EntryApplier(
                 _interrupted = batch;
                 return;
             }
+
+            if (WaitsForPlatformCheck(batch))
+                return;
         }
 
         keys.Check();
@@ -155,6 +165,22 @@ internal sealed class EntryApplier(
         if (!tables.IsWriting && tables.IsOverlayFull)
             tables.BeginCheckpoint();
         _pipeline?.Run();
+    }
+
+    private CheckPlatform? PlatformCheckOf(Entry entry) =>
+        context.Versions.CurrentOrNull?.Commands.Thrown is { } thrown
+        && context.Platform?.NeededToAvoid(thrown) is { } needed and not PlatformData.None
+            ? new CheckPlatform(entry.Index, needed, CommandRunner.MessageOf(thrown))
+            : null;
+
+    /// <summary>Called between two entries. Returns true if the last outcome must not be reported before the replica has agreed.</summary>
+    private bool WaitsForPlatformCheck(EntryBatch batch)
+    {
+        if (_platformCheck is not { } check)
+            return false;
+        (context.Mode, _interrupted, _platformCheck) = (new MachineMode.AwaitingPlatformCheck([]), batch, null);
+        context.Report(check);
+        return true;
     }
 
     /// <summary>Called between two entries. Returns true if the batch must wait until earlier events are stored.</summary>

@@ -28,6 +28,9 @@ internal sealed class MachineContext(
     /// <summary>True if <see cref="KeyPlacement"/> applies.</summary>
     public bool MovesKeys => start is { MovesKeys: true, TrustsCheckpoints: true, Settings.ExternalOrder: null } && versions.CanHaveKeyFile;
 
+    /// <inheritdoc cref="StartMachine.Platform" />
+    public NodePlatform? Platform => start.Platform;
+
     /// <summary>The size of the user's state in the last snapshot or root.</summary>
     public long StateBytes { get; set; }
 

@@ -83,6 +83,8 @@ internal sealed class MachineHost
             return false;
         if (_context.Mode is MachineMode.Failed)
             return true;
+        if (_context.Mode is MachineMode.AwaitingPlatformCheck check)
+            return ReceiveDuring(check, message);
 
         try
         {
@@ -101,6 +103,21 @@ internal sealed class MachineHost
             Fail(cause);
             return true;
         }
+    }
+
+    /// <summary>Defers every message until the check ends, as a slow handler would. Some would report the suspended batch.</summary>
+    private bool ReceiveDuring(MachineMode.AwaitingPlatformCheck check, object message)
+    {
+        if (message is not PlatformChecked)
+        {
+            check.Deferred.Add(message);
+            return true;
+        }
+
+        _context.Mode = new MachineMode.Running();
+        foreach (var next in check.Deferred.Prepend(message))
+            Receive(next);
+        return true;
     }
 
     private bool Handle(object message)
@@ -195,6 +212,9 @@ internal sealed class MachineHost
                 _applier.ReportInterrupted();
                 if (_tables.OnWritten(written))
                     RunWaiting();
+                return true;
+            case PlatformChecked:
+                RunWaiting();
                 return true;
             default:
                 return HandleForKeyFile(message);

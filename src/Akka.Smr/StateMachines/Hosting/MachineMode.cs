@@ -17,7 +17,8 @@ internal abstract record MachineMode
 
     /// <summary>True if messages that need the state are queued.</summary>
     public bool QueuesMessages =>
-        this is Restoring or OpeningTables or AwaitingSnapshot or AwaitingEvents or AwaitingCheckpoint or AwaitingWorker;
+        this is Restoring or OpeningTables or AwaitingSnapshot or AwaitingEvents or AwaitingCheckpoint or AwaitingWorker
+            or AwaitingPlatformCheck;
 
     /// <summary>The state is complete. Entries are applied and queries are answered.</summary>
     public sealed record Running : MachineMode;
@@ -41,6 +42,10 @@ internal abstract record MachineMode
 
     /// <summary>A batch is suspended, and messages that need the state are queued, until a worker has computed its result.</summary>
     public sealed record AwaitingWorker : MachineMode;
+
+    /// <summary>A batch is suspended, and all other messages are deferred, until <see cref="PlatformChecked"/> arrives.</summary>
+    /// <param name="Deferred">Those messages.</param>
+    public sealed record AwaitingPlatformCheck(List<object> Deferred) : MachineMode;
 
     /// <summary>The state arrives through the log, in parts of a backup. Queries and snapshots are refused.</summary>
     /// <param name="Received">The parts so far.</param>
