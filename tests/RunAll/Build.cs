@@ -21,6 +21,7 @@ internal static class Build
             [
                 "build", FilterFile, "-c", "Release", "-nodeReuse:false", "-p:ShouldUnsetParentConfigurationAndPlatform=false",
                 $"-p:Lint={(options.Lints ? "true" : "false")}", $"-p:PrecompileAll={(options.IncludesSlow ? "true" : "false")}",
+                .. options.Platform is { IsEmulated: true } ? ["-p:Precompile=false"] : Array.Empty<string>(),
                 .. options.BuildArguments,
             ])
         {

@@ -12,6 +12,8 @@ internal sealed record Options
           --lint              Builds with the linters.
           --changed [COMMIT]  Runs only the projects that are affected by the changes since COMMIT. The default is HEAD.
           --repeat N          Runs the quick tests N times, every second time beside a busy loop.
+          --on PLATFORM       Runs the quick tests with "icu", for Windows under "wine", or for Arm under "qemu".
+          --platforms         Also runs a few tests with ICU, and under Wine if it is installed.
           --no-build          Uses the last build.
           --wait-for-input    Starts the tests only when the standard input has ended. The build starts at once.
 
@@ -32,6 +34,11 @@ internal sealed record Options
 
     public string? ChangedSince { get; private init; }
 
+    /// <summary>The platform of the whole run; null for the usual environment.</summary>
+    public Platform? Platform { get; private init; }
+
+    public bool IncludesShortRuns { get; private init; }
+
     public int Rounds { get; private init; } = 1;
 
     /// <summary>True if the build leaves out the projects that no test uses, such as the benchmarks.</summary>
@@ -46,6 +53,8 @@ internal sealed record Options
             {
                 "--all" => options with { IncludesSlow = true },
                 "--lint" => options with { Lints = true },
+                "--on" => options with { Platform = Platform.Named(TakeValue() ?? "") },
+                "--platforms" => options with { IncludesShortRuns = true },
                 "--no-build" => options with { Builds = false },
                 "--wait-for-input" => options with { WaitsForInput = true },
                 "--changed" => options with { ChangedSince = TakeValue() ?? "HEAD" },
@@ -60,6 +69,8 @@ internal sealed record Options
         return options switch
         {
             { ChangedSince: not null, Names: not [] } => throw new UsageException("--changed selects the projects. Omit it or the names."),
+            { Platform: not null } and ({ IncludesSlow: true } or { IncludesShortRuns: true } or { Rounds: > 1 }) =>
+                throw new UsageException("--on runs the quick tests once. Omit --all, --platforms and --repeat."),
             { Lints: true, Builds: false } => throw new UsageException("The linters run in the build. Omit --lint or --no-build."),
             { BuildArguments: [var first, ..], Builds: false } =>
                 throw new UsageException($"{first} would be passed to the build. Omit it or --no-build."),

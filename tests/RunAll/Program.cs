@@ -34,14 +34,18 @@ catch (UsageException error)
 static async Task<TestCounts> Run(Options options)
 {
     var solution = new Solution(Environment.CurrentDirectory);
+    var names = options.Names is [] ? options.Platform?.Projects : options.Names;
     var selected = options.ChangedSince is { } commit
         ? solution.AffectedBy(await ChangedFiles.Since(commit))
-        : options.Names is [] ? solution.Projects : [.. options.Names.Select(solution.TestProjectNamed).Distinct()];
+        : names is null ? solution.Projects : [.. names.Select(solution.TestProjectNamed).Distinct()];
     if (selected is [])
     {
         Console.WriteLine($"No file has changed since {options.ChangedSince}.");
         return default;
     }
+
+    if (options.Platform is { } platform && await platform.Prepare(startsProcesses: true) is { } obstacle)
+        throw new UsageException(obstacle);
 
     List<Project> tests = [.. selected.Where(static project => project.IsTest)];
     using var progress = new Progress();

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace RunAll;
 
-/// <summary>Runs each round of the quick tests, and then the slow tests.</summary>
+/// <summary>Runs each round of the quick tests, then the short runs on other platforms, and then the slow tests.</summary>
 internal sealed class Schedule(IReadOnlyList<Project> projects, Options options, Progress progress)
 {
     // A quick run spends much of its time on starting its host, on one thread.
@@ -16,17 +16,20 @@ internal sealed class Schedule(IReadOnlyList<Project> projects, Options options,
     public async Task<IReadOnlyCollection<RunResult>> Run()
     {
         List<TestRun> slow = options.IncludesSlow ? [.. projects.SelectMany(static project => TestRun.Slow(project.Name))] : [];
-        progress.Total = (options.Rounds * projects.Count) + slow.Count;
+        var shortRuns = options.IncludesShortRuns ? await PrepareShortRuns() : [];
+        progress.Total = (options.Rounds * projects.Count) + shortRuns.Count + slow.Count;
         for (var round = 1; round <= options.Rounds; round++)
         {
             using var load = round % 2 == 0 ? new BusyLoop() : null;
             progress.Report(load is null ? "Running the quick tests." : "Running the quick tests beside a busy loop.");
 
             // The largest projects start first, so that no long run is left to end alone.
-            var quick = projects.OrderByDescending(static project => project.Size).Select(project => TestRun.Quick(project.Name, round));
+            var quick = projects.OrderByDescending(static project => project.Size)
+                .Select(project => options.Platform?.RunOf(project.Name) ?? TestRun.Quick(project.Name, round));
             await Run(quick, ParallelQuickRuns);
         }
 
+        await Run(shortRuns, ParallelQuickRuns);
         if (slow is [])
             return _results;
 
@@ -34,6 +37,27 @@ internal sealed class Schedule(IReadOnlyList<Project> projects, Options options,
         progress.Report("Running the slow tests.");
         await Task.WhenAll(slow.GroupBy(static run => run.IsBackground).Select(runs => Run(runs, runs.Key ? ParallelBackgroundRuns : 1)));
         return _results;
+    }
+
+    /// <summary>Each run on a platform that is not available counts as one skipped test.</summary>
+    private async Task<List<TestRun>> PrepareShortRuns()
+    {
+        List<TestRun> available = [];
+        foreach (var platform in Platform.All)
+        {
+            var runs = platform.ShortRun.Where(part => projects.Any(project => project.Name == part.Project))
+                .Select(part => platform.RunOf(part.Project, part.Filter)).ToList();
+            if (runs is [] || await platform.Prepare(startsProcesses: false) is not { } obstacle)
+            {
+                available.AddRange(runs);
+                continue;
+            }
+
+            progress.Report($"The tests under {platform.Name} are skipped. {obstacle}");
+            _results.Enqueue(new RunResult(platform.Name, obstacle, new TestCounts(Passed: 0, Failed: 0, Skipped: runs.Count)));
+        }
+
+        return available;
     }
 
     private Task Run(IEnumerable<TestRun> runs, int parallelRuns) =>

@@ -13,6 +13,9 @@ internal sealed record TestRun(string Project, string Name, string Filter, bool 
     private const string QuickFilter = "Category!=Slow|Category=Quick";
     private const string SlowFilter = "Category=Slow&Category!=Quick";
 
+    /// <summary>Null for the usual environment.</summary>
+    public Platform? Platform { get; init; }
+
     public static TestRun Quick(string project, int round) => new(project, round == 1 ? project : $"{project}.Round{round}", QuickFilter);
 
     public static TestRun[] Slow(string project)
@@ -43,12 +46,14 @@ internal sealed record TestRun(string Project, string Name, string Filter, bool 
                 "dotnet", "test", $"tests/{Project}/bin/Release/net10.0/{Project}.dll", "--filter", Filter,
                 "--settings", "tests/tests.runsettings", "--results-directory", "artifacts/test-results",
                 "--logger", $"trx;LogFileName={Name}.trx", "--blame-hang-timeout", IsBackground ? "60min" : "10min",
+                .. Platform?.Arguments ?? [],
             ],
-            hasLowPriority: IsBackground);
+            hasLowPriority: IsBackground,
+            Platform?.Variable);
 
         // Every project must have quick tests, but need not have slow ones.
         var text = $"{output}\n{errors}";
-        return new(Name, text, TestCounts.Of(text, exitCode, mayBeEmpty: Filter != QuickFilter));
+        return new(Name, text, TestCounts.Of(text, exitCode, mayBeEmpty: !Filter.Contains(QuickFilter, StringComparison.Ordinal)));
     }
 
     private TestRun Where(string condition) => this with { Filter = $"{Filter}&({condition})" };

@@ -18,6 +18,8 @@ public sealed class OptionsTests
     [Theory]
     [InlineData("--al", "--al is unknown")]
     [InlineData("-v q", "-v:VALUE")]
+    [InlineData("--on arm", "one of icu, wine, qemu")]
+    [InlineData("--on wine --all", "Omit --all")]
     [InlineData("--repeat", "needs a number")]
     [InlineData("--repeat 0", "at least 1")]
     [InlineData("Topics --changed", "Omit it or the names")]
