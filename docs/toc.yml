@@ -57,6 +57,7 @@
     - href: operations/server.md
     - href: operations/moving-from-etcd.md
     - href: operations/deployment.md
+    - href: operations/platforms.md
     - href: operations/adding-and-removing-groups.md
     - href: operations/storage.md
     - href: operations/transport.md
