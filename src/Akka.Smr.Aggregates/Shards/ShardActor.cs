@@ -131,7 +131,7 @@ internal sealed class ShardActor : StateMachineBase
         var transactions = new TransactionDecider(
             commands, changes, steps, new TransactionProtocol(steps, Apply, store, slices, Shard.Options, system),
             new TransactionApplier(changes, api, Apply, store, slices, serialization));
-        api.DeclareDecider(new KeyDecider(transactions, new KeyContext(store.Keys, slices, api, Shard.Options), Apply, serialization));
+        api.DeclareDecider(new KeyDecider(transactions, new KeyContext(store, slices, api, Shard.Options), Apply, serialization));
         return (changes, steps);
     }
 

@@ -1,5 +1,6 @@
 using Akka.Event;
 using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Scheduling;
 using Akka.Smr.Storage.Heaps;
 
 namespace Akka.Smr.Replicas;
@@ -23,20 +24,24 @@ internal sealed class MemoryHealth(ReplicaContext host)
 
     /// <summary>
     /// True if this replica has no room to retain more. Keys and shards count together with those of all other groups. Any other state must
-    /// be large by itself, because nearly all its commands would be rejected.
+    /// be large by itself, because nearly all its commands would be rejected. Timers and effects count only in a shard, which can tell the
+    /// commands for new aggregates from those that may cancel a timer.
     /// </summary>
     public bool IsFull { get; private set; }
 
     /// <summary>See <see cref="SmrStorageStatus.MemoryWarning"/>.</summary>
     public string? Warning => IsLow && _use is { } use
-        ? $"The heap of {host.Settings.NodeName} has {use.Live >> 20} of {use.Limit >> 20} MiB in use. {DescribeGrowth(use)} "
-            + "Otherwise give the process more memory."
+        ? $"The heap of {host.Settings.NodeName} has {use.Live >> 20} of {use.Limit >> 20} MiB in use"
+            + (Work.SnapshotBytes >> 20 is > 0 and var more ? $", and a snapshot of this group needs {more} MiB more" : "")
+            + $". {DescribeGrowth(use)} Otherwise give the process more memory."
         : null;
+
+    private WorkMemory Work => Retained?.Work ?? default;
 
     /// <summary>Accounts for a report of the state machine; null also when its state is discarded.</summary>
     public void Record(RetainedMemory? retained, bool isGrowth)
     {
-        _heap.Add((retained?.Bytes ?? 0) - (Retained?.Bytes ?? 0), isGrowth);
+        _heap.Add((retained?.Bytes ?? 0) - (Retained?.Bytes ?? 0), isGrowth, (retained?.Work.Bytes ?? 0) - Work.Bytes);
         Retained = retained;
     }
 
@@ -44,22 +49,27 @@ internal sealed class MemoryHealth(ReplicaContext host)
     {
         var wasLow = IsLow;
         _use = _heap.Measure();
-        _condition = _use?.Judge(_condition) ?? HeapCondition.Healthy;
-        IsFull = _condition == HeapCondition.Full && Retained is { } own
-            && _use!.IsLarge(own.State is null || host.Settings.IsShard ? _use.Retained : own.Bytes);
+        _condition = _use?.Judge(_condition, Work.SnapshotBytes) ?? HeapCondition.Healthy;
+        IsFull = _condition == HeapCondition.Full && SharesBlame(_use!);
         if (IsLow)
-            _heap.Source.Renew(IsFull ? MaxAgeWhileFull : MaxAgeWhileLow);
+            _heap.Source.Renew(IsFull ? MaxAgeWhileFull : MaxAgeWhileLow, mayPause: IsFull);
         if (IsLow && !wasLow)
             host.Announce(LogLevel.WarningLevel, $"member {host.Settings.NodeName} is low on memory.", Warning!);
         else if (wasLow && !IsLow)
             host.Announce(LogLevel.InfoLevel, $"member {host.Settings.NodeName} has enough memory again.");
     }
 
+    private bool SharesBlame(HeapUse use) =>
+        (Retained is { Bytes: > 0 } own && use.IsLarge(own.State is null || host.Settings.IsShard ? use.Retained : own.Bytes))
+        || (host.Settings.IsShard && Work.IsMostlyPending && use.IsLarge(use.Work));
+
     private string DescribeGrowth(HeapUse use)
     {
+        if (use.IsLarge(use.Work) && use.Work > use.Retained)
+            return $"The timers, effects and lists of retained events of the node's groups take {use.Work >> 20} MiB. {DescribeWork()}";
         if (!use.IsLarge(use.Retained))
         {
-            return host.Settings.IsShard
+            return host.Settings.IsShard && Retained is { StateBytes: > 0 }
                 ? "Shards in memory hold all their aggregates and keys. Use state = disk, or look for objects that the host retains."
                 : "The states of actors and aggregates, or other objects of the host, take most of it. Make them smaller.";
         }
@@ -67,11 +77,23 @@ internal sealed class MemoryHealth(ReplicaContext host)
         var all = $"The idempotency keys, shards and coordination stores of the node's groups take {use.Retained >> 20} MiB.";
         return Retained switch
         {
-            { State: { } state } own when own.StateBytes >= own.KeyBytes =>
+            { State: { } state, StateBytes: > 0 } own when own.StateBytes >= own.KeyBytes =>
                 $"{all} This group's {state.Name} take {own.StateBytes >> 20} MiB. {state.Remedy}",
-            { } own => $"{all} This group's {own.Keys} idempotency keys take {own.KeyBytes >> 20} MiB. Lower idempotency-key-retention, or "
+            { KeyBytes: > 0 } own =>
+                $"{all} This group's {own.Keys} idempotency keys take {own.KeyBytes >> 20} MiB. Lower idempotency-key-retention, or "
                 + "keep the keys on disk, where each needs 15 bytes of memory: see tables.keys-above-bytes, or use a TableStateMachine.",
-            null => $"{all} Their own warnings name the remedy.",
+            _ => $"{all} Their own warnings name the remedy.",
         };
     }
+
+    private string DescribeWork() => Work switch
+    {
+        { IsMostlyPending: true } =>
+            $"This group's {Work.Timers} timers and {Work.Effects} pending effects take {Work.PendingBytes >> 20} MiB, also if its state "
+            + "is on disk. Cancel the timers that are not needed, and check that the effects get replies.",
+        { Chunks: > 0 } =>
+            $"This group's list of {Work.Chunks} chunks of events takes {Work.ChunkBytes >> 20} MiB. Limit them with feed.max-age or "
+            + "feed.max-bytes.",
+        _ => "Their own warnings name the remedy.",
+    };
 }

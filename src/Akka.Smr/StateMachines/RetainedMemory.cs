@@ -1,3 +1,5 @@
+using Akka.Smr.StateMachines.Scheduling;
+
 namespace Akka.Smr.StateMachines;
 
 /// <summary>The memory that a state machine retains for the product, and that no setting bounds. All sizes are estimates.</summary>
@@ -8,6 +10,9 @@ namespace Akka.Smr.StateMachines;
 /// <param name="StateBytes">Its size.</param>
 internal sealed record RetainedMemory(long Keys, long KeyBytes, long KeysShrinkAt, MeasuredState? State, long StateBytes)
 {
+    /// <summary>The timers, effects and chunks. Any command may add to them, so they do not count in <see cref="Bytes"/>.</summary>
+    public WorkMemory Work { get; init; }
+
     public long Bytes => KeyBytes + StateBytes;
 }
 

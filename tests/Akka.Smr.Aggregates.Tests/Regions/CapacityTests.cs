@@ -38,10 +38,69 @@ public sealed class CapacityTests
 
         world.RunFor(TimeSpan.FromSeconds(30));
         Assert.Equal(4, region.Ask<int>("a", new SmrKeyedCommand(new Add(1), "second")));
-        foreach (var node in world.Nodes)
-            node.Heap.Collect(0, 1 << 20);
+        Collect(world, live: 0, limit: 1 << 20);
         world.RunFor(TimeSpan.FromSeconds(3));
         Assert.Equal(1, region.Ask<int>("new", new Add(1)));
+    });
+
+    [Fact]
+    public void Expired_keys_make_room_although_every_key_comes_with_a_new_aggregate() => SimulatedWorld.Run(1, world =>
+    {
+        var region = new SimulatedRegion(world, 3, "shards = 1, group.idempotency-key-retention = 30 s").StartAll();
+
+        // Refused commands store their keys in the slice, but create no aggregate.
+        for (var key = 0; key < 8; key++)
+            Assert.NotNull(Record.Exception(() => region.Ask<int>("new", new SmrKeyedCommand(new Deny("no"), $"{key}"))));
+        region.Ask<int>("a", new Add(1));
+        world.RunFor(TimeSpan.FromSeconds(1));
+        Collect(world, live: 4500, limit: 5000);
+        region.Ask<int>("a", new Add(1));
+        world.RunFor(TimeSpan.FromSeconds(1));
+        Assert.Equal(SmrRejection.Overloaded, Rejection(region, "new", new SmrKeyedCommand(new Add(1), "early"))?.Reason);
+
+        world.RunFor(TimeSpan.FromSeconds(30));
+
+        Assert.Equal(SmrRejection.Overloaded, Rejection(region, "new", new Add(1))?.Reason);
+        Assert.Null(Rejection(region, "new", new SmrKeyedCommand(new Add(1), "later")));
+    });
+
+    [Fact]
+    public void Shard_on_disk_whose_timers_fill_the_heap_rejects_only_new_aggregates() => SimulatedWorld.Run(1, world =>
+    {
+        var region = new SimulatedRegion(world, 3, "shards = 1, state = disk").StartAll();
+        world.RunFor(TimeSpan.FromSeconds(15));
+        for (var id = 0; id < 20; id++)
+            region.Ask<int>($"{id}", new FetchLater(60));
+        world.RunFor(TimeSpan.FromSeconds(1));
+
+        // The live objects alone are below the threshold, but a checkpoint must copy the timers.
+        Collect(world, live: 30_000, limit: 40_000);
+        region.Ask<int>("0", new Add(1));
+        world.RunFor(TimeSpan.FromSeconds(1));
+
+        var rejected = Rejection(region, "new", new FetchLater(60));
+        Assert.Equal(SmrRejection.Overloaded, rejected?.Reason);
+        Assert.Contains("20 timers and 0 pending effects", rejected!.Message, StringComparison.Ordinal);
+        Assert.Equal(2, region.Ask<int>("0", new SmrKeyedCommand(new Add(1), "new key")));
+
+        world.RunFor(TimeSpan.FromSeconds(90));
+        Assert.Null(Rejection(region, "new", new FetchLater(60)));
+    });
+
+    [Fact]
+    public void Warning_names_a_long_list_of_event_chunks_and_nothing_is_rejected() => SimulatedWorld.Run(1, world =>
+    {
+        var region = new SimulatedRegion(world, 3, "shards = 1, state = disk").StartAll();
+        world.RunFor(TimeSpan.FromSeconds(15));
+        for (var count = 0; count < 4; count++)
+            region.Ask<int>("a", new Remark(new string('x', 40_000)));
+        Collect(world, live: 1800, limit: 2000);
+        region.Ask<int>("a", new Add(1));
+        world.RunFor(TimeSpan.FromSeconds(1));
+
+        Assert.Null(Rejection(region, "new", new Add(1)));
+        var status = world.RunUntil(Smr.Get(world["n1"].System).Status("orders.1"), TimeSpan.FromMinutes(1));
+        Assert.Contains("list of 3 chunks of events", status.Storage!.MemoryWarning, StringComparison.Ordinal);
     });
 
     [Theory]
@@ -80,11 +139,16 @@ public sealed class CapacityTests
         var region = new SimulatedRegion(world, 3, $"shards = 1, state = {state}, group.idempotency-key-retention = 30 s").StartAll();
         region.Ask<int>("a", new SmrKeyedCommand(new Add(1), "first"));
         world.RunFor(TimeSpan.FromSeconds(1));
-        foreach (var node in world.Nodes)
-            node.Heap.Collect(limit * 9 / 10, limit);
+        Collect(world, limit * 9 / 10, limit);
         region.Ask<int>("a", new Add(1));
         world.RunFor(TimeSpan.FromSeconds(1));
         return region;
+    }
+
+    private static void Collect(SimulatedWorld world, long live, long limit)
+    {
+        foreach (var node in world.Nodes)
+            node.Heap.Collect(live, limit);
     }
 
     private static SmrRejectedException? Rejection(SimulatedRegion region, string id, object command) =>

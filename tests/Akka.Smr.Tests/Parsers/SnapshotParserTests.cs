@@ -147,7 +147,7 @@ public sealed class SnapshotParserTests
 
     private static (bool, PendingTimer[], PendingEffect[]) ReadScheduledWork(byte[] bytes)
     {
-        var (queue, calls) = (new TimerQueue(), new SortedDictionary<WorkId, PendingEffect>());
+        var (queue, calls) = (new TimerQueue(), new EffectTable());
         return (ScheduledWorkCodec.Read(bytes, queue, calls), [.. queue.ByDue], [.. calls.Values]);
     }
 

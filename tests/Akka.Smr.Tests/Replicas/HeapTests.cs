@@ -1,3 +1,4 @@
+using System.Runtime;
 using Akka.Smr.Storage.Heaps;
 using Xunit;
 
@@ -15,5 +16,22 @@ public sealed class HeapTests
         var sample = new ProcessHeap().Sample()!.Value;
         Assert.InRange(sample.Live, array.Length, sample.Limit);
         GC.KeepAlive(array);
+    }
+
+    [Fact]
+    public void Process_heap_is_measured_again_without_concurrent_collection_if_it_may_pause()
+    {
+        var (mode, before) = (GCSettings.LatencyMode, GC.CollectionCount(GC.MaxGeneration));
+        GCSettings.LatencyMode = GCLatencyMode.Batch;
+        try
+        {
+            new ProcessHeap().Renew(TimeSpan.Zero, mayPause: true);
+        }
+        finally
+        {
+            GCSettings.LatencyMode = mode;
+        }
+
+        Assert.True(GC.CollectionCount(GC.MaxGeneration) > before);
     }
 }

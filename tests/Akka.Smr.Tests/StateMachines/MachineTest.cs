@@ -155,7 +155,7 @@ public abstract class MachineTest : ActorSystemTest
             Tell(new RestoreSnapshot(MetaOf(at, pieces.Sum(piece => piece.Length)), Self));
             Serve(at, pieces, between);
             var restored = new EntriesApplied(at.Index, default, default) { Confirmed = at.Index, IsRestored = true };
-            Assert.Equal(restored, probe.ExpectMsg<EntriesApplied>());
+            Assert.Equal(restored, probe.ExpectMsg<EntriesApplied>() with { Retained = null });
         }
 
         /// <summary>Supplies the snapshot pieces that the state machine requests.</summary>

@@ -11,7 +11,10 @@ using Akka.Smr.StateMachines.Decisions;
 namespace Akka.Smr.Aggregates.Shards.Keys;
 
 /// <summary>The parts of a shard that a <see cref="KeyCheck"/> reads.</summary>
-internal sealed record KeyContext(ShardKeys Keys, HandoverParticipant Slices, StateMachineApi Shard, ShardOptions Options);
+internal sealed record KeyContext(AggregateStore Store, HandoverParticipant Slices, StateMachineApi Shard, ShardOptions Options)
+{
+    public ShardKeys Keys => Store.Keys;
+}
 
 /// <summary>
 /// Decides on the leader whether a request with a key may run, and collects the rows that its decision stores. It changes nothing. Each

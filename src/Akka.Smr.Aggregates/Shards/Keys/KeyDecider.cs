@@ -40,13 +40,17 @@ internal sealed class KeyDecider(
         if (command is not (AggregateCommand { Message: not (ISmrDeletion or EraseAggregate) } or PrepareSteps or CommitSteps or ClaimKey)
             || (command is not ClaimKey && IsAnsweredByKey(command, prepared, clusterTimeTicks)))
             return false;
-        if (command is not ClaimKey && ((Prepared)prepared).Before is null)
-            return true;
-
-        // Only new keys remove expired ones.
+        var isNewAggregate = command is not ClaimKey && ((Prepared)prepared).Before is null;
         var slice = inner.TargetOf(command)!.Value.Partition;
-        return KeyOf(command) is { } key && shard.Keys.Find(slice, key.Id) is null
-            && !shard.Keys.HasExpiredKey(slice, clusterTimeTicks + shard.Slices.OffsetsOf(slice).Ticks);
+        if (shard.Keys.IsOnDisk || KeyOf(command) is not { } key || shard.Keys.Find(slice, key.Id) is not null)
+            return isNewAggregate;
+
+        // Only new keys remove expired ones, and they may all come with new aggregates. Removing four keys for each new one admits a third
+        // more aggregates at most. The keys make room for those if they have a quarter of the shard's memory.
+        var expired = shard.Keys.CountExpired(slice, clusterTimeTicks + shard.Slices.OffsetsOf(slice).Ticks);
+        return isNewAggregate
+            ? expired < ShardKeys.ExpiredAtOnce || shard.Keys.BytesInMemory * ShardKeys.ExpiredAtOnce < shard.Store.BytesInMemory
+            : expired == 0;
     }
 
     public bool IsAsync(object command) => inner.IsAsync(command);

@@ -21,14 +21,15 @@ internal sealed class ShardKeys(IKeyRows disk)
     // By slice, a time before which no key expires. It only saves scans, so replicas may differ in it.
     private readonly Dictionary<int, long> _nextExpiry = [];
     private MemoryKeyRows _memory = new();
-    private bool _isOnDisk;
 
     /// <summary>True from the shard's first key on.</summary>
     public bool IsInUse { get; private set; }
 
+    public bool IsOnDisk { get; private set; }
+
     public long BytesInMemory => _memory.Bytes + ((long)_memory.Count * OverheadBytes);
 
-    private IKeyRows Rows => _isOnDisk ? disk : _memory;
+    private IKeyRows Rows => IsOnDisk ? disk : _memory;
 
     /// <summary>Returns the entry in a row unless it has expired. That of a sequence number is valid until it is removed.</summary>
     public static KeyEntry? EntryIn(KeyRow? row, long now) =>
@@ -75,8 +76,9 @@ internal sealed class ShardKeys(IKeyRows disk)
         }
     }
 
-    /// <summary>Returns true if storing a key in a slice would remove an expired one.</summary>
-    public bool HasExpiredKey(int slice, long now) => IsInUse && First(slice, KeyRowKind.Key, from: 0)?.ExpiresAt <= now;
+    /// <summary>Returns the number of expired keys of a slice that storing a key there would remove.</summary>
+    public int CountExpired(int slice, long now) =>
+        IsInUse ? Rows.Scan(KeyRow.StartOf(slice), ExpiredAtOnce).Count(row => row.Kind == KeyRowKind.Key && row.ExpiresAt <= now) : 0;
 
     /// <summary>Removes the oldest expired keys of a slice.</summary>
     public void Expire(int slice, long now)
@@ -116,12 +118,12 @@ internal sealed class ShardKeys(IKeyRows disk)
     {
         foreach (var row in _memory.View().SelectMany(static part => part.ToRows()))
             disk.Put(row, isNew: true);
-        (_memory, _isOnDisk) = (new MemoryKeyRows(), true);
+        (_memory, IsOnDisk) = (new MemoryKeyRows(), true);
     }
 
     public void Clear()
     {
-        (_memory, _isOnDisk, IsInUse) = (new MemoryKeyRows(), false, false);
+        (_memory, IsOnDisk, IsInUse) = (new MemoryKeyRows(), false, false);
         _nextExpiry.Clear();
     }
 

@@ -84,10 +84,10 @@ internal sealed class ProgressReporter(MachineContext context, TableCheckpoints 
     private RetainedMemory? MeasureRetained()
     {
         var (keys, state) = (_entries.Keys, _versions.CurrentOrNull?.Definition.MeasuredState);
-        var stateBytes = state?.Measure() ?? 0;
-        return keys.RetainedBytes == 0 && stateBytes == 0
+        var (stateBytes, work) = (state?.Measure() ?? 0, _entries.ScheduledWork.Memory);
+        return keys.RetainedBytes == 0 && stateBytes == 0 && work.Bytes == 0
             ? null
-            : new RetainedMemory(keys.Count - keys.CountOnDisk, keys.RetainedBytes, keys.ShrinksAt, state, stateBytes);
+            : new RetainedMemory(keys.Count - keys.CountOnDisk, keys.RetainedBytes, keys.ShrinksAt, state, stateBytes) { Work = work };
     }
 
     /// <summary>

@@ -19,7 +19,7 @@ namespace Akka.Smr.StateMachines.Scheduling;
 internal sealed class ScheduledWork
 {
     private readonly TimerQueue _timers = new();
-    private readonly SortedDictionary<WorkId, PendingEffect> _effects = [];
+    private readonly EffectTable _effects = new();
     private readonly WorkUpdates _updates;
     private readonly WorkChanges _changes;
     private EntryKind _kind;
@@ -66,6 +66,8 @@ internal sealed class ScheduledWork
 
     /// <summary>The effects without a result, oldest first.</summary>
     public IReadOnlyCollection<PendingEffect> Effects => _effects.Values;
+
+    public WorkMemory Memory => new(_timers.Count, _effects.Count, _timers.PayloadBytes + _effects.PayloadBytes, Feed.State.Closed.Count);
 
     /// <summary>True while a restored group waits for an operator to resume its timers and effects.</summary>
     public bool IsSuspended => _isSuspended;
@@ -204,7 +206,7 @@ internal sealed class ScheduledWork
     /// <summary>Returns false if a timer has fired, or has been cancelled or replaced.</summary>
     public bool IsPending(PendingTimer timer) => ReferenceEquals(_timers.Find(timer.Key), timer);
 
-    public bool IsPending(WorkId effect) => _effects.ContainsKey(effect);
+    public bool IsPending(WorkId effect) => _effects.Find(effect) is not null;
 
     public void StartEffect(object message)
     {
@@ -222,14 +224,14 @@ internal sealed class ScheduledWork
     public void AddEffect(ReadOnlyMemory<byte> message) => _changes.AddEffect(new PendingEffect(NextId(), message));
 
     /// <summary>Returns the command to run for an effect's result, or null if the effect is not pending.</summary>
-    public ReadOnlyMemory<byte>? CommandFor(in EffectResult result) => _effects.TryGetValue(result.EffectId, out var effect)
+    public ReadOnlyMemory<byte>? CommandFor(in EffectResult result) => _effects.Find(result.EffectId) is { } effect
         ? GivenUpCodec.Complete(result.Command, effect.Message)
         : default(ReadOnlyMemory<byte>?);
 
     /// <summary>Removes the effect that has a result. Returns the command to run for it, or null if the effect is not pending.</summary>
     public ReadOnlyMemory<byte>? CompleteEffect(in EffectResult result)
     {
-        var effectMessage = _effects.GetValueOrDefault(result.EffectId)?.Message ?? default;
+        var effectMessage = _effects.Find(result.EffectId)?.Message ?? default;
         return Close(result.EffectId) ? GivenUpCodec.Complete(result.Command, effectMessage) : default(ReadOnlyMemory<byte>?);
     }
 

@@ -66,7 +66,7 @@ internal static class ScheduledWorkCodec
     /// Reads timers and effects into empty collections, and returns whether the work is suspended. Throws
     /// <see cref="InvalidDataException"/> for invalid input.
     /// </summary>
-    public static bool Read(ReadOnlyMemory<byte> source, TimerQueue timers, SortedDictionary<WorkId, PendingEffect> effects)
+    public static bool Read(ReadOnlyMemory<byte> source, TimerQueue timers, EffectTable effects)
     {
         if (source.Length < 2 || source.Span[0] != Version || source.Span[1] > 1)
             throw new InvalidDataException("The saved timers and effects have an unknown format version.");
@@ -81,8 +81,9 @@ internal static class ScheduledWorkCodec
         for (var count = ReadLong(ref rest); count > 0; count--)
         {
             var effect = new PendingEffect(ReadId(ref rest), ReadBytes(ref rest));
-            if (!effects.TryAdd(effect.Id, effect))
+            if (effects.Find(effect.Id) is not null)
                 throw new InvalidDataException("The saved effects contain a duplicate id.");
+            effects.Add(effect);
         }
 
         return rest.IsEmpty

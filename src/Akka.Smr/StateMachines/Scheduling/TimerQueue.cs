@@ -11,6 +11,9 @@ internal sealed class TimerQueue
     /// <summary>All timers, ordered by due time.</summary>
     public IReadOnlyCollection<PendingTimer> ByDue => _byDue;
 
+    /// <summary>The total length of their keys and commands.</summary>
+    public long PayloadBytes { get; private set; }
+
     public PendingTimer? Find(string key) => _byKey.GetValueOrDefault(key);
 
     /// <summary>Adds a timer. Replaces and returns any timer with the same key.</summary>
@@ -19,14 +22,17 @@ internal sealed class TimerQueue
         var before = Remove(timer.Key);
         _byKey.Add(timer.Key, timer);
         _byDue.Add(timer);
+        PayloadBytes += SizeOf(timer);
         return before;
     }
 
     /// <summary>Removes the timer of this name and returns it; null if there is none.</summary>
     public PendingTimer? Remove(string key)
     {
-        if (_byKey.Remove(key, out var timer))
-            _byDue.Remove(timer);
+        if (!_byKey.Remove(key, out var timer))
+            return null;
+        _byDue.Remove(timer);
+        PayloadBytes -= SizeOf(timer);
         return timer;
     }
 
@@ -62,5 +68,8 @@ internal sealed class TimerQueue
     {
         _byKey.Clear();
         _byDue.Clear();
+        PayloadBytes = 0;
     }
+
+    private static int SizeOf(PendingTimer timer) => timer.Key.Length + timer.Command.Length;
 }

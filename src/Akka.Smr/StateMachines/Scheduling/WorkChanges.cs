@@ -3,8 +3,7 @@ using System.Buffers;
 namespace Akka.Smr.StateMachines.Scheduling;
 
 /// <summary>Makes the current command's changes to timers and effects, and undoes them if the command fails.</summary>
-internal sealed class WorkChanges(
-    TimerQueue timers, SortedDictionary<WorkId, PendingEffect> effects, Feed feed, WorkUpdates updates, WorkEncoder encoder)
+internal sealed class WorkChanges(TimerQueue timers, EffectTable effects, Feed feed, WorkUpdates updates, WorkEncoder encoder)
 {
     // The largest change buffer that is retained for reuse by the next command.
     private const int MaxRetainedBufferBytes = 4096;
@@ -32,7 +31,7 @@ internal sealed class WorkChanges(
 
     public void AddEffect(PendingEffect effect)
     {
-        effects.Add(effect.Id, effect);
+        effects.Add(effect);
         _addedEffects.Add(effect);
     }
 

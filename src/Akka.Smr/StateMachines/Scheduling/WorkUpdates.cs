@@ -1,7 +1,7 @@
 namespace Akka.Smr.StateMachines.Scheduling;
 
 /// <summary>Collects the changes to timers and effects that the replica, which executes them, has not been told yet.</summary>
-internal sealed class WorkUpdates(TimerQueue timers, SortedDictionary<WorkId, PendingEffect> effects)
+internal sealed class WorkUpdates(TimerQueue timers, EffectTable effects)
 {
     private const int MaxReportedDueTimes = 32;
 

@@ -5,6 +5,7 @@ using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.StateMachines.Keys;
+using Akka.Smr.StateMachines.Scheduling;
 using Akka.Smr.StateMachines.Tables;
 using Akka.Smr.Storage.Snapshots;
 
@@ -71,13 +72,11 @@ internal sealed class SnapshotTaker
         };
         var sessions = new ArrayBufferWriter<byte>();
         runner.Sessions.Save(sessions);
-        var scheduledWork = new ArrayBufferWriter<byte>();
-        if (header.HasScheduledWork)
-            runner.ScheduledWork.Save(scheduledWork);
+        var scheduledWork = header.HasScheduledWork ? Saved(runner.ScheduledWork) : default;
         _serializerReads = codec.InspectSerializers();
         var (parts, isStable) = declared.TakeView(Encode, proof, part => _serializerReads.MayBeIn(part));
         (ReadsLiveState, _written, _proof) = (!isStable, isStable ? null : new PartsHash(), isStable ? proof : null);
-        var frames = Frames(header, sessions.WrittenMemory, scheduledWork.WrittenMemory, runner.Keys.InMemory.Capture(), parts);
+        var frames = Frames(header, sessions.WrittenMemory, scheduledWork, runner.Keys.InMemory.Capture(), parts);
         _pieces = new FrameCutter(frames.GetEnumerator(), settings.SnapshotChunkBytes);
     }
 
@@ -115,13 +114,13 @@ internal sealed class SnapshotTaker
         var request = new TakeSnapshot(SnapshotMeta.Founding(runner.Group, null!) with { Id = at }, ActorRefs.Nobody);
         request = request with { FormatVersion = Enum.GetValues<PayloadFormatVersion>().Max(), IsOptional = isOptional };
         var taker = new SnapshotTaker(request, runner, versions, settings, proof: null);
-        using var bytes = new MemoryStream();
+        var pieces = new List<ReadOnlyMemory<byte>>();
         try
         {
             while (!taker.IsComplete)
             {
                 var piece = taker.Next();
-                bytes.Write(piece.ReadBack!() is { } error ? throw new InvalidOperationException(error) : piece.Bytes.Span);
+                pieces.Add(piece.ReadBack!() is { } error ? throw new InvalidOperationException(error) : piece.Bytes);
             }
         }
         finally
@@ -129,7 +128,10 @@ internal sealed class SnapshotTaker
             taker.Release();
         }
 
-        return (bytes.ToArray(), taker.Checkpoint, taker.StateBytes);
+        var root = new byte[pieces.Sum(static piece => piece.Length)];
+        using var writer = new MemoryStream(root);
+        pieces.ForEach(piece => writer.Write(piece.Span));
+        return (root, taker.Checkpoint, taker.StateBytes);
     }
 
     public AppendSnapshot Next()
@@ -172,6 +174,15 @@ internal sealed class SnapshotTaker
 
     /// <summary>Releases the user's view of the state.</summary>
     public void Release() => _pieces.Release();
+
+    /// <summary>Allocates the buffer at once if it can, because doubling a large one needs three times the memory.</summary>
+    private static ReadOnlyMemory<byte> Saved(ScheduledWork work)
+    {
+        var expected = work.Memory.SavedBytes + work.Feed.State.Open.Events.Length;
+        var saved = new ArrayBufferWriter<byte>((int)Math.Min(expected + (expected / 16) + 256, Array.MaxLength));
+        work.Save(saved);
+        return saved.WrittenMemory;
+    }
 
     private AppendSnapshot Cut()
     {

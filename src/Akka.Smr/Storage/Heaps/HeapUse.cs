@@ -4,7 +4,8 @@ namespace Akka.Smr.Storage.Heaps;
 /// <param name="Live">An estimate of all reachable objects.</param>
 /// <param name="Limit">The size at which allocations fail.</param>
 /// <param name="Retained">The part of <paramref name="Live"/> that replicas retain, and whose growth a leader can stop.</param>
-internal sealed record HeapUse(long Live, long Limit, long Retained)
+/// <param name="Work">The part that their timers, effects and lists of event chunks take.</param>
+internal sealed record HeapUse(long Live, long Limit, long Retained, long Work)
 {
     // The rest is for a log that grows during a slow snapshot, for the replay at a restart, and for the collector.
     private const int FullPercent = 80;
@@ -12,14 +13,16 @@ internal sealed record HeapUse(long Live, long Limit, long Retained)
     private const int HysteresisPercent = 2;
 
     /// <summary>Judges the live bytes. Leaving a condition takes a little more room than entering it, so that it does not flap.</summary>
-    public HeapCondition Judge(HeapCondition before)
+    /// <param name="before">The last verdict.</param>
+    /// <param name="reserved">The bytes that the next snapshot needs.</param>
+    public HeapCondition Judge(HeapCondition before, long reserved)
     {
         return Reaches(HeapCondition.Full, FullPercent) ? HeapCondition.Full
             : Reaches(HeapCondition.Low, LowPercent) ? HeapCondition.Low
             : HeapCondition.Healthy;
 
         bool Reaches(HeapCondition condition, int percent) =>
-            100.0 * Live / Limit >= percent - (before >= condition ? HysteresisPercent : 0);
+            100.0 * (Live + reserved) / Limit >= percent - (before >= condition ? HysteresisPercent : 0);
     }
 
     /// <summary>Returns true if so many bytes share the blame for a shortage. Less is no reason to reject a command.</summary>

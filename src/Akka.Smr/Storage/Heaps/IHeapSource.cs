@@ -6,8 +6,10 @@ internal interface IHeapSource
     /// <summary>Returns the result of the latest full collection; null if the heap is not measured.</summary>
     HeapSample? Sample();
 
-    /// <summary>Asks for a new sample if the latest has reached an age. It does not wait for the result.</summary>
-    void Renew(TimeSpan maxAge)
+    /// <summary>Asks for a new sample if the latest has reached an age.</summary>
+    /// <param name="maxAge">The age.</param>
+    /// <param name="mayPause">True if a sample is worth a pause of the process, in case the collector cannot run in the background.</param>
+    void Renew(TimeSpan maxAge, bool mayPause)
     {
     }
 }

@@ -16,6 +16,7 @@ internal sealed class NodeHeap(IHeapSource source) : Setup
     private readonly Lock _gate = new();
     private HeapSample _sample;
     private long _retained;
+    private long _work;
     private long _grown;
 
     public IHeapSource Source => source;
@@ -25,12 +26,13 @@ internal sealed class NodeHeap(IHeapSource source) : Setup
     /// <summary>Records a change of the bytes that a replica retains.</summary>
     /// <param name="bytes">The difference.</param>
     /// <param name="isGrowth">False if a whole state was loaded or discarded. The last collection may have seen any part of that.</param>
-    public void Add(long bytes, bool isGrowth)
+    /// <param name="workBytes">The difference in <see cref="HeapUse.Work"/>.</param>
+    public void Add(long bytes, bool isGrowth, long workBytes = 0)
     {
-        if (bytes == 0)
+        if (bytes == 0 && workBytes == 0)
             return;
         lock (_gate)
-            (_retained, _grown) = (_retained + bytes, _grown + (isGrowth ? bytes : 0));
+            (_retained, _work, _grown) = (_retained + bytes, _work + workBytes, _grown + (isGrowth ? bytes + workBytes : 0));
     }
 
     /// <summary>Returns the share of the heap that is in use. Before the first collection, it has only what the replicas retain.</summary>
@@ -49,7 +51,7 @@ internal sealed class NodeHeap(IHeapSource source) : Setup
                 return null;
             if (sample != _sample)
                 (_sample, _grown) = (sample, 0);
-            return new HeapUse(Math.Max(sample.Live + _grown, _retained), sample.Limit, _retained);
+            return new HeapUse(Math.Max(sample.Live + _grown, _retained + _work), sample.Limit, _retained, _work);
         }
     }
 }

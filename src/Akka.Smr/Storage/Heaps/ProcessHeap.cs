@@ -7,9 +7,14 @@ namespace Akka.Smr.Storage.Heaps;
 /// <summary>Reads the heap of this process from the collector. Only a full collection can tell live objects from garbage.</summary>
 internal sealed class ProcessHeap : IHeapSource
 {
+    // Requested pauses take at most this fraction of the time.
+    private const int PauseDivisor = 200;
+
     private readonly Lock _gate = new();
     private long _latest;
     private long _sinceMilliseconds;
+
+    private static bool IsConcurrent => GCSettings.LatencyMode is GCLatencyMode.Interactive or GCLatencyMode.SustainedLowLatency;
 
     public HeapSample? Sample()
     {
@@ -25,17 +30,19 @@ internal sealed class ProcessHeap : IHeapSource
     }
 
     /// <summary>An idle process may never collect again, and would report a shortage that has ended.</summary>
-    public void Renew(TimeSpan maxAge)
+    public void Renew(TimeSpan maxAge, bool mayPause)
     {
         lock (_gate)
         {
-            // Without concurrent collection, the request would pause the process.
-            if (Environment.TickCount64 - _sinceMilliseconds < maxAge.TotalMilliseconds
-                || GCSettings.LatencyMode is not (GCLatencyMode.Interactive or GCLatencyMode.SustainedLowLatency))
+            var age = TimeSpan.FromMilliseconds(Environment.TickCount64 - _sinceMilliseconds);
+            if (age < maxAge || !(IsConcurrent || (mayPause && MayPauseAfter(age))))
                 return;
             _sinceMilliseconds = Environment.TickCount64;
         }
 
         GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
     }
+
+    private static bool MayPauseAfter(TimeSpan age) => GCSettings.LatencyMode != GCLatencyMode.NoGCRegion
+        && age >= PauseDivisor * GC.GetGCMemoryInfo(GCKind.FullBlocking).PauseDurations[0];
 }
