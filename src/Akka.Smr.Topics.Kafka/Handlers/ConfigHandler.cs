@@ -39,8 +39,10 @@ internal sealed class ConfigHandler(ListenerContext listener)
                 _ => Refused(KafkaError.InvalidRequest, "Only topics and the group's brokers have settings."),
             };
 
+            // Some clients rely on the order of their keys.
             DescribedResource With(IEnumerable<DescribedConfig> all) => new(
-                KafkaError.None, null, asked.Type, asked.Name, [.. all.Where(one => asked.Keys is [] || asked.Keys.Contains(one.Name))]);
+                KafkaError.None, null, asked.Type, asked.Name,
+                [.. asked.Keys is [] ? all : asked.Keys.Distinct().Join(all, static key => key, static one => one.Name, (_, one) => one)]);
 
             DescribedResource Refused(KafkaError error, string text) => new(error, Message(text), asked.Type, asked.Name, []);
         }

@@ -15,6 +15,17 @@ public sealed class SettingsTests(KafkaNode node) : IClassFixture<KafkaNode>, ID
     private TopicsClient Native => ReplicatedTopics.Get(node.System).Client();
 
     [Fact]
+    public async Task Settings_are_described_once_each_in_the_order_of_the_request()
+    {
+        using var client = new RawClient(node.Server);
+        string[] keys = ["compression.type", "unknown", "retention.ms", "compression.type"];
+        var request = new Messages.DescribeConfigsRequest([new((byte)ResourceType.Topic, await node.NewTopic(), keys)], false, false);
+
+        var described = client.Ask<Messages.DescribeConfigsResponse>(request).Resources[0].Configs;
+        Assert.Equal(["compression.type", "retention.ms"], described.Select(static one => one.Name));
+    }
+
+    [Fact]
     public async Task Stated_settings_are_read_back_until_they_are_deleted_or_the_native_client_replaces_them()
     {
         var topic = await NewTopic("retention.ms=604800000", "segment.jitter.ms=5", "min.insync.replicas=1");
