@@ -17,7 +17,7 @@ internal sealed class ClientConnection : IDisposable
     private static readonly TimeSpan GroupingWait = TimeSpan.FromMilliseconds(2);
 
     /// <summary>A producer sends a transaction's offsets as soon as it has announced them.</summary>
-    private static readonly TimeSpan OffsetsTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan OffsetsTimeout = TimeSpan.FromSeconds(3);
 
     private readonly Stream _stream;
     private readonly RequestQueue _queue;

@@ -30,7 +30,7 @@ internal sealed record Api(
         Of<DescribeGroupsRequest, DescribeGroupsResponse>(ApiKey.DescribeGroups, 0, 5, 5, static on => on.Groups.Describe),
         Of<ListGroupsRequest, ListGroupsResponse>(ApiKey.ListGroups, 0, 4, 3, static on => on.Groups.List),
         Of<SaslHandshakeRequest, SaslHandshakeResponse>(ApiKey.SaslHandshake, 0, 1, Never, static on => on.Sasl.Handshake),
-        Of<ApiVersionsRequest, ApiVersionsResponse>(ApiKey.ApiVersions, 0, 3, 3, static _ => Versions),
+        Of<ApiVersionsRequest, ApiVersionsResponse>(ApiKey.ApiVersions, 0, 3, 3, static on => request => Versions(on, request)),
         Of<CreateTopicsRequest, CreateTopicsResponse>(ApiKey.CreateTopics, 0, 7, 5, static on => on.Admin.CreateTopics),
         Of<DeleteTopicsRequest, DeleteTopicsResponse>(ApiKey.DeleteTopics, 0, 6, 4, static on => on.Admin.DeleteTopics),
         Of<DeleteRecordsRequest, DeleteRecordsResponse>(ApiKey.DeleteRecords, 0, 2, 2, static on => on.Admin.DeleteRecords),
@@ -105,6 +105,9 @@ internal sealed record Api(
         return (session, to) => session.Producer.Add(header, request, to);
     }
 
-    private static Task<ApiVersionsResponse> Versions(ApiVersionsRequest _) =>
-        Task.FromResult(new ApiVersionsResponse(KafkaError.None, [.. All.Select(static api => api.Range)]));
+    private static Task<ApiVersionsResponse> Versions(ClientSession session, ApiVersionsRequest request)
+    {
+        session.Metadata.Identify(request.Software, request.SoftwareVersion);
+        return Task.FromResult(new ApiVersionsResponse(KafkaError.None, [.. All.Select(static api => api.Range)]));
+    }
 }

@@ -9,7 +9,24 @@ namespace Akka.Smr.Topics.Kafka.Handlers;
 /// <summary>Directs clients to the group's leader, as the leader of every partition, the coordinator and the controller.</summary>
 internal sealed class MetadataHandler(ListenerContext listener)
 {
+    private bool _needsAllBrokers;
+
     private string ClusterId => $"smr-{listener.Settings.Group}";
+
+    /// <summary>
+    /// Notes the client's software. From 2.10 on, librdkafka destroys a broker that the metadata omits. A transaction whose offsets are on
+    /// their way to it must then be aborted, which stops Streamiz. So these clients get the leader's address for each unreachable member,
+    /// and send the offsets again. Earlier versions would confuse two brokers with one address, so no one list suits all clients.
+    /// </summary>
+    public void Identify(string software, string version)
+    {
+        // Bindings put librdkafka's version last. Streamiz reports only its own.
+        var last = version.Split('-', 8).Select(static part => Version.TryParse(part, out var parsed) ? parsed : null)
+            .OfType<Version>().LastOrDefault();
+        var isLibrdkafka = software.Contains("rdkafka", StringComparison.Ordinal)
+            || software.StartsWith("confluent-kafka", StringComparison.Ordinal);
+        _needsAllBrokers = (isLibrdkafka && last >= new Version(2, 10)) || (software == "streamiz-dotnet" && last >= new Version(1, 8));
+    }
 
     public async Task<MetadataResponse> Describe(MetadataRequest request, RequestHeader header)
     {
@@ -33,8 +50,10 @@ internal sealed class MetadataHandler(ListenerContext listener)
                 [.. Enumerable.Range(0, topic?.Partitions ?? 0).Select(partition => first with { Partition = partition })],
                 request.WithTopicOperations ? TopicOperations : OperationsOmitted);
         }).ConfigureAwait(false);
+        var substitutes = _needsAllBrokers ? brokers.Replicas.Select(id => brokers.Leader with { Id = id }) : [];
+        var listed = brokers.Listeners.UnionBy(substitutes, static one => one.Id);
         return new(
-            ThrottleMs: 0, [.. brokers.Listeners.Select(static one => new MetadataBroker(one.Id, one.Host, one.Port))], ClusterId,
+            ThrottleMs: 0, [.. listed.Select(static one => new MetadataBroker(one.Id, one.Host, one.Port))], ClusterId,
             brokers.Leader.Id, topics, request.WithClusterOperations ? ClusterOperations : OperationsOmitted);
     }
 

@@ -56,10 +56,30 @@ public sealed class LeaderChangeTests
             """);
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Transactions_with_offsets_continue_after_their_coordinator_has_left_the_metadata(bool isRemoved)
+    [Fact]
+    public async Task Only_a_recent_librdkafka_gets_a_substitute_for_a_member_that_is_down()
+    {
+        var members = $"smr.group.members = [{Member(0)}, {Member(1)}, {Member(2)}]";
+        await using KafkaNode first = Start(0, members), second = Start(1, members), third = Start(2, members);
+        await Task.WhenAll(new[] { first, second, third }.Select(Serving));
+        await third.System.Terminate();
+        await Serving(first);
+
+        using var admin = Admin(first.Server);
+        Confluent.Kafka.Metadata? metadata = null;
+        await Polling.Until("metadata", () => Record.Exception(() => metadata = admin.GetMetadata(TimeLimit)) is null);
+        Assert.Contains(metadata!.Brokers, broker => broker.BrokerId == 2);
+        var brokers = new Handlers.BrokerDirectory(first.System, first.Gateway, "smr-kafka%40topics", new Uri($"kafka://{first.Server}"));
+        var older = new Handlers.MetadataHandler(new(new(first.System.Settings.Config), first.Gateway, brokers, first.System.Log));
+        older.Identify("confluent-kafka-python", "2.12.0-rdkafka-2.8.0");
+        var header = new WireReader(RawClient.Request(ApiKey.Metadata, 1).AsMemory(sizeof(int))).Read<RequestHeader>();
+        Assert.DoesNotContain((await first.Gateway.Retry(() => older.Describe(new([]), header), default)).Brokers, one => one.Id == 2);
+
+        static Task Serving(KafkaNode node) => node.Gateway.Retry(() => node.Gateway.Topics(), default).WaitAsync(TimeLimit);
+    }
+
+    [Fact]
+    public async Task Transactions_with_offsets_continue_after_their_coordinator_has_left_the_metadata()
     {
         var members = $"smr.group.members = [{Member(0)}, {Member(1)}, {Member(2)}]";
         await using KafkaNode first = Start(0, members), second = Start(1, members), third = Start(2, members);
@@ -72,8 +92,7 @@ public sealed class LeaderChangeTests
         producer.InitTransactions(TimeLimit);
         await Transact(1);
 
-        if (isRemoved)
-            await Polling.Until("the removal", () => first.Gateway.Group.RemoveMember("n2"), static done => done.IsDone);
+        await Polling.Until("the removal", () => first.Gateway.Group.RemoveMember("n2"), static done => done.IsDone);
         await third.System.Terminate();
         await Polling.Until(
             "two brokers", () => Record.Exception(() => Assert.Equal(2, admin.GetMetadata(TimeLimit).Brokers.Count)) is null);
