@@ -84,6 +84,7 @@ public sealed class TransactionTests(KafkaNode node) : IClassFixture<KafkaNode>,
         Assert.Equal(KafkaError.None, next.Ask<EndTxnResponse>(abort with { Commits = true }).Error);
         Assert.Equal(Code.InvalidProducerEpoch, (Code)next.Ask<EndTxnResponse>(abort with { Epoch = 1 }, version: 1).Error);
         Assert.Equal(Code.ProducerFenced, (Code)next.Ask<EndTxnResponse>(abort with { Epoch = 1 }, version: 2).Error);
+        Assert.Equal(Code.InvalidProducerIdMapping, (Code)next.Ask<EndTxnResponse>(abort with { ProducerId = 12345 }).Error);
     }
 
     [Fact]

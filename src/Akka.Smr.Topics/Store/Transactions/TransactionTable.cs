@@ -30,7 +30,7 @@ internal sealed class TransactionTable(TopicTables tables, ReplicatedTimers time
 
     public ErrorCode Check(TransactionRow row, long producer, int epoch) => row.Producer > 0 && producer == row.Producer
         ? epoch == row.Epoch ? ErrorCode.None : ErrorCode.ProducerFenced
-        : PrecedesFork(producer) ? ErrorCode.ProducerFenced : ErrorCode.InvalidProducerIdMapping;
+        : tables.Head.ForkOffset > 0 && PrecedesFork(producer) ? ErrorCode.ProducerFenced : ErrorCode.InvalidProducerIdMapping;
 
     /// <summary>Saves an id. It keeps an earlier place in the queue, so that most transactions do not change the queue.</summary>
     public void Save(string id, TransactionRow row)
