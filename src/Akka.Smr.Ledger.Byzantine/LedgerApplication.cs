@@ -10,6 +10,8 @@ internal sealed class LedgerApplication(LedgerSettings settings) : IValidatorApp
 {
     private volatile LedgerMember? _member;
 
+    public string? Warning => _member?.Warning;
+
     public void Start(Validator validator, ByzantineClient client)
     {
         var transport = new ValidatorTransport(client, validator);
@@ -17,10 +19,15 @@ internal sealed class LedgerApplication(LedgerSettings settings) : IValidatorApp
         ReplicatedLedgers.Get(client.System).Add(new LedgerClient(client.System, transport));
     }
 
-    // No key signs a ledger's first policy, so any client could otherwise found the ledger with keys of its own.
-    public string? RefusalOf(object message) => message is SetPolicy proposed && proposed.Policy != settings.Policy.Text
-        ? "The validators have another policy. Start all members of a new ledger with the same one."
-        : null;
+    // No key signs such a policy, so any client could otherwise found the ledger with keys of its own, or end its origin.
+    public string? RefusalOf(object message) => message switch
+    {
+        SetPolicy { OriginToEnd.Length: > 0 } proposed when proposed.OriginToEnd != settings.OriginToEnd =>
+            $"The validators do not agree to end the origin. Set {nameof(LedgerSettings.OriginToEnd)} on a quorum of them.",
+        SetPolicy proposed when proposed.Policy != settings.Policy.Text =>
+            "The validators have another policy. Start all members of a new ledger or origin with the same one.",
+        _ => null,
+    };
 
     public async Task<ByteString> Answer(ByteString request)
     {

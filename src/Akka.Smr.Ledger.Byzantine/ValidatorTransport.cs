@@ -1,4 +1,5 @@
 using Akka.Smr.Byzantine;
+using Akka.Smr.Ledger.Clients;
 using Akka.Smr.Ledger.Protos;
 using Akka.Smr.Runtime;
 using Google.Protobuf;
@@ -8,7 +9,7 @@ namespace Akka.Smr.Ledger.Byzantine;
 /// <summary>Carries a ledger's messages to a Byzantine group. A member's address is the name of its validator.</summary>
 /// <param name="client">The client, whose name is also a member's.</param>
 /// <param name="own">A member's validator, whose state it signs; null for any other client.</param>
-internal sealed class ValidatorTransport(ByzantineClient client, Validator? own = null) : ILedgerTransport
+internal sealed class ValidatorTransport(ByzantineClient client, Validator? own = null) : ILedgerTransport, ILocalCopy
 {
     // Validators do not notify clients.
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
@@ -40,6 +41,10 @@ internal sealed class ValidatorTransport(ByzantineClient client, Validator? own 
         await new TaskClock(client.System).Delay(PollInterval, cancellationToken).ConfigureAwait(false);
         return index;
     }
+
+    // A linearizable read would add a block.
+    public Task<(long Index, Recency Recency)> CatchUp() =>
+        Task.FromResult((own!.IndexAtStart, own.Status.Problem is null ? Recency.Following : Recency.Unknown));
 
     public Task<(string Name, string Address)> DescribeMember(CancellationToken cancellationToken) =>
         Task.FromResult((client.Name, own!.Status.Name));

@@ -25,7 +25,7 @@ internal sealed class LedgerEndpoint : ILedgerEndpoint
     }
 
     private static async Task<IResult> Read(LedgerClient ledger, string path, HttpContext http) =>
-        await ledger.Resources(isLocal: false, http.RequestAborted).Open(path).ConfigureAwait(false) is { } page
+        await ledger.Resources(localIndex: null, http.RequestAborted).Open(path).ConfigureAwait(false) is { } page
             ? new ResourceResult(page, static next => next())
             : Results.NotFound();
 

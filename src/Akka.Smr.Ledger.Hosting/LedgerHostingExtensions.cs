@@ -30,7 +30,7 @@ public static class LedgerHostingExtensions
 
     /// <summary>
     /// Serves the checkpoint, the tiles and all entries of a ledger, as c2sp.org/tlog-tiles defines. The routes change nothing, and are
-    /// public unless you add <c>RequireAuthorization</c>. They read this node's copy, which may lag.
+    /// public unless you add <c>RequireAuthorization</c>. They read this node's copy, also without a majority.
     /// </summary>
     /// <param name="routes">The application.</param>
     /// <param name="prefix">The path of the ledger's URL.</param>
@@ -53,6 +53,7 @@ public static class LedgerHostingExtensions
         section.Add("policy", options.PolicyFile);
         section.Add("keys", options.KeyFiles);
         section.Add("keep-origin", options.KeepOrigin);
+        section.Add("origin-to-end", options.OriginToEnd);
         return builder.AddHocon(section.ToConfig(), HoconAddMode.Prepend)
             .StartActors((system, _) => Task.Run(() => start(ReplicatedLedgers.Get(system))));
     }

@@ -16,4 +16,7 @@ public sealed class LedgerOptions
 
     /// <inheritdoc cref="LedgerSettings.KeepOrigin" />
     public bool? KeepOrigin { get; set; }
+
+    /// <inheritdoc cref="LedgerSettings.OriginToEnd" />
+    public string? OriginToEnd { get; set; }
 }

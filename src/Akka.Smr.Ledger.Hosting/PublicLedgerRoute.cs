@@ -12,12 +12,12 @@ internal sealed class PublicLedgerRoute(string name)
 {
     private const int MaxRequests = 512;
 
-    // Slow downloads must leave room for the requests of monitors.
+    // Slow downloads and waits must leave room for the requests of monitors.
     private const int MaxDownloads = 128;
 
     // Readers share the replica's queue with the application.
     private const int MaxQueries = 16;
-    private const int MaxTileRetries = 10;
+    private const int MaxRetries = 10;
 
     private readonly Channel<bool> _requests = Channel.CreateBounded<bool>(MaxRequests);
     private readonly Channel<bool> _downloads = Channel.CreateBounded<bool>(MaxDownloads);
@@ -43,7 +43,6 @@ internal sealed class PublicLedgerRoute(string name)
     {
         if (!slots.Writer.TryWrite(true))
         {
-            http.Response.Headers.RetryAfter = "1";
             await Refuse(http, "This node serves too many readers. Try again, or ask another member.").ConfigureAwait(false);
             return;
         }
@@ -61,7 +60,7 @@ internal sealed class PublicLedgerRoute(string name)
     private static Task Refuse(HttpContext http, string text)
     {
         var headers = http.Response.Headers;
-        (headers.CacheControl, headers.ETag) = ("no-store", default);
+        (headers.CacheControl, headers.ETag, headers.RetryAfter) = ("no-store", default, "1");
         return Results.Text(text, statusCode: StatusCodes.Status503ServiceUnavailable).ExecuteAsync(http);
     }
 
@@ -78,12 +77,30 @@ internal sealed class PublicLedgerRoute(string name)
     private async Task Respond(LedgerClient ledger, HttpContext http)
     {
         var path = (string?)http.Request.RouteValues["path"] ?? "";
-        var reader = ledger.Resources(isLocal: true, http.RequestAborted);
-        if (ResourceReader.IsCheckpoint(path))
-            await ledger.Pending.Wait(await Query(reader.Head, http).ConfigureAwait(false)).ConfigureAwait(false);
-        var page = await Open(reader, path, http).ConfigureAwait(false);
+        var (reader, recency) = (ledger.Resources(localIndex: 0, http.RequestAborted), Recency.Unknown);
 
-        // A member that restarts without a majority applies nothing after its snapshot. A verifier would report 404 as a mismatch.
+        // Only the checkpoint changes, so any copy may serve another resource that it has.
+        var page = ResourceReader.IsCheckpoint(path) ? null : await Query(() => reader.Open(path), http).ConfigureAwait(false);
+        if (page is null)
+        {
+            (var index, recency) = await Query(ledger.Copy.CatchUp, http).ConfigureAwait(false);
+            reader = ledger.Resources(index, http.RequestAborted);
+            if (ResourceReader.IsCheckpoint(path))
+                await ledger.Pending.Wait(await Query(reader.Head, http).ConfigureAwait(false)).ConfigureAwait(false);
+            page = await Query(() => reader.Open(path), http).ConfigureAwait(false);
+        }
+
+        // Behind a load balancer, the reader may have its checkpoint from a member that is ahead. It would take 404 for a loss.
+        if (page is null && !ResourceReader.IsPolicyProbe(path) && recency != Recency.Current)
+        {
+            (page, var isKnown) = recency == Recency.Following ? await WaitFor(ledger, reader, path, http).ConfigureAwait(false) : default;
+            if (!isKnown)
+            {
+                await Refuse(http, "This member's copy of the ledger may lag. Try again, or ask another member.").ConfigureAwait(false);
+                return;
+            }
+        }
+
         if (page is null && (await Query(reader.Head, http).ConfigureAwait(false)).Round is null)
         {
             await Refuse(http, "This member's copy of the ledger is still empty. Try again, or ask another member.").ConfigureAwait(false);
@@ -107,15 +124,26 @@ internal sealed class PublicLedgerRoute(string name)
         await (page.Next is null ? body.ExecuteAsync(http) : Admit(_downloads, http, () => body.ExecuteAsync(http))).ConfigureAwait(false);
     }
 
-    // Behind a load balancer, the reader may have its checkpoint from a member that is a moment ahead.
-    private async Task<ResourcePage?> Open(ResourceReader reader, string path, HttpContext http)
+    /// <summary>Gives a resource a moment to arrive. The result is unknown if too many readers wait.</summary>
+    private async Task<(ResourcePage? Page, bool IsKnown)> WaitFor(
+        LedgerClient ledger, ResourceReader reader, string path, HttpContext http)
     {
-        for (var retries = 0; ; retries++)
+        if (!_downloads.Writer.TryWrite(true))
+            return default;
+        try
         {
-            var page = await Query(() => reader.Open(path), http).ConfigureAwait(false);
-            if (page is not null || retries == MaxTileRetries || !await Query(() => reader.IsExpected(path), http).ConfigureAwait(false))
-                return page;
-            await Task.Delay(LedgerCalls.RetryDelay, http.RequestAborted).ConfigureAwait(false);
+            ResourcePage? page = null;
+            for (var retries = 0; page is null && retries < MaxRetries; retries++)
+            {
+                await ledger.Calls.BeforeRetry(http.RequestAborted).ConfigureAwait(false);
+                page = await Query(() => reader.Open(path), http).ConfigureAwait(false);
+            }
+
+            return (page, true);
+        }
+        finally
+        {
+            _downloads.Reader.TryRead(out _);
         }
     }
 

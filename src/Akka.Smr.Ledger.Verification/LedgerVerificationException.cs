@@ -12,7 +12,7 @@ public enum LedgerFailure
     /// <summary>An entry or a hash does not lead to the signed root, or the source does not have it.</summary>
     Mismatch,
 
-    /// <summary>The source has an earlier checkpoint than the verifier. It lags, or withholds entries.</summary>
+    /// <summary>The source has an earlier checkpoint, and lacks the verifier's tree. It lags, or has lost entries.</summary>
     Stale,
 
     /// <summary>Two signed checkpoints of one origin contradict each other.</summary>

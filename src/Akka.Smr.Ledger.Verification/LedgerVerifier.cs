@@ -62,15 +62,18 @@ public sealed class LedgerVerifier
         Accept(before, before with { Checkpoint = next });
     }
 
-    /// <summary>Accepts a source's checkpoint if it extends the last accepted one, and follows the changes of the policy.</summary>
+    /// <summary>
+    /// Accepts a source's checkpoint if it extends the last accepted one, and follows the changes of the policy. An earlier checkpoint, as
+    /// from a lagging member or a cache, changes nothing if the source's tiles show that it still has the accepted tree.
+    /// </summary>
     public async Task<LedgerCheckpoint> Advance(ILedgerSource source, CancellationToken cancellationToken = default) =>
-        (await Open(source, cancellationToken).ConfigureAwait(false)).Checkpoint;
+        (await Open(source, null, cancellationToken).ConfigureAwait(false)).Checkpoint;
 
     /// <summary>Advances, and verifies that the history extends another checkpoint, such as that of a proof or of another client.</summary>
     public async Task Confirm(LedgerCheckpoint other, ILedgerSource source, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(other);
-        var (latest, tiles) = await Open(source, cancellationToken).ConfigureAwait(false);
+        var (latest, tiles) = await Open(source, other, cancellationToken).ConfigureAwait(false);
         Policy.Check(other);
         await CheckPrefix(Policy, other, latest, tiles).ConfigureAwait(false);
     }
@@ -80,7 +83,7 @@ public sealed class LedgerVerifier
     public async Task<(byte[] Entry, LedgerProof Proof)> Prove(
         long index, ILedgerSource source, CancellationToken cancellationToken = default)
     {
-        var (latest, tiles) = await Open(source, cancellationToken).ConfigureAwait(false);
+        var (latest, tiles) = await Open(source, null, cancellationToken).ConfigureAwait(false);
         if (index < 0 || index >= latest.Size)
             throw new ArgumentOutOfRangeException(nameof(index), $"The ledger has the entries 0 to {latest.Size - 1}, but not {index}.");
         var entries = await tiles.EntriesOf(index / Tile.FullWidth).ConfigureAwait(false);
@@ -100,7 +103,7 @@ public sealed class LedgerVerifier
     public async Task<LedgerAuditReport> Audit(
         ILedgerSource source, Action<long, ReadOnlyMemory<byte>>? onEntry = null, CancellationToken cancellationToken = default)
     {
-        var (latest, tiles) = await Open(source, cancellationToken).ConfigureAwait(false);
+        var (latest, tiles) = await Open(source, null, cancellationToken).ConfigureAwait(false);
         var replay = new EntryReplay(latest, Policy);
         for (long index = 0; index < latest.Size;)
         {
@@ -133,6 +136,10 @@ public sealed class LedgerVerifier
             throw Contradiction(policy, earlier, latest);
     }
 
+    // The id of an origin starts with the time at which it began.
+    private static bool IsBehind(LedgerCheckpoint one, LedgerCheckpoint other) =>
+        one.Size < other.Size && string.CompareOrdinal(one.Origin, other.Origin) <= 0;
+
     private static LedgerVerificationException Contradiction(LedgerPolicy policy, LedgerCheckpoint known, LedgerCheckpoint next)
     {
         try
@@ -146,8 +153,7 @@ public sealed class LedgerVerifier
                 LedgerFailure.Untrusted, $"The ledger contradicts the verifier's own checkpoint, which is no evidence. {invalid.Message}");
         }
 
-        // The id of an origin starts with the time at which it began.
-        if (next.Size < known.Size && string.CompareOrdinal(next.Origin, known.Origin) <= 0)
+        if (IsBehind(next, known))
         {
             return new LedgerVerificationException(
                 LedgerFailure.Stale,
@@ -163,16 +169,20 @@ public sealed class LedgerVerifier
         return new LedgerVerificationException(failure, message) { Evidence = [known, next] };
     }
 
-    private async Task<(LedgerCheckpoint Checkpoint, TileReader Tiles)> Open(ILedgerSource source, CancellationToken cancellation)
+    /// <summary>Advances to the latest of three checkpoints: the source's, the accepted one, and another that the caller has.</summary>
+    private async Task<(LedgerCheckpoint Checkpoint, TileReader Tiles)> Open(
+        ILedgerSource source, LedgerCheckpoint? other, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(source);
         var before = _trust;
-        var latest = LedgerCheckpoint.Parse(await Text(LedgerPaths.Checkpoint, LedgerCheckpoint.Format).ConfigureAwait(false)
+        var offered = LedgerCheckpoint.Parse(await Text(LedgerPaths.Checkpoint, LedgerCheckpoint.Format).ConfigureAwait(false)
             ?? throw new LedgerVerificationException(
                 LedgerFailure.Mismatch, "The source has no checkpoint. Check its URL, and that enough members and witnesses sign."));
+        var latest = new[] { before.Checkpoint, other }.OfType<LedgerCheckpoint>()
+            .Aggregate(offered, static (best, held) => IsBehind(best, held) ? held : best);
         List<LedgerCheckpoint> prefixes = before.Checkpoint is { } known ? [known] : [];
         var policy = before.Policy;
-        while (await Text($"{LedgerPaths.Policy}/{policy.Version + 1}", LedgerProof.Format).ConfigureAwait(false) is { } text
+        while (await NextChange().ConfigureAwait(false) is { } text
             && LedgerProof.Parse(text) is var change && change.Checkpoint.Size <= latest.Size)
         {
             CheckProof(policy, change.Extra, change);
@@ -181,8 +191,12 @@ public sealed class LedgerVerifier
             prefixes.Add(change.Checkpoint);
         }
 
-        policy.Check(latest);
-        var tiles = await TileReader.Open(source, latest, cancellation).ConfigureAwait(false);
+        policy.Check(offered);
+        var tiles = await OpenTiles().ConfigureAwait(false);
+
+        // An earlier origin may have entries that a fork has lost.
+        if (offered.Size < latest.Size && offered.Origin == latest.Origin)
+            prefixes.Add(offered);
         foreach (var prefix in prefixes)
             await CheckPrefix(policy, prefix, latest, tiles).ConfigureAwait(false);
         if (!prefixes.Exists(prefix => prefix.Size == latest.Size && prefix.Origin == latest.Origin))
@@ -192,6 +206,30 @@ public sealed class LedgerVerifier
 
         async Task<string?> Text(string path, TextFormat format) =>
             await source.Fetch(path, format.MaxBytes, cancellation).ConfigureAwait(false) is { } bytes ? format.Decode(bytes) : null;
+
+        // A lagging member denies a change that it lacks, so that it can serve alone. Below an origin's id, it asks for a retry instead.
+        async Task<string?> NextChange()
+        {
+            var path = $"{LedgerPaths.Policy}/{policy.Version + 1}";
+            return await Text(path, LedgerProof.Format).ConfigureAwait(false)
+                ?? (policy.IsCurrent(latest) || !LedgerPaths.IsOriginId(latest.OriginId) ? null
+                    : await Text($"{latest.OriginId}/{path}", LedgerProof.Format).ConfigureAwait(false));
+        }
+
+        async Task<TileReader> OpenTiles()
+        {
+            if (ReferenceEquals(latest, offered))
+                return await TileReader.Open(source, latest, cancellation).ConfigureAwait(false);
+            policy.Check(latest);
+            try
+            {
+                return await TileReader.Open(source, latest, cancellation).ConfigureAwait(false);
+            }
+            catch (LedgerVerificationException lacking) when (lacking.Failure == LedgerFailure.Mismatch)
+            {
+                throw Contradiction(policy, latest, offered);
+            }
+        }
     }
 
     // Two advances from one checkpoint could each accept one branch of a fork.

@@ -37,6 +37,9 @@ public sealed class LedgerClient : ILedgerSource
 
     internal PendingCheckpoint Pending { get; }
 
+    /// <summary>The node's copy. Every ledger of <see cref="ReplicatedLedgers"/> has one.</summary>
+    internal ILocalCopy Copy => (ILocalCopy)Calls.Transport;
+
     /// <summary>Appends an entry, and completes when a signed checkpoint covers it.</summary>
     /// <exception cref="ArgumentException">The entry is too large, or reserved; see <see cref="LedgerEntry"/>.</exception>
     /// <exception cref="LedgerProofException">The entry was committed, but has no proof.</exception>
@@ -89,7 +92,7 @@ public sealed class LedgerClient : ILedgerSource
     public Task<byte[]?> Fetch(string path, int maxBytes, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(path);
-        return Resources(isLocal: false, cancellationToken).Fetch(path);
+        return Resources(localIndex: null, cancellationToken).Fetch(path);
     }
 
     /// <summary>Has a transaction endorsed, without submitting it.</summary>
@@ -154,10 +157,10 @@ public sealed class LedgerClient : ILedgerSource
         };
     }
 
-    internal ResourceReader Resources(bool isLocal, CancellationToken cancellation) => new(new TreeReader(Calls, cancellation)
+    internal ResourceReader Resources(long? localIndex, CancellationToken cancellation) => new(new TreeReader(Calls, cancellation)
     {
         ReadsOwnCopy = Calls.Transport is RaftTransport { Member.IsWitness: false },
-        IsLocal = isLocal,
+        LocalIndex = localIndex,
     });
 
     private async Task<LedgerVerdict> VerdictOf(SignedTransaction transaction, Validated validated, CancellationToken cancellation)

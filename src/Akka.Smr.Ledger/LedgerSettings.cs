@@ -19,6 +19,12 @@ public sealed record LedgerSettings(LedgerPolicy Policy, IReadOnlyList<SigningKe
     /// </summary>
     public bool KeepOrigin { get; init; }
 
+    /// <summary>
+    /// The origin whose witnesses or keys are lost for good. Once a majority of the members, or a quorum of validators, names it with the
+    /// same later policy, a new origin starts under that policy. Verifiers do not follow the change. It has no effect on any other origin.
+    /// </summary>
+    public string? OriginToEnd { get; init; }
+
     /// <summary>The client for calls to witnesses, such as one with a private certificate authority; null for the default.</summary>
     public HttpMessageInvoker? WitnessHttp { get; init; }
 
@@ -37,7 +43,11 @@ public sealed record LedgerSettings(LedgerPolicy Policy, IReadOnlyList<SigningKe
         var own = new PackageSection(path, known).Read(config);
         var policy = Load("policy", SectionOf("policy").FilePath("policy"), LedgerPolicy.Load);
         var keys = SectionOf("keys").Texts("keys", "[\"n1.key\"]").Select(file => Load("keys", file, SigningKey.Load));
-        return new LedgerSettings(policy, [.. keys]) { KeepOrigin = SectionOf("keep-origin").Switch("keep-origin") };
+        return new LedgerSettings(policy, [.. keys])
+        {
+            KeepOrigin = SectionOf("keep-origin").Switch("keep-origin"),
+            OriginToEnd = SectionOf("origin-to-end").Text("origin-to-end") is { Length: > 0 } origin ? origin : null,
+        };
 
         SettingsReader SectionOf(string key) => config.HasPath($"{path}.{key}") ? own : defaults;
 

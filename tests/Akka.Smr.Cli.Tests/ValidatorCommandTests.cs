@@ -2,6 +2,9 @@ using Akka.Actor;
 using Akka.Hosting;
 using Akka.Smr.Byzantine;
 using Akka.Smr.Hosting;
+using Akka.Smr.Ledger;
+using Akka.Smr.Ledger.Byzantine;
+using Akka.Smr.Ledger.Tests.Support;
 using Akka.Smr.Ledger.Verification;
 using Akka.Smr.StateMachines;
 using Bank.Depot;
@@ -125,6 +128,35 @@ public sealed class ValidatorCommandTests : IAsyncLifetime
             (options.Genesis, options.DataFolder, options.Listen) = (genesis, In($"v{i}"), $"127.0.0.1:{ports[i]}");
             options.AllowCopies = true;
             return options;
+        }
+    }
+
+    [Fact]
+    public async Task Status_reports_a_witness_that_does_not_answer()
+    {
+        var (ports, file) = (FreePorts.Take(4), In("genesis.json"));
+        var keys = ports.Select(static (_, i) => SigningKey.Generate($"m{i}")).ToList();
+        var members = keys.ConvertAll(static key => key.PublicKey);
+        var validators =
+            ports.Select((port, i) => new ValidatorEndpoint(Validator.CreateKey(In($"v{i}"), $"v{i}"), new($"https://127.0.0.1:{port}")));
+        var genesis = Genesis.Create("audit", new() { Validators = [.. validators], Clients = members, Operators = members[..1] });
+        await File.WriteAllTextAsync(file, genesis.ToJson());
+        keys[0].Save(In("op.key"));
+        var policy = LedgerPolicy.Parse($"{LedgerPolicy.Create("example.com/a", 3, members)}{new ModelWitness("x", members).PolicyLine}");
+        await Task.WhenAll(keys.Select(Start));
+
+        var status = await Polling.Until(
+            "only the witness has a problem", () => Run("status", file, "--key", In("op.key")),
+            static one => one.Out.Contains("The ledger on v0: The witness x", StringComparison.Ordinal)
+                && !one.Out.Contains("not ready", StringComparison.Ordinal));
+        status.Expect(ExitCode.Unhealthy);
+
+        Task Start(SigningKey key, int i)
+        {
+            var system = NewSystem();
+            var options = new ValidatorOptions { Genesis = genesis, DataFolder = In($"v{i}"), Listen = $"127.0.0.1:{ports[i]}" };
+            var settings = new LedgerSettings(policy, [key]) { WitnessHttp = ModelWitness.Connect(system) };
+            return ByzantineLedger.Start<LedgerMachine>(system, options, settings, key);
         }
     }
 

@@ -29,6 +29,9 @@ public sealed record ValidatorStatus
     /// <summary>Why it cannot serve requests now; null if it can.</summary>
     public string? Problem { get; init; }
 
+    /// <summary>A problem of its ledger, such as a witness that does not cosign; null if there is none.</summary>
+    public string? LedgerWarning { get; init; }
+
     /// <summary>The validators of the current roster against which there is evidence.</summary>
     public IReadOnlyList<string> Accused { get; init; } = [];
 
@@ -53,5 +56,6 @@ public sealed record ValidatorStatus
         Evidence = found,
         Accused = [.. now.Validators.Intersect(found.Select(static one => one.Key)).Select(static key => key.Name)],
         Problem = status.Problem.Length > 0 ? PeerText.Of(status.Problem) : null,
+        LedgerWarning = status.LedgerWarning.Length > 0 ? PeerText.Of(status.LedgerWarning) : null,
     };
 }

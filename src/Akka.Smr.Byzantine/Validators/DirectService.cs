@@ -10,6 +10,9 @@ namespace Akka.Smr.Byzantine.Validators;
 /// <summary>The part of a validator that a package supplies, such as the ledger's.</summary>
 internal interface IValidatorApplication
 {
+    /// <summary>A problem of the application that does not stop the validator; null if there is none.</summary>
+    string? Warning { get; }
+
     /// <summary>Returns why a client's message must not run, or null. A command runs only if a quorum has no objection.</summary>
     string? RefusalOf(object message);
 

@@ -21,7 +21,7 @@ internal sealed class StatusReporter(ValidatorContext context, CatchUp catchUp, 
 
     public void OnOpened(SmrClient replica)
     {
-        _replica = replica;
+        (_replica, monitor.IndexAtStart) = (replica, context.Blocks.Head.LastIndex);
         monitor.Opened.TrySetResult();
     }
 
@@ -63,6 +63,7 @@ internal sealed class StatusReporter(ValidatorContext context, CatchUp catchUp, 
         Missing = { IsHalted ? [] : catchUp.Missing.Select(static key => key.Name) },
         Problem = _halt ?? ProblemOf(height) ?? "",
         IsStopped = IsHalted || _replicaFault is not null,
+        LedgerWarning = context.Setup.Application?.Warning ?? "",
     };
 
     private string? ProblemOf(HeightDriver? height)

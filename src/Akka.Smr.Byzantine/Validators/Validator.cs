@@ -57,6 +57,9 @@ public sealed class Validator
     /// <summary>The warnings of this validator and of its ledger; null if there are none.</summary>
     internal string? Warnings => PackageWarnings.Of(_smr.System).About(_group);
 
+    /// <summary>The log index of the last block that was stored before the start. Until the replica has it, it is replaying.</summary>
+    internal long IndexAtStart => _monitor.IndexAtStart;
+
     /// <summary>Creates a validator's key in its data folder, unless it is there already. Returns the public key for the roster.</summary>
     /// <exception cref="IOException">The folder cannot be written, or belongs to another validator.</exception>
     public static VerifyingKey CreateKey(string dataFolder, string name) => new ValidatorFolder(dataFolder).CreateKey(name);

@@ -25,6 +25,9 @@ internal sealed class ValidatorMonitor
     /// <summary>See <see cref="GroupStatus.FormatWarning"/>.</summary>
     public string? FormatWarning { get; set; }
 
+    /// <summary>See <see cref="Validator.IndexAtStart"/>.</summary>
+    public long IndexAtStart { get; set; }
+
     /// <summary>Completes when the storage has been read and the replica has been started.</summary>
     public TaskCompletionSource Opened { get; } = new();
 }

@@ -53,10 +53,10 @@ internal static class ValidatorCommands
                 await File.WriteAllTextAsync(Path.Combine(Directory.CreateDirectory(call.Get(folder)!).FullName, name), one.ToJson());
             }
 
-            if (!all.All(static one => one is { Problem: null, Missing.Count: 0, Accused.Count: 0 }))
+            if (!all.All(static one => one is { Problem: null, LedgerWarning: null, Missing.Count: 0, Accused.Count: 0 }))
                 call.Result = ExitCode.Unhealthy;
-            var rows =
-                all.Select(static one => new { one.Name, one.Height, one.Round, one.Amendments, one.Missing, one.Accused, one.Problem });
+            var rows = all.Select(static one =>
+                new { one.Name, one.Height, one.Round, one.Amendments, one.Missing, one.Accused, one.Problem, one.LedgerWarning });
             call.Printer.Result(new { Validators = rows }, () => Print(call.Printer, all, evidence));
         });
     }
@@ -79,6 +79,8 @@ internal static class ValidatorCommands
             ]));
         foreach (var one in all.Where(static one => one.Problem is not null))
             printer.Line($"{one.Name}: {one.Problem}");
+        foreach (var one in all.Where(static one => one.LedgerWarning is not null))
+            printer.Line($"The ledger on {one.Name}: {one.LedgerWarning}");
         evidence.ForEach(one => printer.Line($"Evidence: {one}"));
     }
 

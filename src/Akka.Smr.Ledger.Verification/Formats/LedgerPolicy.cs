@@ -92,10 +92,13 @@ public sealed class LedgerPolicy
     internal LedgerPolicy? VersionNumbered(long version) =>
         Earlier.Select(static one => one.Policy).Append(this).FirstOrDefault(one => one.Version == version);
 
+    /// <summary>Returns true if a checkpoint has the signatures and cosignatures that this version requires.</summary>
+    internal bool IsCurrent(LedgerCheckpoint checkpoint) => IsSigned(checkpoint) && IsCosigned(checkpoint);
+
     /// <summary>Throws if a valid checkpoint has only retired keys. They vouch for old proofs, but not for the present.</summary>
     internal void CheckNotRetired(LedgerCheckpoint checkpoint)
     {
-        if (Earlier.Count > 0 && !(IsSigned(checkpoint) && IsCosigned(checkpoint)))
+        if (Earlier.Count > 0 && !IsCurrent(checkpoint))
         {
             throw new LedgerVerificationException(
                 LedgerFailure.Untrusted,

@@ -32,6 +32,8 @@ internal sealed class LedgerCalls(ActorSystem system, ILedgerTransport transport
     /// <summary>The end of a wait for the members that begins now. It leaves time for the start of a new origin.</summary>
     public TimeSpan Deadline => Clock.Now + transport.RequestTimeout + TimeSpan.FromSeconds(6);
 
+    public Task BeforeRetry(CancellationToken cancellation) => Clock.Delay(RetryDelay, cancellation);
+
     public async Task<(object Reply, long Index)> Execute(IMessage command, CancellationToken cancellation)
     {
         var deadline = Deadline;
@@ -78,7 +80,7 @@ internal sealed class LedgerCalls(ActorSystem system, ILedgerTransport transport
                 return (head, index);
             if (Clock.Now >= deadline)
                 throw new SmrRejectedException(SmrRejection.Unavailable, await DescribeWait(head, index).ConfigureAwait(false));
-            await Clock.Delay(RetryDelay, cancellation).ConfigureAwait(false);
+            await BeforeRetry(cancellation).ConfigureAwait(false);
         }
     }
 

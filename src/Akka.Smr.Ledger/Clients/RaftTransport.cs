@@ -6,11 +6,12 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Ledger.Clients;
 
 /// <summary>Reaches a ledger that is an ordinary group. Endorsements travel between one actor on each node.</summary>
-internal sealed class RaftTransport : ILedgerTransport
+internal sealed class RaftTransport : ILedgerTransport, ILocalCopy
 {
     private readonly ExtendedActorSystem _system;
     private readonly SmrClient _group;
     private readonly IActorRef _relay;
+    private readonly RaftCopy _copy;
     private readonly ConcurrentDictionary<long, TaskCompletionSource<object>> _calls = new();
 
     // It starts at random, so that a late reply to an earlier process matches no call.
@@ -19,6 +20,7 @@ internal sealed class RaftTransport : ILedgerTransport
     public RaftTransport(ExtendedActorSystem system, SmrClient group, TimeSpan requestTimeout)
     {
         (_system, _group, RequestTimeout, _lastCall) = (system, group, requestTimeout, RandomSource.For(system, "ledger calls").NextLong());
+        _copy = new RaftCopy(group, new TaskClock(system));
         _relay = system.SystemActorOf(Props.Create(() => new Relay(this)).WithDeploy(Deploy.Local), $"smr-ledger-{Group}");
     }
 
@@ -29,8 +31,15 @@ internal sealed class RaftTransport : ILedgerTransport
     /// <summary>The member on this node; null if it has only a proxy.</summary>
     public LedgerMember? Member { get; set; }
 
-    public Task<SmrResult<object>> Execute(object command, CancellationToken cancellationToken) =>
-        _group.Execute<object>(command, cancellationToken);
+    public async Task<SmrResult<object>> Execute(object command, CancellationToken cancellationToken)
+    {
+        var result = await _group.Execute<object>(command, cancellationToken).ConfigureAwait(false);
+        if (result.IsDone)
+            _copy.OnCommitted(result.Index);
+        return result;
+    }
+
+    public Task<(long Index, Recency Recency)> CatchUp() => _copy.CatchUp();
 
     public Task<SmrResult<object>> Query(object query, long? atLeast, CancellationToken cancellationToken) => atLeast > 0
         ? _group.Query<object>(query, ReadBound.AtLeast(atLeast.Value), cancellationToken)

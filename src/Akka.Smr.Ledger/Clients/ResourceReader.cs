@@ -20,6 +20,9 @@ internal sealed class ResourceReader(TreeReader tree)
 
     public static bool IsCheckpoint(string path) => LedgerPaths.Split(path).Resource == LedgerPaths.Checkpoint;
 
+    /// <summary>Returns true for the path at which a verifier looks for a change of the policy, without a sign that there is one.</summary>
+    public static bool IsPolicyProbe(string path) => path.StartsWith($"{LedgerPaths.Policy}/", StringComparison.Ordinal);
+
     public async Task<Head> Head() => (await tree.Latest<Head>(new GetHead()).ConfigureAwait(false))!;
 
     /// <summary>Returns a whole resource; null if it does not exist.</summary>
@@ -63,14 +66,6 @@ internal sealed class ResourceReader(TreeReader tree)
         // An id starts with the time at which its origin began.
         var current = LedgerPaths.IdOf((await Head().ConfigureAwait(false)).Origin);
         return string.CompareOrdinal(current, LedgerPaths.Split(path).OriginId) > 0 ? current : null;
-    }
-
-    /// <summary>Returns true if the latest round covers a tile, so that another member may already have published it.</summary>
-    public async Task<bool> IsExpected(string path)
-    {
-        var (originId, rest) = LedgerPaths.Split(path);
-        return Tile.Parse(rest, long.MaxValue) is { } tile && await Head().ConfigureAwait(false) is var head
-            && head.Round?.Size >= EndOf(tile) && (originId.Length == 0 || originId == LedgerPaths.IdOf(head.Origin));
     }
 
     private static long EndOf(Tile tile) => tile.NodeAt(tile.Width - 1).End;

@@ -12,8 +12,10 @@ internal sealed class TreeReader(LedgerCalls calls, CancellationToken cancellati
     /// <summary>True if only this node's replica may supply hashes and entries, so that an audit of a member checks its copy.</summary>
     public bool ReadsOwnCopy { get; init; }
 
-    /// <summary>True to read only what the nearest replica has applied. That needs no majority, and adds nothing to the log.</summary>
-    public bool IsLocal { get; init; }
+    /// <summary>
+    /// The index from which on the nearest replica answers, which needs no majority and adds nothing to the log; null to read linearizably.
+    /// </summary>
+    public long? LocalIndex { get; init; }
 
     private ulong Process => ReadsOwnCopy ? calls.Process : 0;
 
@@ -58,16 +60,17 @@ internal sealed class TreeReader(LedgerCalls calls, CancellationToken cancellati
 
     /// <summary>Reads data that never changes once it exists, so that the nearest replica can answer if it has it.</summary>
     public async Task<T?> Immutable<T>(IMessage query)
-        where T : class => (IsLocal ? null : (await calls.Query<T>(query, 0, cancellation).ConfigureAwait(false)).Reply)
+        where T : class => (LocalIndex is null ? (await calls.Query<T>(query, 0, cancellation).ConfigureAwait(false)).Reply : null)
         ?? await Latest<T>(query).ConfigureAwait(false);
 
-    /// <summary>Reads linearizably, except if <see cref="IsLocal"/> or at a standby.</summary>
+    /// <summary>Reads linearizably, except with a <see cref="LocalIndex"/> or at a standby.</summary>
     public async Task<T?> Latest<T>(IMessage query)
         where T : class
     {
         try
         {
-            return (await calls.Query<T>(query, IsLocal ? LedgerCalls.Unordered : null, cancellation).ConfigureAwait(false)).Reply;
+            var atLeast = LocalIndex is 0 ? LedgerCalls.Unordered : LocalIndex;
+            return (await calls.Query<T>(query, atLeast, cancellation).ConfigureAwait(false)).Reply;
         }
         catch (SmrRejectedException rejected) when (rejected.Reason == SmrRejection.NotPrimary)
         {
@@ -81,7 +84,7 @@ internal sealed class TreeReader(LedgerCalls calls, CancellationToken cancellati
     private async Task<Chunk> ReadChunk(IMessage query)
     {
         // The proxy bypasses a replica that is starting or has just failed a query.
-        for (var deadline = calls.Deadline; ; await calls.Clock.Delay(LedgerCalls.RetryDelay, cancellation).ConfigureAwait(false))
+        for (var deadline = calls.Deadline; ; await calls.BeforeRetry(cancellation).ConfigureAwait(false))
         {
             if (await Immutable<Chunk>(query).ConfigureAwait(false) is { } chunk)
                 return chunk;

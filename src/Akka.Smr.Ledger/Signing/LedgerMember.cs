@@ -31,7 +31,9 @@ public sealed class LedgerMember
     private readonly TimeSpan _startedAt;
     private (long Fork, long Round, TimeSpan At) _firstSeen;
     private long? _proposedInFork;
+    private bool _hasProposedEnd;
     private bool? _isWitness;
+    private volatile string? _warning;
 
     // The policy for transactions, once this member has accepted it.
     private volatile LedgerPolicy? _policy;
@@ -44,6 +46,9 @@ public sealed class LedgerMember
 
     /// <summary>True once this member is known to be a witness, which has no entries.</summary>
     internal bool IsWitness => _isWitness == true;
+
+    /// <summary>This member's current problem; null if it has none.</summary>
+    internal string? Warning => _warning;
 
     private LedgerPolicy Own => _settings.Policy;
 
@@ -141,6 +146,12 @@ public sealed class LedgerMember
             && (Own.Version != policy.Version + 1 || isStalled))
             return await Propose(head).ConfigureAwait(false);
 
+        if (ShouldEnd(head) && head.AllowsWitnesses && !_hasProposedEnd && Own.Origin == policy.Origin && Own.Version > policy.Version)
+        {
+            Warn(DescribeEnd(head, policy));
+            return await Propose(head).ConfigureAwait(false);
+        }
+
         // A quorum below the majority could otherwise start the origin with the witnesses that the proposals are about to replace.
         if (head.Origin.Length == 0 && policy.WitnessQuorum > 0 && Own.Version > policy.Version + 1 && !isStalled)
             return 0;
@@ -167,7 +178,8 @@ public sealed class LedgerMember
             await _cosignatures.Step(head, index, policy, hasTurn).ConfigureAwait(false);
         else
             _cosignatures.Stop();
-        Warn(_signer.Problem ?? _cosignatures.Problem ?? FindLevelProblem(head) ?? FindSettingProblem(policy, keys)
+        Warn(_signer.Problem ?? DescribeEnd(head, policy) ?? _cosignatures.Problem ?? FindLevelProblem(head)
+            ?? FindSettingProblem(policy, keys)
             ?? (isStalled && last == 0 ? await _calls.DescribeWait(head, index).ConfigureAwait(false) : null));
         return Math.Max(last, await Approve(head, policy, keys).ConfigureAwait(false));
     }
@@ -179,10 +191,18 @@ public sealed class LedgerMember
     {
         var (member, _) = await _calls.Transport.DescribeMember(CancellationToken.None).ConfigureAwait(false);
         var (members, _) = await DescribeGroup().ConfigureAwait(false);
-        var index = await Send(new SetPolicy { Policy = Own.Text, Member = member, Members = members }).ConfigureAwait(false);
-        _proposedInFork = head.ForkIndex;
+        var command = new SetPolicy { Policy = Own.Text, Member = member, Members = members, OriginToEnd = head.Origin };
+        var index = await Send(command).ConfigureAwait(false);
+        (_proposedInFork, _hasProposedEnd) = (head.ForkIndex, ShouldEnd(head));
         return index;
     }
+
+    private bool ShouldEnd(Head head) => head.Origin.Length > 0 && head.Origin == _settings.OriginToEnd;
+
+    private string? DescribeEnd(Head head, LedgerPolicy policy) => !ShouldEnd(head) ? null
+        : !head.AllowsWitnesses ? $"It can end the origin only at feature level {Feature.LedgerWitnesses.Level}."
+        : Own.Version <= policy.Version ? $"It can end the origin only with a policy after version {policy.Version}. Raise the version."
+        : $"It proposes to end the origin {head.Origin}. Start the other members with the same policy and origin to end.";
 
     private bool CanUseOwnPolicy(Head head) => Own.WitnessQuorum == 0 || head.AllowsWitnesses;
 
@@ -225,6 +245,7 @@ public sealed class LedgerMember
 
     private void Warn(string? warning)
     {
+        _warning = warning;
         if (PackageWarnings.Of(_calls.System).Set(_calls.Transport.Group, nameof(LedgerMember), warning) && warning is not null)
             _calls.System.Log.Warning("This member of the ledger \"{0}\" has a problem. {1}", _calls.Transport.Group, warning);
     }

@@ -73,13 +73,22 @@ internal sealed class SigningRounds(
         return tree.Append(entries);
     }
 
-    /// <summary>Accepts a policy while there is no origin: for a new ledger, or because a restored state has retired keys.</summary>
+    /// <summary>
+    /// Accepts a policy while there is no origin: for a new ledger, or because a restored state has retired keys. Otherwise it must end the
+    /// origin, because no witness or key of that origin has agreed to it.
+    /// </summary>
     public void SetPolicy(Head head, SetPolicy command)
     {
-        var policy = policies.ParseProposed(command.Policy);
-        if (head.Origin.Length == 0
-            && policies.TryReplace(head, policy, apply.Caller ?? command.Member, Math.Max(head.Founders, command.Members)))
-            StartRound(head);
+        var (policy, member) = (policies.ParseProposed(command.Policy), apply.Caller ?? command.Member);
+        if (head.Origin.Length == 0)
+        {
+            if (policies.TryReplace(head, policy, member, Math.Max(head.Founders, command.Members)))
+                StartRound(head);
+        }
+        else if (command.OriginToEnd == head.Origin && policies.MayEndOrigin && policies.TryReplace(head, policy, member, command.Members))
+        {
+            CloseOrigin(head, "policy");
+        }
     }
 
     public void Approve(Head head, ApprovePolicy command)
@@ -168,15 +177,8 @@ internal sealed class SigningRounds(
     {
         // The timers have no effect outside the ledger.
         succession.SuspendsScheduledWork = false;
-        if (head.Origin.Length > 0)
-            (head.PreviousOrigin, head.Origin, head.Cause) = (head.Origin, "", succession.IsRecovery ? "recovery" : "restore");
-        meta.Remove(OpenKey);
         (head.ForkIndex, head.Founders) = (succession.ForkIndex, succession.Members.Count);
-        head.Replacements.Clear();
-        head.Roster.Clear();
-        head.Votes.Clear();
-        if (head.Round is not null)
-            StartRound(head);
+        CloseOrigin(head, succession.IsRecovery ? "recovery" : "restore");
     }
 
     /// <summary>Returns the latest process of each member that signs.</summary>
@@ -201,6 +203,18 @@ internal sealed class SigningRounds(
         var line = policy.Witnesses.FirstOrDefault(witness => witness.Name == name)?.CosignatureIn(signed)
             ?? throw new InvalidOperationException("The cosignature is not that of the agreed checkpoint by a witness of the policy.");
         round.Cosignatures.Add(new SignatureLines { Key = name, Lines = line });
+    }
+
+    private void CloseOrigin(Head head, string cause)
+    {
+        if (head.Origin.Length > 0)
+            (head.PreviousOrigin, head.Origin, head.Cause) = (head.Origin, "", cause);
+        meta.Remove(OpenKey);
+        head.Replacements.Clear();
+        head.Roster.Clear();
+        head.Votes.Clear();
+        if (head.Round is not null)
+            StartRound(head);
     }
 
     private void StartRound(Head head)

@@ -28,6 +28,9 @@ internal sealed class StoredPolicies(Table<string, byte[]> meta, Table<long, byt
 
     public bool HasApprovedChange => meta.Contains(ApprovedKey);
 
+    /// <summary>True if the current command may end an origin with a policy.</summary>
+    public bool MayEndOrigin => api.CommandHas(Feature.LedgerWitnesses);
+
     /// <summary>Parses the policy in a command. All other rules for witnesses depend on such a policy, and so on this gate.</summary>
     public LedgerPolicy ParseProposed(string text) => PolicyParser.Parse(text, api.CommandHas(Feature.LedgerWitnesses));
 

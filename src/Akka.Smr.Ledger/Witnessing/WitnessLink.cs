@@ -44,7 +44,7 @@ internal sealed class WitnessLink(LedgerCalls calls, WitnessProtocol protocol, L
         WitnessAnswer.Inconsistent other =>
             $"The witness {witness.Name} has cosigned a tree of {other.Size} entries, which this ledger does not extend. The members were "
             + "rolled back, or a copy of them runs elsewhere. Start them with their latest volumes. To accept the loss under a new origin, "
-            + "restore a backup.",
+            + "set origin-to-end or restore a backup.",
         _ => null,
     };
 

@@ -57,6 +57,7 @@ public sealed class LedgerTests
         group.Names.ForEach(name => Start(group, name, policy, witness));
         group.RunFor(12);
         Assert.Contains("The witness x", ValidatorHostingExtensions.HealthOf(group["v0"]).Description);
+        Assert.All(group.Await(group.Client().Status()), static status => Assert.Contains("The witness x", status.LedgerWarning));
         witness.IsDown = false;
         var first = group.Await(ledger.Append("a"u8.ToArray()));
         group.Names.ForEach(name => Start(group, name, policy, witness));
@@ -66,16 +67,54 @@ public sealed class LedgerTests
 
         group.RunFor(3);
         var height = group["v0"].Status.Height;
-        var reader = ReplicatedLedgers.Get(group.World["v0"].System).Client("counter").Resources(isLocal: true, default);
+        var reader = ReplicatedLedgers.Get(group.World["v0"].System).Client("counter").Resources(localIndex: 0, default);
         Read();
         group.Names[1..].ForEach(name => group.World[name].Crash());
         group.RunFor(5);
         Read();
         Assert.Equal(height, group["v0"].Status.Height);
 
+        // The replica replays its blocks, and must not answer from one of the earlier ones.
+        var applied = group.StatusOf("v0").AppliedIndex;
+        Start(group, "v0", policy, witness);
+        var restarted = ReplicatedLedgers.Get(group.World["v0"].System).Client("counter");
+        Assert.Equal((applied, Ledger.Clients.Recency.Unknown), group.Await(restarted.Copy.CatchUp()));
+        reader = restarted.Resources(applied, default);
+        Read();
+
         void Read() => Assert.Equal(
             [true, true, false, false],
             "checkpoint tile/entries/000.p/3 tile/0/000 policy/2".Split(' ').Select(path => group.Await(reader.Fetch(path)) is not null));
+    });
+
+    [Fact]
+    public void Only_a_quorum_of_validators_ends_an_origin_whose_witness_is_lost() => Run(static group =>
+    {
+        var (lost, next, ledger) = (new ModelWitness("x", Members), new ModelWitness("y", Members), group.Client().AsLedger());
+        var before = LedgerPolicy.Parse($"{Policy}{lost.PolicyLine}");
+        var after = LedgerPolicy.Parse($"{LedgerPolicy.Create(Policy.Origin, quorum: 3, Members, version: 2)}{next.PolicyLine}");
+        group.Names.ForEach(name => Start(group, name, before, lost));
+        group.RunFor(5);
+        var kept = group.Await(ledger.Append("kept"u8.ToArray())).Checkpoint;
+
+        // The change becomes an entry, but only the lost witness could cosign it.
+        group.Names.ForEach(name => Start(group, name, after, next));
+        group.RunFor(40);
+        var unproven = Assert.Throws<LedgerProofException>(() => group.Await(ledger.Append("unproven"u8.ToArray())));
+        Assert.Contains("do not agree", group.Execute(new SetPolicy { Policy = $"{after}", OriginToEnd = kept.Origin }).Detail);
+        group.Names[..2].ForEach(name => Start(group, name, after, next, kept.Origin));
+        group.RunFor(10);
+        Assert.Equal(kept.Origin, group.Await(ledger.Status()).Origin);
+
+        group.Names[2..].ForEach(name => Start(group, name, after, next, kept.Origin));
+        group.RunFor(20);
+        var (entry, proof) = group.Await(ledger.Prove(unproven.Index));
+        var verifier = new LedgerVerifier(after, kept);
+        verifier.Verify(entry, proof);
+        Assert.Equal(2, group.Await(verifier.Audit(ledger)).Origins);
+        var refused = Assert.Throws<LedgerVerificationException>(() => group.Await(new LedgerVerifier(before, kept).Advance(ledger)));
+        Assert.Equal(LedgerFailure.Untrusted, refused.Failure);
+        Assert.All(group.Await(group.Client().Status()), static status => Assert.Null(status.LedgerWarning));
     });
 
     [Fact]
@@ -122,14 +161,19 @@ public sealed class LedgerTests
             Machine = static _ => Props.Create<LedgerMachine<Sums>>(),
         }));
 
-    private static void Start(VirtualGroup group, string name, LedgerPolicy? policy = null, params ModelWitness[] witnesses)
+    private static void Start(
+        VirtualGroup group, string name, LedgerPolicy? policy = null, ModelWitness? witness = null, string? originToEnd = null)
     {
         var key = MemberOn(name);
         LedgerApplication application = null!;
         group.Prepare = (system, setup) =>
         {
             ReplicatedLedgers.Get(system);
-            application = new(new LedgerSettings(policy ?? Policy, [key]) { WitnessHttp = ModelWitness.Connect(system, witnesses) });
+            application = new(new LedgerSettings(policy ?? Policy, [key])
+            {
+                WitnessHttp = ModelWitness.Connect(system, witness is null ? [] : [witness]),
+                OriginToEnd = originToEnd,
+            });
             return setup with { Application = application };
         };
         group.Restart(name);

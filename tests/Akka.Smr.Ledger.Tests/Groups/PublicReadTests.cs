@@ -20,6 +20,7 @@ public sealed class PublicReadTests
         var ended = ledger.Append("a").Checkpoint;
         ledger.Restart(Members);
         var current = ledger.Append("b", "n1").Checkpoint;
+        Assert.Equal((404, "no-store", ""), Summary("tile/0/000"));
         ledger.Kill("n2", "n3");
         ledger.RunFor(5);
 
@@ -28,7 +29,7 @@ public sealed class PublicReadTests
         Assert.Equal((200, "max-age=31536000, immutable", $"<../../../../{link}"), Summary($"{ended.OriginId}/tile/0/000.p/2"));
         Assert.Equal((200, "no-store", ""), Summary($"{current.OriginId}/checkpoint"));
         Assert.Equal((200, "max-age=60", ""), Summary("tile/entries/000.p/4"));
-        Assert.Equal((404, "no-store", ""), Summary("tile/0/000"));
+        Assert.Equal((503, "no-store", ""), Summary("tile/0/000"));
         Assert.Equal((404, "no-store", ""), Summary("policy/2"));
         Assert.Equal(Bytes($"{current}"), ((MemoryStream)Get(ledger, "checkpoint").Body).ToArray());
 
@@ -50,6 +51,75 @@ public sealed class PublicReadTests
     });
 
     [Fact]
+    public void Member_that_restarts_without_a_majority_serves_no_older_checkpoint_than_before() => Run(ledger =>
+    {
+        ledger.Append("a");
+        TakeSnapshot();
+        var served = ledger.Append("b").Checkpoint.Size;
+        Assert.Equal(served, SizeIn(Get(ledger, "checkpoint")));
+        RestartAlone();
+        Assert.Equal(503, Get(ledger, "checkpoint").StatusCode);
+        Assert.Equal(200, Get(ledger, "tile/0/000.p/2").StatusCode);
+
+        ledger.Restart("n2", "n3");
+        ledger.RunFor(10);
+        Assert.InRange(served = SizeIn(Get(ledger, "checkpoint")), 3, 4);
+        TakeSnapshot();
+        RestartAlone();
+        Assert.Equal(served, SizeIn(Get(ledger, "checkpoint")));
+
+        void TakeSnapshot()
+        {
+            ledger.RunFor(2);
+            Assert.True(ledger.Await(ledger.Group("p").TakeSnapshotOn(new GroupMember("n1", "akka.tcp://sim@n1:2552", "voter"))).IsDone);
+        }
+
+        void RestartAlone()
+        {
+            ledger.Kill(Members);
+            ledger.Restart("n1");
+            ledger.RunFor(15);
+        }
+    });
+
+    [Fact]
+    public void Member_that_lags_serves_the_latest_checkpoint_while_it_reaches_the_leader() => Run(ledger =>
+    {
+        ledger.Await(ledger.Group("p").TransferLeadership("n2"));
+        ledger.RunFor(3);
+        ledger.World.Network.Around("n1").Delay(Latency.Of(TimeSpan.FromMilliseconds(200)));
+        Assert.Equal(ledger.Append("a").Checkpoint.Size, SizeIn(Get(ledger, "checkpoint")));
+    });
+
+    [Fact]
+    public async Task Monitor_behind_a_balancer_gets_no_alarm_from_a_member_that_has_missed_entries_and_a_rotation()
+    {
+        List<Task> advances = [];
+        Run(ledger =>
+        {
+            var (verifier, first) = (new LedgerVerifier(ledger.Policy), ledger.Append("a").Checkpoint);
+            ledger.RunFor(1);
+            ledger.World.Network.Around("n1").Partition();
+            ledger.Policy = PolicyOf("m2 m3", version: 2);
+            (ledger.Keys["n2"], ledger.Keys["n3"]) = ([Key("n2"), Key("m2")], [Key("n3"), Key("m3")]);
+            ledger.Restart("n2", "n3");
+            ledger.RunFor(15);
+            var last = ledger.Append("b").Checkpoint;
+            Assert.Equal(first.Size, SizeIn(Get(ledger, "checkpoint")));
+
+            advances.AddRange(Members[..2].Reverse().Select(node => verifier.Advance(new Balancer(path => Route(path, node)))));
+            Assert.Equal((last.Size, 2), (verifier.Checkpoint?.Size, verifier.Policy.Version));
+
+            // Every request but that for the checkpoint goes to the member that is cut off, and only its retry to another.
+            HttpResponse Route(string path, string withCheckpoint) =>
+                Get(ledger, path, node: path == "checkpoint" ? withCheckpoint : "n1") is { StatusCode: not 503 } answered
+                    ? answered
+                    : Get(ledger, path, node: "n2");
+        });
+        await Task.WhenAll(advances);
+    }
+
+    [Fact]
     public void Reader_waits_for_a_checkpoint_that_is_being_signed_but_only_once_if_it_is_stuck() => Run(
         ledger =>
         {
@@ -68,8 +138,7 @@ public sealed class PublicReadTests
             Assert.Equal(size + 1, ServedSize());
             Assert.InRange((ledger.World.Now - start).TotalSeconds, 0, 0.1);
 
-            long ServedSize() =>
-                LedgerCheckpoint.Parse(Encoding.UTF8.GetString(((MemoryStream)Get(ledger, "checkpoint").Body).ToArray())).Size;
+            long ServedSize() => SizeIn(Get(ledger, "checkpoint"));
         },
         static ledger => ledger.Policy = ledger.Policy.With(ledger.Witnesses[0]));
 
@@ -95,10 +164,13 @@ public sealed class PublicReadTests
         Assert.Equal(200, Get(ledger, Bundle).StatusCode);
     });
 
-    private static DefaultHttpContext Request(LedgerWorld ledger, string path, Action<HttpContext>? prepare)
+    private static long SizeIn(HttpResponse response) =>
+        LedgerCheckpoint.Parse(Encoding.UTF8.GetString(((MemoryStream)response.Body).ToArray())).Size;
+
+    private static DefaultHttpContext Request(LedgerWorld ledger, string path, Action<HttpContext>? prepare, string node = "n1")
     {
-        var system = ledger.World["n1"].System;
-        ReplicatedLedgers.Get(system).Add(ledger["n1"]);
+        var system = ledger.World[node].System;
+        ReplicatedLedgers.Get(system).Add(ledger[node]);
         var http = new DefaultHttpContext
         {
             RequestServices = new ServiceCollection().AddLogging().AddSingleton(system).BuildServiceProvider(),
@@ -109,11 +181,17 @@ public sealed class PublicReadTests
         return http;
     }
 
-    private HttpResponse Get(LedgerWorld ledger, string path, Action<HttpContext>? prepare = null)
+    private HttpResponse Get(LedgerWorld ledger, string path, Action<HttpContext>? prepare = null, string node = "n1")
     {
-        var http = Request(ledger, path, prepare);
+        var http = Request(ledger, path, prepare, node);
         ledger.Await(_route.Serve(http));
         return http.Response;
+    }
+
+    private sealed class Balancer(Func<string, HttpResponse> route) : ILedgerSource
+    {
+        public Task<byte[]?> Fetch(string path, int maxBytes, CancellationToken cancellationToken = default) =>
+            Task.FromResult(route(path) is { StatusCode: 200 } response ? ((MemoryStream)response.Body).ToArray() : null);
     }
 
     private sealed class StalledStream : MemoryStream

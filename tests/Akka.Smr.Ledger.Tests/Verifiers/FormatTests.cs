@@ -69,6 +69,7 @@ public sealed class FormatTests
         File.WriteAllText(file, $"{PolicyOf("n1 n2")}");
 
         Assert.True(Create("").KeepOrigin);
+        Assert.Equal((null, "a/1"), (Create("").OriginToEnd, Create("origin-to-end = \"a/1\"").OriginToEnd));
         Assert.False(Create("keep-origin = off").KeepOrigin);
         Throws<ConfigurationException>(() => Create("key = x"), "key");
         Throws<ConfigurationException>(() => Create($"keys = [\"{file}\"]"), "akka.smr.ledgers.a.b.keys");

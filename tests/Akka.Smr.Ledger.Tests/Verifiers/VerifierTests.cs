@@ -127,6 +127,24 @@ public sealed class VerifierTests
         Assert.Equal(70_000, (await _verifier.Advance(MemoryLedger.Of(70_000, originId: "2"))).Size);
     }
 
+    [Fact]
+    public async Task Earlier_checkpoint_is_no_news_if_the_source_has_the_accepted_tree_but_a_fork_if_it_is_no_prefix()
+    {
+        var accepted = await _verifier.Advance(_ledger);
+        Offer(_ledger.Checkpoint(100));
+        Assert.Same(accepted, await _verifier.Advance(_ledger));
+        Assert.Equal(Bytes("entry 599"), (await new LedgerVerifier(Policy, accepted).Prove(599, _ledger)).Entry);
+        await new LedgerVerifier(Policy).Confirm(accepted, _ledger);
+        await FailsAsync(LedgerFailure.Stale, new LedgerVerifier(Policy).Confirm(MemoryLedger.Of(600, 599).Checkpoint(600), _ledger));
+
+        Offer(MemoryLedger.Of(100, changed: 5).Checkpoint(100));
+        await FailsAsync(LedgerFailure.Fork, _verifier.Advance(_ledger));
+        Offer(_ledger.Checkpoint(100, Key("outsider")));
+        await FailsAsync(LedgerFailure.Untrusted, _verifier.Advance(_ledger));
+
+        void Offer(LedgerCheckpoint checkpoint) => _ledger.Alter = (path, bytes) => path == "checkpoint" ? Bytes($"{checkpoint}") : bytes;
+    }
+
     [Theory]
     [InlineData("1/tile/0/001")]
     [InlineData("1/tile/0/002.p/88")]
