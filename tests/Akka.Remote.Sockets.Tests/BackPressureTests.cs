@@ -17,8 +17,8 @@ public sealed class BackPressureTests
     [InlineData(true)]
     public async Task Full_queue_refuses_writes_until_the_peer_reads_and_loses_no_accepted_frame(bool usesTls)
     {
-        using var certificate = new Certificate();
-        await using var node = await BareTransport.Start(Settings + (usesTls ? certificate.Settings : ""));
+        using var certificate = usesTls ? new Certificate() : null;
+        await using var node = await BareTransport.Start(Settings + certificate?.Settings);
         var (client, unread) = (await node.Connect(node.Address), await node.NextHandle());
 
         var accepted = Fill(client);
@@ -71,10 +71,10 @@ public sealed class BackPressureTests
     [InlineData(false, true)]
     public async Task Close_delivers_the_queue_first(bool usesTls, bool byShutdown)
     {
-        using var certificate = new Certificate();
-        await using var receiver = await BareTransport.Start(usesTls ? certificate.Settings : "");
+        using var certificate = usesTls ? new Certificate() : null;
+        await using var receiver = await BareTransport.Start(certificate?.Settings ?? "");
         await using var sender = await BareTransport.Start(
-            $"{Settings}, sockets.send-queue-size = 4 MiB" + (usesTls ? certificate.Settings : ""));
+            $"{Settings}, sockets.send-queue-size = 4 MiB" + certificate?.Settings);
         var (client, unread) = (await sender.Connect(receiver.Address), await receiver.NextHandle());
         var accepted = Fill(client, 4 << 20);
 
@@ -124,9 +124,9 @@ public sealed class BackPressureTests
     public async Task Concurrent_writers_in_both_directions_each_keep_their_order(bool usesTls, string batching)
     {
         const int Frames = 5000;
-        using var certificate = new Certificate();
+        using var certificate = usesTls ? new Certificate() : null;
         await using var node = await BareTransport.Start(
-            $"{Settings}, sockets.io-threads = 2, batching.enabled = {batching}" + (usesTls ? certificate.Settings : ""));
+            $"{Settings}, sockets.io-threads = 2, batching.enabled = {batching}" + certificate?.Settings);
         Link[] links = [await node.Connect(node.Address), await node.Accept()];
 
         await Task.WhenAll(links.SelectMany(link => new[] { Task.Run(() => Write(link, 0)), Task.Run(() => Write(link, 1)), Read(link) }));

@@ -59,8 +59,8 @@ public sealed class ConnectionTests
     [InlineData(true)]
     public async Task Frames_and_the_close_wait_for_the_listener(bool usesTls)
     {
-        using var certificate = new Certificate();
-        await using var node = await BareTransport.Start(usesTls ? certificate.Settings : "");
+        using var certificate = usesTls ? new Certificate() : null;
+        await using var node = await BareTransport.Start(certificate?.Settings ?? "");
         var (client, handle) = (await node.Connect(node.Address), await node.NextHandle());
         Assert.True(client.Write(1));
         client.Close();
@@ -176,9 +176,9 @@ public sealed class ConnectionTests
     [InlineData(true)]
     public async Task Frames_are_delivered_on_the_configured_number_of_dedicated_threads(bool usesTls)
     {
-        using var certificate = new Certificate();
-        await using var server = await BareTransport.Start("sockets.io-threads = 3" + (usesTls ? certificate.Settings : ""));
-        await using var client = await BareTransport.Start(usesTls ? certificate.Settings : "");
+        using var certificate = usesTls ? new Certificate() : null;
+        await using var server = await BareTransport.Start("sockets.io-threads = 3" + certificate?.Settings);
+        await using var client = await BareTransport.Start(certificate?.Settings ?? "");
         HashSet<string?> threads = [];
 
         for (var i = 0; i < 4; i++)

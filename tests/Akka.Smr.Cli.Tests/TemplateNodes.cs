@@ -73,8 +73,8 @@ internal sealed class TemplateNodes(bool hasAggregates, ITestOutputHelper output
     {
         var url = $"{UrlOf(node)}{(hasAggregates ? "/accounts/a" : "")}/deposit/{amount.ToString(CultureInfo.InvariantCulture)}";
 
-        // Status 503 is a rejection, which has no effect.
-        using var response = await Polling.Until("a deposit", Send, static each => (int)each.StatusCode != 503);
+        // Status 503 is a rejection, which has no effect. After a timeout, with status 504, the key makes the retry safe.
+        using var response = await Polling.Until("a deposit", Send, static each => (int)each.StatusCode is not (503 or 504));
         return (int)JsonNode.Parse(await response.EnsureSuccessStatusCode().Content.ReadAsStringAsync())!["value"]!;
 
         async Task<HttpResponseMessage> Send()

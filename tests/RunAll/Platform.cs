@@ -43,9 +43,9 @@ internal sealed record Platform(string Name, string[]? Projects, (string Project
     /// <summary>Returns the filter that leaves out the tests in <c>Unsupported.txt</c>, to be appended to another.</summary>
     public string ExclusionsIn(IEnumerable<string> lines) => string.Concat(
         from line in lines
-        let words = line.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+        let words = line.Split(' ', count: 2, StringSplitOptions.TrimEntries)
         where words is [var platform, _] && platform == Name
-        select $"&FullyQualifiedName!~{words[1]}");
+        select $"&DisplayName!~{words[1]}");
 
     /// <summary>Returns a run of those quick tests of a project that match a filter, which may be empty.</summary>
     public TestRun RunOf(string project, string filter = "")

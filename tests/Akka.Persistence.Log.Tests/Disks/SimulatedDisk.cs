@@ -17,7 +17,7 @@ internal sealed class SimulatedDisk : IDisk
     private static int _folders;
 
     /// <summary>The disk's folder, whose name is unique among all disks.</summary>
-    public string Folder { get; private init; } = $"/{Interlocked.Increment(ref _folders)}";
+    public string Folder { get; private init; } = Path.GetFullPath($"/{Interlocked.Increment(ref _folders)}");
 
     /// <summary>The number of steps so far.</summary>
     public int Steps { get; private set; }
@@ -50,7 +50,7 @@ internal sealed class SimulatedDisk : IDisk
         foreach (var (name, bytes) in files)
         {
             if (bytes is not null)
-                disk.Write($"{disk.Folder}/{name}", bytes, []);
+                disk.Write(disk.PathOf(name), bytes, []);
         }
 
         disk.FlushFolder(disk.Folder);
@@ -84,7 +84,10 @@ internal sealed class SimulatedDisk : IDisk
 
     /// <summary>Returns the visible content of all files in the disk's folder, as <see cref="With"/> takes it.</summary>
     public (string Name, byte[]? Bytes)[] Contents() =>
-        [.. Files(Folder).Order(StringComparer.Ordinal).Select(name => (name, Read($"{Folder}/{name}")))];
+        [.. Files(Folder).Order(StringComparer.Ordinal).Select(name => (name, Read(PathOf(name))))];
+
+    /// <summary>Returns the path of a file in the disk's folder, with this platform's separator, as the product builds it.</summary>
+    public string PathOf(string name) => Path.Combine(Folder, name);
 
     [MethodImpl(MethodImplOptions.Synchronized)]
     public SimulatedFile? Find(string path) => _names.GetValueOrDefault(path);

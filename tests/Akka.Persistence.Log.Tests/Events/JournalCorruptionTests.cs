@@ -83,7 +83,7 @@ public class JournalCorruptionTests
     {
         var disk = new SimulatedDisk();
         SqliteFiles.Mount(disk);
-        using var file = JournalFile.Open($"{disk.Folder}/{Database}", true, disk, SqliteFiles.Name);
+        using var file = JournalFile.Open(disk.PathOf(Database), true, disk, SqliteFiles.Name);
         for (var number = 1; number <= groups; number++)
         {
             file.Begin();
@@ -93,7 +93,7 @@ public class JournalCorruptionTests
 
         if (isClosed)
             file.Dispose();
-        return (disk.Read($"{disk.Folder}/{Database}"), disk.Read($"{disk.Folder}/{Log}"));
+        return (disk.Read(disk.PathOf(Database)), disk.Read(disk.PathOf(Log)));
     }
 
     /// <summary>Returns the events, or the error message if they cannot be read.</summary>
@@ -103,7 +103,7 @@ public class JournalCorruptionTests
         SqliteFiles.Mount(disk);
         try
         {
-            using var file = JournalFile.Open($"{disk.Folder}/{Database}", true, disk, SqliteFiles.Name);
+            using var file = JournalFile.Open(disk.PathOf(Database), true, disk, SqliteFiles.Name);
             return string.Join(
                 ' ',
                 file.Read("p", 1, long.MaxValue, long.MaxValue).Select(static read => $"{read.SequenceNr}({read.Payload.Bytes.Length})"));

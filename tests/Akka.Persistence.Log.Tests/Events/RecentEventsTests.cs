@@ -136,12 +136,12 @@ public sealed class RecentEventsTests
     private static JournalFile Open(SimulatedDisk disk)
     {
         SqliteFiles.Mount(disk);
-        return JournalFile.Open($"{disk.Folder}/events.db", isChecked: true, disk, SqliteFiles.Name);
+        return JournalFile.Open(disk.PathOf("events.db"), isChecked: true, disk, SqliteFiles.Name);
     }
 
     private static string? Query(SimulatedDisk disk, string sql)
     {
-        using var database = Database.Open($"{disk.Folder}/events.db", SqliteFiles.Name);
+        using var database = Database.Open(disk.PathOf("events.db"), SqliteFiles.Name);
         database.Run("PRAGMA locking_mode = EXCLUSIVE");
         return database.Run(sql);
     }

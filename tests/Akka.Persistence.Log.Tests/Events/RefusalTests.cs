@@ -55,7 +55,7 @@ public sealed class RefusalTests : IDisposable
     {
         var disk = new SimulatedDisk();
         SqliteFiles.Mount(disk);
-        var path = $"{disk.Folder}/events.db";
+        var path = disk.PathOf("events.db");
         using (var other = Database.Open(path, SqliteFiles.Name))
             other.Run("CREATE TABLE addresses (name TEXT)");
         var refused = Assert.Throws<IOException>(() => JournalFile.Open(path, true, disk, SqliteFiles.Name));

@@ -141,7 +141,7 @@ public sealed class LocalCorruptionTests : IDisposable
         _disk.FileNamed(name).Flush();
         _disk.FileNamed(name).Flushed[40] ^= 1;
 
-        Assert.Equal($"{_disk.Folder}/{name}", Assert.Single(_store.Verify().SelectMany(static step => step.Findings)).File);
+        Assert.Equal(_disk.PathOf(name), Assert.Single(_store.Verify().SelectMany(static step => step.Findings)).File);
         Assert.Empty(_store.Verify().SelectMany(static step => step.Findings));
     }
 

@@ -148,7 +148,7 @@ public sealed class MigrationTests
     public void Corrupt_event_stops_the_migration()
     {
         _crashed.Open(Formats.Sqlite).Dispose();
-        var database = _crashed.Find($"{_crashed.Folder}/{JournalFolder.DatabaseName}")!.Visible;
+        var database = _crashed.Find(_crashed.PathOf(JournalFolder.DatabaseName))!.Visible;
         for (int at; (at = database.AsSpan().IndexOf("writer of trimmed"u8)) >= 0;)
             database[at] ^= 1;
 
@@ -186,7 +186,7 @@ public sealed class MigrationTests
             expected = store.Describe();
         }
 
-        Assert.True(FormatOf(disk) == JournalFormat.Segments ? disk.IsEmpty($"{disk.Folder}/events.db-wal") : disk.Segments().Count == 0);
+        Assert.True(FormatOf(disk) == JournalFormat.Segments ? disk.IsEmpty(disk.PathOf("events.db-wal")) : disk.Segments().Count == 0);
         Assert.Equal(expected, disk.AfterPowerCut(null).Describe(Formats.Migrate));
     }
 }

@@ -212,7 +212,7 @@ public sealed class SegmentCorruptionTests
     {
         var disk = SimulatedDisk.With(_closed);
         using var store = disk.Open(Options);
-        var visible = disk.Find($"{disk.Folder}/{Stores.SegmentName(1)}")!.Visible;
+        var visible = disk.Find(disk.PathOf(Stores.SegmentName(1)))!.Visible;
         visible[^1] ^= 1;
 
         var refused = Assert.Throws<RefusedException>(() => store.Read("p", 1, 100, 100));

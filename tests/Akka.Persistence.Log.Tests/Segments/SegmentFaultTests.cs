@@ -27,7 +27,7 @@ public sealed class SegmentFaultTests
             store.SweepAll();
             foreach (var name in disk.Segments())
             {
-                var file = disk.Find($"{disk.Folder}/{name}")!;
+                var file = disk.Find(disk.PathOf(name))!;
                 names.TryAdd(file, []);
                 names[file].Add(name);
             }

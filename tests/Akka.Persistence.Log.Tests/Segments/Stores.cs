@@ -30,7 +30,7 @@ internal static class Stores
             job();
     }
 
-    public static SimulatedFile FileNamed(this SimulatedDisk disk, string name) => disk.Find($"{disk.Folder}/{name}")!;
+    public static SimulatedFile FileNamed(this SimulatedDisk disk, string name) => disk.Find(disk.PathOf(name))!;
 
     /// <summary>Returns the segments that the manifest lists, without the spare files and the prepared one.</summary>
     public static List<string> Listed(this SimulatedDisk disk) =>

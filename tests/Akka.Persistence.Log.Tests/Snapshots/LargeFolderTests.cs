@@ -13,7 +13,7 @@ public sealed class LargeFolderTests : IDisposable
     private readonly SimulatedDisk _disk = new() { Fault = Fault.Error };
     private readonly SnapshotFolder _folder;
 
-    public LargeFolderTests() => _folder = new SnapshotFolder($"{_disk.Folder}/snapshots", _disk, static () => { });
+    public LargeFolderTests() => _folder = new SnapshotFolder(_disk.PathOf("snapshots"), _disk, static () => { });
 
     public void Dispose() => _folder.Stop(TimeSpan.FromSeconds(30));
 

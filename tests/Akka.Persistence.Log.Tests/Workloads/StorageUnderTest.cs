@@ -19,7 +19,7 @@ internal sealed class StorageUnderTest(EventLog journal, SnapshotFolder snapshot
         SqliteFiles.Mount(disk);
         return new StorageUnderTest(
             new EventLog(() => new JournalFolder(disk.Folder, disk, SqliteFiles.Name).Open(options ?? Formats.SmallSegments)),
-            new SnapshotFolder($"{disk.Folder}/snapshots", disk, static () => { }));
+            new SnapshotFolder(disk.PathOf("snapshots"), disk, static () => { }));
     }
 
     /// <summary>Executes an operation. Throws unless it is acknowledged.</summary>

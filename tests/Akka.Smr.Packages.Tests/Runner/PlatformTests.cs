@@ -8,8 +8,8 @@ public sealed class PlatformTests
 {
     [Fact]
     public void Lines_of_other_platforms_exclude_no_tests() => Assert.Equal(
-        "&FullyQualifiedName!~A&FullyQualifiedName!~C",
-        Platform.Named("wine").ExclusionsIn(["# wine", "", "wine A", "qemu B", "wine  C"]));
+        "&DisplayName!~A&DisplayName!~usesTls: True",
+        Platform.Named("wine").ExclusionsIn(["# wine", "", "wine A", "qemu B", "wine  usesTls: True"]));
 
     /// <summary>A run would silently leave out a project that was renamed.</summary>
     [Fact]

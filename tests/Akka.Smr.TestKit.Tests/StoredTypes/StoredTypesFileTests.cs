@@ -89,9 +89,9 @@ public sealed class StoredTypesFileTests : IDisposable
 
         Assert.Equal(($"accept {Prefix}Pay.Amount", $"accept {Prefix}Pay.Shop"), (lines[^2], lines[^1]));
         Assert.Equal(recorded, File.ReadAllText(FilePath));
-        File.AppendAllLines(FilePath, [lines[^2]]);
+        File.AppendAllText(FilePath, $"{lines[^2]}\n");
         Assert.DoesNotContain("Amount was", Assert.Throws<StoredTypesException>(Check).Message, StringComparison.Ordinal);
-        File.AppendAllLines(FilePath, [lines[^1]]);
+        File.AppendAllText(FilePath, $"{lines[^1]}\n");
         Check();
         Assert.Equal(Expected, File.ReadAllText(FilePath));
     }
@@ -111,7 +111,7 @@ public sealed class StoredTypesFileTests : IDisposable
     public void Relative_path_starts_at_the_source_file_also_in_a_deterministic_build()
     {
         const string Source = "/_/tests/Akka.Smr.TestKit.Tests/StoredTypes/Releases.cs";
-        var expected = Path.Combine(Path.GetDirectoryName(SourceFile())!, "A.types");
+        var expected = Path.GetFullPath(Path.Combine(Path.GetDirectoryName(SourceFile())!, "A.types"));
 
         Assert.Equal(expected, SourceFolder.Resolve("A.types", Source));
         Assert.Throws<DirectoryNotFoundException>(() => SourceFolder.Resolve("A.types", "/_/Missing/NoSuchTests.cs"));
