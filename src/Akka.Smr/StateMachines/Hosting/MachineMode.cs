@@ -17,8 +17,8 @@ internal abstract record MachineMode
 
     /// <summary>True if messages that need the state are queued.</summary>
     public bool QueuesMessages =>
-        this is Restoring or OpeningTables or AwaitingSnapshot or AwaitingEvents or AwaitingCheckpoint or AwaitingWorker
-            or AwaitingPlatformCheck;
+        this is Restoring or OpeningTables or AwaitingPlatformCheck
+            or AwaitingSnapshot or AwaitingEvents or AwaitingCheckpoint or AwaitingWorker;
 
     /// <summary>The state is complete. Entries are applied and queries are answered.</summary>
     public sealed record Running : MachineMode;
