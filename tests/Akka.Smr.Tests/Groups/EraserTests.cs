@@ -99,7 +99,7 @@ public sealed class EraserTests : IDisposable
             var system = ActorSystem.Create("eraser", ConfigurationFactory.ParseString($$"""
                 akka.loglevel = OFF
                 akka.persistence {
-                  log.folder = "{{_folder.FullName}}"
+                  log.folder = "{{_folder.FullName.Replace('\\', '/')}}"
                   log.format = {{(store == "log" ? "sqlite" : "segments")}}
                   log.segment-size = 4 KiB
                   journal.plugin = akka.persistence.journal.{{journal}}

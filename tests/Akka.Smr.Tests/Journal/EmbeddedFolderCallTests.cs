@@ -103,7 +103,7 @@ public sealed class EmbeddedFolderCallTests : IDisposable
     {
         var system = (ExtendedActorSystem)ActorSystem.Create("folder", ConfigurationFactory.ParseString($$"""
             akka.loglevel = OFF
-            akka.persistence.log { folder = "{{_path.FullName}}", segment-size = 4 KiB }
+            akka.persistence.log { folder = "{{_path.FullName.Replace('\\', '/')}}", segment-size = 4 KiB }
             """).WithFallback(LogPersistence.DefaultConfig));
         var folder = EmbeddedFolder.TryOpen(system, Journal)!;
         try
