@@ -29,6 +29,7 @@
     - href: guides/regions.md
     - href: guides/split-and-merge.md
     - href: guides/transactions.md
+    - href: guides/reads-at-a-stamp.md
     - href: guides/aggregate-keys.md
     - href: guides/aggregate-history.md
     - href: guides/migration.md

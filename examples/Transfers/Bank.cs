@@ -38,6 +38,26 @@ internal sealed class Bank(Smr smr)
         return [.. Enumerable.Range(0, Accounts).Select(result.Reply<long>)];
     }
 
+    /// <summary>Sums all accounts as of one stamp. It takes no locks, and would work for any number of accounts.</summary>
+    public async Task<long> Total(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            try
+            {
+                if (await smr.CurrentStamp([Node.Region], cancellationToken) is { IsDone: true, Value: var stamp })
+                    return await smr.ReadAllAt<long>(stamp, Node.Region, new GetBalance(), cancellationToken)
+                        .Select(account => account.Value).SumAsync(cancellationToken);
+            }
+            catch (SmrRejectedException)
+            {
+                // A shard has no leader, or a restarted replica lacks the state at that stamp.
+            }
+
+            await Task.Delay(RetryDelay, cancellationToken);
+        }
+    }
+
     private static string IdOf(int account) => $"account-{account}";
 
     private static async Task<TransactionResult> Retry(Func<Task<TransactionResult>> call, CancellationToken cancellationToken)

@@ -51,6 +51,7 @@ internal static class Node
           smr.regions.{{Region}} {
             members = [{{string.Join(", ", Names.Zip(ports, (name, member) => $"\"{name}=akka.tcp://bank@127.0.0.1:{member}\""))}}]
             shards = 4
+            past-states = 1 m
           }
         }
         {{more}}

@@ -10,6 +10,7 @@ namespace Transfers;
 internal sealed class Story(IReadOnlyList<int> ports, string folder, int transfersPerStep)
 {
     private const int Customers = 8;
+    private const int ReadsPerLine = 5;
     private const long Total = Bank.Accounts * Bank.OpeningBalance;
 
     private static readonly TimeSpan StallTimeout = TimeSpan.FromMinutes(2);
@@ -62,7 +63,9 @@ internal sealed class Story(IReadOnlyList<int> ports, string folder, int transfe
         List<long> totals = [];
         do
         {
-            totals.Add((await bank.Balances(stall.Token)).Sum());
+            totals.Add(await bank.Total(stall.Token));
+            if (totals.Count % ReadsPerLine == 1)
+                Console.WriteLine($"  The total is {totals[^1]} at transfer {Math.Min(started, transfersPerStep)}.");
         }
         while (await Task.WhenAny(transfers, Task.Delay(100)) != transfers);
 

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.DependencyInjection;
@@ -40,6 +41,15 @@ public sealed class AggregatesOptions : AggregatesProxyOptions
     /// and cannot switch back.
     /// </summary>
     public AggregateStorage? State { get; set; }
+
+    /// <summary>
+    /// The time for which the replaced states of aggregates are kept in memory, so that any number of them can be read at one stamp. The
+    /// default is zero, which turns those reads off. Use the same value on all nodes.
+    /// </summary>
+    public TimeSpan? PastStates { get; set; }
+
+    /// <summary>The estimated memory that past states may take on this node. The default is 128 MiB.</summary>
+    public long? MaxPastStateBytes { get; set; }
 
     /// <summary>
     /// The backup file from which the region is bootstrapped if the storage of its nodes is empty. It is ignored once the region exists.
@@ -96,6 +106,8 @@ public sealed class AggregatesOptions : AggregatesProxyOptions
         section.Add("shards", Shards);
         section.Add("replicas", Replicas);
         section.Add("state", State?.ToString().ToLowerInvariant());
+        section.Add("past-states", PastStates);
+        section.Add("max-past-state-bytes", MaxPastStateBytes?.ToString(CultureInfo.InvariantCulture));
         if (InMemory || DataFolder is not null)
         {
             section.Add("group.journal-plugin-id", InMemory ? "akka.persistence.journal.inmem" : "akka.persistence.journal.log");

@@ -42,6 +42,7 @@ var verbs = new SortedDictionary<string, Func<string[], Task>>(StringComparer.Or
     ["restore"] = RestoreBenchmark.Run,
     ["soak"] = SoakBenchmark.Run,
     ["spread"] = SpreadBenchmark.Run,
+    ["stamps"] = StampsBenchmark.Run,
     ["standby"] = StandbyBenchmark.Run,
     ["table"] = words => Findings.PrintTable(words.Single()),
     ["tables"] = TablesBenchmark.Run,

@@ -53,6 +53,13 @@ public sealed class ProductSimulationTests(ITestOutputHelper output)
     ]);
 
     [Fact]
+    public void Reads_at_stamps_pass_splits_failovers_wrong_clocks_and_forks() => AssertPass(
+    [
+        Plan.Parse("1000/3/stamps/wrong-clock:0,split:1,kill:2,merge:3"),
+        Plan.Parse("1002/1+1/stamps/split:2,cut-sites:3,promote:4"),
+    ]);
+
+    [Fact]
     public void Rolling_updates_add_and_remove_groups_and_regions() => AssertPass(
     [
         Plan.Parse("901/3//wipe-disk:901,add-group:901,remove-part:901,restore-to-time:901"),

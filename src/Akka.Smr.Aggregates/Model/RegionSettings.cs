@@ -9,6 +9,8 @@ namespace Akka.Smr.Aggregates;
 /// </summary>
 public sealed record RegionSettings
 {
+    internal const long DefaultPastStateBytes = 128 << 20;
+
     private const int LegacyShards = 32;
 
     private const int AwakePerRegion = 32_000;
@@ -94,6 +96,15 @@ public sealed record RegionSettings
     /// The place where the shards keep their aggregates. The region moves to disk when all its nodes have that setting, and stays there.
     /// </summary>
     public AggregateStorage State { get; init; }
+
+    /// <summary>
+    /// The time for which a node keeps the replaced states of aggregates in memory, for the reads in <see cref="SmrStampExtensions"/>.
+    /// Zero turns those reads off.
+    /// </summary>
+    public TimeSpan PastStates { get; init; }
+
+    /// <summary>The estimated memory that past states may take on a node. The node's shards of this region get equal shares.</summary>
+    public long MaxPastStateBytes { get; init; } = DefaultPastStateBytes;
 
     /// <summary>The name of the replicated journal into which the region's events are archived. Empty for none.</summary>
     public string History { get; init; } = "";

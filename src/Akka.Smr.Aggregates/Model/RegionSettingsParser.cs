@@ -35,6 +35,8 @@ internal static class RegionSettingsParser
             EraseAfter = reader.Time("erase-after"),
             AwakeAggregates = reader.Count("awake-aggregates"),
             State = reader.Choice<AggregateStorage>("state"),
+            PastStates = reader.Time("past-states"),
+            MaxPastStateBytes = reader.LongBytes("max-past-state-bytes"),
             Growth = Growth(reader.Section("growth")),
             Transactions = Transactions(reader.Section("transactions")),
             Group = group,

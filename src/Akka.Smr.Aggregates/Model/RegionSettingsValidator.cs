@@ -78,6 +78,11 @@ internal static class RegionSettingsValidator
         errors.Between("erase-after", settings.EraseAfter, TimeSpan.Zero, TimeSpan.FromDays(30));
         errors.Between("awake-aggregates", settings.AwakeAggregates, 0, 10_000_000);
         errors.Require(Enum.IsDefined(settings.State), "state", settings.State, "it must be memory or disk");
+        errors.Require(
+            settings.PastStates == TimeSpan.Zero
+            || (settings.PastStates >= TimeSpan.FromSeconds(1) && settings.PastStates <= TimeSpan.FromDays(1)),
+            "past-states", settings.PastStates, "it must be between 1 s and 1 d, or 0 s to keep no past states");
+        errors.Between("max-past-state-bytes", settings.MaxPastStateBytes, 1024, 1L << 40);
         errors.Between("growth.weigh-interval", settings.Growth.WeighInterval, TimeSpan.FromMilliseconds(100), TimeSpan.FromHours(1));
         errors.Between("growth.split-above-bytes", settings.Growth.SplitAboveBytes, 0, 1L << 40);
         errors.Between("growth.split-above-commands", settings.Growth.SplitAboveCommands, 0, 100_000_000);

@@ -18,7 +18,7 @@ internal sealed record TransferBatch(
     IReadOnlyList<SuspendedTimer> Timers,
     IReadOnlyList<byte[]> Calls)
 {
-    /// <summary>The source's <see cref="Transactions.TransactionClock.Stamp"/>; zero if it has had no transaction.</summary>
+    /// <summary>The source's greatest stamp of any kind; zero for none. All later stamps of the target exceed it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long Stamp { get; init; }
 

@@ -3,6 +3,7 @@ using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Shards;
 using Akka.Smr.Aggregates.Shards.Disk;
+using Akka.Smr.Extensibility;
 
 namespace Akka.Smr.Aggregates.Regions;
 
@@ -27,6 +28,9 @@ internal sealed record ShardActors(Func<int, RegionPlan, Props> Machine, Props? 
             KeyRetention = settings.Group.IdempotencyKeyRetention,
             NumberRetention = new[] { settings.Group.IdempotencyKeyRetention, settings.Group.Sessions.ExpireAfter }.Max(),
             History = settings.History.Length > 0 ? settings.History : null,
+            PastStates = settings.PastStates,
+            MaxPastBytes = system => ShareOfPastBytes(system, settings),
+            MaxReplyBytes = system => RegionExtension.Of(system).Find(settings.Name)?.Settings.Group.MaxCommandBytes ?? 0,
             IsRegionStarted = static (system, region) => RegionExtension.Find(system, region) is not null,
             CompareWith = (system, other) => RegionExtension.Of(system).TransactionDriverFor(settings.Name)
                 .Tell(new Transactions.TransactionDriver.CompareRegions(settings.Name, other), ActorRefs.NoSender),
@@ -44,5 +48,12 @@ internal sealed record ShardActors(Func<int, RegionPlan, Props> Machine, Props? 
         {
             Signals = shared.Signals,
         };
+    }
+
+    private static long ShareOfPastBytes(ActorSystem system, RegionSettings settings)
+    {
+        var (limit, region) = (settings.MaxPastStateBytes, RegionExtension.Find(system, settings.Name));
+        var shards = region is null ? 1 : region.Plan.Shards.Count(shard => !shard.IsUnused && shard.Needs(region.Node));
+        return (limit == RegionSettings.DefaultPastStateBytes ? RegionSections.ScaledToMemory(system, limit) : limit) / Math.Max(1, shards);
     }
 }

@@ -171,6 +171,9 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int maxActive, 
     /// </summary>
     public IEnumerable<KeyValuePair<string, object>> InOrder() => Passivated.InOrder();
 
+    /// <summary>Returns the aggregates of a slice after a key, sorted by their keys. No command may run meanwhile.</summary>
+    public IEnumerable<StoredAggregate> InSlice(int slice, ReadOnlyMemory<byte> after) => Passivated.InSlice(slice, after);
+
     /// <inheritdoc cref="AggregateRows.ReadPage" />
     public (ShardPart Rows, string? Next) ReadPage(IReadOnlyList<int> slices, string after, int maxBytes) =>
         OnDisk!.ReadPage(slices, after, maxBytes);

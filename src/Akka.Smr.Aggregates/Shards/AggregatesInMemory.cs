@@ -63,6 +63,11 @@ internal sealed class AggregatesInMemory(ResidentAggregates resident, AggregateR
         return view;
     }
 
+    public IEnumerable<StoredAggregate> InSlice(int slice, ReadOnlyMemory<byte> after) => StoredAggregate.InOrder(
+        resident.BySlice.GetValueOrDefault(slice)?.Select(pair => new StoredAggregate(
+            ShardTable.SortKeyOf(pair.Key), pair.Key, () => RecordIn(pair.Value))) ?? [],
+        after);
+
     public DiskStatus DescribeDisk() => new(false, null, FindOversized());
 
     /// <summary>Gives every aggregate a row. The active ones stay active, and are written later.</summary>
@@ -92,6 +97,8 @@ internal sealed class AggregatesInMemory(ResidentAggregates resident, AggregateR
 
         resident.PassivatedBytes = 0;
     }
+
+    private AggregateRecord RecordIn(object stored) => (stored as ActiveAggregate)?.Record ?? codec.Read((byte[])stored);
 
     private string? FindOversized() => resident.BySlice.Values.SelectMany(static slice => slice)
         .Where(static pair => ((pair.Value as byte[])?.Length ?? ((ActiveAggregate)pair.Value).Bytes) > ShardTable.MaxRecordBytes)

@@ -65,6 +65,9 @@ internal sealed class AggregatesOnDisk(AggregateRows rows, ResidentAggregates re
     public IEnumerable<KeyValuePair<string, object>> InOrder() =>
         rows.All().Select(row => KeyValuePair.Create(row.Id, (object?)resident.ActiveOf(row.Id)?.Record ?? rows.RecordIn(row.Value)));
 
+    public IEnumerable<StoredAggregate> InSlice(int slice, ReadOnlyMemory<byte> after) => rows.InSlice(slice, after).Select(row =>
+        new StoredAggregate(row.SortKey, row.Id, () => resident.ActiveOf(row.Id)?.Record ?? codec.Read(rows.RecordIn(row.Value))));
+
     public DiskStatus DescribeDisk() => rows.Describe();
 
     /// <inheritdoc cref="AggregateRows.ReadPage" />

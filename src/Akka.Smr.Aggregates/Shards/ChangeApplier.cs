@@ -75,7 +75,7 @@ internal sealed class ChangeApplier(
                 : states.RunEventHandlers(states.StartOfEvents(decided, before), events);
             if (verifies)
                 Verify(decided, events, state);
-            return new Staged(decided, decided.ApplyTo(before, state), before?.Metadata.LastImported ?? 0);
+            return new Staged(decided, decided.ApplyTo(before, state), before?.Metadata.LastImported ?? 0) { Before = before };
         }
         catch (Exception thrown) when (thrown is not ResultMismatchException && !StateMachineApi.IsNonDeterministic(thrown))
         {
@@ -99,6 +99,7 @@ internal sealed class ChangeApplier(
             return;
 
         samples.OnCommitted(change);
+        slices.Past.OnChange(staged);
         foreach (var published in change.Events)
             shard.ImportEvent(published);
         foreach (var timer in change.Timers)

@@ -1,6 +1,7 @@
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Transactions;
+using Akka.Smr.Aggregates.Shards.Stamps;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Shards;
@@ -12,8 +13,11 @@ namespace Akka.Smr.Aggregates.Shards;
 /// about that same batch. Any message may be duplicated or arbitrarily delayed.
 /// </remarks>
 internal sealed class HandoverParticipant(
-    StateMachineApi shard, ApplyContext apply, AggregateStore store, AggregateRecordCodec codec, ShardOptions options)
+    StateMachineApi shard, ApplyContext apply, AggregateStore store, AggregateRecordCodec codec, ShardOptions options,
+    Actor.ActorSystem system)
 {
+    public ShardPast Past => field ??= new(this, shard, codec, options, system);
+
     public HandoverSource Source => field ??= new(this, shard, apply, store, codec, options);
 
     public HandoverTarget Target => field ??= new(this, shard, apply, store, options);
@@ -98,6 +102,7 @@ internal sealed class HandoverParticipant(
     {
         store.Drop(slice);
         store.Keys.Drop(slice);
+        Past.Records?.Drop(slice);
     }
 
     private void AdoptClock(TransferBatch batch)

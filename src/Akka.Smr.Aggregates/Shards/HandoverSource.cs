@@ -107,7 +107,7 @@ internal sealed class HandoverSource(
                 timer => new SuspendedTimer(timer.Key, Math.Max(0, timer.DueTicks - now), timer.IntervalTicks, timer.Command))],
             [.. effects.Select(effect => AggregateEnvelopeCodec.KeepKey(effect.Message, shard.KeyOf(effect.Id)))])
         {
-            Stamp = owner.Clock.Stamp,
+            Stamp = owner.Past.Clock.Applied,
             Fence = owner.Clock.Fence,
             ComparedWith = owner.Clock.Restored?.ComparedRegions(),
             Exports = shard.IsStrictCommand && shard.Subscriptions.Where(CopySubscription.IsOfExport).ToList() is [_, ..] exports

@@ -26,5 +26,8 @@ internal interface IPassivatedAggregates
     /// <inheritdoc cref="AggregateStore.InOrder" />
     IEnumerable<KeyValuePair<string, object>> InOrder();
 
+    /// <inheritdoc cref="AggregateStore.InSlice" />
+    IEnumerable<StoredAggregate> InSlice(int slice, ReadOnlyMemory<byte> after);
+
     DiskStatus DescribeDisk();
 }

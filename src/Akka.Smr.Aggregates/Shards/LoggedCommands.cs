@@ -85,6 +85,7 @@ internal sealed class LoggedCommands(ShardContext shard, Action<AggregateEvent> 
         if (shard.Enter(id) is { } redirect)
             return redirect;
         Count++;
+        shard.Handovers.Past.Interrupt();
         if (ImportBatch.Of(message) is { } import)
             return Import(id, import);
 

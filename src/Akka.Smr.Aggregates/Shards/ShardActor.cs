@@ -4,6 +4,7 @@ using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Shards.Disk;
 using Akka.Smr.Aggregates.Shards.Keys;
+using Akka.Smr.Aggregates.Shards.Stamps;
 using Akka.Smr.Aggregates.Shards.Transactions;
 using Akka.Smr.Extensibility;
 using Akka.Smr.StateMachines;
@@ -56,7 +57,7 @@ internal sealed class ShardActor : StateMachineBase
             Apply = Apply,
             Store = store,
             Copies = new StateCopies(definition.Initial, api, new EntityStateCodec(system.Serialization, definition.StateType, api)),
-            Handovers = new HandoverParticipant(api, Apply, store, codec, options),
+            Handovers = new HandoverParticipant(api, Apply, store, codec, options, system),
             Pending = pending,
         };
         api.DeclareEntity(aggregate, () => store.Count > 0);
@@ -71,6 +72,7 @@ internal sealed class ShardActor : StateMachineBase
         new SliceHandlers(Shard).Declare();
         api.Declare(new Handler<GetShardStats>(_ => Measure(changes.Applied) with { Locks = transactions.Locks }, isQuery: true));
         transactions.Declare(_commands, queries);
+        new StampQueries(Shard, steps, transactions, system).Declare();
         new DiskHandlers(Shard, Log).Declare();
         DeclareHandlers(queries, system);
         new ShardSnapshots(Shard, codec).Declare();
@@ -131,7 +133,8 @@ internal sealed class ShardActor : StateMachineBase
         var transactions = new TransactionDecider(
             commands, changes, steps, new TransactionProtocol(steps, Apply, store, slices, Shard.Options, system),
             new TransactionApplier(changes, api, Apply, store, slices, serialization));
-        api.DeclareDecider(new KeyDecider(transactions, new KeyContext(store, slices, api, Shard.Options), Apply, serialization));
+        var keys = new KeyDecider(transactions, new KeyContext(store, slices, api, Shard.Options), Apply, serialization);
+        api.DeclareDecider(new StampDecider(keys, Shard));
         return (changes, steps);
     }
 
@@ -155,6 +158,7 @@ internal sealed class ShardActor : StateMachineBase
 
     private ShardStats Measure(long decisions)
     {
+        Shard.Handovers.Past.Evict();
         var sessions = Shard.Api.Sessions;
         var bytes = Shard.Store.EstimateBytes() + Shard.Store.Keys.BytesInMemory
             + sessions.ReplyBytes + ((long)sessions.Count * BytesPerSession);

@@ -200,7 +200,7 @@ internal sealed class ShardDecider(
         var after = writer.Change.ApplyTo(before, state);
         return new DecisionDraft(writer.Change.Encode(), reply, new Prepared(before, after))
         {
-            Staged = new Staged(writer.Change, after, before?.Metadata.LastImported ?? 0) { Tells = turn?.Tells },
+            Staged = new Staged(writer.Change, after, before?.Metadata.LastImported ?? 0) { Before = before, Tells = turn?.Tells },
             Required = writer.Required(),
         };
     }

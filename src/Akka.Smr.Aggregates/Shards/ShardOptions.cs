@@ -32,6 +32,15 @@ internal sealed record ShardOptions
     /// <summary>The same for the outcome of a session's transaction.</summary>
     public TimeSpan NumberRetention { get; init; } = TimeSpan.FromDays(1);
 
+    /// <summary>How long this node keeps replaced records; zero if it keeps none, and stamps no decisions.</summary>
+    public TimeSpan PastStates { get; init; }
+
+    /// <summary>Returns this shard's share of the node's memory for those records.</summary>
+    public Func<Actor.ActorSystem, long> MaxPastBytes { get; init; } = static _ => long.MaxValue;
+
+    /// <summary>Returns the size of the largest reply that this node sends.</summary>
+    public Func<Actor.ActorSystem, int> MaxReplyBytes { get; init; } = static _ => int.MaxValue;
+
     /// <summary>The shard's group number.</summary>
     public int Number { get; init; } = 1;
 

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Text.Json;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Keys;
+using Akka.Smr.Aggregates.Protocol.Stamps;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Fidelity;
@@ -24,11 +25,13 @@ internal sealed class ShardSnapshots(ShardContext shard, AggregateRecordCodec co
     {
         shard.Api.DeclareSnapshot<IShardPart>(
             () => OwnershipParts.Concat<IShardPart>(ForkParts).Concat(shard.Store.TakeParts())
-                .Concat(ShardParts.Of(shard.Store.EndedImports.View())).Concat(shard.Store.Keys.TakeParts()),
+                .Concat(ShardParts.Of(shard.Store.EndedImports.View())).Concat(shard.Store.Keys.TakeParts())
+                .Concat(shard.Handovers.Past.Clock.Parts),
             () =>
             {
                 shard.Store.Clear();
                 shard.Handovers.Restore(SliceOwnership.Untouched);
+                shard.Handovers.Past.Reset();
             },
             part => RestorePart(part, static record => record.ToArray()));
         shard.Api.DeclareDigest(destination =>
@@ -38,6 +41,8 @@ internal sealed class ShardSnapshots(ShardContext shard, AggregateRecordCodec co
             shard.Store.Keys.Digest(destination);
             foreach (var ownership in OwnershipParts)
                 destination.Write(JsonSerializer.SerializeToUtf8Bytes(ownership.ForDigest(), ReflectedJson.Options));
+            foreach (var clock in shard.Handovers.Past.Clock.Parts)
+                destination.Write(JsonSerializer.SerializeToUtf8Bytes(clock, ReflectedJson.Options));
         });
         if (shard.Definition.Upgrade is { } upgrade)
             shard.Api.DeclareUpgrade(ShardMachine.Props(upgrade.Before, shard.Options), part =>
@@ -51,6 +56,12 @@ internal sealed class ShardSnapshots(ShardContext shard, AggregateRecordCodec co
         if (part is SliceOwnership ownership)
         {
             shard.Handovers.Restore(ownership);
+            return;
+        }
+
+        if (part is StampClockPart clock)
+        {
+            shard.Handovers.Past.Restore(clock);
             return;
         }
 
@@ -92,6 +103,8 @@ internal sealed class ShardSnapshots(ShardContext shard, AggregateRecordCodec co
 
         // The loss policy depends on the ownership, and adding an aggregate may passivate another.
         shard.Handovers.Restore(old.Handovers.Ownership);
+        shard.Handovers.Past.Reset();
+        old.Handovers.Past.Records?.Clear();
         if (old.Store.Rows is not null)
         {
             shard.Store.UpgradeFrom(old.Store, Convert);

@@ -86,6 +86,7 @@ internal sealed class SliceRecovery(HandoverParticipant owner, StateMachineApi s
         if ((command.Expected != Position && command.Expected with { Outgoing = null } != Position) || owners.Count != Slices.Count)
             return false;
         shard.InvalidateDecisions();
+        owner.Past.OnAssigned();
         if (Ownership.OutgoingBatch is { } batch)
         {
             var marked = fork is { } number ? batch with { Slices = Marked(batch.Slices, number) } : batch;

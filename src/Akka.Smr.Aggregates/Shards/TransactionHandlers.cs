@@ -42,6 +42,11 @@ internal sealed class TransactionHandlers(ShardContext shard, StepRunner steps, 
         shard.Api.DeclareSuccession(shard.Handovers.Recovery.RequireVerification);
     }
 
+    /// <summary>Returns the ticket of the oldest lock with changes whose home is in none of some regions; zero for none.</summary>
+    public long OldestLockOutside(IReadOnlyList<string> regions) => TransactionTimers().Where(static timer => timer.IsOfLock)
+        .Select(timer => shard.Store.TransactionsOf(timer.Id)?.Lock)
+        .Min(held => held is { HasChanges: true } && !regions.Contains(held.Home.Region) ? held.Ticket : (long?)null) ?? 0;
+
     private TransactionReply Find(FindKey query) =>
         ShardKeys.EntryIn(shard.Store.Keys.Find(Slices.Of(query.Id), query.Key), shard.Apply.ClusterTime.Ticks)?.AsReply()
         ?? TransactionReply.Of(KeyVerdict.None);

@@ -47,6 +47,9 @@ internal sealed record Feature(string Name, int Level)
     /// <summary>The nodes of an idle region log no heartbeats, and count as live meanwhile.</summary>
     public static Feature PausedHeartbeats { get; } = new("Pausing a region's heartbeats", 8);
 
+    /// <summary>The stamp in each decision of a shard, and the shard's clock of those stamps.</summary>
+    public static Feature StampedDecisions { get; } = new("Reading at a stamp", 8);
+
     /// <summary>The coordination store assembles a command from parts, so its values can exceed one message.</summary>
     public static Feature StagedCommands { get; } = new("A request that exceeds one message", 8);
 

@@ -13,5 +13,6 @@ public sealed class TransfersExampleTests
         var lines = await ExampleProgram.Run("Transfers", ports: 3, "200");
 
         Assert.Equal(3, lines.Count(line => Regex.IsMatch(line, @"killed .* reads showed a total of 20000\. The accounts match")));
+        Assert.Contains(lines, line => line.Contains("The total is 20000 at transfer", StringComparison.Ordinal));
     }
 }

@@ -52,6 +52,23 @@ public sealed class HostedRegionTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Past_states_option_lets_a_region_on_disk_be_read_at_a_stamp()
+    {
+        var host = await Start(_ports[0], akka => akka.WithAggregates<Ledger>("orders", configure: options =>
+        {
+            (options.Members, options.DataFolder, options.RequestTimeout) = (Members, _folder, TimeSpan.FromSeconds(20));
+            (options.State, options.PastStates, options.MaxPastStateBytes) = (AggregateStorage.Disk, TimeSpan.FromMinutes(5), 3L << 30);
+        }));
+        var smr = Smr.Get(host.Services.GetRequiredService<ActorSystem>());
+        await Tell(host, 1);
+        var stamp = await smr.CurrentStamp("orders");
+        await Tell(host, 2);
+
+        Assert.Equal([1], Assert.Single(await smr.ReadAllAt<History>(stamp.Value, "orders", new GetHistory()).ToListAsync()).Value.Numbers);
+        Assert.Equal(3L << 30, RegionSettings.Create("orders", smr.System.Settings.Config).MaxPastStateBytes);
+    }
+
+    [Fact]
     public async Task Data_folder_is_used_with_a_custom_storage_name()
     {
         var first = await StartNode();

@@ -7,6 +7,7 @@ using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Serialization;
+using Akka.Smr.Aggregates.Protocol.Stamps;
 using Akka.Smr.Aggregates.Serialization;
 using Xunit;
 
@@ -57,6 +58,12 @@ public sealed class StoredPlanRules
     internal static IReadOnlyList<(string Manifest, string Json, object Message)> Formats =>
     [
         ("bring-in-1", """{"Group":3,"Node":"n1","Address":"a","At":["b","c"]}""", new AddReplica(3, "n1", "a", ["b", "c"])),
+        ("stamp-clock-1", """{"Stamp":5,"HasUnstamped":true,"ForkedAt":3}""", new StampClockPart(5, true, 3)),
+        ("close-stamp-1", """{"Slice":1,"Stamp":5,"IsIssued":true}""", new CloseStamp(1, 5, true)),
+        ("get-stamp-1", """{"Slice":1,"Regions":["r"]}""", new GetStamp(1, ["r"])),
+        (
+            "stamp-1", """{"Status":1,"Stamp":5,"Served":"AQ==","OldestLock":3,"Detail":"d"}""",
+            new ShardStamp(StampStatus.Open, 5) { Served = [1], OldestLock = 3, Detail = "d" }),
         ("brought-in-1", """{"Group":3,"Node":"n1"}""", new ReplicaAdded(3, "n1")),
         ("send-off-1", """{"Group":3,"Node":"n1","At":["b"]}""", new RemoveReplica(3, "n1", ["b"])),
         ("sent-off-1", """{"Group":3,"Node":"n1"}""", new ReplicaRemoved(3, "n1")),

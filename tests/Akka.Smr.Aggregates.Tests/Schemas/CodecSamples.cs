@@ -4,10 +4,12 @@ using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Protocol.Serialization;
+using Akka.Smr.Aggregates.Protocol.Stamps;
 using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Aggregates.Shards;
 using Akka.Smr.Aggregates.Shards.Keys;
+using Akka.Smr.Aggregates.Shards.Stamps;
 using Akka.Smr.Aggregates.Shards.Transactions;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Protocol.Keys;
@@ -47,7 +49,7 @@ internal sealed class CodecSamples(ActorSystem system)
     private readonly string _body = Json(UserPayload.Encode(system.Serialization, Body, PayloadUse.Request, PayloadFormatVersion.Second));
 
     public List<CodecSample> All =>
-        [.. Requests(), .. Steps(), .. Outcomes(), .. Decisions(), .. Changes(), .. Records(), .. Keys(), Transfer()];
+        [.. Requests(), .. Steps(), .. Outcomes(), .. Decisions(), .. Changes(), .. Records(), .. Keys(), .. Stamps(), Transfer()];
 
     private IEnumerable<CodecSample> Requests()
     {
@@ -284,6 +286,23 @@ internal sealed class CodecSamples(ActorSystem system)
         static string Id(byte value) => Json([.. new byte[RequestKey.IdBytes - 1], value]);
         static CodecSample OfEntry(KeyEntry entry, string fields) =>
             CodecSample.Of("KeyEntry", entry, value => value.Write(), bytes => KeyEntry.Read(bytes), fields);
+    }
+
+    private IEnumerable<CodecSample> Stamps()
+    {
+        var position = new ScanPosition(2, Bytes("last"));
+        yield return Sent("StampQuery", new ReadAtStamp(1, [("a", Body)]), $"'stamp': 1, 'reads': [{{ 'id': 'a', 'message': {_body} }}]");
+        yield return Sent("StampQuery", new ScanAtStamp(1, Body, position), $"'stamp': 1, 'query': {_body}, 'slice': 2, 'after': 'last'");
+        yield return Sent(
+            "StampPage",
+            new StampPage(StampStatus.Gone, "d") { Answers = [new("a", Results[0], "no")], Next = position, EndsShard = true },
+            $$"""
+            'status': 3, 'detail': 'd', 'answers': [{ 'id': 'a', 'result': {{ResultsJson[1..^1]}}, 'refusal': 'no' }],
+            'slice': 2, 'after': 'last', 'ends_shard': true
+            """);
+        yield return CodecSample.Of(
+            "StampedChange", new StampedChange(1, Body), value => value.Encode(), bytes => StampedChange.Decode(bytes),
+            "'marker': 125, 'stamp': 1, 'change': 'body'");
     }
 
     private static CodecSample Transfer()

@@ -33,20 +33,24 @@ public sealed class TransactionManualTests
               persistence.journal.plugin = akka.persistence.journal.inmem
               persistence.snapshot-store.plugin = akka.persistence.snapshot-store.inmem
               smr.group { allow-volatile-journal = on, request-timeout = 30 s }
-              smr.regions.accounts { members = ["teller=akka.tcp://bank@127.0.0.1:{{port}}"], shards = 8 }
+              smr.regions.accounts { members = ["teller=akka.tcp://bank@127.0.0.1:{{port}}"], shards = 8, past-states = 5 m }
             }
             """).WithFallback(SmrDefaults.Config));
 
         Assert.Equal(100, await Transfers.Run(system));
+        Assert.Equal(100, await TrialBalance.Sum(Smr.Get(system)));
         Assert.Equal(19, (await Transfers.PayInterest(Smr.Get(system))).Reply<int>(1));
         Assert.Superset(new HashSet<string> { "teller done one-write", "teller done two-phase", "teller done read" }, measured.ToHashSet());
+        Assert.Equal(109, await TrialBalance.AfterTransfer(Smr.Get(system)));
     }
 
-    [Fact]
-    public void Manual_shows_the_code_that_is_run()
+    [Theory]
+    [InlineData("transactions.md", "Transfers.cs")]
+    [InlineData("reads-at-a-stamp.md", "TrialBalance.cs")]
+    public void Manual_shows_the_code_that_is_run(string guide, string file)
     {
-        var manual = File.ReadAllText(Path.Combine(Folder(), "..", "..", "..", "docs", "guides", "transactions.md"));
-        var code = File.ReadAllText(Path.Combine(Folder(), "..", "Manual", "Transfers.cs"));
+        var manual = File.ReadAllText(Path.Combine(Folder(), "..", "..", "..", "docs", "guides", guide));
+        var code = File.ReadAllText(Path.Combine(Folder(), "..", "Manual", file));
         var bodies =
             code.Split("\n    {\n")[1..].Select(static rest => rest[8..rest.IndexOf("\n    }\n", StringComparison.Ordinal)]).ToList();
 

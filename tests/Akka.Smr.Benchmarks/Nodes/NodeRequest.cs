@@ -94,6 +94,9 @@ internal enum Verb
 
     /// <summary>Start <see cref="NodeRequest.Calls"/>. Answered at once by the results of the calls that have finished.</summary>
     Exchange,
+
+    /// <summary>Sum all accounts at a current stamp. Answered by a <see cref="ScanSample"/>.</summary>
+    Scan,
 }
 
 /// <inheritdoc cref="Verb"/>

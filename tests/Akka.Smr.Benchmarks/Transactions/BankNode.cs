@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
@@ -10,6 +11,8 @@ namespace Akka.Smr.Benchmarks.Transactions;
 internal sealed class BankNode : PlainNode, IBankClient
 {
     private const string Region = NodeConfiguration.Region;
+    private const int AccountsPerSample = 20_000;
+    private const int MaxRetries = 3;
 
     private static readonly Booking Withdrawal = new(-1);
     private static readonly Booking Credit = new(1);
@@ -27,6 +30,8 @@ internal sealed class BankNode : PlainNode, IBankClient
 
     public override async Task<object> Answer(NodeRequest request)
     {
+        if (request.Verb == Verb.Scan)
+            return await Scan(retries: 0);
         if (request.Bank is not { } load)
             return await base.Answer(request);
         _hasKeys = load.HasKeys;
@@ -47,6 +52,32 @@ internal sealed class BankNode : PlainNode, IBankClient
     private static string NewKey() => Random.Shared.GetHexString(32);
 
     private static string IdOf(int account) => account.ToString(CultureInfo.InvariantCulture);
+
+    private async Task<ScanSample> Scan(int retries)
+    {
+        var (watch, accounts, sum, live) = (Stopwatch.StartNew(), 0L, 0L, new List<long>());
+        var stamp = await _smr.CurrentStamp(Region);
+        if (!stamp.IsDone)
+            throw new InvalidOperationException(stamp.Detail);
+        try
+        {
+            await foreach (var account in _smr.ReadAllAt<Funds>(stamp.Value, Region, new GetFunds()))
+            {
+                sum += account.Value.Amount;
+                if (accounts++ % AccountsPerSample != 0)
+                    continue;
+                watch.Stop();
+                live.Add(MemorySample.Take(state: 0, status: null).Live);
+                watch.Start();
+            }
+        }
+        catch (SmrRejectedException gone) when (gone.Reason == SmrRejection.StateGone && retries < MaxRetries)
+        {
+            return await Scan(retries + 1);
+        }
+
+        return new ScanSample(accounts, sum, watch.Elapsed, retries, live);
+    }
 
     private async Task<Funds?> Ask(int account, object message)
     {

@@ -9,6 +9,7 @@ internal static class Violations
     public const string RetryDiffers = "retry got another result";
     public const string NotSerializable = "history is not strictly serializable";
     public const string ImpossibleRead = "read shows a state of no history";
+    public const string Stamp = "read at a stamp is wrong";
     public const string Token = "token has changed its meaning";
     public const string ScheduledWork = "timer or effect is lost or has no cause";
     public const string Reader = "reader missed or repeated events";

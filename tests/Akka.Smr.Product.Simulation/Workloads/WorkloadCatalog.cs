@@ -17,13 +17,14 @@ internal static class WorkloadCatalog
         ("actor", GroupWorkload.InMemory),
         ("table", GroupWorkload.InTables),
         ("decisions", static run => new DecisionWorkload(run)),
-        ("transactions", static run => new TransactionWorkload(run)),
+        ("transactions", static run => new TransactionWorkload(run, "orders", "wallets")),
         ("erasure", static run => new ErasureWorkload(run)),
         ("journal", static run => new JournalWorkload(run)),
         ("locks", static run => new LockWorkload(run)),
         ("topics", static run => new TopicWorkload(run)),
         ("ledger", static run => new LedgerWorkload(run)),
         ("exports", static run => new ExportWorkload(run)),
+        ("stamps", static run => new StampWorkload(run)),
     ];
 
     /// <summary>A workload with nodes and faults of its own. It is paired with no action, so it takes no turn among the others.</summary>

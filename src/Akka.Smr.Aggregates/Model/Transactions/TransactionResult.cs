@@ -15,7 +15,7 @@ public sealed record TransactionResult
 
     /// <summary>
     /// The hybrid timestamp of the commit, in UTC ticks. It is greater than that of every earlier transaction that has an aggregate in
-    /// common with this one. Zero unless a transaction is done.
+    /// common with this one. Zero unless a transaction, or a read at a stamp, is done.
     /// </summary>
     public long Stamp { get; init; }
 

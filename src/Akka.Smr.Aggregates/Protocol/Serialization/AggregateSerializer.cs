@@ -5,6 +5,7 @@ using Akka.Serialization;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Protocol.Serialization;
+using Akka.Smr.Aggregates.Protocol.Stamps;
 using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Protocol.Serialization;
 
@@ -33,6 +34,8 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
     private const string EndedImportQuery = "i1";
     private const string KeyedCommand = "k1";
     private const string Keys = "K1";
+    private const string QueryAtStamp = "Sq1";
+    private const string PageAtStamp = "Sp1";
 
     // A leader asks its members about each new type and payload head. This head makes it ask again for a command with a key.
     private static readonly byte[] KeyedHead = UserPayload.HeadFor(Id, KeyedCommand);
@@ -73,6 +76,8 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
         ImportEvents => Import,
         AdaptedImport => AdaptedImportManifest,
         GetEndedImport => EndedImportQuery,
+        StampQuery => QueryAtStamp,
+        StampPage => PageAtStamp,
         _ => throw Unknown(o),
     };
 
@@ -92,6 +97,8 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
                 ImportEvents import => ImportEventsCodec.Write(import, system.Serialization),
                 AdaptedImport adapted => ImportEventsCodec.Write(adapted.Import, system.Serialization),
                 GetEndedImport => [],
+                StampQuery query => StampCodec.Write(query, system.Serialization),
+                StampPage page => StampCodec.Write(page),
                 _ => throw Unknown(obj),
             };
         }
@@ -120,6 +127,8 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
                 Import => ImportEventsCodec.Read(bytes, system.Serialization),
                 AdaptedImportManifest => new AdaptedImport(ImportEventsCodec.Read(bytes, system.Serialization)),
                 EndedImportQuery => GetEndedImport.Instance,
+                QueryAtStamp => StampCodec.ReadQuery(bytes, system.Serialization),
+                PageAtStamp => StampCodec.ReadPage(bytes),
                 _ => throw new SerializationException(
                     $"Unknown aggregate message manifest '{manifest}'. A newer version or another program may have written it."),
             };

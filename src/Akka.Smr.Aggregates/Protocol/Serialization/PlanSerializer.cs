@@ -8,6 +8,7 @@ using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Protocol.Keys;
+using Akka.Smr.Aggregates.Protocol.Stamps;
 using Akka.Smr.Aggregates.Protocol.Transactions;
 
 namespace Akka.Smr.Aggregates.Protocol.Serialization;
@@ -20,6 +21,7 @@ namespace Akka.Smr.Aggregates.Protocol.Serialization;
 internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     public const int Id = 4111;
+    public const string ErasedManifest = "erased-1";
 
     // Never reuse a manifest.
     private static readonly Dictionary<string, Type> Types = new(StringComparer.Ordinal)
@@ -74,7 +76,7 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
         ["inspect-1"] = typeof(InspectAggregate),
         ["inspected-1"] = typeof(AggregateReport),
         ["erase-1"] = typeof(EraseAggregate),
-        ["erased-1"] = typeof(AggregateErased),
+        [ErasedManifest] = typeof(AggregateErased),
         ["purge-feed-1"] = typeof(PurgeFeed),
         ["purge-replies-1"] = typeof(PurgeReplies),
         ["count-orphaned-effects-1"] = typeof(CountOrphanedEffects),
@@ -100,6 +102,10 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
         ["disk-status-1"] = typeof(DiskStatus),
         ["upgrade-rows-1"] = typeof(UpgradeRows),
         ["disk-layout-1"] = typeof(DiskLayout),
+        ["get-stamp-1"] = typeof(GetStamp),
+        ["close-stamp-1"] = typeof(CloseStamp),
+        ["stamp-1"] = typeof(ShardStamp),
+        ["stamp-clock-1"] = typeof(StampClockPart),
     };
 
     private static readonly Dictionary<Type, string> Manifests = Types.ToDictionary(static type => type.Value, static type => type.Key);

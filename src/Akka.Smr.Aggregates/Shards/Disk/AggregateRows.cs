@@ -126,6 +126,11 @@ internal sealed class AggregateRows : IEndedImportRows
     public IEnumerable<ShardRow> All() =>
         _table.Scan(_segments.Values.Select(static segment => segment.Number), []).Where(static row => row.Kind == RowKind.Aggregate);
 
+    /// <summary>Reads the rows of a slice's aggregates after a sort key, lazily.</summary>
+    public IEnumerable<ShardRow> InSlice(int slice, ReadOnlyMemory<byte> after) => _segments.TryGetValue(slice, out var segment)
+        ? _table.ScanSegment(segment.Number, after.Span).Where(static row => row.Kind == RowKind.Aggregate)
+        : [];
+
     public long FindEndedImport(string id) =>
         _segments.TryGetValue(Slices.Of(id), out var segment) && _table.Find(segment.Number, RowKind.EndedImport, id) is { } row
             ? BinaryPrimitives.ReadInt64LittleEndian(row.Span)

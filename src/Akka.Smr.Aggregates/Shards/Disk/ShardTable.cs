@@ -14,7 +14,11 @@ internal enum RowKind : byte
 }
 
 /// <summary>A row of a shard, as a scan finds it.</summary>
-internal readonly record struct ShardRow(byte[] Key, RowKind Kind, string Id, ReadOnlyMemory<byte> Value);
+internal readonly record struct ShardRow(byte[] Key, RowKind Kind, string Id, ReadOnlyMemory<byte> Value)
+{
+    /// <summary>The key without its segment.</summary>
+    public byte[] SortKey => Key[sizeof(uint)..];
+}
 
 /// <summary>Reads and writes the rows of a shard in the replica's table. Writes take effect at once and are never rolled back.</summary>
 /// <remarks>
@@ -26,6 +30,8 @@ internal sealed class ShardTable(StateMachineApi shard)
     /// <summary>The largest record that fits in a row.</summary>
     public const int MaxRecordBytes = TableRows.MaxValueBytes - sizeof(int);
 
+    public const int MaxSortKeyBytes = MaxPlainIdBytes + 1;
+
     private const int KindOffset = sizeof(uint);
     private const int HeaderBytes = KindOffset + 1;
     private const int MaxPlainIdBytes = 512;
@@ -36,6 +42,9 @@ internal sealed class ShardTable(StateMachineApi shard)
 
     /// <summary>The index of the log entry that is being applied. It is positive, also in a test without a log.</summary>
     public long Index => Math.Max(1, shard.Rows.Index);
+
+    /// <summary>Returns the bytes that determine an aggregate's position among the rows of its slice.</summary>
+    public static byte[] SortKeyOf(string id) => KeyOf(0, RowKind.Aggregate, id)[KindOffset..];
 
     public ReadOnlyMemory<byte>? Find(uint segment, RowKind kind, string id) => shard.Rows.Find(KeyOf(segment, kind, id))?.Value;
 
@@ -80,6 +89,10 @@ internal sealed class ShardTable(StateMachineApi shard)
             }
         }
     }
+
+    /// <summary>Reads the rows of one segment after a sort key, lazily.</summary>
+    public IEnumerable<ShardRow> ScanSegment(uint segment, ReadOnlySpan<byte> after) =>
+        Scan([segment], after.IsEmpty ? [] : [.. HeaderOf(segment, 0).AsSpan(0, KindOffset), .. after]);
 
     private static byte[] HeaderOf(uint segment, int kind, int followingBytes = 0)
     {

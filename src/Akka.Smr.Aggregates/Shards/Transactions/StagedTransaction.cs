@@ -14,6 +14,9 @@ internal sealed record StagedTransaction(TransactionChange Change)
 /// <param name="LastImported">The last imported event of the aggregate before it.</param>
 internal sealed record StagedPart(PartChange Change, OpenTransactions Before, long LastImported)
 {
+    /// <summary>The aggregate's record before it, without transactions; null if the aggregate did not exist.</summary>
+    public AggregateRecord? Replaced { get; init; }
+
     public AggregateRecord? After { get; set; }
 
     /// <summary>The changes of steps that take effect now, with the id and stamp of their transaction; null for none.</summary>

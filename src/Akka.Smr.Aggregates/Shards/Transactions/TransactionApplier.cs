@@ -46,7 +46,7 @@ internal sealed class TransactionApplier(
     public static StagedPart StagePart(TransactionChange change, StepsOutcome outcome, AggregateRecord? before)
     {
         var (part, open, record) = (outcome.Part, before?.Transactions ?? OpenTransactions.None, before?.WithoutTransactions());
-        var staged = new StagedPart(part, open, record?.Metadata.LastImported ?? 0) { Tells = outcome.Tells };
+        var staged = new StagedPart(part, open, record?.Metadata.LastImported ?? 0) { Replaced = record, Tells = outcome.Tells };
         if (part.Lock is { } taken)
         {
             var changes = part.Steps.ConvertAll(static step => step.Change);
@@ -103,7 +103,7 @@ internal sealed class TransactionApplier(
         {
             for (var i = 0; i < change.Events.Count; i++)
                 change.Events[i] = EventCodec.InTransaction(change.Events[i], transaction, stamp, follows);
-            commands.Commit(new Staged(change, part.After, lastImported));
+            commands.Commit(new Staged(change, part.After, lastImported) { Before = part.Replaced, CommittedAt = stamp });
             lastImported = change.IsEnd ? 0 : lastImported;
         }
     }

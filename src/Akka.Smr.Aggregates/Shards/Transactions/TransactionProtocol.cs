@@ -11,8 +11,7 @@ namespace Akka.Smr.Aggregates.Shards.Transactions;
 internal sealed class TransactionProtocol(
     StepRunner steps, ApplyContext apply, AggregateStore store, HandoverParticipant slices, ShardOptions options, Actor.ActorSystem system)
 {
-    // The greatest stamp and fence in this leader's decisions, applied or not. Those of a void decision do no harm.
-    private long _issuedStamp;
+    // The greatest fence in this leader's decisions, applied or not. That of a void decision does no harm.
     private long _issuedFence;
 
     private long Fence => Math.Max(_issuedFence, slices.Clock.Fence);
@@ -192,11 +191,10 @@ internal sealed class TransactionProtocol(
 
     private TransactionChange NewChange(TransactionMessage message)
     {
-        var seen = Math.Max(Math.Max(_issuedStamp, slices.Clock.Stamp), message.Stamp);
+        var seen = message.Stamp;
         foreach (var dependency in message.Dependencies)
             seen = Math.Max(seen, dependency.Stamp);
-        _issuedStamp = Math.Max(seen + 1, apply.UtcNow.UtcTicks);
-        return new TransactionChange { Stamp = _issuedStamp, Dependencies = message.Dependencies };
+        return new TransactionChange { Stamp = slices.Past.Clock.Issue(seen, apply.UtcNow.UtcTicks), Dependencies = message.Dependencies };
     }
 
     private DecisionDraft Unchanged(TransactionMessage message, Prepared prepared, TransactionReply reply) =>

@@ -59,8 +59,10 @@ internal abstract class RegionWorkload : ListWorkload
         }
     }
 
+    protected IActorRef RegionOn(Host host, string region) => _regions[(host, region)];
+
     protected Task<Answer> Ask(Host host, ListId list, object message) => Answers.Of(
-        _regions[(host, list.Part)].AskWithoutTimeout<Numbers>(host.System, new ShardingEnvelope(list.Name, message)));
+        RegionOn(host, list.Part).AskWithoutTimeout<Numbers>(host.System, new ShardingEnvelope(list.Name, message)));
 
     /// <summary>Returns further settings of the shards.</summary>
     protected virtual string GroupSettings(Host host) => "";

@@ -5,16 +5,16 @@ using Akka.Smr.Product.Simulation.Workloads.Lists;
 namespace Akka.Smr.Product.Simulation.Workloads.Regions;
 
 /// <summary>Mixes transactions, conditions, consistent reads and single requests on the lists of two regions.</summary>
-internal sealed class TransactionWorkload : RegionWorkload
+internal class TransactionWorkload : RegionWorkload
 {
     private readonly List<Request> _versions = [];
     private readonly Dictionary<int, AggregateEvent> _events = [];
     private readonly List<(Attempt Attempt, ListId List, int Length)> _conflicts = [];
     private long _sequence;
 
-    public TransactionWorkload(IRun run)
-        : base(run, listsPerPart: 3, new Part("orders", IsRegion: true), new Part("wallets", IsRegion: true)) =>
-        Project("orders", stored => _events[((Appended)stored.Event).Value] = stored);
+    public TransactionWorkload(IRun run, string first, string second)
+        : base(run, listsPerPart: 3, new Part(first, IsRegion: true), new Part(second, IsRegion: true)) =>
+        Project(first, stored => _events[((Appended)stored.Event).Value] = stored);
 
     private ClientLinks Links => field ??= new ClientLinks(Clients, TimeSpan.FromSeconds(2.5));
 
@@ -73,6 +73,9 @@ internal sealed class TransactionWorkload : RegionWorkload
 
         IEnumerable<AggregateEvent> EventsOf(int[] values) => values.Select(_events.GetValueOrDefault).OfType<AggregateEvent>();
     }
+
+    /// <summary>Is called when a transaction is done, just before its attempt gets that answer.</summary>
+    protected virtual Task OnCommitted(Attempt attempt) => Task.CompletedTask;
 
     private static Operation OperationOf(string name, List<Request> steps) => new(
         name, steps.ConvertAll(static step => step.Message is Append append ? ClientPool.StepOf(step.List, append) : new Step(step.List)));
@@ -168,6 +171,8 @@ internal sealed class TransactionWorkload : RegionWorkload
                 Run.Fail(Violations.RetryDiffers, $"{operation} got {result}.");
             if (result.IsDone && Random.Chance(0.3))
                 Clients.Watch(ReadBack(Random.Pick(steps).List));
+            if (result.IsDone)
+                Clients.Watch(OnCommitted(attempt));
 
             // A key does not store a conflict, so a retry may have another outcome.
             return way == Deduplication.Key && result.IsConflict ? new Answer(SmrOutcome.Rejected) : AnswerOf(steps, result);

@@ -1,0 +1,44 @@
+using Akka.Smr.Protocol.Serialization;
+
+namespace Akka.Smr.Aggregates.Shards.Stamps;
+
+/// <summary>
+/// A decision's change together with its stamp. It starts with a value that is invalid in an <see cref="AggregateChange"/>, so a version
+/// without stamps stops at it instead of skipping it. See <c>StampedChange</c> in <c>aggregates.proto</c>.
+/// </summary>
+/// <param name="Stamp">The stamp.</param>
+/// <param name="Change">The change of any other kind; empty if the decision only closes the stamp.</param>
+internal sealed record StampedChange(long Stamp, ReadOnlyMemory<byte> Change)
+{
+    private const int HeaderBytes = 32;
+    private const int MarkerField = 12;
+    private const int MarkerValue = 125;
+
+    /// <summary>The staged result of <see cref="Change"/>; null if there is nothing to apply.</summary>
+    public object? Staged { get; set; }
+
+    public static bool IsOne(ReadOnlySpan<byte> change) => change is [MarkerField << 3, MarkerValue, ..];
+
+    public static StampedChange Decode(ReadOnlyMemory<byte> bytes)
+    {
+        var (stamp, change) = (0L, ReadOnlyMemory<byte>.Empty);
+        for (var reader = new ProtoReader(bytes); reader.Next();)
+        {
+            if (reader.Field == 1)
+                stamp = (long)reader.Fixed64();
+            else if (reader.Field == 2)
+                change = reader.Bytes();
+        }
+
+        return new StampedChange(stamp, change);
+    }
+
+    public byte[] Encode()
+    {
+        var writer = new ProtoWriter(HeaderBytes + Change.Length);
+        writer.Int64(MarkerField, MarkerValue);
+        writer.Fixed64(1, Stamp);
+        writer.Bytes(2, Change.Span);
+        return writer.ToArray();
+    }
+}
