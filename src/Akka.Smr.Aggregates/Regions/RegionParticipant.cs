@@ -17,6 +17,9 @@ internal sealed class RegionParticipant(SmrClient coordinator, RegionGroups grou
     // The plan as last read, so that an unchanged plan is not sent again.
     private volatile RegionPlan _plan = new();
 
+    // The site's term in which this node has stopped the region for a switch-over. A recovery that an operator has begun is not released.
+    private long _preparedIn = -1;
+
     public async Task<SiteScope> Describe(CancellationToken cancellationToken)
     {
         var plan = await ReadPlan(cancellationToken).ConfigureAwait(false);
@@ -43,9 +46,21 @@ internal sealed class RegionParticipant(SmrClient coordinator, RegionGroups grou
 
     public async Task Prepare(CancellationToken cancellationToken)
     {
-        if ((await ReadPlan(cancellationToken).ConfigureAwait(false)).IsFounded)
-            await new RecoveryCalls(coordinator, groups, cancellationToken)
-                .Execute<RecoveryState>(0, new BeginRecovery()).ConfigureAwait(false);
+        var plan = await ReadPlan(cancellationToken).ConfigureAwait(false);
+        if (!plan.IsFounded)
+            return;
+        if (!plan.IsRecovering)
+            Volatile.Write(ref _preparedIn, groups.Site.Term);
+        await new RecoveryCalls(coordinator, groups, cancellationToken).Execute<RecoveryState>(0, new BeginRecovery())
+            .ConfigureAwait(false);
+    }
+
+    public async Task Release(CancellationToken cancellationToken)
+    {
+        if (Volatile.Read(ref _preparedIn) != groups.Site.Term)
+            return;
+        await new RegionRecovery(coordinator, groups, null, cancellationToken).Release().ConfigureAwait(false);
+        Volatile.Write(ref _preparedIn, -1);
     }
 
     public Task Adopt(

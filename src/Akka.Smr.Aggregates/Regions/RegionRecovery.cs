@@ -115,6 +115,18 @@ internal sealed class RegionRecovery(
             return;
         progress?.Report($"{Region}: placing the plan on the nodes of this site.");
         await MoveToThisSite(members, options).ConfigureAwait(false);
+        await ReturnToService(options).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns a region to service that was stopped for a switch-over, and has stayed at this site.</summary>
+    public async Task Release()
+    {
+        await _calls.ReadPlan().ConfigureAwait(false);
+        await ReturnToService(new RecoveryOptions { MissingMembersAreStopped = false }).ConfigureAwait(false);
+    }
+
+    private async Task ReturnToService(RecoveryOptions options)
+    {
         if (!_calls.Plan.IsRecovering)
             return;
 

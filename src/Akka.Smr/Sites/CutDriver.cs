@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Runtime;
+using Akka.Smr.Sites.Core;
 
 namespace Akka.Smr.Sites;
 
@@ -69,6 +70,8 @@ internal sealed class CutDriver(IActorContext context, ActorTimers timers, SiteC
         return message is Signal.Tick or SiteReport;
     }
 
+    private bool IsUp(string address) => peers.IsUp(address, Now);
+
     private void Stop()
     {
         (_activeSince, _complete, _requestId, _failure, _isChanging) = (null, null, null, null, true);
@@ -80,7 +83,7 @@ internal sealed class CutDriver(IActorContext context, ActorTimers timers, SiteC
     {
         if (site.View.Role is not (SiteRole.Standby or SiteRole.TakingOver))
             return;
-        var isDriver = Settings.Nodes.FirstOrDefault(node => node.Address == peers.OwnAddress || peers.IsUp(node.Address))?.Address
+        var isDriver = Settings.Nodes.FirstOrDefault(node => node.Address == peers.OwnAddress || IsUp(node.Address))?.Address
             == peers.OwnAddress;
         timers.StartSingleTimer(Signal.Tick, isDriver ? Settings.CutInterval / PollsPerCut : Settings.HeartbeatInterval);
         if (!isDriver)
@@ -115,13 +118,13 @@ internal sealed class CutDriver(IActorContext context, ActorTimers timers, SiteC
         if (_requestId is not null || waited < interval || waited < Settings.CutInterval)
             return;
 
-        for (var tries = 0; tries < Settings.OtherNodes.Count && !peers.IsUp(Settings.OtherNodes[_primaryNode].Address); tries++)
+        for (var tries = 0; tries < Settings.OtherNodes.Count && !IsUp(Settings.OtherNodes[_primaryNode].Address); tries++)
             _primaryNode = (_primaryNode + 1) % Settings.OtherNodes.Count;
         (_requestId, _requestedAt) = (_lastId = Math.Max(_lastId + 1, Now.Ticks), Now);
         _completeAtRequest = _complete;
         var hasSettled = Now - _activeSince >= StartTimeouts * Settings.Timeout;
-        var request = SiteCalls.CutRequest(site.View.Record, _complete, hasSettled ? Replicas : null) with { Id = _lastId };
-        SitePeers.At(context.System, Settings.OtherNodes[_primaryNode].Address).Tell(request, context.Self);
+        var request = CutRules.Request(site.View.Record, _complete, hasSettled ? Replicas : null) with { Id = _lastId };
+        SiteActor.At(context.System, Settings.OtherNodes[_primaryNode].Address).Tell(request, context.Self);
     }
 
     private void OnFailed(string failure) =>
@@ -167,15 +170,15 @@ internal sealed class CutDriver(IActorContext context, ActorTimers timers, SiteC
             NextCut = CutRules.Next([.. _pending.Select(static pending => pending.Cut)]),
             IsFromDriver = true,
         };
-        foreach (var node in Settings.Nodes.Where(node => node.Address == peers.OwnAddress || peers.IsUp(node.Address)))
-            SitePeers.At(context.System, node.Address).Tell(request, context.Self);
+        foreach (var node in Settings.Nodes.Where(node => node.Address == peers.OwnAddress || IsUp(node.Address)))
+            SiteActor.At(context.System, node.Address).Tell(request, context.Self);
     }
 
     private void OnPolled(SiteReport report)
     {
         _reports[report.Address] = (report, Now);
         _complete = SiteCut.Union(_complete, report.State.Cut);
-        if (_pending.Count == 0 || Settings.Nodes.Any(node => peers.IsUp(node.Address) && !_reports.ContainsKey(node.Address)))
+        if (_pending.Count == 0 || Settings.Nodes.Any(node => IsUp(node.Address) && !_reports.ContainsKey(node.Address)))
             return;
         var replicas = Replicas.ToLookup(static replica => replica.Name);
         var cuts = _pending.ConvertAll(pending => SiteCut.Union(_complete, pending.Cut)!);

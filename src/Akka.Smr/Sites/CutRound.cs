@@ -8,15 +8,19 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Sites;
 
 /// <summary>
-/// Takes the leaders of the primary through one <see cref="CutSequence"/> at a time. It is an actor of its own, so that the pause never
-/// waits for a disk or the thread pool.
+/// Takes the leaders of the primary through one <see cref="CutSequence"/> at a time, in the order of the requests. So the standby's
+/// periodic cuts cannot starve an operator's call. It is an actor of its own, so that the pause never waits for a disk or the thread pool.
 /// </summary>
 internal sealed class CutRound(SiteSettings settings) : TimerActor
 {
+    // The standby has one request in flight, and so has each call.
+    private const int MaxQueued = 4;
+
     private static readonly TimeSpan SearchInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly RandomSource _random = RandomSource.For(Context.System, "cuts");
     private readonly SortedDictionary<string, Group> _groups = new(StringComparer.Ordinal);
+    private readonly Queue<Start> _queue = new();
     private RequestCompletion? _caller;
     private long _id;
     private CutSequence _cut = null!;
@@ -35,6 +39,9 @@ internal sealed class CutRound(SiteSettings settings) : TimerActor
     {
         switch (message)
         {
+            case Start start when _caller is not null && _queue.Count < MaxQueued:
+                _queue.Enqueue(start);
+                break;
             case Start start when _caller is not null:
                 start.Caller.Answer(
                     Results.Rejected(SmrRejection.Overloaded, ReleasedTexts.CutInProgress) with { Code = ReasonCode.CutInProgress });
@@ -147,6 +154,8 @@ internal sealed class CutRound(SiteSettings settings) : TimerActor
         var caller = _caller!;
         _caller = null;
         caller.Answer(result);
+        if (_queue.TryDequeue(out var next))
+            OnStart(next);
     }
 
     /// <summary>Asks for a cut of these groups. The result is a <see cref="SiteCut"/> without term and number.</summary>

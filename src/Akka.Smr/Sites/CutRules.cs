@@ -6,6 +6,22 @@ namespace Akka.Smr.Sites;
 internal static class CutRules
 {
     /// <summary>
+    /// Creates the request for a cut. It names the groups that the standby runs and has in its last cut, in case all their nodes at the
+    /// primary are down. A group leaves the cut only when neither site runs it.
+    /// </summary>
+    /// <param name="record">The standby's record.</param>
+    /// <param name="last">Its last cut.</param>
+    /// <param name="replicas">Its replicas; null while some may not have started.</param>
+    public static SiteRequest Request(SiteRecord record, SiteCut? last, IEnumerable<ReplicaProgress>? replicas)
+    {
+        var running = replicas?.Select(static replica => replica.Owner).ToHashSet();
+        var (groups, regions) = GroupOwners.Of(
+            (last?.Groups ?? []).Where(position => running?.Contains(position.Owner) != false)
+                .Select(static one => (one.Name, one.Owner)));
+        return new SiteRequest(1, SiteStep.TakeCut, record) { Groups = groups, Regions = regions };
+    }
+
+    /// <summary>
     /// Returns true if enough replicas have a position for the site to rely on it: half of the group's replicas, so that it survives the
     /// loss of a minority. Replicas that are down, or that keep the previous cut instead, are not waited for.
     /// </summary>

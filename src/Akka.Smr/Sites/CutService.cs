@@ -1,7 +1,9 @@
 using Akka.Actor;
+using Akka.Event;
 using Akka.Smr.Clients;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Runtime;
+using Akka.Smr.Sites.Core;
 
 namespace Akka.Smr.Sites;
 
@@ -18,13 +20,6 @@ internal sealed class CutService(IActorContext context, SiteContext site, SitePe
     private readonly IActorRef _rounds = context.ActorOnSameDispatcher(CutRound.Props(site.Settings));
     private readonly CancellationTokenSource _stopped = new();
 
-    /// <summary>Splits groups into the names of those outside regions, and the names of their regions.</summary>
-    public static (string[] Groups, string[] Regions) OwnersOf(IEnumerable<(string Name, string Owner)> groups)
-    {
-        var owners = groups.ToLookup(static group => group.Name == group.Owner, static group => group.Owner);
-        return ([.. owners[true].Order(StringComparer.Ordinal)], [.. owners[false].Distinct().Order(StringComparer.Ordinal)]);
-    }
-
     public void Dispose()
     {
         _stopped.Cancel();
@@ -34,7 +29,7 @@ internal sealed class CutService(IActorContext context, SiteContext site, SitePe
     /// <summary>Executes a step, and sends the report. It reads the site actor's state only before its first wait.</summary>
     public async Task Serve(SiteRequest request, SiteReport report, IActorRef requester)
     {
-        var own = OwnersOf(site.Replicas.Values.Select(static replica => (replica.Name, replica.Owner)));
+        var own = GroupOwners.Of(site.Replicas.Values);
         var groups = Covered(own.Groups.Concat(request.Groups).Concat(peers.OfOwnSite.SelectMany(static hello => hello.Groups)));
         var regions = Covered(own.Regions.Concat(request.Regions).Concat(peers.OfOwnSite.SelectMany(static hello => hello.Regions)));
         var (record, cancellationToken) = (report.State.Record, _stopped.Token);
@@ -64,6 +59,28 @@ internal sealed class CutService(IActorContext context, SiteContext site, SitePe
         }
 
         requester.Tell(report, _self);
+    }
+
+    /// <summary>Returns the regions to service that this node has prepared, and tells the site actor the result.</summary>
+    public async Task ReleaseRegions()
+    {
+        var (hasSucceeded, cancellationToken) = (true, _stopped.Token);
+        foreach (var (region, participant) in site.Participants.OrderBy(static one => one.Key, StringComparer.Ordinal).ToList())
+        {
+            try
+            {
+                await participant.Release(cancellationToken).ConfigureAwait(false);
+            }
+            catch (Exception failure)
+            {
+                hasSucceeded = false;
+                _system.Log.Warning(
+                    "The region {0} was prepared for a switch-over that has not begun, and makes no moves or backups. Its release is "
+                    + "retried. {1}", region, failure.Message);
+            }
+        }
+
+        _self.Tell(new SiteInput.RegionsReleased(hasSucceeded), ActorRefs.NoSender);
     }
 
     private static StepFailedException Failed(string why, ReasonCode code = ReasonCode.None) =>

@@ -97,11 +97,17 @@ internal sealed class PromotionRules
 
     private bool HasCut => _wanted.Cut is not null && _lacking.Count == 0;
 
-    /// <summary>The groups that delay the promotion, because replicas that are reading their storage may complete the cut.</summary>
-    private List<string> AwaitedGroups => IsConsistent
-        ? []
-        : [.. _picture.Replicas.Where(static group => group.Any(static one => one.Replica is { IsLoading: true, Problem: null }))
-            .Select(static group => group.Key)];
+    /// <summary>
+    /// The groups that delay the promotion, because replicas are reading their storage. Those may complete the cut, or have a group that is
+    /// newer than it.
+    /// </summary>
+    private List<string> AwaitedGroups =>
+    [
+        .. from replicas in _picture.Replicas
+           where replicas.Any(static one => one.Replica is { IsLoading: true, Problem: null })
+           where !IsConsistent || (replicas.Key == replicas.First().Replica.Owner && !FullReplicas(replicas.Key).Any(HasData))
+           select replicas.Key,
+    ];
 
     private List<string> Newer => [.. Groups.Select(static group => group.Name).Where(group => _wanted.Cut?.Find(group) is null)];
 
@@ -136,6 +142,12 @@ internal sealed class PromotionRules
 
     private IEnumerable<ReplicaProgress> FullReplicas(string group) => _picture.ReplicasOf(group).Where(static one => !one.IsWitness);
 
+    /// <summary>Returns true if a replica is reading a group's storage, or if none has started although a node has the data.</summary>
+    private bool IsUnread(string group) => _picture.Replicas.Contains(group)
+        ? _picture.ReplicasOf(group).Any(static replica => replica.IsLoading)
+        : _wanted.Cut?.Find(group) is { } position
+            && _picture.Own.Any(node => node.State.Inventory?.Held.Contains(SiteInventory.EntryOf(group, position.Owner)) == true);
+
     private PromotedGroup Describe(string group)
     {
         var position = Decision.Cut?.Find(group);
@@ -166,6 +178,13 @@ internal sealed class PromotionRules
             yield return $"{Inconsistency} They would keep their whole logs, and may have commands whose causes in other groups are lost.";
         var empty = _picture.Replicas.Where(static group => group.Key == group.First().Replica.Owner).Select(static group => group.Key)
             .Union(_lacking.Select(static position => position.Name)).Except(promoted).Except(AwaitedGroups).ToList();
+        if (empty.FindAll(IsUnread) is [_, ..] unread)
+        {
+            yield return $"The replicas of {SitePicture.List(unread)} have not started, or have not read their storage yet. Wait for them, "
+                + "because a promotion would leave these groups out.";
+        }
+
+        empty.RemoveAll(IsUnread);
         if (empty.Count > 0)
             yield return $"This site has no data of {SitePicture.List(empty)}. Whatever the primary had in them is lost.";
         if (promoted.FindAll(group =>

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Sites;
+using Akka.Smr.Sites.Core;
 
 namespace Akka.Smr;
 
@@ -12,6 +13,7 @@ public sealed class SiteClient
 {
     private readonly SiteContext _context;
     private readonly Func<IProgress<string>?, CancellationToken, SiteCalls>? _calls;
+    private long _lastCall;
 
     internal SiteClient(ActorSystem system, Func<IProgress<string>?, CancellationToken, SiteCalls>? calls) =>
         (_context, _calls) = (SiteContext.Of(system), calls);
@@ -28,12 +30,12 @@ public sealed class SiteClient
     /// <param name="cancellationToken">Cancels the wait with an <see cref="OperationCanceledException"/>.</param>
     /// <exception cref="SmrRejectedException">No site is configured, or this node does not know its role yet.</exception>
     public async Task<SiteStatus> Status(CancellationToken cancellationToken = default) =>
-        (await Calls(null, cancellationToken).InspectAfresh().ConfigureAwait(false)).ToStatus();
+        await Calls(null, cancellationToken).Status().ConfigureAwait(false);
 
     /// <summary>Describes what <see cref="Promote"/> would keep and may lose. It changes nothing.</summary>
     /// <inheritdoc cref="Status" />
     public Task<PromotionPlan> InspectPromotion(CancellationToken cancellationToken = default) =>
-        new Promotion(Calls(null, cancellationToken)).Inspect();
+        Run<PromotionPlan>(new SiteCommand.InspectPromotion(), null, cancellationToken);
 
     /// <summary>
     /// Makes this site the primary after the other site was lost. <b>Commands after the standby's last consistent cut are lost.</b> The
@@ -51,13 +53,13 @@ public sealed class SiteClient
         PromotionOptions options, IProgress<string>? progress = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(options);
-        return new Promotion(Calls(progress, cancellationToken)).Run(options);
+        return Run<PromotionReport>(new SiteCommand.Promote(options), progress, cancellationToken);
     }
 
     /// <summary>Resumes the timers and effects of all groups and regions after a promotion.</summary>
     /// <param name="cancellationToken">Cancels the wait with an <see cref="OperationCanceledException"/>.</param>
     /// <exception cref="SmrRejectedException">This site is not the primary, or a group has not answered.</exception>
-    public Task Resume(CancellationToken cancellationToken = default) => new Takeover(Calls(null, cancellationToken)).Resume();
+    public Task Resume(CancellationToken cancellationToken = default) => Calls(null, cancellationToken).Resume();
 
     /// <summary>
     /// Makes this standby the primary, and the primary the standby. Both sites must be running. Nothing is lost. Neither site takes
@@ -67,7 +69,7 @@ public sealed class SiteClient
     /// <param name="cancellationToken">Stops the call with an <see cref="OperationCanceledException"/>. It undoes nothing.</param>
     /// <exception cref="SmrRejectedException">The switch-over is not possible now.</exception>
     public Task SwitchOver(IProgress<string>? progress = null, CancellationToken cancellationToken = default) =>
-        new SwitchOver(Calls(progress, cancellationToken)).Run();
+        Run<object?>(new SiteCommand.SwitchOver(), progress, cancellationToken);
 
     /// <summary>
     /// Makes this site follow the primary again: after the other site was promoted, or after a recovery at the primary has lost commands
@@ -75,9 +77,14 @@ public sealed class SiteClient
     /// </summary>
     /// <param name="discardLostCommands">The operator's confirmation. It must be true.</param>
     /// <param name="cancellationToken">Cancels the wait with an <see cref="OperationCanceledException"/>.</param>
-    /// <exception cref="SmrRejectedException">The confirmation is missing, or the primary does not answer.</exception>
+    /// <exception cref="SmrRejectedException">
+    /// The confirmation is missing, the primary does not answer, or a node could follow it only after a wipe.
+    /// </exception>
     public Task Rejoin(bool discardLostCommands, CancellationToken cancellationToken = default) =>
-        new Rejoin(Calls(null, cancellationToken)).Run(discardLostCommands);
+        Run<object?>(new SiteCommand.Rejoin(discardLostCommands), null, cancellationToken);
+
+    private Task<T> Run<T>(SiteCommand command, IProgress<string>? progress, CancellationToken cancellationToken) =>
+        new CallRunner(Calls(progress, cancellationToken), Interlocked.Increment(ref _lastCall)).Run<T>(command);
 
     private SiteCalls Calls(IProgress<string>? progress, CancellationToken cancellationToken) =>
         _calls?.Invoke(progress, cancellationToken) ?? throw new SmrRejectedException(

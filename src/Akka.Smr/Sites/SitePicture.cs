@@ -39,6 +39,9 @@ internal sealed class SitePicture
     /// <summary>This site's replicas, by group name.</summary>
     public ILookup<string, (SiteReport Node, ReplicaProgress Replica)> Replicas { get; }
 
+    /// <summary>The groups of which this site has replicas.</summary>
+    public IEnumerable<(string Name, string Owner)> Groups => Replicas.Select(static group => (group.Key, group.First().Replica.Owner));
+
     /// <summary>The union of the cuts that this site's nodes have stored. None of their replicas was told to apply more.</summary>
     public SiteCut? Cut => CutOf(Own);
 

@@ -5,7 +5,7 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Sites;
 
-/// <summary>To the site actor: repeat a request to several nodes until each has answered, for at most <c>site.timeout</c>.</summary>
+/// <summary>To the site actor: repeat a request to several nodes until each has answered, or the time is up.</summary>
 /// <param name="Message">The request.</param>
 /// <param name="Addresses">The nodes to ask.</param>
 /// <param name="Caller">Receives the reports, in the order of the addresses.</param>
@@ -17,7 +17,7 @@ internal sealed record SiteSurveyRequest(SiteRequest Message, IReadOnlyList<stri
 
 /// <summary>Executes one <see cref="SiteSurveyRequest"/>.</summary>
 internal sealed class SiteSurvey(SiteSurveyRequest request, SiteSettings settings)
-    : Survey<string>(request.Caller, RetryInterval(request, settings), settings.Timeout, request.Delay)
+    : Survey<string>(request.Caller, RetryInterval(request, settings), TimeoutOf(request, settings), request.Delay)
 {
     private readonly Dictionary<string, (SiteReport Report, TimeSpan At)> _reports = new(StringComparer.Ordinal);
 
@@ -28,7 +28,7 @@ internal sealed class SiteSurvey(SiteSurveyRequest request, SiteSettings setting
     public static Props Props(SiteSurveyRequest request, SiteSettings settings) =>
         Actor.Props.Create(() => new SiteSurvey(request, settings));
 
-    protected override void Ask(string node) => SitePeers.At(Context.System, node).Tell(request.Message, Self);
+    protected override void Ask(string node) => SiteActor.At(Context.System, node).Tell(request.Message, Self);
 
     protected override void OnReply(object message)
     {
@@ -38,9 +38,13 @@ internal sealed class SiteSurvey(SiteSurveyRequest request, SiteSettings setting
 
     protected override object Conclude() => request.Addresses.Where(_reports.ContainsKey).Select(Aged).ToList();
 
-    /// <summary>A request for a cut is sent once, because a node that is still taking the cut would refuse the copy.</summary>
+    /// <summary>A cut may have to wait for one that is in progress.</summary>
+    private static TimeSpan TimeoutOf(SiteSurveyRequest request, SiteSettings settings) =>
+        request.Message.Step == SiteStep.TakeCut ? 2 * settings.Timeout : settings.Timeout;
+
+    /// <summary>A request for a cut is sent once, because each copy would pause the primary again.</summary>
     private static TimeSpan RetryInterval(SiteSurveyRequest request, SiteSettings settings) =>
-        request.Message.Step == SiteStep.TakeCut ? 2 * settings.Timeout : settings.Timeout / 3;
+        request.Message.Step == SiteStep.TakeCut ? 3 * settings.Timeout : settings.Timeout / 3;
 
     /// <summary>Adds the time for which the survey has waited for other nodes to the lags in a node's report.</summary>
     private SiteReport Aged(string address)

@@ -69,6 +69,27 @@ public sealed class StandbyRegionTests
         sites.AssertEachSliceIsServedOnce(West);
     });
 
+    [Fact]
+    public void Region_returns_to_service_after_a_switch_over_that_is_cancelled_before_it_begins() => SimulatedWorld.Run(2, world =>
+    {
+        var sites = new TwoSites(world, size: 1).StartAll();
+        BookAll(sites, "e1", 1);
+        using var cancellation = new CancellationTokenSource();
+        _ = sites.On("w1").Site.SwitchOver(sites, cancellation.Token);
+        world.RunUntil(() => sites.Steps.Exists(static step => step.Contains("stopping the commands", StringComparison.Ordinal)), Long);
+
+        cancellation.Cancel();
+
+        Assert.True(sites.PlanOf(East, Orders).IsRecovering);
+        sites.Until("the region is released", () => "", () => !sites.PlanOf(East, Orders).IsRecovering);
+        using var backup = new MemoryStream();
+        world.RunUntil(sites.On("e1").Region(Orders).Backup(backup), Long);
+        sites.AssertEachSliceIsServedOnce(East);
+        sites.SwitchOverTo(West);
+        BookAll(sites, "w1", 2);
+        AssertLocalReads(sites, West, [1, 2]);
+    });
+
     /// <summary>The caller's node crashes at each step of the region that it reports for the first time.</summary>
     [Theory]
     [InlineData(true)]

@@ -36,6 +36,23 @@ public sealed class OverlappingCallTests
         sites.AwaitNotes([.. East, .. West], [1, 2, 3]);
     });
 
+    /// <summary>The second call reserves its term after the first has, and before the first step of the first has arrived.</summary>
+    [Fact]
+    public void One_of_two_opposed_switch_overs_succeeds() => Run(1, sites =>
+    {
+        InterruptSwitchOvers(sites, "w1");
+        sites.Link.Delay(Latency.Of(TimeSpan.FromMilliseconds(100)));
+        var first = sites.Site("w1").SwitchOver();
+        sites.World.RunFor(TimeSpan.FromMilliseconds(250));
+
+        var second = sites.Site("e1").SwitchOver();
+
+        sites.World.RunUntil(() => first.IsCompleted && second.IsCompleted, Long);
+        Assert.True(first.IsCompletedSuccessfully || second.IsCompletedSuccessfully, $"{first.Exception} {second.Exception}");
+        sites.Write(second.IsCompletedSuccessfully ? "e1" : "w1", 2, 1);
+        sites.AwaitNotes([.. East, .. West], [1, 2]);
+    });
+
     [Fact]
     public void Interrupted_reversal_can_be_repeated() => Run(1, sites =>
     {

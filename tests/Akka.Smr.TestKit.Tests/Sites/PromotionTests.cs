@@ -47,6 +47,27 @@ public sealed class PromotionTests
     });
 
     [Fact]
+    public void Plan_does_not_report_a_group_as_lost_whose_replicas_have_not_started() => Run(
+        1,
+        sites =>
+        {
+            sites.Write("e1", 1, 1, group: Copies);
+            sites.AwaitNotes(West, [1], Copies);
+            sites.World.RunFor(TimeSpan.FromSeconds(1));
+            sites.Crash([.. East, .. West]);
+            sites.Groups = [Notes];
+            sites.Start(West);
+            sites.AwaitRole(West, SiteRole.Standby);
+
+            var plan = sites.Until(() => sites.Site("w1").InspectPromotion(), static later => later.Obstacle is null);
+
+            Assert.False(plan.HasConsistentCut);
+            Assert.DoesNotContain(plan.Warnings, static warning => warning.Contains("no data", StringComparison.Ordinal));
+            Assert.Contains(plan.Warnings, static warning => warning.Contains("copies have not started", StringComparison.Ordinal));
+        },
+        groups: [Notes, Copies]);
+
+    [Fact]
     public void Promotion_without_the_confirmation_or_without_a_majority_changes_nothing() => Run(2, sites =>
     {
         sites.Write("e1", 1, 1);
@@ -190,7 +211,7 @@ public sealed class PromotionTests
             Assert.Equal([1, 2], sites.Read("w1"));
             Assert.Equal([1, 2], sites.Read("w1", group: Copies));
         },
-        "akka.smr { site.retain-for = 0 s, group.raft { snapshot-after-entries = 20, trailing-entries = 5 } }",
+        "akka.smr { site { retain-for = 0 s, cut-interval = 30 s }\n group.raft { snapshot-after-entries = 20, trailing-entries = 5 } }",
         Notes,
         Copies);
 

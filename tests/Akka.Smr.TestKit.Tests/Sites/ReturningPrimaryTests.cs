@@ -30,7 +30,7 @@ public sealed class ReturningPrimaryTests
         sites.World.RunFor(TimeSpan.FromSeconds(1));
         if (sendsRequest)
         {
-            SitePeers.At(sites.World[stale].System, SimulatedGroup.AddressOf("e1"))
+            SiteActor.At(sites.World[stale].System, SimulatedGroup.AddressOf("e1"))
                 .Tell(new SiteRequest(1, SiteStep.Update, SiteRecord.Initial("east")), ActorRefs.NoSender);
         }
 

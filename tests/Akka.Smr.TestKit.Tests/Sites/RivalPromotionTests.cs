@@ -36,6 +36,24 @@ public sealed class RivalPromotionTests
         Assert.Equal([1, 3, 4], sites.Read("e1"));
     });
 
+    [Fact]
+    public void Site_of_the_earlier_promotion_rejoins_only_after_a_wipe() => Run(1, sites =>
+    {
+        PromoteBoth(sites, ClockFault.None);
+        sites.Start(West);
+        sites.AwaitRole(West, SiteRole.Halted);
+        sites.Until(() => sites["w1"].Status(), static status => status.FaultKind == ReplicaFault.Superseded);
+
+        var refusal = sites.Rejection(sites.Site("w1").Rejoin(discardLostCommands: true));
+
+        Assert.StartsWith("west would not follow east. On w1, w2, w3, the data of notes", refusal, StringComparison.Ordinal);
+        sites.Wipe(West);
+        sites.Start(West);
+        sites.AwaitRole(West, SiteRole.Halted);
+        sites.Await(sites.Site("w1").Rejoin(discardLostCommands: true));
+        sites.AwaitNotes(West, [1, 3]);
+    });
+
     [Theory]
     [InlineData(ClockFault.AheadInSwitchOver, true)]
     [InlineData(ClockFault.AheadInFirstPromotion, true)]

@@ -85,6 +85,19 @@ public sealed class RolledBackPrimaryTests
         Assert.Equal([1, 2, 3], sites.Read("w2"));
     });
 
+    [Fact]
+    public void Rejoin_is_refused_and_names_the_nodes_that_have_the_lost_commands() => Run(3, sites =>
+    {
+        ForkWithoutW1(sites, reusesTerm: false);
+        sites.Start("w2", "w3");
+        sites.AwaitStatus("w2", static status => status.Problems.Count(
+            static problem => problem.Contains("The primary has another entry", StringComparison.Ordinal)) == 2);
+
+        var refusal = sites.Rejection(sites.Site("w2").Rejoin(discardLostCommands: true));
+
+        Assert.Contains("stop w2, w3, wipe their storage", refusal, StringComparison.Ordinal);
+    });
+
     /// <summary>Leaves the standby down. w2 and w3 have the lost numbers 2 and 3, and w1 only what both histories share.</summary>
     private static void ForkWithoutW1(SiteWorld sites, bool reusesTerm)
     {

@@ -43,11 +43,23 @@ public sealed class SwitchOverTests
         // A cut of a group that does not exist keeps a node busy until its deadline.
         foreach (var system in East.Select(node => (ExtendedActorSystem)sites.World[node].System))
         {
-            SitePeers.At(system, system.Provider.DefaultAddress.ToString())
-                .Tell(SiteCalls.CutRequest(SiteContext.Of(system).View.Record, null, []) with { Groups = ["absent"] });
+            SiteActor.At(system, system.Provider.DefaultAddress.ToString())
+                .Tell(CutRules.Request(SiteContext.Of(system).View.Record, null, []) with { Groups = ["absent"] });
         }
 
         sites.Await(switchOver);
+        Assert.Equal([1], sites.Read("w1"));
+    });
+
+    [Fact]
+    public void Switch_over_gets_its_turn_among_cuts_that_never_pause() => Run(1, sites =>
+    {
+        sites.Write("e1", 1, 1);
+        sites.AwaitCaughtUp("w1");
+        Array.ForEach(East, node => sites.World[node].System.ActorOf(Props.Create<EndlessCuts>()));
+
+        sites.Await(sites.Site("w1").SwitchOver());
+
         Assert.Equal([1], sites.Read("w1"));
     });
 
@@ -159,4 +171,17 @@ public sealed class SwitchOverTests
         "",
         Notes,
         Copies);
+
+    /// <summary>Keeps its node busy with slow cuts, for as long as its site may take any.</summary>
+    private sealed class EndlessCuts : UntypedActor
+    {
+        protected override void PreStart() => OnReceive(this);
+
+        protected override void OnReceive(object message)
+        {
+            if (SiteContext.Of(Context.System).View is { Role: SiteRole.Primary or SiteRole.HandingOver, Record: var record }
+                && message is not SiteReport { ProblemCode: ReasonCode.CutInProgress })
+                Context.ActorSelection("/system/smr-site").Tell(CutRules.Request(record, null, []) with { Groups = ["absent"] });
+        }
+    }
 }

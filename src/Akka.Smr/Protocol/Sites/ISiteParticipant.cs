@@ -13,9 +13,13 @@ internal interface ISiteParticipant
     Task<SiteScope> Describe(CancellationToken cancellationToken);
 
     /// <summary>
-    /// At the primary, before a switch-over: stops all changes of the groups and their members until <see cref="Adopt"/>.
+    /// At the primary, before a switch-over: stops all changes of the groups and their members until <see cref="Adopt"/> or
+    /// <see cref="Release"/>.
     /// </summary>
     Task Prepare(CancellationToken cancellationToken);
+
+    /// <summary>At the primary: undoes this node's <see cref="Prepare"/>, because the switch-over has not begun.</summary>
+    Task Release(CancellationToken cancellationToken);
 
     /// <summary>At a site that has just become the primary: returns the component to service on that site's nodes.</summary>
     /// <param name="members">The members that each of its groups now has, by group name.</param>

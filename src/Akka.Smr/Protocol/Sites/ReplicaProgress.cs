@@ -65,6 +65,10 @@ internal sealed record ReplicaProgress(string Name, string Owner)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasFailed { get; init; }
 
+    /// <summary>True if it has stopped following, because the primary has other entries in the same group.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasOtherHistory { get; init; }
+
     public long MissingEvents { get; init; }
 
     /// <summary>True while <see cref="MissingEvents"/> may be too low, after a restart or a snapshot from the primary.</summary>

@@ -100,6 +100,15 @@ internal sealed record SiteRecord(long Term, string Primary, SiteChange Change)
     /// <summary>Returns true if a site was promoted and has no standby yet. No site can replace it, so it needs no lease.</summary>
     public bool ServesWithoutLease(string site) => site == Primary && HasNoStandby && !IsContested;
 
+    /// <summary>Returns true if a leader with this record moves its group for the call with a term.</summary>
+    public bool AllowsMove(long term) => !IsComplete && Term == term;
+
+    /// <summary>
+    /// Returns true if a replica with this record may tell the call with a term that its group need not move. With an earlier record, it
+    /// could still move the group away for an earlier call.
+    /// </summary>
+    public bool AnswersMove(long term) => Term >= term;
+
     /// <summary>Returns the members that version 1.1.0 has. The third site's replicas must store the same in every version.</summary>
     public SiteRecord ForThirdSite() => this with { HaltedEpoch = null, KnownTerm = null, RivalTerm = 0, HasClockFault = false };
 

@@ -146,14 +146,17 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
             return;
         }
 
+        if (request.Step == RecoveryStep.Move && !Host.Site.Record.AnswersMove((long)request.Round))
+            return;
+
         if (request is { Step: RecoveryStep.Fence, Round: not 0 })
             Require(new StorageChange(StorageChangeKind.Fence, request.Successor, request.Round), isStopped);
         else if (request.Step == RecoveryStep.Supersede)
             OnGroupSeen(request.Successor, isStopped);
         else if (request.Step == RecoveryStep.Found)
             replica.Dormant?.Found(request);
-        else if (request is { Step: RecoveryStep.Move, Configuration: { } target } && Host.Site.Record is { IsComplete: false } moving
-            && moving.Term == (long)request.Round && !HasOutdatedNode(target))
+        else if (request is { Step: RecoveryStep.Move, Configuration: { } target } && Host.Site.Record.AllowsMove((long)request.Round)
+            && !HasOutdatedNode(target))
             replica.Incarnation?.MoveTo(target);
 
         if (request.Repairing is { } repairing && replica.Incarnation is { } running && running.Core.Group == request.Successor)

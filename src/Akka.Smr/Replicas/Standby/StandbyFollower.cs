@@ -35,6 +35,7 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
     private bool _isHolding;
     private bool _isCutOff;
     private string? _conflict;
+    private bool _hasOtherHistory;
     private EntryId _released;
 
     // The request in flight, and the last time at which its source was heard from.
@@ -131,6 +132,7 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
             IsCountingEvents = _isFetching && isCounting(),
             IsLoading = state is null,
             IsHolding = _isHolding,
+            HasOtherHistory = _conflict is not null && _hasOtherHistory,
             Unlisted = VotersWithoutLease.In(Core.Configuration, _host),
             Problem = _conflict ?? _host.Health.Detail ?? (_isCutOff ? "No member at the primary has answered it." : null),
         };
@@ -308,12 +310,13 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
     private void OnOtherHistory() => OnConflict(
         $"The primary has another entry at index {LogIndex.Max(Core.CopiedIndex, CutEntry.Id.Index)} or before than it had committed "
         + "there, so its storage has gone back to an earlier state. Promote this site to keep the lost commands, or wipe all its nodes at "
-        + "once.");
+        + "once.",
+        isOtherHistory: true);
 
-    private void OnConflict(string conflict)
+    private void OnConflict(string conflict, bool isOtherHistory = false)
     {
         if (_conflict is null)
             _host.Announce(LogLevel.ErrorLevel, $"the standby {_host.Settings.NodeName} has stopped following.", conflict);
-        _conflict = conflict;
+        (_conflict, _hasOtherHistory) = (conflict, isOtherHistory);
     }
 }

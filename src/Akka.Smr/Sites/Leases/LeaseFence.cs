@@ -1,14 +1,14 @@
-using Akka.Smr.Clients;
 using Akka.Smr.Protocol.Sites;
-using Akka.Smr.Runtime;
+using Akka.Smr.Sites.Core;
 
 namespace Akka.Smr.Sites.Leases;
 
 /// <summary>
 /// A promotion's use of the lease. Once a majority of this site's nodes has stored the promotion, they grant the old primary no lease. Once
 /// the third site has it, neither does the third site. Every earlier lease was requested before then, so it ends within the duration.
+/// The rules are pure functions.
 /// </summary>
-internal sealed class LeaseFence(SiteCalls calls, SiteLease lease)
+internal sealed class LeaseFence
 {
     private const string Unusable = "The lease cannot replace the confirmation.";
     private const string Retired = "The primary has told the third site that it has left the terms which this site has stored.";
@@ -18,7 +18,25 @@ internal sealed class LeaseFence(SiteCalls calls, SiteLease lease)
         "The third site no longer has this promotion, so the other site may still hold the lease. It has lost data, or has a later change. "
         + "Check the status of the sites, and call again.";
 
-    private readonly SiteSettings _settings = calls.Settings;
+    private readonly SiteSettings _settings;
+    private readonly SiteRecord _record;
+    private readonly bool _isExpected;
+    private readonly string? _obstacle;
+
+    /// <summary>Judges the terms by the reports of the nodes.</summary>
+    /// <param name="settings">The settings of the sites.</param>
+    /// <param name="picture">The reports.</param>
+    /// <param name="connected">The terms whose third site this node uses; null if it uses none.</param>
+    public LeaseFence(SiteSettings settings, SitePicture picture, SiteTerms? connected)
+    {
+        (_settings, _record, _isExpected) = (settings, picture.Record, picture.Lease.IsLeaseExpected);
+        _obstacle = picture.Lease.Obstacle(settings.Name, settings.OtherName)
+            ?? (connected?.Version == picture.Lease.Agreement.CurrentVersion ? null : NotConnected);
+        Terms = _obstacle is null ? connected : null;
+    }
+
+    /// <summary>The terms that the other site is known to obey; null if there are no such terms.</summary>
+    public SiteTerms? Terms { get; }
 
     private string NotLeased =>
         $"The third site does not show that {_settings.OtherName} serves under the lease. That site was promoted and has had no "
@@ -45,78 +63,51 @@ internal sealed class LeaseFence(SiteCalls calls, SiteLease lease)
     public static string Consequence(string problem) =>
         $"{problem} Until then the primary's lease depends on the standby, and a promotion needs the operator's confirmation.";
 
-    /// <summary>Returns the time that a promotion would wait, or the reason why it needs the confirmation. It changes nothing.</summary>
-    public async Task<(TimeSpan? Wait, string? Obstacle)> Inspect(SitePicture picture)
+    /// <summary>Returns true if a node may grant a request. A node that has stored a promotion grants the old primary nothing.</summary>
+    public static bool MayGrant(SiteView view, LeaseRequest request) =>
+        view.Role != SiteRole.Starting && view.Record.Term <= request.Term && view.Record.MayServe(request.Site);
+
+    /// <summary>Throws unless the third site still has a claim. One that was started from old volumes has renewed the old lease.</summary>
+    public static void RequireClaim(LeaseAnswer answer, Guid claim)
     {
-        if (!picture.Lease.IsLeaseExpected)
+        if (answer.State?.Claim != claim)
+            throw SiteErrors.Unavailable(answer.State is null ? $"{answer.Problem} Then call again." : ClaimLost);
+    }
+
+    /// <summary>Returns the time that a promotion would wait, or the reason why it needs the confirmation.</summary>
+    /// <param name="answer">The answer to a read of the third site; null if there are no <see cref="Terms"/>.</param>
+    public (TimeSpan? Wait, string? Obstacle) Judge(LeaseAnswer? answer)
+    {
+        if (!_isExpected)
             return default;
-        if (Reliable(picture, out var obstacle) is not { Terms: var terms } third)
-            return (null, $"{Unusable} {obstacle}");
-        var (own, result) = (picture.Record, await Read(third).ConfigureAwait(false));
-        if (result.Value is not { } state)
-            return (null, $"{Unusable} {Unreachable(terms, result)}");
-        if ((Conflict(_settings, terms.Group, own, state) ?? (state.RetiredVersion >= terms.Version ? Retired : null)) is { } conflict)
+        if (Terms is not { } terms || answer?.State is not { } state)
+            return (null, $"{Unusable} {_obstacle ?? answer?.Problem}");
+        if ((Conflict(_settings, terms.Group, _record, state) ?? (state.RetiredVersion >= terms.Version ? Retired : null)) is { } conflict)
             return (null, $"{Unusable} {conflict}");
 
         // If this site is the holder, an interrupted promotion has claimed the lease, or the third site has missed a change.
         var isOutdated = state.Record is { IsComplete: true } held && held.Primary == _settings.Name;
         var record = new SiteRecord(long.MaxValue, _settings.Name, SiteChange.Promotion);
         var claimed = SiteLeaseMachine.Claim(state, new ClaimLease(record, terms.Duration), Guid.Empty);
-        return claimed.WasPreviousLeased && !isOutdated && !own.ServesWithoutLease(_settings.OtherName)
+        return claimed.WasPreviousLeased && !isOutdated && !_record.ServesWithoutLease(_settings.OtherName)
             ? (WaitOf(terms, claimed), null)
             : (null, $"{Unusable} {NotLeased}");
     }
 
-    /// <summary>Takes the lease from the other site, and returns when that site's leases have ended.</summary>
-    /// <param name="picture">The reports of the nodes that have stored the promotion.</param>
-    public async Task WaitOut(SitePicture picture)
+    /// <summary>Returns the claim for a promotion that the nodes have stored. Throws if it cannot rely on the lease.</summary>
+    public ClaimLease Claim() => Terms is { } terms
+        ? new ClaimLease(_record.ForThirdSite(), terms.Duration)
+        : throw SiteErrors.Refused($"{Unusable} {_obstacle}");
+
+    /// <summary>Returns the third site's state if the claim has taken the lease from the other site. Otherwise throws.</summary>
+    public LeaseState Granted(LeaseAnswer answer)
     {
-        // Only this check is binding: a node that stores new terms from now on also tells the primary of the promotion.
-        if (Reliable(picture, out var obstacle) is not { Terms: var terms } third)
-            throw SiteCalls.Refused($"{Unusable} {obstacle}");
-        var claim = ProxyApi.Idempotent(new ClaimLease(picture.Record.ForThirdSite(), terms.Duration));
-        var result = await ClientOf(third).Execute<LeaseState>(claim, calls.CancellationToken).ConfigureAwait(false);
-        calls.CancellationToken.ThrowIfCancellationRequested();
-        if (result.Value is not { } state)
-            throw SiteCalls.Unavailable($"{Unreachable(terms, result)} Then call again.");
+        if (answer.State is not { } state)
+            throw SiteErrors.Unavailable($"{answer.Problem} Then call again.");
         if (state.Record?.Primary != _settings.Name)
-            throw SiteCalls.Unavailable($"The third site has a later change, to {_settings.OtherName}. Check the status of the sites.");
-        if (state.RetiredVersion >= terms.Version)
-            throw SiteCalls.Refused($"{Unusable} {Retired}");
-        if (!state.WasPreviousLeased)
-            throw SiteCalls.Refused($"{Unusable} {NotLeased}");
-
-        var wait = WaitOf(terms, state);
-        calls.Report($"waiting {(long)Math.Ceiling(wait.TotalSeconds)} s for the lease of {_settings.OtherName} to end.");
-        for (var end = lease.Now.Monotonic + wait; end - lease.Now.Monotonic is { Ticks: > 0 } left;)
-        {
-            var elapsed = new TaskCompletionSource(Continuations.In(calls.System));
-            DedicatedThreadScheduler.Of(calls.System).Advanced.ScheduleOnce(left, () => elapsed.TrySetResult());
-            await elapsed.Task.WaitAsync(calls.CancellationToken).ConfigureAwait(false);
-        }
-
-        // A third site that was started from old volumes meanwhile has renewed the other site's lease.
-        result = await Read(third).ConfigureAwait(false);
-        if (result.Value?.Claim != state.Claim)
-            throw SiteCalls.Unavailable(result.Value is null ? $"{Unreachable(terms, result)} Then call again." : ClaimLost);
+            throw SiteErrors.Unavailable($"The third site has a later change, to {_settings.OtherName}. Check the status of the sites.");
+        if (state.RetiredVersion >= Terms!.Version)
+            throw SiteErrors.Refused($"{Unusable} {Retired}");
+        return state.WasPreviousLeased ? state : throw SiteErrors.Refused($"{Unusable} {NotLeased}");
     }
-
-    private async Task<SmrResult<LeaseState>> Read(ThirdSiteProxy third)
-    {
-        var result = await ClientOf(third).Query<LeaseState>(new GetLeaseState(), ReadConsistency.Linearizable, calls.CancellationToken)
-            .ConfigureAwait(false);
-        calls.CancellationToken.ThrowIfCancellationRequested();
-        return result;
-    }
-
-    /// <summary>Returns the third site of the terms that the other site is known to obey; null if there are no such terms.</summary>
-    private ThirdSiteProxy? Reliable(SitePicture picture, out string? obstacle)
-    {
-        var third = lease.ThirdSite;
-        obstacle = picture.Lease.Obstacle(_settings.Name, _settings.OtherName)
-            ?? (third?.Terms.Version == picture.Lease.Agreement.CurrentVersion ? null : NotConnected);
-        return obstacle is null ? third : null;
-    }
-
-    private SmrClient ClientOf(ThirdSiteProxy third) => new(third.Terms.Group, third.Proxy, calls.System);
 }

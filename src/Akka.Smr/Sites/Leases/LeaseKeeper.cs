@@ -149,8 +149,7 @@ internal sealed class LeaseKeeper : TimerActor
     /// <summary>The view is durable, so a node that has stored a promotion grants the old primary nothing, even after a restart.</summary>
     private void OnRequest(LeaseRequest request)
     {
-        var view = _site.View;
-        if (view.Role == SiteRole.Starting || view.Record.Term > request.Term || !view.Record.MayServe(request.Site))
+        if (!LeaseFence.MayGrant(_site.View, request))
             return;
         var isOwnSite = request.Site == _site.Settings.Name;
         var length = isOwnSite ? LeaseEnd.Left(_granted, _lease.Now)

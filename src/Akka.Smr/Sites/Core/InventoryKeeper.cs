@@ -1,35 +1,35 @@
-using Akka.Actor;
 using Akka.Smr.Protocol.Sites;
 
-namespace Akka.Smr.Sites;
+namespace Akka.Smr.Sites.Core;
 
 /// <summary>
 /// Keeps a node's <see cref="SiteInventory"/> up to date. At the primary, it asks the nodes of both sites what they have, but only while
 /// the inventory is unconfirmed or keeps a replica from bootstrapping.
 /// </summary>
-internal sealed class InventoryKeeper(IActorContext context, SiteContext site, SitePeers peers)
+internal sealed class InventoryKeeper(NodeContext node, SitePeers peers, TimeSpan startedAt)
 {
     /// <summary>The id of its requests, which no request for a cut has.</summary>
     public const long RequestId = -1;
 
-    private readonly TimeSpan _startedAt = context.System.Scheduler.MonotonicClock;
     private readonly SortedDictionary<string, (SiteReport Report, TimeSpan At)> _reports = new(StringComparer.Ordinal);
 
     /// <summary>The groups and regions that have existed, and of which this node's replicas have found no data at this site.</summary>
-    public IReadOnlyList<string> Lost => [.. Overdue.Where(owner => site.View.Inventory?.Lists(owner) == true)];
+    public IReadOnlyList<string> Lost => [.. Overdue.Where(owner => node.View.Inventory?.Lists(owner) == true)];
 
     /// <summary>The reason why replicas on this node do not bootstrap, with the remedy; null if none waits.</summary>
-    public string? Problem => Lost is [_, ..] lost ? SiteInventory.DescribeLoss(SitePicture.List(lost), Settings, site.View.Record)
+    public string? Problem => Lost is [_, ..] lost ? SiteInventory.DescribeLoss(SitePicture.List(lost), Settings, node.View.Record)
         : Overdue is [_, ..] waiting ? SiteInventory.DescribeWait(SitePicture.List(waiting), Settings)
         : null;
 
-    private SiteSettings Settings => site.Settings;
+    private SiteSettings Settings => node.Settings;
 
-    private TimeSpan Now => context.System.Scheduler.MonotonicClock;
+    private NodeFacts Facts => node.Facts;
+
+    private TimeSpan Now => Facts.Now;
 
     // A replica normally finds its group, or gets the other site's answer, well within this time.
     private string[] Overdue =>
-        InventoryRules.Sorted(site.Waiting.Values.Where(one => Now - one.Since >= Settings.Timeout).Select(static one => one.Owner));
+        InventoryRules.Sorted(Facts.Waiting.Values.Where(one => Now - one.Since >= Settings.Timeout).Select(static one => one.Owner));
 
     /// <summary>Asks the other nodes what they have, if this node needs to know.</summary>
     public void AskIfNeeded(SiteState state)
@@ -37,7 +37,7 @@ internal sealed class InventoryKeeper(IActorContext context, SiteContext site, S
         if (!MustAsk(state))
             return;
         foreach (var address in peers.Listed)
-            SitePeers.At(context.System, address).Tell(new SiteRequest(RequestId, SiteStep.Update, state.Record), context.Self);
+            node.Emit(new SiteEffect.Send(address, new SiteRequest(RequestId, SiteStep.Update, state.Record)));
     }
 
     public void OnReport(SiteReport report)
@@ -51,10 +51,10 @@ internal sealed class InventoryKeeper(IActorContext context, SiteContext site, S
     {
         var (role, inventory) = (state.Record.RoleOf(Settings.Name), state.Inventory ?? new SiteInventory());
         var released = Settings.LocalGroups.Where(owner => MayBecomeLocal(owner, state)).SelectMany(SiteInventory.EntriesOf);
-        inventory = inventory with { Held = InventoryRules.Sorted(inventory.Held.Concat(site.Joined.Keys).Except(released)) };
-        if (!site.Hosted.IsEmpty)
+        inventory = inventory with { Held = InventoryRules.Sorted(inventory.Held.Concat(Facts.Joined.Keys).Except(released)) };
+        if (Facts.Hosted.Count > 0)
         {
-            var hosted = site.Hosted.Values.UnionBy(inventory.Hosted ?? [], static one => one.Region);
+            var hosted = Facts.Hosted.Values.UnionBy(inventory.Hosted ?? [], static one => one.Region);
             inventory = inventory with { Hosted = [.. hosted.OrderBy(static one => one.Region, StringComparer.Ordinal)] };
         }
 
@@ -73,7 +73,7 @@ internal sealed class InventoryKeeper(IActorContext context, SiteContext site, S
         if (MustAsk(state))
         {
             inventory = new InventoryRules(Settings, [.. _reports.Values.Select(static one => one.Report)], IsDown)
-                .Apply(inventory, site.Waiting.Values.Select(static one => one.Owner));
+                .Apply(inventory, Facts.Waiting.Values.Select(static one => one.Owner));
         }
         else
         {
@@ -89,16 +89,17 @@ internal sealed class InventoryKeeper(IActorContext context, SiteContext site, S
     /// <summary>Returns true if the other site cannot continue a group without the confirmation, or runs it for itself too.</summary>
     private bool MayBecomeLocal(string owner, SiteState state)
     {
-        if (site.View.Role == SiteRole.Starting)
+        if (node.View.Role == SiteRole.Starting)
             return false;
         var terms = state.Agreement.Current is { HasLease: true } agreed ? agreed : SiteTerms.Of(Settings);
-        var up = Array.FindAll(terms.NodesOf(Settings.OtherName), peers.IsUp);
+        var up = Array.FindAll(terms.NodesOf(Settings.OtherName), address => peers.IsUp(address, Now));
         return SiteBinding.ReasonOf(state) is null || (terms.IsMajority(Settings.OtherName, up)
-            && up.All(node => peers.LastHelloOf(node)!.Vote?.LocalGroups.Contains(owner) == true));
+            && up.All(address => peers.LastHelloOf(address)!.Vote?.LocalGroups.Contains(owner) == true));
     }
 
     private bool MustAsk(SiteState state) => state.Record.RoleOf(Settings.Name) == SiteRole.Primary
-        && (state.Inventory is { IsUnconfirmed: true } || !site.Waiting.IsEmpty);
+        && (state.Inventory is { IsUnconfirmed: true } || Facts.Waiting.Count > 0);
 
-    private bool IsDown(string address) => Now - _startedAt >= Settings.Timeout && !peers.IsUp(address) && !_reports.ContainsKey(address);
+    private bool IsDown(string address) =>
+        Now - startedAt >= Settings.Timeout && !peers.IsUp(address, Now) && !_reports.ContainsKey(address);
 }

@@ -1,6 +1,6 @@
 using Akka.Smr.Protocol.Sites;
 
-namespace Akka.Smr.Sites;
+namespace Akka.Smr.Sites.Core;
 
 /// <summary>
 /// Only the clocks order promotions of two sites that have missed each other. These pure rules record such a pair, and any sign that a

@@ -1,15 +1,12 @@
-using Akka.Actor;
 using Akka.Smr.Protocol.Sites;
-using Akka.Smr.Runtime;
-using Akka.Smr.Storage.Ownership;
+using Akka.Smr.Sites.Leases;
 
-namespace Akka.Smr.Sites.Leases;
+namespace Akka.Smr.Sites.Core;
 
-/// <summary>Connects the <see cref="AgreementRules"/> to a site actor's store, peers and lease.</summary>
-internal sealed class AgreementKeeper(IActorContext context, SiteContext site, SitePeers peers, SiteStore store)
+/// <summary>Connects the <see cref="AgreementRules"/> to a node's store, peers and lease.</summary>
+internal sealed class AgreementKeeper(NodeContext node, SitePeers peers, StateWriter store, TimeSpan startedAt)
 {
-    private readonly AgreementRules _rules = new(site.Settings, peers.OwnAddress);
-    private readonly TimeSpan _startedAt = context.System.Scheduler.MonotonicClock;
+    private readonly AgreementRules _rules = new(node.Settings, peers.OwnAddress);
 
     // The time since which each silent node has answered that it has no site actor, by address.
     private readonly Dictionary<string, TimeSpan> _withoutSite = new(StringComparer.Ordinal);
@@ -27,44 +24,42 @@ internal sealed class AgreementKeeper(IActorContext context, SiteContext site, S
     /// <summary>Looks for the site actors of silent nodes. A node without <c>akka.smr.site</c> sends no hellos, but serves.</summary>
     public void ProbeSilentNodes(SiteState state)
     {
-        foreach (var address in (state.Lease?.ObeyedBy ?? []).Where(address => !peers.IsUp(address)))
-            context.ActorSelection($"{address}/system/{GroupPaths.Site}").Tell(new Identify(address), context.Self);
+        foreach (var address in (state.Lease?.ObeyedBy ?? []).Where(address => !peers.IsUp(address, node.Facts.Now)))
+            node.Emit(new SiteEffect.Probe(address));
     }
 
     /// <summary>Stops counting on a node that has had no site actor for longer than a start or a shutdown explains.</summary>
-    public SiteState OnProbed(SiteState state, ActorIdentity answer)
+    public SiteState OnSiteMissing(SiteState state, string address)
     {
-        if (answer is not { Subject: null, MessageId: string address } || context.Sender.Path.Address.ToString() != address)
-            return state;
-        var now = context.System.Scheduler.MonotonicClock;
+        var now = node.Facts.Now;
         _withoutSite.TryAdd(address, now);
-        return now - _withoutSite[address] >= site.Settings.Timeout ? AgreementRules.Observe(state, address, isObeying: false) : state;
+        return now - _withoutSite[address] >= node.Settings.Timeout ? AgreementRules.Observe(state, address, isObeying: false) : state;
     }
 
     /// <summary>Takes the next step of a change of the terms, if one is due.</summary>
     public SiteState Advance(SiteState state)
     {
-        if (state.Lease is null && !site.Settings.Lease.IsEnabled)
+        if (state.Lease is null && !node.Settings.Lease.IsEnabled)
             return state;
-        var votes = peers.Up.ToDictionary(static address => address, address => peers.LastHelloOf(address)!.Vote);
+        var votes = peers.Up(node.Facts.Now).ToDictionary(static address => address, address => peers.LastHelloOf(address)!.Vote);
         votes[peers.OwnAddress] = _rules.VoteOf(store.Stored);
 
         // A node that has just started cannot tell yet whether a silent node is down or has other settings.
-        foreach (var address in context.System.Scheduler.MonotonicClock - _startedAt < site.Settings.Timeout ? peers.Listed : [])
+        foreach (var address in node.Facts.Now - startedAt < node.Settings.Timeout ? peers.Listed : [])
             votes.TryAdd(address, null);
-        return _rules.Advance(state, votes, site.Lease!.RetiredVersion, context.System.Scheduler.Now);
+        return _rules.Advance(state, votes, node.Facts.RetiredVersion, node.Facts.UtcNow);
     }
 
     /// <summary>Adds this node's vote to a hello. The terms list all nodes, so they go only to a receiver that may lack them.</summary>
     public SiteHello Complete(SiteHello hello, string receiver)
     {
         var vote = _rules.VoteOf(store.Stored);
-        if (!StoredRoles.Of(context.System).AreBinding)
+        if (!node.Facts.AreRolesBinding)
             vote = vote with { LeasedTerm = null };
         var lacksTerms = peers.LastHelloOf(receiver) is not { } last
             || last.Vote?.CurrentVersion < vote.CurrentVersion || last.Vote?.LatestVersion < vote.LatestVersion;
         if (peers.LastHelloOf(receiver) is { Vote: { } theirs } peer && peer.Site == hello.Site && theirs.Fingerprint != vote.Fingerprint)
-            vote = vote with { Nodes = [.. site.Settings.Nodes.Select(static node => node.Address)] };
+            vote = vote with { Nodes = [.. node.Settings.Nodes.Select(static one => one.Address)] };
         return hello with { Vote = vote, Agreement = lacksTerms ? store.Stored?.Lease?.Agreement : null };
     }
 }

@@ -1,18 +1,19 @@
-using Akka.Actor;
 using Akka.Smr.Protocol.Sites;
-using Akka.Smr.Runtime;
 
-namespace Akka.Smr.Sites;
+namespace Akka.Smr.Sites.Core;
 
 /// <summary>What a node has last heard from the other nodes of both sites.</summary>
-internal sealed class SitePeers(ExtendedActorSystem system, SiteSettings settings)
+internal sealed class SitePeers(SiteSettings settings, string ownAddress)
 {
     // Nodes that are not listed are remembered too, up to this number.
     private const int MaxPeers = 1024;
 
     private readonly SortedDictionary<string, (SiteHello Hello, TimeSpan At)> _heard = new(StringComparer.Ordinal);
 
-    public string OwnAddress { get; } = system.Provider.DefaultAddress.ToString();
+    public string OwnAddress => ownAddress;
+
+    /// <summary>True if this node is in the list of its site.</summary>
+    public bool IsListed => settings.Nodes.Any(node => node.Address == ownAddress);
 
     /// <summary>The addresses of all listed nodes but this one.</summary>
     public IEnumerable<string> Listed =>
@@ -27,13 +28,8 @@ internal sealed class SitePeers(ExtendedActorSystem system, SiteSettings setting
     public IEnumerable<string> UnheardAtOtherSite =>
         settings.OtherNodes.Where(node => !_heard.ContainsKey(node.Address)).Select(static node => node.Name);
 
-    /// <summary>The addresses of the other nodes that are up, whether or not they are listed.</summary>
-    public IEnumerable<string> Up => _heard.Keys.Where(IsUp);
-
-    /// <summary>Returns the site actor of a node.</summary>
-    public static IActorRef At(ActorSystem system, string address) => AddressCache.TryParse(address, out var node)
-        ? ((ExtendedActorSystem)system).Provider.ResolveActorRef(AddressCache.SystemAt(node) / GroupPaths.Site)
-        : ActorRefs.Nobody;
+    /// <summary>Returns the addresses of the other nodes that are up, whether or not they are listed.</summary>
+    public IEnumerable<string> Up(TimeSpan now) => _heard.Keys.Where(address => IsUp(address, now));
 
     /// <summary>
     /// Returns true if a message from a node that knows its role confirms the role that a record gives to this node. Any node may have
@@ -41,22 +37,20 @@ internal sealed class SitePeers(ExtendedActorSystem system, SiteSettings setting
     /// unlisted node has only proxies, and follows any listed one.
     /// </summary>
     public bool Confirms(string sender, SiteRecord record) => !record.MayServe(settings.Name)
-        || (settings.Nodes.Any(node => node.Address == OwnAddress) ? !UnheardAtOtherSite.Any() : Listed.Contains(sender));
+        || (IsListed ? !UnheardAtOtherSite.Any() : Listed.Contains(sender));
 
     public SiteHello? LastHelloOf(string address) => _heard.GetValueOrDefault(address).Hello;
 
-    public void Record(string address, SiteHello hello)
+    /// <summary>Remembers a hello. Returns false if its sender is not listed, and too many such nodes are known.</summary>
+    public bool Record(string address, SiteHello hello, TimeSpan now)
     {
-        var site = SiteContext.Of(system);
-        if (_heard.Count < MaxPeers || _heard.ContainsKey(address))
-            _heard[address] = (hello, system.Scheduler.MonotonicClock);
-        if (_heard.ContainsKey(address) || Listed.Contains(address))
-            site.RecordLevel(address, hello);
-        if (hello.Site == settings.Name && _heard.TryGetValue(address, out var heard))
-            (site.Peers[address], site.PeersHeardAt[address]) = heard;
+        if (_heard.Count >= MaxPeers && !_heard.ContainsKey(address) && !Listed.Contains(address))
+            return false;
+        _heard[address] = (hello, now);
+        return true;
     }
 
     /// <summary>Returns true if a node knows its role, and was heard from within <c>site.timeout</c>.</summary>
-    public bool IsUp(string address) => _heard.TryGetValue(address, out var last) && !last.Hello.IsStarting
-        && system.Scheduler.MonotonicClock - last.At < settings.Timeout;
+    public bool IsUp(string address, TimeSpan now) =>
+        _heard.TryGetValue(address, out var last) && !last.Hello.IsStarting && now - last.At < settings.Timeout;
 }

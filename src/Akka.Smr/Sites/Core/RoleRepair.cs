@@ -1,6 +1,6 @@
 using Akka.Smr.Protocol.Sites;
 
-namespace Akka.Smr.Sites;
+namespace Akka.Smr.Sites.Core;
 
 /// <summary>
 /// Rebuilds a corrupt role from the hellos of other nodes. What a majority of a site has stored, another of its nodes has too. So the node

@@ -1,0 +1,146 @@
+using Akka.Event;
+using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Sites.Leases;
+
+namespace Akka.Smr.Sites.Core.Calls;
+
+/// <summary>A call that makes a standby the primary without the other site.</summary>
+/// <remarks>
+/// <list type="number">
+/// <item>The site's nodes stop following, and the other site halts as far as it can be reached.</item>
+/// <item>A majority of the nodes stores the cut. Without a confirmation, the call then waits out the other site's lease.</item>
+/// <item>Each group founds a successor from a log that is cut there, as in a recovery.</item>
+/// <item>The site takes commands, and its regions adopt its nodes.</item>
+/// </list>
+/// </remarks>
+internal sealed class PromotionCall(NodeContext node, PromotionOptions options) : TakeoverCall(node, SiteChange.Promotion, options)
+{
+    private PromotionPlan _plan = null!;
+    private bool _isAlone;
+    private string[] _groups = [];
+    private LeaseFence? _fence;
+    private Guid _claim;
+
+    protected override object Result => new PromotionReport
+    {
+        Site = _plan.Site,
+        IsConsistent = _plan.HasConsistentCut,
+        CutAt = _plan.CutAt,
+        Groups = _plan.Groups,
+        Warnings = _plan.Warnings,
+    };
+
+    protected override CallWork Advance(SitePicture? answers, object? result) => Phase switch
+    {
+        CallPhase.Inspecting => OnInspected(),
+        CallPhase.ReadingLease => OnLeaseRead((LeaseAnswer)result!),
+        CallPhase.ClaimingLease => OnClaimed((LeaseAnswer)result!),
+        CallPhase.AwaitingLease => Enter(CallPhase.ConfirmingClaim, new CallWork.AskThirdSite(_fence!.Terms!)),
+        CallPhase.ConfirmingClaim => OnClaimRead((LeaseAnswer)result!),
+
+        // A move that has only begun would complete when the other site returns, and take the group to the standby.
+        CallPhase.Founding => Move((IReadOnlyList<string>)result!),
+        _ => base.Advance(answers, result),
+    };
+
+    protected override CallWork OnBegun()
+    {
+        if (_isAlone)
+        {
+            LogWarnings();
+            return new CallWork.Succeed(Result);
+        }
+
+        var rules = Checked();
+        _groups = [.. rules.Groups.Select(static group => group.Name)];
+        return Decide(rules.Decision);
+    }
+
+    protected override CallWork OnDecided(SitePicture picture)
+    {
+        LogWarnings();
+        if (Options.OtherSiteIsStopped)
+            return Found();
+
+        // Only this check is binding: a node that stores new terms from now on also tells the primary of the promotion.
+        _fence = new LeaseFence(Settings, picture, Node.Facts.ThirdSiteTerms);
+        var claim = _fence.Claim();
+        return Enter(CallPhase.ClaimingLease, new CallWork.AskThirdSite(_fence.Terms!, claim));
+    }
+
+    private CallWork OnInspected()
+    {
+        var alone = SolePrimaryRules.PlanOf(Picture, Settings);
+        _isAlone = alone is not null;
+        if (alone is not null)
+            return ContinueAlone(_plan = alone);
+        if (Checked().IsDone)
+            return Complete();
+        if (Options.OtherSiteIsStopped)
+            return StopFollowing();
+        _fence = new LeaseFence(Settings, Picture, Node.Facts.ThirdSiteTerms);
+        return _fence.Terms is { } terms ? Enter(CallPhase.ReadingLease, new CallWork.AskThirdSite(terms)) : OnLeaseRead(null);
+    }
+
+    private CallWork ContinueAlone(PromotionPlan plan)
+    {
+        if (!Options.OtherSiteIsStopped || !(plan.HasConsistentCut || Options.AcceptInconsistentCut))
+        {
+            throw SiteErrors.Refused(
+                $"{plan.Warnings[0]} Stop all nodes of {Settings.OtherName}, and confirm with PromotionOptions.OtherSiteIsStopped"
+                + (plan.HasConsistentCut ? "." : " and PromotionOptions.AcceptInconsistentCut."));
+        }
+
+        Report($"continuing without {Settings.OtherName}.");
+        return Reserve(isOnlyStep: true);
+    }
+
+    /// <summary>Throws unless waiting out the other site's lease will stop that site.</summary>
+    private CallWork OnLeaseRead(LeaseAnswer? answer) => _fence!.Judge(answer) is (null, var obstacle)
+        ? throw SiteErrors.Refused(
+            ($"If {Settings.OtherName} is only unreachable, it keeps acknowledging commands that a promotion loses. Stop all its "
+            + $"nodes, and confirm that with PromotionOptions.{nameof(PromotionOptions.OtherSiteIsStopped)}. {obstacle}").TrimEnd())
+        : StopFollowing();
+
+    private CallWork StopFollowing()
+    {
+        Report($"stopping to follow {Settings.OtherName}.");
+        return Reserve();
+    }
+
+    private CallWork OnClaimed(LeaseAnswer answer)
+    {
+        var state = _fence!.Granted(answer);
+        var wait = LeaseFence.WaitOf(_fence.Terms!, state);
+        _claim = state.Claim;
+        Report($"waiting {(long)Math.Ceiling(wait.TotalSeconds)} s for the lease of {Settings.OtherName} to end.");
+        return Enter(CallPhase.AwaitingLease, new CallWork.Wait(wait));
+    }
+
+    private CallWork OnClaimRead(LeaseAnswer answer)
+    {
+        LeaseFence.RequireClaim(answer, _claim);
+        return Found();
+    }
+
+    private CallWork Found()
+    {
+        Report($"founding {_groups.Length} groups.");
+        return Enter(CallPhase.Founding, new CallWork.Found(_groups, Decision!, Picture));
+    }
+
+    /// <summary>Derives the plan from the current picture. Throws if it has an obstacle, or needs a confirmation that is missing.</summary>
+    private PromotionRules Checked()
+    {
+        var rules = new PromotionRules(Picture, Settings);
+        _plan = PlanOf(rules);
+        if (_plan.Obstacle is { } obstacle)
+            throw SiteErrors.Unavailable($"The site {Settings.Name} cannot be promoted now. {obstacle}");
+        return rules.IsConsistent || rules.IsDone || Options.AcceptInconsistentCut ? rules : throw SiteErrors.Refused(
+            $"{rules.Inconsistency} Start any nodes that are down, or restore a backup. To keep each group's own whole log instead, "
+            + $"promote with PromotionOptions.{nameof(PromotionOptions.AcceptInconsistentCut)}.");
+    }
+
+    private void LogWarnings() => Node.Emit(
+        new SiteEffect.Log(LogLevel.WarningLevel, $"The site {_plan.Site} is being promoted. {string.Join(' ', _plan.Warnings)}"));
+}

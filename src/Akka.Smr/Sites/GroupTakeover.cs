@@ -1,0 +1,112 @@
+using Akka.Smr.Clients.Recovery;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Raft.Membership;
+using Akka.Smr.Runtime;
+using Akka.Smr.Sites.Core;
+using Members = Akka.Smr.Raft.Membership.Configuration;
+
+namespace Akka.Smr.Sites;
+
+/// <summary>Founds, moves and adopts the groups of a site that is becoming the primary, for one call.</summary>
+internal sealed class GroupTakeover(SiteCalls calls)
+{
+    // A repeated attempt asks for the same members, because another target would replace the pending change.
+    private readonly Dictionary<string, PlannedMove> _moves = new(StringComparer.Ordinal);
+
+    /// <inheritdoc cref="CallWork.Found" />
+    public async Task<IReadOnlyList<string>> Found(CallWork.Found work)
+    {
+        var isMoving = await Task.WhenAll(work.Groups.Select(group => Found(group, work))).ConfigureAwait(false);
+        return [.. work.Groups.Where((_, index) => isMoving[index])];
+    }
+
+    /// <inheritdoc cref="CallWork.Move" />
+    public async Task<IReadOnlyList<string>> Move(CallWork.Move work)
+    {
+        var attempts = await Task.WhenAll(work.Groups.Select(group => Move(group, _moves.GetValueOrDefault(group), work)))
+            .ConfigureAwait(false);
+        foreach (var (group, attempt) in work.Groups.Zip(attempts))
+            _moves[group] = attempt.Plan;
+        return [.. work.Groups.Where((_, index) => !attempts[index].HasMoved)];
+    }
+
+    /// <inheritdoc cref="CallWork.Adopt" />
+    public async Task Adopt(CallWork.Adopt work)
+    {
+        var picture = work.Picture;
+        foreach (var region in GroupOwners.Of(picture.Groups).Regions)
+        {
+            var groups = picture.Groups.Where(group => group.Owner == region).Select(static group => group.Name).ToList();
+            var members = await Task.WhenAll(groups.Select(group => MembersOf(group, picture))).ConfigureAwait(false);
+            await calls.ParticipantOf(region).Adopt(
+                groups.Zip(members).Where(static group => group.Second.Count > 0).ToDictionary(), work.Options, calls.Progress,
+                calls.CancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private static IEnumerable<Identity> IdentitiesOf(Members members) => members.Members.ToArray().Select(static one => one.Identity);
+
+    /// <summary>Returns true if the group needs no successor, and a change of its members is pending.</summary>
+    private async Task<bool> Found(string group, CallWork.Found work)
+    {
+        var (decision, picture) = (work.Decision, work.Picture);
+        var recovery = calls.RecoveryOf(group, decision.KeepsWholeLogs ? null : decision.Cut?.Find(group), picture.Record.HaltedEpoch ?? 0);
+        var survivors = await recovery.Inspect([.. picture.AddressesOf(group)], discovers: false).ConfigureAwait(false);
+
+        // An earlier call has founded the successor, or an interrupted switch-over has moved the group here.
+        if (!survivors.NeedsRecovery)
+            return survivors.Source!.Configuration?.Intent is not null;
+
+        var plan = survivors.ToPlan();
+        var members = survivors.Participants.OrderByDescending(report => report == survivors.Source)
+            .ThenBy(static report => report.Self.IsWitness).Select(SurvivorSet.NameOf);
+        var count = Math.Min(Members.MaxVoters, 2 * survivors.Participants.Count(static report => !report.Self.IsWitness));
+        await recovery.Recover(plan, new RecoveryOptions { MissingMembersAreStopped = true, Members = [.. members.Take(count)] })
+            .ConfigureAwait(false);
+        return false;
+    }
+
+    /// <summary>Makes this site's replicas the members of a group. That replaces a change that is pending.</summary>
+    private async Task<(PlannedMove Plan, bool HasMoved)> Move(string group, PlannedMove? plan, CallWork.Move work)
+    {
+        plan ??= await Plan(group, work).ConfigureAwait(false);
+        var target = plan.Target;
+        var request = new RecoveryRequest(group, RecoveryStep.Move) { Configuration = target, Round = (ulong)work.Picture.Record.Term };
+        var reports = await calls.RecoveryOf(group).Survey(request, plan.Addresses, HasMoved, needsOnlyOne: true).ConfigureAwait(false);
+        return (plan, reports.Exists(HasMoved));
+
+        bool HasMoved(SurvivorReport report) => report is { IsLeader: true, Configuration: { IsJoint: false, Intent: null } members }
+            && target.Find(report.Self.Identity) is not null && IdentitiesOf(members).SequenceEqual(IdentitiesOf(target));
+    }
+
+    private async Task<PlannedMove> Plan(string group, CallWork.Move work)
+    {
+        var survivors = await calls.RecoveryOf(group).Inspect([.. work.Picture.AddressesOf(group)], discovers: false).ConfigureAwait(false);
+        var own = survivors.Participants.Where(static report => report.HasData).OrderBy(static report => report.Self.IsWitness)
+            .Take(Members.MaxVoters).ToList();
+        if (own is not [{ Self.IsWitness: false } first, ..])
+        {
+            throw SiteErrors.Unavailable(
+                $"No replica of {group} at {calls.Settings.Name} has answered with data. {SiteErrors.Interrupted(calls.Settings)}");
+        }
+
+        return new PlannedMove(
+            Members.Create(own.Select(static report => report.Self)),
+            [
+                .. own.Select(SurvivorSet.AddressOf).Union(work.Cut?.Find(group)?.Addresses ?? [])
+                    .Union(first.Configuration?.Members.ToArray().Select(MemberNames.AddressOf) ?? []),
+            ]);
+    }
+
+    /// <summary>Returns the voters of a group that runs at this site; none for a copy that has not become a group.</summary>
+    private async Task<IReadOnlyList<MemberAddress>> MembersOf(string group, SitePicture picture)
+    {
+        var survivors = await calls.RecoveryOf(group).Inspect([.. picture.AddressesOf(group)], discovers: false).ConfigureAwait(false);
+        var members = survivors.Source?.Configuration?.Members.ToArray() ?? [];
+        return members.Any(member => survivors.Find(member) is not null)
+            ? [.. members.Select(static member => new MemberAddress(MemberNames.NameOf(member), MemberNames.AddressOf(member)))]
+            : [];
+    }
+
+    private sealed record PlannedMove(Members Target, string[] Addresses);
+}
