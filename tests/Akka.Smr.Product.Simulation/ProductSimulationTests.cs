@@ -67,6 +67,13 @@ public sealed class ProductSimulationTests(ITestOutputHelper output)
         Plan.Parse("903/1+1//add-group:903,promote:903"),
     ]);
 
+    [Fact]
+    public void Operators_of_both_sites_oppose_each_other() => AssertPass(
+    [
+        Plan.Parse("1001/1+1/decisions/opposed-switch-overs:1001"),
+        Plan.Parse("1002/1+1/actor/rival-promotions:1002"),
+    ]);
+
     /// <summary>String hash codes differ between processes, and so does everything that depends on the order of a hash table.</summary>
     [Fact]
     public async Task Plan_has_the_same_trace_in_another_process()

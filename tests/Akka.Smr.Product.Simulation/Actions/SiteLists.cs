@@ -38,11 +38,15 @@ internal static class SiteLists
             return false;
         run.Health.Settle();
         fleet.Start(fleet.Hosts.Except(AddToStandby(run, 2)).Where(host => host.Site == fleet.Standby));
-        run.Wait(3);
+        foreach (var server in fleet.Standbys)
+            run.Admin.Call("the standby has grown", static host => host.Smr.Site.Status(), Problem, [server]);
         run.Health.Settle();
         LeaseRunbooks.Promote(run, random, listed);
         fleet.Start(client);
         return true;
+
+        string? Problem(SiteStatus status) => status.Groups.FirstOrDefault(group => group.Group == Checks.ProbeWorkload.Group) is var probe
+            && probe?.Replicas.Count == fleet.Standbys.Count ? null : $"The probe is {probe}.";
     }
 
     /// <summary>With two sites, restarts the nodes with the current lists: either site first, or in any order.</summary>

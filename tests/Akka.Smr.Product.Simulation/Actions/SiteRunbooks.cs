@@ -24,7 +24,7 @@ internal static class SiteRunbooks
     public static bool LosePrimary(ProductRun run, SeededRandom random)
     {
         var fleet = run.Fleet;
-        AwaitRightClocks(run);
+        run.Faults.AwaitEnd();
         Reshaping.Maybe(run, random);
         CutLinksUnderLoad(run, random);
         var fork = run.BeginFork(ForkKind.Promotion, TimeSpan.Zero);
@@ -49,7 +49,8 @@ internal static class SiteRunbooks
         fleet.Wipe(servers);
         servers.ForEach(host => fleet[host].Joins = false);
         fleet.Start(servers);
-        run.Wait(4);
+        run.Admin.Call("report the loss", static host => host.Smr.Site.Status(), static status =>
+            status.Problems.Any(static problem => problem.Contains("does not bootstrap", StringComparison.Ordinal)) ? null : "No problem.");
         RequireNoWrites(run, servers, "wiped primary acknowledges");
         fleet.Stop(servers);
         Promote(run, random, fork);
@@ -61,7 +62,6 @@ internal static class SiteRunbooks
     public static bool PromoteHaltedSite(ProductRun run, SeededRandom random)
     {
         var (fleet, old) = (run.Fleet, run.Fleet.Primaries);
-        AwaitRightClocks(run);
         Reshaping.Maybe(run, random);
         var keptBefore = run.Health.AwaitReplication();
         var first = run.BeginFork(ForkKind.Promotion, TimeSpan.Zero);
@@ -86,14 +86,6 @@ internal static class SiteRunbooks
         run.Fleet.Start(wiped);
         RejoinIfAdvised(run);
         return true;
-    }
-
-    /// <summary>The time of a cut is that of the primary's clock, and a fork needs a clock that is not behind.</summary>
-    public static void AwaitRightClocks(ProductRun run)
-    {
-        run.Faults.AwaitEnd();
-        if (run.Faults.HasSkewedClocks)
-            run.Health.Settle();
     }
 
     /// <summary>Promotes the standby of a stopped primary. Only a halted site or a single replica may lack a consistent cut.</summary>
@@ -121,8 +113,10 @@ internal static class SiteRunbooks
     {
         foreach (var group in report.Groups)
             fork.Kept[group.Group] = (group.Index, long.MaxValue);
+
+        // The time of a cut is that of the primary's clock.
         if (report.IsConsistent)
-            fork.KeptBefore = report.CutAt!.Value - SimulatedWorld.Epoch;
+            fork.KeptBefore = run.Faults.EarliestTimeOf(report.CutAt!.Value);
         else
             fork.Damaged.UnionWith(run.Parts.Select(static part => part.Name));
         fork.EndedAt ??= run.World.Now;

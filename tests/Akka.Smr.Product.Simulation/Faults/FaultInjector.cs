@@ -17,7 +17,10 @@ internal sealed class FaultInjector(ProductRun run)
     public const string Clock = "wrong-clock";
 
     private const int RestartSeconds = 5;
+    private const double MaxDriftSeconds = 0.1;
 
+    // The times that each wrong clock has shown, and the true time at which it went wrong.
+    private readonly List<(DateTimeOffset From, DateTimeOffset To, TimeSpan Since)> _wrongTimes = [];
     private int _active;
     private int _generation;
 
@@ -34,6 +37,8 @@ internal sealed class FaultInjector(ProductRun run)
         HasSkewedClocks |= name == Clock;
         var (overlap, fault) = (run.BeginOverlap(name), start(run, host, random));
         var effects = Effects(fault);
+        if (name == Clock && host.System.Scheduler.Now is var shown)
+            _wrongTimes.Add((shown, shown.AddSeconds(seconds + MaxDriftSeconds), run.World.Now));
         _active++;
         run.After(seconds, End);
         return true;
@@ -49,6 +54,10 @@ internal sealed class FaultInjector(ProductRun run)
                 overlap();
         }
     }
+
+    /// <summary>Returns the earliest true time at which any clock has shown a time.</summary>
+    public TimeSpan EarliestTimeOf(DateTimeOffset shown) => _wrongTimes.Where(wrong => wrong.From <= shown && shown <= wrong.To)
+        .Select(static wrong => wrong.Since).Append(shown - SimulatedWorld.Epoch).Min();
 
     /// <summary>Sometimes crashes or isolates one of the nodes during the operator's next call.</summary>
     public void MayInterrupt(IReadOnlyList<Host> hosts, SeededRandom random, double withinSeconds)

@@ -96,6 +96,8 @@ internal static class ActionCatalog
         new("out-of-space", ActionClass.Runbook, RunningDisks.RunOutOfSpace),
         new("switch-over", ActionClass.Runbook, SiteRunbooks.SwitchOver, 6) { Fits = TwoSites },
         new("promote", ActionClass.Runbook, SiteRunbooks.LosePrimary, 8) { Fits = TwoSites },
+        new("opposed-switch-overs", ActionClass.Runbook, RivalCalls.OpposeSwitchOvers, 4) { Fits = TwoSites, IsInFixedSeeds = false },
+        new("rival-promotions", ActionClass.Runbook, RivalCalls.PromoteBothSites, 3) { Fits = TwoSites, IsInFixedSeeds = false },
         new("wipe-primary", ActionClass.Runbook, SiteRunbooks.WipePrimary, 2) { Fits = TwoSites },
         new("wipe-standby", ActionClass.Runbook, SiteRunbooks.WipeStandby, 2) { Fits = TwoSites },
         new("change-lease", ActionClass.Runbook, LeaseRunbooks.Change, 2) { Fits = TwoSites },
