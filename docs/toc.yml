@@ -90,6 +90,7 @@
     - href: internals/architecture.md
     - href: internals/raft.md
     - href: internals/specification.md
+    - href: internals/sites.md
     - href: internals/site-lease.md
     - href: internals/byzantine.md
     - href: internals/formats.md

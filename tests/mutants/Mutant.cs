@@ -13,7 +13,8 @@ namespace Akka.Smr.Mutants;
 public sealed record Mutant(string Name, string Rule, string File, string Text, string Replacement, IReadOnlyList<Killer> Killers)
 {
     /// <summary>True if the mutant changes the core, and not a project that builds on it.</summary>
-    public bool IsOfCore => Killers.All(static killer => killer.Suite < Suite.Plugin);
+    public bool IsOfCore =>
+        !File.StartsWith("../", StringComparison.Ordinal) && Killers.All(static killer => killer.Suite < Suite.Plugin);
 
     /// <summary>The project that contains the file.</summary>
     public string Project =>

@@ -111,7 +111,8 @@ internal static class Program
     private static Verdict TestMutant(Workshop workshop, Bench bench, Mutant mutant, IReadOnlyList<Suite> suites)
     {
         // The core's suites run for each of its mutants, and the others only where they are named.
-        var isTested = suites.Any(suite => suite < Suite.Plugin ? mutant.IsOfCore : mutant.Killers.Any(killer => killer.Suite == suite));
+        var isTested = suites.Any(
+            suite => (suite < Suite.Plugin && mutant.IsOfCore) || mutant.Killers.Any(killer => killer.Suite == suite));
         if (!isTested)
             return new Verdict();
         if (workshop.Make(mutant, bench, out var buildOutput))

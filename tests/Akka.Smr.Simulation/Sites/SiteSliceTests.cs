@@ -1,0 +1,54 @@
+using System.Runtime.CompilerServices;
+using Akka.Smr.Simulation.Explorer;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Akka.Smr.Simulation.Sites;
+
+/// <summary>Bounded model checking of the production node of a site.</summary>
+public sealed class SiteSliceTests(ITestOutputHelper output)
+{
+    [Fact]
+    public void Opposed_switch_overs() => Exhaust();
+
+    [Fact]
+    public void Opposed_with_a_crash() => Exhaust();
+
+    [Fact]
+    public void Opposed_with_a_hello() => Exhaust();
+
+    [Fact]
+    public void Repeated_against_reversed() => Exhaust();
+
+    [Fact]
+    public void Repeated_with_a_wipe() => Exhaust();
+
+    [Fact]
+    public void Promotion_against_reversal() => Exhaust();
+
+    [Fact]
+    public void Rival_promotions() => Exhaust();
+
+    [Fact]
+    public void Promotion_and_rejoin() => Exhaust();
+
+    [Fact]
+    public void Switch_overs_on_one_node() => Exhaust();
+
+    [Fact]
+    public void Three_against_one() => Exhaust();
+
+    [Fact]
+    public void Lease_of_three() => Exhaust();
+
+    private void Exhaust([CallerMemberName] string test = "")
+    {
+        var slice = SiteSlices.Named($"sites-{test.ToLowerInvariant().Replace('_', '-')}");
+        var search = new SiteSearch(slice, slice.MaxFaults);
+        var violation = search.Run();
+        output.WriteLine($"{slice.Name}: {search.States} states");
+        Assert.True(violation is null, violation);
+        Assert.Equal(Enumerable.Range(0, slice.Calls.Length), search.Succeeded.Order());
+        StateCounts.RequireAtLeast(slice.Name, search.States);
+    }
+}
