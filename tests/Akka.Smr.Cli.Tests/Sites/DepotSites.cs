@@ -1,5 +1,7 @@
 using System.Net;
 using System.Net.Http.Json;
+using System.Text.Json;
+using Akka.Actor;
 using Akka.Hosting;
 using Akka.Smr.Hosting;
 using Bank.Depot;
@@ -7,10 +9,11 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
+using Xunit;
 
 namespace Akka.Smr.Cli.Tests.Sites;
 
-/// <summary>The test application in this process, at two sites with one node each: e1 at east, and w1 at west.</summary>
+/// <summary>The test application at two sites with one node each, e1 at east and w1 at west, in this process or as processes.</summary>
 internal sealed class DepotSites : IAsyncDisposable
 {
     public const string East = "east";
@@ -24,6 +27,7 @@ internal sealed class DepotSites : IAsyncDisposable
 
     private readonly int[] _ports = FreePorts.Take(5);
     private readonly Dictionary<string, WebApplication> _hosts = [];
+    private readonly Dictionary<string, ChildProcess> _processes = [];
     private readonly HttpClient _http = new() { Timeout = Polling.DefaultTimeout };
     private IHost? _third;
 
@@ -37,8 +41,7 @@ internal sealed class DepotSites : IAsyncDisposable
 
     public async Task Start(string site, bool hasSite = true)
     {
-        var node = new DepotNode($"{site[0]}1", PortOf(site), new Uri(UrlOf(site)).Port, MembersOf(site), FolderOf(site), Hocon);
-        await (_hosts[site] = DepotApp.Build(node, hasSite ? Extend : null)).StartAsync();
+        await (_hosts[site] = DepotApp.Build(NodeOf(site, Hocon), hasSite ? Extend : null)).StartAsync();
 
         AkkaConfigurationBuilder Extend(AkkaConfigurationBuilder akka) => (_third is null ? akka : WithLease(akka)).WithSite(Configure);
 
@@ -48,6 +51,33 @@ internal sealed class DepotSites : IAsyncDisposable
             (options.Nodes[East], options.Nodes[West]) = (MembersOf(East), MembersOf(West));
         }
     }
+
+    public void StartProcess(string site)
+    {
+        var node = NodeOf(site, $$"""
+            {{Hocon}}
+            akka.smr.site {
+              name = {{site}}, initial-primary = {{East}}
+              nodes { {{East}} = ["{{MembersOf(East)[0]}}"], {{West}} = ["{{MembersOf(West)[0]}}"] }
+            }
+            """);
+        _processes[site] = new ProcessLauncher("dotnet", Tool.Built("tests", "Bank"), "depot", JsonSerializer.Serialize(node))
+        {
+            Folder = Folder,
+            IsShortRun = true,
+        }.Start();
+    }
+
+    public async Task Kill(string site)
+    {
+        _processes.Remove(site, out var process);
+        await process!.Kill();
+        process.Dispose();
+    }
+
+    /// <summary>Begins a switch-over in this process, and ends the call before it moves a group.</summary>
+    public Task InterruptSwitchOver(string site) => Assert.ThrowsAsync<OperationCanceledException>(
+        () => Smr.Get(_hosts[site].Services.GetRequiredService<ActorSystem>()).Site.SwitchOver(new StopBeforeMoving()));
 
     /// <summary>Starts a third site. The nodes that start from now on use its lease.</summary>
     public Task StartThirdSite()
@@ -81,8 +111,15 @@ internal sealed class DepotSites : IAsyncDisposable
     /// <summary>Returns the answer of the probe for load balancers, such as "200 primary".</summary>
     public async Task<string> Probe(string site)
     {
-        using var response = await _http.GetAsync($"{UrlOf(site)}/healthz/primary");
-        return $"{(int)response.StatusCode} {await response.Content.ReadAsStringAsync()}";
+        try
+        {
+            using var response = await _http.GetAsync($"{UrlOf(site)}/healthz/primary");
+            return $"{(int)response.StatusCode} {await response.Content.ReadAsStringAsync()}";
+        }
+        catch (HttpRequestException failure)
+        {
+            return failure.Message;
+        }
     }
 
     /// <summary>Waits until all health checks with a tag have a status, and a description with some words.</summary>
@@ -98,6 +135,8 @@ internal sealed class DepotSites : IAsyncDisposable
     {
         foreach (var site in _hosts.Keys.ToList())
             await Stop(site);
+        foreach (var site in _processes.Keys.ToList())
+            await Kill(site);
         await StopThirdSite();
         _third?.Dispose();
         _http.Dispose();
@@ -108,7 +147,19 @@ internal sealed class DepotSites : IAsyncDisposable
         (options.Members, options.Duration, options.DataFolder) =
             ([$"t1=akka.tcp://depot@127.0.0.1:{_ports[4]}"], TimeSpan.FromSeconds(4), folder));
 
+    private DepotNode NodeOf(string site, string hocon) =>
+        new($"{site[0]}1", PortOf(site), new Uri(UrlOf(site)).Port, MembersOf(site), FolderOf(site), hocon);
+
     private int PortOf(string site) => _ports[site == East ? 0 : 1];
 
     private string[] MembersOf(string site) => [$"{site[0]}1=akka.tcp://depot@127.0.0.1:{PortOf(site)}"];
+
+    private sealed class StopBeforeMoving : IProgress<string>
+    {
+        public void Report(string value)
+        {
+            if (value.Contains("moving", StringComparison.Ordinal))
+                throw new OperationCanceledException();
+        }
+    }
 }

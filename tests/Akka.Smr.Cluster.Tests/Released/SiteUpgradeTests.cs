@@ -23,12 +23,16 @@ public sealed class SiteUpgradeTests
         await east.Run("switch-over");
         await east.Run("sell 4");
         await west.Run("sold 4");
+        await west.Run("switch-over");
+        await west.Run("sell 5");
+        await east.Run("sold 5");
+        await east.Run("switch-over");
         Assert.Equal($"{ReleasedVersion.PreviousLevel}", await east.Run("level"));
 
         await west.Stop();
         west.Start(TestProgram.Market.Current);
         await Polling.Until("the level has risen", () => east.Run("level"), static level => level == $"{ReleasedVersion.CurrentLevel}");
-        await east.Run("sell 5");
-        await west.Run("sold 5");
+        await east.Run("sell 6");
+        await west.Run("sold 6");
     }
 }
