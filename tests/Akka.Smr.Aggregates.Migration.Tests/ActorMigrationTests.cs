@@ -28,10 +28,10 @@ public abstract class ActorMigrationTests : IAsyncLifetime
     {
         var sqlite = ConfigurationFactory.ParseString($$"""
             akka.persistence {
-              journal.sql { provider-name = "SQLite.MS", connection-string = "Data Source={{_folder.FullName}}/old.db" }
+              journal.sql { provider-name = "SQLite.MS", connection-string = "Data Source={{_folder.FullName.Replace('\\', '/')}}/old.db" }
               journal.sql { {{journalSettings}} }
-              query.journal.sql { write-plugin = akka.persistence.journal.sql, provider-name = "SQLite.MS", connection-string = "Data Source={{_folder.FullName}}/old.db" }
-              snapshot-store.sql { provider-name = "SQLite.MS", connection-string = "Data Source={{_folder.FullName}}/old-snapshots.db" }
+              query.journal.sql { write-plugin = akka.persistence.journal.sql, provider-name = "SQLite.MS", connection-string = "Data Source={{_folder.FullName.Replace('\\', '/')}}/old.db" }
+              snapshot-store.sql { provider-name = "SQLite.MS", connection-string = "Data Source={{_folder.FullName.Replace('\\', '/')}}/old-snapshots.db" }
             }
             """).WithFallback(SqlPersistence.DefaultConfiguration);
         _old = ActorSystem.Create("old", ConfigurationFactory.ParseString("""
