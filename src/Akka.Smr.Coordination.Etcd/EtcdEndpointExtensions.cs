@@ -46,7 +46,7 @@ public static class EtcdEndpointExtensions
     public static IEndpointConventionBuilder MapEtcd(this IEndpointRouteBuilder endpoints)
     {
         var routes = GroupOf(endpoints, nameof(MapEtcd));
-        routes.MapGrpcService<KvService>();
+        routes.MapGrpcService<KvService>().Add(ReplyShare.FlushIn);
         routes.MapGrpcService<WatchService>();
         routes.MapGrpcService<LeaseService>();
         routes.MapGrpcService<ClusterService>();

@@ -31,7 +31,7 @@ public sealed class ImportEtcdTests : IAsyncLifetime, IDisposable
     private GrpcChannel _target = null!;
     private volatile bool _writesAtEachStep;
 
-    private Tool Tool => new($"{_site}/smr");
+    private Tool Tool => new($"{_site}/smr") { EtcdPassword = "old" };
 
     private KV.KVClient Source => new(_source);
 
@@ -92,6 +92,40 @@ public sealed class ImportEtcdTests : IAsyncLifetime, IDisposable
         (await Tool.Run($"{Import} --finish --quiet-time 0")).Expect(ExitCode.Refused, "has changed \"busy\"");
         (await Tool.Run("import-etcd --abort --yes")).Expect(ExitCode.Success);
         Assert.Empty((await Target.RangeAsync(new RangeRequest(All) { Serializable = false })).Kvs);
+    }
+
+    [EtcdFact]
+    public async Task Import_enables_authentication_and_copies_users_roles_and_revocations_but_keeps_new_passwords()
+    {
+        var (etcd, store) = (new Auth.AuthClient(_source), new Auth.AuthClient(_target));
+        await Put("shop/open");
+        await etcd.RoleAddAsync(new NameRequest { Name = "shop" });
+        var prefix = new Permission { Key = Bytes("shop/"), RangeEnd = Bytes("shop0") };
+        await etcd.RoleGrantPermissionAsync(new GrantPermissionRequest { Name = "shop", Perm = prefix });
+        foreach (var (name, role) in new[] { ("root", "root"), ("ann", "shop"), ("bob", "shop"), ("eve", "shop") })
+        {
+            await etcd.UserAddAsync(new UserAddRequest { Name = name, Password = "old" });
+            await etcd.UserGrantRoleAsync(new GrantRoleRequest { User = name, Role = role });
+        }
+
+        await etcd.AuthEnableAsync(new());
+        (await Tool.Run($"{Import} --etcd-user ann")).Expect(ExitCode.Denied, "the role root");
+        var following = Tool.Run($"{Import} --etcd-user root");
+        await Polling.Until("root logs in", () => Record.ExceptionAsync(() => LogIn(store, "root", "old")), static error => error is null);
+        await Assert.ThrowsAsync<RpcException>(async () => await Target.RangeAsync(All));
+        await Assert.ThrowsAsync<RpcException>(() => LogIn(store, "ann", ""));
+        await store.UserChangePasswordAsync(new() { Name = "ann", Password = "new" }, await LogIn(store, "root", "old"));
+        await etcd.UserDeleteAsync(new NameRequest { Name = "eve" }, await LogIn(etcd, "root", "old"));
+
+        (await Tool.Run($"{Import} --etcd-user root --finish --quiet-time 0")).Expect(ExitCode.Success, "with a certificate: bob. ");
+        await following;
+        var ann = await LogIn(store, "ann", "new");
+        Assert.Single((await Target.RangeAsync(new RangeRequest { Key = Bytes("shop/open") }, ann)).Kvs);
+        var denied = await Assert.ThrowsAsync<RpcException>(async () => await Target.RangeAsync(All, ann));
+        Assert.Equal(StatusCode.PermissionDenied, denied.StatusCode);
+
+        static async Task<Metadata> LogIn(Auth.AuthClient server, string name, string password) =>
+            [new("token", (await server.AuthenticateAsync(new AuthenticateRequest { Name = name, Password = password })).Token)];
     }
 
     public async Task InitializeAsync()

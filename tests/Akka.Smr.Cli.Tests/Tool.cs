@@ -12,6 +12,8 @@ internal sealed record Tool(string? Url = null)
 {
     public string? Token { get; init; } = DepotApp.Token;
 
+    public string? EtcdPassword { get; init; }
+
     /// <summary>The operator's answer to a prompt; null if there is no terminal.</summary>
     public string? Typed { get; init; }
 
@@ -49,7 +51,8 @@ internal sealed record Tool(string? Url = null)
 
     private static string[] Split(string line) => line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
 
-    private string? Variable(string name) => name switch { "SMR_URL" => Url, "SMR_TOKEN" => Token, _ => null };
+    private string? Variable(string name) =>
+        name switch { "SMR_URL" => Url, "SMR_TOKEN" => Token, "SMR_ETCD_PASSWORD" => EtcdPassword, _ => null };
 }
 
 /// <summary>The exit code and output of a run of the tool.</summary>

@@ -24,6 +24,7 @@ internal sealed class EtcdImport(EtcdSource source, ImportTarget target, Invocat
     private readonly Stopwatch _failing = new();
     private bool _mustCopyAgain;
     private int _leases;
+    private string[] _withoutPassword = [];
 
     /// <summary>Runs until the import is finished or another run takes over. Outages are retried for <c>--timeout</c>.</summary>
     /// <param name="quietTime">The time without a write after which to finish; null to keep following.</param>
@@ -61,21 +62,32 @@ internal sealed class EtcdImport(EtcdSource source, ImportTarget target, Invocat
         }
 
         var status = target.Status;
-        var done = new { Done = true, status.Keys, Leases = _leases, EtcdRevision = target.Position.Revision, status.Revision };
+        var done = new
+        {
+            Done = true,
+            status.Keys,
+            Leases = _leases,
+            EtcdRevision = target.Position.Revision,
+            status.Revision,
+            UsersWithoutPassword = _withoutPassword,
+        };
         call.Printer.Result(done, () => call.Printer.Line(
             $"Imported {done.Keys} keys and {done.Leases} leases. Both sides are equal at etcd's revision {done.EtcdRevision}. The store "
-            + $"continues at revision {done.Revision}: stop etcd, and point its clients here. Users and roles were not copied."));
+            + $"continues at revision {done.Revision}: stop etcd, and point its clients here."));
     }
 
     private async Task Attempt(TimeSpan? quietTime)
     {
         await source.Connect();
-        var head = await source.Head();
+        var (head, access) = (await source.Head(), await source.Access());
         await (target.HasBegun ? target.Refresh() : target.Begin(head.ClusterId));
         if (target.Status.Progress.Finished)
             return;
         if (head.ClusterId != target.Status.Progress.Source)
             throw new CommandException(ExitCode.Refused, $"{source.Url} belongs to another etcd cluster. Correct --from.");
+
+        // This comes first, so that no key is readable without the permission that etcd requires.
+        await CopyAccess(access);
 
         // A lower revision means that etcd was restored from a snapshot.
         if (_mustCopyAgain || target.Position.Revision == 0 || target.Position.Revision > head.Revision)
@@ -86,6 +98,22 @@ internal sealed class EtcdImport(EtcdSource source, ImportTarget target, Invocat
         await Copy();
         await CatchUp(refusesWrites: false);
         await (quietTime is { } time ? Finish(time) : Follow());
+    }
+
+    private async Task CopyAccess(ImportedAccess access)
+    {
+        if (access is { Users.Count: 0, Roles.Count: 0 })
+            return;
+        await target.Send(new ImportStep { Access = access });
+        _withoutPassword = [.. target.Status.UsersWithoutPassword];
+        call.Printer.Note(
+            $"Copied {access.Users.Count} users and {access.Roles.Count} roles{(access.Enabled ? ", and enabled authentication" : "")}.");
+        if (_withoutPassword.Length > 0)
+        {
+            call.Printer.Warn(
+                "etcd does not reveal passwords, so these users can log in only with a certificate: "
+                + $"{string.Join(", ", _withoutPassword)}. To give one a password, run this at the new store: etcdctl user passwd NAME");
+        }
     }
 
     private async Task Copy()
@@ -152,6 +180,7 @@ internal sealed class EtcdImport(EtcdSource source, ImportTarget target, Invocat
         }
 
         await quiet;
+        await CopyAccess(await source.Access());
         await CatchUp(refusesWrites: true);
 
         // A lease that has ended meanwhile has lost its keys, so its client must not be able to renew it.
@@ -184,7 +213,7 @@ internal sealed class EtcdImport(EtcdSource source, ImportTarget target, Invocat
         var reason = failure.Status.DebugException?.GetBaseException().Message ?? failure.Status.Detail;
         var cause = $"etcd at {source.Url}: {reason.TrimEnd('.')}.";
         return failure.StatusCode is StatusCode.PermissionDenied or StatusCode.InvalidArgument or StatusCode.FailedPrecondition
-            ? new(ExitCode.Denied, $"{cause} If etcd has users, --etcd-user must name one that may read all keys.")
+            ? new(ExitCode.Denied, $"{cause} If etcd has users, --etcd-user or the certificate must name one with the role root.")
             : new(ExitCode.Unavailable, $"{cause} Check --from, --etcd-ca-file and --etcd-cert-file.");
     }
 

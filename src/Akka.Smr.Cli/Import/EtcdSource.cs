@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net.Security;
 using Akka.Smr.Cli.Commands;
+using Akka.Smr.Coordination.Etcd.Authentication;
 using Akka.Smr.Coordination.Etcd.Protos;
 using Akka.Smr.Coordination.Model;
 using Akka.Smr.Coordination.Protos;
@@ -123,7 +124,42 @@ internal sealed class EtcdSource(IReadOnlyList<Uri> urls, SslClientAuthenticatio
         return alive;
     }
 
+    /// <summary>Reads the users and roles. etcd reveals no password, so only the user that has logged in gets one.</summary>
+    public async Task<ImportedAccess> Access()
+    {
+        var (auth, access) = (new Auth.AuthClient(_channel), new ImportedAccess { Enabled = await RequiresLogin() });
+        foreach (var name in (await auth.RoleListAsync(new(), Options)).Roles)
+        {
+            var role = await auth.RoleGetAsync(new RoleRequest { Role = name }, Options);
+            access.Roles.Add(new StoredRole { Name = name, Permissions = { role.Perm } });
+        }
+
+        using var passwords = new StoredPasswords();
+        foreach (var name in (await auth.UserListAsync(new(), Options)).Users)
+        {
+            var user = await auth.UserGetAsync(new NameRequest { Name = name }, Options);
+            var password = name == login?.Name ? await passwords.Hash(login.Password, call.Cancellation) : StoredPasswords.Salted();
+            access.Users.Add(new StoredUser { Name = name, Password = password, Roles = { user.Roles } });
+        }
+
+        return access;
+    }
+
     public void Dispose() => _channel?.Dispose();
+
+    // A certificate needs no login, and etcd 3.4 has no AuthStatus. It refuses a login with another code while authentication is disabled.
+    private async Task<bool> RequiresLogin()
+    {
+        try
+        {
+            await new Auth.AuthClient(_channel).AuthenticateAsync(login ?? new AuthenticateRequest(), Options);
+            return true;
+        }
+        catch (RpcException refused) when (refused.StatusCode is StatusCode.FailedPrecondition or StatusCode.InvalidArgument)
+        {
+            return refused.StatusCode == StatusCode.InvalidArgument;
+        }
+    }
 
     private async Task<RangeResponse> Read(RangeRequest request)
     {

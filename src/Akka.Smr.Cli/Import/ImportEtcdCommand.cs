@@ -18,7 +18,7 @@ internal static class ImportEtcdCommand
         var abort = Parameters.Flag("--abort", "Discard an unfinished import.");
         var quiet = Parameters.Count("--quiet-time", "seconds", $"How long --finish checks for writers. By default, {DefaultQuietSeconds}.")
             .Within(0, 3600);
-        var user = Parameters.Text("--etcd-user", "name", $"A user that may read all keys. Its password is in {PasswordVariable}.");
+        var user = Parameters.Text("--etcd-user", "name", $"A user with the role root. Its password is in {PasswordVariable}.");
         var authorities = Parameters.Text("--etcd-ca-file", "file", "The authorities of etcd's certificate, as PEM.");
         var certificate = Parameters.Text("--etcd-cert-file", "file", "The certificate to present to etcd, as PEM.");
         var key = Parameters.Text("--etcd-key-file", "file", "That certificate's key, as PEM.");
@@ -35,7 +35,7 @@ internal static class ImportEtcdCommand
             {
                 await call.Confirm("This discards the keys that were copied so far. It does not change etcd.");
                 await target.Abort();
-                call.Printer.Done("The import is discarded, and the store is empty.");
+                call.Printer.Done("The import is discarded, and the store has no keys. Copied users and roles remain.");
                 return;
             }
 

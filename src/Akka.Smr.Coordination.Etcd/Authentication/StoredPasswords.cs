@@ -17,6 +17,10 @@ internal sealed class StoredPasswords : IDisposable
     // Logins must leave processors to the replica.
     private readonly SemaphoreSlim _hashing = new(Math.Max(1, Environment.ProcessorCount / 2));
 
+    /// <summary>Creates a password without a hash, which no login matches.</summary>
+    public static StoredPassword Salted() =>
+        new() { Salt = ByteString.CopyFrom(RandomNumberGenerator.GetBytes(SaltBytes)), Iterations = Iterations };
+
     public static bool Proves(Token token, StoredPassword stored) => IsKeyOf(stored, Mask(token.Proof, token, stored));
 
     public async Task<StoredPassword> Hash(string password, CancellationToken cancellationToken)
@@ -34,9 +38,6 @@ internal sealed class StoredPasswords : IDisposable
     }
 
     public void Dispose() => _hashing.Dispose();
-
-    private static StoredPassword Salted() =>
-        new() { Salt = ByteString.CopyFrom(RandomNumberGenerator.GetBytes(SaltBytes)), Iterations = Iterations };
 
     private static bool IsKeyOf(StoredPassword stored, byte[] key) =>
         CryptographicOperations.FixedTimeEquals(SHA256.HashData(key), stored.Hash.Span);

@@ -11,7 +11,8 @@ namespace Akka.Smr.Coordination.Etcd.Members;
 /// <summary>Describes the store's group in etcd's terms: the responding member, the leader and the term.</summary>
 /// <param name="group">The group.</param>
 /// <param name="cluster">A name that distinguishes the group from all others that a client may know.</param>
-internal sealed class GroupMembers(SmrClient group, string cluster)
+/// <param name="isStandby">Returns true while this node has only a copy of the group.</param>
+internal sealed class GroupMembers(SmrClient group, string cluster, Func<bool> isStandby)
 {
     public const string Advertiser = "smr-etcd";
 
@@ -29,6 +30,7 @@ internal sealed class GroupMembers(SmrClient group, string cluster)
     private const int JoinTimeoutMs = 60_000;
 
     private readonly long _joinDeadline = Environment.TickCount64 + JoinTimeoutMs;
+    private readonly StandbyLag _standby = new(Smr.Get(group.System), group.Group);
     private volatile bool _hasJoined;
     private GroupStatus? _last;
     private ulong _memberId;
@@ -85,7 +87,7 @@ internal sealed class GroupMembers(SmrClient group, string cluster)
         while (leaderless < MaxLeaderlessChecks)
         {
             await timer.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false);
-            leaderless = await HasLeader(cancellationToken).ConfigureAwait(false) ? 0 : leaderless + 1;
+            leaderless = await FollowsLeader(cancellationToken).ConfigureAwait(false) ? 0 : leaderless + 1;
         }
 
         throw new RpcException(EtcdError.NoLeader);
@@ -112,7 +114,7 @@ internal sealed class GroupMembers(SmrClient group, string cluster)
     public async Task RequireLeader(CancellationToken cancellationToken)
     {
         // It is read before each check, since another call may find the first leader in between.
-        for (var hadJoined = _hasJoined; !await HasLeader(cancellationToken).ConfigureAwait(false); hadJoined = _hasJoined)
+        for (var hadJoined = _hasJoined; !await FollowsLeader(cancellationToken).ConfigureAwait(false); hadJoined = _hasJoined)
         {
             if (hadJoined || Environment.TickCount64 > _joinDeadline)
                 throw new RpcException(EtcdError.NoLeader);
@@ -121,6 +123,17 @@ internal sealed class GroupMembers(SmrClient group, string cluster)
     }
 
     private static ulong IdOf(string name) => BinaryPrimitives.ReadUInt64LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes(name)));
+
+    // A client requires a leader so that its watch does not fall silent. At a standby, the primary's leader serves that purpose.
+    private async Task<bool> FollowsLeader(CancellationToken cancellationToken)
+    {
+        if (!isStandby())
+            return await HasLeader(cancellationToken).ConfigureAwait(false);
+        var isFollowing = await _standby.IsFollowing().WaitAsync(cancellationToken).ConfigureAwait(false);
+        if (isFollowing)
+            _hasJoined = true;
+        return isFollowing;
+    }
 
     // Only the first response waits for the status. No response fails because of it, since the request has already been executed.
     private async Task Refresh()

@@ -20,7 +20,7 @@ internal static class EtcdServiceContextFactory
         EtcdSettings.Section.LogWarnings(system);
         var coordination = Coordination.Get(system);
         var group = coordination.Settings.Group;
-        var members = new GroupMembers(Smr.Get(system).Client(group), $"{system.Name}/{group}");
+        var members = new GroupMembers(Smr.Get(system).Client(group), $"{system.Name}/{group}", () => coordination.Store.HasOnlyCopy);
         var access = new AccessStore(coordination, members);
         return new EtcdServiceContext(
             settings,

@@ -1,7 +1,6 @@
 using Akka.Smr.Coordination.Etcd.Protos;
 using Akka.Smr.Coordination.Model;
 using Akka.Smr.Coordination.Protos;
-using Google.Protobuf;
 using Grpc.Core;
 
 namespace Akka.Smr.Coordination.Etcd.Services;
@@ -10,10 +9,16 @@ namespace Akka.Smr.Coordination.Etcd.Services;
 [BindServiceMethod(typeof(KvBinder), nameof(KvBinder.Bind))]
 internal sealed class KvService(EtcdServiceContext etcd) : KV.KVBase
 {
+    private static readonly TimeSpan SendTimeout = TimeSpan.FromSeconds(30);
+
+    // A page can be one value of the largest size.
+    private readonly ReplyMemory _replies =
+        new(etcd.Settings.MaxReplyMemory, Math.Max(etcd.Store.PageBytes, etcd.Settings.MaxRequestBytes), SendTimeout);
+
     public override async Task<RangeResponse> Range(RangeRequest request, ServerCallContext context)
     {
         Requests.Check(request);
-        var answer = await etcd.Store.Range(request, context.CancellationToken).ConfigureAwait(false);
+        var answer = await Run(request, static (keys, range) => keys.Range(range), context).ConfigureAwait(false);
         answer.Header = await etcd.Members.CompleteHeader(answer.Header).ConfigureAwait(false);
         return answer;
     }
@@ -21,7 +26,7 @@ internal sealed class KvService(EtcdServiceContext etcd) : KV.KVBase
     public override async Task<PutResponse> Put(PutRequest request, ServerCallContext context)
     {
         Requests.Check(request);
-        var answer = await etcd.Store.Put(request, context.CancellationToken).ConfigureAwait(false);
+        var answer = await Run(request, static (keys, put) => keys.Put(put), context).ConfigureAwait(false);
         answer.Header = await etcd.Members.CompleteHeader(answer.Header).ConfigureAwait(false);
         return answer;
     }
@@ -29,7 +34,7 @@ internal sealed class KvService(EtcdServiceContext etcd) : KV.KVBase
     public override async Task<DeleteRangeResponse> DeleteRange(DeleteRangeRequest request, ServerCallContext context)
     {
         Requests.Check(request);
-        var answer = await etcd.Store.Delete(request, context.CancellationToken).ConfigureAwait(false);
+        var answer = await Run(request, static (keys, deletion) => keys.Delete(deletion), context).ConfigureAwait(false);
         answer.Header = await etcd.Members.CompleteHeader(answer.Header).ConfigureAwait(false);
         return answer;
     }
@@ -43,18 +48,24 @@ internal sealed class KvService(EtcdServiceContext etcd) : KV.KVBase
         if (request is { Compare.Count: > 0, Success: [{ RequestPut: { Lease: not 0 } put }, ..] }
             && Participant.Is(new KeyValue { Key = put.Key, Lease = put.Lease }))
             await etcd.Store.WaitOutLostHolders(put.Lease, context.CancellationToken).ConfigureAwait(false);
-        var answer = await etcd.Store.Transact(request, Requests.IsSerializable(request), context.CancellationToken).ConfigureAwait(false);
+        var answer = await Run(request, static (keys, transaction) => keys.Transact(transaction), context).ConfigureAwait(false);
         answer.Header = await etcd.Members.CompleteHeader(answer.Header).ConfigureAwait(false);
         return answer;
     }
 
     public override async Task<CompactionResponse> Compact(CompactionRequest request, ServerCallContext context)
     {
-        var answer = await Execute<CompactionResponse>(request, context).ConfigureAwait(false);
+        var answer = await etcd.Store.Execute<CompactionResponse>(request, context.CancellationToken).ConfigureAwait(false);
         answer.Header = await etcd.Members.CompleteHeader(answer.Header).ConfigureAwait(false);
         return answer;
     }
 
-    private Task<T> Execute<T>(IMessage command, ServerCallContext context)
-        where T : class, IMessage => etcd.Store.Execute<T>(command, context.CancellationToken);
+    private async Task<TResponse> Run<TRequest, TResponse>(
+        TRequest request, Func<KeyRequests, TRequest, Task<TResponse>> call, ServerCallContext context)
+    {
+        var reply = new ReplyShare(_replies, context.GetHttpContext());
+        var answer = await call(etcd.Store.Keys(reply, context.CancellationToken), request).ConfigureAwait(false);
+        reply.StartSending();
+        return answer;
+    }
 }

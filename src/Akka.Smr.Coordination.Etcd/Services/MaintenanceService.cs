@@ -75,7 +75,7 @@ internal sealed class MaintenanceService(EtcdServiceContext etcd) : Maintenance.
         return new HashKVResponse
         {
             Header = await etcd.Members.CompleteHeader(store.Header).ConfigureAwait(false),
-            Hash = await etcd.Store.HashAt(revision, context.CancellationToken).ConfigureAwait(false),
+            Hash = await KeyHash.At(etcd.Store, revision, context.CancellationToken).ConfigureAwait(false),
             CompactRevision = store.CompactRevision > 0 ? store.CompactRevision : -1,
             HashRevision = revision,
         };

@@ -32,6 +32,8 @@ internal sealed record EtcdSettings : IListenerSettings
 
     public required int MaxRequestBytes { get; init; }
 
+    public required long MaxReplyMemory { get; init; }
+
     public required int MaxOperations { get; init; }
 
     public required int MaxWatches { get; init; }
@@ -54,6 +56,7 @@ internal sealed record EtcdSettings : IListenerSettings
             Users = reader.TextsByKey("users"),
             TokenTimeToLive = reader.Time("token-time-to-live"),
             MaxRequestBytes = reader.Bytes("max-request-bytes"),
+            MaxReplyMemory = reader.LongBytes("max-reply-memory", Math.Max(1 << 20, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 32)),
             MaxOperations = reader.Count("max-operations"),
             MaxWatches = reader.Count("max-watches"),
             ProgressInterval = reader.Time("progress-interval"),
@@ -68,6 +71,7 @@ internal sealed record EtcdSettings : IListenerSettings
         errors.Between("port", Port, 0, ushort.MaxValue);
         errors.Between("token-time-to-live", TokenTimeToLive, TimeSpan.FromSeconds(1), TimeSpan.FromDays(1));
         errors.Between("max-request-bytes", MaxRequestBytes, 1024, 512 * 1024 * 1024);
+        errors.Between("max-reply-memory", MaxReplyMemory, 1 << 20, 1L << 40);
         errors.Between("max-operations", MaxOperations, 1, 100_000);
         errors.Between("max-watches", MaxWatches, 1, 1_000_000);
         errors.Between("progress-interval", ProgressInterval, TimeSpan.FromMilliseconds(100), TimeSpan.FromDays(1));

@@ -77,7 +77,8 @@ internal sealed class LeaseQueue
         return isFirst && await IsQueued().ConfigureAwait(false);
 
         async Task<bool> IsQueued() =>
-            (await _store.Range(new RangeRequest { Key = entry.Key }, cancellationToken).ConfigureAwait(false)).Kvs.Any(entry.Matches);
+            (await _store.Query<RangeResponse>(new RangeRequest { Key = entry.Key }, allowStale: false, cancellationToken)
+                .ConfigureAwait(false)).Kvs.Any(entry.Matches);
     }
 
     /// <summary>Reads the oldest participant. The response has no key if the queue is empty.</summary>

@@ -14,13 +14,16 @@ internal static class LargeCommands
 
     /// <summary>Like <see cref="StoreClient.Execute{T}(IMessage, CancellationToken)"/>, in parts if necessary.</summary>
     public static Task<T> ExecuteAnySize<T>(this StoreClient store, IMessage command, CancellationToken cancellationToken = default)
-        where T : class, IMessage => command is PutRequest or TxnRequest or ImportStep && !Fits(store, command)
+        where T : class, IMessage => store.ExecuteAnySize<T>(command, command.CalculateSize(), cancellationToken);
+
+    /// <summary>Executes a command whose size the caller has already computed.</summary>
+    public static Task<T> ExecuteAnySize<T>(this StoreClient store, IMessage command, int size, CancellationToken cancellationToken)
+        where T : class, IMessage => command is PutRequest or TxnRequest or ImportStep && !Fits(store, command, size)
         ? ExecuteInParts<T>(store, command, cancellationToken)
         : store.Execute<T>(command, cancellationToken);
 
-    private static bool Fits(StoreClient store, IMessage command) => command.CalculateSize() is var size
-        && (size <= store.MaxEntryBytes
-            || (size <= store.MaxEntryBytes + LargeValues.SpareBytes && EntrySize.Largest(command) <= store.MaxEntryBytes));
+    private static bool Fits(StoreClient store, IMessage command, int size) => size <= store.MaxEntryBytes
+        || (size <= store.MaxEntryBytes + LargeValues.SpareBytes && EntrySize.Largest(command) <= store.MaxEntryBytes);
 
     private static async Task<T> ExecuteInParts<T>(StoreClient store, IMessage command, CancellationToken cancellationToken)
         where T : class, IMessage
@@ -58,12 +61,12 @@ internal static class LargeCommands
 
         // Only values are read in parts.
         var keys = large.Import?.Entries.Select(static entry => entry.Key) ?? CachedWrite.WrittenBy(command).Select(static one => one.Key);
-        var (keyBytes, size) = (keys.Select(static key => key.Length).DefaultIfEmpty().Max(), large.CalculateSize());
-        return keyBytes <= store.MaxEntryBytes && size <= StagedParts.MaxCommandBytes
-            ? large.ToByteArray()
+        var (keyBytes, bytes) = (keys.Select(static key => key.Length).DefaultIfEmpty().Max(), large.ToByteArray());
+        return keyBytes <= store.MaxEntryBytes && bytes.Length <= StagedParts.MaxCommandBytes
+            ? bytes
             : throw new SmrRejectedException(
                 SmrRejection.TooLarge,
-                $"The request has {size} bytes and a key of {keyBytes}. The limits are {StagedParts.MaxCommandBytes} and "
+                $"The request has {bytes.Length} bytes and a key of {keyBytes}. The limits are {StagedParts.MaxCommandBytes} and "
                 + $"{store.MaxEntryBytes} bytes. Use a smaller key or value.");
     }
 }

@@ -6,6 +6,9 @@ using Target = Akka.Smr.Coordination.Protos.RangeRequest.Types.SortTarget;
 
 namespace Akka.Smr.Coordination.Clients;
 
+/// <summary>Queries one page of a range.</summary>
+internal delegate Task<RangeResponse> PageQuery(RangeRequest page);
+
 /// <summary>Reads a range that does not fit in one reply, page by page.</summary>
 internal static class RangePages
 {
@@ -13,13 +16,12 @@ internal static class RangePages
     /// <param name="store">The store.</param>
     /// <param name="request">The range.</param>
     /// <param name="queryFirst">Queries the first page, which decides the revision of all others.</param>
-    /// <param name="cancellationToken">Cancels the read.</param>
-    public static async Task<RangeResponse> Read(
-        StoreClient store, RangeRequest request, Func<RangeRequest, Task<RangeResponse>> queryFirst, CancellationToken cancellationToken)
+    /// <param name="queryNext">Queries each further page, linearizably.</param>
+    public static async Task<RangeResponse> Read(StoreClient store, RangeRequest request, PageQuery queryFirst, PageQuery queryNext)
     {
         while (true)
         {
-            var page = new RangeRequest(request) { MaxBytes = store.MaxReplyBytes };
+            var page = new RangeRequest(request) { MaxBytes = store.MaxReplyBytes, MaxEntryBytes = store.MaxEntryBytes };
             var all = await queryFirst(page).ConfigureAwait(false);
             if (!IsCut(request, all))
                 return all;
@@ -30,9 +32,9 @@ internal static class RangePages
 
                 // A replica sorts the whole span for each descending page, which pays only if a limit keeps the pages few.
                 if (RangeReader.IsInOrder(request) || (request.SortTarget == Target.Key && request.Limit > 0))
-                    await AppendPages(store, page, all, cancellationToken).ConfigureAwait(false);
+                    await AppendPages(page, all, queryNext).ConfigureAwait(false);
                 else
-                    Replace(all, await ReadInKeyOrder(store, request, page.Revision, cancellationToken).ConfigureAwait(false), request);
+                    Replace(all, await ReadInKeyOrder(store, request, page.Revision, queryNext).ConfigureAwait(false), request);
                 return all;
             }
             catch (StoreRefusedException refused) when (refused.Code == StoreRefusedException.Compacted && request.Revision <= 0)
@@ -47,8 +49,7 @@ internal static class RangePages
         response.More && (request.Limit <= 0 || response.Kvs.Count < request.Limit);
 
     /// <summary>Reads the entries of a request's span that pass its filters, in key order and regardless of its limit.</summary>
-    public static async Task<IEnumerable<KeyValue>> ReadInKeyOrder(
-        StoreClient store, RangeRequest request, long revision, CancellationToken cancellationToken)
+    public static async Task<IEnumerable<KeyValue>> ReadInKeyOrder(StoreClient store, RangeRequest request, long revision, PageQuery query)
     {
         var span = new RangeRequest(request)
         {
@@ -58,7 +59,7 @@ internal static class RangePages
             SortTarget = Target.Key,
             KeysOnly = request.KeysOnly && request.SortTarget != Target.Value,
         };
-        return (await store.Range(span, cancellationToken: cancellationToken).ConfigureAwait(false)).Kvs;
+        return (await Read(store, span, query, query).ConfigureAwait(false)).Kvs;
     }
 
     /// <summary>Replaces the entries of a response with those that the request selects from a span in key order.</summary>
@@ -70,7 +71,7 @@ internal static class RangePages
         response.More = selected.More;
     }
 
-    private static async Task AppendPages(StoreClient store, RangeRequest request, RangeResponse all, CancellationToken cancellationToken)
+    private static async Task AppendPages(RangeRequest request, RangeResponse all, PageQuery query)
     {
         while (IsCut(request, all))
         {
@@ -79,7 +80,7 @@ internal static class RangePages
                 page.RangeEnd = all.Kvs[^1].Key;
             else
                 page.Key = ByteString.CopyFrom([.. all.Kvs[^1].Key.Span, 0]);
-            var next = await store.Query<RangeResponse>(page, ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false);
+            var next = await query(page).ConfigureAwait(false);
             all.Kvs.AddRange(next.Kvs);
             all.More = next.More;
         }

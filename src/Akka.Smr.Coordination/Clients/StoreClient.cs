@@ -57,7 +57,8 @@ internal sealed class StoreClient
     /// <summary>The consistency at which a watch reads.</summary>
     public ReadConsistency WatchConsistency => HasOnlyCopy ? ReadConsistency.Local : ReadConsistency.Linearizable;
 
-    private bool HasOnlyCopy => _group.Site.HasCopies;
+    /// <summary>True at a standby site.</summary>
+    public bool HasOnlyCopy => _group.Site.HasCopies;
 
     /// <summary>The number of bytes of entries or events that fit in one reply. Larger results must be read page by page.</summary>
     public int MaxReplyBytes { get; }
@@ -97,14 +98,19 @@ internal sealed class StoreClient
     /// <summary>Reads any number of keys at a single revision.</summary>
     public Task<RangeResponse> Range(
         RangeRequest request, ReadConsistency consistency = ReadConsistency.Linearizable, CancellationToken cancellationToken = default) =>
-        RangePages.Read(this, request, page => Query<RangeResponse>(page, consistency, cancellationToken), cancellationToken);
+        RangePages.Read(this, request, page => Query<RangeResponse>(page, consistency, cancellationToken), Pages(cancellationToken));
+
+    /// <summary>Returns the query for the pages after the first.</summary>
+    public PageQuery Pages(CancellationToken cancellationToken) =>
+        page => Query<RangeResponse>(page, ReadConsistency.Linearizable, cancellationToken);
 
     /// <summary>Runs a transaction, however large its reply is within <see cref="TransactionReplyBytes"/>.</summary>
     public Task<TxnResponse> Transact(TxnRequest request, CancellationToken cancellationToken = default) =>
         TransactionRules.IsReadOnly(request)
             ? TransactionPages.Query(
-                this, request, read => Query<TxnResponse>(read, cancellationToken: cancellationToken), cancellationToken)
-            : TransactionPages.Execute(this, request, limited => Execute<TxnResponse>(limited, cancellationToken), cancellationToken);
+                this, request, read => Query<TxnResponse>(read, cancellationToken: cancellationToken), Pages(cancellationToken))
+            : TransactionPages.Execute(
+                this, request, limited => Execute<TxnResponse>(limited, cancellationToken), Pages(cancellationToken));
 
     /// <summary>Queries the nearest replica whose state includes every result that this node's callers have been given.</summary>
     public async Task<T> QueryMonotonic<T>(IMessage query, CancellationToken cancellationToken = default)
@@ -185,13 +191,18 @@ internal sealed class StoreClient
     /// <summary>Asks the replica to omit a value that does not fit in a message to this node.</summary>
     private IMessage Limited(IMessage query) => query switch
     {
-        RangeRequest range => new RangeRequest(range) { MaxEntryBytes = MaxEntryBytes },
+        RangeRequest { MaxEntryBytes: 0 } range => new RangeRequest(range) { MaxEntryBytes = MaxEntryBytes },
         ReadChanges changes => new ReadChanges(changes) { MaxEntryBytes = MaxEntryBytes },
         _ => query,
     };
 
-    private void SubmitQuery(object query, RequestCompletion caller) =>
-        _proxy.Submit(query, MessageKind.Query, new LargeValueCompletion(this, query, caller));
+    // A range with a lower limit of its own wants a value to stay omitted.
+    private void SubmitQuery(object query, RequestCompletion caller)
+    {
+        var keepsOmitted = ((query as SmrQuery)?.Message ?? (query as SmrBoundedQuery)?.Message) is RangeRequest range
+            && range.MaxEntryBytes < MaxEntryBytes;
+        _proxy.Submit(query, MessageKind.Query, keepsOmitted ? caller : new LargeValueCompletion(this, query, caller));
+    }
 
     private Task<TResult> Ask<TAnswer, TResult>(
         object message, MessageKind kind, Func<TAnswer, long, TResult> read, CancellationToken cancellationToken, IMessage? staged = null)

@@ -14,12 +14,12 @@ internal static class TransactionPages
 {
     /// <summary>Applies a transaction once, and returns its complete reply.</summary>
     public static async Task<TxnResponse> Execute(
-        StoreClient store, TxnRequest request, Func<TxnRequest, Task<TxnResponse>> execute, CancellationToken cancellationToken)
+        StoreClient store, TxnRequest request, Func<TxnRequest, Task<TxnResponse>> execute, PageQuery queryPage)
     {
         var response = await execute(WithLimits(store, request)).ConfigureAwait(false);
         try
         {
-            await Complete(store, request, response, cancellationToken).ConfigureAwait(false);
+            await Complete(store, request, response, queryPage).ConfigureAwait(false);
             return response;
         }
         catch (Exception failure) when (failure is StoreRefusedException or SmrRejectedException or SmrUnknownOutcomeException)
@@ -36,16 +36,16 @@ internal static class TransactionPages
     /// <param name="store">The store.</param>
     /// <param name="request">The transaction.</param>
     /// <param name="queryFirst">Sends the query that decides the revision.</param>
-    /// <param name="cancellationToken">Cancels the read.</param>
+    /// <param name="queryPage">Queries a page of the omitted entries, linearizably.</param>
     public static async Task<TxnResponse> Query(
-        StoreClient store, TxnRequest request, Func<ReadTxn, Task<TxnResponse>> queryFirst, CancellationToken cancellationToken)
+        StoreClient store, TxnRequest request, Func<ReadTxn, Task<TxnResponse>> queryFirst, PageQuery queryPage)
     {
         while (true)
         {
             var response = await queryFirst(new ReadTxn { Txn = WithLimits(store, request) }).ConfigureAwait(false);
             try
             {
-                await Complete(store, request, response, cancellationToken).ConfigureAwait(false);
+                await Complete(store, request, response, queryPage).ConfigureAwait(false);
                 return response;
             }
             catch (StoreRefusedException refused) when (refused.Code == StoreRefusedException.Compacted)
@@ -84,7 +84,7 @@ internal static class TransactionPages
                 ? Steps(inner, pair.Second.ResponseTxn)
                 : [new Step(pair.First, pair.Second)]);
 
-    private static async Task Complete(StoreClient store, TxnRequest request, TxnResponse response, CancellationToken cancellationToken)
+    private static async Task Complete(StoreClient store, TxnRequest request, TxnResponse response, PageQuery queryPage)
     {
         var steps = Steps(request, response).ToList();
         var after = response.Header.Revision;
@@ -104,7 +104,7 @@ internal static class TransactionPages
                     + "(akka.smr.coordination.max-transaction-reply-bytes). Read large ranges in separate requests.");
             }
 
-            var completion = new Completion(store, before, after, steps[..index], steps[index..], cancellationToken);
+            var completion = new Completion(store, before, after, steps[..index], steps[index..], queryPage);
             bytes += (await completion.Run().ConfigureAwait(false)).Sum(static entry => (long)entry.CalculateSize());
         }
     }
@@ -127,7 +127,7 @@ internal static class TransactionPages
 
     /// <summary>Reads the omitted entries of one operation, which is the first of the remaining ones.</summary>
     private sealed class Completion(
-        StoreClient store, long before, long after, List<Step> earlier, List<Step> remaining, CancellationToken cancellationToken)
+        StoreClient store, long before, long after, List<Step> earlier, List<Step> remaining, PageQuery queryPage)
     {
         /// <summary>Completes the operation's response, and returns its entries.</summary>
         public async Task<RepeatedField<KeyValue>> Run()
@@ -162,7 +162,7 @@ internal static class TransactionPages
                 : 0;
             if (revision > 0)
             {
-                var read = await store.Range(new RangeRequest(range) { Revision = revision }, cancellationToken: cancellationToken)
+                var read = await RangePages.Read(store, new RangeRequest(range) { Revision = revision }, queryPage, queryPage)
                     .ConfigureAwait(false);
                 response.Kvs.Clear();
                 response.Kvs.AddRange(read.Kvs);
@@ -171,8 +171,8 @@ internal static class TransactionPages
             }
 
             // The operation saw the new state of the keys written before it, and the old state of all others.
-            var unchanged = await RangePages.ReadInKeyOrder(store, range, before, cancellationToken).ConfigureAwait(false);
-            var changed = await RangePages.ReadInKeyOrder(store, range, after, cancellationToken).ConfigureAwait(false);
+            var unchanged = await RangePages.ReadInKeyOrder(store, range, before, queryPage).ConfigureAwait(false);
+            var changed = await RangePages.ReadInKeyOrder(store, range, after, queryPage).ConfigureAwait(false);
             var seen = unchanged.Where(entry => !IsWritten(entry)).Concat(changed.Where(IsWritten));
             RangePages.Replace(response, seen.OrderBy(static entry => entry.Key, Comparer<ByteString>.Create(KeyBounds.Compare)), range);
 

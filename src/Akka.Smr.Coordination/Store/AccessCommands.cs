@@ -46,7 +46,8 @@ internal static class AccessCommands
     private static IEnumerable<string> PageOf(IEnumerable<string> names, string after) =>
         names.SkipWhile(name => string.CompareOrdinal(name, after) <= 0).Take(NamesPerPage);
 
-    private static object Apply(AccessTable table, ChangeAccess request) => request switch
+    /// <summary>Returns the next table or an error.</summary>
+    public static object Apply(AccessTable table, ChangeAccess request) => request switch
     {
         { Kind: Kind.DeleteUser, User: AccessTable.Root } or { Kind: Kind.DeleteRole, Role: AccessTable.Root }
             or { Kind: Kind.RevokeRole, User: AccessTable.Root, Role: AccessTable.Root } when table.IsEnabled => AccessError.InvalidChange,

@@ -50,7 +50,14 @@ internal static class ImportCommands
             Kind.Finish => JumpTo(state.Revision + RevisionGap, state with { Import = new(state.Import) { Finished = true } }),
             _ => Write(state, step, now.Ticks),
         };
-        return (next, Describe(next));
+        if (step.Access is null || ReferenceEquals(next, state))
+            return (next, Describe(next));
+        var result = AccessImport.Replace(next.Access, step.Access);
+        if (result is not AccessTable access)
+            return (state, result);
+        var status = Describe(next);
+        status.UsersWithoutPassword.Add(AccessImport.UsersWithoutPassword(access));
+        return (next with { Access = access }, status);
     }
 
     public static ImportStatus Compare(StoreState state, CompareImport request, in CommandContext now)

@@ -59,12 +59,12 @@ public class LargeRequestTests(ComparedServers servers)
     public async Task Burst_of_large_puts_waits_instead_of_overloading_the_group()
     {
         await using var node = new EtcdNode("", "max-command-bytes = 64 KiB, max-pending-bytes = 1 MiB");
-        using var store = new GroupStore(node.Coordination, 1 << 20);
+        using var commands = new CommandAdmission(node.Coordination, 1 << 20);
         var put = new PutRequest { Key = Bytes("k"), Value = ByteString.CopyFrom(new byte[100_000]) };
 
-        await Task.WhenAll(Enumerable.Range(0, 64).Select(_ => store.Put(put, CancellationToken.None)));
+        await Task.WhenAll(Enumerable.Range(0, 64).Select(_ => commands.Execute<PutResponse>(put, CancellationToken.None)));
 
-        Assert.Equal(64, (await store.Range(new RangeRequest { Key = put.Key }, CancellationToken.None)).Kvs[0].Version);
+        Assert.Equal(64, (await node.Coordination.Store.Range(new RangeRequest { Key = put.Key })).Kvs[0].Version);
     }
 
     [Fact]

@@ -56,6 +56,7 @@ public class SettingsTests
     [InlineData("port = 65536", "etcd.port")]
     [InlineData("token-time-to-live = 1 ms", "etcd.token-time-to-live")]
     [InlineData("max-request-bytes = 1", "etcd.max-request-bytes")]
+    [InlineData("max-reply-memory = 1 KiB", "etcd.max-reply-memory")]
     [InlineData("max-operations = 0", "etcd.max-operations")]
     [InlineData("max-watches = 0", "etcd.max-watches")]
     [InlineData("progress-interval = 0 s", "etcd.progress-interval")]

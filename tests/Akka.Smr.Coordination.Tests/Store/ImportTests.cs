@@ -40,6 +40,21 @@ public sealed class ImportTests
         Assert.Equal(0, _store.State.KeyBytes);
     }
 
+    [Fact]
+    public void Imported_users_never_disable_authentication_or_remove_its_root()
+    {
+        var root = new StoredUser { Name = "root", Roles = { "root" }, Password = new() { Hash = Bytes("known") } };
+        _store.Execute(new ImportStep { Run = 1, Sequence = 1, Access = new() { Enabled = true, Users = { root } } });
+        var other = new StoredUser { Name = "ann", Roles = { "deleted" }, Password = new() };
+        _store.Execute(new ImportStep { Run = 1, Sequence = 1, Access = new() { Users = { other } } });
+        Assert.Equal([root], _store.State.Access.Users.Values);
+
+        var status = _store.Execute<ImportStatus>(new ImportStep { Run = 1, Sequence = 2, Access = new() { Users = { other } } });
+        Assert.Equal(["ann"], status.UsersWithoutPassword);
+        Assert.Equal([new StoredUser { Name = "ann", Password = new() }, root], _store.State.Access.Users.Values);
+        Assert.True(_store.State.Access.IsEnabled);
+    }
+
     private static KeyValue Entry(string key, long lease = 0) =>
         new() { Key = Bytes(key), CreateRevision = 10, ModRevision = 40, Version = 3, Lease = lease };
 
