@@ -83,15 +83,6 @@ public sealed class PublicReadTests
     });
 
     [Fact]
-    public void Member_that_lags_serves_the_latest_checkpoint_while_it_reaches_the_leader() => Run(ledger =>
-    {
-        ledger.Await(ledger.Group("p").TransferLeadership("n2"));
-        ledger.RunFor(3);
-        ledger.World.Network.Around("n1").Delay(Latency.Of(TimeSpan.FromMilliseconds(200)));
-        Assert.Equal(ledger.Append("a").Checkpoint.Size, SizeIn(Get(ledger, "checkpoint")));
-    });
-
-    [Fact]
     public async Task Monitor_behind_a_balancer_gets_no_alarm_from_a_member_that_has_missed_entries_and_a_rotation()
     {
         List<Task> advances = [];

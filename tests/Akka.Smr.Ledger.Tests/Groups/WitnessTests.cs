@@ -180,6 +180,29 @@ public sealed class WitnessTests
     });
 
     [Fact]
+    public void Majority_that_names_the_origin_and_a_later_policy_ends_it_without_its_witnesses() => RunWitnessed(static ledger =>
+    {
+        var kept = ledger.Append("kept").Checkpoint;
+        ledger.Witnesses[0].IsDown = ledger.Witnesses[1].IsDown = true;
+        ledger.OriginToEnd = kept.Origin;
+        ledger.Restart("n1");
+        Assert.Contains("Raise the version", ledger.WarningOf("n1"));
+
+        ledger.Policy = PolicyOf("n1 n2 n3", version: 2).With(ledger.Witnesses[2]);
+        ledger.Restart("n1");
+        Assert.Contains("proposes to end", ledger.WarningOf("n1"));
+        Assert.Equal(kept.Origin, ledger.Await(ledger.Client.Status()).Origin);
+        Array.ForEach(Members[1..], name => ledger.Restart(name));
+        var origin = ledger.Append("new").Checkpoint.Origin;
+        Assert.NotEqual(kept.Origin, origin);
+
+        ledger.Restart(Members);
+        Assert.Equal(origin, ledger.Append("later").Checkpoint.Origin);
+        Assert.Equal(["kept", "new", "later"], ledger.Entries());
+        Assert.All(Members, name => Assert.Null(ledger.WarningOf(name)));
+    });
+
+    [Fact]
     public void Key_that_all_members_list_first_satisfies_a_witness_that_knows_no_other() => Run(
         static ledger =>
         {

@@ -33,6 +33,8 @@ internal sealed class LedgerWorld(SimulatedWorld world) : IDisposable
 
     public bool KeepsOrigin { get; set; }
 
+    public string? OriginToEnd { get; set; }
+
     /// <summary>Three witnesses that know the keys of both sites. Only a policy that lists them makes use of them.</summary>
     public ModelWitness[] Witnesses { get; } =
         [.. "xyz".Select(static name => new ModelWitness($"{name}", PolicyOf("n1 n2 n3 e1 e2 e3 w1 w2 w3").Signers))];
@@ -82,9 +84,12 @@ internal sealed class LedgerWorld(SimulatedWorld world) : IDisposable
             var settings = new LedgerSettings(Policy, Keys.GetValueOrDefault(node.Name, [Key(node.Name)]))
             {
                 KeepOrigin = KeepsOrigin,
+                OriginToEnd = OriginToEnd,
                 WitnessHttp = ModelWitness.Connect(system, Witnesses),
             };
-            transport.Member = LedgerMember.Start(system, Signatures.Wrap(transport, process), settings);
+
+            // A wrapped transport does not know the group's size, by which a majority for ending an origin is counted.
+            transport.Member = LedgerMember.Start(system, OriginToEnd is null ? Signatures.Wrap(transport, process) : transport, settings);
             _clients[node.Name] = new LedgerClient(system, transport);
         }
 
