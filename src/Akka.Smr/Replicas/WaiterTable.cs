@@ -73,5 +73,13 @@ internal sealed class WaiterTable
         return entries;
     }
 
+    /// <summary>Removes and returns the waiters whose commands are in the log, in arrival order.</summary>
+    public IReadOnlyList<Waiter> TakeAdmitted()
+    {
+        var admitted = _entries.Where(static pair => pair.Value.IsAdmitted).OrderBy(static pair => pair.Key).ToList();
+        admitted.ForEach(pair => _entries.Remove(pair.Key));
+        return admitted.ConvertAll(static pair => pair.Value.Waiter);
+    }
+
     private readonly record struct WaiterEntry(Waiter Waiter, bool IsAdmitted);
 }

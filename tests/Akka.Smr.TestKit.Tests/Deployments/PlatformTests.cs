@@ -15,6 +15,8 @@ public sealed class PlatformTests
     private const string German = "de-DE";
     private const PlatformData Both = PlatformData.TimeZones | PlatformData.Icu;
 
+    private static readonly TimeSpan ElectionTimeout = TimeSpan.FromSeconds(1);
+
     [Theory]
     [InlineData(Berlin, "lacks time zones")]
     [InlineData(German, "lacks ICU")]
@@ -36,9 +38,11 @@ public sealed class PlatformTests
     {
         var group = Start(world, Both, PlatformData.None, PlatformData.None);
         Lead(group, leader);
+        var start = world.Now;
 
         Assert.Contains("was not found", $"{Order(group, Atlantis)}", StringComparison.Ordinal);
 
+        Assert.InRange(world.Now - start, TimeSpan.Zero, ElectionTimeout / 2);
         Assert.Equal(1, Order(group, "").Value);
         Assert.All(group.Group.Members, node => Assert.Equal(1, group.LocalFunds(node)));
 
@@ -63,6 +67,98 @@ public sealed class PlatformTests
 
         Assert.Equal(1, Order(group, "").Value);
         Assert.Equal((1, 1, term), (group.LocalFunds("n1"), group.LocalFunds("n2"), group.StatusOf("n1").Term));
+    });
+
+    [Fact]
+    public void Member_that_is_down_does_not_delay_failures_among_members_that_all_lack_the_data() => SimulatedWorld.Run(7, static world =>
+    {
+        var group = Start(world, Both, Both, Both);
+        world["n3"].Kill();
+        world.RunFor(2 * ElectionTimeout);
+        var start = world.Now;
+
+        for (var i = 0; i < 10; i++)
+            Assert.False(Order(group, Atlantis).IsDone);
+
+        Assert.InRange(world.Now - start, TimeSpan.Zero, ElectionTimeout / 2);
+    });
+
+    [Fact]
+    public void Incomplete_leader_with_the_highest_priority_lets_another_member_decide() => SimulatedWorld.Run(8, static world =>
+    {
+        var group = Start(world, Both, PlatformData.None, PlatformData.None);
+        Assert.True(group.Await(group.Client("n2").ChangePriority("n1", 3)).IsDone);
+
+        Assert.Equal(1, Order(group, Berlin).Value);
+
+        group.AwaitDiverged("n1");
+    });
+
+    [Fact]
+    public void Only_complete_member_of_five_decides() => SimulatedWorld.Run(9, static world =>
+    {
+        var group = Start(world, Both, Both, Both, Both, PlatformData.None);
+
+        Assert.Equal(1, Order(group, Berlin).Value);
+
+        Assert.Equal("n5", group.Leader);
+    });
+
+    [Fact]
+    public void Failure_stands_if_the_complete_member_cannot_take_over() => SimulatedWorld.Run(10, static world =>
+    {
+        var group = Start(world, Both, Both, PlatformData.None);
+        world["n3"].Disk.Stall();
+
+        Order(group, Atlantis);
+        world.RunFor(15 * ElectionTimeout);
+        var start = world.Now;
+
+        Assert.Contains("was not found", $"{Order(group, Atlantis)}", StringComparison.Ordinal);
+        Assert.Equal(1, Order(group, "").Value);
+        Assert.InRange(world.Now - start, TimeSpan.Zero, ElectionTimeout / 2);
+    });
+
+    [Fact]
+    public void Caller_beside_an_incomplete_follower_gets_the_leaders_reply() => SimulatedWorld.Run(11, static world =>
+    {
+        var group = Start(world, "akka.smr.group.follower-replies = on", PlatformData.None, Both, PlatformData.None);
+        world.Network.Across(["n1"], ["n2"], ["n3"]).Delay(Latency.Of(TimeSpan.FromMilliseconds(20)));
+        Order(group, "");
+        world.RunFor(ElectionTimeout);
+
+        Assert.Equal(2, Order(group, Berlin).Value);
+    });
+
+    [Fact]
+    public void Incomplete_leader_that_is_cut_off_after_the_commit_reports_no_failure() => SimulatedWorld.Run(13, static world =>
+    {
+        var group = Start(world, Both, PlatformData.None, PlatformData.None);
+        var links = world.Network.Across(["n1"], ["n2", "n3"]);
+        links.Delay(Latency.Of(TimeSpan.FromMilliseconds(20)));
+        group.Await(group.Client("n1").Execute<long>(new Place("")));
+        world.RunFor(ElectionTimeout);
+        var committed = group.StatusOf("n1").CommitIndex;
+
+        var order = group.Client("n1").Execute<long>(new Place(Berlin));
+        world.RunFor(TimeSpan.FromMilliseconds(55));
+        links.Partition();
+
+        Assert.True(group.StatusOf("n1").CommitIndex > committed);
+        Assert.Equal(SmrOutcome.Unknown, group.Await(order).Outcome);
+        Assert.Equal(2, group.Await(group.Client("n2").Query<long>(new GetFunds())).Value);
+    });
+
+    [Fact]
+    public void Incomplete_member_whose_results_are_accepted_decides() => SimulatedWorld.Run(12, static world =>
+    {
+        var group = Start(world, PlatformData.None, Both, PlatformData.None);
+        Order(group, Berlin);
+        group.AwaitDiverged("n2");
+
+        Assert.True(group.Await(group.Client("n1").AcceptChangedResults(group.Member("n2"))).IsDone);
+
+        Assert.Equal(0, group.LocalFunds("n2"));
     });
 
     [Fact]
@@ -112,13 +208,16 @@ public sealed class PlatformTests
     });
 
     /// <summary>Starts a group that n1 leads.</summary>
-    private static Deployment Start(SimulatedWorld world, params PlatformData[] missing)
+    private static Deployment Start(SimulatedWorld world, params PlatformData[] missing) => Start(world, "", missing);
+
+    private static Deployment Start(SimulatedWorld world, string config, params PlatformData[] missing)
     {
-        var group = new Deployment(world);
+        var group = new Deployment(world, config, missing.Length);
         foreach (var (node, data) in group.Group.Members.Zip(missing))
         {
-            world[node].Install(overrides: null, ActorSystemSetup.Create(new NodePlatform(data)));
-            group.Group.Start(node, Props.Create(() => new Shop(data)));
+            var platform = new NodePlatform(data);
+            world[node].Install(overrides: null, ActorSystemSetup.Create(platform));
+            group.Group.Start(node, Props.Create(() => new Shop(platform)));
         }
 
         Lead(group, "n1");
@@ -141,8 +240,9 @@ public sealed class PlatformTests
     {
         private long _orders;
 
-        public Shop(PlatformData missing)
+        public Shop(NodePlatform platform)
         {
+            var missing = platform.Missing;
             Command<Place>(order => order.Name switch
             {
                 German when missing.HasFlag(PlatformData.Icu) => throw new CultureNotFoundException($"{order.Name} was not found."),

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Runtime;
 using Xunit;
 using Xunit.Abstractions;
 using static Akka.Smr.TestKit.Tests.Zones.ZoneWorld;
@@ -88,7 +89,7 @@ public sealed class FollowerReplyTests(ITestOutputHelper output)
     public void Follower_does_not_answer_with_the_outcome_of_another_entry_at_the_index() => SimulatedWorld.Run(6, world =>
     {
         var group = Start(world, "a1 b1 c1");
-        var code = Replicas.Requests.CodeFingerprint.Of(Props.Create(() => new NamedCounter("a1", 1)));
+        var code = Replicas.Requests.CodeFingerprint.Of(Props.Create(() => new NamedCounter("a1", 1)), NodePlatform.OfProcess.Missing);
         var next = group.StatusOf("a1").LastLogIndex + 1;
 
         var reply = ReplicaOn(world, "b1").Ask<ReplyBatch>(new ReplyDelegation(code, [new DelegatedReply(7, next, Hash: 1)]));

@@ -72,7 +72,7 @@ internal sealed class ReplicaComponents
         Accepting = new AcceptanceDriver(incarnation, ReceiptWriter);
         Transfers = new TransferGate(incarnation, ReceiptWriter, Requests.Admission);
         var successors = new SuccessorSurvey(incarnation);
-        Platform = new PlatformGuard(incarnation, Machine, successors);
+        Platform = new PlatformGuard(incarnation, Machine, successors, ReceiptWriter, Requests);
         Handover = new HandoverCorrection(incarnation, successors);
         LeaderZone = new LeaderZoneDriver(
             incarnation,

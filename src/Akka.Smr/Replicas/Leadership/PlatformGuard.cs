@@ -1,7 +1,11 @@
 using Akka.Actor;
+using Akka.Event;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Membership;
+using Akka.Smr.Replicas.Receipts;
+using Akka.Smr.Replicas.Requests;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 
@@ -9,117 +13,177 @@ namespace Akka.Smr.Replicas.Leadership;
 
 /// <summary>
 /// Keeps a member that lacks time zones or ICU from deciding the outcome of a command that needed them. Its receipt would stop the complete
-/// members. The exception does not tell whether any node knows the name, so this member asks the other voters what they have.
+/// members, and the exception does not tell whether any node knows the name.
 /// <list type="bullet">
-/// <item>If none has more, the failure stands.</item>
-/// <item>Otherwise a follower continues, and the leader's receipt confirms the failure or stops this member. A leader restarts without
-/// having reported the failure, and so becomes such a follower.</item>
+/// <item>A follower continues. The leader's receipt then confirms the failure or stops this member.</item>
+/// <item>A leader asks the voters what they have, and transfers leadership to one that has more. If there is none, or none takes over in
+/// time, the failure stands. Until then the leader sends no reply and logs no receipt for it.</item>
 /// </list>
 /// </summary>
-internal sealed class PlatformGuard(IReplicaIncarnation incarnation, IActorRef machine, SuccessorSurvey survey) : ReplicaComponent
+internal sealed class PlatformGuard(
+    IReplicaIncarnation incarnation, IActorRef machine, SuccessorSurvey survey, ReceiptWriter writer, CommandHandler requests)
+    : ReplicaComponent
 {
-    // The answers are reused for this long, so that a series of failures waits only once for a member that is down.
-    private static readonly TimeSpan AnswerLifetime = TimeSpan.FromSeconds(10);
+    // The other voters have this many election timeouts to take over. The group applies no command meanwhile.
+    private const int Patience = 5;
 
     private readonly ReplicaContext _host = incarnation.Host;
-    private readonly HashSet<string> _awaited = new(StringComparer.Ordinal);
-    private readonly SortedDictionary<string, PlatformData> _missingOn = new(StringComparer.Ordinal);
-    private TimeSpan _validUntil = TimeSpan.MinValue;
-    private CheckPlatform? _asked;
 
-    // The last failure that another voter may not have, until a receipt confirms it.
-    private (CheckPlatform Failed, string Voter)? _doubted;
+    // The failures that neither a receipt nor this member, as the leader, has confirmed. The state machine may wait for the last one.
+    private readonly Queue<CheckPlatform> _undecided = new();
+    private bool _isMachineWaiting;
 
-    private ReplicaTimer AnswerTimer => field ??= new(incarnation, EndSurvey);
+    // The data that each member lacks, by its answer since the last request; null if it cannot take over.
+    private readonly Dictionary<string, PlatformData?> _answers = new(StringComparer.Ordinal);
+    private TimeSpan _askAgainAt = TimeSpan.MinValue;
 
-    private ReplicaTimer LeadershipTimer => field ??= new(incarnation, StopIfLeading);
+    // This outlasts a term, because members that lack different data could otherwise pass leadership back and forth without end.
+    private TimeSpan? _giveUpAt;
+    private Term _gaveUpIn;
+    private Term _announcedIn;
+    private TimeSpan _transferEndsAt = TimeSpan.MinValue;
+
+    private ReplicaTimer CheckTimer => field ??= new(incarnation, Check);
 
     public override void Register(ComponentRoutes routes)
     {
-        routes.From<CheckPlatform>(machine, OnCheck);
+        routes.From<CheckPlatform>(machine, failed =>
+        {
+            _undecided.Enqueue(failed);
+            _isMachineWaiting = true;
+            Check();
+        });
         survey.StatusReceived += OnStatus;
     }
 
-    public override void OnLeaderKnown()
-    {
-        if (_doubted is not null)
-            LeadershipTimer.Post();
-    }
+    public override void OnLeaderKnown() => CheckLater();
+
+    public override void OnLeadershipLost() => CheckLater();
 
     /// <summary>Handles the state machine's progress.</summary>
     public void OnConfirmed(LogIndex index)
     {
-        if (_doubted?.Failed.At <= index)
-            _doubted = null;
+        while (_undecided.TryPeek(out var failed) && failed.At <= index)
+        {
+            _undecided.Dequeue();
+            _giveUpAt = null;
+            writer.IsHeld &= _undecided.Count > 0;
+        }
     }
 
-    private void OnCheck(CheckPlatform check)
+    private void CheckLater()
     {
-        _asked = check;
-
-        // A copy logs no receipts.
-        if (incarnation.IsCopy || _host.Clock < _validUntil)
-        {
-            Decide();
-            return;
-        }
-
-        _missingOn.Clear();
-        foreach (var member in incarnation.Core.Configuration?.Members.ToArray() ?? [])
-        {
-            if (member is not { IsVoter: true, IsWitness: false } || member.Identity == incarnation.Self)
-                continue;
-            _awaited.Add(MemberNames.NameOf(member));
-            _host.Peers.Tell(member.Identity, GetStatus.Instance, _host.Me);
-        }
-
-        if (_awaited.Count == 0)
-            EndSurvey();
-        else
-            AnswerTimer.Start(_host.Settings.Raft.ElectionTimeoutMin);
+        if (_undecided.Count > 0)
+            CheckTimer.Post();
     }
 
     private void OnStatus(GroupStatus status)
     {
-        if (!_awaited.Remove(status.Node))
+        if (_host.Clock >= _askAgainAt)
             return;
 
-        // A member that has stopped cannot take over. One of version 1.2.0 does not say what it lacks, and may have everything.
-        if (status.FaultKind is ReplicaFault.None or ReplicaFault.HandlerStuck)
-            _missingOn[status.Node] = status.MissingPlatformData ?? PlatformData.None;
-        if (_awaited.Count == 0)
-            EndSurvey();
+        // A member of version 1.2.0 does not say what it lacks, and may have everything.
+        _answers[status.Node] = status.FaultKind is ReplicaFault.None ? status.MissingPlatformData ?? PlatformData.None : null;
+        Check();
     }
 
-    private void EndSurvey()
+    private void Check()
     {
-        AnswerTimer.Cancel();
-        _awaited.Clear();
-        _validUntil = _host.Clock + AnswerLifetime;
-        Decide();
-    }
-
-    private void Decide()
-    {
-        if (_asked is not { } check)
+        if (_undecided.Count == 0)
             return;
-        _asked = null;
-        if (_missingOn.FirstOrDefault(voter => (voter.Value & check.Needed) == PlatformData.None).Key is { } complete)
-            _doubted = (check, complete);
-        StopIfLeading();
-        if (!incarnation.HasEnded)
+        if (incarnation.Role != RoleKind.Leader)
+            Follow();
+        else if (MustWait())
+            CheckTimer.Start(_host.Settings.Raft.HeartbeatInterval);
+        else
+            LetFailuresStand();
+    }
+
+    private void Follow()
+    {
+        writer.IsHeld = true;
+        if (!_isMachineWaiting)
+            return;
+
+        // A former leader would still answer the commands that it has committed. Their proxies must ask the next one.
+        requests.ForgetAdmitted();
+        incarnation.SendAnswers();
+        Resume();
+    }
+
+    private void LetFailuresStand()
+    {
+        _undecided.Clear();
+        (_giveUpAt, writer.IsHeld) = (null, false);
+        Resume();
+        writer.LogWhenDue();
+    }
+
+    private void Resume()
+    {
+        if (_isMachineWaiting)
             machine.Tell(new PlatformChecked(), _host.Me);
+        _isMachineWaiting = false;
     }
 
-    private void StopIfLeading()
+    /// <summary>Takes the leader's next step. Returns true while another voter may still decide.</summary>
+    private bool MustWait()
     {
-        if (_doubted is not var (failed, voter) || incarnation.Role != RoleKind.Leader)
-            return;
-        var lacked = failed.Needed & _host.Health.Platform.Missing;
-        incarnation.End(
-            ReplicaFault.MachineFailed,
-            $"The command at entry {failed.At} has failed on this node, which lacks {NodePlatform.NameOf(lacked)}, but may succeed on "
-            + $"{voter}. The replica restarts, so that another leader decides. {NodePlatform.RemedyFor(lacked)} The failure was: "
-            + failed.Failure);
+        var (core, raft) = (incarnation.Core, _host.Settings.Raft);
+        if (_host.Clock >= (_giveUpAt ??= _host.Clock + (Patience * raft.ElectionTimeoutMax)))
+            _gaveUpIn = core.Term;
+
+        // An operator who accepts this member's results has chosen it to decide.
+        if (_gaveUpIn == core.Term || _host.Acceptance is not null || core.Configuration is not { } configuration)
+            return _host.Clock < _transferEndsAt;
+
+        var others = Array.FindAll(configuration.Members.ToArray(), member => member.IsVoter && member.Identity != core.Self);
+        if (_host.Clock >= _askAgainAt)
+            Ask(others);
+        foreach (var member in others.OrderByDescending(member => core.MatchOf(member.Identity).Value))
+        {
+            if (member is { IsIncomingVoter: true, IsWitness: false }
+                && _answers.GetValueOrDefault(MemberNames.NameOf(member)) is { } missing
+                && _undecided.FirstOrDefault(one => (one.Needed & missing) == PlatformData.None) is { } failed)
+            {
+                TransferTo(member, failed);
+                return true;
+            }
+        }
+
+        // A leader that is cut off from the others is about to be replaced.
+        return _host.Clock < _transferEndsAt || Array.Exists(others, member => !HasAnswered(member) && core.IsLive(member.Identity))
+            || !configuration.CanElect(member => member.Identity == core.Self || HasAnswered(member));
+
+        bool HasAnswered(Member member) => _answers.ContainsKey(MemberNames.NameOf(member));
+    }
+
+    /// <summary>The answers are reused for an election timeout, so that a series of failures does not wait for each round trip.</summary>
+    private void Ask(Member[] voters)
+    {
+        _answers.Clear();
+        _askAgainAt = _host.Clock + _host.Settings.Raft.ElectionTimeoutMin;
+        foreach (var member in voters)
+            _host.Peers.Tell(member.Identity, GetStatus.Instance, _host.Me);
+    }
+
+    /// <summary>Starts a transfer. The core ignores the request while one is in progress.</summary>
+    private void TransferTo(Member member, CheckPlatform failed)
+    {
+        if (_announcedIn != incarnation.Core.Term)
+        {
+            _announcedIn = incarnation.Core.Term;
+            var lacked = failed.Needed & _host.Health.Platform.Missing;
+            _host.Announce(
+                LogLevel.WarningLevel,
+                $"A command has failed on {_host.Settings.NodeName}, which lacks {NodePlatform.NameOf(lacked)}. It transfers leadership to "
+                + $"{MemberNames.NameOf(member)}, where the command may succeed. {NodePlatform.RemedyFor(lacked)}",
+                $"The failure at entry {failed.At} was: {failed.Failure}");
+        }
+
+        // The core accepts no receipt for the earlier commands during the transfer.
+        writer.LogNow();
+        _transferEndsAt = _host.Clock + _host.Settings.Raft.LeadershipTransferTimeout;
+        incarnation.Step(Input.TransferRequested(incarnation.NextNumber(), member.Id));
     }
 }

@@ -32,8 +32,7 @@ internal sealed class DivergenceHandler(
     private ReplicaTimer CheckTimer => field ??= new(incarnation, Check);
 
     private string PlatformHint => _host.Health.Platform.Missing is var missing and not PlatformData.None
-        ? $"This node lacks {NodePlatform.NameOf(missing)}, which may be the cause if the leader does not. "
-            + $"{NodePlatform.RemedyFor(missing)} Otherwise: "
+        ? $" This node lacks {NodePlatform.NameOf(missing)}. If the leader does not, try this first: {NodePlatform.RemedyFor(missing)}"
         : "";
 
     public override void Register(ComponentRoutes routes) => routes.On<ReplaceState>(_ => Replace(_host.Sender));
@@ -46,7 +45,7 @@ internal sealed class DivergenceHandler(
             return;
         (_isDiverged, _scanned) = (true, incarnation.Core.AppliedIndex);
         _host.Health.ReportDivergence(
-            $"The replica has stopped applying at entry {failed.At}. {failed.Cause.Message} {PlatformHint}{Remedy}");
+            $"The replica has stopped applying at entry {failed.At}. {failed.Cause.Message} {Remedy}{PlatformHint}");
         _host.Publish(new SmrDiverged(_host.Settings.Name, failed.At.Value, _host.Settings.NodeName));
         gate.DropAll();
         requests.FailPending();

@@ -43,10 +43,14 @@ internal sealed class ReceiptWriter(IReplicaIncarnation incarnation, QueryHandle
     /// <summary>True if commands that are not applied yet may need a receipt.</summary>
     public bool IsRecording => IsEnabled && !_replicatesDecisions && (_expectsReceipts || _switchedIn == incarnation.Core.Term);
 
+    /// <summary>True while some results must not be recorded, because another member may have to decide them.</summary>
+    public bool IsHeld { get; set; }
+
     private bool IsEnabled => _host.Settings.DigestIntervalEntries > 0;
 
     // Changed results must not be recorded before their acceptance.
-    private int Unlogged => _host.Acceptance is not null ? 0 : (int)Math.Clamp(_first + _hashes.Count - 1 - _loggedUpTo, 0, _hashes.Count);
+    private int Unlogged =>
+        IsHeld || _host.Acceptance is not null ? 0 : (int)Math.Clamp(_first + _hashes.Count - 1 - _loggedUpTo, 0, _hashes.Count);
 
     private long LoggedInThisTerm => _isReady || _pausedIn == incarnation.Core.Term ? _loggedUpTo : 0;
 

@@ -10,14 +10,15 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Replicas.Requests;
 
 /// <summary>
-/// Identifies the code of a state machine: its type, the numbers and switches among its arguments, and the module ids of the application's
-/// assemblies. Other arguments count only by their type, because texts and services differ between nodes.
+/// Identifies the code of a state machine: its type, the numbers and switches among its arguments, the module ids of the application's
+/// assemblies, and the data that its platform lacks. Other arguments count only by their type, because texts and services differ between
+/// nodes.
 /// </summary>
 internal static class CodeFingerprint
 {
     private static readonly ConditionalWeakTable<Assembly, string> Modules = [];
 
-    public static ulong Of(Props stateMachine)
+    public static ulong Of(Props stateMachine, PlatformData missing)
     {
         var arguments = stateMachine.Arguments.OfType<object>().ToList();
         var assemblies = arguments.Select(static argument => argument.GetType()).Concat(stateMachine.Type.GenericTypeArguments)
@@ -26,6 +27,7 @@ internal static class CodeFingerprint
         string?[] parts =
         [
             stateMachine.Type.ToString(),
+            missing.ToString(),
             .. arguments.Select(static argument => argument is decimal or Enum or TimeSpan || argument.GetType().IsPrimitive
                 ? Convert.ToString(argument, CultureInfo.InvariantCulture)
                 : argument.GetType().ToString()),

@@ -44,7 +44,7 @@ internal sealed class CommandHandler : ReplicaComponent
         versions.HoldMayHaveEnded += Admission.ProposeAgain;
         if (!_host.Settings.FollowerReplies || incarnation.IsWitness)
             return;
-        var fingerprint = _host.Settings.Region.Length == 0 ? CodeFingerprint.Of(code) : 0;
+        var fingerprint = _host.Settings.Region.Length == 0 ? CodeFingerprint.Of(code, _host.Health.Platform.Missing) : 0;
         (_delegator, _replier) = (new ReplyDelegator(incarnation, waiters, fingerprint), new FollowerReplier(incarnation, fingerprint));
     }
 
@@ -235,6 +235,13 @@ internal sealed class CommandHandler : ReplicaComponent
         }
 
         Queries.RefuseAll();
+    }
+
+    /// <summary>Reports an unknown outcome for all commands that are in the log, whatever this replica computes for them.</summary>
+    public void ForgetAdmitted()
+    {
+        foreach (var waiter in _waiters.TakeAdmitted())
+            _replies.ReportLost(waiter, EntryId.Zero);
     }
 
     private void Flush()

@@ -53,7 +53,7 @@ internal sealed class FollowerReplier(IReplicaIncarnation incarnation, ulong cod
         _hasReportedOtherCode = true;
         _host.Announce(
             LogLevel.InfoLevel,
-            $"follower-replies has no effect on {_host.Settings.NodeName} while its build or its state machine's arguments differ from "
-            + "the leader's.");
+            $"follower-replies has no effect on {_host.Settings.NodeName} while its build, its state machine's arguments, or the presence "
+            + "of time zones or ICU differ from the leader's.");
     }
 }

@@ -133,8 +133,11 @@ internal sealed class EntryApplier(
             }
 
             read ??= entry.Kind == EntryKind.Decision ? _pipeline?.StagedFor(batch.Waiter) : batch.DecodedCommand;
+            var compared = _entries.Results.ComparedCount;
             var outcome = _entries.Run(entry, read);
-            _platformCheck = PlatformCheckOf(entry);
+
+            // A result that has matched a receipt is already decided.
+            _platformCheck = _entries.Results.ComparedCount == compared ? PlatformCheckOf(entry) : null;
             _pipeline?.OnApplied(entry, batch.Waiter, outcome);
             var isOwnTimer = batch.Waiter < 0;
             batch.Complete(outcome);
