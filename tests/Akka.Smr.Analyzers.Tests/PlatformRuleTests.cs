@@ -30,6 +30,11 @@ public sealed class PlatformRuleTests
                 Command<Do<float>>(Write);
                 Command<Do<double>>(loan => Math.Pow(2, loan.Months) + Math.Sqrt(loan.Rate) + int.Log2(loan.Months));
                 Command<Do<string>>(loan => loan.Text.ReplaceLineEndings("\n") + loan.Rate.ToString(new CultureInfo("")));
+                Command<Do<int[]>>(loan => loan.Rate * Math.Pow(10, 6) / Math.Pow(1024, 3));
+                Command<Do<long[]>>(loan => loan.Rate * Math.Pow(10, -6)); // SMR0025
+                Command<Do<uint[]>>(loan => loan.Rate * Math.Pow(10, 30)); // SMR0025
+                Command<Do<char[]>>(loan => CultureInfo.GetCultureInfo("").CompareInfo.Compare(loan.Text, "a", CompareOptions.Ordinal));
+                Command<Do<bool[]>>(loan => CultureInfo.InvariantCulture.CompareInfo.Compare(loan.Text, "a")); // SMR0025
                 Command<Do<Guid>>(loan => Fail(loan.Text + Environment.NewLine));
                 Query<Do<decimal>>(loan => Math.Pow(loan.Rate, loan.Months) + _names.Count);
             }

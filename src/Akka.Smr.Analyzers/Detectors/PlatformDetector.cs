@@ -58,10 +58,14 @@ internal static class PlatformDetector
 
     private static bool IsPortable(IOperation operation) => operation switch
     {
-        // A whole power of two is exact.
         IInvocationOperation { TargetMethod.Name: "Pow", Arguments: { Length: 2 } arguments } =>
-            arguments[0].Value.ConstantValue.Value is 2d or 2f
-            && arguments[1].Value.WithoutConversions().Type?.SpecialType is >= SpecialType.System_SByte and <= SpecialType.System_UInt64,
+            IsExactPower(arguments[0].Value, arguments[1].Value),
+        IInvocationOperation { TargetMethod.Name: "GetCultureInfo", Arguments: { Length: > 0 } arguments } =>
+            arguments[0].Value.ConstantValue.Value is "",
+        IInvocationOperation call when call.Arguments.Any(static argument => argument.Value is IFieldReferenceOperation
+        {
+            Field: { Name: "Ordinal" or "OrdinalIgnoreCase", ContainingType.Name: "CompareOptions" },
+        }) => true,
         IInvocationOperation { TargetMethod.Name: "ReplaceLineEndings" } call => call.Arguments.Length > 0,
 
         // Other writers, such as the console's, are for diagnostic output.
@@ -69,4 +73,14 @@ internal static class PlatformDetector
         IObjectCreationOperation { Arguments: { Length: > 0 } arguments } => arguments[0].Value.ConstantValue.Value is "",
         _ => false,
     };
+
+    /// <summary>Returns true for a whole power of two, and for whole constants whose power needs no rounding, such as 1024 cubed.</summary>
+    private static bool IsExactPower(IOperation number, IOperation exponent) =>
+        (number.ConstantValue.Value, exponent.ConstantValue.Value) switch
+        {
+            (double x, double y and >= 0) when x % 1 == 0 && y % 1 == 0 && Math.Abs(Math.Pow(x, y)) < 1L << 53 => true,
+            (2d or 2f, _) =>
+                exponent.WithoutConversions().Type?.SpecialType is >= SpecialType.System_SByte and <= SpecialType.System_UInt64,
+            _ => false,
+        };
 }
