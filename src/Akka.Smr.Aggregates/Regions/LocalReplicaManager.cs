@@ -134,8 +134,8 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
     public void LeavePlan(SiteView view, RegionPlan plan)
     {
         (_site, _isRegistered) = ((view, plan), false);
-        if (view.HaltedShardsOf(settings.Name) is var (initialShards, numbers))
-            StartHalted(initialShards, numbers);
+        if (view.HostedShardsOf(settings.Name) is var (initialShards, numbers))
+            StartHosted(initialShards, numbers);
         if (view.Role is SiteRole.Starting or SiteRole.Halted)
         {
             _orphans.Track([], Now, TimeSpan.Zero);
@@ -276,8 +276,8 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
 
     private void ReportHosted(int initialShards) => groups.Node.ReportHosted(initialShards, [.. _running.Keys.Order()]);
 
-    /// <summary>Starts the replicas that ran before a restart. They only read their storage, and report it to a promotion.</summary>
-    private void StartHalted(int initialShards, IReadOnlyList<int> numbers)
+    /// <summary>Starts the replicas that ran before a restart, so that a promotion or switch-over finds their data.</summary>
+    private void StartHosted(int initialShards, IReadOnlyList<int> numbers)
     {
         var outline = new RegionPlan { FoundedWith = initialShards, Slices = numbers };
         foreach (var number in numbers.Where(number => !_running.ContainsKey(number) && number != _orphans.Current))

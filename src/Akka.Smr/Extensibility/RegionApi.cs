@@ -40,7 +40,7 @@ internal sealed class RegionApi(Smr smr, string region)
     /// <summary>Includes the region in the site's cuts, promotions and switch-overs.</summary>
     public void JoinSite(ISiteParticipant participant) => _sites.Participants[region] = participant;
 
-    /// <summary>Tells the site the sorted numbers of the groups that run here; see <see cref="SiteView.HaltedShardsOf"/>.</summary>
+    /// <summary>Tells the site the sorted numbers of the groups that run here; see <see cref="SiteView.HostedShardsOf"/>.</summary>
     public void ReportHosted(int initialShards, IReadOnlyList<int> numbers) =>
         _sites.Hosted[region] = new HostedShards(region, initialShards, numbers);
 

@@ -90,6 +90,31 @@ public sealed class StandbyRegionTests
         AssertLocalReads(sites, West, [1, 2]);
     });
 
+    [Fact]
+    public void Switch_over_is_reversed_with_all_shards_right_after_the_old_primary_has_restarted() => SimulatedWorld.Run(2, world =>
+    {
+        var sites = new TwoSites(world, size: 1).StartAll();
+        BookAll(sites, "e1", 1);
+        using var cancellation = new CancellationTokenSource();
+        _ = sites.On("w1").Site.SwitchOver(sites, cancellation.Token);
+        world.RunUntil(() => sites.Steps.Exists(static step => step.Contains("moving", StringComparison.Ordinal)), Long);
+        world.RunFor(TimeSpan.FromMilliseconds(120));
+        cancellation.Cancel();
+        world.RunFor(TimeSpan.FromSeconds(3));
+        Assert.Equal("w1", Assert.Single(world.RunUntil(sites.On("w1").Status($"{Orders}.1"), Long).Members).Name);
+        sites.Start("e1");
+        world.RunUntil(() => sites.On("e1").Site.Role == SiteRole.HandingOver, Long);
+
+        // This is too short to get the plan from the other site.
+        world.RunFor(TimeSpan.FromMilliseconds(10));
+
+        world.RunUntil(sites.On("e1").Site.SwitchOver(), Long);
+
+        BookAll(sites, "e1", 2);
+        sites.AssertEachSliceIsServedOnce(East);
+        AssertLocalReads(sites, West, [1, 2]);
+    });
+
     /// <summary>The caller's node crashes at each step of the region that it reports for the first time.</summary>
     [Theory]
     [InlineData(true)]

@@ -54,6 +54,33 @@ public sealed class RivalPromotionTests
         sites.AwaitNotes(West, [1, 3]);
     });
 
+    [Fact]
+    public void Rejoin_waits_for_replicas_that_are_reading_their_storage_and_names_all_their_nodes() => Run(1, sites =>
+    {
+        PromoteBoth(sites, ClockFault.None);
+        Array.ForEach(West, node => sites.World[node].Disk.ReadLatency = Latency.Of(TimeSpan.FromMilliseconds(300)));
+        sites.Start(West);
+        sites.AwaitRole(West, SiteRole.Halted);
+
+        var refusal = sites.Rejection(sites.Site("w1").Rejoin(discardLostCommands: true));
+
+        Assert.StartsWith("west would not follow east. On w1, w2, w3, the data of notes", refusal, StringComparison.Ordinal);
+    });
+
+    [Fact]
+    public void Rejoin_changes_nothing_if_no_replica_has_read_its_storage_in_time() => Run(1, sites =>
+    {
+        PromoteBoth(sites, ClockFault.None);
+        Array.ForEach(West, node => sites.World[node].Disk.ReadLatency = Latency.Of(TimeSpan.FromMilliseconds(2800)));
+        sites.Start(West);
+        sites.AwaitRole(West, SiteRole.Halted);
+
+        var refusal = sites.Rejection(sites.Site("w1").Rejoin(discardLostCommands: true));
+
+        Assert.StartsWith("The replicas of notes at west are still reading their storage.", refusal, StringComparison.Ordinal);
+        Assert.Equal(SiteRole.Halted, sites.Site("w1").Role);
+    });
+
     [Theory]
     [InlineData(ClockFault.AheadInSwitchOver, true)]
     [InlineData(ClockFault.AheadInFirstPromotion, true)]

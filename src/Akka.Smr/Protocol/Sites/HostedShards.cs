@@ -1,8 +1,8 @@
 namespace Akka.Smr.Protocol.Sites;
 
 /// <summary>
-/// The shards of a region of which a node runs replicas. A halted site can read no plan, so after a restart it finds them here. A promotion
-/// forks only the groups that it finds.
+/// The shards of a region of which a node runs replicas. A site that is halted or is changing its role may be unable to read the plan, so
+/// after a restart it finds them here. A promotion forks only the groups that it finds, and a switch-over needs them to go back.
 /// </summary>
 /// <param name="Region">The region's name.</param>
 /// <param name="InitialShards">The region's initial shard count.</param>

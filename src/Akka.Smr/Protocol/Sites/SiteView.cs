@@ -64,9 +64,13 @@ internal sealed record SiteView(SiteRole Role, SiteRecord Record) : ILocalMessag
         ? cut.Groups.Where(group => group.Owner == region).Select(static group => group.Name)
         : [];
 
-    /// <summary>Returns the shards that ran on this node before a restart, while the site may be halted; otherwise null.</summary>
-    public (int InitialShards, IReadOnlyList<int> Numbers)? HaltedShardsOf(string region) =>
-        this is { Role: SiteRole.Starting or SiteRole.Halted } or { Role: SiteRole.Promoting, Record.HaltedEpoch: not null }
+    /// <summary>
+    /// Returns the shards that ran on this node before a restart, while the site has no cut that names them and may be unable to read the
+    /// plan. Otherwise null.
+    /// </summary>
+    public (int InitialShards, IReadOnlyList<int> Numbers)? HostedShardsOf(string region) =>
+        this is { Role: SiteRole.Starting or SiteRole.Halted or SiteRole.HandingOver }
+            or { Role: SiteRole.Promoting, Record.HaltedEpoch: not null } or { Role: SiteRole.Promoting or SiteRole.TakingOver, Cut: null }
         && Hosted.FirstOrDefault(one => one.Region == region) is { } hosted
             ? (hosted.InitialShards, hosted.Numbers)
             : null;

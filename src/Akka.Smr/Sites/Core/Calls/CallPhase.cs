@@ -8,6 +8,9 @@ internal enum CallPhase
     /// <summary>Asks all nodes what they have.</summary>
     Inspecting,
 
+    /// <summary>Waits until this site's replicas have read their storage.</summary>
+    AwaitingStorage,
+
     /// <summary>Asks the third site whether the lease can replace the operator's confirmation.</summary>
     ReadingLease,
 

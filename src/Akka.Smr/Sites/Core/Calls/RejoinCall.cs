@@ -10,6 +10,7 @@ namespace Akka.Smr.Sites.Core.Calls;
 internal sealed class RejoinCall(NodeContext node, bool isConfirmed) : SiteCall(node)
 {
     private PrimaryQuery? _query;
+    private TimeSpan? _waitsUntil;
 
     private string Own => Settings.Name;
 
@@ -22,7 +23,7 @@ internal sealed class RejoinCall(NodeContext node, bool isConfirmed) : SiteCall(
 
     protected override CallWork Advance(SitePicture? answers, object? result) => Phase switch
     {
-        CallPhase.Inspecting => OnInspected(),
+        CallPhase.Inspecting or CallPhase.AwaitingStorage => OnInspected(answers!),
         CallPhase.TakingTrialCut => _query!.OnAnswered(result) is { } report ? OnTaken(report.Taken!) : AskForCut(),
         CallPhase.Finishing => answers!.Addresses.Any()
             ? new CallWork.Succeed()
@@ -30,8 +31,9 @@ internal sealed class RejoinCall(NodeContext node, bool isConfirmed) : SiteCall(
         _ => throw Unexpected(),
     };
 
-    private CallWork OnInspected()
+    private CallWork OnInspected(SitePicture picture)
     {
+        Picture = picture;
         if (Picture.Role is not (SiteRole.Halted or SiteRole.Standby))
             throw SiteErrors.Refused($"The site {Own} has the role {Picture.Role}. Only a halted site or a standby can rejoin.");
         if (Picture.Record.IsContested)
@@ -49,6 +51,18 @@ internal sealed class RejoinCall(NodeContext node, bool isConfirmed) : SiteCall(
 
         if (Picture.Others.Count == 0)
             throw SiteErrors.Unavailable($"No node of {Other} has answered. {SiteInventory.DescribeRestore(Settings)}");
+
+        // A replica shows its history only once it has read its storage. After the wait, one replica of each group will do.
+        var unread = Picture.Replicas.Where(static group => group.Any(static one => IsUnread(one.Node, one.Replica)))
+            .Select(static group => group.Key).ToList();
+        if (unread.Count > 0 && Node.Facts.Now < (_waitsUntil ??= Node.Facts.Now + Patience))
+            return Update(CallPhase.AwaitingStorage, UpdateOf(Picture.Record), Picture.Addresses, PollInterval);
+        if (unread.FindAll(group => Picture.ReplicasOf(group).All(static one => one.Group == default)) is [_, ..] unknown)
+        {
+            throw SiteErrors.Unavailable(
+                $"The replicas of {SitePicture.List(unknown)} at {Own} are still reading their storage. Nothing has changed. Call again "
+                + "in a moment.");
+        }
 
         // The cut also shows that all groups of the primary work, before the only other copy is given up.
         _query = new PrimaryQuery(CutRules.Request(Picture.Record, null, []), Picture, Settings, Node.Facts.Now);
@@ -87,6 +101,9 @@ internal sealed class RejoinCall(NodeContext node, bool isConfirmed) : SiteCall(
         };
         return Update(CallPhase.Finishing, UpdateOf(record), Picture.Addresses);
     }
+
+    private static bool IsUnread(SiteReport report, ReplicaProgress replica) => replica is { IsLoading: true, Problem: null }
+        && replica.Group == default && report.State.Inventory?.Held.Contains(InventoryRules.EntryOf(replica)) == true;
 
     /// <summary>
     /// A replica gives up its log only for a successor. Its report is older than the cut, so it can have committed more of the same group

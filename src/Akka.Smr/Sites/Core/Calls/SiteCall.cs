@@ -8,6 +8,8 @@ namespace Akka.Smr.Sites.Core.Calls;
 /// </summary>
 internal abstract class SiteCall(NodeContext node)
 {
+    protected static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
+
     private List<string> _progress = [];
 
     // The record in the last request. The reports are merged into it.
@@ -16,6 +18,9 @@ internal abstract class SiteCall(NodeContext node)
     protected NodeContext Node { get; } = node;
 
     protected SiteSettings Settings => Node.Settings;
+
+    /// <summary>The time for which a call waits for replicas.</summary>
+    protected TimeSpan Patience => 5 * Settings.Timeout;
 
     protected CallPhase Phase { get; set; }
 

@@ -11,8 +11,6 @@ internal sealed class SwitchOverCall(NodeContext node) : TakeoverCall(node, Site
 {
     private const string Unchanged = "Nothing has changed.";
 
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
-
     private PrimaryQuery? _query;
     private (SiteCut Cut, TimeSpan Until)? _awaited;
     private TimeSpan? _preparedAt;
@@ -58,7 +56,7 @@ internal sealed class SwitchOverCall(NodeContext node) : TakeoverCall(node, Site
         [
             .. Decision!.Cut?.Groups.Select(static position => position.Name)
                 ?? picture.Replicas.Where(static group => group.Any(static one => !one.Replica.IsCopying))
-                    .Select(static group => group.Key),
+                    .Select(static group => group.Key).Union(GroupsOfOtherSite(picture)),
         ];
         Report($"moving {groups.Length} groups.");
         return Move(groups);
@@ -71,6 +69,8 @@ internal sealed class SwitchOverCall(NodeContext node) : TakeoverCall(node, Site
             return Complete();
         if (Obstacle() is { } obstacle)
             throw SiteErrors.Refused($"The site {Settings.Name} cannot take over now. {obstacle}");
+        if ((Picture is { Role: SiteRole.HandingOver } or { Decision.Cut: null }) && MissingData() is { } missing)
+            throw SiteErrors.Unavailable($"The site {Settings.Name} cannot take over now. {missing}");
         if (Picture.Role != SiteRole.Standby)
             return StopCommands();
         Report($"checking that the standby keeps up with {Settings.OtherName}.");
@@ -86,20 +86,25 @@ internal sealed class SwitchOverCall(NodeContext node) : TakeoverCall(node, Site
             ?? (Picture.OtherMinority is { } minority ? $"{minority} If that site is lost, call SiteClient.Promote instead." : null)
             ?? SitePicture.DescribeOutdated(Picture.Own.Concat(Picture.Others))
             ?? MissingRegion(Picture.Groups)
-            ?? MissingAtPrimary()
-            ?? (Picture is { Role: SiteRole.HandingOver } or { Decision.Cut: null } ? MissingData() : null),
+            ?? MissingAtPrimary(),
     };
 
-    /// <summary>Without a cut, only the groups move of which this site has data. Any other would stay at the standby.</summary>
+    /// <summary>
+    /// Returns the groups whose members may be at the other site: those that it runs, and those that its own switch-over was to move.
+    /// Without a cut, nothing else names them, and a group that stays at the standby takes no commands.
+    /// </summary>
+    private static IEnumerable<string> GroupsOfOtherSite(SitePicture picture) =>
+        picture.Others.SelectMany(static report => report.Replicas).Where(static replica => replica.Group != default || replica.IsLoading)
+            .Select(static replica => replica.Name)
+            .Union(picture.Others.SelectMany(static report => report.State.Decision?.Cut?.Groups ?? []).Select(static one => one.Name));
+
+    /// <summary>Returns the reason why this site cannot take all groups without a cut; null if it can.</summary>
     private string? MissingData()
     {
-        var missing = Picture.Others.SelectMany(static report => report.Replicas)
-            .Where(replica => replica.Group != default && Picture.Replicas.Contains(replica.Name))
-            .Select(static replica => replica.Name).Distinct()
-            .Where(group => Picture.ReplicasOf(group).All(static own => own.IsCopying)).ToList();
+        var missing = GroupsOfOtherSite(Picture).Where(group => Picture.ReplicasOf(group).All(static own => own.IsCopying)).ToList();
         return missing.Count == 0 ? null
-            : $"It has no data of {SitePicture.List(missing)}. Start the nodes that have it. If it is lost, stop this site, and call "
-                + $"SiteClient.Promote at {Settings.OtherName}.";
+            : $"It runs no replica with the data of {SitePicture.List(missing)}. Start those groups or regions on the nodes that have "
+                + $"their data, and call again. If the data is lost, stop this site, and call SiteClient.Promote at {Settings.OtherName}.";
     }
 
     /// <summary>A group that the new standby does not run would stop its cuts.</summary>

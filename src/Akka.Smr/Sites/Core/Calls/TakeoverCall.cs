@@ -15,9 +15,6 @@ internal abstract class TakeoverCall(NodeContext node, SiteChange change, Promot
 
     protected PromotionOptions Options => options;
 
-    /// <summary>The time for which a call waits for replicas.</summary>
-    protected TimeSpan Patience => 5 * Settings.Timeout;
-
     /// <summary>The decision that this call has stored.</summary>
     protected SiteDecision? Decision { get; private set; }
 
