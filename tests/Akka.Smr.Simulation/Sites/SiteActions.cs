@@ -10,6 +10,7 @@ internal enum SiteActionKind
     StartCall,
     JumpClockAndStartCall,
     AdvanceCall,
+    CancelCall,
     DelayRequest,
     LoseReport,
     DeliverLateRequest,
@@ -81,12 +82,14 @@ internal sealed class SiteActions(SiteHosts hosts, CallHost calls, int maxFaults
         for (var id = 0; id < world.Calls.Length; id++)
         {
             var call = world.Calls[id];
-            if (call.Status == CallStatus.NotStarted)
+            if (call.Status == CallStatus.NotStarted && (id == 0 || !Slice.IsRepeated || world.Calls[0].Status == CallStatus.Failed))
                 yield return new(SiteActionKind.StartCall, id);
             if (call.Status == CallStatus.NotStarted && id == world.Calls.Length - 1 && Slice.Faults.HasFlag(SiteFaults.ClockJump))
                 yield return new(SiteActionKind.JumpClockAndStartCall, id);
             if (call.Status == CallStatus.Running)
                 yield return new(SiteActionKind.AdvanceCall, id);
+            if (call.Status == CallStatus.Running && id == 0 && Slice.IsRepeated)
+                yield return new(SiteActionKind.CancelCall, id);
             if (CallHost.NextReceiver(call, id) is not { } to || !Allows(world, SiteFaults.Loss) || !hosts.Reaches(world, call.Node, to))
                 continue;
             yield return new(SiteActionKind.DelayRequest, id);
@@ -118,6 +121,9 @@ internal sealed class SiteActions(SiteHosts hosts, CallHost calls, int maxFaults
                 break;
             case SiteActionKind.AdvanceCall:
                 calls.Advance(world, subject);
+                break;
+            case SiteActionKind.CancelCall:
+                calls.Abandon(world, subject);
                 break;
             case SiteActionKind.DelayRequest or SiteActionKind.LoseReport:
                 world.Faults |= SiteFaults.Loss;

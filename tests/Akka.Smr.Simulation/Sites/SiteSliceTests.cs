@@ -39,6 +39,12 @@ public sealed class SiteSliceTests(ITestOutputHelper output)
     public void Three_against_one() => Exhaust();
 
     [Fact]
+    public void Repeated_promotion() => Exhaust();
+
+    [Fact]
+    public void Lease_against_reversal() => Exhaust();
+
+    [Fact]
     public void Lease_of_three() => Exhaust();
 
     private void Exhaust([CallerMemberName] string test = "")

@@ -47,6 +47,9 @@ internal sealed record SiteSlice(string Name, int East, int West, params (int No
     /// <summary>True if one node of the standby may store a later cut than the others.</summary>
     public bool HasLaterCut { get; init; }
 
+    /// <summary>True if the first call may be cancelled at any time, and the second begins only after the first has failed.</summary>
+    public bool IsRepeated { get; init; }
+
     public int Count => East + West;
 }
 
@@ -88,6 +91,13 @@ internal static class SiteSlices
         },
         new("sites-switch-overs-on-one-node", 1, 1, (1, SwitchOver), (1, SwitchOver)),
         new("sites-three-against-one", 3, 1, (3, SwitchOver), (0, SwitchOver)) { StartsInterrupted = true },
+        new("sites-repeated-promotion", 1, 3, (1, Promote), (2, Promote))
+        {
+            IsRepeated = true,
+            HasLaterCut = true,
+            Faults = SiteFaults.Loss,
+        },
+        new("sites-lease-against-reversal", 1, 1, (1, PromoteByLease), (0, SwitchOver)) { HasLease = true, StartsInterrupted = true },
         new("sites-lease-of-three", 3, 1, (3, PromoteByLease)) { HasLease = true, Faults = SiteFaults.Crash | SiteFaults.Partition },
     ];
 

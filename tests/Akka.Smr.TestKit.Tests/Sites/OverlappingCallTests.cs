@@ -1,3 +1,5 @@
+using Akka.Smr.Clients.Recovery;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.TestKit.Tests.Recovery;
 using Xunit;
@@ -51,6 +53,21 @@ public sealed class OverlappingCallTests
         Assert.True(first.IsCompletedSuccessfully || second.IsCompletedSuccessfully, $"{first.Exception} {second.Exception}");
         sites.Write(second.IsCompletedSuccessfully ? "e1" : "w1", 2, 1);
         sites.AwaitNotes([.. East, .. West], [1, 2]);
+    });
+
+    /// <summary>Such a replica could confirm that its group is in place, and then move it away for an earlier call.</summary>
+    [Theory]
+    [InlineData(0, 3)]
+    [InlineData(1, 0)]
+    public void Replica_answers_a_request_to_move_only_if_it_knows_the_term_of_the_call(int term, int answers) => Run(1, sites =>
+    {
+        sites.Write("e1", 1, 1);
+        var request = new RecoveryRequest(Notes, RecoveryStep.Move) { Round = (ulong)term };
+
+        var survey = new GroupRecovery(sites["e1"], null, CancellationToken.None)
+            .Survey(request, [.. East.Select(static node => SimulatedGroup.AddressOf(node))], static _ => true);
+
+        Assert.Equal(answers, sites.Await(survey).Count);
     });
 
     [Fact]
