@@ -7,7 +7,7 @@ internal static class TrialBalance
 {
     public static async Task<long> Sum(Smr smr)
     {
-        while (true)
+        for (var attempt = 1; ; attempt++)
         {
             var stamp = await smr.CurrentStamp("accounts");
             if (!stamp.IsDone)
@@ -19,9 +19,10 @@ internal static class TrialBalance
                     total += account.Value;
                 return total;
             }
-            catch (SmrRejectedException gone) when (gone.Reason == SmrRejection.StateGone)
+            catch (SmrRejectedException gone) when (gone.Reason == SmrRejection.StateGone && attempt < 10)
             {
                 // A split or a restart has interrupted the read. Begin again at a new stamp.
+                await Task.Delay(TimeSpan.FromSeconds(attempt));
             }
         }
     }

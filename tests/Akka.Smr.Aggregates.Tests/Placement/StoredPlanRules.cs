@@ -62,8 +62,8 @@ public sealed class StoredPlanRules
         ("close-stamp-1", """{"Slice":1,"Stamp":5,"IsIssued":true}""", new CloseStamp(1, 5, true)),
         ("get-stamp-1", """{"Slice":1,"Regions":["r"]}""", new GetStamp(1, ["r"])),
         (
-            "stamp-1", """{"Status":1,"Stamp":5,"Served":"AQ==","OldestLock":3,"Detail":"d"}""",
-            new ShardStamp(StampStatus.Open, 5) { Served = [1], OldestLock = 3, Detail = "d" }),
+            "stamp-1", """{"Status":1,"Stamp":5,"Served":"AQ==","OldestLock":3,"IsPinned":true,"Detail":"d"}""",
+            new ShardStamp(StampStatus.Open, 5) { Served = [1], OldestLock = 3, IsPinned = true, Detail = "d" }),
         ("brought-in-1", """{"Group":3,"Node":"n1"}""", new ReplicaAdded(3, "n1")),
         ("send-off-1", """{"Group":3,"Node":"n1","At":["b"]}""", new RemoveReplica(3, "n1", ["b"])),
         ("sent-off-1", """{"Group":3,"Node":"n1"}""", new ReplicaRemoved(3, "n1")),

@@ -28,12 +28,16 @@ public sealed class StampErrorTests
         world.RunFor(TimeSpan.FromSeconds(2));
         bank.AssertRejected(stamp, Ann, SmrRejection.StateGone, "longer ago than the region's past-states");
 
-        stamp = bank.Stamp();
+        stamp = bank.Commit(bank.Transfer(Ann, Abe, 1)).Stamp;
         bank.Fill(1, [.. Enumerable.Repeat(Ann, 5)]);
-        Assert.Equal([31], bank.BalancesAt(stamp, "n1", Ann));
+        Assert.Equal([30], bank.BalancesAt(stamp, "n1", Ann));
         bank.Fill(1, [.. Enumerable.Repeat(Ann, 30)]);
         bank.AssertRejected(stamp, Ann, SmrRejection.StateGone, "max-past-state-bytes");
-        Assert.Equal([66], bank.BalancesAt(bank.Stamp(), "n1", Ann));
+
+        Assert.Equal([65], bank.BalancesAt(stamp = bank.Stamp(), "n1", Ann));
+        bank.Fill(1, [.. Enumerable.Range(0, 150).Select(static number => $"new{number}")]);
+        bank.AssertRejected(stamp, Ann, SmrRejection.StateGone, "max-past-state-bytes");
+        Assert.Equal(151 + 65, bank.Scan(bank.Stamp()).Values.Sum());
     });
 
     [Fact]
@@ -163,6 +167,32 @@ public sealed class StampErrorTests
         }
     });
 
+    [Fact]
+    public void Oversized_reply_is_a_refusal_of_its_aggregate_and_the_scan_goes_on() => SimulatedWorld.Run(9, world =>
+    {
+        var bank = new AccountRegions(world, Kept, aggregate: Props.Create<Discreet>());
+        bank.Fill(200_000, Ann);
+        bank.Fill(100_000, Abe);
+        bank.Fill(1, Bob);
+        var stamp = bank.Stamp();
+
+        var all = bank.Await(Collect());
+
+        Assert.Equal([Ann, Abe, Bob], all.Select(static reply => reply.Id));
+        Assert.Contains("raise max-command-bytes", all[0].Refusal, StringComparison.Ordinal);
+        Assert.Equal((100_000, 1), (all[1].Value.Length, all[2].Value.Length));
+
+        async Task<List<AggregateReply<string>>> Collect()
+        {
+            List<AggregateReply<string>> replies = [];
+            await foreach (var reply in bank.On().ReadAllAt<string>(stamp, Orders, new GetCoins()).ConfigureAwait(false))
+                replies.Add(reply);
+            return replies;
+        }
+    });
+
+    private sealed record GetCoins;
+
     private sealed record Savings(int Balance);
 
     private sealed class Discreet : Aggregate<Savings>
@@ -173,6 +203,7 @@ public sealed class StampErrorTests
             Command<Deposit>((_, deposit) => Persist(new Deposited(deposit.Amount)).Reply(static after => after.Balance));
             Event<Deposited>(static (state, deposited) => new Savings(state.Balance + deposited.Amount));
             Query<GetBalance>(state => state.Balance < 100 ? state.Balance : Refuse("too rich"));
+            Query<GetCoins>(static state => new string('o', state.Balance));
         }
     }
 }

@@ -66,6 +66,35 @@ public sealed class StampReadTests
             bank.Await(Task.WhenAll(commands.Select(one => bank.Send(one.Id, one.Command)))), reply => Assert.IsType<int>(reply));
     });
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Current_stamps_stay_readable_on_all_replicas_while_busy_aggregates_exceed_the_memory_limit(bool isBobLast) =>
+        SimulatedWorld.Run(8, world =>
+        {
+            var bank = new AccountRegions(world, $"{Kept}\nmax-past-state-bytes = 16 KiB");
+            bank.Fill(30, Abe, Bea);
+            bank.Fill(30, isBobLast ? [Ann, Bob] : [Bob, Ann]);
+            var first = bank.Stamp();
+            bank.Nodes.Ask<int>(Abe, new Close());
+            KeepBusy();
+            var second = bank.Stamp();
+            bank.Fill(1, Abe, Bea);
+            KeepBusy();
+
+            foreach (var node in bank.Nodes.Nodes)
+            {
+                Assert.Equal(new Dictionary<string, int> { [Ann] = 30, [Abe] = 30, [Bea] = 30, [Bob] = 30 }, bank.Scan(first, node));
+                Assert.Equal(new Dictionary<string, int> { [Ann] = 90, [Bea] = 30, [Bob] = 90 }, bank.Scan(second, node));
+            }
+
+            bank.AssertRejected(second - 1, Ann, SmrRejection.StateGone, "max-past-state-bytes");
+            bank.AssertHealthy();
+
+            void KeepBusy() => bank.Await(Task.WhenAll(
+                Enumerable.Range(0, 120).Select(number => bank.Send(number % 2 == 0 ? Ann : Bob, new Deposit(1)))));
+        });
+
     [Fact]
     public void Read_waits_only_for_a_lock_that_may_commit_up_to_its_stamp() => SimulatedWorld.Run(3, world =>
     {

@@ -35,7 +35,10 @@ internal sealed record GetStamp(int Slice, IReadOnlyList<string> Regions) : IReg
 /// </summary>
 /// <param name="Slice">The slice.</param>
 /// <param name="Stamp">The stamp.</param>
-/// <param name="IsIssued">True if some shard has reached the stamp, so that it is valid even after this leader's time.</param>
+/// <param name="IsIssued">
+/// True if some shard has reached the stamp, so that it is valid even after this leader's time. The replicas pin such a stamp even if it is
+/// closed already.
+/// </param>
 internal sealed record CloseStamp(int Slice, long Stamp, bool IsIssued) : IRegionMessage, IVersionedCommand
 {
     Feature? IVersionedCommand.RequiredFeature => Feature.StampedDecisions;
@@ -51,6 +54,9 @@ internal sealed record ShardStamp(StampStatus Status, long Stamp) : IRegionMessa
 
     /// <summary>The ticket of the oldest lock with changes whose home is outside <see cref="GetStamp.Regions"/>; zero for none.</summary>
     public long OldestLock { get; init; }
+
+    /// <summary>In the reply to <see cref="GetStamp"/>: true if the replica has pinned the stamp.</summary>
+    public bool IsPinned { get; init; }
 
     public string Detail { get; init; } = "";
 

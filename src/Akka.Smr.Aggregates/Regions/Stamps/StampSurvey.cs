@@ -12,6 +12,8 @@ internal sealed class StampSurvey(IReadOnlyList<ShardCalls> regions)
     // For each region, the closed stamp that each slice's shard has reported; zero for none yet.
     private readonly long[][] _closed = [.. regions.Select(static _ => new long[Slices.Count])];
 
+    private volatile bool _hasUnpinned;
+
     private static IEnumerable<int> AllSlices => Enumerable.Range(0, Slices.Count);
 
     /// <summary>Returns a stamp that covers everything that the regions have acknowledged before.</summary>
@@ -21,10 +23,14 @@ internal sealed class StampSurvey(IReadOnlyList<ShardCalls> regions)
         return _closed.Max(static stamps => stamps.Max());
     }
 
-    /// <summary>Like <see cref="Find"/>, and closes the stamp in all shards. All later requests get greater ones.</summary>
+    /// <summary>Like <see cref="Find"/>, and closes and pins the stamp in all shards. Later requests get greater ones.</summary>
     public async Task<long> FindAndClose()
     {
         var stamp = await Find().ConfigureAwait(false);
+
+        // The shard that has issued the stamp has closed it, but its replicas do not know yet that it will be read.
+        if (_hasUnpinned)
+            Array.ForEach(_closed, static stamps => Array.Clear(stamps));
         await Raise(stamp, (region, slice) => region.Close(slice, stamp, isIssued: true)).ConfigureAwait(false);
         return stamp;
     }
@@ -58,6 +64,8 @@ internal sealed class StampSurvey(IReadOnlyList<ShardCalls> regions)
         for (var startedAt = region.Clock.Now; ;)
         {
             var reply = await region.Ask(slice, query).ConfigureAwait(false);
+            if (!reply.IsPinned)
+                _hasUnpinned = true;
             if (reply.Status == StampStatus.Open)
             {
                 var closed = await region.Close(slice, stamp: 0, isIssued: false).ConfigureAwait(false);

@@ -4,6 +4,10 @@ using Akka.Smr.StateMachines;
 namespace Akka.Smr.Aggregates.Shards.Stamps;
 
 /// <summary>The records that a replica's decisions have replaced, each with the stamp of the replacement. It is not replicated.</summary>
+/// <remarks>
+/// A read needs one record of each aggregate, however often that has changed. So the oldest of the recent records is retained if a pinned
+/// stamp needs it, and dropped otherwise. One large and busy aggregate would else displace the past of all others.
+/// </remarks>
 internal sealed class PastRecords(AggregateRecordCodec codec)
 {
     // The estimated size of an entry without its id and record.
@@ -18,16 +22,21 @@ internal sealed class PastRecords(AggregateRecordCodec codec)
     // The newest entry of each aggregate, by slice and id.
     private readonly Dictionary<string, Entry>?[] _newest = new Dictionary<string, Entry>?[Slices.Count];
 
-    // In the order in which they were added, which is that of their stamps for each aggregate.
-    private readonly Queue<Entry> _all = new();
+    // In the order in which they were added, which is that of their stamps for each aggregate. The retained ones are older.
+    private readonly Queue<Entry> _retained = new();
+    private readonly Queue<Entry> _recent = new();
+    private long _retainedBytes;
     private long _unmeasured;
     private int _averageBytes;
 
     /// <summary>The estimated memory of all entries.</summary>
     public long Bytes { get; private set; }
 
+    /// <summary>The stamps whose records are complete, even if they precede a removed entry.</summary>
+    public PinnedStamps Pinned { get; } = new();
+
     /// <summary>The time at which the oldest entry was added; null if there is none.</summary>
-    public TimeSpan? OldestAddedAt => _all.TryPeek(out var oldest) ? oldest.AddedAt : null;
+    public TimeSpan? OldestAddedAt => _retained.TryPeek(out var oldest) || _recent.TryPeek(out oldest) ? oldest.AddedAt : null;
 
     /// <summary>Adds the record that an aggregate had until a stamp; null if it did not exist.</summary>
     public void Add(string id, AggregateRecord? record, long until, TimeSpan now)
@@ -49,19 +58,38 @@ internal sealed class PastRecords(AggregateRecordCodec codec)
         var recordBytes = record is null ? 0 : record.Bytes?.Length ?? objectBytes;
         Bytes += entry.Bytes = EntryBytes + (sizeof(char) * id.Length) + recordBytes;
         older?.Newer = entry;
-        _all.Enqueue(slice[entry.Id] = entry);
+        _recent.Enqueue(slice[entry.Id] = entry);
     }
 
     /// <summary>Removes the oldest entry, and returns its stamp. States before that stamp are no longer complete.</summary>
     public long RemoveOldest()
     {
-        var oldest = _all.Dequeue();
-        Bytes -= oldest.Bytes;
-        if (oldest.Newer is { } newer)
-            newer.Older = null;
-        else if (_newest[Slices.Of(oldest.Id)] is { } slice && slice.GetValueOrDefault(oldest.Id) == oldest)
-            slice.Remove(oldest.Id);
+        var oldest = _retained.Count > 0 ? _retained.Dequeue() : _recent.Dequeue();
+        Pinned.RemoveBefore(oldest.Until);
+        Unlink(oldest);
         return oldest.Until;
+    }
+
+    /// <summary>
+    /// Removes or retains one entry while <see cref="Bytes"/> exceeds a limit, and returns its stamp. Only the pinned ones of the earlier
+    /// stamps stay complete. Retained entries get half of the limit, so that new stamps remain readable.
+    /// </summary>
+    public long Thin(long maxBytes)
+    {
+        if (_retained.TryPeek(out var retained) && (_retainedBytes > maxBytes / 2 || !IsPinned(retained)))
+            return RemoveOldest();
+        var entry = _recent.Dequeue();
+        if (IsPinned(entry))
+        {
+            (entry.IsRetained, _retainedBytes) = (true, _retainedBytes + entry.Bytes);
+            _retained.Enqueue(entry);
+        }
+        else
+        {
+            Unlink(entry);
+        }
+
+        return entry.Until;
     }
 
     /// <summary>Returns what an aggregate was at a stamp; null if it has not changed since.</summary>
@@ -91,19 +119,44 @@ internal sealed class PastRecords(AggregateRecordCodec codec)
 
     public void Clear()
     {
-        if (_all.Count == 0)
+        Pinned.RemoveBefore(long.MaxValue);
+        if (OldestAddedAt is null)
             return;
         Array.Clear(_newest);
-        _all.Clear();
-        Bytes = 0;
+        _retained.Clear();
+        _recent.Clear();
+        (Bytes, _retainedBytes) = (0, 0);
+    }
+
+    // An entry that was dropped between the two had no pinned stamp.
+    private bool IsPinned(Entry entry) => Pinned.HasAny(from: entry.Older?.Until ?? 0, entry.Until);
+
+    private void Unlink(Entry entry)
+    {
+        Resize(entry, 0);
+        entry.Older?.Newer = entry.Newer;
+        entry.Newer?.Older = entry.Older;
+        if (entry.Newer is not null || _newest[Slices.Of(entry.Id)] is not { } slice || slice.GetValueOrDefault(entry.Id) != entry)
+            return;
+        if (entry.Older is { } older)
+            slice[entry.Id] = older;
+        else
+            slice.Remove(entry.Id);
+    }
+
+    private void Resize(Entry entry, int bytes)
+    {
+        Bytes += bytes - entry.Bytes;
+        _retainedBytes += entry.IsRetained ? bytes - entry.Bytes : 0;
+        entry.Bytes = bytes;
     }
 
     private void Discard(Entry? newest)
     {
         for (var entry = newest; entry is not null; entry = entry.Older)
         {
-            var kept = EntryBytes + (sizeof(char) * entry.Id.Length);
-            (Bytes, entry.Bytes, entry.Record) = (Bytes - entry.Bytes + kept, kept, entry.Record is null ? null : Erased);
+            Resize(entry, EntryBytes + (sizeof(char) * entry.Id.Length));
+            entry.Record = entry.Record is null ? null : Erased;
         }
     }
 
@@ -143,6 +196,8 @@ internal sealed class PastRecords(AggregateRecordCodec codec)
         public int MeasuredBytes { get; set; }
 
         public int Changes { get; init; }
+
+        public bool IsRetained { get; set; }
 
         public Entry? Older { get; set; }
 

@@ -59,6 +59,13 @@ internal sealed class ShardPast(
 
     public void EndDecision() => Applying = 0;
 
+    /// <summary>Records that a closed stamp will be read, unless its states are gone already.</summary>
+    public void Pin(long stamp)
+    {
+        if (stamp >= _oldest.Stamp)
+            Records?.Pinned.Add(stamp);
+    }
+
     /// <summary>Records a decision's change to an aggregate.</summary>
     public void OnChange(Staged staged)
     {
@@ -130,7 +137,7 @@ internal sealed class ShardPast(
     /// <summary>Returns the reason why a slice cannot be read at a closed stamp; null if it can.</summary>
     public string? CauseOfLoss(int slice, long stamp) =>
         stamp < Clock.ForkedAt ? "it was restored, recovered or promoted since, which may have lost that state"
-        : stamp < _oldest.Stamp ? _oldest.Cause
+        : stamp < _oldest.Stamp && Records?.Pinned.Contains(stamp) != true ? _oldest.Cause
         : stamp < _arrivals.GetValueOrDefault(slice) ? "a split or merge has moved aggregates to it since"
         : null;
 
@@ -159,10 +166,10 @@ internal sealed class ShardPast(
     {
         while (Records!.OldestAddedAt is { } addedAt && (now - addedAt > options.PastStates || Records.Bytes > _maxBytes))
         {
-            var cause = now - addedAt > options.PastStates
-                ? "the state was replaced longer ago than the region's past-states"
-                : "its past states have reached the region's max-past-state-bytes";
-            if (Records.RemoveOldest() is var until && until > _oldest.Stamp)
+            var (until, cause) = now - addedAt > options.PastStates
+                ? (Records.RemoveOldest(), "the state was replaced longer ago than the region's past-states")
+                : (Records.Thin(_maxBytes), "its past states have reached the region's max-past-state-bytes");
+            if (until > _oldest.Stamp)
                 _oldest = (until, cause);
         }
     }

@@ -6,7 +6,8 @@ namespace Akka.Smr.Aggregates.Shards.Stamps;
 
 /// <summary>
 /// Adds stamps to a shard's decider. A leader that keeps past states stamps every decision that changes something, once the shard's
-/// feature level allows that. Stamps increase along the log, and that of a transaction's entry is the transaction protocol's own.
+/// feature level allows that. The stamps of changes increase along the log, and that of a transaction's entry is the transaction
+/// protocol's own. A decision without a change closes its stamp, and pins it on every replica.
 /// </summary>
 internal sealed class StampDecider(ICommandDecider inner, ShardContext shard) : ICommandDecider
 {
@@ -71,6 +72,8 @@ internal sealed class StampDecider(ICommandDecider inner, ShardContext shard) : 
         _past.BeginDecision(stamped.Stamp);
         if (stamped.Staged is { } change)
             inner.Commit(change);
+        if (stamped.Change.IsEmpty)
+            _past.Pin(stamped.Stamp);
         _past.EndDecision();
     }
 
@@ -90,7 +93,7 @@ internal sealed class StampDecider(ICommandDecider inner, ShardContext shard) : 
         var latest = Math.Max(now, Clock.Applied);
         if (close.Stamp > latest && !close.IsIssued)
             return Reply(new ShardStamp(StampStatus.Future, latest));
-        if (Clock.IsSettled && close.Stamp <= Clock.Closed)
+        if (Clock.IsSettled && close.Stamp <= Clock.Closed && !close.IsIssued)
             return Reply(StampQueries.Describe(shard, Clock.Closed));
         var stamp = Clock.IsSettled ? Clock.IssueExactly(close.Stamp) : Clock.Issue(close.Stamp - 1, now);
         return WithStamp(Reply(StampQueries.Describe(shard, stamp)), stamp);

@@ -60,6 +60,7 @@ internal sealed class StampQueries(ShardContext shard, StepRunner steps, Transac
         : Describe(shard, _past.Clock.Closed) with
         {
             Status = _past.Clock.IsSettled ? StampStatus.Done : StampStatus.Open,
+            IsPinned = _past.Records.Pinned.Contains(_past.Clock.Closed),
             OldestLock = transactions.OldestLockOutside(query.Regions),
         };
 
@@ -77,7 +78,7 @@ internal sealed class StampQueries(ShardContext shard, StepRunner steps, Transac
         return query.Stamp > _past.Clock.Closed ? Open : null;
     }
 
-    private PageBuilder NewPage() => new(Math.Min(MaxPageBytes, shard.Options.MaxReplyBytes(system)));
+    private PageBuilder NewPage() => new(shard.Options.MaxReplyBytes(system));
 
     private StampPage Read(ReadAtStamp read)
     {
@@ -182,17 +183,29 @@ internal sealed class StampQueries(ShardContext shard, StepRunner steps, Transac
         return new StampAnswer(id, result, refusal?.Length > MaxRefusalLength ? refusal[..MaxRefusalLength] : refusal);
     }
 
-    /// <summary>Collects answers up to the size of a reply. Only a single answer may exceed it.</summary>
-    private sealed class PageBuilder(int maxBytes)
+    /// <summary>Collects answers up to the size of a page. Only a single answer may exceed it.</summary>
+    private sealed class PageBuilder(int maxReplyBytes)
     {
-        private long _room = maxBytes - ShardTable.MaxSortKeyBytes - OverheadBytes;
+        private const int HeaderBytes = ShardTable.MaxSortKeyBytes + OverheadBytes;
+
+        private long _room = Math.Min(MaxPageBytes, maxReplyBytes) - HeaderBytes;
 
         public List<StampAnswer> Answers { get; } = [];
 
         public bool TryAdd(StampAnswer answer)
         {
-            _room -= OverheadBytes + answer.Result.Reply.Length + Encoding.UTF8.GetByteCount(answer.Id)
-                + Encoding.UTF8.GetByteCount(answer.Refusal ?? "");
+            var ownBytes = OverheadBytes + Encoding.UTF8.GetByteCount(answer.Id);
+            var limit = maxReplyBytes - HeaderBytes - ownBytes;
+
+            // A page that cannot be sent would end every scan, and would not name the aggregate.
+            if (limit > 0 && answer.Result.Reply.Length > limit)
+            {
+                var refusal = $"Its reply has {answer.Result.Reply.Length} bytes, and the limit is {limit}. Use a query with a smaller "
+                    + "reply, or raise max-command-bytes.";
+                answer = answer with { Result = answer.Result with { Reply = [] }, Refusal = refusal };
+            }
+
+            _room -= ownBytes + answer.Result.Reply.Length + Encoding.UTF8.GetByteCount(answer.Refusal ?? "");
             if (_room < 0 && Answers.Count > 0)
                 return false;
             Answers.Add(answer);
