@@ -18,6 +18,9 @@ internal sealed class StampWorkload(IRun run) : TransactionWorkload(run, "branch
     // Some nodes lack the setting, as during the deployment that adds or removes it.
     private bool IsMixed => Run.Choose("past states on some nodes only", false, false, false, true);
 
+    // The stamps of transactions would carry a fast clock to every shard and leader, and so hide a closed stamp that is forgotten.
+    private bool HasNoTransactions => Run.Choose("stamps without transactions", false, false, false, true);
+
     public override string Settings(Host host)
     {
         var isOff = IsMixed && Run.World.RandomOf($"past states of {host} {host.Starts}").Chance(0.3);
@@ -49,7 +52,7 @@ internal sealed class StampWorkload(IRun run) : TransactionWorkload(run, "branch
             2 when _stamps.Count > 0 => ReadAt(_stamps[^(1 + Random.Next(Math.Min(_stamps.Count, Random.Pick([3, 30]))))], Regions),
             _ => Task.CompletedTask,
         });
-        return base.Operate(host, list);
+        return HasNoTransactions ? OperateOnOneAggregate(host, list) : base.Operate(host, list);
     }
 
     /// <summary>Reads right after a commit, while its participants may be locked and other shards have not reached its stamp.</summary>

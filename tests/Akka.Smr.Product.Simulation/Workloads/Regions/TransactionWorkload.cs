@@ -74,6 +74,8 @@ internal class TransactionWorkload : RegionWorkload
         IEnumerable<AggregateEvent> EventsOf(int[] values) => values.Select(_events.GetValueOrDefault).OfType<AggregateEvent>();
     }
 
+    protected Task OperateOnOneAggregate(Host host, ListId list) => base.Operate(host, list);
+
     /// <summary>Is called when a transaction is done, just before its attempt gets that answer.</summary>
     protected virtual Task OnCommitted(Attempt attempt) => Task.CompletedTask;
 
