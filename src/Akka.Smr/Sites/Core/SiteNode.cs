@@ -67,7 +67,8 @@ internal sealed class SiteNode
 
     private void Continue(long id, object? result)
     {
-        var (call, work) = (_calls.GetValueOrDefault(id), default(CallWork));
+        var call = _calls.GetValueOrDefault(id);
+        CallWork work;
         try
         {
             work = call?.Continue(result) ?? throw SiteErrors.Unavailable("This node has lost the call in a failure. Call again.");
