@@ -13,6 +13,7 @@ public sealed class PlatformTests
     private const string Berlin = "Europe/Berlin";
     private const string Atlantis = "Europe/Atlantis";
     private const string German = "de-DE";
+    private const string Klingon = "tlh!";
     private const PlatformData Both = PlatformData.TimeZones | PlatformData.Icu;
 
     private static readonly TimeSpan ElectionTimeout = TimeSpan.FromSeconds(1);
@@ -155,10 +156,11 @@ public sealed class PlatformTests
         var group = Start(world, PlatformData.None, Both, PlatformData.None);
         Order(group, Berlin);
         group.AwaitDiverged("n2");
+        var term = group.StatusOf("n2").Term;
 
         Assert.True(group.Await(group.Client("n1").AcceptChangedResults(group.Member("n2"))).IsDone);
 
-        Assert.Equal(0, group.LocalFunds("n2"));
+        Assert.Equal((0, term + 1), (group.LocalFunds("n2"), group.StatusOf("n2").Term));
     });
 
     [Fact]
@@ -170,6 +172,40 @@ public sealed class PlatformTests
 
         Assert.Equal(1, Order(group, "").Value);
         Assert.All(group.Group.Members, node => Assert.Equal(1, group.LocalFunds(node)));
+    });
+
+    [Fact]
+    public void Members_that_each_have_what_the_other_needs_stop_passing_leadership() => SimulatedWorld.Run(14, static world =>
+    {
+        var group = Start(world, PlatformData.TimeZones, PlatformData.Icu);
+        world.Network.Across(["n1"], ["n2"]).Delay(Latency.Of(TimeSpan.FromMilliseconds(50)));
+        Order(group, "");
+        var term = group.StatusOf("n1").Term;
+
+        group.Await(Task.WhenAll(new[] { Atlantis, Klingon }.Select(name => group.Client("n2").Execute<long>(new Place(name)))));
+        world.RunFor(15 * ElectionTimeout);
+        var settled = group.StatusOf("n1").Term;
+        world.RunFor(2 * ElectionTimeout);
+
+        Assert.True(settled > term + 2);
+        Assert.Equal((2, settled), (Order(group, "").Value, group.StatusOf("n1").Term));
+    });
+
+    [Fact]
+    public void Next_leader_logs_no_receipt_before_a_distant_complete_member_has_answered() => SimulatedWorld.Run(15, static world =>
+    {
+        var group = Start(world, Both, Both, Both, PlatformData.None, PlatformData.None);
+        Lead(group, "n4");
+        world.Network.Across(["n1", "n2", "n3", "n4"], ["n5"]).Delay(Latency.Of(TimeSpan.FromMilliseconds(200)));
+
+        // The first command's receipt delays the next one.
+        Order(group, "");
+        Order(group, Berlin);
+        world.RunFor(TimeSpan.FromMilliseconds(50));
+        world["n4"].Kill();
+        world.RunFor(10 * ElectionTimeout);
+
+        Assert.Equal(("n5", 2), (group.Leader, group.LocalFunds("n5")));
     });
 
     [Fact]
@@ -247,6 +283,7 @@ public sealed class PlatformTests
             {
                 German when missing.HasFlag(PlatformData.Icu) => throw new CultureNotFoundException($"{order.Name} was not found."),
                 Berlin when missing.HasFlag(PlatformData.TimeZones) => throw new TimeZoneNotFoundException($"{order.Name} was not found."),
+                Klingon => throw new CultureNotFoundException($"{order.Name} was not found."),
                 Atlantis => throw new InvalidOperationException($"{order.Name} was not found.", new TimeZoneNotFoundException()),
                 _ => ++_orders,
             });
