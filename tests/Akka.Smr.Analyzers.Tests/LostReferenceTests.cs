@@ -29,6 +29,7 @@ public sealed class LostReferenceTests
 
     [Theory]
     [InlineData("1.2.0", DiagnosticSeverity.Info)]
+    [InlineData("latest", DiagnosticSeverity.Info)]
     [InlineData("1.3.0", DiagnosticSeverity.Warning)]
     public async Task Singleton_is_reported_only_with_Hyperion_and_is_a_warning_from_its_level(string level, DiagnosticSeverity severity)
     {

@@ -51,6 +51,7 @@ public sealed class PlatformRuleTests
 
     [Theory]
     [InlineData("1.2.0", DiagnosticSeverity.Info)]
+    [InlineData("latest", DiagnosticSeverity.Info)]
     [InlineData("1.3.0", DiagnosticSeverity.Warning)]
     public async Task Results_that_depend_on_the_platform_are_warnings_from_their_level(string level, DiagnosticSeverity severity)
     {

@@ -14,10 +14,11 @@ internal static class RuleLevel
     /// <summary>Its argument is the value. It is a warning at every level, because only a project that sets the key can get it.</summary>
     public static readonly DiagnosticDescriptor Invalid = new(
         "SMR0020", "The rule level is invalid",
-        "akka_smr.rule_level is '{0}', so only the rules of 1.1.0 are warnings: set it to latest, or to a version such as 1.2.0",
+        "akka_smr.rule_level is '{0}', so only the rules of 1.1.0 are warnings: set it to a version, such as 1.3.0",
         "Akka.Smr", DiagnosticSeverity.Warning, true, customTags: WellKnownDiagnosticTags.CompilationEnd);
 
-    private static readonly Version Latest = new(int.MaxValue, 0);
+    // The template of 1.2.0 sets "latest". Its users have not chosen later rules, so the word keeps the meaning that it had then.
+    private static readonly Version Latest = new(1, 2, 0);
 
     /// <summary>Returns the severity in a file of a rule that a version has introduced.</summary>
     public static DiagnosticSeverity SeverityOf(Version introduced, AnalyzerConfigOptions file) =>
