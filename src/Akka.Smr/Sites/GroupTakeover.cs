@@ -90,11 +90,14 @@ internal sealed class GroupTakeover(SiteCalls calls)
                 $"No replica of {group} at {calls.Settings.Name} has answered with data. {SiteErrors.Interrupted(calls.Settings)}");
         }
 
+        // The configuration and the cut still have the old address of a member that has just started at a new one.
+        var members = first.Configuration?.Members.ToArray() ?? [];
+        var running = work.Picture.Others.Where(node => members.Any(member => MemberNames.NameOf(member) == node.Node));
         return new PlannedMove(
             Members.Create(own.Select(static report => report.Self)),
             [
                 .. own.Select(SurvivorSet.AddressOf).Union(work.Cut?.Find(group)?.Addresses ?? [])
-                    .Union(first.Configuration?.Members.ToArray().Select(MemberNames.AddressOf) ?? []),
+                    .Union(members.Select(MemberNames.AddressOf)).Union(running.Select(static node => node.Address)),
             ]);
     }
 
