@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Docs;
 
-/// <summary>Runs the example of a snapshot in parts in the guide to state machines.</summary>
+/// <summary>Runs the examples of an immutable state and of a snapshot in parts in the guide to state machines.</summary>
 public sealed class StateMachinesPageTests : MachineTest
 {
     [Fact]
@@ -22,14 +22,35 @@ public sealed class StateMachinesPageTests : MachineTest
     }
 
     [Fact]
+    public void Counter_replies_with_its_next_state() =>
+        Assert.Equal(2, Start(Props.Create<Counter>()).Reply(Script.Command(new Increase(2))));
+
+    [Fact]
     public void Page_shows_the_compiled_example()
     {
         var code = File.ReadAllText(ThisFile());
         var page = File.ReadAllText(Path.Combine(Path.GetDirectoryName(ThisFile())!, "../../../docs/guides/state-machines.md"));
-        Assert.Contains(code[code.LastIndexOf("public sealed record Route", StringComparison.Ordinal)..], page, StringComparison.Ordinal);
+        var counter = code.LastIndexOf("public sealed record Increase", StringComparison.Ordinal);
+        var routes = code.LastIndexOf("public sealed record Route", StringComparison.Ordinal);
+        Assert.Contains(code[counter..routes].TrimEnd(), page, StringComparison.Ordinal);
+        Assert.Contains(code[routes..], page, StringComparison.Ordinal);
     }
 
     private static string ThisFile([CallerFilePath] string file = "") => file;
+}
+
+public sealed record Increase(int Step);
+public sealed record GetCount;
+
+public sealed class Counter : StateMachineActor<int>
+{
+    public Counter()
+        : base(0)
+    {
+        Command<Increase>((count, increase) => (count + increase.Step, count + increase.Step));
+        Query<GetCount>((count, _) => count);
+        Snapshot(count => count, saved => saved);
+    }
 }
 
 public sealed record Route(int Number, string[] Stops);
