@@ -37,6 +37,18 @@ public sealed class ManualTests
     {
         akka.WithLedger<Bank>("audit", options =>
         {
+            options.Group.Members = nodes;
+            options.Group.DataFolder = "data";
+            options.PolicyFile = "policy.txt";
+            options.KeyFiles = ["n1.key"];
+        });
+        app.MapLedger("/audit", "audit");
+    }
+
+    internal static void HostAsInPackageReadme(AkkaConfigurationBuilder akka, WebApplication app, string[] nodes)
+    {
+        akka.WithLedger<Bank>("audit", options =>
+        {
             (options.Group.Members, options.Group.DataFolder) = (nodes, "data");
             (options.PolicyFile, options.KeyFiles) = ("policy.txt", ["n1.key"]);
         });
