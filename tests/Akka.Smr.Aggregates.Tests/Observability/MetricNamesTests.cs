@@ -12,12 +12,14 @@ namespace Akka.Smr.Aggregates.Tests.Observability;
 /// <summary>Checks the manual, the Grafana dashboard and the Prometheus rules against the instruments that the packages publish.</summary>
 public sealed class MetricNamesTests
 {
+    private const string ReferencePage = "../reference/metrics.md";
+
     private static readonly List<Instrument> Instruments = Published();
 
     [Fact]
     public void Manual_lists_exactly_the_published_instruments_with_their_types()
     {
-        var listed = Regex.Matches(Read("monitoring.md"), @"^\| (`smr\..*?) \| (counter|gauge|histogram) \|", RegexOptions.Multiline)
+        var listed = Regex.Matches(Read(ReferencePage), @"^\| (`smr\..*?) \| (counter|gauge|histogram) \|", RegexOptions.Multiline)
             .SelectMany(row => Regex.Matches(row.Groups[1].Value, "`(.*?)`").Select(name => $"{name.Groups[1]} {row.Groups[2]}"));
 
         Assert.Equal(Instruments.Select(instrument => $"{instrument.Name} {TypeOf(instrument)}").Order(), listed.Order());
@@ -37,7 +39,7 @@ public sealed class MetricNamesTests
 
     private static void AssertKnown(string text)
     {
-        var labels = Regex.Matches(Read("monitoring.md"), @"`(smr\.[a-z_]+)`").Select(tag => tag.Groups[1].Value)
+        var labels = Regex.Matches(Read(ReferencePage), @"`(smr\.[a-z_]+)`").Select(tag => tag.Groups[1].Value)
             .Except(Instruments.Select(instrument => instrument.Name)).Select(tag => tag.Replace('.', '_'));
         var used = Regex.Matches(text, @"\bsmr_\w+").Select(name => name.Value).Distinct().ToList();
 
