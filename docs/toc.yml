@@ -58,6 +58,7 @@
     - href: operations/server.md
     - href: operations/moving-from-etcd.md
     - href: operations/deployment.md
+    - href: operations/production-checklist.md
     - href: operations/platforms.md
     - href: operations/adding-and-removing-groups.md
     - href: operations/storage.md
@@ -85,6 +86,16 @@
     - href: reference/analyzer-rules.md
     - href: reference/cli.md
     - href: reference/http-api.md
+    - href: reference/metrics.md
+    - href: reference/embedded-journal.md
+    - href: reference/disks-and-memory.md
+    - href: reference/backups.md
+    - href: reference/two-sites.md
+    - href: reference/helm-chart.md
+    - href: reference/upgrade-notes-1-3.md
+    - href: reference/upgrade-notes-1-2.md
+    - href: reference/upgrade-notes-1-1.md
+    - href: reference/earlier-data.md
 - name: Internals
   items:
     - href: internals/architecture.md
