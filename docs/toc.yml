@@ -87,6 +87,21 @@
     - href: reference/cli.md
     - href: reference/http-api.md
     - href: reference/metrics.md
+    - href: reference/hosting.md
+    - href: reference/state-machines.md
+    - href: reference/serialization.md
+    - href: reference/code-changes.md
+    - href: reference/idempotency-keys.md
+    - href: reference/tables.md
+    - href: reference/testkit.md
+    - href: reference/aggregates.md
+    - href: reference/aggregate-history.md
+    - href: reference/replicated-journal.md
+    - href: reference/topics.md
+    - href: reference/kafka.md
+    - href: reference/etcd.md
+    - href: reference/ledger.md
+    - href: reference/byzantine.md
     - href: reference/embedded-journal.md
     - href: reference/disks-and-memory.md
     - href: reference/backups.md

@@ -45,16 +45,6 @@ public sealed class ManualTests
         app.MapLedger("/audit", "audit");
     }
 
-    internal static void HostAsInPackageReadme(AkkaConfigurationBuilder akka, WebApplication app, string[] nodes)
-    {
-        akka.WithLedger<Bank>("audit", options =>
-        {
-            (options.Group.Members, options.Group.DataFolder) = (nodes, "data");
-            (options.PolicyFile, options.KeyFiles) = ("policy.txt", ["n1.key"]);
-        });
-        app.MapLedger("/audit", "audit");
-    }
-
     internal static async Task Use(ActorSystem system, byte[] entry, LedgerCheckpoint lastCheckpoint, HttpClient http, Uri url)
     {
         var ledger = ReplicatedLedgers.Get(system).Client("audit");
