@@ -49,7 +49,8 @@ internal static class StampsBenchmark
         {
             var bank = new Bank(name, nodes);
             await bank.Visit(deposits with { Work = BankWork.Open });
-            await bank.Run(transfers with { Duration = options.Seconds("compile", 20) });
+            foreach (var load in new[] { transfers, deposits })
+                await bank.Run(load with { Duration = options.Seconds("compile", 40) / 2 });
             return bank;
         }
     }

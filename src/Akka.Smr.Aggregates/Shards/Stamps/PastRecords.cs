@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.StateMachines;
 
@@ -19,12 +20,16 @@ internal sealed class PastRecords(AggregateRecordCodec codec)
 
     private static readonly object Erased = new();
 
+    // Entries link to each other by slot, where zero means none. As objects, each would survive two collections, and each link from an old
+    // one would make the collector scan its surroundings.
+    private readonly SlotPool<Entry> _entries = new();
+
     // The newest entry of each aggregate, by slice and id.
-    private readonly Dictionary<string, Entry>?[] _newest = new Dictionary<string, Entry>?[Slices.Count];
+    private readonly Dictionary<string, int>?[] _newest = new Dictionary<string, int>?[Slices.Count];
 
     // In the order in which they were added, which is that of their stamps for each aggregate. The retained ones are older.
-    private readonly Queue<Entry> _retained = new();
-    private readonly Queue<Entry> _recent = new();
+    private readonly Queue<int> _retained = new();
+    private readonly Queue<int> _recent = new();
     private long _retainedBytes;
     private long _unmeasured;
     private int _averageBytes;
@@ -36,37 +41,38 @@ internal sealed class PastRecords(AggregateRecordCodec codec)
     public PinnedStamps Pinned { get; } = new();
 
     /// <summary>The time at which the oldest entry was added; null if there is none.</summary>
-    public TimeSpan? OldestAddedAt => _retained.TryPeek(out var oldest) || _recent.TryPeek(out oldest) ? oldest.AddedAt : null;
+    public TimeSpan? OldestAddedAt => _retained.TryPeek(out var oldest) || _recent.TryPeek(out oldest) ? _entries[oldest].AddedAt : null;
 
     /// <summary>Adds the record that an aggregate had until a stamp; null if it did not exist.</summary>
     public void Add(string id, AggregateRecord? record, long until, TimeSpan now)
     {
         var slice = _newest[Slices.Of(id)] ??= new(StringComparer.Ordinal);
-        var older = slice.GetValueOrDefault(id);
+        ref var newest = ref CollectionsMarshal.GetValueRefOrAddDefault(slice, id, out _);
+        ref var older = ref _entries[newest];
 
         // A transaction may change an aggregate several times.
-        if (older?.Until >= until)
+        if (newest != 0 && older.Until >= until)
             return;
-        var entry = new Entry(older?.Id ?? id, until, now) { Older = older, Changes = (older?.Changes ?? 0) + 1 };
-        entry.MeasuredBytes = older?.MeasuredBytes ?? 0;
+        var entry = new Entry(older.Id ?? id, until, now) { Older = newest, Changes = older.Changes + 1 };
+        entry.MeasuredBytes = older.MeasuredBytes;
         if (record is { Bytes: null })
-            MeasureIfDue(entry, record);
+            MeasureIfDue(ref entry, record);
         entry.Record = (object?)record?.Bytes ?? record;
 
         // Objects take about twice the memory of their serialized form.
         var objectBytes = 2 * (entry.MeasuredBytes > 0 ? entry.MeasuredBytes : _averageBytes);
         var recordBytes = record is null ? 0 : record.Bytes?.Length ?? objectBytes;
         Bytes += entry.Bytes = EntryBytes + (sizeof(char) * id.Length) + recordBytes;
-        older?.Newer = entry;
-        _recent.Enqueue(slice[entry.Id] = entry);
+        _recent.Enqueue(newest = _entries.Add(entry));
+        if (entry.Older != 0)
+            older.Newer = newest;
     }
 
     /// <summary>Removes the oldest entry, and returns its stamp. States before that stamp are no longer complete.</summary>
     public long RemoveOldest()
     {
-        var oldest = _retained.Count > 0 ? _retained.Dequeue() : _recent.Dequeue();
+        var oldest = Unlink(_retained.Count > 0 ? _retained.Dequeue() : _recent.Dequeue());
         Pinned.RemoveBefore(oldest.Until);
-        Unlink(oldest);
         return oldest.Until;
     }
 
@@ -76,43 +82,39 @@ internal sealed class PastRecords(AggregateRecordCodec codec)
     /// </summary>
     public long Thin(long maxBytes)
     {
-        if (_retained.TryPeek(out var retained) && (_retainedBytes > maxBytes / 2 || !IsPinned(retained)))
+        if (_retained.TryPeek(out var retained) && (_retainedBytes > maxBytes / 2 || !IsPinned(_entries[retained])))
             return RemoveOldest();
-        var entry = _recent.Dequeue();
-        if (IsPinned(entry))
-        {
-            (entry.IsRetained, _retainedBytes) = (true, _retainedBytes + entry.Bytes);
-            _retained.Enqueue(entry);
-        }
-        else
-        {
-            Unlink(entry);
-        }
-
+        var slot = _recent.Dequeue();
+        ref var entry = ref _entries[slot];
+        if (!IsPinned(entry))
+            return Unlink(slot).Until;
+        (entry.IsRetained, _retainedBytes) = (true, _retainedBytes + entry.Bytes);
+        _retained.Enqueue(slot);
         return entry.Until;
     }
 
     /// <summary>Returns what an aggregate was at a stamp; null if it has not changed since.</summary>
     public (AggregateRecord? Record, bool IsErased)? Find(int slice, string id, long stamp)
     {
-        Entry? found = null;
-        for (var entry = _newest[slice]?.GetValueOrDefault(id); entry?.Until > stamp; entry = entry.Older)
-            found = entry;
-        return found is null ? null
-            : (found.Record is byte[] bytes ? codec.Read(bytes) : found.Record as AggregateRecord, ReferenceEquals(found.Record, Erased));
+        var found = 0;
+        for (var slot = NewestOf(slice, id); slot != 0 && _entries[slot].Until > stamp; slot = _entries[slot].Older)
+            found = slot;
+        var record = _entries[found].Record;
+        return found == 0 ? null
+            : (record is byte[] bytes ? codec.Read(bytes) : record as AggregateRecord, ReferenceEquals(record, Erased));
     }
 
     /// <summary>Returns the aggregates of a slice that have changed after a stamp, in no particular order.</summary>
     public IEnumerable<string> ChangedIn(int slice, long stamp) =>
-        _newest[slice]?.Values.Where(entry => entry.Until > stamp).Select(static entry => entry.Id) ?? [];
+        _newest[slice]?.Where(newest => _entries[newest.Value].Until > stamp).Select(static newest => newest.Key) ?? [];
 
     /// <summary>Discards the records of an aggregate, and remembers when it had one.</summary>
-    public void Erase(string id) => Discard(_newest[Slices.Of(id)]?.GetValueOrDefault(id));
+    public void Erase(string id) => Discard(NewestOf(Slices.Of(id), id));
 
     /// <summary>Discards the records of a slice that has left.</summary>
     public void Drop(int slice)
     {
-        foreach (var newest in _newest[slice]?.Values ?? Enumerable.Empty<Entry>())
+        foreach (var newest in _newest[slice]?.Values ?? Enumerable.Empty<int>())
             Discard(newest);
         _newest[slice] = null;
     }
@@ -123,44 +125,58 @@ internal sealed class PastRecords(AggregateRecordCodec codec)
         if (OldestAddedAt is null)
             return;
         Array.Clear(_newest);
+        _entries.Clear();
         _retained.Clear();
         _recent.Clear();
         (Bytes, _retainedBytes) = (0, 0);
     }
 
-    // An entry that was dropped between the two had no pinned stamp.
-    private bool IsPinned(Entry entry) => Pinned.HasAny(from: entry.Older?.Until ?? 0, entry.Until);
+    private int NewestOf(int slice, string id) => _newest[slice]?.GetValueOrDefault(id) ?? 0;
 
-    private void Unlink(Entry entry)
+    // An entry that was dropped between the two had no pinned stamp.
+    private bool IsPinned(in Entry entry) => Pinned.HasAny(from: _entries[entry.Older].Until, entry.Until);
+
+    /// <summary>Removes the entry in a slot, and returns it.</summary>
+    private Entry Unlink(int slot)
     {
-        Resize(entry, 0);
-        entry.Older?.Newer = entry.Newer;
-        entry.Newer?.Older = entry.Older;
-        if (entry.Newer is not null || _newest[Slices.Of(entry.Id)] is not { } slice || slice.GetValueOrDefault(entry.Id) != entry)
-            return;
-        if (entry.Older is { } older)
-            slice[entry.Id] = older;
-        else
-            slice.Remove(entry.Id);
+        var entry = _entries[slot];
+        Resize(ref entry, 0);
+        if (entry.Older != 0)
+            _entries[entry.Older].Newer = entry.Newer;
+        if (entry.Newer != 0)
+        {
+            _entries[entry.Newer].Older = entry.Older;
+        }
+        else if (_newest[Slices.Of(entry.Id)] is { } slice && slice.GetValueOrDefault(entry.Id) == slot)
+        {
+            if (entry.Older != 0)
+                slice[entry.Id] = entry.Older;
+            else
+                slice.Remove(entry.Id);
+        }
+
+        _entries.Remove(slot);
+        return entry;
     }
 
-    private void Resize(Entry entry, int bytes)
+    private void Resize(ref Entry entry, int bytes)
     {
         Bytes += bytes - entry.Bytes;
         _retainedBytes += entry.IsRetained ? bytes - entry.Bytes : 0;
         entry.Bytes = bytes;
     }
 
-    private void Discard(Entry? newest)
+    private void Discard(int newest)
     {
-        for (var entry = newest; entry is not null; entry = entry.Older)
+        for (var slot = newest; slot != 0; slot = _entries[slot].Older)
         {
-            Resize(entry, EntryBytes + (sizeof(char) * entry.Id.Length));
+            ref var entry = ref _entries[slot];
+            Resize(ref entry, EntryBytes + (sizeof(char) * entry.Id.Length));
             entry.Record = entry.Record is null ? null : Erased;
         }
     }
 
-    private void MeasureIfDue(Entry entry, AggregateRecord record)
+    private void MeasureIfDue(ref Entry entry, AggregateRecord record)
     {
         var isSampled = entry.MeasuredBytes == 0 && _unmeasured++ % MeasureEvery == 0;
         if (!isSampled && entry.Changes % MeasureEvery != FirstMeasuredChange)
@@ -179,13 +195,13 @@ internal sealed class PastRecords(AggregateRecordCodec codec)
             _averageBytes = _averageBytes == 0 ? entry.MeasuredBytes : (int)(((7L * _averageBytes) + entry.MeasuredBytes) / 8);
     }
 
-    private sealed class Entry(string id, long until, TimeSpan addedAt)
+    private struct Entry(string id, long until, TimeSpan addedAt)
     {
-        public string Id => id;
+        public readonly string Id => id;
 
-        public long Until => until;
+        public readonly long Until => until;
 
-        public TimeSpan AddedAt => addedAt;
+        public readonly TimeSpan AddedAt => addedAt;
 
         /// <summary>An <see cref="AggregateRecord"/>, its bytes or <see cref="Erased"/>; null if the aggregate did not exist.</summary>
         public object? Record { get; set; }
@@ -199,8 +215,8 @@ internal sealed class PastRecords(AggregateRecordCodec codec)
 
         public bool IsRetained { get; set; }
 
-        public Entry? Older { get; set; }
+        public int Older { get; set; }
 
-        public Entry? Newer { get; set; }
+        public int Newer { get; set; }
     }
 }
