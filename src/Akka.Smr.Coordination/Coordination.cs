@@ -177,7 +177,10 @@ public sealed class Coordination : IExtension
 
     private static StoreClient StartGroup(ExtendedActorSystem system, CoordinationSettings settings, NodeTime time, out bool isMember)
     {
-        var group = new PackageGroup(system, settings.Group, configured => configured with { Zone = settings.Zone });
+        // A watch or a lock's waiter on a follower sees a change only when it learns of the commit. Without any delay, a caller that writes
+        // continuously would cause further messages for each write.
+        var group = new PackageGroup(system, settings.Group, configured =>
+            PackageGroup.LimitCommitNewsDelay(system, configured, TimeSpan.FromMilliseconds(1)) with { Zone = settings.Zone });
         isMember = group.Start(Props.Create<CoordinationMachine>(), CoordinationSettings.HostedAs, settings.HasReplica);
 
         // A reply has the same size limit as a command.

@@ -79,10 +79,7 @@ public sealed class ReplicatedLedgers : IExtension
     }
 
     // Each step of a round waits until the followers know of the last one, and no later command carries that news.
-    private GroupSettings WithDefaults(GroupSettings group) =>
-        _system.Settings.Config.HasPath($"akka.smr.groups.\"{group.Name}\".raft.commit-news-delay")
-            ? group
-            : group with { Raft = group.Raft with { CommitNewsDelay = TimeSpan.Zero } };
+    private GroupSettings WithDefaults(GroupSettings group) => PackageGroup.LimitCommitNewsDelay(_system, group, TimeSpan.Zero);
 
     private sealed class Provider : ExtensionIdProvider<ReplicatedLedgers>
     {

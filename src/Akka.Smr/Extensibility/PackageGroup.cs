@@ -56,6 +56,12 @@ internal sealed class PackageGroup
         return group.Members.Count == 0 || NodeSettingsResolver.Complete(system, group, hostsReplica: true).OwnEntry is not null;
     }
 
+    /// <summary>Lowers a group's <c>raft.commit-news-delay</c> to a limit, unless the group's own section sets it.</summary>
+    public static GroupSettings LimitCommitNewsDelay(ActorSystem system, GroupSettings group, TimeSpan limit) =>
+        group.Raft.CommitNewsDelay <= limit || system.Settings.Config.HasPath($"akka.smr.groups.\"{group.Name}\".raft.commit-news-delay")
+            ? group
+            : group with { Raft = group.Raft with { CommitNewsDelay = limit } };
+
     /// <summary>Starts the group without waiting for its members. Returns true if this node runs a replica.</summary>
     /// <param name="stateMachine">Creates the state machine.</param>
     /// <param name="options">The key of the group's options in <see cref="HostedGroups"/>.</param>
