@@ -36,9 +36,13 @@ internal sealed class AgingCluster(AgingCase load, Options options) : IDisposabl
         launcher.Environment["DOTNET_GCHeapHardLimit"] = $"{(long)options.Number("heap-mib", 768) << 20:x}";
         launcher.Environment[AgingAgent.CaseVariable] = load.Name;
 
-        // The template's project file has this setting, and the projects that build its sources do not.
+        // The template's project has these settings, and the projects that build its sources do not.
         if (!IsServer)
+        {
             launcher.Environment["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0";
+            launcher.Environment["DOTNET_TieredPGO"] = "1";
+        }
+
         _nodes[node] = launcher.StartForBenchmark();
     }
 
