@@ -57,6 +57,10 @@ internal static class HistorySamples
             new StatusReport(new GroupStatus { Group = "", Node = "", Role = "", Members = [], LacksSiteLease = true }),
             new ReadBackup(default) { Archived = new ArchivePosition(7, group, snapshot.Id, 9, 8, start.TermHash) },
             new BackupPart(default, default, "there", 3) { Ancestry = new LogAncestry(lineage, [new(3, 6) { AfterTerm = 1 }]).Encode() },
+            new SiteReport(1, "w1", "there", new SiteState(SiteRecord.Initial("east")))
+            {
+                Replicas = [new ReplicaProgress("a", "a") { HasOtherHistory = true }],
+            },
         ];
     }
 }
