@@ -21,8 +21,8 @@ public static class AkkaSmrAggregatesHostingExtensions
     /// <see cref="ActorRegistry"/>, for <see cref="IRequiredActor{TActor}"/>. Make the same call on all nodes that may host aggregates.
     /// </summary>
     /// <typeparam name="TAggregate">
-    /// The aggregate. Its constructor parameters come from the service provider and must behave the same on every replica: rules and tables
-    /// are suitable; clocks, databases and clients of other services are not.
+    /// The aggregate. Its constructor parameters come from the service provider, and must be thread-safe. Command handlers may use clocks
+    /// and other services. Event handlers may use only what behaves the same on every replica, such as rules and tables.
     /// </typeparam>
     /// <param name="builder">The builder.</param>
     /// <param name="region">The region's name, the same on all nodes: up to 48 letters, digits, '-' and '_'.</param>

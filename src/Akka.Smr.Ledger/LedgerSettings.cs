@@ -20,7 +20,7 @@ public sealed record LedgerSettings(LedgerPolicy Policy, IReadOnlyList<SigningKe
     public bool KeepOrigin { get; init; }
 
     /// <summary>
-    /// The origin whose witnesses or keys are lost for good. Once a majority of the members, or a quorum of validators, names it with the
+    /// The origin whose witnesses or keys are irrecoverable. Once a majority of the members, or a quorum of validators, names it with the
     /// same later policy, a new origin starts under that policy. Verifiers do not follow the change. It has no effect on any other origin.
     /// </summary>
     public string? OriginToEnd { get; init; }

@@ -16,7 +16,8 @@ namespace Akka.Smr.Aggregates.Regions;
 internal sealed class RegionBackup(SmrClient coordinator, RegionGroups groups) : IBackupRegion
 {
     // The shards may disagree about their slices until then, and a timer that fires in a shard that is out of service is lost.
-    private const string Unfinished = "A recovery has not finished. Inspect the survivors and recover the region first.";
+    private const string Unfinished = "A recovery has not finished. Inspect the survivors and recover the region first. If a switch-over "
+        + "or promotion has stopped the region, repeating that call also returns it to service.";
 
     public string History => groups.Settings.History;
 

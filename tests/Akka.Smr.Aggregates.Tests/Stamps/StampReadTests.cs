@@ -9,7 +9,7 @@ using static Akka.Smr.Aggregates.Tests.Transactions.AccountRegions;
 
 namespace Akka.Smr.Aggregates.Tests.Stamps;
 
-/// <summary>What reads at a stamp show. Runs on simulated nodes.</summary>
+/// <summary>Tests the results of reads at a stamp, on simulated nodes.</summary>
 [Trait("Clock", "Virtual")]
 [Trait("Category", "Slow")]
 public sealed class StampReadTests

@@ -58,7 +58,7 @@ internal sealed class StampReader(IReadOnlyList<ShardCalls> regions, long stamp)
             : "Try again, or through another node.");
 
     /// <summary>
-    /// Closes the stamp in a shard. A stamp after the leader's time would move the shard's clock ahead for good, so it is closed only if
+    /// Closes the stamp in a shard. A stamp after the leader's time would advance the shard's clock permanently, so it is closed only if
     /// one of the regions has reached it.
     /// </summary>
     private async Task Close(ShardCalls region, int slice)

@@ -46,7 +46,7 @@ internal sealed class KeyDecider(
             return isNewAggregate;
 
         // Only new keys remove expired ones, and they may all come with new aggregates. Removing four keys for each new one admits a third
-        // more aggregates at most. The keys make room for those if they have a quarter of the shard's memory.
+        // more aggregates at most. The keys make room for those if they take a quarter as much memory as the aggregates.
         var expired = shard.Keys.CountExpired(slice, clusterTimeTicks + shard.Slices.OffsetsOf(slice).Ticks);
         return isNewAggregate
             ? expired < ShardKeys.ExpiredAtOnce || shard.Keys.BytesInMemory * ShardKeys.ExpiredAtOnce < shard.Store.BytesInMemory

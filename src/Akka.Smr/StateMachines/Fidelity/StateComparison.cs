@@ -90,8 +90,8 @@ internal static class StateComparison
 
         public StateLoss Loss(string problem) => Loss(
             $"does not survive serialization: {problem}",
-            "Keep the content in a public property with a set or init accessor, of a type that the serializer supports, or "
-            + $"{BindSerializer}. If the member is only a cache, mark it [Transient].");
+            "Keep the content in a public property with a set or init accessor, or in a member with [JsonProperty], of a type that the "
+            + $"serializer supports, or {BindSerializer}. If the member is only a cache, mark it [Transient].");
 
         public StateLoss Loss(string predicate, string remedy)
         {

@@ -24,7 +24,7 @@ internal abstract class SiteCall(NodeContext node)
 
     protected CallPhase Phase { get; set; }
 
-    /// <summary>The term under which the call acts: the one that it has found, and from its first step its own.</summary>
+    /// <summary>The term of the record that the call has found. From the call's first step on, it is the call's own term.</summary>
     protected long Term { get; set; }
 
     /// <summary>The picture on which the call's next requests rest.</summary>
