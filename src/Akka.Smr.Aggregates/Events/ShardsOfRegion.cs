@@ -50,12 +50,14 @@ internal sealed class ShardsOfRegion
             var answer = await PlanRequest.Ask<PlanUpdate>(_coordinator, query, MessageKind.Query).ConfigureAwait(false);
             if (answer is { IsDone: true, Value.Plan: { IsFounded: true } plan })
             {
-                return !known.IsFounded && read == ReadConsistency.Local && expected.Except(Used(plan)).Any()
+                var missing = expected.Except(Used(plan)).ToList();
+                var mayLag = missing.Count > 0 && !missing.Exists(shard => IsLost(shard, plan, answer.Value.LastShard));
+                return !known.IsFounded && read == ReadConsistency.Local && mayLag
                     ? ((known, ReadConsistency.Linearizable), ShardChanges.None)
                     : ((plan, ReadConsistency.Local), Connect(plan, known));
             }
 
-            // A standby cannot tell whether the shard exists, so the reader waits until the standby has it.
+            // A standby has no latest plan, so the reader waits until the standby has the shard, or has learned that it is lost.
             if (answer is { Outcome: SmrOutcome.Rejected, Rejection: SmrRejection.NotPrimary })
                 read = ReadConsistency.Local;
             if (answer.IsDone)
@@ -69,6 +71,10 @@ internal sealed class ShardsOfRegion
         await interval.ConfigureAwait(false);
         return ((known, read), ShardChanges.None);
     }
+
+    /// <summary>Returns true if no later plan can have a shard. A fork skips the numbers that its lost part may have used.</summary>
+    private static bool IsLost(int shard, RegionPlan plan, int lastShard) =>
+        !plan.IsRecovering && shard <= lastShard && plan.Find(shard) is null;
 
     private ShardChanges Connect(RegionPlan plan, RegionPlan known)
     {

@@ -25,9 +25,11 @@ internal sealed class PlacementCoordinator : StateMachineActor<PlanState>
         _api = new StateMachineApi(this);
         _moves = new MoveScheduler(Effects, Apply);
         Command<NodeHeartbeat>((state, node) => OnHeartbeat(state, node));
-        Query<GetPlan>((state, query) => UpdateSince(state, query.Known) with { IsFromMovedNode = hasMoved(state.Plan) });
+        Query<GetPlan>((state, query) =>
+            UpdateSince(state, query.Known) with { IsFromMovedNode = hasMoved(state.Plan), LastShard = state.Growth?.LastShard ?? 0 });
         Query<ShowPlan>(static (state, _) => state.Plan);
-        Query<ReadPlan>((state, query) => PackedPlan.PageOf(state.Plan, query) with { IsFromMovedNode = hasMoved(state.Plan) });
+        Query<ReadPlan>((state, query) =>
+            PackedPlan.PageOf(state.Plan, query) with { IsFromMovedNode = hasMoved(state.Plan), LastShard = state.Growth?.LastShard ?? 0 });
         Command<ReplicaAdded>((state, done) => WithoutReply(_moves.OnReplicaAdded(state, done)));
         Command<ReplicaRemoved>((state, done) => WithoutReply(_moves.OnReplicaRemoved(state, done)));
         Command<EffectGivenUp>(

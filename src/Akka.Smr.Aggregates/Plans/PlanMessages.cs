@@ -79,6 +79,10 @@ internal sealed record PlanUpdate(RegionPlan? Plan) : IRegionMessage
     /// <summary>True if the requester need not log a heartbeat; see <see cref="PlanState.IsPaused"/>.</summary>
     [OmittedWhileEmpty]
     public bool IsPaused { get; init; }
+
+    /// <summary>In the reply to <see cref="GetPlan"/>, the <see cref="GrowthState.LastShard"/>; zero from version 1.2.0.</summary>
+    [OmittedWhileEmpty]
+    public int LastShard { get; init; }
 }
 
 /// <summary>An operator's unconditional query for the plan.</summary>
@@ -98,4 +102,8 @@ internal sealed record PlanPage(long Stamp, int Length, byte[] Bytes) : IRegionM
     /// <inheritdoc cref="PlanUpdate.IsFromMovedNode" />
     [OmittedWhileEmpty]
     public bool IsFromMovedNode { get; init; }
+
+    /// <inheritdoc cref="PlanUpdate.LastShard" />
+    [OmittedWhileEmpty]
+    public int LastShard { get; init; }
 }

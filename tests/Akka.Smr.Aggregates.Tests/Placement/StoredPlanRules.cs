@@ -86,6 +86,7 @@ public sealed class StoredPlanRules
             new RunHandover(Handover, [], []) { NeedsRecord = true }),
         ("alive-1", """{"Name":"n1"}""", new NodeAlive("n1")),
         ("news-1", """{"Plan":null,"IsPaused":true}""", new PlanUpdate(null) { IsPaused = true }),
+        ("news-1", """{"Plan":null,"LastShard":103}""", new PlanUpdate(null) { LastShard = 103 }),
         ("dismiss-pods-1", """{"Pods":["a-3"],"IsLeaving":true}""", new DismissPods(["a-3"], IsLeaving: true)),
         ("state-1",
             """{"Plan":{"Version":0,"Replicas":0,"IsHeld":false,"Nodes":[],"Groups":[],"Slices":[]},"Terms":null,"DrainedPods":["a-3"]}""",

@@ -1,6 +1,8 @@
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.TestKit;
+using Akka.Streams;
+using Akka.Streams.Dsl;
 using Xunit;
 using static Akka.Smr.Aggregates.Tests.Sites.SiteSteps;
 using static Akka.Smr.Aggregates.Tests.Sites.TwoSites;
@@ -41,6 +43,35 @@ public sealed class StandbyUpkeepTests : IDisposable
             sites.Tell(sites.NodesOf(West)[reads / Ids.Length % 4], Orders, Ids[reads % Ids.Length], Local, replies.Add);
             Read();
         });
+    });
+
+    [Fact]
+    public void Reader_at_a_standby_waits_for_a_new_shard_until_a_promotion_has_lost_it() => SimulatedWorld.Run(3, world =>
+    {
+        var sites = new TwoSites(world, size: 1).StartAll();
+        sites.Link.Partition();
+        Split(world, sites, East);
+        var lost = new Dictionary<int, long> { [sites.PlanOf(East, Orders).LastNumber] = 1 };
+        var waiting = Read("w1");
+        world.RunFor(TimeSpan.FromSeconds(5));
+        Assert.False(waiting.IsCompleted);
+
+        sites.Promote(West);
+        sites.Link.Heal();
+        sites.Until("east halts", () => "", () => sites.On("e1").Site.Role == SiteRole.Halted);
+        sites.Operate(East, static site => site.Rejoin(discardLostCommands: true));
+        sites.UntilFollowed(East);
+
+        Assert.Throws<SmrInvalidPositionException>(() => world.RunUntil(waiting, Long));
+        Assert.Throws<SmrInvalidPositionException>(() => world.RunUntil(Read("e1"), Long));
+
+        Task Read(string node)
+        {
+            // A stream would block the simulation until the materializer's supervisor has started.
+            var materializer = world[node].System.Materializer();
+            world.RunFor(TimeSpan.FromMilliseconds(20));
+            return sites.On(node).AggregateEvents(Orders, lost).RunWith(Sink.Ignore<RegionEvent>(), materializer);
+        }
     });
 
     [Fact]
