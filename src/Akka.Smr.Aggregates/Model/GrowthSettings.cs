@@ -11,7 +11,10 @@ public sealed record GrowthSettings
     /// <summary>A shard splits when its aggregates and sessions exceed this size. Zero disables splitting by size.</summary>
     public long SplitAboveBytes { get; init; } = 64L << 20;
 
-    /// <summary>A shard splits when it runs more commands per second than this. Zero disables splitting by load.</summary>
+    /// <summary>
+    /// A shard splits when it runs more commands per second than this, unless no node can have an idle core for the new shard. Zero
+    /// disables splitting by load.
+    /// </summary>
     public int SplitAboveCommands { get; init; } = 5000;
 
     /// <summary>

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Akka.Smr.Aggregates.Model;
 
 namespace Akka.Smr.Aggregates.Placement;
@@ -12,4 +13,10 @@ public sealed record RegionLoad(IReadOnlyList<ShardLoad> Shards) : IRegionMessag
 /// <param name="Aggregates">The number of aggregates.</param>
 /// <param name="Bytes">The estimated serialized size of the aggregates and their sessions on each replica.</param>
 /// <param name="Commands">The average number of commands per second between the last two measurements. Queries are not counted.</param>
-public sealed record ShardLoad(int Shard, int Slices, long Aggregates, long Bytes, long Commands);
+public sealed record ShardLoad(int Shard, int Slices, long Aggregates, long Bytes, long Commands)
+{
+    /// <summary>True if a further shard would have found no idle core, and would only have made the batches smaller.</summary>
+    [JsonInclude]
+    [OmittedWhileEmpty]
+    internal bool LacksIdleCore { get; init; }
+}

@@ -57,12 +57,12 @@ internal sealed class PlacementCoordinator : StateMachineActor<PlanState>
     {
         Query<ShowLoad>(static (state, _) => new RegionLoad([.. state.Growth?.Loads.Values ?? []]));
         Command<ShardStatsReport>((state, report) =>
-            WithoutReply(
-                _moves.Advance(
-                    state with
-                    {
-                        Growth = (state.Growth ?? new GrowthState(report.Limits)).WithReport(report, state.Plan, Apply.ClusterTime)
-                    })));
+        {
+            if (!_api.CommandHas(Feature.SplitsNeedIdleCores))
+                report = report with { Loads = [.. report.Loads.Select(static load => load with { LacksIdleCore = false })] };
+            var growth = (state.Growth ?? new GrowthState(report.Limits)).WithReport(report, state.Plan, Apply.ClusterTime);
+            return WithoutReply(_moves.Advance(state with { Growth = growth }));
+        });
         Command<ReserveShardNumbers>(static (state, command) =>
             WithoutReply(state with { Growth = (state.Growth ?? new GrowthState(new GrowthSettings())).Reserve(command.Numbers) }));
         Command<HandoverCompleted>((state, done) =>

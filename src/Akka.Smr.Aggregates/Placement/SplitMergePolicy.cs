@@ -27,7 +27,7 @@ internal sealed class SplitMergePolicy(PlanState state, TimeSpan now)
 
         var (limits, shards) = (Growth.Limits, ProjectedShardCount());
         if (shards < limits.MaxShards
-            && Growth.Loads.Values.Where(load => Growth.FillOf(load) > 1 && IsHealthy(load.Shard) && SplitRefusal(load.Shard) is null)
+            && Growth.Loads.Values.Where(load => NeedsSplit(load) && IsHealthy(load.Shard) && SplitRefusal(load.Shard) is null)
                 .MaxBy(Growth.FillOf) is { } fullest)
         {
             return Split(fullest.Shard);
@@ -126,6 +126,8 @@ internal sealed class SplitMergePolicy(PlanState state, TimeSpan now)
             },
         };
     }
+
+    private bool NeedsSplit(ShardLoad load) => Growth.FillOf(load.LacksIdleCore ? load with { Commands = 0 } : load) > 1;
 
     private bool MayMerge(int shards) => Growth.Limits is var limits
         && limits.MergeAfter > TimeSpan.Zero && shards > (limits.MinShards > 0 ? limits.MinShards : Plan.InitialShards);

@@ -53,7 +53,12 @@ internal sealed class RegionActor : TimerActor
         _sweep = new SuspendedLockSweep(Self, settings, _routes.ShardOf);
         _losses = replicas is null ? null : new PartialTransactionWatch(Context.System, groups, metrics);
         _stats = replicas is null ? null
-            : new ShardStatsCollector(Self, settings, _routes.ShardOf, coordinator) { Metrics = metrics, Pause = _watch.Pause };
+            : new ShardStatsCollector(Self, settings, _routes.ShardOf, coordinator)
+            {
+                Metrics = metrics,
+                Pause = _watch.Pause,
+                Cores = CoreUse.Of(Context.System),
+            };
         _follower = new PlanFollower(Context, groups, _watch, _routes, replicas, recorder, _names, _stats, metrics);
         _router = new RequestRouter(Context, Timers, settings, extractor, _routes, _waiting, _follower);
     }

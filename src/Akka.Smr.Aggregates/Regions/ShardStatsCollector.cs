@@ -19,6 +19,7 @@ internal sealed class ShardStatsCollector(IActorRef region, RegionSettings setti
     private TimeSpan _startedAt;
     private TimeSpan _interval;
     private int _pendingReplies;
+    private bool _lacksIdleCore;
 
     // No shard can split until the coordinator has a report from this node, so the first report is retried with each heartbeat.
     private bool _hasReported;
@@ -33,6 +34,8 @@ internal sealed class ShardStatsCollector(IActorRef region, RegionSettings setti
     /// <summary>Receives each measurement.</summary>
     public required RegionMetrics Metrics { get; init; }
 
+    public required CoreUse Cores { get; init; }
+
     /// <summary>Starts the next measurement if it is due.</summary>
     public void StartIfDue(RegionPlan plan, TimeSpan now)
     {
@@ -40,6 +43,7 @@ internal sealed class ShardStatsCollector(IActorRef region, RegionSettings setti
             || (_hasReported && now - _startedAt < settings.Growth.WeighInterval))
             return;
         (_interval, _startedAt, _previous, _samples, _version) = (now - _startedAt, now, _samples, [], plan.Version);
+        _lacksIdleCore = Cores.LacksIdleCore(plan, _interval);
         foreach (var group in plan.Groups.Where(
             group => _hasReported && group.Members[0] == settings.NodeName && plan.Slices.Contains(group.Number)))
             Ask(shardOf(group.Number), new SmrQuery(new GetShardStats(), ReadConsistency.Local), new StatsRequest(group.Number));
@@ -63,7 +67,7 @@ internal sealed class ShardStatsCollector(IActorRef region, RegionSettings setti
         {
             _samples[shard] = sample;
             if (_previous.TryGetValue(shard, out var before) && LoadOf(shard, before, sample, _interval) is { } load)
-                _loads.Add(load);
+                _loads.Add(load with { LacksIdleCore = _lacksIdleCore && load.Commands > settings.Growth.SplitAboveCommands });
         }
 
         ReportIfComplete();

@@ -47,6 +47,9 @@ internal sealed record Feature(string Name, int Level)
     /// <summary>The nodes of an idle region log no heartbeats, and count as live meanwhile.</summary>
     public static Feature PausedHeartbeats { get; } = new("Pausing a region's heartbeats", 8);
 
+    /// <summary>A shard does not split for its load while its node has no idle core.</summary>
+    public static Feature SplitsNeedIdleCores { get; } = new("Splitting only with an idle core", 8);
+
     /// <summary>The stamp in each decision of a shard, and the shard's clock of those stamps.</summary>
     public static Feature StampedDecisions { get; } = new("Reading at a stamp", 8);
 

@@ -35,6 +35,32 @@ public sealed class SplitMergeRules
         Assert.Equal(2, _state.Plan.InitialShards);
     }
 
+    [Theory]
+    [InlineData(1001, new[] { 256, 512, 256 })]
+    [InlineData(1000, new[] { 512, 512 })]
+    public void Busy_shard_without_an_idle_core_splits_only_for_its_size(long bytes, int[] sizes)
+    {
+        Report(Load(1, bytes, commands: 500) with { LacksIdleCore = true });
+        Settle();
+
+        Assert.Equal(sizes, Sizes);
+    }
+
+    [Theory]
+    [InlineData(3, 3, 31, true)]
+    [InlineData(3, 3, 30, false)]
+    [InlineData(3, 2, 40, false)]
+    [InlineData(4, 4, 40, false)]
+    public void Region_lacks_an_idle_core_only_if_this_node_does_and_no_other_has_less_to_do(int nodes, int shards, int used, bool lacks)
+    {
+        var (plan, cpuTime) = (PlacementRules.InitialPlan(PlacementRules.Nodes(nodes), shards, replicas: 3), TimeSpan.FromHours(1));
+        var cores = new CoreUse(cores: 4, () => cpuTime);
+        cores.LacksIdleCore(plan, TimeSpan.FromHours(1));
+        cpuTime += TimeSpan.FromSeconds(used);
+
+        Assert.Equal(lacks, cores.LacksIdleCore(plan, TimeSpan.FromSeconds(10)));
+    }
+
     [Fact]
     public void Splits_in_progress_count_toward_max_shards_and_the_largest_shard_splits_first()
     {

@@ -109,6 +109,8 @@ public sealed class StoredPlanRules
         ("handed-over-1", """{"Number":9,"Slices":[5]}""", new HandoverCompleted(9, [5])),
         ("weighed-1", $$"""{"Node":"n1","Limits":{{LimitsJson}},"Loads":[{{LoadJson}}]}""", new ShardStatsReport(
             "n1", new GrowthSettings(), [Load])),
+        ("load-1", """{"Shards":[{"Shard":5,"Slices":1,"Aggregates":2,"Bytes":3,"Commands":4,"LacksIdleCore":true}]}""",
+            new RegionLoad([Load with { LacksIdleCore = true }])),
         ("show-load-1", "{}", new ShowLoad()),
         ("load-1", $$"""{"Shards":[{{LoadJson}}]}""", new RegionLoad([Load])),
         ("split-1", """{"Shard":3}""", new SplitShard(3)),
