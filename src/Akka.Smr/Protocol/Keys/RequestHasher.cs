@@ -145,9 +145,9 @@ internal sealed class RequestHasher(Akka.Serialization.Serialization serializati
             using var text = new StringWriter(CultureInfo.InvariantCulture);
             using var writer = new PayloadWriter(text, PayloadUse.Request);
             if (from.converter is null)
-                from.json.Serialize(writer, from.value);
+                writer.Guard(from.value, from.json, static (to, value, json) => json.Serialize(to, value));
             else
-                from.converter.WriteJson(writer, from.value, from.json);
+                writer.Guard(from.value, from.json, from.converter.WriteJson);
             return text.ToString();
         });
 

@@ -28,6 +28,12 @@ internal sealed class PayloadSession
     /// <summary>The innermost reader that is not disposed yet.</summary>
     public PayloadReader? Reader { get; set; }
 
+    /// <summary>True within <see cref="DeepFailures.Guard"/>.</summary>
+    public bool IsGuarded { get; set; }
+
+    /// <summary>The exception that the current guard will throw; null if none. The reader or writer must then go no deeper.</summary>
+    public Exception? DeferredFailure { get; set; }
+
     /// <summary>The members and values that the current read has skipped or lost; null if none.</summary>
     public SkippedMembers? Findings { get; set; }
 

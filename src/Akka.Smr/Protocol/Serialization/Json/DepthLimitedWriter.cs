@@ -10,8 +10,8 @@ namespace Akka.Smr.Protocol.Serialization.Json;
 internal class DepthLimitedWriter(TextWriter text, int maxDepth) : JsonTextWriter(text)
 {
     private const int MaxPathCharacters = 100;
-    private const int MaxRethrows = 16;
 
+    private readonly PayloadSession _session = PayloadSession.Current;
     private Exception? _failure;
 
     public override void WriteStartObject()
@@ -26,28 +26,26 @@ internal class DepthLimitedWriter(TextWriter text, int maxDepth) : JsonTextWrite
         base.WriteStartArray();
     }
 
-    /// <summary>
-    /// Writes an object. Json.NET catches and rethrows an exception at every level, and each rethrow takes more stack, so an exception
-    /// from a great depth would itself overflow the stack. The deep levels therefore treat it as handled, and it is thrown
-    /// again at the end.
-    /// </summary>
+    /// <summary>Writes an object.</summary>
     /// <param name="serializer">A serializer that is used for this call only.</param>
     /// <param name="value">The object.</param>
     public void Write(JsonSerializer serializer, object value)
     {
-        serializer.Error += (_, error) => error.ErrorContext.Handled |= _failure is not null && Top > MaxRethrows;
-        try
-        {
-            serializer.Serialize(this, value);
-        }
-        catch (Exception) when (_failure is not null)
-        {
-            // It may be a consequence of the first failure, which is thrown below.
-        }
+        serializer.Error += DeepFailures.OnError;
+        Guard(value, serializer, static (writer, value, serializer) => serializer.Serialize(writer, value));
 
+        // The user's settings may have handled it.
         if (_failure is not null)
             throw _failure;
     }
+
+    /// <summary>Writes an object in a given way, within <see cref="DeepFailures.Guard"/>.</summary>
+    public void Guard(object value, JsonSerializer serializer, Action<JsonWriter, object, JsonSerializer> write) =>
+        DeepFailures.Guard((Writer: this, value, serializer, write), static call =>
+        {
+            call.write(call.Writer, call.value, call.serializer);
+            return true;
+        });
 
     private void Check()
     {
@@ -56,8 +54,8 @@ internal class DepthLimitedWriter(TextWriter text, int maxDepth) : JsonTextWrite
         else if (!RuntimeHelpers.TryEnsureSufficientExecutionStack())
             _failure ??= new InsufficientExecutionStackException(
                 $"The object is nested more than {Top} levels deep, too deep for the stack.");
-        if (_failure is not null)
-            throw _failure;
+        if ((_failure ?? _session.DeferredFailure) is { } failure)
+            throw failure;
     }
 
     private JsonSerializationException TooDeep()

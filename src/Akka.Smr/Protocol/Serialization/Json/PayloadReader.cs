@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Runtime.CompilerServices;
 using Newtonsoft.Json;
 
 namespace Akka.Smr.Protocol.Serialization.Json;
@@ -10,6 +11,7 @@ internal sealed class PayloadReader : JsonTextReader
     private const int MaxPathCharacters = 200;
 
     private readonly PayloadReader? _outer = Current;
+    private readonly PayloadSession _session = PayloadSession.Current;
     private readonly string _json;
 
     // The open arrays, by depth. Entries of other depths are meaningless.
@@ -19,7 +21,7 @@ internal sealed class PayloadReader : JsonTextReader
         : base(new StringReader(json))
     {
         (DateParseHandling, MaxDepth, ArrayPool) = (DateParseHandling.None, UserJson.MaxNestingDepth, PooledCharacters.Instance);
-        (PayloadSession.Current.Reader, _json) = (this, json);
+        (_session.Reader, _json) = (this, json);
     }
 
     /// <summary>The innermost reader of the current thread that is not disposed yet.</summary>
@@ -54,7 +56,10 @@ internal sealed class PayloadReader : JsonTextReader
             _arrays[Depth].Set = set;
     }
 
-    public override bool Read() => Counted(base.Read());
+    // Json.NET skips the value of a handled exception within its catch block. Throwing there would keep the stack short.
+    public override bool Read() => _session.DeferredFailure is not { } failure ? Counted(base.Read())
+        : RuntimeHelpers.TryEnsureSufficientExecutionStack() ? throw failure
+        : false;
 
     public override bool? ReadAsBoolean() => Counted(base.ReadAsBoolean());
 
@@ -74,7 +79,7 @@ internal sealed class PayloadReader : JsonTextReader
 
     protected override void Dispose(bool disposing)
     {
-        PayloadSession.Current.Reader = _outer;
+        _session.Reader = _outer;
         base.Dispose(disposing);
     }
 

@@ -252,7 +252,9 @@ internal sealed class UserJson
         using var reader = new PayloadReader(TextOf(json)) { IsState = json is [.., UnknownMembers.StateMark] };
         if (!reader.Read())
             throw new SerializationException("The payload contains no JSON.");
-        var value = root is null ? _root.Read(reader, serializer) : CollectionConversion.Read(reader, root, serializer);
+        var value = DeepFailures.Guard((Converter: _root, reader, serializer, root), static call => call.root is null
+            ? call.Converter.Read(call.reader, call.serializer)
+            : CollectionConversion.Read(call.reader, call.root, call.serializer));
         if (reader.LostComparer is { } lost && value is not null)
             UnknownMembers.WarnOnce(value.GetType(), "$comparer", $"{value.GetType()} is read without a comparer. {lost}");
         var hasMore = reader.Read();
@@ -305,7 +307,7 @@ internal sealed class UserJson
                 text.Append((char)CompleteMark);
             using (CanonicalOrder.Begin(text))
             using (var writer = new PayloadWriter(new StringWriter(text, CultureInfo.InvariantCulture), use))
-                PolymorphicValueConverter.Write(writer, value, serializer);
+                writer.Guard(value, serializer, PolymorphicValueConverter.Write);
             if (session.HasExtendedContent || session.HasStandIn)
                 text.Append(session.HasStandIn ? ExtendedContent.StandInMark : ExtendedContent.Mark);
             return Bytes(text, formatByte, reservedBytes);
@@ -344,6 +346,7 @@ internal sealed class UserJson
         DefaultValueHandling = DefaultValueHandling.Include,
         ReferenceLoopHandling = ReferenceLoopHandling.Error,
         MaxDepth = MaxNestingDepth,
+        Error = DeepFailures.OnError,
 
         // Records have value equality, but only the same instance forms a reference loop.
         EqualityComparer = ReferenceEqualityComparer.Instance,
