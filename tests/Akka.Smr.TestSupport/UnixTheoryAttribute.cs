@@ -1,8 +1,8 @@
 using Xunit;
 
-namespace Akka.Persistence.Log.Tests.Processes;
+namespace Akka.Smr.TestSupport;
 
-/// <summary>A theory about Unix file systems.</summary>
+/// <summary>A theory that needs Unix, such as its file permissions or the variable TZ.</summary>
 public sealed class UnixTheoryAttribute : TheoryAttribute
 {
     /// <summary>Skips it on other Unix systems too.</summary>

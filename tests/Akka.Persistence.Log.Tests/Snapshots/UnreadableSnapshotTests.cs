@@ -1,6 +1,5 @@
 using Akka.Persistence.Log.FileSystem;
 using Akka.Persistence.Log.Tests.Contracts;
-using Akka.Persistence.Log.Tests.Processes;
 using Xunit;
 
 namespace Akka.Persistence.Log.Tests.Snapshots;

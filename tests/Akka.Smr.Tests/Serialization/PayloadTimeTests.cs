@@ -14,7 +14,7 @@ public sealed class PayloadTimeTests() : ActorSystemTest("akka.loglevel = WARNIN
 {
     private static readonly DateTime Noon = new(2024, 7, 1, 12, 0, 0);
 
-    [Theory]
+    [UnixTheory]
     [InlineData(1)]
     [InlineData(2)]
     public void Local_time_in_a_request_is_read_as_the_same_wall_clock_time_in_every_zone(byte form)
@@ -37,7 +37,7 @@ public sealed class PayloadTimeTests() : ActorSystemTest("akka.loglevel = WARNIN
         }
     }
 
-    [Theory]
+    [UnixTheory]
     [InlineData(1)]
     [InlineData(2)]
     public void All_other_times_are_the_same_in_every_time_zone(byte form)
@@ -59,7 +59,7 @@ public sealed class PayloadTimeTests() : ActorSystemTest("akka.loglevel = WARNIN
         });
     }
 
-    [Fact]
+    [LinuxFact]
     public void Local_time_in_a_reply_has_the_same_bytes_in_every_zone_and_is_local_to_its_reader()
     {
         byte[] inBerlin = [];
