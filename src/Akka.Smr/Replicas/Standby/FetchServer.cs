@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Protocol.Compressing;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
@@ -175,7 +176,10 @@ internal sealed class FetchServer(
     private void Offer(Requester requester)
     {
         var (request, latest) = (requester.Request, snapshots.Latest);
-        if (request.Staging is { } staging && staging == requester.Sending)
+
+        // Once the keys have returned to memory, the key file is deleted, and the requester could never finish copying it.
+        if (request.Staging is { } staging && staging == requester.Sending
+            && !(TableMarker.Is(staging) && latest is not null && !TableMarker.Is(latest)))
         {
             Send(requester, Describe(requester, FetchAnswer.Described));
             return;
