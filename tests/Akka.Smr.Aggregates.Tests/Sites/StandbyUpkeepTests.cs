@@ -75,6 +75,30 @@ public sealed class StandbyUpkeepTests : IDisposable
     });
 
     [Fact]
+    public void Shard_returns_to_a_node_that_has_its_data_from_before_a_switch_over_and_a_promotion() => SimulatedWorld.Run(2, world =>
+    {
+        var sites = new TwoSites(world, size: 4, more: "erase-after = 1 h").StartAll();
+        BookAll(sites, "e1", 1);
+        var standby = RegionExtension.Of(world["e1"].System).GroupsOf(Orders).Standby!;
+        var (shard, node) = sites.PlanOf(East, Orders).Shards.SelectMany(group => group.Members
+            .Except(standby.MembersOf(group.Number).Select(static one => one.Name)).Select(name => (group.Number, name))).First();
+        sites.SwitchOverTo(West);
+        sites.UntilFollowed(East);
+        sites.CrashSite(West);
+        sites.Promote(East);
+        sites.Operate(East, static site => site.Resume());
+
+        sites.Until($"{node} is a member again", () => $"{sites.PlanOf(East, Orders).Find(shard)}", () =>
+        {
+            var members = sites.PlanOf(East, Orders).Find(shard)!.Members;
+            world.RunUntil(sites.On("e1").Region(Orders).Move(shard, members[0], node), Long);
+            return members.Contains(node);
+        });
+
+        AssertLocalReads(sites, East, [1]);
+    });
+
+    [Fact]
     public void Halted_site_keeps_all_its_data_and_as_a_standby_only_the_shards_that_it_follows() => SimulatedWorld.Run(2, world =>
     {
         var sites = new TwoSites(world, size: 5, more: "shards = 4").StartAll();

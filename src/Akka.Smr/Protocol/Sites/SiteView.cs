@@ -17,6 +17,9 @@ internal sealed record SiteView(SiteRole Role, SiteRecord Record) : ILocalMessag
     /// <summary>The oldest cut that the standby is still receiving; null if there is none. Its groups need replicas too.</summary>
     public SiteCut? NextCut { get; init; }
 
+    /// <summary>The cut from which a promotion has continued, while its site is the primary; otherwise null.</summary>
+    public SiteCut? PromotedFrom { get; init; }
+
     /// <inheritdoc cref="SiteState.Inventory" />
     public SiteInventory? Inventory { get; init; }
 

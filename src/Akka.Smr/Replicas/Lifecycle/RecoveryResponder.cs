@@ -75,7 +75,7 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
     {
         if (Describe(isStopped) is var own && group.Succeeds(own.Group))
         {
-            var keepsData = own.HasData && !IsCopyLeftByPromotion(own);
+            var keepsData = own.HasData && !IsCopyLeftByPromotion(own) && !IsKeptByPromotion(own);
             Require(new StorageChange(keepsData ? StorageChangeKind.Supersede : StorageChangeKind.Join, group), isStopped);
         }
     }
@@ -214,6 +214,10 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
         else if (replica.Dormant is { IsWriting: false } dormant)
             dormant.Write(change);
     }
+
+    /// <summary>True for a log that ends within the promotion's cut, such as that of a shard that a switch-over had moved away.</summary>
+    private bool IsKeptByPromotion(SurvivorReport own) =>
+        Host.Site.PromotedFrom?.Find(Host.Settings.Name) is { } kept && kept.Group == own.Group && own.Last.Index.Value <= kept.Index;
 
     /// <summary>
     /// True for a standby replica that was down while its site was promoted. Its entries after the cut were given up with that promotion.

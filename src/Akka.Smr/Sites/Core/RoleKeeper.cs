@@ -304,7 +304,8 @@ internal sealed class RoleKeeper
             return;
         var view = new SiteView(role, state.Record) { Cut = state.Cut, Inventory = state.Inventory };
         _nextCut = view.HasCopies ? _nextCut : null;
-        view = view with { NextCut = _nextCut };
+        var isPromoted = role == SiteRole.Primary && state.Decision is { KeepsWholeLogs: false };
+        view = view with { NextCut = _nextCut, PromotedFrom = isPromoted ? state.Decision!.Cut : null };
         if (view == before)
             return;
         _node.Publish(view);
