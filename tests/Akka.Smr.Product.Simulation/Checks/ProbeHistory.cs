@@ -41,8 +41,8 @@ internal sealed class ProbeHistory(ProductRun run)
             run.Require(write.IsLost = fork is not null && Covers(fork, write), "probe: lost write", $"No report covers {write}.");
         foreach (var read in Reads.Where(read => read.At < readAt))
         {
-            if (!lists[read.Group].Take(read.Numbers.Length).SequenceEqual(read.Numbers))
-                run.Fail("probe: local read", $"{read} has returned {string.Join(", ", read.Numbers)}, which the history lacks.");
+            if (lists[read.Group].Take(read.Numbers.Length).ToList() is var kept && !kept.SequenceEqual(read.Numbers))
+                run.Fail("probe: local read", $"{read} has returned {string.Join(' ', read.Numbers)}, not {string.Join(' ', kept)}.");
         }
 
         if (fork is { Kind: not ForkKind.Recovery, Damaged.Count: 0 })

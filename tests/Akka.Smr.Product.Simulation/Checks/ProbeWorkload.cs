@@ -87,8 +87,9 @@ internal sealed class ProbeWorkload(ProductRun run) : IWorkload
 
     public void Forked(Fork fork)
     {
-        // A standby serves only what a consistent promotion keeps.
-        _history.Reads.RemoveAll(read => fork is not { Kind: ForkKind.Promotion, Damaged.Count: 0 } || read.Host.Site != run.Primary);
+        // A standby's replica serves only what a consistent promotion keeps. A node without one may have asked the former primary.
+        _history.Reads.RemoveAll(read =>
+            fork is not { Kind: ForkKind.Promotion, Damaged.Count: 0 } || read.Host.Site != run.Primary || read.Host.IsClient);
         Judge(fork);
         _judgedForks = run.Forks.Count;
         if (_history.Writes.FindLast(static write => write.IsLost) is not { Result.Index: var index } lost)

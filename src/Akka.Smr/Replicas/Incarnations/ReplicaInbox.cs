@@ -46,7 +46,8 @@ internal sealed class ReplicaInbox(ReplicaIncarnation incarnation, ReplicaCompon
             case CommandsDecided decided when IsFrom(components.Machine):
                 components.Requests.Decisions.OnDecided(decided);
                 return true;
-            case QueryBatch batch when components.Tables.AreUnusable || (_host.IsRefilling && !incarnation.IsCopy):
+            case QueryBatch batch when components.Tables.AreUnusable || (_host.IsRefilling && !incarnation.IsCopy)
+                || components.Follower.IsAheadOfCut:
                 _host.Replies.RefuseAll(batch.Requests);
                 return true;
             case QueryBatch batch:
