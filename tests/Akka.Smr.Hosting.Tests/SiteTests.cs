@@ -40,6 +40,7 @@ public sealed class SiteTests : IAsyncLifetime
         Assert.True((bool)(await api.Get("smr/groups"))["groups"]![0]!["healthy"]!);
 
         await Expect("accounts/admin/transfer", "{}", HttpStatusCode.Conflict, "not_primary");
+        await Expect("site/promote", """{"revision":-1}""", HttpStatusCode.BadRequest, "revision must be from 0");
         await Expect("site/promote", "{}", HttpStatusCode.Conflict, "OtherSiteIsStopped");
         await Expect("site/promote", """{"other_site_is_stopped":"yes"}""", HttpStatusCode.BadRequest, "must be true or false");
         await Expect("site/rejoin", "{}", HttpStatusCode.BadRequest, "discard_lost_commands");

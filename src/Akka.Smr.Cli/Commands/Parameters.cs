@@ -44,6 +44,9 @@ internal static class Parameters
     public static Option<long?> Count(string name, string valueName, string description) =>
         new Option<long?>(name) { Description = description, HelpName = valueName }.Within(0, long.MaxValue);
 
+    public static Option<long?> Revision() =>
+        Count("--revision", "number", "For the coordination group: its lowest next revision. By default, UTC.");
+
     /// <summary>Restricts a numeric option to an inclusive range.</summary>
     public static Option<T> Within<T>(this Option<T> option, long min, long max)
     {

@@ -28,7 +28,7 @@ internal static class RecoveryCommands
                 "A survivor that becomes a member of the successor; repeat it for each. By default, those that the plan proposes.",
             HelpName = "name",
         };
-        var revision = Parameters.Count("--revision", "number", "For the coordination group: its lowest next revision. By default, UTC.");
+        var revision = Parameters.Revision();
         var losses = new Option<int[]>("--accept-loss-of")
         {
             Description = "For a region: a shard whose aggregates may be given up, as a stopped recovery has named it; repeat it for each.",

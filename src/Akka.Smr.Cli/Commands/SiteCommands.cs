@@ -42,8 +42,9 @@ internal static class SiteCommands
             Description = "A shard whose aggregates may be given up, as a stopped promotion has named it; repeat it for each.",
             HelpName = "shard",
         };
+        var revision = Parameters.Revision();
         const string Description = "Make this standby the primary after the other site was lost. Loses recent writes. Needs confirmation.";
-        return verbs.Create("promote", Description, [dryRun, stopped, inconsistent, losses], async call =>
+        return verbs.Create("promote", Description, [dryRun, stopped, inconsistent, losses, revision], async call =>
         {
             var plan = await call.Printer.WithProgress("Asking the nodes", _ => call.Api.Get("site/promotion"));
             if (call.Get(dryRun))
@@ -64,6 +65,7 @@ internal static class SiteCommands
                 OtherSiteIsStopped = !waitsForLease,
                 AcceptInconsistentCut = call.Get(inconsistent),
                 AcceptLossOfShards = call.Get(losses),
+                Revision = call.Get(revision),
             };
             var report = (await call.RunSteps(Target.Site, "promote", request, Repeat))["report"]!;
             call.Printer.Result(report, () => SiteTables.PrintReport(call.Printer, report));

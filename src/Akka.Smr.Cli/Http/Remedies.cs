@@ -26,6 +26,7 @@ internal static partial class Remedies
         ["PromotionOptions.OtherSiteIsStopped"] = "--other-site-is-stopped",
         ["PromotionOptions.AcceptInconsistentCut"] = "--accept-inconsistent-cut",
         ["PromotionOptions.AcceptLossOfShards"] = "--accept-loss-of",
+        ["RecoveryOptions.Revision or PromotionOptions.Revision"] = "--revision",
     };
 
     /// <summary>Replaces the names of methods with those of the equivalent commands.</summary>
@@ -35,7 +36,7 @@ internal static partial class Remedies
         @"\b((Region|Smr)Client\.)?(?<name>InspectSurvivors|(?<=InspectSurvivors and )Recover|ResumeAfterRestore|ReplaceDivergedState"
         + @"|AcceptChangedResults|ReplicateDecisions|turning off BackupOptions\.RequireLeader|setting BackupOptions\.WithoutEvents"
         + @"|BackupOptions\.Except|RetireRegion|setting acceptOpenTransactions"
-        + @"|SiteClient\.(Status|Promote|Resume|SwitchOver|Rejoin)"
+        + @"|SiteClient\.(Status|Promote|Resume|SwitchOver|Rejoin)|RecoveryOptions\.Revision or PromotionOptions\.Revision"
         + @"|PromotionOptions\.(OtherSiteIsStopped|AcceptInconsistentCut|AcceptLossOfShards))\b")]
     private static partial Regex Method();
 }

@@ -73,16 +73,16 @@ internal static class StoreSuccession
         {
             throw new InvalidOperationException(
                 $"The coordination store cannot continue at revision {revision}, because it has already reached {state.Revision}. The "
-                + "clock is behind, or an earlier revision was set ahead of it. Correct the clock, or set restore-revision or "
-                + "RecoveryOptions.Revision above every revision that was issued.");
+                + "clock is behind, or an earlier revision was set ahead of it. Correct the clock, or give a revision above all that "
+                + "were issued: in restore-revision, or in RecoveryOptions.Revision or PromotionOptions.Revision.");
         }
 
         if (revision > utcMicroseconds)
         {
             log.Warning(
                 "The coordination store continues at revision {0}, which is ahead of the clock ({1}). Until the clock passes it, every "
-                + "recovery and restore needs a higher restore-revision or RecoveryOptions.Revision, also for an older backup. "
-                + "Otherwise fencing tokens repeat or decrease.",
+                + "restore, recovery and promotion needs a higher restore-revision, RecoveryOptions.Revision or PromotionOptions.Revision, "
+                + "also for an older backup. Otherwise fencing tokens repeat or decrease.",
                 revision, utcMicroseconds);
         }
 

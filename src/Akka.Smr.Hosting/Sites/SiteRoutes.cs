@@ -52,6 +52,9 @@ internal sealed class SiteRoutes(JsonResponder responder)
             OtherSiteIsStopped = request.OtherSiteIsStopped == true,
             AcceptInconsistentCut = request.AcceptInconsistentCut == true,
             AcceptLossOfShards = request.AcceptLossOfShards ?? [],
+            Revision = request.Revision is < 0 or > RecoveryOptions.MaxRevision
+                ? throw new BadRequestException($"revision must be from 0 to {RecoveryOptions.MaxRevision}")
+                : request.Revision ?? 0,
         };
         return await LongChange.Serve(
             http, async (steps, stopping) => new { Report = await site.Promote(options, steps, stopping).ConfigureAwait(false) })
@@ -76,7 +79,8 @@ internal sealed class SiteRoutes(JsonResponder responder)
     private sealed record PromoteRequest(
         [property: JsonConverter(typeof(StrictBooleanConverter))] bool? OtherSiteIsStopped,
         [property: JsonConverter(typeof(StrictBooleanConverter))] bool? AcceptInconsistentCut,
-        int[]? AcceptLossOfShards);
+        int[]? AcceptLossOfShards,
+        long? Revision);
 
     private sealed record RejoinRequest([property: JsonConverter(typeof(StrictBooleanConverter))] bool? DiscardLostCommands);
 }

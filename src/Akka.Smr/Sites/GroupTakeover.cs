@@ -61,8 +61,8 @@ internal sealed class GroupTakeover(SiteCalls calls)
         var members = survivors.Participants.OrderByDescending(report => report == survivors.Source)
             .ThenBy(static report => report.Self.IsWitness).Select(SurvivorSet.NameOf);
         var count = Math.Min(Members.MaxVoters, 2 * survivors.Participants.Count(static report => !report.Self.IsWitness));
-        await recovery.Recover(plan, new RecoveryOptions { MissingMembersAreStopped = true, Members = [.. members.Take(count)] })
-            .ConfigureAwait(false);
+        var options = new RecoveryOptions { MissingMembersAreStopped = true, Members = [.. members.Take(count)], Revision = work.Revision };
+        await recovery.Recover(plan, options).ConfigureAwait(false);
         return false;
     }
 

@@ -53,6 +53,8 @@ public sealed class SiteClient
         PromotionOptions options, IProgress<string>? progress = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(options);
+        ArgumentOutOfRangeException.ThrowIfNegative(options.Revision);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(options.Revision, RecoveryOptions.MaxRevision);
         return Run<PromotionReport>(new SiteCommand.Promote(options), progress, cancellationToken);
     }
 

@@ -44,11 +44,12 @@ public sealed class PromoteCommandTests : IAsyncLifetime
     [Fact]
     public async Task Confirmed_promotion_prints_its_steps_and_the_cut_of_the_report_in_utc()
     {
-        (await Tool.Run("site promote --other-site-is-stopped --yes")).Expect(ExitCode.Success, "Fixed the cut.")
+        (await Tool.Run("site promote --other-site-is-stopped --revision 7 --yes")).Expect(ExitCode.Success, "Fixed the cut.")
             .Expect(ExitCode.Success, "Site west is the primary. Commands that were acknowledged after 2026-01-05 09:30:00.250Z");
 
         Assert.True(_request.Is("other_site_is_stopped"));
         Assert.False(_request.Is("accept_inconsistent_cut"));
+        Assert.Equal(7, (long?)_request!["revision"]);
     }
 
     [Theory]

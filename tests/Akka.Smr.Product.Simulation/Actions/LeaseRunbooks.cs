@@ -47,7 +47,8 @@ internal static class LeaseRunbooks
         var thirds = fleet.At(Fleet.Third).Where(third => third.Name != fleet[callers[0]].Lease.ThirdSite);
         var fork = run.BeginFork(ForkKind.Promotion, TimeSpan.Zero);
         fleet.Between([.. fleet.At(fleet.Primary), .. minority, .. thirds], fleet.Machines).Partition();
-        if (run.Admin.Try(callers[0], static host => host.Smr.Site.Promote(new PromotionOptions()), out var report) is { } refusal)
+        var options = new PromotionOptions { Revision = fork.Revision };
+        if (run.Admin.Try(callers[0], host => host.Smr.Site.Promote(options), out var report) is { } refusal)
         {
             run.Note(refusal);
             run.Count("promotion by lease refused");

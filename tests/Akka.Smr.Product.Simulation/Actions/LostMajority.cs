@@ -110,7 +110,8 @@ internal static class LostMajority
             plan => plan.Obstacle ?? (plan.NeedsRecovery ? null : $"{group} claims to need no recovery."),
             survivors);
         run.Faults.MayInterrupt(run.Fleet.Primaries, random, random.Pick([0.05, 0.5, 4]));
-        var report = run.Admin.Call("recover a group", host => host.Smr.Client(group).Recover(plan, Confirmed), null, survivors);
+        var options = Confirmed with { Revision = run.Forks[^1].Revision };
+        var report = run.Admin.Call("recover a group", host => host.Smr.Client(group).Recover(plan, options), null, survivors);
         fork.Kept[group] = (report.RecoveredIndex, report.RecoveredTerm);
         run.Faults.AwaitEnd();
     }

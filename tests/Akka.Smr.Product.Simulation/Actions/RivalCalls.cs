@@ -110,6 +110,7 @@ internal static class RivalCalls
         var servers = run.Fleet.Standbys;
         var error = TimeSpan.FromHours(random.Pick([0, 0, 1, -1]) * random.Seconds(1, 2));
         run.Note($"clocks are wrong by {error}");
+        fork.Revision = run.RevisionOfFork(error);
         servers.ForEach(host => host.Node.Clock.Skew(error));
         SiteRunbooks.Promote(run, random, fork, isHalted: true);
         servers.ForEach(static host => host.Node.Clock.Skew(TimeSpan.Zero));

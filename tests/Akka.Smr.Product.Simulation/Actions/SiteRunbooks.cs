@@ -91,7 +91,7 @@ internal static class SiteRunbooks
     /// <summary>Promotes the standby of a stopped primary. Only a halted site or a single replica may lack a consistent cut.</summary>
     public static void Promote(ProductRun run, SeededRandom random, Fork fork, bool isHalted = false)
     {
-        var (standbys, options) = (run.Fleet.Standbys, new PromotionOptions { OtherSiteIsStopped = true });
+        var (standbys, options) = (run.Fleet.Standbys, new PromotionOptions { OtherSiteIsStopped = true, Revision = fork.Revision });
         fork.EndedAt = run.World.Now;
         run.Faults.MayInterrupt(standbys, random, 4);
         if (random.Chance(0.2) && run.Admin.Any(standbys) is { IsRunning: true } second)

@@ -46,6 +46,7 @@ internal static class NodeConfiguration
               bootstrap = {{(installed.Joins ? "join" : "new")}}
               restore-from = "{{installed.RestoreFrom}}"
               restore-at = "{{(installed.RestoreFrom.Length > 0 ? installed.RestoreAt : "0")}}"
+              restore-revision = {{(installed.RestoreFrom.Length > 0 ? run.Forks.FindLast(IsRestore)?.Revision ?? 0 : 0)}}
               journal-plugin-id = "akka.persistence.journal.simulated"
               snapshot-plugin-id = "akka.persistence.snapshot-store.simulated"
               snapshot-chunk-bytes = {{random.Pick([4, 64])}} KiB
@@ -89,6 +90,8 @@ internal static class NodeConfiguration
 
         IEnumerable<Host> NodesOf(string site) => host.IsClone && site == host.Site ? fleet[host].Listed! : fleet.Servers(site);
     }
+
+    private static bool IsRestore(Fork fork) => fork.Kind == ForkKind.Restore;
 
     private static string ListOf(Fleet fleet, IEnumerable<Host> hosts, bool marksWitnesses = false)
     {

@@ -14,6 +14,7 @@ internal sealed class ProductRun : IRun
     private readonly Action<string>? _log;
     private readonly SeededRandom _ticks;
     private TimeSpan _hurriesUntil;
+    private TimeSpan _forksAhead;
 
     public ProductRun(Plan plan, SimulatedWorld world, string folder, Action<string>? log)
     {
@@ -143,8 +144,16 @@ internal sealed class ProductRun : IRun
     {
         Note($"{kind} begins, and keeps what was acknowledged before {keptBefore.TotalSeconds}");
         Backup = kind == ForkKind.Restore ? Backup : null;
-        Forks.Add(new Fork(kind, World.Now) { KeptBefore = keptBefore });
+        Forks.Add(new Fork(kind, World.Now) { KeptBefore = keptBefore, Revision = RevisionOfFork(clockError: TimeSpan.Zero) });
         return Forks[^1];
+    }
+
+    /// <summary>Returns the <see cref="Fork.Revision"/> that the manual advises for a fork under a wrong or right clock.</summary>
+    public long RevisionOfFork(TimeSpan clockError)
+    {
+        _forksAhead = clockError > _forksAhead ? clockError : _forksAhead;
+        var latest = SimulatedWorld.Epoch + World.Now + _forksAhead - DateTimeOffset.UnixEpoch;
+        return clockError < _forksAhead ? latest.Ticks / TimeSpan.TicksPerMicrosecond : 0;
     }
 
     /// <summary>Waits until everything serves again, and lets the workloads examine the new history.</summary>

@@ -51,6 +51,9 @@ public sealed record PromotionOptions
 
     /// <summary>See <see cref="RecoveryOptions.AcceptLossOfShards"/>. Only a promotion without a consistent cut can need it.</summary>
     public IReadOnlyList<int> AcceptLossOfShards { get; init; } = [];
+
+    /// <inheritdoc cref="RecoveryOptions.Revision" />
+    public long Revision { get; init; }
 }
 
 /// <summary>The result of a promotion.</summary>

@@ -15,7 +15,7 @@ internal abstract record CallWork
     public sealed record Wait(TimeSpan Time) : CallWork;
 
     /// <summary>Founds each group's successor. The result is the list of the groups that need none, but are moving elsewhere.</summary>
-    public sealed record Found(IReadOnlyList<string> Groups, SiteDecision Decision, SitePicture Picture) : CallWork;
+    public sealed record Found(IReadOnlyList<string> Groups, SiteDecision Decision, SitePicture Picture, long Revision) : CallWork;
 
     /// <summary>Asks each group to move to this site. The result is the list of the groups that have not moved yet.</summary>
     public sealed record Move(IReadOnlyList<string> Groups, SiteCut? Cut, SitePicture Picture) : CallWork;

@@ -126,7 +126,7 @@ internal sealed class PromotionCall(NodeContext node, PromotionOptions options) 
     private CallWork Found()
     {
         Report($"founding {_groups.Length} groups.");
-        return Enter(CallPhase.Founding, new CallWork.Found(_groups, Decision!, Picture));
+        return Enter(CallPhase.Founding, new CallWork.Found(_groups, Decision!, Picture, Options.Revision));
     }
 
     /// <summary>Derives the plan from the current picture. Throws if it has an obstacle, or needs a confirmation that is missing.</summary>
