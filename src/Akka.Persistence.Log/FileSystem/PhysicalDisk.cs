@@ -57,7 +57,14 @@ internal sealed class PhysicalDisk : IDisk
 
     public bool IsEmpty(string path) => !Paths.HasBytes(path);
 
-    public byte[]? Read(string path) => Paths.IsFile(path) ? File.ReadAllBytes(path) : null;
+    public byte[]? Read(string path)
+    {
+        if (!Paths.IsFile(path))
+            return null;
+        using var file = Open(path, FileAccess.Read);
+        var bytes = new byte[file.Length];
+        return file.Read(bytes, 0) is var length && length < bytes.Length ? bytes[..length] : bytes;
+    }
 
     public IDiskFile Open(string path, FileAccess access) => new PhysicalFile(path, FileMode.Open, access);
 

@@ -6,7 +6,9 @@ namespace Akka.Persistence.Log.FileSystem;
 /// <summary>An open file of the <see cref="PhysicalDisk"/>.</summary>
 internal sealed class PhysicalFile(string path, FileMode mode, FileAccess access) : IDiskFile
 {
-    private readonly SafeFileHandle _handle = File.OpenHandle(path, mode, access, FileShare.ReadWrite);
+    // On Windows, a file that another thread is renaming can be opened only if that right is shared too.
+    private readonly SafeFileHandle _handle =
+        File.OpenHandle(path, mode, access, access == FileAccess.Read ? FileShare.ReadWrite | FileShare.Delete : FileShare.ReadWrite);
 
     public long Length => RandomAccess.GetLength(_handle);
 
