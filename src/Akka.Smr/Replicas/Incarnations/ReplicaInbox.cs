@@ -47,7 +47,7 @@ internal sealed class ReplicaInbox(ReplicaIncarnation incarnation, ReplicaCompon
                 components.Requests.Decisions.OnDecided(decided);
                 return true;
             case QueryBatch batch when components.Tables.AreUnusable || (_host.IsRefilling && !incarnation.IsCopy)
-                || components.Follower.IsAheadOfCut:
+                || components.Fetches.IsAheadOfSibling:
                 _host.Replies.RefuseAll(batch.Requests);
                 return true;
             case QueryBatch batch:

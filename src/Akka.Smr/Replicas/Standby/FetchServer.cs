@@ -30,6 +30,10 @@ internal sealed class FetchServer(
     private string? _loggedRefusal;
     private int _held;
 
+    /// <summary>True if a running sibling keeps the last cut, which this replica has passed. A promotion would go back to it.</summary>
+    public bool IsAheadOfSibling => follower.IsCopy && _requesters.Exists(one => one.Request is { IsSibling: true, Staging: null }
+        && _host.Clock - one.ArrivedAt < _host.SiteSettings.Timeout && follower.HasPassedCutOf(one.Request.After.Index));
+
     private LogIndex Committed => follower.IsCopy ? incarnation.Core.CopiedIndex : incarnation.Core.CommitIndex;
 
     private ReplicaTimer RetentionTimer => field ??= new(incarnation, Retain);

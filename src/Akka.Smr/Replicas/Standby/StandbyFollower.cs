@@ -53,10 +53,6 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
     /// <summary>True if this replica receives the primary's entries, so that later replicas of its site can copy from it.</summary>
     public bool IsConnected => _isFetching && _sources.IsConnected && !_isHolding && _conflict is null;
 
-    /// <summary>True if it has installed a snapshot beyond the last cut, which the other replicas of its site still have.</summary>
-    public bool IsAheadOfCut => _host.Site.Role == SiteRole.Standby && _host.SiteMembers.Count(static member => !member.IsWitness) > 1
-        && OwnPosition is { } cut && cut.Group == Core.Group && Core.SnapshotId.Index.Value > cut.Index;
-
     /// <summary>The replica from which it copies; null for none.</summary>
     public IActorRef? Source => _isFetching ? _sources.Source : null;
 
@@ -77,6 +73,10 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
         routes.On<FetchedEntries>(answer => RunAndReport(() => OnAnswer(answer)), when: _ => _isFetching && MustFetch);
 
     public override void OnStarted() => OnSiteChanged();
+
+    /// <summary>True if a snapshot has put this copy beyond the last cut, and a replica whose log ends at the index has the cut.</summary>
+    public bool HasPassedCutOf(LogIndex logEnd) => IsCopy && OwnPosition is { } cut && cut.Group == Core.Group && logEnd.Value >= cut.Index
+        && LogIndex.Max(Core.SnapshotId.Index, stateAt() ?? default).Value > cut.Index;
 
     /// <summary>Starts or stops copying, and applies the site's cut. Called at start and whenever the site's view changes.</summary>
     public void OnSiteChanged()
