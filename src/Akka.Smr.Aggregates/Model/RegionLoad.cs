@@ -1,4 +1,3 @@
-using System.Text.Json.Serialization;
 using Akka.Smr.Aggregates.Model;
 
 namespace Akka.Smr.Aggregates.Placement;
@@ -15,8 +14,7 @@ public sealed record RegionLoad(IReadOnlyList<ShardLoad> Shards) : IRegionMessag
 /// <param name="Commands">The average number of commands per second between the last two measurements. Queries are not counted.</param>
 public sealed record ShardLoad(int Shard, int Slices, long Aggregates, long Bytes, long Commands)
 {
-    /// <summary>True if a further shard would have found no idle core, and would only have made the batches smaller.</summary>
-    [JsonInclude]
+    /// <summary>True if the shard is busy enough to split, but does not, because a further shard would find no idle core.</summary>
     [OmittedWhileEmpty]
-    internal bool LacksIdleCore { get; init; }
+    public bool LacksIdleCore { get; init; }
 }

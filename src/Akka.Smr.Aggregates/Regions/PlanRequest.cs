@@ -116,7 +116,11 @@ internal sealed class PlanRequest(IActorRef coordinator, object message, Message
 
         var original = (message as SmrQuery)?.Message ?? message;
         var known = (original as GetPlan)?.Known ?? (original as NodeHeartbeat)?.Known;
-        var update = new PlanUpdate(plan.Version > known ? plan : null) { IsFromMovedNode = last.IsFromMovedNode, LastShard = last.LastShard };
+        var update = new PlanUpdate(plan.Version > known ? plan : null)
+        {
+            IsFromMovedNode = last.IsFromMovedNode,
+            LastShard = last.LastShard,
+        };
         completion.Answer(result with { Value = known is null ? plan : update });
     }
 
