@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence;
@@ -22,9 +21,6 @@ public sealed class ActorMigration
     private readonly JournalReader _journal;
     private readonly SnapshotReader _snapshots;
     private readonly SnapshotImporter _importer;
-
-    // For each actor, the sequence number of the last event that its aggregate has imported.
-    private readonly ConcurrentDictionary<string, long> _lastImported = new(StringComparer.Ordinal);
 
     /// <summary>Creates a migration. It uses the event adapters of the journal that the read journal's <c>write-plugin</c> names.</summary>
     /// <param name="system">
@@ -121,16 +117,16 @@ public sealed class ActorMigration
     /// The aggregate refused the import, because it was created by a command or an event handler threw. See also
     /// <see cref="FailOnSkippedTimers"/>.
     /// </exception>
-    public Task<long> Copy(string persistenceId, CancellationToken cancellationToken = default) =>
-        Migrate(persistenceId, isLast: false, cancellationToken);
+    public async Task<long> Copy(string persistenceId, CancellationToken cancellationToken = default) =>
+        (await Migrate(persistenceId, isLast: false, cancellationToken).ConfigureAwait(false)).After;
 
     /// <summary>
     /// Copies the remaining events and lets the aggregate accept commands. The actor must have stopped on all nodes. Events that it
     /// persists later are not imported, and make the next call of this method fail.
     /// </summary>
     /// <inheritdoc cref="Copy(string, CancellationToken)" />
-    public Task<long> Finish(string persistenceId, CancellationToken cancellationToken = default) =>
-        Migrate(persistenceId, isLast: true, cancellationToken);
+    public async Task<long> Finish(string persistenceId, CancellationToken cancellationToken = default) =>
+        (await Migrate(persistenceId, isLast: true, cancellationToken).ConfigureAwait(false)).After;
 
     /// <summary>As <see cref="Copy(string, CancellationToken)"/>, for many actors.</summary>
     /// <returns>The number of newly copied events. A small number means that it is time to switch over.</returns>
@@ -149,18 +145,18 @@ public sealed class ActorMigration
         var options = new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrentActors, CancellationToken = cancellationToken };
         await Parallel.ForEachAsync(persistenceIds, options, async (persistenceId, cancelled) =>
         {
-            var before = _lastImported.GetValueOrDefault(persistenceId);
-            var lastImported = await Migrate(persistenceId, isLast, cancelled).ConfigureAwait(false);
-            Interlocked.Add(ref copied, lastImported - before);
+            var (before, after) = await Migrate(persistenceId, isLast, cancelled).ConfigureAwait(false);
+            Interlocked.Add(ref copied, after - before);
         }).ConfigureAwait(false);
         return copied;
     }
 
-    private async Task<long> Migrate(string persistenceId, bool isLast, CancellationToken cancellationToken)
+    /// <summary>Returns the sequence number of the aggregate's last imported event, before and after the call.</summary>
+    private async Task<(long Before, long After)> Migrate(string persistenceId, bool isLast, CancellationToken cancellationToken)
     {
         ArgumentException.ThrowIfNullOrEmpty(persistenceId);
         if (_adapter.AggregateIdOf(persistenceId) is not { } id)
-            return 0;
+            return (0, 0);
 
         var latest = await _snapshots.FindAfter(persistenceId, -1, cancellationToken).ConfigureAwait(false);
         var snapshotId = latest is null || PreferEvents ? 0 : SnapshotImporter.IdOf(latest);
@@ -168,10 +164,11 @@ public sealed class ActorMigration
         // An ended aggregate reports zero events, like a new one. The tombstone tells them apart only if it is read afterwards.
         var reply = await _target.SendImport(id, new(0, []) { SnapshotId = snapshotId }, cancellationToken).ConfigureAwait(false);
         if (await FindEnded(persistenceId, id, cancellationToken).ConfigureAwait(false) is { } ended)
-            return ended;
+            return (ended, ended);
 
         // Starts from the latest snapshot, as the actor's own recovery does. Later events follow one by one.
-        var lastImported = ImportTarget.SequenceIn(reply);
+        var known = ImportTarget.SequenceIn(reply);
+        var lastImported = known;
         if (lastImported == 0 && !ImportAllEvents && latest is { Metadata.SequenceNr: > 0 })
             lastImported = await _importer.Import(latest, id, 0, cancellationToken).ConfigureAwait(false);
         else if (reply < 0)
@@ -186,25 +183,25 @@ public sealed class ActorMigration
                 lastImported = await _importer.Import(found, id, lastImported, cancellationToken).ConfigureAwait(false);
         }
 
-        if (!isLast && lastImported > ImportTarget.SequenceIn(reply))
+        if (!isLast && lastImported > known)
             await _target.WarnOfTimers(id, cancellationToken).ConfigureAwait(false);
         if (!isLast)
-            return _lastImported[persistenceId] = lastImported;
+            return (known, lastImported);
         if (lastImported > 0 && !KeepDeletedActors)
             await ThrowIfDeleted(persistenceId, id, lastImported, cancellationToken).ConfigureAwait(false);
 
         // A concurrent job may have finished the import meanwhile. If that aggregate has ended, this copy must never take commands.
         if (await FindEnded(persistenceId, id, cancellationToken).ConfigureAwait(false) is { } endedMeanwhile)
-            return endedMeanwhile;
+            return (endedMeanwhile, endedMeanwhile);
         var completion = new ImportEvents(lastImported, []) { IsComplete = true, SnapshotId = lastImported > 0 ? snapshotId : 0 };
         var completed = await _target.Complete(id, completion, cancellationToken).ConfigureAwait(false);
 
         // This job or a concurrent one has imported another snapshot meanwhile.
         if (completed < 0)
-            return await Migrate(persistenceId, isLast, cancellationToken).ConfigureAwait(false);
+            return (known, (await Migrate(persistenceId, isLast, cancellationToken).ConfigureAwait(false)).After);
 
         // The reply is zero if the aggregate has ended since the query.
-        return _lastImported[persistenceId] = Math.Max(lastImported, completed);
+        return (known, Math.Max(lastImported, completed));
     }
 
     /// <summary>Imports the events up to a snapshot that is new to the aggregate, and then the snapshot's state.</summary>
@@ -237,7 +234,7 @@ public sealed class ActorMigration
                 index: 0);
         }
 
-        return _lastImported[persistenceId] = imported;
+        return imported;
     }
 
     /// <summary>A deletion of all events leaves no later event that would reveal the gap.</summary>

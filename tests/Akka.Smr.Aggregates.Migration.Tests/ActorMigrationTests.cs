@@ -99,6 +99,7 @@ public abstract class ActorMigrationTests : IAsyncLifetime
 
         // Whoever was interrupted does it again, on another node or on this one.
         Assert.Equal(126, await Moving.Of(_new, _accounts).Finish("account-ann"));
+        Assert.Equal(0, await Moving.Of(_new, _accounts).Finish(ids));
         Assert.Equal(2.26m, await Balance("ann"));
 
         // The event after each snapshot tells readers how many the feed lacks.
