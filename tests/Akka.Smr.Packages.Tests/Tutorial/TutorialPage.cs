@@ -12,10 +12,10 @@ internal sealed partial class TutorialPage(string folder, string version)
     public string OutputIn(int section) =>
         Block().Matches(_sections[section]).Single(static block => block.Groups["language"].Value == "text").Groups["code"].Value.Trim();
 
-    /// <summary>Creates, changes and removes the files that a section names, and adds its projects and packages.</summary>
-    public async Task Edit(int section)
+    /// <summary>Creates, changes and removes the files that the sections name, and adds their projects and packages.</summary>
+    public async Task Edit(params int[] sections)
     {
-        foreach (var block in Block().Matches(_sections[section]).Select(static match => match.Groups))
+        foreach (var block in sections.SelectMany(section => Block().Matches(_sections[section])).Select(static match => match.Groups))
         {
             var (file, code) = (Path.Combine(folder, block["file"].Value), block["code"].Value);
             switch (block["language"].Value)

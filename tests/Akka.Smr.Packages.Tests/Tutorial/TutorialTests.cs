@@ -6,14 +6,24 @@ namespace Akka.Smr.Packages.Tests.Tutorial;
 [Collection("Packages")]
 public sealed class TutorialTests(Feed feed)
 {
-    [UnixTheory]
-    [InlineData(1)]
-    [SoakData(3)]
-    public async Task Sold_seats_survive_the_migration_a_renamed_property_and_a_restore(int nodeCount)
+    [Fact]
+    public async Task Code_compiles_before_and_after_the_migration_and_passes_its_tests()
     {
-        var folder = feed.NewFolder($"Tutorial-{nodeCount}");
+        var folder = feed.NewFolder("Tutorial-code");
         var page = new TutorialPage(folder, feed.Version);
-        using var nodes = new TutorialNodes(folder, nodeCount);
+
+        await page.Edit(1, 2, 3);
+        Assert.DoesNotMatch("warning (CS|SMR)", await Cli.Run(folder, "build", "BoxOffice"));
+        await page.Edit(4, 5, 6, 7);
+        Assert.Contains("Passed:     3", await Cli.Run(folder, "test", "BoxOffice.Tests"), StringComparison.Ordinal);
+    }
+
+    [UnixSoakFact]
+    public async Task Sold_seats_survive_the_migration_a_renamed_property_and_a_restore()
+    {
+        var folder = feed.NewFolder("Tutorial");
+        var page = new TutorialPage(folder, feed.Version);
+        using var nodes = new TutorialNodes(folder, count: 3);
 
         await page.Edit(1);
         await nodes.Build();
@@ -61,5 +71,11 @@ public sealed class TutorialTests(Feed feed)
         Assert.Equal("""{"number":2}""", await nodes.Post("vouchers/bob"));
 
         Task<string> Test() => Cli.Run(folder, "test", "BoxOffice.Tests");
+    }
+
+    private sealed class UnixSoakFactAttribute : FactAttribute
+    {
+        public UnixSoakFactAttribute() =>
+            Skip = Soak.IsOn && !OperatingSystem.IsWindows() ? null : "It deploys five releases, and needs Unix and SMR_SOAK=1.";
     }
 }
