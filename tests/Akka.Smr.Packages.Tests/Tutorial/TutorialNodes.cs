@@ -58,7 +58,11 @@ internal sealed class TutorialNodes(string folder, int count) : IDisposable
 
     private void Start(int node) => _processes[node] = new ProcessLauncher(
         "dotnet", $"releases/{_release}/BoxOffice.dll", "--urls", UrlOf(node), "--port", $"{_ports[node]}",
-        "--ports", string.Join(',', _ports[..count]), "--SMR_TOKEN", Token) { Folder = folder, IsShortRun = true }.Start();
+        "--ports", string.Join(',', _ports[..count]), "--SMR_TOKEN", Token)
+    {
+        Folder = folder,
+        IsShortRun = true,
+    }.Start();
 
     private async Task Stop(int node)
     {
