@@ -58,6 +58,11 @@ public sealed record RegionPlan : IRegionMessage
     [OmittedWhileEmpty]
     public IReadOnlyList<int> AbandonedShards { get; init; } = [];
 
+    /// <summary>The site's term, if the preparation of a switch-over is the only reason for <see cref="IsRecovering"/>.</summary>
+    [JsonInclude]
+    [OmittedWhileEmpty]
+    internal long? PreparedIn { get; init; }
+
     /// <summary>The initial shard count. Zero until the first handover, because it can be derived from the groups until then.</summary>
     [JsonInclude]
     [OmittedWhileEmpty]

@@ -79,10 +79,9 @@ internal sealed class PlacementCoordinator : StateMachineActor<PlanState>
     {
         var recovery = new PlanRecovery(_api, Apply, _moves);
         DeclareSuccession((state, succession) => succession.IsRecovery ? recovery.OnRecovered(state, succession) : state);
-        Command<BeginRecovery>((state, _) =>
+        Command<BeginRecovery>((state, command) =>
         {
-            state = state.WithoutPause(Apply.ClusterTime);
-            var next = recovery.StopForRecovery(state, (state.Recovery ?? new RecoveryState()) with { BegunAt = Apply.ClusterTime });
+            var next = recovery.Begin(state.WithoutPause(Apply.ClusterTime), command);
             return (next, next.Recovery);
         });
         Command<PlaceShards>(static (state, command) => (state.Plan.IsRecovering ? PlanRecovery.Place(state, command) : state, true));

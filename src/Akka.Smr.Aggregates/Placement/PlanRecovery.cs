@@ -32,7 +32,15 @@ internal sealed class PlanRecovery(StateMachineApi api, ApplyContext apply, Move
             recovery with { MinVersion = succession.UtcMicroseconds });
     }
 
-    public PlanState StopForRecovery(PlanState state, RecoveryState recovery)
+    public PlanState Begin(PlanState state, BeginRecovery command)
+    {
+        var isOnlyPrepared = api.CommandHas(Feature.RecordedPreparation)
+            && (!state.Plan.IsRecovering || state.Plan.PreparedIn == command.PreparedIn);
+        var recovery = (state.Recovery ?? new RecoveryState()) with { BegunAt = apply.ClusterTime };
+        return StopForRecovery(state, recovery, isOnlyPrepared ? command.PreparedIn : null);
+    }
+
+    private PlanState StopForRecovery(PlanState state, RecoveryState recovery, long? preparedIn = null)
     {
         foreach (var (id, _) in api.Effects.ToList())
             api.RemoveEffect(id);
@@ -41,6 +49,7 @@ internal sealed class PlanRecovery(StateMachineApi api, ApplyContext apply, Move
         var plan = state.Plan with
         {
             IsRecovering = true,
+            PreparedIn = preparedIn,
             Groups = [.. state.Plan.Groups.Select(static group => group with { HasMoved = group.HasMoved || !group.IsUnused })],
         };
         return state.WithNextPlan(plan) with
@@ -136,6 +145,7 @@ internal sealed class PlanRecovery(StateMachineApi api, ApplyContext apply, Move
             Version = Math.Max(Math.Max(state.Plan.Version + 1, recovery.MinVersion), lastHandover),
             FoundedWith = state.Plan.InitialShards,
             IsRecovering = false,
+            PreparedIn = null,
             IsSuspended = state.Plan.IsSuspended || recovery is { IsFinished: false, RecoveredShards.Count: > 0 },
             Slices = command.Slices,
             Handovers = [],

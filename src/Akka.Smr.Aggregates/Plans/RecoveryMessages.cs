@@ -31,7 +31,12 @@ internal sealed record RecoveryState : IRegionMessage
 }
 
 /// <summary>Stops all moves and handovers until <see cref="FinishRecovery"/>. The reply is the <see cref="RecoveryState"/>.</summary>
-internal sealed record BeginRecovery : IRegionMessage;
+internal sealed record BeginRecovery : IRegionMessage
+{
+    /// <summary>The site's term, if this prepares a switch-over or undoes that; see <see cref="RegionPlan.PreparedIn"/>.</summary>
+    [OmittedWhileEmpty]
+    public long? PreparedIn { get; init; }
+}
 
 /// <summary>During a recovery, replaces the members that the plan lists for some shards, and adds shards that it lacks.</summary>
 internal sealed record PlaceShards(IReadOnlyList<ShardPlacement> Shards) : IRegionMessage;

@@ -62,6 +62,7 @@ internal sealed class PlanFollower(
         var (followed, standby) = (_followsPlan, groups.Standby);
         _followsPlan = standby is null || (MayFollow(stored) && stored.Version > _standbyVersion && !standby.IsOfOtherSite(stored));
         _stored = stored;
+        groups.Node.ReportPreparation(stored.PreparedIn, stored.Version);
         var entersService = IsInService && !watch.SendsHeartbeats;
         (watch.SendsHeartbeats, watch.IsAtPrimary) = (IsInService, Site.Role == SiteRole.Primary);
         var plan = _followsPlan ? stored : standby!.ApplyTo(stored);

@@ -17,7 +17,8 @@ internal sealed class RegionParticipant(SmrClient coordinator, RegionGroups grou
     // The plan as last read, so that an unchanged plan is not sent again.
     private volatile RegionPlan _plan = new();
 
-    // The site's term in which this node has stopped the region for a switch-over. A recovery that an operator has begun is not released.
+    // The site's term in which this node has stopped the region for a switch-over, while the plan does not record that. A recovery that an
+    // operator has begun is not released.
     private long _preparedIn = -1;
 
     public async Task<SiteScope> Describe(CancellationToken cancellationToken)
@@ -49,17 +50,21 @@ internal sealed class RegionParticipant(SmrClient coordinator, RegionGroups grou
         var plan = await ReadPlan(cancellationToken).ConfigureAwait(false);
         if (!plan.IsFounded)
             return;
+        var term = groups.Site.Term;
         if (!plan.IsRecovering)
-            Volatile.Write(ref _preparedIn, groups.Site.Term);
-        await new RecoveryCalls(coordinator, groups, cancellationToken).Execute<RecoveryState>(0, new BeginRecovery())
+            Volatile.Write(ref _preparedIn, term);
+        await new RecoveryCalls(coordinator, groups, cancellationToken).Execute<RecoveryState>(0, new BeginRecovery { PreparedIn = term })
             .ConfigureAwait(false);
+        if ((await ReadPlan(cancellationToken).ConfigureAwait(false)).PreparedIn is not null)
+            Volatile.Write(ref _preparedIn, -1);
     }
 
     public async Task Release(CancellationToken cancellationToken)
     {
-        if (Volatile.Read(ref _preparedIn) != groups.Site.Term)
+        var term = groups.Site.Term;
+        if (Volatile.Read(ref _preparedIn) != term && (await ReadPlan(cancellationToken).ConfigureAwait(false)).PreparedIn != term)
             return;
-        await new RegionRecovery(coordinator, groups, null, cancellationToken).Release().ConfigureAwait(false);
+        await new RegionRecovery(coordinator, groups, null, cancellationToken).Release(term).ConfigureAwait(false);
         Volatile.Write(ref _preparedIn, -1);
     }
 

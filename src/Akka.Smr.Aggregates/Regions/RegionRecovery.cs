@@ -119,18 +119,19 @@ internal sealed class RegionRecovery(
     }
 
     /// <summary>Returns a region to service that was stopped for a switch-over, and has stayed at this site.</summary>
-    public async Task Release()
+    /// <param name="preparedIn">The site's term, which stays in the plan in case this call is interrupted.</param>
+    public async Task Release(long preparedIn)
     {
         await _calls.ReadPlan().ConfigureAwait(false);
-        await ReturnToService(new RecoveryOptions { MissingMembersAreStopped = false }).ConfigureAwait(false);
+        await ReturnToService(new RecoveryOptions { MissingMembersAreStopped = false }, preparedIn).ConfigureAwait(false);
     }
 
-    private async Task ReturnToService(RecoveryOptions options)
+    private async Task ReturnToService(RecoveryOptions options, long? preparedIn = null)
     {
         if (!_calls.Plan.IsRecovering)
             return;
 
-        var begun = await _calls.Execute<RecoveryState>(0, new BeginRecovery()).ConfigureAwait(false);
+        var begun = await _calls.Execute<RecoveryState>(0, new BeginRecovery { PreparedIn = preparedIn }).ConfigureAwait(false);
         int[] shards = [.. _calls.Plan.Shards.Select(static group => group.Number).Except(_calls.Plan.AbandonedShards)];
         if (shards.Length == 0)
             throw _calls.Unavailable("this site has none of its shards. Restore a backup.");

@@ -44,6 +44,15 @@ internal sealed class RegionApi(Smr smr, string region)
     public void ReportHosted(int initialShards, IReadOnlyList<int> numbers) =>
         _sites.Hosted[region] = new HostedShards(region, initialShards, numbers);
 
+    /// <summary>Tells the site in which term, if any, the plan of this version was stopped for a switch-over.</summary>
+    public void ReportPreparation(long? term, long version)
+    {
+        if (term is null)
+            _sites.Prepared.TryRemove(region, out _);
+        else
+            _sites.Prepared[region] = (term.Value, version);
+    }
+
     /// <inheritdoc cref="LocalReplicas.SetAwaitsNodes" />
     public void ReportAwaitsNodes(bool awaits) => LocalReplicas.Of(smr.System).SetAwaitsNodes(region, awaits);
 

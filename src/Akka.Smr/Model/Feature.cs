@@ -50,6 +50,9 @@ internal sealed record Feature(string Name, int Level)
     /// <summary>A shard does not split for its load while its node has no idle core.</summary>
     public static Feature SplitsNeedIdleCores { get; } = new("Splitting only with an idle core", 8);
 
+    /// <summary>A region's plan records that a switch-over has stopped it, so that any node can return it to service.</summary>
+    public static Feature RecordedPreparation { get; } = new("Recording the preparation of a switch-over", 8);
+
     /// <summary>The stamp in each decision of a shard, and the shard's clock of those stamps.</summary>
     public static Feature StampedDecisions { get; } = new("Reading at a stamp", 8);
 

@@ -61,7 +61,7 @@ internal sealed class CutService(IActorContext context, SiteContext site, SitePe
         requester.Tell(report, _self);
     }
 
-    /// <summary>Returns the regions to service that this node has prepared, and tells the site actor the result.</summary>
+    /// <summary>Returns the regions to service that were prepared, and tells the site actor the result.</summary>
     public async Task ReleaseRegions()
     {
         var (hasSucceeded, cancellationToken) = (true, _stopped.Token);

@@ -119,6 +119,7 @@ internal sealed class SiteActor : TimerActor, IDisposable
             Joined = _site.Joined,
             Hosted = _site.Hosted,
             Waiting = _site.Waiting,
+            Prepared = _site.Prepared,
             Regions = _site.Participants.Select(static region => region.Key),
             Mark = Lease.Mark,
             RetiredVersion = Lease.RetiredVersion,

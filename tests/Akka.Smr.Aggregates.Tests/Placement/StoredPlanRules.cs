@@ -127,6 +127,7 @@ public sealed class StoredPlanRules
         ("inspected-1", """{"Exists":true,"Sequence":2,"StateType":"T","State":"5","Timers":[],"PendingEffects":1,"IsImporting":false}""",
             new AggregateReport(true, 2, "T", "5", [], 1, false)),
         ("begin-recovery-1", "{}", new BeginRecovery()),
+        ("begin-recovery-1", """{"PreparedIn":0}""", new BeginRecovery { PreparedIn = 0 }),
         ("place-shards-1", """{"Shards":[{"Shard":3,"Members":[]}]}""", new PlaceShards([new ShardPlacement(3, [])])),
         ("findings-1", """{"RecoveredShards":[3],"Doubts":[0,1],"LostShards":[4],"AbandonedShards":[4,5]}""",
             new RecordFindings([3], [0, 1]) { LostShards = [4], AbandonedShards = [4, 5] }),

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.TestKit;
 using Xunit;
@@ -88,6 +89,47 @@ public sealed class StandbyRegionTests
         sites.SwitchOverTo(West);
         BookAll(sites, "w1", 2);
         AssertLocalReads(sites, West, [1, 2]);
+    });
+
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(3, true)]
+    [InlineData(3, false)]
+    public void Region_returns_to_service_after_a_cancelled_switch_over_although_the_preparing_node_has_crashed(int size, bool restarts) =>
+        SimulatedWorld.Run(2, world =>
+        {
+            var sites = new TwoSites(world, size).StartAll();
+            BookAll(sites, "e1", 1);
+            using var cancellation = new CancellationTokenSource();
+            _ = sites.On("w1").Site.SwitchOver(sites, cancellation.Token);
+            world.RunUntil(() => sites.Steps.Exists(static step => step.Contains("stopping the commands", StringComparison.Ordinal)), Long);
+
+            cancellation.Cancel();
+            if (restarts)
+                sites.NodesOf(East).ToList().ForEach(node => sites.Start(node));
+            else
+                world["e1"].Crash();
+
+            Assert.True(sites.PlanOf(East, Orders).IsRecovering);
+            sites.Until("the region is released", () => "", () => !sites.PlanOf(East, Orders).IsRecovering);
+            using var backup = new MemoryStream();
+            world.RunUntil(sites.On($"e{size}").Region(Orders).Backup(backup), Long);
+            sites.AssertEachSliceIsServedOnce(East);
+        });
+
+    [Fact]
+    public void Recovery_that_an_operator_has_begun_is_not_released_after_a_cancelled_switch_over() => SimulatedWorld.Run(2, world =>
+    {
+        var sites = new TwoSites(world, size: 1).StartAll();
+        using var cancellation = new CancellationTokenSource();
+        _ = sites.On("w1").Site.SwitchOver(sites, cancellation.Token);
+        world.RunUntil(() => sites.Steps.Exists(static step => step.Contains("stopping the commands", StringComparison.Ordinal)), Long);
+        cancellation.Cancel();
+
+        world.RunUntil(sites.On("e1").Client($"{Orders}.0").Execute<RecoveryState>(new BeginRecovery()), Long);
+        world.RunFor(TimeSpan.FromSeconds(30));
+
+        Assert.True(sites.PlanOf(East, Orders) is { IsRecovering: true, PreparedIn: null });
     });
 
     [Fact]

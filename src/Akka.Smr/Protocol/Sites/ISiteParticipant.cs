@@ -18,7 +18,7 @@ internal interface ISiteParticipant
     /// </summary>
     Task Prepare(CancellationToken cancellationToken);
 
-    /// <summary>At the primary: undoes this node's <see cref="Prepare"/>, because the switch-over has not begun.</summary>
+    /// <summary>At the primary: undoes a <see cref="Prepare"/>, because the switch-over has not begun.</summary>
     Task Release(CancellationToken cancellationToken);
 
     /// <summary>At a site that has just become the primary: returns the component to service on that site's nodes.</summary>

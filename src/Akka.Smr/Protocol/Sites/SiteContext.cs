@@ -41,6 +41,9 @@ internal sealed class SiteContext : IExtension
     /// <summary>The regions that were started on this node, by name.</summary>
     public ConcurrentDictionary<string, ISiteParticipant> Participants { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>The regions whose plans say that they were stopped for a switch-over, with the term and the plan's version.</summary>
+    public ConcurrentDictionary<string, (long Term, long Version)> Prepared { get; } = new(StringComparer.Ordinal);
+
     /// <summary>The last report of each replica that runs on this node, by group name.</summary>
     public ConcurrentDictionary<string, ReplicaProgress> Replicas { get; } = new(StringComparer.Ordinal);
 

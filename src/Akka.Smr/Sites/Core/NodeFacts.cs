@@ -21,6 +21,10 @@ internal sealed record NodeFacts(TimeSpan Now, DateTimeOffset UtcNow)
     public IReadOnlyDictionary<string, (string Owner, TimeSpan Since)> Waiting { get; init; } =
         ImmutableDictionary<string, (string Owner, TimeSpan Since)>.Empty;
 
+    /// <inheritdoc cref="SiteContext.Prepared" />
+    public IReadOnlyDictionary<string, (long Term, long Version)> Prepared { get; init; } =
+        ImmutableDictionary<string, (long Term, long Version)>.Empty;
+
     /// <summary>The names of the regions that were started on this node.</summary>
     public IEnumerable<string> Regions { get; init; } = [];
 

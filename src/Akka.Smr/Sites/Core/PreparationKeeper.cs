@@ -4,7 +4,8 @@ namespace Akka.Smr.Sites.Core;
 
 /// <summary>
 /// At the primary, undoes the preparation for a switch-over that never begins. A prepared region makes no moves and no backups, and its
-/// caller may be cancelled or lost before any record shows the switch-over.
+/// caller may be cancelled or lost before any record shows the switch-over. So may the node that has prepared it, and therefore every node
+/// also waits for a preparation that it sees in a region's plan.
 /// </summary>
 internal sealed class PreparationKeeper(NodeContext node)
 {
@@ -16,6 +17,12 @@ internal sealed class PreparationKeeper(NodeContext node)
 
     private (long Term, TimeSpan At)? _prepared;
     private bool _isReleasing;
+
+    // The sum of the versions of the prepared plans. Each preparation and each release changes it.
+    private long _versions;
+
+    /// <summary>The number of nodes that are listed before this one. They release first, so that releases seldom overlap.</summary>
+    private int Turn => node.Settings.Nodes.TakeWhile(listed => listed.Address != node.Setup.Address).Count();
 
     /// <summary>Returns false if a request must wait for its repetition, because the running release would undo it.</summary>
     public bool Admits(SiteRequest request, SiteRecord stored)
@@ -36,6 +43,7 @@ internal sealed class PreparationKeeper(NodeContext node)
 
     public void OnTick(SiteRecord record)
     {
+        ObservePlans(record.Term);
         if (_prepared is not var (term, at) || _isReleasing)
             return;
 
@@ -44,7 +52,7 @@ internal sealed class PreparationKeeper(NodeContext node)
         {
             _prepared = null;
         }
-        else if (node.Facts.Now - at >= HeldTimeouts * node.Settings.Timeout)
+        else if (node.Facts.Now - at >= (HeldTimeouts + (_versions == 0 ? 0 : Turn)) * node.Settings.Timeout)
         {
             _isReleasing = true;
             node.Emit(new SiteEffect.ReleaseRegions());
@@ -53,4 +61,12 @@ internal sealed class PreparationKeeper(NodeContext node)
 
     public void OnReleased(bool hasSucceeded) =>
         (_isReleasing, _prepared) = (false, !hasSucceeded && _prepared is var (term, _) ? (term, node.Facts.Now) : null);
+
+    private void ObservePlans(long term)
+    {
+        var versions = node.Facts.Prepared.Values.Where(plan => plan.Term == term).Sum(static plan => plan.Version);
+        if (versions != _versions && versions != 0)
+            _prepared = (term, node.Facts.Now);
+        _versions = versions;
+    }
 }

@@ -33,7 +33,7 @@ internal abstract record SiteEffect
     /// <summary>Asks whether a silent node runs without a site actor.</summary>
     public sealed record Probe(string Address) : SiteEffect;
 
-    /// <summary>Returns the regions to service that this node has prepared for a switch-over.</summary>
+    /// <summary>Returns the regions to service that were prepared for a switch-over.</summary>
     public sealed record ReleaseRegions : SiteEffect;
 
     /// <summary>Reports sentences to the operator, and then does a call's next work.</summary>
