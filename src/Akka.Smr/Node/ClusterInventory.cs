@@ -79,11 +79,11 @@ internal static class ClusterInventory
     /// <summary>Asks some nodes, and the other members of Akka.Cluster, what they have started. A silent node has null.</summary>
     public static Task<Dictionary<Address, NodeInventory?>> Survey(
         Smr smr, IEnumerable<string> addresses, CancellationToken cancellationToken) =>
-        Survey(smr, addresses, timeout: null, cancellationToken);
+        Survey(smr, addresses, timeout: null, reportsMissingPlugin: false, cancellationToken);
 
-    /// <summary>Runs a survey with a <see cref="SurveyInventories.Timeout"/>.</summary>
+    /// <summary>Runs a survey with the options of <see cref="SurveyInventories"/>.</summary>
     public static async Task<Dictionary<Address, NodeInventory?>> Survey(
-        Smr smr, IEnumerable<string> addresses, TimeSpan? timeout, CancellationToken cancellationToken)
+        Smr smr, IEnumerable<string> addresses, TimeSpan? timeout, bool reportsMissingPlugin, CancellationToken cancellationToken)
     {
         var own = smr.System.Provider.DefaultAddress;
         var members = addresses.Select(static address => AddressCache.TryParse(address, out var node) ? node : null).OfType<Address>()
@@ -93,7 +93,8 @@ internal static class ClusterInventory
         if (nodes.Count == 0 || own.HasLocalScope)
             return [];
         var caller = new TaskRequestCompletion<Dictionary<Address, NodeInventory?>>(Continuations.In(smr.System));
-        smr.Guardian.Tell(new SurveyInventories(nodes, members, caller) { Timeout = timeout }, ActorRefs.NoSender);
+        var request = new SurveyInventories(nodes, members, caller) { Timeout = timeout, ReportsMissingPlugin = reportsMissingPlugin };
+        smr.Guardian.Tell(request, ActorRefs.NoSender);
         await Task.WhenAny(caller.Result, smr.System.WhenTerminated).WaitAsync(cancellationToken).ConfigureAwait(false);
         return caller.Result.IsCompleted
             ? (await caller.Result.ConfigureAwait(false)).ValueOrThrow()

@@ -15,6 +15,9 @@ internal sealed record SurveyInventories(IReadOnlyList<Address> Nodes, IReadOnly
 {
     /// <summary>A shorter time limit, after which silent nodes cause no warning; null for that of a backup.</summary>
     public TimeSpan? Timeout { get; init; }
+
+    /// <summary>True to report a member without Akka.Smr as <see cref="NodeInventory.WithoutPlugin"/>, instead of waiting for it.</summary>
+    public bool ReportsMissingPlugin { get; init; }
 }
 
 /// <summary>Asks other nodes which groups and regions they have started. Logs a warning that names the nodes that do not answer.</summary>
@@ -41,12 +44,13 @@ internal sealed class InventorySurvey(SurveyInventories request) : Survey<int>(r
             case ActorIdentity { MessageId: int number, Subject: { } guardian }:
                 guardian.Tell(new GetInventory(number), Self);
                 break;
-            case ActorIdentity { MessageId: int number } when request.Members.Contains(request.Nodes[number]):
+            case ActorIdentity { MessageId: int number } when request.Members.Contains(request.Nodes[number]) && !request.ReportsMissingPlugin:
                 // The node is down or starting.
                 break;
             case ActorIdentity { MessageId: int number } when _reachable.Contains(number):
                 // The node does not run Akka.Smr.
-                _awaited.Remove(number);
+                if (_awaited.Remove(number) && request.Members.Contains(request.Nodes[number]))
+                    _inventories[request.Nodes[number]] = NodeInventory.WithoutPlugin;
                 break;
             case ActorIdentity { MessageId: int number }:
                 // The local dead letters give the same answer for an unreachable node. The id's type marks the probe of its system.

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
@@ -21,6 +22,8 @@ internal sealed class Rollout(Smr smr)
     // The readiness checks of all groups share the survey that is in progress.
     private volatile Task<Dictionary<string, NodeInventory>>? _shared;
 
+    private volatile ImmutableHashSet<string> _withoutPlugin = [];
+
     /// <inheritdoc cref="NodeInventory.IsStarting" />
     public bool IsStarting =>
         Uptime < MinStartTime || (Uptime < SmrGuardian.StartExpectedWithin && ClusterInventory.LacksConfigured(smr));
@@ -37,7 +40,7 @@ internal sealed class Rollout(Smr smr)
 
     /// <summary>Like <see cref="FindUndeployed"/>, but always asks. A group may lack a majority without this node's knowledge.</summary>
     public async Task<HashSet<RestoreTarget>> SurveyUndeployed(CancellationToken cancellationToken) =>
-        new RolloutRules(await Survey(cancellationToken).ConfigureAwait(false)).FindUndeployed();
+        new RolloutRules(await Survey(reportsMissingPlugin: false, cancellationToken).ConfigureAwait(false)).FindUndeployed();
 
     /// <summary>Adds this node's own answer to those of a survey.</summary>
     public Dictionary<string, NodeInventory> WithOwn(Dictionary<Address, NodeInventory?> replies)
@@ -51,9 +54,10 @@ internal sealed class Rollout(Smr smr)
     /// <summary>Returns the reason why this node is ready although a group or region fails its check; null if it is not ready.</summary>
     public async Task<string?> FindExemption(string name, bool isRegion, CancellationToken cancellationToken)
     {
-        var survey = _shared is { IsCompleted: false } running ? running : _shared = Survey(CancellationToken.None);
+        var survey = _shared is { IsCompleted: false } running ? running : _shared = SurveyForReadiness();
         var nodes = await survey.WaitAsync(cancellationToken).ConfigureAwait(false);
-        var (part, own, rules) = (new RestoreTarget(name, isRegion), nodes[OwnAddress], new RolloutRules(nodes));
+        var (part, own) = (new RestoreTarget(name, isRegion), nodes[OwnAddress]);
+        var rules = new RolloutRules(nodes) { WithoutPlugin = _withoutPlugin };
 
         // No member waits for a client, and a client of only this group has nothing else to serve.
         if (own.StateOf(part) is PartState.Absent or PartState.Unknown || own.Parts is [{ State: PartState.Proxy }])
@@ -68,9 +72,19 @@ internal sealed class Rollout(Smr smr)
         };
     }
 
-    private async Task<Dictionary<string, NodeInventory>> Survey(CancellationToken cancellationToken)
+    private async Task<Dictionary<string, NodeInventory>> SurveyForReadiness()
+    {
+        var nodes = await Survey(reportsMissingPlugin: true, CancellationToken.None).ConfigureAwait(false);
+        _withoutPlugin = _withoutPlugin.Except(nodes.Keys)
+            .Union(nodes.Where(static node => node.Value == NodeInventory.WithoutPlugin).Select(static node => node.Key));
+        return nodes;
+    }
+
+    /// <summary>A backup must not take a member that is about to start Akka.Smr for one without groups.</summary>
+    private async Task<Dictionary<string, NodeInventory>> Survey(bool reportsMissingPlugin, CancellationToken cancellationToken)
     {
         var members = ClusterInventory.PartsOf(smr).SelectMany(static part => part.Members).SelectMany(static addresses => addresses);
-        return WithOwn(await ClusterInventory.Survey(smr, members, SurveyTimeout, cancellationToken).ConfigureAwait(false));
+        return WithOwn(
+            await ClusterInventory.Survey(smr, members, SurveyTimeout, reportsMissingPlugin, cancellationToken).ConfigureAwait(false));
     }
 }

@@ -26,6 +26,9 @@ internal sealed class RolloutRules(IReadOnlyDictionary<string, NodeInventory> no
     /// <summary>Earlier answers of nodes that are silent now. Only their member lists count.</summary>
     public IEnumerable<NodeInventory> Earlier { get; init; } = [];
 
+    /// <summary>The nodes that ran no Akka.Smr when they last answered. The update that adds it may have stopped them since.</summary>
+    public IReadOnlyCollection<string> WithoutPlugin { get; init; } = [];
+
     /// <summary>Returns the groups and regions that any node has started, and that are not deployed.</summary>
     public HashSet<RestoreTarget> FindUndeployed() =>
     [
@@ -38,7 +41,9 @@ internal sealed class RolloutRules(IReadOnlyDictionary<string, NodeInventory> no
         if (nodes.Values.Any(node => node.StateOf(part) >= PartState.Outside))
             return VotersOf(part).Any(voters => LacksMajority(part, voters)) ? RolloutStage.Partial : RolloutStage.Deployed;
         var lists = nodes.Values.Concat(Earlier).SelectMany(node => node.Find(part)?.Members ?? []);
-        return lists.Any(listed => IsMajority(listed, node => ConfirmsNew(part, node))) ? RolloutStage.New : RolloutStage.Deployed;
+        return lists.Any(listed => IsMajority(listed, node => ConfirmsNew(part, node)) || IsFirst(part, listed))
+            ? RolloutStage.New
+            : RolloutStage.Deployed;
     }
 
     /// <summary>
@@ -52,6 +57,11 @@ internal sealed class RolloutRules(IReadOnlyDictionary<string, NodeInventory> no
 
     private static bool ConfirmsNew(RestoreTarget part, NodeInventory node) =>
         node.StateOf(part) is var state && (state == PartState.Absent || (state == PartState.Empty && node.HasAdmittedMember));
+
+    /// <summary>No node has belonged to a group before an application's first one, so a member without Akka.Smr is the evidence.</summary>
+    private bool IsFirst(RestoreTarget part, IReadOnlyList<string> listed) => listed.Any(WithoutPlugin.Contains)
+        && listed.Count(member => WithoutPlugin.Contains(member) || nodes.GetValueOrDefault(member)?.StateOf(part) <= PartState.Empty)
+        > listed.Count / 2;
 
     private IEnumerable<IReadOnlyList<string>> VotersOf(RestoreTarget part) =>
         nodes.Values.SelectMany(node => node.Find(part) is { State: PartState.Data } report ? report.Members : []);

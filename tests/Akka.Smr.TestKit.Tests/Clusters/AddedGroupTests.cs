@@ -1,11 +1,12 @@
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Smr.TestKit.Tests.Zones;
 using Xunit;
 using static Akka.Smr.TestKit.Tests.Zones.ZoneWorld;
 
 namespace Akka.Smr.TestKit.Tests.Clusters;
 
-/// <summary>Adds a second group to a cluster in which nodes have <c>bootstrap = join</c>.</summary>
+/// <summary>Adds a first group to a cluster, or a second one where nodes have <c>bootstrap = join</c>.</summary>
 public sealed class AddedGroupTests
 {
     private const string Added = "added";
@@ -54,6 +55,37 @@ public sealed class AddedGroupTests
         Deploy(world, group, listed: 3, "a3");
 
         Assert.All(Nodes, node => Assert.Equal([Added], group.Await(Smr.Get(world[node].System).Backup(Stream.Null)).Omitted));
+    });
+
+    [Fact]
+    public void Updated_nodes_stay_ready_while_a_rolling_update_adds_and_removes_the_first_group() => SimulatedWorld.Run(1, world =>
+    {
+        var members = string.Join(", ", Nodes.Select(static node => $"\"{node}={SimulatedGroup.AddressOf(node)}\""));
+        foreach (var node in Nodes)
+        {
+            var settings = ConfigurationFactory.ParseString($"akka.smr {{ node-name = {node}, groups.{Added}.members = [{members}] }}");
+            world.AddNode(node, settings.WithFallback(SimulatedGroup.NodeSettings)).Start();
+        }
+
+        for (var updated = 0; updated < Nodes.Length; updated++)
+        {
+            Assert.All(Nodes[..updated], node => Assert.Contains("is new", Exemption(node), StringComparison.Ordinal));
+            world[Nodes[updated]].Crash();
+            Assert.All(Nodes[..updated], node => Assert.Contains("is new", Exemption(node), StringComparison.Ordinal));
+            Smr.Get(world[Nodes[updated]].Start()).Start(Added, Props.Create<NamedCounter>(Nodes[updated], 1));
+            world.RunFor(Seconds(10));
+        }
+
+        Assert.True(world.RunUntil(ClientOn(world, "a1").Execute<int>(new Increment()), Seconds(30)).IsDone);
+        world["a2"].Crash();
+        world["a3"].Crash();
+        Assert.Null(Exemption("a1"));
+        world["a3"].Start();
+        world.RunFor(Seconds(10));
+        Assert.Contains("release without it", Exemption("a1"), StringComparison.Ordinal);
+
+        string? Exemption(string node) =>
+            world.RunUntil(Smr.Get(world[node].System).Rollout.FindExemption(Added, isRegion: false, CancellationToken.None), Seconds(30));
     });
 
     private static void Run(Action<SimulatedWorld, ZoneWorld> script) =>

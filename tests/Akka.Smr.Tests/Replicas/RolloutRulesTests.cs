@@ -19,6 +19,10 @@ public sealed class RolloutRulesTests
     [InlineData("silent silent empty", "Deployed")]
     [InlineData("starting starting empty", "Deployed")]
     [InlineData("silent wiped wiped", "Deployed")]
+    [InlineData("wiped wiped plain", "New")]
+    [InlineData("wiped wiped stopped-plain", "New")]
+    [InlineData("wiped silent silent plain", "Deployed")]
+    [InlineData("data wiped stopped-plain", "Deployed")]
     [InlineData("data empty empty", "Deployed")]
     [InlineData("1.2.0 empty empty", "Deployed")]
     [InlineData("outside empty empty", "Deployed")]
@@ -39,12 +43,20 @@ public sealed class RolloutRulesTests
     public void Only_an_admitted_node_that_a_working_group_does_not_name_serves_as_its_proxy(string nodes, string own, bool serves) =>
         Assert.Equal(serves, RulesOf(nodes).ServesAsProxy(Group, own));
 
-    private static RolloutRules RulesOf(string nodes) => new(nodes.Split(' ').Index().Where(static node => node.Item != "silent")
-        .ToDictionary(static node => $"{node.Index}", static node => AnswerOf(node.Item)));
+    private static RolloutRules RulesOf(string nodes)
+    {
+        var words = nodes.Split(' ').Index().ToDictionary(static node => $"{node.Index}", static node => node.Item);
+        return new RolloutRules(words.Where(static node => node.Value is not ("silent" or "stopped-plain"))
+            .ToDictionary(static node => node.Key, static node => AnswerOf(node.Value)))
+        {
+            WithoutPlugin = [.. words.Keys.Where(node => words[node] is "plain" or "stopped-plain")],
+        };
+    }
 
     private static NodeInventory AnswerOf(string word) => word switch
     {
         "absent" or "starting" => new NodeInventory(0, [], []) { IsStarting = word == "starting" },
+        "plain" => NodeInventory.WithoutPlugin,
         "1.2.0" => new NodeInventory(0, [new InventoryGroup(Group.Name, [])], []),
         "wiped" => Reporting(PartState.Empty) with { HasAdmittedMember = false },
         "fresh" => Reporting(PartState.Outside) with { HasAdmittedMember = false },

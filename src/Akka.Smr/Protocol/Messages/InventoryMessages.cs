@@ -15,6 +15,9 @@ internal sealed record GetInventory(int Number) : ISmrMessage, IDeadLetterSuppre
 internal sealed record NodeInventory(int Number, IReadOnlyList<InventoryGroup> Groups, IReadOnlyList<string> Regions)
     : ISmrMessage, IDeadLetterSuppression
 {
+    /// <summary>Stands for the answer of a node that is running, but has not started Akka.Smr. It is never sent.</summary>
+    public static NodeInventory WithoutPlugin { get; } = new(-1, [], []);
+
     /// <summary>The node's data of each of those groups and regions; null from version 1.2.0.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<PartReport>? Parts { get; init; }
