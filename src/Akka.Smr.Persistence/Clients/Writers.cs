@@ -17,7 +17,8 @@ internal sealed record LoadedSnapshot(SnapshotRange Range, long SequenceNr, Mark
 /// <param name="siteTerm">Returns the term of the site's record, which changes whenever the primary does.</param>
 internal sealed class Writers(Func<long> siteTerm)
 {
-    private readonly ConditionalWeakTable<IActorRef, Knowledge> _actors = [];
+    // A write replaces only the content of the box. Every garbage collection would visit a table entry that has a new value.
+    private readonly ConditionalWeakTable<IActorRef, StrongBox<Knowledge?>> _actors = [];
     private readonly ConditionalWeakTable<IActorRef, LoadedSnapshot> _loaded = [];
 
     /// <summary>Records the snapshot that an actor has loaded.</summary>
@@ -29,7 +30,7 @@ internal sealed class Writers(Func<long> siteTerm)
 
     /// <summary>Records the state that an actor's recovery saw.</summary>
     public void Recovered(IActorRef actor, string persistenceId, Answer<StreamRow> stream, DateTimeOffset startedAt) =>
-        _actors.AddOrUpdate(actor, new Knowledge(persistenceId)
+        Remember(actor, new Knowledge(persistenceId)
         {
             Seen = stream.Value.Highest,
             Mark = stream.Value.Mark,
@@ -41,14 +42,14 @@ internal sealed class Writers(Func<long> siteTerm)
     public void Wrote(IActorRef actor, string persistenceId, string writer, long highest, Mark? mark)
     {
         var known = Of(actor, persistenceId) ?? new Knowledge(persistenceId);
-        _actors.AddOrUpdate(actor, known with { Seen = highest, Mark = mark, LastWriter = writer, RejectedWriter = null });
+        Remember(actor, known with { Seen = highest, Mark = mark, LastWriter = writer, RejectedWriter = null });
     }
 
     /// <summary>Records that an actor's sequence number has advanced without a stored event.</summary>
     public void Rejected(IActorRef actor, string persistenceId, string writer)
     {
         if (Of(actor, persistenceId) is { } known)
-            _actors.AddOrUpdate(actor, known with { RejectedWriter = writer });
+            Remember(actor, known with { RejectedWriter = writer });
     }
 
     /// <summary>Returns the fence of an actor's next write.</summary>
@@ -84,7 +85,12 @@ internal sealed class Writers(Func<long> siteTerm)
     private bool MayBeLost(Knowledge known) => known is { LastWriter: null, Seen: > 0 } && known.SiteTerm != siteTerm();
 
     private Knowledge? Of(IActorRef actor, string persistenceId) =>
-        _actors.TryGetValue(actor, out var known) && known.PersistenceId == persistenceId ? known : null;
+        _actors.TryGetValue(actor, out var box) && Volatile.Read(ref box.Value) is { } known && known.PersistenceId == persistenceId
+            ? known
+            : null;
+
+    private void Remember(IActorRef actor, Knowledge known) =>
+        Volatile.Write(ref _actors.GetOrAdd(actor, static _ => new StrongBox<Knowledge?>()).Value, known);
 
     private sealed record Knowledge(string PersistenceId)
     {

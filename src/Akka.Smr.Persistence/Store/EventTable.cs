@@ -16,7 +16,7 @@ internal sealed class EventTable(JournalTables tables, StreamIndex index, Offset
     /// </summary>
     public void Put(long offset, EventRow row, StreamRow stream, bool isAppended = true)
     {
-        tables.Events[offset] = row.ToByteArray();
+        tables.Events.Put(offset, row);
         if (isAppended)
             index.Append(row.PersistenceId, stream, row.SequenceNr, offset);
         else

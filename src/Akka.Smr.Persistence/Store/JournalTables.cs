@@ -1,6 +1,5 @@
 using Akka.Smr.Persistence.Protos;
 using Akka.Smr.StateMachines;
-using Google.Protobuf;
 
 namespace Akka.Smr.Persistence.Store;
 
@@ -44,17 +43,17 @@ internal sealed class JournalTables
 
     public HeadRow Head
     {
-        get => HeadRow.Parser.ParseFrom(Meta.Get(HeadKey) ?? []);
-        set => Meta[HeadKey] = value.ToByteArray();
+        get => Meta.Parse(HeadKey, HeadRow.Parser);
+        set => Meta.Put(HeadKey, value);
     }
 
     /// <summary>True while deleted events or blobs still have rows, or a long write lacks some.</summary>
     public bool IsSweeping => Deletions.Range(1).Count > 0 || DeletedBlobs.Range(1).Count > 0 || Head.Unfinished.Count > 0;
 
     /// <summary>Returns the state of a persistence id. All its fields are zero if the id is unknown.</summary>
-    public StreamRow StreamOf(string persistenceId) => StreamRow.Parser.ParseFrom(Streams.Get(persistenceId) ?? []);
+    public StreamRow StreamOf(string persistenceId) => Streams.Parse(persistenceId, StreamRow.Parser);
 
-    public void SetStream(string persistenceId, StreamRow stream) => Streams[persistenceId] = stream.ToByteArray();
+    public void SetStream(string persistenceId, StreamRow stream) => Streams.Put(persistenceId, stream);
 
     /// <summary>Returns the reply to an ordinary request if the journal is closed, and null otherwise.</summary>
     public Closed? Refusal(bool whileClosed = false) =>

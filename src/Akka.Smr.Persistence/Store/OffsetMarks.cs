@@ -22,7 +22,7 @@ internal sealed class OffsetMarks(JournalTables tables, ApplyContext apply, Func
 
     public bool HasForeignOffsets => Skipped.Ranges is [{ IsForeign: true }, ..];
 
-    private SkippedOffsets Skipped => SkippedOffsets.Parser.ParseFrom(tables.Meta.Get(SkippedKey) ?? []);
+    private SkippedOffsets Skipped => tables.Meta.Parse(SkippedKey, SkippedOffsets.Parser);
 
     public static Mark At(HeadRow head, long offset) => new() { Offset = offset, Origin = offset > head.OriginAfter ? head.Origin : 0 };
 

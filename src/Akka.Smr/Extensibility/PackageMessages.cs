@@ -44,7 +44,7 @@ internal sealed class PackageMessages(string package, IReadOnlyList<Type> types)
             $"Unknown manifest '{manifest}' for a {package} message: a newer version may have written it.");
         try
         {
-            return parser.ParseFrom(bytes);
+            return parser.ParseFrom(bytes.AsSpan());
         }
         catch (InvalidProtocolBufferException failure)
         {

@@ -4,6 +4,7 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using Akka.Smr.StateMachines.Tables;
 using Akka.Smr.Storage.Tables;
+using Google.Protobuf;
 
 namespace Akka.Smr.StateMachines;
 
@@ -71,10 +72,8 @@ public sealed class Table<TKey, TValue> : IDeclaredTable
         {
             var rows = Rows;
             var bytes = Encode(key);
-            rows.Put(bytes, _values.Encode(value));
+            Put(rows, bytes, _values.Encode(value));
             rows.Changes?.OnPut(bytes, value, typeof(TValue), _serialization);
-            if (_recordedIn != rows.Generation)
-                rows.Put(_typeKey, Encoding.UTF8.GetBytes(_keys.Signature));
         }
     }
 
@@ -168,6 +167,28 @@ public sealed class Table<TKey, TValue> : IDeclaredTable
     /// <summary>Returns the first rows of a range. The row that reaches <paramref name="maxBytes"/> is the last.</summary>
     internal KeyValuePair<TKey, TValue>[] ScanBytes(TKey fromInclusive, TKey toExclusive, int limit, long maxBytes) =>
         Read(Encode(fromInclusive), Encode(toExclusive), limit, descending: false, maxBytes);
+
+    /// <summary>For a table of byte arrays without upgrades: parses a value without copying it. A missing one is an empty message.</summary>
+    internal T Parse<T>(TKey key, MessageParser<T> parser)
+        where T : IMessage<T> => parser.ParseFrom(Rows.Find(Encode(key)) is { } row ? row.Value.Span[1..] : []);
+
+    /// <summary>For a table of byte arrays in a Raft group: stores the bytes of a message without an intermediate array.</summary>
+    internal void Put(TKey key, IMessage message)
+    {
+        var length = 1 + message.CalculateSize();
+        var value = ArrayPool<byte>.Shared.Rent(length);
+        value[0] = ValueCodec.OfBytes;
+        message.WriteTo(value.AsSpan(1..length));
+        Put(Rows, Encode(key), value.AsSpan(..length));
+        ArrayPool<byte>.Shared.Return(value);
+    }
+
+    private void Put(TableRows rows, byte[] key, ReadOnlySpan<byte> value)
+    {
+        rows.Put(key, value);
+        if (_recordedIn != rows.Generation)
+            rows.Put(_typeKey, Encoding.UTF8.GetBytes(_keys.Signature));
+    }
 
     private KeyValuePair<TKey, TValue>[] Read(byte[] from, byte[] to, int limit, bool descending, long maxBytes = long.MaxValue)
     {

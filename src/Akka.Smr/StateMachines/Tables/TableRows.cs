@@ -25,6 +25,9 @@ internal sealed class TableRows
     private ITableView? _file;
     private Exception? _fault;
 
+    // The last key that the file did not have. Each command may look for the same optional row, and the overlay cannot answer that.
+    private byte[] _missing = [];
+
     /// <summary>The log index that written rows record.</summary>
     public long Index { get; set; }
 
@@ -202,14 +205,14 @@ internal sealed class TableRows
     }
 
     /// <summary>Drops the frozen changes, which the file now has.</summary>
-    public void OnCheckpointWritten(ITableView file) => (_file, _frozen) = (file, new TableLayer());
+    public void OnCheckpointWritten(ITableView file) => (_file, _frozen, _missing) = (file, new TableLayer(), []);
 
     /// <summary>Replaces all rows with those of a file, or with none.</summary>
     public void Reset(ITableView? file)
     {
         Release();
         _buffer.Clear();
-        (_file, _overlay, _frozen) = (file, new TableLayer(), new TableLayer());
+        (_file, _overlay, _frozen, _missing) = (file, new TableLayer(), new TableLayer(), []);
         Generation++;
     }
 
@@ -248,7 +251,11 @@ internal sealed class TableRows
         {
             if ((_overlay.Find(key) ?? _frozen.Find(key)) is { } changed)
                 return changed.IsRemoval ? null : changed;
-            return _file?.Find(KeySpace.Rows, key);
+            if (key.Length > 0 && key.AsSpan().SequenceEqual(_missing))
+                return null;
+            var row = _file?.Find(KeySpace.Rows, key);
+            _missing = row is null ? key : _missing;
+            return row;
         }
         catch (Exception thrown) when (thrown is IOException or InvalidDataException)
         {

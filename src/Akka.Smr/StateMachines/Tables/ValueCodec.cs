@@ -11,7 +11,8 @@ namespace Akka.Smr.StateMachines.Tables;
 /// </summary>
 internal sealed class ValueCodec(Akka.Serialization.Serialization serialization, Type type)
 {
-    private const byte OfBytes = 255;
+    public const byte OfBytes = 255;
+
     private const byte OfInt64 = 254;
     private const byte OfInt32 = 253;
 
