@@ -54,6 +54,7 @@ internal static class NodeConfiguration
               raft.snapshot-after-entries = {{random.Pick([15, 40, 40, 1000])}}
               raft.trailing-entries = {{random.Pick([0, 8, 100])}}
               raft.max-append-entries = {{random.Pick([4, 256])}}
+              raft.spare-follower-delay = {{run.Choose("spare-follower-delay", 0, 0, 10)}} ms
             }
             akka.smr.region {
               members = {{ListOf(run.Fleet, members)}}
