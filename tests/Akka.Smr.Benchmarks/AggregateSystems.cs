@@ -67,7 +67,7 @@ internal sealed class AggregateSystems : IDisposable
                 {
                     var (name, nodes) = _all[(turn + round) % _all.Count];
                     var writers = await WritersOf(nodes);
-                    Add(await measurement.Of(name, writers, [.. nodes.Nodes.Except(writers)], load));
+                    Add(await measurement.Of(name, writers, [.. nodes.Nodes.Except(writers)], For(nodes, load)));
                 }
 
                 // Clients write only to shards that their own node leads, as Kommander's clients must.
@@ -95,6 +95,9 @@ internal sealed class AggregateSystems : IDisposable
         _shared.Dispose();
     }
 
+    private static Workload For(Deployment system, Workload load) =>
+        load with { PlacesOrders = system.Nodes[0].Options.Kind == NodeKind.Orders };
+
     /// <summary>Returns the nodes on which clients can run. A node of Kommander that leads no partition accepts no writes.</summary>
     private static async Task<IReadOnlyList<NodeProcess>> WritersOf(Deployment system)
     {
@@ -110,6 +113,16 @@ internal sealed class AggregateSystems : IDisposable
             ? []
             : [NodeOptions.WithShards(_options.Number("shards", 0)), NodeConfiguration.FixedShards];
         await Add(RowNames.Aggregates, NodeKind.Region, [.. shards, .. settings]);
+        if (_options.IsWanted("disk"))
+            await Add(RowNames.AggregatesOnDisk, NodeKind.Region, [.. shards, .. settings, "akka.smr.region.state = disk"]);
+        if (_options.IsWanted("orders"))
+            await Add(RowNames.AggregatesWithJson, NodeKind.Orders, [.. shards, .. settings]);
+        if (_options.Baseline is { } baseline)
+        {
+            await Add(
+                RowNames.AggregatesOfBaseline, NodeKind.Region, [.. shards, .. settings.Except([NodeConfiguration.Template])], baseline);
+        }
+
         foreach (var partitions in _options.IsWanted("kommander") ? _options.Numbers("partitions", [.. Goal.Partitions]) : [])
             await AddRival(RowNames.KommanderWith(partitions), NodeKind.Kommander, [NodeOptions.WithShards(partitions)]);
 
@@ -142,17 +155,19 @@ internal sealed class AggregateSystems : IDisposable
         }
     }
 
-    private async Task Add(string name, NodeKind kind, string[] settings)
+    private async Task Add(string name, NodeKind kind, string[] settings, string? build = null)
     {
-        var nodes = await Deployment.Start(kind, _options.Folder, 3, settings);
+        var nodes = await Deployment.Start(build, kind, _options.Folder, 3, settings);
         try
         {
             // Every aggregate and persistent actor is active before it is measured, however short the warm-up is.
-            await nodes.Reach(Probed);
+            var loads = _loads.ConvertAll(load => For(nodes, load));
+            if (kind != NodeKind.Orders)
+                await nodes.Reach(Probed);
             if (kind != NodeKind.Kommander)
-                await nodes.Nodes[0].Ask<bool>(new NodeRequest(Verb.Activate, _loads.MaxBy(static load => load.Clients * load.Slots)));
+                await nodes.Nodes[0].Ask<bool>(new NodeRequest(Verb.Activate, loads.MaxBy(static load => load.Clients * load.Slots)));
             var writers = await WritersOf(nodes);
-            await WarmUp.Of(writers, _loads, _options.Seconds("compile", 90), [.. nodes.Nodes.Except(writers)]);
+            await WarmUp.Of(writers, loads, _options.Seconds("compile", 90), [.. nodes.Nodes.Except(writers)]);
             _all.Add((name, nodes));
         }
         catch

@@ -20,7 +20,8 @@ internal static class AggregatesBenchmark
             words, "ids", "shards", "partitions", "clients", "compile", "warm-up", "seconds", "runs", "kills", "rows", "folder", "postgres",
             "transport");
         string[] settings = [.. NodeConfiguration.Journal("log"), .. NodeConfiguration.Transport(options.Text("transport") ?? "sockets")];
-        using var systems = await AggregateSystems.Start(options, settings, options.Numbers("clients", 64, 1024));
+        using var systems = await AggregateSystems.Start(
+            options.With("rows", options.Text("rows") ?? "kommander,sqlite,leaders"), settings, options.Numbers("clients", 64, 1024));
         var report = Report.Of(await systems.Measure());
         report.Print(Console.Out);
         Findings.Add(report.Findings);

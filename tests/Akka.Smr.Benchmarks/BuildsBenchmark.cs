@@ -7,7 +7,7 @@ namespace Akka.Smr.Benchmarks;
 /// <summary>
 /// Measures the effect of a change to the code or to the settings. The nodes of this build and those of a baseline run side by side.
 /// <c>--baseline</c> names another build's <c>Akka.Smr.Benchmarks.dll</c>; without it, the baseline is this build too. <c>--with</c> and
-/// <c>--baseline-with</c> add settings to one side; see <see cref="Options.Settings"/>.
+/// <c>--baseline-with</c> add settings to one side; see <see cref="Options.Settings"/>. This build has the template's settings.
 /// </summary>
 internal static class BuildsBenchmark
 {
@@ -20,7 +20,8 @@ internal static class BuildsBenchmark
     {
         var options = new Options(
             words, "baseline", "with", "baseline-with", "transport", "rows", "shards", "clients", "reads", "compile", "warm-up", "seconds",
-            "runs", "folder");
+            "runs", "rate", "folder");
+        NodeProcess.UseCollectorOfTemplate();
         var baseline = options.Baseline;
         if (baseline is null && options.Text("with") is null && options.Text("baseline-with") is null)
             throw new ArgumentException("Pass --baseline with the path of another build's Akka.Smr.Benchmarks.dll, or --with and HOCON.");
@@ -45,8 +46,12 @@ internal static class BuildsBenchmark
         var loads = options.Numbers("clients", 64, 1024).Select(clients => kind != NodeKind.Group
             ? new Workload(Target.Group, clients, Slots: Math.Max(1, Aggregates / clients)) { PlacesOrders = kind == NodeKind.Orders }
             : new Workload(Target.Group, clients, ReadPercent: reads)).ToList();
-        using var before = await Deployment.Start(baseline, kind, options.Folder, 3, [.. settings, .. options.Settings("baseline-with")]);
-        using var after = await Deployment.Start(kind, options.Folder, 3, [.. settings, .. options.Settings("with")]);
+        if (options.Number("rate", 0) is > 0 and var rate)
+            loads.Add(loads[0] with { Clients = 3, Slots = Aggregates / 3, PerSecond = rate / 3.0 });
+        string[] own = [.. settings, NodeConfiguration.Template];
+        using var before = await Deployment.Start(
+            baseline, kind, options.Folder, 3, [.. baseline is null ? own : settings, .. options.Settings("baseline-with")]);
+        using var after = await Deployment.Start(kind, options.Folder, 3, [.. own, .. options.Settings("with")]);
         foreach (var side in new[] { before, after })
             await WarmUp.Of(side.Nodes, loads, options.Seconds("compile", 90), []);
         var sides = new SideBySide(options, ($"{what}, baseline", before), ($"{what}, this build", after));

@@ -7,14 +7,12 @@ using Akka.Smr.Benchmarks.Reports;
 namespace Akka.Smr.Benchmarks;
 
 /// <summary>
-/// Measures the goals for speed, on the socket transport and segments. Both sides of each ratio are measured in the same section, in
+/// Measures the goals for speed, with the template's settings. Both sides of each ratio are measured in the same section, in
 /// turns. Each section is saved when it ends and replaces its earlier result, so <c>--sections</c> can spread a run over several calls.
 /// The table and the charts are written from all sections in the file. README.md lists the options.
 /// </summary>
 internal static class GoalsBenchmark
 {
-    private const string SpareFollowerDelay = "raft.spare-follower-delay = 10 ms";
-
     private static readonly string[] Sections = ["writes", "aggregates", "restart", "failover"];
     private static readonly TimeSpan WatchedAfterKill = TimeSpan.FromSeconds(1.5);
 
@@ -28,8 +26,9 @@ internal static class GoalsBenchmark
             [.. Defaults, .. words], "sections", "runs", "warm-up", "seconds", "compile", "clients", "rivals", "variants",
             "latency-seconds", "aggregate-clients", "partitions", "postgres", "starts", "kills", "with", "folder", "json", "markdown",
             "charts", "baseline", "rows");
+        NodeProcess.UseCollectorOfTemplate();
         var sections = options.Choices("sections", Sections);
-        var variants = options.Choices("variants", ["dotnetty", "spare"]);
+        var variants = options.Choices("variants", ["dotnetty", "defaults", "disk", "orders"]);
         var rivals = RivalSet.Wanted(options.With("rows", "rivals"));
         var file = options.Text("json") ?? "goals.json";
         var results = await GoalResults.Load(file);
@@ -44,7 +43,7 @@ internal static class GoalsBenchmark
                 var result = section switch
                 {
                     "writes" => await Writes(options, variants, rivals),
-                    "aggregates" => await Aggregates(options),
+                    "aggregates" => await Aggregates(options, variants),
                     "restart" => await Restart(options, idleGroup!),
                     _ => await Failover(options, idleGroup!),
                 };
@@ -70,30 +69,35 @@ internal static class GoalsBenchmark
             await Write(Path.Combine(charts, "latency.svg"), LatencyChart.Of(writes));
     }
 
+    private static string[] DefaultsOn(string transport) =>
+        [.. NodeConfiguration.Journal("log"), .. NodeConfiguration.Transport(transport)];
+
     private static string[] SettingsOn(string transport, Options options) =>
-        [.. NodeConfiguration.Journal("log"), .. NodeConfiguration.Transport(transport), .. options.Settings("with")];
+        [.. DefaultsOn(transport), NodeConfiguration.Template, .. options.Settings("with")];
 
     private static async Task<SectionResult> Writes(Options options, string[] variants, IReadOnlyList<string> rivals)
     {
         var all = new Dictionary<string, (string, string[], string?)>(StringComparer.Ordinal)
         {
             ["dotnetty"] = (RowNames.WritesOnDotNetty, SettingsOn("dotnetty", options), null),
-            ["spare"] = (RowNames.WritesWithSpare, [.. SettingsOn("sockets", options), SpareFollowerDelay], null),
-            ["baseline"] = (RowNames.Baseline, SettingsOn("sockets", options.With("with", "")), options.Baseline),
+            ["defaults"] = (RowNames.WritesOnDefaults, DefaultsOn("sockets"), null),
+            ["baseline"] = (RowNames.Baseline, DefaultsOn("sockets"), options.Baseline),
         };
         var rounds = new LoadRounds(options, SettingsOn("sockets", options))
         {
-            OtherGroups = [.. variants.Concat(options.Baseline is null ? [] : ["baseline"]).Select(variant => all[variant])],
+            OtherGroups =
+                [.. variants.Where(all.ContainsKey).Concat(options.Baseline is null ? [] : ["baseline"]).Select(variant => all[variant])],
         };
         await rounds.Run(rivals);
         Findings.Add(Report.Of(rounds.Rows).Findings);
         return new SectionResult { Rounds = rounds.Rows, Latencies = rounds.Latencies, LeftOut = rounds.LeftOut };
     }
 
-    private static async Task<SectionResult> Aggregates(Options options)
+    private static async Task<SectionResult> Aggregates(Options options, string[] variants)
     {
         using var systems = await AggregateSystems.Start(
-            options.With("rows", "kommander"), SettingsOn("sockets", options), options.Numbers("aggregate-clients", 64, 1024));
+            options.With("rows", string.Join(',', variants.Append("kommander"))), SettingsOn("sockets", options),
+            options.Numbers("aggregate-clients", 64, 1024));
         var rounds = await systems.Measure();
         Findings.Add(Report.Of(rounds).Findings);
         return new SectionResult { Rounds = rounds, LeftOut = systems.LeftOut };

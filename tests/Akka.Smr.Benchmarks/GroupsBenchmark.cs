@@ -14,18 +14,14 @@ internal static class GroupsBenchmark
 {
     public static async Task Run(string[] words)
     {
-        var options = new Options(words, "groups", "seconds", "settle", "rows", "folder", "sleep-ms", "journal", "storage", "transport");
+        var options = new Options(words, "groups", "seconds", "settle", "rows", "folder", "journal", "transport", "with");
+        NodeProcess.UseCollectorOfTemplate();
         string[] common =
         [
             .. NodeConfiguration.Journal(options.Text("journal") ?? "log"),
             .. NodeConfiguration.Transport(options.Text("transport") ?? "sockets"),
         ];
-        string[] settings =
-        [
-            string.Create(CultureInfo.InvariantCulture, $"raft.sleep-after = {options.Number("sleep-ms", 3000)} ms"),
-            $"storage-name = \"{options.Text("storage") ?? "shared"}\"",
-            .. common,
-        ];
+        string[] settings = [.. common, NodeConfiguration.Template, .. options.Settings("with")];
         TimeSpan? own = options.IsWanted("groups") ? await Measure("Akka.Smr", NodeKind.Group, settings, options) : null;
         if (options.IsWanted("sharding"))
             await Measure("Cluster.Sharding", NodeKind.ClusterSharding, common, options);

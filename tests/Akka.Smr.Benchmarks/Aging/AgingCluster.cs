@@ -41,6 +41,7 @@ internal sealed class AgingCluster(AgingCase load, Options options) : IDisposabl
         {
             launcher.Environment["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0";
             launcher.Environment["DOTNET_TieredPGO"] = "1";
+            launcher.Environment[Nodes.NodeProcess.ServerCollector] = "1";
         }
 
         _nodes[node] = launcher.StartForBenchmark();

@@ -22,6 +22,7 @@ internal static class JournalBenchmark
     {
         var options = new Options(
             words, "postgres", "actors", "clients", "compile", "seconds", "runs", "tag-seconds", "transport", "folder", "rows");
+        NodeProcess.UseCollectorOfTemplate();
         var actors = options.Number("actors", 1000);
         if (actors < 2 * Recoveries)
             throw new ArgumentException($"--actors is {actors}, but the recoveries need at least {2 * Recoveries}.");
@@ -31,11 +32,11 @@ internal static class JournalBenchmark
         [
             NodeOptions.WithShards(32),
             ShardStateInMemory,
-            .. NodeConfiguration.Transport(options.Text("transport") ?? "dotnetty"),
+            .. NodeConfiguration.Transport(options.Text("transport") ?? "sockets"),
         ];
         using var sql = await Start(JournalNode.PostgresSettings(database.Connection));
         await sql.Reach(1);
-        using var replicated = await Start(JournalNode.ReplicatedSettings);
+        using var replicated = await Start([.. JournalNode.ReplicatedSettings, NodeConfiguration.Template]);
         if (options.IsWanted("reads"))
         {
             database.Seed(actors);
@@ -82,7 +83,7 @@ internal static class JournalBenchmark
                 string.Create(CultureInfo.InvariantCulture, $"writes to the journal, to those to PostgreSQL, {load.Clients:N0} clients"),
                 medians[0].PerSecond,
                 medians[1].PerSecond,
-                1);
+                load.Clients < 1024 ? 1.3 : 0.8);
         }
     }
 

@@ -30,6 +30,16 @@ internal static class NodeConfiguration
         }
         """;
 
+    /// <summary>The template's <c>app.conf</c>, as one setting of the actor system.</summary>
+    public static string Template
+    {
+        get
+        {
+            using var file = new StreamReader(typeof(NodeConfiguration).Assembly.GetManifestResourceStream("app.conf")!);
+            return string.Join('\n', file.ReadToEnd().Split('\n').SkipWhile(static line => !IsOfSystem(line)));
+        }
+    }
+
     /// <summary>Settings that begin with "akka." apply to the actor system. All others apply to the group.</summary>
     public static Config Of(NodeOptions options) => ConfigurationFactory
         .ParseString(string.Join('\n', options.Settings.Where(IsOfSystem)))

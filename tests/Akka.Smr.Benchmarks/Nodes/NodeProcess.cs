@@ -8,6 +8,7 @@ namespace Akka.Smr.Benchmarks.Nodes;
 internal sealed class NodeProcess : IDisposable
 {
     public const string Program = "node";
+    public const string ServerCollector = "DOTNET_gcServer";
 
     private static readonly TimeSpan AnswerTime = TimeSpan.FromMinutes(6);
     private readonly SemaphoreSlim _requestLock = new(1);
@@ -30,6 +31,13 @@ internal sealed class NodeProcess : IDisposable
 
     /// <summary>The size of its files in bytes.</summary>
     public long DiskBytes => new DirectoryInfo(Options.Folder).EnumerateFiles().Sum(file => file.Exists ? file.Length : 0);
+
+    /// <summary>
+    /// Gives all .NET processes that start from now on the server collector, unless the environment chooses one. The template has it, as
+    /// every web project does.
+    /// </summary>
+    public static void UseCollectorOfTemplate() =>
+        Environment.SetEnvironmentVariable(ServerCollector, Environment.GetEnvironmentVariable(ServerCollector) ?? "1");
 
     /// <summary>Starts a node as one of <paramref name="processes"/>, which stops it on disposal.</summary>
     public static NodeProcess Start(NodeOptions options, Processes processes)

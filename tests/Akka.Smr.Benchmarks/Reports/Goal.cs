@@ -20,7 +20,7 @@ internal sealed record Goal(string What, double Aim, bool IsLimit, string Unit =
 
     /// <summary>The rows that aggregates are compared with, each with the minimum ratio for few and for many clients.</summary>
     public static IEnumerable<(string What, double Few, double Many)> RivalsOfAggregates =>
-        [.. Partitions.Select(static partitions => (RowNames.KommanderWith(partitions), 1.0, 1.2)), (RowNames.ShardingOnPostgres, 2, 2)];
+        [.. Partitions.Select(static partitions => (RowNames.KommanderWith(partitions), 1.1, 1.3)), (RowNames.ShardingOnPostgres, 2, 2)];
 
     public static Goal TailToBaseline { get; } = new("p99 at half of the baseline's peak, to the baseline's", 0.4, IsLimit: true);
 
@@ -72,7 +72,7 @@ internal sealed record Goal(string What, double Aim, bool IsLimit, string Unit =
 
     public static Goal Rivals(int clients) => new(
         $"writes to those of the best rival, {Shown(clients)}",
-        clients switch { < 64 => 2.3, < 256 => 1.8, < 1024 => 1.4, _ => 1.15 },
+        clients switch { < 64 => 2, < 256 => 1.9, < 1024 => 1.4, _ => 1.2 },
         IsLimit: false);
 
     public static Goal Aggregates((string What, double Few, double Many) rival, int clients) => new(

@@ -18,7 +18,7 @@ internal static class RowNames
     public const string Overload = "writes, twice the peak";
     public const string LargeState = "writes, ten times the state";
     public const string WritesOnDotNetty = "writes, DotNetty";
-    public const string WritesWithSpare = "writes, spare follower";
+    public const string WritesOnDefaults = "writes, without the template";
     public const string WritesElsewhere = "writes, client beside a follower";
     public const string Linearizable = "reads, linearizable";
     public const string Local = "reads, local";
@@ -28,12 +28,15 @@ internal static class RowNames
     public const string DotNextWrites = "DotNext writes";
     public const string EtcdReads = "etcd reads, linearizable";
     public const string Aggregates = "Akka.Smr.Aggregates";
+    public const string AggregatesOnDisk = "Aggregates, state on disk";
+    public const string AggregatesWithJson = "Aggregates, JSON orders";
+    public const string AggregatesOfBaseline = "Aggregates, baseline";
     public const string AggregatesAtLeaders = "Aggregates, clients at the leaders";
     public const string ShardingOnSqlite = "Cluster.Sharding on SQLite";
     public const string ShardingOnPostgres = "Cluster.Sharding on PostgreSQL";
 
     /// <summary>The writes to groups of Akka.Smr with different settings.</summary>
-    public static IReadOnlyList<string> Groups { get; } = [Writes, WritesWithSpare, WritesOnDotNetty, Baseline];
+    public static IReadOnlyList<string> Groups { get; } = [Writes, WritesOnDefaults, WritesOnDotNetty, Baseline];
 
     /// <summary>The competing systems that also replicate, and store a write on a majority of disks before acknowledging it.</summary>
     public static IReadOnlyList<string> Rivals { get; } = [KommanderWrites, DotNextWrites, EtcdWrites];
