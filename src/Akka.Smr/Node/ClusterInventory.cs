@@ -130,7 +130,10 @@ internal static class ClusterInventory
         var awaitsRestore = state == PartState.Empty && RestoreAudit.Of(smr.System).FileOf(part).Length > 0;
         return new PartReport(
             part.Name, part.IsRegion, awaitsRestore ? PartState.Unknown : state, [.. lists],
-            state == PartState.Data && replicas.TrueForAll(static replica => replica.HasLeader()));
+            state == PartState.Data && replicas.TrueForAll(static replica => replica.HasLeader()))
+        {
+            CommitQuorum = replicas.FirstOrDefault()?.CommitQuorum ?? 0,
+        };
     }
 
     private static IEnumerable<Address> ClusterMembers(ActorSystem system) => Cluster.Cluster.Get(system).State.Members

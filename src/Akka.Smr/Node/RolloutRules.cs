@@ -1,5 +1,6 @@
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Raft.Membership;
 
 namespace Akka.Smr.Node;
 
@@ -12,7 +13,7 @@ internal enum RolloutStage
     /// <summary>It is not bootstrapped yet.</summary>
     New,
 
-    /// <summary>It has data, but lacks a majority, and a voter runs a release without it. It is being removed, or added again.</summary>
+    /// <summary>It has data, but cannot elect a leader, and a voter runs a release without it. It is being removed, or added again.</summary>
     Partial,
 }
 
@@ -39,7 +40,7 @@ internal sealed class RolloutRules(IReadOnlyDictionary<string, NodeInventory> no
     public RolloutStage StageOf(RestoreTarget part)
     {
         if (nodes.Values.Any(node => node.StateOf(part) >= PartState.Outside))
-            return VotersOf(part).Any(voters => LacksMajority(part, voters)) ? RolloutStage.Partial : RolloutStage.Deployed;
+            return ReportsWithData(part).Any(report => LacksElectors(part, report)) ? RolloutStage.Partial : RolloutStage.Deployed;
         var lists = nodes.Values.Concat(Earlier).SelectMany(node => node.Find(part)?.Members ?? []);
         return lists.Any(listed => IsMajority(listed, node => ConfirmsNew(part, node)) || IsFirst(part, listed))
             ? RolloutStage.New
@@ -53,7 +54,7 @@ internal sealed class RolloutRules(IReadOnlyDictionary<string, NodeInventory> no
     public bool ServesAsProxy(RestoreTarget part, string address) =>
         !part.IsRegion && nodes[address] is { HasAdmittedMember: true } own && own.Find(part) is { State: PartState.Outside } report
         && nodes.Values.Any(node => node.Find(part) is { HasLeader: true })
-        && !VotersOf(part).Concat(report.Members).Any(members => members.Contains(address));
+        && !ReportsWithData(part).Append(report).SelectMany(static other => other.Members).Any(members => members.Contains(address));
 
     private static bool ConfirmsNew(RestoreTarget part, NodeInventory node) =>
         node.StateOf(part) is var state && (state == PartState.Absent || (state == PartState.Empty && node.HasAdmittedMember));
@@ -63,12 +64,13 @@ internal sealed class RolloutRules(IReadOnlyDictionary<string, NodeInventory> no
         && listed.Count(member => WithoutPlugin.Contains(member) || nodes.GetValueOrDefault(member)?.StateOf(part) <= PartState.Empty)
         > listed.Count / 2;
 
-    private IEnumerable<IReadOnlyList<string>> VotersOf(RestoreTarget part) =>
-        nodes.Values.SelectMany(node => node.Find(part) is { State: PartState.Data } report ? report.Members : []);
+    private IEnumerable<PartReport> ReportsWithData(RestoreTarget part) =>
+        nodes.Values.Select(node => node.Find(part)).OfType<PartReport>().Where(static report => report.State == PartState.Data);
 
-    private bool LacksMajority(RestoreTarget part, IReadOnlyList<string> voters) =>
-        voters.Any(voter => nodes.GetValueOrDefault(voter)?.StateOf(part) == PartState.Absent)
-        && !IsMajority(voters, node => node.StateOf(part) == PartState.Data);
+    private bool LacksElectors(RestoreTarget part, PartReport report) => report.Members
+        .Select(voters => voters.Select(voter => nodes.GetValueOrDefault(voter)?.StateOf(part)).ToList())
+        .Any(states => states.Contains(PartState.Absent)
+            && states.Count(static state => state == PartState.Data) < QuorumSizes.ToElect(states.Count, report.CommitQuorum));
 
     private bool IsMajority(IReadOnlyList<string> members, Predicate<NodeInventory> counts) =>
         members.Count(member => nodes.TryGetValue(member, out var node) && counts(node)) > members.Count / 2;

@@ -15,7 +15,11 @@ namespace Akka.Smr.Protocol;
 /// </param>
 /// <param name="HasLeader">Returns true while the replica knows a leader, or needs none.</param>
 internal sealed record LocalReplica(
-    RestoreTarget Part, PartState State, IReadOnlyList<string> Members, bool IsAdmitted, Func<bool> HasLeader);
+    RestoreTarget Part, PartState State, IReadOnlyList<string> Members, bool IsAdmitted, Func<bool> HasLeader)
+{
+    /// <summary>The commit quorum of the voters. Zero stands for a majority.</summary>
+    public int CommitQuorum { get; init; }
+}
 
 /// <summary>The latest reports of a node's replicas. Thread-safe.</summary>
 internal sealed class LocalReplicas : IExtension

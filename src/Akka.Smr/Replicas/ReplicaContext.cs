@@ -208,10 +208,12 @@ internal sealed class ReplicaContext
     };
 
     /// <summary>Publishes this replica's <see cref="LocalReplica"/>.</summary>
-    public void ReportToNode(PartState state, IReadOnlyList<string> members, bool isAdmitted = false) => LocalReplicas.Set(
-        Settings.Name,
-        new LocalReplica(
-            RestoreTarget.Of(Settings), state, members, isAdmitted, () => Metrics.HasLeader || Settings.ExternalOrder is not null));
+    public void ReportToNode(PartState state, IReadOnlyList<string> members, bool isAdmitted = false, int commitQuorum = 0)
+    {
+        var report = new LocalReplica(
+            RestoreTarget.Of(Settings), state, members, isAdmitted, () => Metrics.HasLeader || Settings.ExternalOrder is not null);
+        LocalReplicas.Set(Settings.Name, report with { CommitQuorum = commitQuorum });
+    }
 
     /// <summary>Publishes the replica's report to its site, or withdraws it with null.</summary>
     public void ReportToSite(ReplicaProgress? progress)

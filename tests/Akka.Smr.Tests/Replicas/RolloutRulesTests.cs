@@ -36,6 +36,20 @@ public sealed class RolloutRulesTests
     public void Stage_follows_from_the_answers(string nodes, string stage) => Assert.Equal(stage, RulesOf(nodes).StageOf(Group).ToString());
 
     [Theory]
+    [InlineData(0, 3, "Deployed")]
+    [InlineData(2, 3, "Partial")]
+    [InlineData(2, 4, "Deployed")]
+    public void Group_of_five_is_partial_until_its_election_quorum_runs_it(int commitQuorum, int running, string stage)
+    {
+        string[] voters = ["0", "1", "2", "3", "4"];
+        var report = new PartReport(Group.Name, IsRegion: false, PartState.Data, [voters], HasLeader: false);
+        var data = Reporting(PartState.Data) with { Parts = [report with { CommitQuorum = commitQuorum }] };
+        var nodes = voters.Index().ToDictionary(static voter => voter.Item, voter => voter.Index < running ? data : AnswerOf("absent"));
+
+        Assert.Equal(stage, new RolloutRules(nodes).StageOf(Group).ToString());
+    }
+
+    [Theory]
     [InlineData("leading data data outside", "3", true)]
     [InlineData("data silent silent outside", "3", false)]
     [InlineData("leading data data fresh", "3", false)]

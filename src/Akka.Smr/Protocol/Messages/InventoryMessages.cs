@@ -70,7 +70,11 @@ internal enum PartState
 /// <param name="Members">The distinct <see cref="LocalReplica.Members"/> of its replicas, or the member list of a proxy.</param>
 /// <param name="HasLeader">True if the node has data, and all its replicas know a leader.</param>
 internal sealed record PartReport(
-    string Name, bool IsRegion, PartState State, IReadOnlyList<IReadOnlyList<string>> Members, bool HasLeader);
+    string Name, bool IsRegion, PartState State, IReadOnlyList<IReadOnlyList<string>> Members, bool HasLeader)
+{
+    /// <summary>The <see cref="LocalReplica.CommitQuorum"/> of a group. A region has none.</summary>
+    public int CommitQuorum { get; init; }
+}
 
 /// <summary>A group in a <see cref="NodeInventory"/>.</summary>
 /// <param name="Name">The group's name.</param>

@@ -232,7 +232,8 @@ internal sealed class MembershipStatus(
             // A stored address may be that of a clone's source, so only those that proxies may use are passed on.
             var voters = configuration.Members.ToArray().Where(static member => member.IsVoter)
                 .Select(member => member.Identity == incarnation.Self ? _host.Address : _host.Peers.AddressForProxies(member.Identity));
-            _host.ReportToNode(PartState.Data, [.. voters.OfType<string>()], startup.IsBootstrapDurable || _initialSnapshot is null);
+            var isAdmitted = startup.IsBootstrapDurable || _initialSnapshot is null;
+            _host.ReportToNode(PartState.Data, [.. voters.OfType<string>()], isAdmitted, configuration.CommitQuorum);
         }
         else if (configuration is null && _host.Site.TakesCommands && !startup.IsInvited && !_host.IsRefilling)
         {
