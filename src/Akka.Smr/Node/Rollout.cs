@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
@@ -22,7 +21,7 @@ internal sealed class Rollout(Smr smr)
     // The readiness checks of all groups share the survey that is in progress.
     private volatile Task<Dictionary<string, NodeInventory>>? _shared;
 
-    private volatile ImmutableHashSet<string> _withoutPlugin = [];
+    private volatile MembersWithoutPlugin _withoutPlugin = MembersWithoutPlugin.None;
 
     /// <inheritdoc cref="NodeInventory.IsStarting" />
     public bool IsStarting =>
@@ -57,7 +56,7 @@ internal sealed class Rollout(Smr smr)
         var survey = _shared is { IsCompleted: false } running ? running : _shared = SurveyForReadiness();
         var nodes = await survey.WaitAsync(cancellationToken).ConfigureAwait(false);
         var (part, own) = (new RestoreTarget(name, isRegion), nodes[OwnAddress]);
-        var rules = new RolloutRules(nodes) { WithoutPlugin = _withoutPlugin };
+        var rules = new RolloutRules(nodes) { WithoutPlugin = _withoutPlugin.Addresses };
 
         // No member waits for a client, and a client of only this group has nothing else to serve.
         if (own.StateOf(part) is PartState.Absent or PartState.Unknown || own.Parts is [{ State: PartState.Proxy }])
@@ -75,8 +74,7 @@ internal sealed class Rollout(Smr smr)
     private async Task<Dictionary<string, NodeInventory>> SurveyForReadiness()
     {
         var nodes = await Survey(reportsMissingPlugin: true, CancellationToken.None).ConfigureAwait(false);
-        _withoutPlugin = _withoutPlugin.Except(nodes.Keys)
-            .Union(nodes.Where(static node => node.Value == NodeInventory.WithoutPlugin).Select(static node => node.Key));
+        _withoutPlugin = _withoutPlugin.After(nodes, Uptime);
         return nodes;
     }
 

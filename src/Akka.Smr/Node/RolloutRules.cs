@@ -27,7 +27,7 @@ internal sealed class RolloutRules(IReadOnlyDictionary<string, NodeInventory> no
     /// <summary>Earlier answers of nodes that are silent now. Only their member lists count.</summary>
     public IEnumerable<NodeInventory> Earlier { get; init; } = [];
 
-    /// <summary>The nodes that ran no Akka.Smr when they last answered. The update that adds it may have stopped them since.</summary>
+    /// <summary>See <see cref="MembersWithoutPlugin"/>. The update that adds Akka.Smr may have stopped or restarted them since.</summary>
     public IReadOnlyCollection<string> WithoutPlugin { get; init; } = [];
 
     /// <summary>Returns the groups and regions that any node has started, and that are not deployed.</summary>

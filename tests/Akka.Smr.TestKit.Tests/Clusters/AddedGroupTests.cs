@@ -58,7 +58,7 @@ public sealed class AddedGroupTests
     });
 
     [Fact]
-    public void Updated_nodes_stay_ready_while_a_rolling_update_adds_and_removes_the_first_group() => SimulatedWorld.Run(1, world =>
+    public void Updated_nodes_stay_ready_while_a_rolling_update_adds_the_first_group() => SimulatedWorld.Run(1, world =>
     {
         var members = string.Join(", ", Nodes.Select(static node => $"\"{node}={SimulatedGroup.AddressOf(node)}\""));
         foreach (var node in Nodes)
@@ -72,7 +72,12 @@ public sealed class AddedGroupTests
             Assert.All(Nodes[..updated], node => Assert.Contains("is new", Exemption(node), StringComparison.Ordinal));
             world[Nodes[updated]].Crash();
             Assert.All(Nodes[..updated], node => Assert.Contains("is new", Exemption(node), StringComparison.Ordinal));
-            Smr.Get(world[Nodes[updated]].Start()).Start(Added, Props.Create<NamedCounter>(Nodes[updated], 1));
+            var smr = Smr.Get(world[Nodes[updated]].Start());
+            world.RunFor(Seconds(2));
+            Assert.All(Nodes[..updated], node => Assert.Contains("is new", Exemption(node), StringComparison.Ordinal));
+            smr.Start(Added, Props.Create<NamedCounter>(Nodes[updated], 1));
+            world.RunFor(Seconds(2));
+            _ = Exemption(Nodes[updated]);
             world.RunFor(Seconds(10));
         }
 
@@ -82,7 +87,7 @@ public sealed class AddedGroupTests
         Assert.Null(Exemption("a1"));
         world["a3"].Start();
         world.RunFor(Seconds(10));
-        Assert.Contains("release without it", Exemption("a1"), StringComparison.Ordinal);
+        Assert.Null(Exemption("a1"));
 
         string? Exemption(string node) =>
             world.RunUntil(Smr.Get(world[node].System).Rollout.FindExemption(Added, isRegion: false, CancellationToken.None), Seconds(30));

@@ -23,6 +23,7 @@ public sealed class RolloutRulesTests
     [InlineData("wiped wiped stopped-plain", "New")]
     [InlineData("wiped silent silent plain", "Deployed")]
     [InlineData("data wiped stopped-plain", "Deployed")]
+    [InlineData("data silent plain", "Deployed")]
     [InlineData("data empty empty", "Deployed")]
     [InlineData("1.2.0 empty empty", "Deployed")]
     [InlineData("outside empty empty", "Deployed")]
@@ -56,6 +57,23 @@ public sealed class RolloutRulesTests
     [InlineData("leading data outside", "2", false)]
     public void Only_an_admitted_node_that_a_working_group_does_not_name_serves_as_its_proxy(string nodes, string own, bool serves) =>
         Assert.Equal(serves, RulesOf(nodes).ServesAsProxy(Group, own));
+
+    /// <summary>Each word is a member's answer to a survey, and the surveys are a minute apart.</summary>
+    [Theory]
+    [InlineData("plain", false)]
+    [InlineData("plain plain", true)]
+    [InlineData("plain silent plain", false)]
+    [InlineData("plain plain silent starting wiped", true)]
+    [InlineData("plain plain data silent", false)]
+    [InlineData("plain plain silent silent silent silent silent", false)]
+    public void Member_counts_as_one_without_the_plugin_only_after_a_while_and_not_for_ever(string answers, bool counts)
+    {
+        var members = answers.Split(' ').Index().Aggregate(MembersWithoutPlugin.None, static (known, answer) => known.After(
+            answer.Item == "silent" ? [] : new Dictionary<string, NodeInventory> { ["1"] = AnswerOf(answer.Item) },
+            TimeSpan.FromMinutes(answer.Index)));
+
+        Assert.Equal(counts, members.Addresses.Contains("1"));
+    }
 
     private static RolloutRules RulesOf(string nodes)
     {

@@ -16,7 +16,7 @@ internal sealed record NodeInventory(int Number, IReadOnlyList<InventoryGroup> G
     : ISmrMessage, IDeadLetterSuppression
 {
     /// <summary>Stands for the answer of a node that is running, but has not started Akka.Smr. It is never sent.</summary>
-    public static NodeInventory WithoutPlugin { get; } = new(-1, [], []);
+    public static NodeInventory WithoutPlugin { get; } = new(-1, [], []) { IsStarting = true };
 
     /// <summary>The node's data of each of those groups and regions; null from version 1.2.0.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
