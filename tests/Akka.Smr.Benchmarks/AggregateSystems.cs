@@ -119,8 +119,8 @@ internal sealed class AggregateSystems : IDisposable
             await Add(RowNames.AggregatesWithJson, NodeKind.Orders, [.. shards, .. settings]);
         if (_options.Baseline is { } baseline)
         {
-            await Add(
-                RowNames.AggregatesOfBaseline, NodeKind.Region, [.. shards, .. settings.Except([NodeConfiguration.Template])], baseline);
+            string[] own = [.. settings.Except([NodeConfiguration.Template]), NodeConfiguration.TemplateOf(baseline)];
+            await Add(RowNames.AggregatesOfBaseline, NodeKind.Region, [.. shards, .. own], baseline);
         }
 
         foreach (var partitions in _options.IsWanted("kommander") ? _options.Numbers("partitions", [.. Goal.Partitions]) : [])

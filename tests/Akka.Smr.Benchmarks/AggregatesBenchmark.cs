@@ -19,7 +19,9 @@ internal static class AggregatesBenchmark
         var options = new Options(
             words, "ids", "shards", "partitions", "clients", "compile", "warm-up", "seconds", "runs", "kills", "rows", "folder", "postgres",
             "transport");
-        string[] settings = [.. NodeConfiguration.Journal("log"), .. NodeConfiguration.Transport(options.Text("transport") ?? "sockets")];
+        NodeProcess.UseCollectorOfTemplate();
+        var transport = NodeConfiguration.Transport(options.Text("transport") ?? "sockets");
+        string[] settings = [.. NodeConfiguration.Journal("log"), .. transport, NodeConfiguration.Template];
         using var systems = await AggregateSystems.Start(
             options.With("rows", options.Text("rows") ?? "kommander,sqlite,leaders"), settings, options.Numbers("clients", 64, 1024));
         var report = Report.Of(await systems.Measure());

@@ -7,7 +7,7 @@ namespace Akka.Smr.Benchmarks;
 /// <summary>
 /// Measures the effect of a change to the code or to the settings. The nodes of this build and those of a baseline run side by side.
 /// <c>--baseline</c> names another build's <c>Akka.Smr.Benchmarks.dll</c>; without it, the baseline is this build too. <c>--with</c> and
-/// <c>--baseline-with</c> add settings to one side; see <see cref="Options.Settings"/>. This build has the template's settings.
+/// <c>--baseline-with</c> add settings to one side; see <see cref="Options.Settings"/>. Each side has its own template's settings.
 /// </summary>
 internal static class BuildsBenchmark
 {
@@ -48,10 +48,10 @@ internal static class BuildsBenchmark
             : new Workload(Target.Group, clients, ReadPercent: reads)).ToList();
         if (options.Number("rate", 0) is > 0 and var rate)
             loads.Add(loads[0] with { Clients = 3, Slots = Aggregates / 3, PerSecond = rate / 3.0 });
-        string[] own = [.. settings, NodeConfiguration.Template];
         using var before = await Deployment.Start(
-            baseline, kind, options.Folder, 3, [.. baseline is null ? own : settings, .. options.Settings("baseline-with")]);
-        using var after = await Deployment.Start(kind, options.Folder, 3, [.. own, .. options.Settings("with")]);
+            baseline, kind, options.Folder, 3, [.. settings, NodeConfiguration.TemplateOf(baseline), .. options.Settings("baseline-with")]);
+        using var after = await Deployment.Start(
+            kind, options.Folder, 3, [.. settings, NodeConfiguration.Template, .. options.Settings("with")]);
         foreach (var side in new[] { before, after })
             await WarmUp.Of(side.Nodes, loads, options.Seconds("compile", 90), []);
         var sides = new SideBySide(options, ($"{what}, baseline", before), ($"{what}, this build", after));

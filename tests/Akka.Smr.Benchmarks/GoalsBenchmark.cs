@@ -81,7 +81,7 @@ internal static class GoalsBenchmark
         {
             ["dotnetty"] = (RowNames.WritesOnDotNetty, SettingsOn("dotnetty", options), null),
             ["defaults"] = (RowNames.WritesOnDefaults, DefaultsOn("sockets"), null),
-            ["baseline"] = (RowNames.Baseline, DefaultsOn("sockets"), options.Baseline),
+            ["baseline"] = (RowNames.Baseline, [.. DefaultsOn("sockets"), NodeConfiguration.TemplateOf(options.Baseline)], options.Baseline),
         };
         var rounds = new LoadRounds(options, SettingsOn("sockets", options))
         {

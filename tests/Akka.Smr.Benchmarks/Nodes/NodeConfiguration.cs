@@ -36,9 +36,14 @@ internal static class NodeConfiguration
         get
         {
             using var file = new StreamReader(typeof(NodeConfiguration).Assembly.GetManifestResourceStream("app.conf")!);
-            return string.Join('\n', file.ReadToEnd().Split('\n').SkipWhile(static line => !IsOfSystem(line)));
+            return AsSetting(file.ReadToEnd());
         }
     }
+
+    /// <summary>Returns the <see cref="Template"/> of another build, which must be in its checkout. Null stands for this build.</summary>
+    public static string TemplateOf(string? build) => build is null
+        ? Template
+        : AsSetting(File.ReadAllText(Path.GetFullPath($"{build}/../../../../../../src/Akka.Smr.Templates/content/smr/SmrApp/app.conf")));
 
     /// <summary>Settings that begin with "akka." apply to the actor system. All others apply to the group.</summary>
     public static Config Of(NodeOptions options) => ConfigurationFactory
@@ -96,6 +101,8 @@ internal static class NodeConfiguration
         }),
         "akka.cluster.downing-provider-class = \"Akka.Cluster.SBR.SplitBrainResolverProvider, Akka.Cluster\"",
     ];
+
+    private static string AsSetting(string file) => string.Join('\n', file.Split('\n').SkipWhile(static line => !IsOfSystem(line)));
 
     private static bool IsOfSystem(string setting) => setting.StartsWith(OfSystem, StringComparison.Ordinal);
 
