@@ -85,11 +85,11 @@ internal sealed class PlacementCoordinator : StateMachineActor<PlanState>
             return (next, next.Recovery);
         });
         Command<PlaceShards>(static (state, command) => (state.Plan.IsRecovering ? PlanRecovery.Place(state, command) : state, true));
-        Command<RecordFindings>(static (state, found) =>
-            (state.Plan.IsRecovering ? PlanRecovery.Record(state, found) : state, state.Plan.IsRecovering));
+        Command<RecordFindings>((state, found) =>
+            recovery.Admits(state, found.OnlyIfBegunAt) ? (PlanRecovery.Record(state, found), true) : (state, false));
         Command<FinishRecovery>((state, command) =>
         {
-            var next = state.Plan.IsRecovering ? recovery.Finish(state, command) : state;
+            var next = recovery.Admits(state, command.OnlyIfBegunAt) ? recovery.Finish(state, command) : state;
             return (next, next.Recovery);
         });
         Command<ShardsResumed>(static (state, _) =>

@@ -34,11 +34,18 @@ internal sealed class PlanRecovery(StateMachineApi api, ApplyContext apply, Move
 
     public PlanState Begin(PlanState state, BeginRecovery command)
     {
-        var isOnlyPrepared = api.CommandHas(Feature.RecordedPreparation)
-            && (!state.Plan.IsRecovering || state.Plan.PreparedIn == command.PreparedIn);
+        // The new version tells the other nodes that a release is running.
+        var isRecorded = api.CommandHas(Feature.RecordedPreparation);
+        if (isRecorded && command.IsRelease)
+            return state.Plan.IsRecovering ? state.WithNextPlan(state.Plan) : state;
+        var isOnlyPrepared = isRecorded && (!state.Plan.IsRecovering || state.Plan.PreparedIn == command.PreparedIn);
         var recovery = (state.Recovery ?? new RecoveryState()) with { BegunAt = apply.ClusterTime };
         return StopForRecovery(state, recovery, isOnlyPrepared ? command.PreparedIn : null);
     }
+
+    /// <summary>Returns true during a recovery, unless the command belongs to the release of an earlier one.</summary>
+    public bool Admits(PlanState state, TimeSpan? onlyIfBegunAt) => state.Plan.IsRecovering
+        && (onlyIfBegunAt is null || onlyIfBegunAt == state.Recovery?.BegunAt || !api.CommandHas(Feature.RecordedPreparation));
 
     private PlanState StopForRecovery(PlanState state, RecoveryState recovery, long? preparedIn = null)
     {

@@ -33,9 +33,13 @@ internal sealed record RecoveryState : IRegionMessage
 /// <summary>Stops all moves and handovers until <see cref="FinishRecovery"/>. The reply is the <see cref="RecoveryState"/>.</summary>
 internal sealed record BeginRecovery : IRegionMessage
 {
-    /// <summary>The site's term, if this prepares a switch-over or undoes that; see <see cref="RegionPlan.PreparedIn"/>.</summary>
+    /// <summary>The site's term, if this prepares a switch-over; see <see cref="RegionPlan.PreparedIn"/>.</summary>
     [OmittedWhileEmpty]
     public long? PreparedIn { get; init; }
+
+    /// <summary>True if the caller undoes a preparation. It then joins the recovery that is in progress, and begins none.</summary>
+    [OmittedWhileEmpty]
+    public bool IsRelease { get; init; }
 }
 
 /// <summary>During a recovery, replaces the members that the plan lists for some shards, and adds shards that it lacks.</summary>
@@ -55,9 +59,18 @@ internal sealed record RecordFindings(IReadOnlyList<int> RecoveredShards, IReadO
 
     /// <summary>The lost shards, and those without a survivor that never had a slice. They are never used again.</summary>
     public IReadOnlyList<int> AbandonedShards { get; init; } = [];
+
+    /// <inheritdoc cref="FinishRecovery.OnlyIfBegunAt" />
+    [OmittedWhileEmpty]
+    public TimeSpan? OnlyIfBegunAt { get; init; }
 }
 
 /// <summary>Adopts the shards' holdings and resumes moves. The reply is the <see cref="RecoveryState"/>.</summary>
 /// <param name="Slices">The shard of each slice.</param>
 /// <param name="LastHandover">The highest handover number that any shard knows.</param>
-internal sealed record FinishRecovery(IReadOnlyList<int> Slices, long LastHandover) : IRegionMessage;
+internal sealed record FinishRecovery(IReadOnlyList<int> Slices, long LastHandover) : IRegionMessage
+{
+    /// <summary>The <see cref="RecoveryState.BegunAt"/> that a release has joined. It must not finish what another call began later.</summary>
+    [OmittedWhileEmpty]
+    public TimeSpan? OnlyIfBegunAt { get; init; }
+}

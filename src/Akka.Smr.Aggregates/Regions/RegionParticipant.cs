@@ -62,9 +62,11 @@ internal sealed class RegionParticipant(SmrClient coordinator, RegionGroups grou
     public async Task Release(CancellationToken cancellationToken)
     {
         var term = groups.Site.Term;
-        if (Volatile.Read(ref _preparedIn) != term && (await ReadPlan(cancellationToken).ConfigureAwait(false)).PreparedIn != term)
+        var isOwn = Volatile.Read(ref _preparedIn) == term;
+        if (!isOwn && _plan.PreparedIn != term && !groups.Node.IsPrepared)
             return;
-        await new RegionRecovery(coordinator, groups, null, cancellationToken).Release(term).ConfigureAwait(false);
+        await new RegionRecovery(coordinator, groups, null, cancellationToken)
+            .Release(plan => plan.IsRecovering && (isOwn || plan.PreparedIn == term)).ConfigureAwait(false);
         Volatile.Write(ref _preparedIn, -1);
     }
 

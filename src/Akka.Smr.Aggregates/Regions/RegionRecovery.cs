@@ -115,23 +115,29 @@ internal sealed class RegionRecovery(
             return;
         progress?.Report($"{Region}: placing the plan on the nodes of this site.");
         await MoveToThisSite(members, options).ConfigureAwait(false);
-        await ReturnToService(options).ConfigureAwait(false);
+        if (!_calls.Plan.IsRecovering)
+            return;
+        var begun = await _calls.Execute<RecoveryState>(0, new BeginRecovery()).ConfigureAwait(false);
+        await ReturnToService(options, begun).ConfigureAwait(false);
     }
 
     /// <summary>Returns a region to service that was stopped for a switch-over, and has stayed at this site.</summary>
-    /// <param name="preparedIn">The site's term, which stays in the plan in case this call is interrupted.</param>
-    public async Task Release(long preparedIn)
+    /// <param name="isPrepared">Returns true for a plan that only the preparation has stopped.</param>
+    public async Task Release(Func<RegionPlan, bool> isPrepared)
     {
         await _calls.ReadPlan().ConfigureAwait(false);
-        await ReturnToService(new RecoveryOptions { MissingMembersAreStopped = false }, preparedIn).ConfigureAwait(false);
+        if (!isPrepared(_calls.Plan))
+            return;
+        var begun = await _calls.Execute<RecoveryState>(0, new BeginRecovery { IsRelease = true }).ConfigureAwait(false);
+
+        // The reply may describe a recovery that an operator has just begun.
+        await _calls.ReadPlan().ConfigureAwait(false);
+        if (isPrepared(_calls.Plan))
+            await ReturnToService(new RecoveryOptions { MissingMembersAreStopped = false }, begun, isRelease: true).ConfigureAwait(false);
     }
 
-    private async Task ReturnToService(RecoveryOptions options, long? preparedIn = null)
+    private async Task ReturnToService(RecoveryOptions options, RecoveryState begun, bool isRelease = false)
     {
-        if (!_calls.Plan.IsRecovering)
-            return;
-
-        var begun = await _calls.Execute<RecoveryState>(0, new BeginRecovery { PreparedIn = preparedIn }).ConfigureAwait(false);
         int[] shards = [.. _calls.Plan.Shards.Select(static group => group.Number).Except(_calls.Plan.AbandonedShards)];
         if (shards.Length == 0)
             throw _calls.Unavailable("this site has none of its shards. Restore a backup.");
@@ -140,7 +146,10 @@ internal sealed class RegionRecovery(
             .ConfigureAwait(false);
         var holdings = new SortedDictionary<int, Holdings>(shards.Zip(held).ToDictionary());
         var slices = await Reconcile(holdings, _calls.Plan, options).ConfigureAwait(false);
-        var findings = new RecordFindings([.. shards.Where(shard => holdings[shard].IsUnconfirmed)], slices.Doubts);
+        var findings = new RecordFindings([.. shards.Where(shard => holdings[shard].IsUnconfirmed)], slices.Doubts)
+        {
+            OnlyIfBegunAt = isRelease ? begun.BegunAt : null,
+        };
         var found = await Finish(findings, slices.Owners, holdings).ConfigureAwait(false);
         if (findings.RecoveredShards.Count > 0 && found.Doubts.Count(static doubt => doubt > 0) is > 0 and var doubts)
             progress?.Report($"{Region}: the shards disagreed about {doubts} slices, because they do not continue from one cut.");
@@ -228,7 +237,8 @@ internal sealed class RegionRecovery(
         }
 
         progress?.Report($"{Region}: updating the plan.");
-        var finish = new FinishRecovery(owners, holdings.Values.Max(static held => held.Position.Last));
+        var lastHandover = holdings.Values.Max(static held => held.Position.Last);
+        var finish = new FinishRecovery(owners, lastHandover) { OnlyIfBegunAt = findings.OnlyIfBegunAt };
         var found = await _calls.Execute<RecoveryState>(0, finish).ConfigureAwait(false);
         await _calls.ReadPlan().ConfigureAwait(false);
         return found;

@@ -27,6 +27,9 @@ internal sealed class RegionApi(Smr smr, string region)
 
     public SiteSettings SiteSettings => _sites.Settings;
 
+    /// <summary>True if the latest <see cref="ReportPreparation"/> had a term.</summary>
+    public bool IsPrepared => _sites.Prepared.ContainsKey(region);
+
     /// <summary>True if the region runs at one site and is followed by the other.</summary>
     public bool HasStandby => _sites.Covers(region);
 

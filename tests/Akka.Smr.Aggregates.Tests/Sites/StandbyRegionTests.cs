@@ -117,14 +117,23 @@ public sealed class StandbyRegionTests
             sites.AssertEachSliceIsServedOnce(East);
         });
 
-    [Fact]
-    public void Recovery_that_an_operator_has_begun_is_not_released_after_a_cancelled_switch_over() => SimulatedWorld.Run(2, world =>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Recovery_of_an_operator_is_not_released_after_a_cancelled_switch_over(bool isReleasing) => SimulatedWorld.Run(2, world =>
     {
         var sites = new TwoSites(world, size: 1).StartAll();
         using var cancellation = new CancellationTokenSource();
         _ = sites.On("w1").Site.SwitchOver(sites, cancellation.Token);
         world.RunUntil(() => sites.Steps.Exists(static step => step.Contains("stopping the commands", StringComparison.Ordinal)), Long);
         cancellation.Cancel();
+        if (isReleasing)
+        {
+            var prepared = sites.PlanOf(East, Orders).Version;
+            world["e1"].Disk.WriteLatency = Latency.Of(TimeSpan.FromMilliseconds(300));
+            sites.Until("the release has begun", () => "", () => sites.PlanOf(East, Orders).Version > prepared);
+            Assert.NotNull(sites.PlanOf(East, Orders).PreparedIn);
+        }
 
         world.RunUntil(sites.On("e1").Client($"{Orders}.0").Execute<RecoveryState>(new BeginRecovery()), Long);
         world.RunFor(TimeSpan.FromSeconds(30));

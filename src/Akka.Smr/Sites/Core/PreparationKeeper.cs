@@ -59,8 +59,9 @@ internal sealed class PreparationKeeper(NodeContext node)
         }
     }
 
+    /// <summary>The plans are observed anew, because a release leaves a region alone that was prepared again meanwhile.</summary>
     public void OnReleased(bool hasSucceeded) =>
-        (_isReleasing, _prepared) = (false, !hasSucceeded && _prepared is var (term, _) ? (term, node.Facts.Now) : null);
+        (_isReleasing, _versions, _prepared) = (false, 0, !hasSucceeded && _prepared is var (term, _) ? (term, node.Facts.Now) : null);
 
     private void ObservePlans(long term)
     {
