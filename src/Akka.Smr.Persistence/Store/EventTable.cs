@@ -1,6 +1,5 @@
 using System.Text;
 using Akka.Smr.Persistence.Protos;
-using Google.Protobuf;
 
 namespace Akka.Smr.Persistence.Store;
 
