@@ -73,6 +73,7 @@ internal sealed record PartReport(
     string Name, bool IsRegion, PartState State, IReadOnlyList<IReadOnlyList<string>> Members, bool HasLeader)
 {
     /// <summary>The <see cref="LocalReplica.CommitQuorum"/> of a group. A region has none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int CommitQuorum { get; init; }
 }
 
