@@ -29,9 +29,10 @@ internal enum CallKind
 /// <param name="Known">The length of the list as far as the caller has seen it.</param>
 internal sealed record Call(CallKind Kind, StoreKind Store = default, int Writer = 0, int Value = 0, int Known = 0)
 {
-    public const int WritersPerStore = 2;
-
     public long Id { get; init; }
+
+    /// <summary>The number of lists in each store.</summary>
+    public int Lists { get; init; }
 
     public string ListName() => $"{Store}-{Writer}";
 }

@@ -13,6 +13,9 @@ namespace Akka.Smr.Benchmarks.Endurance;
 /// </remarks>
 internal sealed class EnduranceBenchmark
 {
+    // Two writers for each store make this many writes a second. A higher rate adds writers, because each waits for its answers.
+    private const int BaseRate = 24;
+
     private static readonly TimeSpan SampleInterval = TimeSpan.FromSeconds(10);
 
     // By then, every retention has been reached.
@@ -24,27 +27,27 @@ internal sealed class EnduranceBenchmark
     private readonly List<(string Node, ResourceSample Sample)> _samples = [];
     private volatile bool _sparesFirstNode;
 
-    private EnduranceBenchmark(Deployment deployment)
+    private EnduranceBenchmark(Deployment deployment, int lists)
     {
         _cluster = new ClusterOperator(deployment, _log);
         _writers =
         [
             .. from store in Enum.GetValues<StoreKind>()
-               from number in Enumerable.Range(0, Call.WritersPerStore)
-               select new ListWriter(store, number, _cluster.Nodes, _log),
+               from number in Enumerable.Range(0, lists)
+               select new ListWriter(new Call(CallKind.Read, store, number) { Lists = lists }, _cluster.Nodes, _log),
         ];
     }
 
     public static async Task Run(string[] words)
     {
         var options = new Options(words, "rounds", "seconds", "rate", "with", "folder");
-        var (rounds, round, rate) = (options.Number("rounds", 12), options.Seconds("seconds", 300), options.Number("rate", 24));
-        if (rounds < 1 || round <= TimeSpan.Zero || rate is < 1 or > 80)
-            throw new ArgumentException("--rounds and --seconds must be positive, and --rate between 1 and 80 writes a second.");
-        var peers = Deployment.NewPeers("n", 3);
+        var (rounds, round, rate) = (options.Number("rounds", 12), options.Seconds("seconds", 300), options.Number("rate", BaseRate));
+        if (rounds < 1 || round <= TimeSpan.Zero || rate < 1)
+            throw new ArgumentException("--rounds, --seconds and --rate must be positive.");
+        var (peers, scale) = (Deployment.NewPeers("n", 3), (rate + BaseRate - 1) / BaseRate);
         using var deployment = await Deployment.Start(
-            build: null, NodeKind.Endurance, options.Folder, peers, [.. EnduranceNode.Settings(peers), .. options.Settings("with")]);
-        var run = new EnduranceBenchmark(deployment);
+            build: null, NodeKind.Endurance, options.Folder, peers, [.. EnduranceNode.Settings(peers, scale), .. options.Settings("with")]);
+        var run = new EnduranceBenchmark(deployment, lists: 2 * scale);
         await run.RunRounds(rounds, round, rate);
         run.Report();
     }
@@ -116,9 +119,14 @@ internal sealed class EnduranceBenchmark
 
     private void Report()
     {
-        Console.WriteLine($"{"list",-18}{"acknowledged",14}{"rejected",10}{"unknown",9}{"longest gap, s",16}");
-        foreach (var one in _writers)
-            Console.WriteLine($"{one.Name,-18}{one.Acknowledged,14}{one.Rejected,10}{one.Unknown,9}{one.LongestGap.TotalSeconds,16:0}");
+        Console.WriteLine($"{"store",-18}{"acknowledged",14}{"rejected",10}{"unknown",9}{"longest gap, s",16}");
+        foreach (var store in _writers.GroupBy(static writer => writer.Store))
+        {
+            Console.WriteLine(
+                $"{store.Key,-18}{store.Sum(static one => one.Acknowledged),14}{store.Sum(static one => one.Rejected),10}"
+                + $"{store.Sum(static one => one.Unknown),9}{store.Max(static one => one.LongestGap).TotalSeconds,16:0}");
+        }
+
         foreach (var (index, node) in _cluster.Nodes.Index())
             Judge(node.Name, index == 0 ? "within one process" : "across restarts");
         Findings.AtMost("endurance: violations", _log.Violations.Count, 0);

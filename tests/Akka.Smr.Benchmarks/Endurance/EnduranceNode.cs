@@ -37,17 +37,19 @@ internal sealed class EnduranceNode : PlainNode
         _stores[StoreKind.Topic] = _stores[StoreKind.ProcessedTopic] = new TopicStore(System);
     }
 
-    /// <summary>Returns settings whose retentions are so small that a light load reaches them within minutes.</summary>
-    public static string[] Settings((string Name, int Port)[] peers)
+    /// <summary>Returns settings whose retentions are so small that the load reaches them within minutes.</summary>
+    /// <param name="peers">The nodes.</param>
+    /// <param name="scale">The factor for the retentions that all writers of a store share, so that they last as long at any rate.</param>
+    public static string[] Settings((string Name, int Port)[] peers, int scale)
     {
         var members = string.Join(", ", peers.Select(static peer => $"\"{peer.Name}={NodeOptions.AddressAt(peer.Port)}\""));
         var limits = $$"""
             {
               idempotency-key-retention = {{Retention.TotalSeconds}} s
               sessions.expire-after = {{2 * Retention.TotalSeconds}} s
-              feed.max-bytes = 512 KiB
-              raft { snapshot-after-entries = 400, trailing-entries = 64 }
-              rollback-log-bytes = 256 KiB
+              feed.max-bytes = {{512 * scale}} KiB
+              raft { snapshot-after-entries = {{400 * scale}}, trailing-entries = {{64 * scale}} }
+              rollback-log-bytes = {{256 * scale}} KiB
               scrub-interval = 10 m
             }
             """;
@@ -57,8 +59,8 @@ internal sealed class EnduranceNode : PlainNode
             .. "journal coordination topics".Split(' ').Select(group => $"akka.smr.groups.{group}.members = [{members}]"),
             $"akka.smr.group {limits}",
             $"akka.smr.regions.{NodeConfiguration.Region}.group {limits}",
-            "akka.smr.coordination.history.max-revisions = 500",
-            "akka.persistence.log.segment-size = 512 KiB",
+            $"akka.smr.coordination.history.max-revisions = {500 * scale}",
+            $"akka.persistence.log.segment-size = {512 * scale} KiB",
         ];
     }
 

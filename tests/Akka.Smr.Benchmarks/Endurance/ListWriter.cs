@@ -1,17 +1,18 @@
 namespace Akka.Smr.Benchmarks.Endurance;
 
 /// <summary>Appends to one list through changing nodes, and checks every answer. It runs outside the nodes, so it survives them.</summary>
-internal sealed class ListWriter(StoreKind store, int number, IReadOnlyList<NodeLink> nodes, RunLog log)
+internal sealed class ListWriter(Call read, IReadOnlyList<NodeLink> nodes, RunLog log)
 {
     private const int WritesPerNode = 40;
 
     private static readonly TimeSpan Backoff = TimeSpan.FromSeconds(1);
 
     private readonly ListOracle _oracle = new();
-    private readonly Call _read = new(CallKind.Read, store, number);
-    private int _node = (int)store + number;
+    private int _node = (int)read.Store + read.Writer;
 
-    public string Name => _read.ListName();
+    public StoreKind Store => read.Store;
+
+    public string Name => read.ListName();
 
     public long Acknowledged { get; private set; }
 
@@ -25,7 +26,7 @@ internal sealed class ListWriter(StoreKind store, int number, IReadOnlyList<Node
 
     public string LastFailure { get; private set; } = "";
 
-    private bool HasKeys => store is StoreKind.KeyedActor or StoreKind.Transaction;
+    private bool HasKeys => Store is StoreKind.KeyedActor or StoreKind.Transaction;
 
     public async Task Run(TimeSpan interval, CancellationToken stop)
     {
@@ -43,12 +44,12 @@ internal sealed class ListWriter(StoreKind store, int number, IReadOnlyList<Node
     public async Task<bool> Read()
     {
         _node++;
-        return (await Send(_read)).Outcome == SmrOutcome.Done;
+        return (await Send(read)).Outcome == SmrOutcome.Done;
     }
 
     private async Task Append(int value)
     {
-        var (call, start) = (_read with { Kind = CallKind.Append, Value = value, Known = _oracle.Length }, log.Elapsed);
+        var (call, start) = (read with { Kind = CallKind.Append, Value = value, Known = _oracle.Length }, log.Elapsed);
         var outcome = (await Send(call)).Outcome;
         if (outcome == SmrOutcome.Rejected)
         {

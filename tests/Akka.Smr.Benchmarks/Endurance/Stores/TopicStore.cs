@@ -22,7 +22,7 @@ internal sealed class TopicStore(ActorSystem system) : IListStore
 
     public async Task<Tail> Append(Call call)
     {
-        if (await Started() is { IsCompleted: true } processing)
+        if (await Started(call.Lists) is { IsCompleted: true } processing)
             throw new InvalidOperationException($"Processing has stopped: {processing.Exception}");
         var (list, value) = (call.ListName(), JsonSerializer.SerializeToUtf8Bytes(AppendValue.Of(call)));
         await _topics.Send(call.Store == StoreKind.Topic
@@ -36,7 +36,7 @@ internal sealed class TopicStore(ActorSystem system) : IListStore
 
     public async Task<Tail> Read(Call call)
     {
-        _ = await Started();
+        _ = await Started(call.Lists);
         try
         {
             return await TailOf(_topics.ReadCurrent(call.ListName()));
@@ -49,18 +49,18 @@ internal sealed class TopicStore(ActorSystem system) : IListStore
 
     private static int ValueOf(ConsumedRecord record) => JsonSerializer.Deserialize<AppendValue>(record.Value)!.Value;
 
-    private Task<Task> Started()
+    private Task<Task> Started(int lists)
     {
         lock (_gate)
-            return _start = _start is null or { IsFaulted: true } ? Start() : _start;
+            return _start = _start is null or { IsFaulted: true } ? Start(lists) : _start;
     }
 
     /// <summary>Creates the missing topics, and returns the task of this node's processing.</summary>
-    private async Task<Task> Start()
+    private async Task<Task> Start(int lists)
     {
-        await _topics.Create(Input, Call.WritersPerStore, Limited);
+        await _topics.Create(Input, lists, Limited);
         await _topics.Create(Latest, options: new TopicOptions { Compact = true, CompactionLag = TimeSpan.FromSeconds(30) });
-        for (var writer = 0; writer < Call.WritersPerStore; writer++)
+        for (var writer = 0; writer < lists; writer++)
         {
             foreach (var store in new[] { StoreKind.Topic, StoreKind.ProcessedTopic })
                 await _topics.Create(new Call(CallKind.Read, store, writer).ListName(), options: Limited);
