@@ -112,7 +112,7 @@ internal sealed class SegmentReader(SegmentFolder folder)
         if (mayBeLonger && !(manifest.IsFinal && segment.Length == confirmed && mark < confirmed))
             CheckEnd(segment, file, isWhole: defect is null, hasMark: header is not null || mark > 0, isLast);
 
-        // The error may be temporary, whereas a loss affects every persistence id for good.
+        // The error may be temporary, whereas a loss affects every persistence id permanently.
         if (failure is not (null or FileNotFoundException) && WithGaps.Contains(segment))
             throw new IOException($"Cannot read {path}: {failure.Message}", failure);
         if (segment.IsCorrupt || segment.SummarizedLength != segment.Length)

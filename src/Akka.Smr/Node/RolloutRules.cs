@@ -42,7 +42,7 @@ internal sealed class RolloutRules(IReadOnlyDictionary<string, NodeInventory> no
         if (nodes.Values.Any(node => node.StateOf(part) >= PartState.Outside))
             return ReportsWithData(part).Any(report => LacksElectors(part, report)) ? RolloutStage.Partial : RolloutStage.Deployed;
         var lists = nodes.Values.Concat(Earlier).SelectMany(node => node.Find(part)?.Members ?? []);
-        return lists.Any(listed => IsMajority(listed, node => ConfirmsNew(part, node)) || IsFirst(part, listed))
+        return lists.Any(listed => IsMajority(listed, member => ConfirmsNew(part, AnswerOf(member))) || IsFirst(part, listed))
             ? RolloutStage.New
             : RolloutStage.Deployed;
     }
@@ -56,22 +56,23 @@ internal sealed class RolloutRules(IReadOnlyDictionary<string, NodeInventory> no
         && nodes.Values.Any(node => node.Find(part) is { HasLeader: true })
         && !ReportsWithData(part).Append(report).SelectMany(static other => other.Members).Any(members => members.Contains(address));
 
-    private static bool ConfirmsNew(RestoreTarget part, NodeInventory node) =>
-        node.StateOf(part) is var state && (state == PartState.Absent || (state == PartState.Empty && node.HasAdmittedMember));
+    private static bool ConfirmsNew(RestoreTarget part, NodeInventory? node) =>
+        node?.StateOf(part) is { } state && (state == PartState.Absent || (state == PartState.Empty && node.HasAdmittedMember));
 
     /// <summary>No node has belonged to a group before an application's first one, so a member without Akka.Smr is the evidence.</summary>
     private bool IsFirst(RestoreTarget part, IReadOnlyList<string> listed) => listed.Any(WithoutPlugin.Contains)
-        && listed.Count(member => WithoutPlugin.Contains(member) || nodes.GetValueOrDefault(member)?.StateOf(part) <= PartState.Empty)
-        > listed.Count / 2;
+        && IsMajority(listed, member => WithoutPlugin.Contains(member) || AnswerOf(member)?.StateOf(part) <= PartState.Empty);
 
     private IEnumerable<PartReport> ReportsWithData(RestoreTarget part) =>
         nodes.Values.Select(node => node.Find(part)).OfType<PartReport>().Where(static report => report.State == PartState.Data);
 
     private bool LacksElectors(RestoreTarget part, PartReport report) => report.Members
-        .Select(voters => voters.Select(voter => nodes.GetValueOrDefault(voter)?.StateOf(part)).ToList())
+        .Select(voters => voters.Select(voter => AnswerOf(voter)?.StateOf(part)).ToList())
         .Any(states => states.Contains(PartState.Absent)
             && states.Count(static state => state == PartState.Data) < QuorumSizes.ToElect(states.Count, report.CommitQuorum));
 
-    private bool IsMajority(IReadOnlyList<string> members, Predicate<NodeInventory> counts) =>
-        members.Count(member => nodes.TryGetValue(member, out var node) && counts(node)) > members.Count / 2;
+    private NodeInventory? AnswerOf(string member) => nodes.GetValueOrDefault(member);
+
+    private static bool IsMajority(IReadOnlyList<string> members, Func<string, bool> counts) =>
+        members.Count(counts) >= QuorumSizes.Majority(members.Count);
 }
