@@ -13,7 +13,7 @@ public sealed class LargeTopicTests(ITestOutputHelper output)
 {
     private const int HeapBytes = 64 << 20;
 
-    [SoakFact]
+    [SoakFact("It writes over 1 GiB.")]
     public async Task Topic_of_ten_times_the_heap_limit_is_written_compacted_and_read()
     {
         using var folder = new TemporaryFolder();
@@ -72,10 +72,5 @@ public sealed class LargeTopicTests(ITestOutputHelper output)
         async Task Report(string phase) => Console.WriteLine(
             $"{clock.Elapsed.TotalSeconds:0.0} s, {phase}: topic {await Size() >> 20} MiB, heap {GC.GetTotalMemory(true) >> 20} MiB, "
             + $"resident {Environment.WorkingSet >> 20} MiB");
-    }
-
-    private sealed class SoakFactAttribute : FactAttribute
-    {
-        public SoakFactAttribute() => Skip = Soak.Seeds(regular: 0, soak: 1) == 0 ? "It writes over 1 GiB. Set SMR_SOAK=1." : null;
     }
 }

@@ -18,7 +18,7 @@ public sealed class TutorialTests(Feed feed)
         Assert.Contains("Passed:     3", await Cli.Run(folder, "test", "BoxOffice.Tests"), StringComparison.Ordinal);
     }
 
-    [UnixSoakFact]
+    [SoakFact("It deploys five releases.", needsUnix: true)]
     public async Task Sold_seats_survive_the_migration_a_renamed_property_and_a_restore()
     {
         var folder = feed.NewFolder("Tutorial");
@@ -71,11 +71,5 @@ public sealed class TutorialTests(Feed feed)
         Assert.Equal("""{"number":2}""", await nodes.Post("vouchers/bob"));
 
         Task<string> Test() => Cli.Run(folder, "test", "BoxOffice.Tests");
-    }
-
-    private sealed class UnixSoakFactAttribute : FactAttribute
-    {
-        public UnixSoakFactAttribute() =>
-            Skip = Soak.IsOn && !OperatingSystem.IsWindows() ? null : "It deploys five releases, and needs Unix and SMR_SOAK=1.";
     }
 }
