@@ -26,7 +26,7 @@ internal sealed record NodeHeartbeat(string Name, string Address, string Zone,
     [OmittedWhileEmpty]
     public string? Origin { get; init; }
 
-    /// <summary>True if the node has had no plan of that <see cref="Origin"/> since it has started.</summary>
+    /// <summary>True if no coordinator of that <see cref="Origin"/> has answered the node's heartbeat since the node started.</summary>
     [OmittedWhileEmpty]
     public bool IsOriginFromStorage { get; init; }
 

@@ -34,6 +34,9 @@ internal sealed class PlanWatch
     // False at the start and after a failed heartbeat. Another node may have this name by then, so the plan is read before a heartbeat.
     private bool _knowsOwnEntry;
 
+    // True once group 0 has accepted a heartbeat. Until then, this node may have its plan only from its own outdated replica.
+    private bool _isOriginConfirmed;
+
     // A new region must record bootstraps, and then be switched to decisions, before it gets its shards. This node's heartbeats do not
     // bootstrap it until then.
     private bool _hasRequestedDecisions;
@@ -128,6 +131,8 @@ internal sealed class PlanWatch
     {
         var newer = completed.Result is { IsDone: true, Value: PlanUpdate { Plan: { } found } } && Accept(found, plan) ? found : null;
         RecordError(completed.Result);
+        if (completed is { About: NodeHeartbeat, Result.Value: PlanUpdate reply } && !IsForeign(reply.Plan ?? plan, plan))
+            _isOriginConfirmed = true;
         if ((newer is not null || completed.About is NodeCopyCheck) && _hasAggregates && SendsHeartbeats
             && !CopyCheck.Admits(newer ?? plan))
             newer = null;
@@ -170,7 +175,7 @@ internal sealed class PlanWatch
     /// </summary>
     private bool Accept(RegionPlan found, RegionPlan plan)
     {
-        var isForeign = _hasAggregates && SendsHeartbeats && (_origin?.Value ?? OriginOf(plan)) is { } own && own != (found.Origin ?? "");
+        var isForeign = IsForeign(found, plan);
         var isNewer = !isForeign && found.Version > plan.Version;
         var loss = BootstrapRecords.LossIn(found, _settings.Name)
             ?? (isForeign && found.RestoredFrom is not null ? BootstrapRecords.DescribeOutdatedNode(_settings.Name) : null);
@@ -181,6 +186,9 @@ internal sealed class PlanWatch
         Loss = loss;
         return isNewer;
     }
+
+    private bool IsForeign(RegionPlan found, RegionPlan plan) =>
+        _hasAggregates && SendsHeartbeats && (_origin?.Value ?? OriginOf(plan)) is { } own && own != (found.Origin ?? "");
 
     private void RecordArrival(RegionPlan plan, bool isFromMovedNode)
     {
@@ -267,7 +275,7 @@ internal sealed class PlanWatch
             IsCoordinatorMember = isCoordinator,
             Backup = _restore.SeedFor(plan),
             Origin = _origin?.Value ?? OriginOf(plan),
-            IsOriginFromStorage = _origin?.Value is { } stored && stored != OriginOf(plan),
+            IsOriginFromStorage = _origin?.Value is not null && !_isOriginConfirmed,
             WantsPause = Pause.IsWanted,
         };
         var (request, kind) = Pause.IsActive

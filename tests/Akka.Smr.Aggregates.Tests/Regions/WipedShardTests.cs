@@ -202,28 +202,34 @@ public sealed class WipedShardTests : IDisposable
         Assert.Equal(["n4"], region.Until(static plan => plan.NodesWithOtherPlan.Count > 0, TimeSpan.FromSeconds(3)).NodesWithOtherPlan);
     });
 
-    [Fact]
-    public void Node_that_returns_with_data_from_before_a_restore_is_left_out_and_stops_nothing() => SimulatedWorld.Run(11, world =>
+    /// <summary>Only n3 has a replica of the old group 0. It reads the old plan from the snapshot that it took when it stopped.</summary>
+    [Theory]
+    [InlineData("n3")]
+    [InlineData("n4")]
+    public void Node_that_returns_with_data_from_before_a_restore_stays_out_and_stops_nothing(string old) => SimulatedWorld.Run(11, world =>
     {
         var file = Path.Combine(_folder.FullName, "orders.backup").Replace('\\', '/');
         var region = new SimulatedRegion(world, 4, Unmeasured).StartAll();
         region.Until(static plan => plan is { Nodes.Count: 4, IsMoving: false }, Long);
         Assert.Equal(1, region.Ask<int>(InSecondShard, new Add(1), "n4"));
         world.RunUntil(region.Operator("n1").Backup(file), Long);
+        world.RunUntil(world[old].Leave(), Long);
         region.Nodes.ToList().ForEach(region.Kill);
-        foreach (var node in region.Nodes.Take(3))
+        var restored = region.Nodes.Where(node => node != old).ToList();
+        var members = string.Join(", ", restored.Select(static node => $"\"{node}=akka.tcp://sim@{node}:2552\""));
+        foreach (var node in restored)
         {
-            world[node].Reconfigure(ConfigurationFactory.ParseString($"akka.smr.regions.orders.restore-from = \"{file}\""));
+            world[node].Reconfigure($"akka.smr.regions.orders {{ restore-from = \"{file}\", members = [{members}] }}");
             region.Start(node, wiped: true);
         }
 
         region.Until(static plan => plan.IsFounded, Long);
-        region.Start("n4");
+        region.Start(old);
         world.RunFor(TimeSpan.FromSeconds(10));
 
         Assert.Equal(2, region.Ask<int>(InSecondShard, new Add(2), "n1"));
-        Assert.Null(region.RunAdmin(static client => client.Plan()).Find("n4"));
-        var refused = Assert.Throws<SmrRejectedException>(() => region.Ask<History>(InSecondShard, new GetHistory(), "n4"));
+        Assert.Null(region.RunAdmin(static client => client.Plan()).Find(old));
+        var refused = Assert.Throws<SmrRejectedException>(() => region.Ask<History>(InSecondShard, new GetHistory(), old));
         Assert.Contains("from before the region was restored", refused.Message, StringComparison.Ordinal);
     });
 
