@@ -87,6 +87,7 @@ internal sealed class CommandRunner(
         {
             definition.Rows?.ThrowIfFaulted();
             (NeedsRollback, Thrown) = (definition.Accept is null, thrown);
+            HandlerExceptionLog.Report(serialization.System, command, thrown);
             return TextOutcome(ReplyKind.Failed, entry.Id, MessageOf(thrown));
         }
         finally
@@ -165,6 +166,7 @@ internal sealed class CommandRunner(
         catch (Exception thrown) when (!NonDeterministicFailure.InHandler(thrown))
         {
             definition.Rows?.ThrowIfFaulted();
+            HandlerExceptionLog.Report(serialization.System, query, thrown);
             return TextOutcome(ReplyKind.Failed, position.At, MessageOf(thrown));
         }
         finally
