@@ -22,6 +22,8 @@ internal sealed class TemplateNodes(bool hasAggregates, ITestOutputHelper output
     /// <summary>The working directory of all nodes and of the tool.</summary>
     public string Folder { get; } = Directory.CreateTempSubdirectory("smr-template-").FullName;
 
+    public string LogLevel { get; init; } = "Warning";
+
     public string UrlOf(string node) => $"http://127.0.0.1:{PortsOf(node)[1]}";
 
     /// <summary>Returns the node's entry in a member list.</summary>
@@ -38,7 +40,7 @@ internal sealed class TemplateNodes(bool hasAggregates, ITestOutputHelper output
             Members = new[] { EntryOf(node) },
             Node = new { Host = "127.0.0.1", Port = PortsOf(node)[0], DataFolder = $"data/{node}" },
             Smr = new { Bank.Depot.DepotApp.Token },
-            Logging = new { LogLevel = new { Default = "Warning" } },
+            Logging = new { LogLevel = new { Default = LogLevel } },
         };
         await File.WriteAllTextAsync(Path.Combine(Folder, "appsettings.json"), JsonSerializer.Serialize(settings));
         await File.WriteAllTextAsync(Path.Combine(Folder, "app.conf"), await File.ReadAllTextAsync(AppConf) + shared);
@@ -65,6 +67,8 @@ internal sealed class TemplateNodes(bool hasAggregates, ITestOutputHelper output
         _processes.Remove(node, out var process);
         await process!.DisposeAsync();
     }
+
+    public ChildProcess ProcessOf(string node) => _processes[node];
 
     public void LoseDisk(string node) => Directory.Delete(Path.Combine(Folder, "data", node), recursive: true);
 

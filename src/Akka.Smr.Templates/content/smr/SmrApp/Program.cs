@@ -126,6 +126,10 @@ static async Task<IResult> Ask(IRequiredActor<Account> account, object message, 
         return Results.Problem(
             $"{unknown.Message} Retry only with the same Idempotency-Key.", statusCode: StatusCodes.Status504GatewayTimeout);
     }
+    catch (SmrRejectedException invalid) when (invalid.Reason is SmrRejection.TooLarge or SmrRejection.NotSerializable)
+    {
+        return Results.BadRequest(invalid.Message);
+    }
     catch (SmrRejectedException rejected)
     {
         return Results.Problem(rejected.Message, statusCode: StatusCodes.Status503ServiceUnavailable);
