@@ -44,11 +44,17 @@ public static class ShardReplayCheck
     }
 
     /// <summary>Replays every shard of one region in a backup that holds several, such as that of a cluster.</summary>
-    /// <param name="aggregate">Creates the aggregate.</param>
+    /// <typeparam name="TAggregate">The aggregate's class, with a parameterless constructor.</typeparam>
     /// <param name="backup">The path of the backup.</param>
     /// <param name="region">The region's name.</param>
     /// <param name="config">The configuration of any serializers that are bound to the aggregate's messages or state.</param>
     /// <inheritdoc cref="Of{TAggregate}" path="/exception" />
+    public static ReplayReport OfRegionIn<TAggregate>(string backup, string region, Config? config = null)
+        where TAggregate : AggregateBase =>
+        OfRegionIn(Props.Create<TAggregate>(), backup, region, config);
+
+    /// <summary>Replays one region in a backup that holds several, with an aggregate whose constructor needs arguments.</summary>
+    /// <inheritdoc cref="OfRegionIn{TAggregate}" />
     public static ReplayReport OfRegionIn(Props aggregate, string backup, string region, Config? config = null)
     {
         ArgumentNullException.ThrowIfNull(aggregate);

@@ -51,7 +51,7 @@ public sealed class ClusterBackupTests : IDisposable
             "no group \"other\". It holds the region \"orders\", the region \"vault\", the group \"total\".",
             Assert.Throws<InvalidDataException>(() => BackupFile.Open(_folder.File, "other")).Message,
             StringComparison.Ordinal);
-        Assert.NotEqual(0, ShardReplayCheck.OfRegionIn(Props.Create<Account>(), _folder.File, Vault).ComparedEntries);
+        Assert.NotEqual(0, ShardReplayCheck.OfRegionIn<Account>(_folder.File, Vault).ComparedEntries);
         Assert.NotEqual(0, ReplayCheck.OfGroupIn(Props.Create<Sum>(), _folder.File, Total).ComparedEntries);
     }
 
