@@ -52,8 +52,10 @@ internal sealed class NodeMonitor
         return groups.FirstOrDefault(group => group.Name == name) is { } found
             ? Of(found)
             : throw new BadRequestException(
-                groups.Count == 0
-                    ? "No group was started on this node yet."
+                groups.Count == 0 ? "No group was started on this node yet."
+                    : Regions?.List(Smr.Get(System)).Any(region => region.Name == name) == true
+                    ? $"{name} is a region, not a group. It replaces and moves its members by itself. Use \"smr region\", or name one of "
+                        + $"its groups, such as {name}.1."
                     : $"No group called {name} was started on this node: choose one of "
                         + string.Join(", ", groups.Take(MaxListedGroups).Select(group => group.Name))
                         + (groups.Count > MaxListedGroups ? $" and {groups.Count - MaxListedGroups} more." : "."),

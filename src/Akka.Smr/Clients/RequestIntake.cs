@@ -131,7 +131,10 @@ internal sealed class RequestIntake(ProxyContext proxy, RequestTracker tracker, 
                 return;
             }
 
-            tracker.Reject(request, SmrRejection.NotHandled, $"The group \"{_settings.Name}\" declares no handler for {type}.");
+            tracker.Reject(
+                request,
+                SmrRejection.NotHandled,
+                $"The group \"{_settings.Name}\" declares no handler for {type}. If a deployment is adding one, retry after it.");
             return;
         }
 

@@ -95,6 +95,7 @@ public sealed class RegionRoutesTests
 
         await Polling.Until("shard 3 has a leader", () => site.Get("smr/orders.3/members"), shard => (string?)shard["leader"] == "n1");
         await AssertError(site.Http.GetAsync("smr/orders.9/members"), HttpStatusCode.NotFound, "No group called orders.9");
+        await AssertError(site.Http.GetAsync("smr/orders/members"), HttpStatusCode.NotFound, "orders is a region, not a group");
 
         await nodes.Kill("n1");
 
