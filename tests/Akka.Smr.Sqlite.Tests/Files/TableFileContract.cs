@@ -133,6 +133,22 @@ public abstract class TableFileContract
         }
     }
 
+    [Fact]
+    public void Row_that_was_missing_is_found_once_a_checkpoint_or_a_new_file_has_it()
+    {
+        using var files = FilesOf(1, kept: 2);
+        TableRows writer = new() { IsReadOnly = false, Index = 1 }, receiver = new();
+        Assert.All([writer, receiver], static rows => Assert.Null(rows.Find([7])));
+
+        writer.Put([7], [1]);
+        writer.Accept();
+        files.Write(CheckpointOf(files, 1, writer.Freeze()));
+        writer.OnCheckpointWritten(files.View);
+        receiver.Reset(files.View);
+
+        Assert.All([writer, receiver], static rows => Assert.Equal([1], rows.Find([7])?.Value.ToArray()));
+    }
+
     /// <summary>Two sources take checkpoints at different entries. The copy changes between them, and is sometimes late.</summary>
     [Theory]
     [InlineData(1, 2)]
