@@ -90,6 +90,10 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     /// <summary>Whether an exception from a handler may have occurred on this replica only, so that it must not become a result.</summary>
     public static bool IsNonDeterministic(Exception thrown) => NonDeterministicFailure.InHandler(thrown);
 
+    /// <inheritdoc cref="HandlerExceptionLog.Report" />
+    public static void ReportException(ActorSystem system, object request, Exception thrown) =>
+        HandlerExceptionLog.Report(system, request, thrown);
+
     /// <summary>
     /// Declares the class with the user's handlers. The state machine takes its <see cref="StateMachineVersionAttribute"/>, and counts a
     /// missing dependency of its assembly as a failure of the replica.

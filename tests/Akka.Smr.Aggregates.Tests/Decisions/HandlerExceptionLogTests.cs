@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Akka.Smr.Aggregates.Testing;
 using Akka.Smr.Aggregates.Tests.Handovers;
 using Akka.Smr.Raft.Log;
 using Xunit;
@@ -38,6 +39,17 @@ public sealed class HandlerExceptionLogTests : IDisposable
             Assert.IsType<TException>(warning.Cause);
             Assert.Contains($"{typeof(TMessage)} threw", warning.ToString(), StringComparison.Ordinal);
         }
+    }
+
+    [Fact]
+    public async Task Exception_in_a_step_of_a_transaction_is_logged()
+    {
+        using var warnings = Inbox.Create(_system);
+        _system.EventStream.Subscribe(warnings.Receiver, typeof(Warning));
+
+        await AggregateTest.Transaction(("cakes", AggregateTest.Of<Divider>("a", _system))).Execute("cakes", "a", new Divide("0")).Commit();
+
+        Assert.IsType<DivideByZeroException>(((Warning)await warnings.ReceiveAsync(Polling.DefaultTimeout)).Cause);
     }
 
     internal sealed record Divide(string Divisor);

@@ -65,6 +65,7 @@ internal sealed class StepRunner(
             }
             catch (Exception thrown) when (!StateMachineApi.IsNonDeterministic(thrown))
             {
+                StateMachineApi.ReportException(serialization.System, step.Message ?? step, thrown);
                 refusal = (string?)thrown.Message ?? thrown.GetType().Name;
             }
 

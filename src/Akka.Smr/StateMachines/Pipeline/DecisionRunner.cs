@@ -45,6 +45,7 @@ internal sealed class DecisionRunner(MachineDefinition definition, ApplyContext 
         }
         catch (Exception thrown)
         {
+            definition.Rows?.ThrowIfFaulted();
             HandlerExceptionLog.Report(serialization.System, command, thrown);
             refusal = CommandRunner.MessageOf(thrown);
         }
