@@ -54,6 +54,9 @@ builder.Services.AddAkka("bank", akka => akka
 
 builder.Services.AddHealthChecks();
 
+// A stopping node hands over its leaderships after its HTTP requests have ended. A long request must not use up the grace period.
+builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = TimeSpan.FromSeconds(5));
+
 // The Helm chart sets Smr:Prometheus for its service monitor, and Aspire sets the address of its dashboard.
 var servesMetrics = builder.Configuration.GetValue<bool>("Smr:Prometheus");
 if (servesMetrics)
@@ -126,7 +129,8 @@ static async Task<IResult> Ask(IRequiredActor<Account> account, object message, 
         return Results.Problem(
             $"{unknown.Message} Retry only with the same Idempotency-Key.", statusCode: StatusCodes.Status504GatewayTimeout);
     }
-    catch (SmrRejectedException invalid) when (invalid.Reason is SmrRejection.TooLarge or SmrRejection.NotSerializable)
+    catch (SmrRejectedException invalid)
+        when (invalid.Reason is SmrRejection.TooLarge or SmrRejection.NotSerializable or SmrRejection.InvalidKey)
     {
         return Results.BadRequest(invalid.Message);
     }
