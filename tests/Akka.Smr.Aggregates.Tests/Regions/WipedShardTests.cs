@@ -233,6 +233,31 @@ public sealed class WipedShardTests : IDisposable
         Assert.Contains("from before the region was restored", refused.Message, StringComparison.Ordinal);
     });
 
+    /// <summary>A forgotten <c>restore-from</c> must not silently replace the newer data of a node that never stopped.</summary>
+    [Fact]
+    public void Node_that_runs_while_group_0_is_restored_stops_the_restored_region() => SimulatedWorld.Run(12, world =>
+    {
+        var file = Path.Combine(_folder.FullName, "orders.backup").Replace('\\', '/');
+        var region = new SimulatedRegion(world, 4, Unmeasured).StartAll();
+        region.Until(static plan => plan is { Nodes.Count: 4, IsMoving: false }, Long);
+        world.RunUntil(region.Operator("n1").Backup(file), Long);
+        world["n4"].Pause();
+        region.Nodes.Take(3).ToList().ForEach(region.Kill);
+        foreach (var node in region.Nodes.Take(3))
+        {
+            world[node].Reconfigure($"akka.smr.regions.orders.restore-from = \"{file}\"");
+            region.Start(node, wiped: true);
+        }
+
+        region.Until(static plan => plan.IsFounded, Long);
+        world["n4"].Resume();
+        region.Until(static plan => plan.NodesWithOtherPlan.Count > 0, Long);
+        world.RunFor(TimeSpan.FromSeconds(5));
+
+        var refused = Assert.Throws<SmrRejectedException>(() => region.Ask<History>(InSecondShard, new GetHistory(), "n1"));
+        Assert.Contains("an earlier plan: n4. The shards were restored from a backup", refused.Message, StringComparison.Ordinal);
+    });
+
     private static string Listing(int nodes) =>
         $"members = [{string.Join(", ", Enumerable.Range(1, nodes).Select(static n => $"\"n{n}=akka.tcp://sim@n{n}:2552\""))}]";
 
