@@ -127,6 +127,7 @@ internal sealed class EnduranceBenchmark
                 + $"{store.Sum(static one => one.Unknown),9}{store.Max(static one => one.LongestGap).TotalSeconds,16:0}");
         }
 
+        Console.WriteLine($"{_writers.Sum(static writer => writer.Acknowledged) / _log.Elapsed.TotalSeconds:0} writes a second");
         foreach (var (index, node) in _cluster.Nodes.Index())
             Judge(node.Name, index == 0 ? "within one process" : "across restarts");
         Findings.AtMost("endurance: violations", _log.Violations.Count, 0);
