@@ -1,4 +1,3 @@
-using Akka.Configuration;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Replicas;
 using Akka.Smr.Runtime;
