@@ -75,6 +75,13 @@ public sealed class StoredContractTests
         Check<int>("  1 Fees.*\n", "", "[StateMachineVersion]", results: [typeof(Invoice)]);
 
     [Fact]
+    public void Added_key_in_a_command_is_reported_but_a_renamed_member_is_not()
+    {
+        CheckActor<Billing>("  1 Fees.*\n", "", "has the new member Fees. During the deployment");
+        CheckActor<Billing>("0 Sum", "0 Total", remedy: null);
+    }
+
+    [Fact]
     public void Added_subtype_needs_two_steps_unless_the_leader_can_hold_it_back()
     {
         Check<SerializerChanges.Tendered>(Voucher, "", remedy: null);
@@ -108,16 +115,20 @@ public sealed class StoredContractTests
     public void Change_of_the_known_types_of_Hyperion(string pattern, string earlier, string remedy) =>
         Check<SerializerChanges.Tendered>(pattern, earlier, remedy, KnownSetting);
 
-    private static void Check<TState>(string pattern, string earlier, string? remedy, string settings = "", Type[]? results = null)
+    private static void Check<TState>(string pattern, string earlier, string? remedy, string settings = "", Type[]? results = null) =>
+        CheckActor<Keeping<TState>>(pattern, earlier, remedy, settings, results);
+
+    private static void CheckActor<TActor>(string pattern, string earlier, string? remedy, string settings = "", Type[]? results = null)
+        where TActor : StateMachineActor
     {
         using var folder = new TemporaryFolder();
         var (file, config) = (Path.Combine(folder.Path, "Stored.types"), ConfigurationFactory.ParseString(settings).WithFallback(Bindings));
-        StoredTypesCheck.Of<Keeping<TState>>(file, results, config);
+        StoredTypesCheck.Of<TActor>(file, results, config);
         var text = File.ReadAllText(file);
         Assert.True(Regex.IsMatch(text, pattern), text);
         File.WriteAllText(file, Regex.Replace(text, pattern, earlier));
 
-        var failure = Record.Exception(() => StoredTypesCheck.Of<Keeping<TState>>(file, results, config))?.Message;
+        var failure = Record.Exception(() => StoredTypesCheck.Of<TActor>(file, results, config))?.Message;
 
         Assert.True(remedy is null ? failure is null : failure?.Contains(remedy, StringComparison.Ordinal), failure ?? "It has passed.");
     }
@@ -138,6 +149,15 @@ public sealed class StoredContractTests
     public sealed class Known : IKnownTypesProvider
     {
         public IEnumerable<Type> GetKnownTypes() => [typeof(SerializerChanges.VoucherNewBuild), typeof(Invoice)];
+    }
+
+    public sealed class Billing : StateMachineActor
+    {
+        public Billing()
+        {
+            Command<Invoice>(static invoice => invoice.Sum);
+            Snapshot(static () => 0, static _ => { });
+        }
     }
 
     public sealed class Keeping<T> : StateMachineActor

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Actor.Setup;
+using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Snapshots;
 using Akka.Smr.TestKit.Tests.Deployments;
 using Xunit;
@@ -44,6 +45,10 @@ public sealed class StartWithChangedTypesTests
     [Fact]
     public void Safe_change_is_not_reported() =>
         AssertStarts(Keeper(new V1.Renamed(7)), Keeper<V2.Renamed>(null), "Balance = 7", warning: null);
+
+    [Fact]
+    public void New_member_of_a_command_is_not_reported() =>
+        AssertStarts(Props.Create<Commanded<V1.Added>>(), Props.Create<Commanded<V2.Added>>(), "show", warning: null);
 
     [Theory]
     [InlineData(7, "")]
@@ -108,4 +113,16 @@ public sealed class StartWithChangedTypesTests
     }
 
     private static string Show(Deployment group) => group.Group.Ask<string>("n1", "show", Deployment.Soon);
+
+    private sealed class Commanded<T> : StateMachineActor
+        where T : notnull
+    {
+        public Commanded()
+        {
+            Command<T>(static _ => true);
+            Command<int>(static _ => true);
+            Query<string>(static text => text);
+            Snapshot(static () => 0, static _ => { });
+        }
+    }
 }

@@ -10,6 +10,7 @@ public sealed class StoredTypesRules
 {
     private const string? Safe = null;
     private const string Retyped = "may not hold every stored value";
+    private const string Ignored = "answers a command or query without that value";
     private const string NeedsVersion = "needs a new [StateMachineVersion]";
 
     [Theory]
@@ -120,6 +121,15 @@ public sealed class StoredTypesRules
         AssertVerdict(Safe, Releases.Check(Props.Create<Handling<int>>(), Props.Create<BothVersions>(), before, now));
     }
 
+    [Theory]
+    [InlineData(typeof(Handling<V1.Added>), typeof(Handling<V2.Added>), Ignored)]
+    [InlineData(typeof(Handling<List<V1.Added>>), typeof(Handling<List<V2.Added>>), Ignored)]
+    [InlineData(typeof(Answering<V1.Added>), typeof(Answering<V2.Added>), Ignored)]
+    [InlineData(typeof(Handling<V1.Renamed>), typeof(Handling<V2.Renamed>), Safe)]
+    [InlineData(typeof(Handling<V1.Inserted>), typeof(Handling<V2.Inserted>), Safe)]
+    public void Change_of_a_request_is_reported_if_old_nodes_would_ignore_a_member(Type before, Type now, string? remedy) =>
+        AssertVerdict(remedy, Releases.Check(Props.Create(before), Props.Create(now)));
+
     [Fact]
     public void Removed_command_of_an_actor_needs_a_snapshot() => AssertVerdict(
         "keep the type and its handler until every member has a snapshot",
@@ -168,6 +178,16 @@ public sealed class StoredTypesRules
         public Handling()
         {
             Command<T>(static _ => null);
+            Snapshot(static () => 0, static _ => { });
+        }
+    }
+
+    private sealed class Answering<T> : StateMachineActor
+        where T : notnull
+    {
+        public Answering()
+        {
+            Query<T>(static _ => 0);
             Snapshot(static () => 0, static _ => { });
         }
     }

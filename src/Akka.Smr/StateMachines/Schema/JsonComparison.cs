@@ -9,7 +9,7 @@ internal sealed class JsonComparison(TypeDescription recorded, TypeDescriber cod
     protected override void CompareRecords(TypeShape before, TypeShape now, bool isRoot)
     {
         var positions = before.Members.ConvertAll(member => now.PositionOf(member.Name));
-        var added = now.Members.Where((_, position) => !positions.Contains(position)).Select(static member => member.Name).ToList();
+        var added = AddedTo(before, now);
         foreach (var (member, position) in before.Members.Zip(positions))
         {
             if (position >= 0)
@@ -45,6 +45,12 @@ internal sealed class JsonComparison(TypeDescription recorded, TypeDescriber cod
         positions.RemoveAll(static position => position < 0);
         if (isCompared && !positions.SequenceEqual(positions.Order()))
             Report(before, null, $"The members of {before.Name} have another order. {ChangesResults}");
+    }
+
+    protected override List<string> AddedTo(TypeShape before, TypeShape now)
+    {
+        var kept = before.Members.ConvertAll(member => now.PositionOf(member.Name));
+        return [.. now.Members.Where((_, position) => !kept.Contains(position)).Select(static member => member.Name)];
     }
 
     protected override void CompareMembers(TypeShape owner, ShapeMember before, ShapeMember now)

@@ -18,15 +18,19 @@ internal abstract class ShapeComparison(TypeDescription recorded, TypeDescriber 
 
     protected TypeDescriber Code => code;
 
-    /// <summary>Returns the unsafe changes. <paramref name="isCompared"/> is true if replicas compare the root's bytes.</summary>
-    public static List<TypeChange> Run(TypeDescription recorded, TypeDescriber code, TypeShape root, Type type, bool isCompared)
+    /// <summary>
+    /// Returns the unsafe changes. <paramref name="isCompared"/> is true if replicas compare the root's bytes, and
+    /// <paramref name="isRequest"/> if the earlier code may have to answer an object that the running code has created.
+    /// </summary>
+    public static List<TypeChange> Run(
+        TypeDescription recorded, TypeDescriber code, TypeShape root, Type type, bool isCompared, bool isRequest)
     {
         ShapeComparison comparison = root.Format == TypeShape.Hyperion ? new HyperionComparison(recorded, code)
             : root.IsOfMessagePack ? new MessagePackComparison(recorded, code, isCompared)
             : new JsonComparison(recorded, code, isCompared);
-        comparison.Compare(root, type, isRoot: true);
+        comparison.Compare(root, type, isRoot: true, isRequest);
         while (comparison._pending.TryDequeue(out var next))
-            comparison.Compare(next.Before, next.Type, isRoot: false);
+            comparison.Compare(next.Before, next.Type, isRoot: false, isRequest);
         return comparison._changes;
     }
 
@@ -58,6 +62,9 @@ internal abstract class ShapeComparison(TypeDescription recorded, TypeDescriber 
     {
     }
 
+    /// <summary>Returns the names of a record's new members, if the format lets the earlier code skip them.</summary>
+    protected virtual List<string> AddedTo(TypeShape before, TypeShape now) => [];
+
     /// <summary>Reports an added subtype that the leader cannot find in a payload, and therefore cannot hold back.</summary>
     protected void ReportAddedSubtype(TypeShape owner, string subtype) => _changes.Add(new TypeChange(
         subtype,
@@ -74,7 +81,7 @@ internal abstract class ShapeComparison(TypeDescription recorded, TypeDescriber 
     protected void Report(TypeShape owner, string? member, string message, bool breaksAll = false) =>
         _changes.Add(new TypeChange(member is null ? owner.Name : $"{owner.Name}.{member}", message) { Broken = breaksAll ? owner : null });
 
-    private void Compare(TypeShape before, Type type, bool isRoot)
+    private void Compare(TypeShape before, Type type, bool isRoot, bool isRequest)
     {
         var now = code.ShapeOf(before.Format, type);
         if (before.Kind != now.Kind && (before.Kind, now.Kind) != (ShapeKind.Abstract, ShapeKind.Record))
@@ -92,6 +99,9 @@ internal abstract class ShapeComparison(TypeDescription recorded, TypeDescriber 
         else if ((before.Members, now.Members) is ([var stored], [var items]))
             CompareMembers(before, stored, items);
 
+        if (isRequest && before.Kind == ShapeKind.Record)
+            ReportIgnoredMembers(before, now);
+
         // The subtypes of a root are roots themselves.
         if (!isRoot)
             CompareSubtypes(before, type);
@@ -101,6 +111,19 @@ internal abstract class ShapeComparison(TypeDescription recorded, TypeDescriber 
             || (!isRoot && (before.IsOfMessagePack || (before.Format == TypeShape.Hyperion && code.KnownHyperionTypes is not [])));
         foreach (var added in hidesSubtypes && recorded.Versions is not null ? now.Subtypes.Except(before.Subtypes) : [])
             ReportAddedSubtype(before, added);
+    }
+
+    // A node cannot reject such a request, because only the author knows whether its handler may do without the value.
+    private void ReportIgnoredMembers(TypeShape before, TypeShape now)
+    {
+        foreach (var name in AddedTo(before, now))
+        {
+            Report(
+                before, name,
+                $"{before.Name} has the new member {name}. During the deployment, a node with the previous code answers a command or "
+                + "query without that value. Accept this change if that is harmless, or if callers fill the member only after the "
+                + "deployment. Otherwise use a new type of command or query.");
+        }
     }
 
     private void CompareEnums(TypeShape before, TypeShape now)

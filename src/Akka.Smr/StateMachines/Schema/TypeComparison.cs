@@ -91,7 +91,10 @@ internal sealed class TypeComparison(TypeDescription recorded, TypeDescription c
 
         // Every replica of an actor computes its results, and a new version may change them.
         var isCompared = root.Role == StoredRoot.Result && !IsHosted && current.Versions?.Newest == recorded.Versions?.Newest;
-        var changes = ShapeComparison.Run(recorded, code, shape, type, isCompared);
+
+        // Only stored data matters for a snapshot, whose description has no versions.
+        var isRequest = root.Role is StoredRoot.Command or StoredRoot.Query && recorded.Versions is not null;
+        var changes = ShapeComparison.Run(recorded, code, shape, type, isCompared, isRequest);
         if (code.FormatOf(type) is var format && format != root.Format)
         {
             changes.Add(new TypeChange(
