@@ -51,15 +51,21 @@ internal sealed class NodeMonitor
         var groups = Smr.Get(System).Groups;
         return groups.FirstOrDefault(group => group.Name == name) is { } found
             ? Of(found)
-            : throw new BadRequestException(
-                groups.Count == 0 ? "No group was started on this node yet."
-                    : Regions?.List(Smr.Get(System)).Any(region => region.Name == name) == true
-                    ? $"{name} is a region, not a group. It replaces and moves its members by itself. Use \"smr region\", or name one of "
-                        + $"its groups, such as {name}.1."
-                    : $"No group called {name} was started on this node: choose one of "
-                        + string.Join(", ", groups.Take(MaxListedGroups).Select(group => group.Name))
-                        + (groups.Count > MaxListedGroups ? $" and {groups.Count - MaxListedGroups} more." : "."),
-                StatusCodes.Status404NotFound);
+            : throw new BadRequestException(DescribeMissing(name, [.. groups.Select(group => group.Name)]), StatusCodes.Status404NotFound);
+    }
+
+    private string DescribeMissing(string name, List<string> started)
+    {
+        if (started.Count == 0)
+            return "No group was started on this node yet.";
+        if (Regions?.List(Smr.Get(System)).Any(region => region.Name == name) == true)
+        {
+            return $"{name} is a region, not a group. It replaces and moves its members by itself. Use \"smr region\", or name one of "
+                + $"its groups, such as {name}.1.";
+        }
+
+        return $"No group called {name} was started on this node: choose one of {string.Join(", ", started.Take(MaxListedGroups))}"
+            + (started.Count > MaxListedGroups ? $" and {started.Count - MaxListedGroups} more." : ".");
     }
 
     private static (ActorSystem System, TrafficListener Traffic, EventLog Events) Watch(ActorSystem system, CancellationToken stopped)
