@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Hosting;
 using Akka.Smr.Coordination.Etcd;
 using Akka.Smr.Coordination.Etcd.Protos;
-using Akka.Smr.Coordination.Etcd.Tests.Comparison;
 using Akka.Smr.Coordination.Protos;
 using Akka.Smr.Hosting;
 using Bank.Depot;

@@ -1,3 +1,4 @@
+using Akka.Smr.Coordination.Locks;
 using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Nemesis;
@@ -32,6 +33,13 @@ internal sealed class LockClient(
                 // There is no leader, or the session has expired.
             }
         }
+    }
+
+    /// <summary>Acquires a lock through the public API.</summary>
+    public static async Task<AcquiredLock?> Acquire(ClusterLock taken)
+    {
+        var held = await taken.Acquire();
+        return new AcquiredLock(held.Token, () => held.IsHeld, held.DisposeAsync);
     }
 
     private async Task Work(AcquiredLock holding)

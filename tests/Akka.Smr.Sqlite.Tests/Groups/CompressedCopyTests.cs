@@ -1,5 +1,4 @@
 using Akka.Smr.Sqlite.Tests.Machines;
-using Akka.Smr.TestKit.Tests.Compressing;
 using Xunit;
 
 namespace Akka.Smr.Sqlite.Tests.Groups;

@@ -41,7 +41,7 @@ internal static class NodeProgram
         // One process locks as etcd's clients do, in the same wait queue as the others.
         Func<Task<AcquiredLock?>> acquire = number == 0
             ? new EtcdStyleLock(coordination, LockName, ShortSession).Acquire
-            : () => AcquiredLock.Of(coordination.Lock(LockName, ShortSession));
+            : () => LockClient.Acquire(coordination.Lock(LockName, ShortSession));
         var client = new LockClient(coordination, acquire, storage, ReportHeld, new SeededRandom((ulong)Environment.ProcessId));
         try
         {

@@ -1,6 +1,5 @@
 using Akka.Coordination;
 using Akka.Smr.Coordination.Leases;
-using Akka.Smr.Coordination.Tests.Nemesis;
 using Akka.Smr.Product.Simulation.Oracle;
 using Akka.Smr.Product.Simulation.Workloads.Lists;
 

@@ -220,7 +220,7 @@ internal sealed class LockWorkload : ListWorkload
     }
 
     private Task<AcquiredLock?> Acquire(Host host) =>
-        UsesAkkaLease ? AkkaLeases.Acquire(Clients, host, LockName) : AcquiredLock.Of(Store.Get(host.System).Lock(LockName, Lease));
+        UsesAkkaLease ? AkkaLeases.Acquire(Clients, host, LockName) : LockClient.Acquire(Store.Get(host.System).Lock(LockName, Lease));
 
     private void Sample(Host host, AcquiredLock held)
     {

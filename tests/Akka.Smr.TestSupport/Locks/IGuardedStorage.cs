@@ -1,9 +1,9 @@
-namespace Akka.Smr.Coordination.Tests.Nemesis;
+namespace Akka.Smr.TestSupport.Locks;
 
 /// <summary>
 /// A number that only the lock holder may change. The storage is unaware of locks: it rejects any token lower than one that it has seen.
 /// </summary>
-internal interface IGuardedStorage
+public interface IGuardedStorage
 {
     /// <summary>Reads the number. Returns null if the token is stale.</summary>
     Task<long?> Read(long token);

@@ -1,9 +1,9 @@
 using Xunit;
 
-namespace Akka.Smr.Coordination.Tests.Nemesis;
+namespace Akka.Smr.TestSupport.Locks;
 
 /// <summary>Records which client believed that it held the lock, and when.</summary>
-internal sealed class LockHolderHistory
+public sealed class LockHolderHistory
 {
     private readonly SortedDictionary<long, HoldInterval> _intervals = [];
     private readonly List<(string Who, AcquiredLock Holding)> _holders = [];

@@ -1,9 +1,9 @@
 using System.Diagnostics.Metrics;
 
-namespace Akka.Smr.TestKit.Tests.Compressing;
+namespace Akka.Smr.TestSupport;
 
 /// <summary>Sums the compression counters of one simulated world. The meter is process-wide, but a world has its own thread.</summary>
-internal sealed class CompressionMeter : IDisposable
+public sealed class CompressionMeter : IDisposable
 {
     private const string Prefix = "smr.compression.";
 

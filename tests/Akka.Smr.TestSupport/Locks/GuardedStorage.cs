@@ -1,9 +1,9 @@
 using Xunit;
 
-namespace Akka.Smr.Coordination.Tests.Nemesis;
+namespace Akka.Smr.TestSupport.Locks;
 
 /// <summary>The in-memory storage that checks fencing tokens. Not thread-safe.</summary>
-internal sealed class GuardedStorage : IGuardedStorage
+public sealed class GuardedStorage : IGuardedStorage
 {
     private long _number;
     private long _written;

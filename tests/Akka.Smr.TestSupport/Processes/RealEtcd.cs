@@ -1,7 +1,7 @@
-namespace Akka.Smr.Coordination.Etcd.Tests.Comparison;
+namespace Akka.Smr.TestSupport.Processes;
 
 /// <summary>A real etcd process with its own folder and its own loopback ports.</summary>
-internal sealed class RealEtcd : IAsyncDisposable
+public sealed class RealEtcd : IAsyncDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("smr-etcd-").FullName;
     private readonly ChildProcess _process;
