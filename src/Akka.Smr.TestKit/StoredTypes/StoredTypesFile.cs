@@ -30,7 +30,7 @@ internal sealed class StoredTypesFile(string path)
         {
             ThrowIfAny(
                 changes, $"These changes to the stored types of {owner} are not safe to deploy:",
-                "If no stored data and no running node is affected, accept a change");
+                "If a change is harmless for stored data and running nodes, accept it");
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);
             File.WriteAllText(path, stored.Contains("\r\n", StringComparison.Ordinal) ? text.ReplaceLineEndings("\r\n") : text);
         }

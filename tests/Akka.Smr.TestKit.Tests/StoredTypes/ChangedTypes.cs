@@ -26,6 +26,14 @@ public static class V1
     public sealed record Encapsulated(List<int> Items);
     public sealed record TwoRenames(int Sum, int Fees);
 
+    public sealed class Tier(int days)
+    {
+        public static readonly Tier Basic = new(1);
+        public static readonly Tier Silver = new(1);
+
+        public int Days { get; } = days;
+    }
+
     public sealed class Labelled(string label)
     {
         public static readonly Labelled Open = new("Open");
@@ -78,6 +86,15 @@ public static class V2
     public sealed record AddedList(int Sum, ImmutableList<string> Tags);
 
     public sealed record TwoRenames(int Balance, int Tax);
+
+    public sealed class Tier(int days)
+    {
+        public static readonly Tier Basic = new(1);
+        public static readonly Tier Silver = new(1);
+        public static readonly Tier Gold = new(1);
+
+        public int Days { get; } = days;
+    }
 
     public sealed class Labelled(string label)
     {

@@ -96,6 +96,19 @@ public sealed class StoredTypesFileTests : IDisposable
         Assert.Equal(Expected, File.ReadAllText(FilePath));
     }
 
+    [Fact]
+    public void New_member_of_a_command_has_an_accept_line_of_its_own()
+    {
+        File.WriteAllText(FilePath, $"{With("  Amount: decimal\n", "")}accept {Prefix}Pay.Amount\n");
+
+        var line = Assert.Throws<StoredTypesException>(Check).Message.Split(Environment.NewLine)[^1];
+
+        Assert.Equal($"accept {Prefix}Pay.Amount in requests", line);
+        File.AppendAllText(FilePath, $"{line}\n");
+        Check();
+        Assert.Equal(Expected, File.ReadAllText(FilePath));
+    }
+
     [Theory]
     [InlineData("versions 1 1", "<<<<<<< HEAD", "Line 2")]
     [InlineData("System.Decimal\n", "System.Double\n", "lacks its \"type\" line")]

@@ -127,6 +127,7 @@ public sealed class StoredTypesRules
     [InlineData(typeof(Answering<V1.Added>), typeof(Answering<V2.Added>), Ignored)]
     [InlineData(typeof(Handling<V1.Renamed>), typeof(Handling<V2.Renamed>), Safe)]
     [InlineData(typeof(Handling<V1.Inserted>), typeof(Handling<V2.Inserted>), Safe)]
+    [InlineData(typeof(Handling<V1.Tier>), typeof(Handling<V2.Tier>), Safe)]
     public void Change_of_a_request_is_reported_if_old_nodes_would_ignore_a_member(Type before, Type now, string? remedy) =>
         AssertVerdict(remedy, Releases.Check(Props.Create(before), Props.Create(now)));
 

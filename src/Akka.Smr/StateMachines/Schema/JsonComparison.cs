@@ -9,7 +9,7 @@ internal sealed class JsonComparison(TypeDescription recorded, TypeDescriber cod
     protected override void CompareRecords(TypeShape before, TypeShape now, bool isRoot)
     {
         var positions = before.Members.ConvertAll(member => now.PositionOf(member.Name));
-        var added = AddedTo(before, now);
+        var added = AddedTo(before, now).Select(static member => member.Name).ToList();
         foreach (var (member, position) in before.Members.Zip(positions))
         {
             if (position >= 0)
@@ -47,11 +47,8 @@ internal sealed class JsonComparison(TypeDescription recorded, TypeDescriber cod
             Report(before, null, $"The members of {before.Name} have another order. {ChangesResults}");
     }
 
-    protected override List<string> AddedTo(TypeShape before, TypeShape now)
-    {
-        var kept = before.Members.ConvertAll(member => now.PositionOf(member.Name));
-        return [.. now.Members.Where((_, position) => !kept.Contains(position)).Select(static member => member.Name)];
-    }
+    protected override IEnumerable<string> SkippedIn(TypeShape before, TypeShape now) =>
+        from member in AddedTo(before, now) where member.Type != JsonShapes.Instance select member.Name;
 
     protected override void CompareMembers(TypeShape owner, ShapeMember before, ShapeMember now)
     {
@@ -99,6 +96,12 @@ internal sealed class JsonComparison(TypeDescription recorded, TypeDescriber cod
         }
 
         static string NamesOf(List<ShapeMember> fields) => string.Join(", ", fields.Select(static field => field.Name));
+    }
+
+    private static IEnumerable<ShapeMember> AddedTo(TypeShape before, TypeShape now)
+    {
+        var kept = before.Members.ConvertAll(member => now.PositionOf(member.Name));
+        return now.Members.Where((_, position) => !kept.Contains(position));
     }
 
     private void CompareRemoved(TypeShape before, TypeShape now, string name, List<string> added)

@@ -13,6 +13,9 @@ namespace Akka.Smr.StateMachines.Schema;
 /// <param name="register">Notes that a type needs a shape, and returns its name.</param>
 internal sealed class JsonShapes(UserJson json, Func<Type, string> register)
 {
+    /// <summary>The type of a member that stands for a named instance.</summary>
+    public const string Instance = "instance";
+
     private static readonly Type[] Sets = [typeof(ISet<>), typeof(IReadOnlySet<>), typeof(IImmutableSet<>)];
 
     private static readonly Type?[] Stacks =
@@ -60,7 +63,7 @@ internal sealed class JsonShapes(UserJson json, Func<Type, string> register)
         [
             .. shape.Members,
             .. instances.Select(static one => one.Names[0]).Order(StringComparer.Ordinal)
-                .Select(static name => new ShapeMember(name, "instance")),
+                .Select(static name => new ShapeMember(name, Instance)),
         ],
         ReadAs = name => instances.FirstOrDefault(one => one.Names.Contains(name))?.Names[0] ?? shape.ReadAs(name),
     };

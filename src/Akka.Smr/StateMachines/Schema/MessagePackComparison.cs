@@ -48,10 +48,14 @@ internal sealed class MessagePackComparison(TypeDescription recorded, TypeDescri
         void ReportReuse(ShapeMember reader, string dropped) => Report(
             before, dropped,
             $"{before.Name}.{PartsOf(reader).Name} has the key {PartsOf(reader).Key} of the dropped {dropped}. Give it a new key.");
+
+        static IEnumerable<string> KeysOf(TypeShape shape) => shape.Members.Select(static member => PartsOf(member).Key);
     }
 
-    protected override List<string> AddedTo(TypeShape before, TypeShape now) =>
-        [.. now.Members.Select(PartsOf).ExceptBy(KeysOf(before), static member => member.Key).Select(static member => member.Name)];
+    protected override IEnumerable<string> SkippedIn(TypeShape before, TypeShape now) =>
+        from member in now.Members.Select(PartsOf)
+        where !before.Members.Select(PartsOf).Any(earlier => earlier.Key == member.Key || earlier.Name == member.Name)
+        select member.Name;
 
     protected override void CompareMembers(TypeShape owner, ShapeMember before, ShapeMember now)
     {
@@ -97,8 +101,6 @@ internal sealed class MessagePackComparison(TypeDescription recorded, TypeDescri
 
         static bool Has(TypeShape union, string type) => union.Members.Exists(member => member.Type == type);
     }
-
-    private static IEnumerable<string> KeysOf(TypeShape shape) => shape.Members.Select(static member => PartsOf(member).Key);
 
     /// <summary>Compares two references. The name of a contained type is not stored, so only its shape matters.</summary>
     private bool IsSame(string format, string before, string now)

@@ -62,8 +62,8 @@ internal abstract class ShapeComparison(TypeDescription recorded, TypeDescriber 
     {
     }
 
-    /// <summary>Returns the names of a record's new members, if the format lets the earlier code skip them.</summary>
-    protected virtual List<string> AddedTo(TypeShape before, TypeShape now) => [];
+    /// <summary>Returns the names of a record's new members that the earlier code skips without an error.</summary>
+    protected virtual IEnumerable<string> SkippedIn(TypeShape before, TypeShape now) => [];
 
     /// <summary>Reports an added subtype that the leader cannot find in a payload, and therefore cannot hold back.</summary>
     protected void ReportAddedSubtype(TypeShape owner, string subtype) => _changes.Add(new TypeChange(
@@ -116,13 +116,15 @@ internal abstract class ShapeComparison(TypeDescription recorded, TypeDescriber 
     // A node cannot reject such a request, because only the author knows whether its handler may do without the value.
     private void ReportIgnoredMembers(TypeShape before, TypeShape now)
     {
-        foreach (var name in AddedTo(before, now))
+        foreach (var name in SkippedIn(before, now))
         {
+            // The subject is its own, so that its accept line does not cover a harm to stored data.
             Report(
-                before, name,
+                before, $"{name} in requests",
                 $"{before.Name} has the new member {name}. During the deployment, a node with the previous code answers a command or "
-                + "query without that value. Accept this change if that is harmless, or if callers fill the member only after the "
-                + "deployment. Otherwise use a new type of command or query.");
+                + "query without that value. Accept this change if callers fill the member only after the deployment, or if no result "
+                + "depends on it. Otherwise use a new type. An actor also needs a new version if an existing command fills the member in "
+                + "a timer's message.");
         }
     }
 
