@@ -50,6 +50,7 @@ internal sealed class EnduranceNode : PlainNode
               feed.max-bytes = {{512 * scale}} KiB
               raft { snapshot-after-entries = {{400 * scale}}, trailing-entries = {{64 * scale}} }
               rollback-log-bytes = {{256 * scale}} KiB
+              tables.kept-checkpoints = 4
               scrub-interval = 10 m
             }
             """;
