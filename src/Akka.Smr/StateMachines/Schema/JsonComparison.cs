@@ -8,7 +8,7 @@ internal sealed class JsonComparison(TypeDescription recorded, TypeDescriber cod
 {
     protected override void CompareRecords(TypeShape before, TypeShape now, bool isRoot)
     {
-        var positions = before.Members.ConvertAll(member => now.PositionOf(member.Name));
+        var positions = PositionsIn(now, before);
         var added = AddedTo(before, now).Select(static member => member.Name).ToList();
         foreach (var (member, position) in before.Members.Zip(positions))
         {
@@ -98,11 +98,11 @@ internal sealed class JsonComparison(TypeDescription recorded, TypeDescriber cod
         static string NamesOf(List<ShapeMember> fields) => string.Join(", ", fields.Select(static field => field.Name));
     }
 
-    private static IEnumerable<ShapeMember> AddedTo(TypeShape before, TypeShape now)
-    {
-        var kept = before.Members.ConvertAll(member => now.PositionOf(member.Name));
-        return now.Members.Where((_, position) => !kept.Contains(position));
-    }
+    private static List<int> PositionsIn(TypeShape now, TypeShape before) =>
+        before.Members.ConvertAll(member => now.PositionOf(member.Name));
+
+    private static IEnumerable<ShapeMember> AddedTo(TypeShape before, TypeShape now) =>
+        Enumerable.Range(0, now.Members.Count).Except(PositionsIn(now, before)).Select(position => now.Members[position]);
 
     private void CompareRemoved(TypeShape before, TypeShape now, string name, List<string> added)
     {

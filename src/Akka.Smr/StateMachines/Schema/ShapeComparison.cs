@@ -106,10 +106,9 @@ internal abstract class ShapeComparison(TypeDescription recorded, TypeDescriber 
         if (!isRoot)
             CompareSubtypes(before, type);
 
-        // An added subtype does not affect a snapshot, whose description has no versions.
         var hidesSubtypes = before.IsOfUnknownSerializer
             || (!isRoot && (before.IsOfMessagePack || (before.Format == TypeShape.Hyperion && code.KnownHyperionTypes is not [])));
-        foreach (var added in hidesSubtypes && recorded.Versions is not null ? now.Subtypes.Except(before.Subtypes) : [])
+        foreach (var added in hidesSubtypes && !recorded.IsOfSnapshot ? now.Subtypes.Except(before.Subtypes) : [])
             ReportAddedSubtype(before, added);
     }
 

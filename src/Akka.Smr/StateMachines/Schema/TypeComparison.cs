@@ -91,9 +91,7 @@ internal sealed class TypeComparison(TypeDescription recorded, TypeDescription c
 
         // Every replica of an actor computes its results, and a new version may change them.
         var isCompared = root.Role == StoredRoot.Result && !IsHosted && current.Versions?.Newest == recorded.Versions?.Newest;
-
-        // Only stored data matters for a snapshot, whose description has no versions.
-        var isRequest = root.Role is StoredRoot.Command or StoredRoot.Query && recorded.Versions is not null;
+        var isRequest = root.Role is StoredRoot.Command or StoredRoot.Query && !recorded.IsOfSnapshot;
         var changes = ShapeComparison.Run(recorded, code, shape, type, isCompared, isRequest);
         if (code.FormatOf(type) is var format && format != root.Format)
         {

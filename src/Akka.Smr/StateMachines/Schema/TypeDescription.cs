@@ -21,6 +21,9 @@ internal sealed class TypeDescription
     /// <summary>The versions that the code can run; null in a snapshot, which has only the types of its own version.</summary>
     public (int Oldest, int Newest)? Versions { get; set; }
 
+    /// <summary>True for the description in a snapshot, for which only the data that is already stored matters.</summary>
+    public bool IsOfSnapshot => Versions is null;
+
     /// <summary>The key type of each table; empty in a snapshot.</summary>
     public SortedDictionary<string, string> Tables { get; } = new(StringComparer.Ordinal);
 
