@@ -186,6 +186,26 @@ public sealed class GroupRecoveryTests
     });
 
     [Fact]
+    public void One_of_two_successors_halts_although_both_clocks_are_behind_the_previous_recovery() => Run(6, 5, group =>
+    {
+        group.Write("n1", 1, 1);
+        group.World.RunFor(Settling);
+        group.Crash("n1", "n2", "n3");
+        group.World["n4"].Clock.Skew(TimeSpan.FromHours(1));
+        group.Recover("n4");
+        group.World["n4"].Clock.Skew(TimeSpan.Zero);
+        group.World.RunFor(Settling);
+
+        var links = group.World.Network.Between("n4", "n5");
+        links.Partition();
+        var (first, second) = (group.Recover("n4").Epoch, group.Recover("n5").Epoch);
+        links.Heal();
+
+        Assert.NotEqual(first, second);
+        group.AwaitStatus(first < second ? "n4" : "n5", static status => status.FaultKind == ReplicaFault.Superseded);
+    });
+
+    [Fact]
     public void Pending_effect_waits_for_the_operator_and_keeps_its_idempotency_key() => Run(7, 3, group =>
     {
         group.Until(() => group["n1"].Execute<int>(new StartCall()), static result => result.IsDone);

@@ -99,7 +99,7 @@ internal sealed class GroupRecovery(SmrClient client, IProgress<string>? progres
             && (report.Fence.Epoch < highest || report.Fence.Round == round));
         if (isOvertaken && !isShared && survivors.All.All(report => report.Group.Epoch < highest))
             throw Unavailable("another recovery with other survivors or members has taken over. Inspect the survivors again.");
-        var epoch = isShared ? highest : GroupEpochs.AfterRecovery(highest, client.System.Scheduler.Now, HaltedEpoch);
+        var epoch = isShared ? highest : GroupEpochs.AfterRecovery(highest, client.System.Scheduler.Now, HaltedEpoch, round);
         return _inspect with { Step = RecoveryStep.Fence, Successor = survivors.Source!.Group with { Epoch = epoch }, Round = round };
     }
 

@@ -11,6 +11,9 @@ internal static class GroupEpochs
 {
     private const long Restores = 1000;
 
+    // A prime. It is small, so that a later recovery with a correct clock still gets a higher epoch.
+    private const ulong MaxStepMilliseconds = 4093;
+
     /// <summary>Returns the part of an epoch that no recovery changes.</summary>
     public static long RestoreCount(long epoch) => epoch % Restores;
 
@@ -21,8 +24,15 @@ internal static class GroupEpochs
     public static long AfterRestore(long epoch) => (RestoreCount(epoch) % (Restores - 1)) + 1;
 
     /// <summary>Returns the epoch of a successor, given the highest epoch that any survivor knows, and one that it must exceed.</summary>
-    public static long AfterRecovery(long epoch, DateTimeOffset now, long above = 0) =>
-        (Math.Max((Math.Max(epoch, above) / Restores) + 1, now.ToUnixTimeMilliseconds()) * Restores) + RestoreCount(epoch);
+    /// <remarks>
+    /// A clock that is behind those epochs cannot distinguish two recoveries. Their <paramref name="round"/>, which is a hash of their
+    /// survivors, does that instead.
+    /// </remarks>
+    public static long AfterRecovery(long epoch, DateTimeOffset now, long above = 0, ulong round = 0)
+    {
+        var (last, time) = (Math.Max(epoch, above) / Restores, now.ToUnixTimeMilliseconds());
+        return ((time > last ? time : last + 1 + (long)(round % MaxStepMilliseconds)) * Restores) + RestoreCount(epoch);
+    }
 
     /// <summary>Returns true if a recovery has replaced the other group with this one.</summary>
     public static bool Succeeds(this GroupId group, GroupId other) =>
