@@ -53,7 +53,10 @@ internal sealed class MovedPeers(ReplicaContext host)
         var claims = _claims.FindAll(claim => from.Equals(host.Peers.NodeOf(claim.Member)));
         foreach (var claim in claims)
         {
-            if (hello.IsFrom(claim.Member))
+            // The leader may have recorded the new address while this replica was still asking.
+            if (claim.Address.Equals(from))
+                _claims.Remove(claim);
+            else if (hello.IsFrom(claim.Member))
                 Refuse(claim, from);
             else
                 claim.Unanswered = hello.MayBeFrom(claim.Member) ? 0 : Math.Max(claim.Unanswered, AddressProbes.Count);

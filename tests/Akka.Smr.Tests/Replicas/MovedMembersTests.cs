@@ -52,13 +52,41 @@ public sealed class MovedMembersTests : PeeredTest
         Assert.Equal((false, true), (answer.Succeeded, answer.IsRetryable));
     }
 
+    [Fact]
+    public void Moved_member_that_answers_after_the_leader_has_recorded_its_address_is_no_copy()
+    {
+        var (replica, corrected) = BeginFollowerOfMoved(Settings);
+        var first = new EntryId(new LogIndex(1), new Term(1));
+        N2.Send(1, new RequestVoteResponse(false));
+        N2.Probe.FishForMessage(static message => message is GetIdentity { IsAddressCheck: true });
+
+        N3.Append(1, EntryId.Zero, 1, new Entry(first, EntryKind.Configuration, 1, 0, ConfigurationCodec.Encode(corrected)));
+        N3.ExpectBody<AppendResponse>();
+        N2.Tell(new BootstrapHello(Name, N2.Member, MayBootstrap: false, GroupId));
+        N2.AwaitProcessed();
+
+        Assert.Null(Status(replica).CopyWarning);
+    }
+
+    [Fact]
+    public void Refusal_as_a_copy_is_ignored_if_it_names_the_address_of_the_replica_itself()
+    {
+        var replica = StartFollower();
+
+        N2.Tell(new GroupExists(Name, GroupId, LogIndex.Zero) { MemberAt = OwnAddress, RecordedAt = new LogIndex(9) });
+        N2.AwaitProcessed();
+
+        Assert.Null(Status(replica).Fault);
+    }
+
     private static bool HasConfiguration(AppendEntries append) =>
         append.Entries.ToArray().Any(entry => entry.Kind == EntryKind.Configuration && entry.Index.Value > 1);
 
     private static Raft.Membership.Configuration ConfigurationIn(AppendEntries append) =>
         ConfigurationCodec.TryDecode(append.Entries.ToArray().Last(entry => entry.Kind == EntryKind.Configuration).Payload.Span)!;
 
-    private IActorRef BeginLeaderOfMoved(GroupSettings settings)
+    /// <summary>Starts a follower of n3 that has an old address of n2. Also returns the configuration with the new address.</summary>
+    private (IActorRef Replica, Raft.Membership.Configuration Corrected) BeginFollowerOfMoved(GroupSettings settings)
     {
         var replica = StartReplica(settings);
         foreach (var peer in Peers)
@@ -82,6 +110,12 @@ public sealed class MovedMembersTests : PeeredTest
 
         N3.SendHeartbeat(1, round: 1);
         N3.ExpectBody<HeartbeatResponse>();
+        return (replica, bootstrap.Configuration);
+    }
+
+    private IActorRef BeginLeaderOfMoved(GroupSettings settings)
+    {
+        var (replica, _) = BeginFollowerOfMoved(settings);
 
         // The replica requests a vote from a member that it has never received a message from.
         N3.Send(1, new TimeoutNow());

@@ -104,7 +104,9 @@ internal sealed class CopyCheck(ReplicaContext host, Func<SurvivorReport> descri
             case BootstrapHello hello when hello.GroupName == host.Settings.Name:
                 return OnHello(hello);
             case GroupExists { MemberAt: { } memberAt } notice:
-                OnRefused(notice, memberAt);
+                // Version 1.2.0 can take a member that has just moved for a copy of itself.
+                if (memberAt != host.Address)
+                    OnRefused(notice, memberAt);
                 return true;
             case Signal.ProbeDue:
                 Probe();
