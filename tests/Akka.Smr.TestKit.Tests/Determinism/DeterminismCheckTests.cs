@@ -20,8 +20,10 @@ public sealed class DeterminismCheckTests
     [Fact]
     public void Reading_the_clock_is_detected() => Finds<ReadsTheClock>("gives different results in two runs", 1);
 
+    /// <summary>A second can end before any command, so the first one that differs is not known.</summary>
     [Fact]
-    public void Reading_the_clock_in_whole_seconds_is_detected() => Finds<ReadsTheClockBySeconds>("gives different results in two runs", 1);
+    public void Reading_the_clock_in_whole_seconds_is_detected() =>
+        Finds<ReadsTheClockBySeconds>("gives different results in two runs", command: null);
 
     [Fact]
     public void New_guids_are_detected() => Finds<MakesGuids>("gives different results in two runs", 1);
