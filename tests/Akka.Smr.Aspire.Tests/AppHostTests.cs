@@ -15,6 +15,7 @@ public sealed class AppHostTests : IDisposable
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("smr-aspire-");
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Three_nodes_become_healthy_report_to_the_dashboard_and_survive_the_loss_of_one()
     {
         using var timeout = new CancellationTokenSource(3 * Polling.DefaultTimeout);

@@ -6,6 +6,7 @@ namespace Akka.Smr.Byzantine.Tests;
 public sealed class ExampleTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Balances_stay_right_while_one_validator_lies_and_another_is_killed()
     {
         var output = string.Join(' ', await ExampleProgram.Run("Consortium", ports: 9));

@@ -10,6 +10,7 @@ public sealed class ArchiveCommandTests
     private const string Schedule = "akka.smr.backup { directory = backups, archive-interval = 1 s }";
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Listed_time_is_restored_and_missing_or_corrupt_segments_are_reported()
     {
         await using var cluster = new DepotCluster("") { InitialMembers = 1 };

@@ -11,6 +11,7 @@ public sealed class EventsDuringSplitTests
     private const int Aggregates = 64;
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task List_includes_the_events_that_the_target_of_a_running_split_has_published()
     {
         // Small commands and large aggregates make a split take many steps.

@@ -23,6 +23,7 @@ public sealed class FailedRestoreTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Restore_onto_the_folder_of_an_earlier_restore_is_reported_as_ignored()
     {
         const string Restore = """

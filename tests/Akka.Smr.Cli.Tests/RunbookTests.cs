@@ -38,6 +38,7 @@ public sealed class RunbookTests(ITestOutputHelper output) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Lost_disk_is_replaced_under_load_and_the_new_member_has_everything()
     {
         var runbook = Follow("A disk is lost");
@@ -70,6 +71,7 @@ public sealed class RunbookTests(ITestOutputHelper output) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Lost_majority_is_recovered_with_everything_up_to_the_announced_indexes()
     {
         var runbook = Follow("A majority is lost");
@@ -117,6 +119,7 @@ public sealed class RunbookTests(ITestOutputHelper output) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Backup_taken_under_load_during_a_split_restores_everything_up_to_the_announced_positions_on_two_nodes()
     {
         var (backups, runbook) = (Follow("Take backups"), Follow("All nodes are lost"));

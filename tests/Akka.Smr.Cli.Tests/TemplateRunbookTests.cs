@@ -14,6 +14,7 @@ public sealed class TemplateRunbookTests(ITestOutputHelper output)
     public Task Backup_of_an_actor_is_restored_and_a_forgotten_setting_fails_the_runbook() => BackUpAndRestore(hasAggregates: false);
 
     [Fact]
+    [Trait("Category", "Long")]
     public Task Backup_of_a_region_is_restored_and_a_forgotten_setting_fails_the_runbook() => BackUpAndRestore(hasAggregates: true);
 
     private async Task BackUpAndRestore(bool hasAggregates)
@@ -58,6 +59,7 @@ public sealed class TemplateRunbookTests(ITestOutputHelper output)
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Long")]
     public async Task Standby_is_added_with_the_printed_settings_and_promoted(bool hasAggregates)
     {
         await using var nodes = new TemplateNodes(hasAggregates, output);

@@ -24,6 +24,7 @@ public sealed class VerdictTests : IAsyncLifetime
     private readonly Dictionary<int, WebApplication> _nodes = [];
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Member_that_the_leader_cannot_reach_degrades_the_group_and_the_shard_everywhere()
     {
         await Task.WhenAll(Start(1), Start(2), Start(3));

@@ -40,6 +40,7 @@ public sealed class StatementsTests : IAsyncLifetime
 
     /// <summary>Kills the leader while a payment is in flight, and the reader at random moments.</summary>
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Each_payment_counts_once_in_the_read_model_when_the_leader_or_reader_is_killed()
     {
         var random = new Random(20261220);

@@ -19,6 +19,7 @@ public sealed class ProductSimulationTests(ITestOutputHelper output)
 
     [Fact]
     [Hazard(77)]
+    [Trait("Category", "Long")]
     public void Every_seed_passes_all_checks()
     {
         var seeds = Soak.Range(RegularSeeds, SoakSeeds);

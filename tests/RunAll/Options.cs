@@ -8,7 +8,8 @@ internal sealed record Options
 
         Builds and runs the quick tests of all test projects, or of the named ones, such as Topics or Akka.Smr.Tests.
 
-          --all               Also runs the slow tests.
+          --slow              Also runs the slow tests, except the long ones.
+          --all               Also runs all slow tests.
           --lint              Builds with the linters.
           --changed [COMMIT]  Runs only the projects that are affected by the changes since COMMIT. The default is HEAD.
           --repeat N          Runs the quick tests N times, every second time beside a busy loop.
@@ -25,6 +26,8 @@ internal sealed record Options
     public IReadOnlyList<string> BuildArguments { get; private init; } = [];
 
     public bool IncludesSlow { get; private init; }
+
+    public bool IncludesLong { get; private init; }
 
     public bool Lints { get; private init; }
 
@@ -51,7 +54,8 @@ internal sealed record Options
         {
             options = argument switch
             {
-                "--all" => options with { IncludesSlow = true },
+                "--slow" => options with { IncludesSlow = true },
+                "--all" => options with { IncludesSlow = true, IncludesLong = true },
                 "--lint" => options with { Lints = true },
                 "--on" => options with { Platform = Platform.Named(TakeValue() ?? "") },
                 "--platforms" => options with { IncludesShortRuns = true },
@@ -70,7 +74,7 @@ internal sealed record Options
         {
             { ChangedSince: not null, Names: not [] } => throw new UsageException("--changed selects the projects. Omit it or the names."),
             { Platform: not null } and ({ IncludesSlow: true } or { IncludesShortRuns: true } or { Rounds: > 1 }) =>
-                throw new UsageException("--on runs the quick tests once. Omit --all, --platforms and --repeat."),
+                throw new UsageException("--on runs the quick tests once. Omit --all, --slow, --platforms and --repeat."),
             { Lints: true, Builds: false } => throw new UsageException("The linters run in the build. Omit --lint or --no-build."),
             { BuildArguments: [var first, ..], Builds: false } =>
                 throw new UsageException($"{first} would be passed to the build. Omit it or --no-build."),

@@ -16,6 +16,8 @@ internal sealed class Schedule(IReadOnlyList<Project> projects, Options options,
     public async Task<IReadOnlyCollection<RunResult>> Run()
     {
         List<TestRun> slow = options.IncludesSlow ? [.. projects.SelectMany(static project => TestRun.Slow(project.Name))] : [];
+        if (!options.IncludesLong)
+            slow = slow.ConvertAll(static run => run.WithoutLongTests());
         var shortRuns = options.IncludesShortRuns ? await PrepareShortRuns() : [];
         progress.Total = (options.Rounds * projects.Count) + shortRuns.Count + slow.Count;
         for (var round = 1; round <= options.Rounds; round++)
@@ -34,7 +36,7 @@ internal sealed class Schedule(IReadOnlyList<Project> projects, Options options,
             return _results;
 
         // Slow tests of real processes time out if another project competes with them at equal priority.
-        progress.Report("Running the slow tests.");
+        progress.Report(options.IncludesLong ? "Running the slow tests." : "Running the slow tests. Only --all runs the long ones.");
         await Task.WhenAll(slow.GroupBy(static run => run.IsBackground).Select(runs => Run(runs, runs.Key ? ParallelBackgroundRuns : 1)));
         return _results;
     }

@@ -38,6 +38,8 @@ internal sealed record TestRun(string Project, string Name, string Filter, bool 
         };
     }
 
+    public TestRun WithoutLongTests() => Where("Category!=Long");
+
     /// <summary>Runs the built assembly. Naming the project instead would start MSBuild, which takes seconds.</summary>
     public async Task<RunResult> Execute()
     {

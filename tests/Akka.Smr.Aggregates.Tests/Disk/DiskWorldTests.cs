@@ -96,6 +96,7 @@ public sealed class DiskWorldTests : IDisposable
 
     [Theory]
     [MemberData(nameof(RegionWorldTests.Seeds), MemberType = typeof(RegionWorldTests))]
+    [Trait("Category", "Long")]
     public void Each_aggregate_on_disk_has_one_history_while_a_nemesis_moves_splits_and_merges_shards(ulong seed) =>
         GrowthWorldTests.RunUnderNemesis(
             seed, "state = disk, awake-aggregates = 2", static (world, plan) =>

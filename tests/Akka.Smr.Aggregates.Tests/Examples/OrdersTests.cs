@@ -7,6 +7,7 @@ namespace Akka.Smr.Aggregates.Tests.Examples;
 public sealed class OrdersTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Totals_match_acknowledged_orders_while_nodes_are_killed_join_and_leave()
     {
         var lines = await ExampleProgram.Run("Orders", ports: 4, "1000");

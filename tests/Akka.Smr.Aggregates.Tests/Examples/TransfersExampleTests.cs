@@ -8,6 +8,7 @@ namespace Akka.Smr.Aggregates.Tests.Examples;
 public sealed class TransfersExampleTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Every_consistent_read_shows_the_same_total_while_nodes_are_killed()
     {
         var lines = await ExampleProgram.Run("Transfers", ports: 3, "200");

@@ -20,6 +20,7 @@ public sealed class OverviewBrowserTests : IAsyncLifetime
     private readonly List<ActorSystem> _systems = [];
 
     [BrowserFact]
+    [Trait("Category", "Long")]
     public async Task Region_is_mapped_looked_into_and_shown_as_degraded_and_unavailable_as_its_nodes_stop()
     {
         const string id = "order/1 & <b>2</b>";

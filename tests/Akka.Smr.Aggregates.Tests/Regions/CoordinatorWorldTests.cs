@@ -101,6 +101,7 @@ public sealed class CoordinatorWorldTests
     [InlineData(1)]
     [SoakData(2)]
     [InlineData(3)]
+    [Trait("Category", "Long")]
     public void Shards_that_lost_an_initial_member_bootstrap_when_an_empty_node_takes_its_name(int lost) => SimulatedWorld.Run(5, world =>
     {
         var region = new SimulatedRegion(world, nodes: 4);

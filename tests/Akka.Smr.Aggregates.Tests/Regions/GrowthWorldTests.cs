@@ -20,6 +20,7 @@ public sealed class GrowthWorldTests
     [Theory]
     [MemberData(nameof(RegionWorldTests.Seeds), MemberType = typeof(RegionWorldTests))]
     [Hazard(75)]
+    [Trait("Category", "Long")]
     public void Each_aggregate_has_one_history_while_a_nemesis_moves_splits_and_merges_shards(ulong seed) =>
         RunUnderNemesis(seed, "", static (_, _) => { });
 

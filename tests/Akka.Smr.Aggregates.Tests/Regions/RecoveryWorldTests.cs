@@ -118,6 +118,7 @@ public sealed class RecoveryWorldTests
     /// </summary>
     [Theory]
     [MemberData(nameof(Seeds))]
+    [Trait("Category", "Long")]
     public void Loss_during_a_handover_and_crashes_at_every_step_of_the_recovery_leave_each_slice_served_once(ulong seed) =>
         SimulatedWorld.Run(seed, world =>
         {

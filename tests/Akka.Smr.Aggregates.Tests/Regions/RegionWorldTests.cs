@@ -82,6 +82,7 @@ public sealed class RegionWorldTests
     [Theory]
     [InlineData(1)]
     [InlineData(3)]
+    [Trait("Category", "Long")]
     public void Events_are_kept_when_all_members_of_their_shard_are_replaced(int replicas) => SimulatedWorld.Run(9, world =>
     {
         var region = WithManyEvents(world, replicas);

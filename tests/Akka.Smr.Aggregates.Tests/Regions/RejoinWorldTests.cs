@@ -32,6 +32,7 @@ public sealed class RejoinWorldTests
 
     [Theory]
     [MemberData(nameof(RegionWorldTests.Seeds), MemberType = typeof(RegionWorldTests))]
+    [Trait("Category", "Long")]
     public void Without_a_member_list_each_node_rejoins_after_a_restart(ulong seed) => SimulatedWorld.Run(seed, world =>
     {
         var region = InCluster(world, nodes: 6);

@@ -17,6 +17,7 @@ public sealed class UpkeepWorldTests
 
     [Theory]
     [MemberData(nameof(RegionWorldTests.Seeds), MemberType = typeof(RegionWorldTests))]
+    [Trait("Category", "Long")]
     public void Groups_converge_on_the_plan_and_lose_nothing_under_random_operations_and_faults(ulong seed) =>
         SimulatedWorld.Run(seed, world =>
     {

@@ -129,6 +129,7 @@ public sealed class StandbyUpkeepTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Long")]
     public void Halted_site_is_promoted_again_with_its_own_data_and_the_other_site_rejoins(bool restarts) => SimulatedWorld.Run(8, world =>
     {
         var sites = new TwoSites(world, size: 4).StartAll();

@@ -88,6 +88,7 @@ public sealed class LedgerTests
     });
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Only_a_quorum_of_validators_ends_an_origin_whose_witness_is_lost() => Run(static group =>
     {
         var (lost, next, ledger) = (new ModelWitness("x", Members), new ModelWitness("y", Members), group.Client().AsLedger());

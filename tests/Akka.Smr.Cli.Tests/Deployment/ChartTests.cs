@@ -86,6 +86,7 @@ public sealed class ChartTests(ITestOutputHelper output) : IDisposable
     }
 
     [NeedsFact("helm kubectl kube-apiserver etcd")]
+    [Trait("Category", "Long")]
     public async Task API_server_accepts_the_chart_and_its_upgrades_and_removes_no_pod_without_a_drain()
     {
         await StartApiServer();

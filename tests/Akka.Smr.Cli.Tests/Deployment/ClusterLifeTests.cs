@@ -30,6 +30,7 @@ public sealed class ClusterLifeTests : IDisposable
     private string Archive => $"{_bench.Folder}/backups/_cluster.archive";
 
     [NeedsFact("helm unshare")]
+    [Trait("Category", "Long")]
     public async Task Template_keeps_every_deposit_through_new_and_removed_groups_a_lost_disk_scaling_a_renewal_and_a_restore()
     {
         var settings = $"hocon=akka.smr.backup.directory = \"{_bench.Folder}/backups\"\n"

@@ -16,6 +16,7 @@ public sealed class ServerProcessTests : IDisposable
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("smr-serve-");
 
     [EtcdctlFact]
+    [Trait("Category", "Long")]
     public async Task Etcdctl_and_wallets_keep_their_data_through_the_loss_of_each_leader()
     {
         var (peer, web, etcd, kafka) = (ThreePorts(), ThreePorts(), ThreePorts(), ThreePorts());

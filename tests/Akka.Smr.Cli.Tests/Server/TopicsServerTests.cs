@@ -14,6 +14,7 @@ public sealed class TopicsServerTests : IDisposable
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("smr-topics-");
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Confluent_Kafka_sees_no_duplicate_gap_reordering_or_rebalance_when_the_leader_is_killed() => Assert.Matches(
         "30000 receipts have arrived once and in order, with 0 rebalances", string.Concat(await ExampleProgram.Run("Payments", ports: 6)));
 

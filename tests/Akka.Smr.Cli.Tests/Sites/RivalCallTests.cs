@@ -28,6 +28,7 @@ public sealed class RivalCallTests(ITestOutputHelper output) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Later_of_two_rival_promotions_continues_and_the_other_site_rejoins_only_after_a_wipe()
     {
         await Promote(West, "503 taking", 2);

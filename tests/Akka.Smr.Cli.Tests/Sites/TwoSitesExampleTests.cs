@@ -9,6 +9,7 @@ namespace Akka.Smr.Cli.Tests.Sites;
 public sealed class TwoSitesExampleTests(ITestOutputHelper output)
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Bank_loses_a_site_promotes_the_other_and_fails_back_with_the_commands_of_the_runbooks()
     {
         ExampleProgram.Install("src", "Akka.Smr.Cli");

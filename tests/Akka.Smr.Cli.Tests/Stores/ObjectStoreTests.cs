@@ -169,6 +169,7 @@ public sealed class ObjectStoreTests(StoreServers servers) : IClassFixture<Store
 
     [StoreTheory]
     [MemberData(nameof(Schemes))]
+    [Trait("Category", "Long")]
     public async Task Group_and_region_are_restored_to_a_time_from_a_URL(string scheme)
     {
         var folder = servers.NewFolder(scheme);

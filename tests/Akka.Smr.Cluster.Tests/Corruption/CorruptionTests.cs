@@ -10,6 +10,7 @@ public sealed class CorruptionTests(ITestOutputHelper output)
     private static readonly string[] States = ["running", "killed"];
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Member_with_corrupt_storage_repairs_itself_and_the_history_is_linearizable()
     {
         List<string> failures = [];

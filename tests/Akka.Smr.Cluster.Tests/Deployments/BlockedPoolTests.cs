@@ -17,6 +17,7 @@ public sealed class BlockedPoolTests
     [Theory]
     [SoakData("group-in-hocon sqlite three-nodes", false)]
     [InlineData("group-in-hocon log three-nodes", true)]
+    [Trait("Category", "Long")]
     public async Task Group_keeps_its_leader_and_serves_requests_while_all_thread_pools_are_blocked(string files, bool writes)
     {
         await using var nodes = new DeployedNodes(files);

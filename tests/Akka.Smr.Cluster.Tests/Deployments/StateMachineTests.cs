@@ -12,6 +12,7 @@ public sealed class StateMachineTests
 
     [Fact]
     [Hazard(71)]
+    [Trait("Category", "Long")]
     public async Task Effects_complete_after_a_rolling_upgrade_although_leaders_are_killed()
     {
         var ledger = Directory.CreateTempSubdirectory("payments-");

@@ -8,6 +8,7 @@ public sealed class SplitTests
 {
     [Fact]
     [Hazard(76)]
+    [Trait("Category", "Long")]
     public async Task Side_with_the_lease_majority_survives_and_without_a_majority_all_nodes_are_downed()
     {
         await using var nodes = new LeaseClusterProcesses(5);
@@ -31,6 +32,7 @@ public sealed class SplitTests
 
     [Fact]
     [Hazard(41)]
+    [Trait("Category", "Long")]
     public async Task Storage_rejects_the_stale_fencing_token_of_a_paused_singleton()
     {
         await using var nodes = new LeaseClusterProcesses(3);

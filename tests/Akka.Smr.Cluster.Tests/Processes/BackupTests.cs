@@ -8,6 +8,7 @@ public sealed class BackupTests
 {
     [Fact]
     [Hazard(72)]
+    [Trait("Category", "Long")]
     public async Task Backup_taken_while_the_leader_is_killed_contains_all_acknowledged_commands()
     {
         using var file = new TemporaryFile("");

@@ -126,6 +126,7 @@ public sealed class ExitCodeTests
     [Fact]
     [Hazard(44)]
     [Hazard("44a")]
+    [Trait("Category", "Long")]
     public async Task Missing_or_corrupt_snapshot_chunk_or_page_exits_with_code_3_and_gives_the_remedy()
     {
         using var config = new TemporaryFile(WithoutRepair);
@@ -159,6 +160,7 @@ public sealed class ExitCodeTests
 
     [Fact]
     [Hazard("44a")]
+    [Trait("Category", "Long")]
     public async Task Journal_with_a_gap_a_lost_tail_or_a_corrupt_record_exits_with_code_3()
     {
         using var config = new TemporaryFile(WithoutRepair);

@@ -36,6 +36,7 @@ public sealed class FailureTests(ReusedGroup reused) : IClassFixture<ReusedGroup
 
     [Fact]
     [Hazard("53")]
+    [Trait("Category", "Long")]
     public async Task Node_restarted_immediately_after_a_kill_reconnects_to_all_members()
     {
         var group = await reused.Start();
@@ -127,6 +128,7 @@ public sealed class FailureTests(ReusedGroup reused) : IClassFixture<ReusedGroup
 
     [Fact]
     [Hazard("32")]
+    [Trait("Category", "Long")]
     public async Task A_node_with_a_wiped_folder_does_not_vote_and_is_added_again()
     {
         await using var group = await StoreGroup.Start("--request-timeout-ms", "2500");

@@ -17,6 +17,7 @@ public sealed class FaultTests(ReusedGroup reused) : IClassFixture<ReusedGroup>
     [Hazard("46")]
     [Hazard("47")]
     [Hazard("48")]
+    [Trait("Category", "Long")]
     public async Task Leader_with_a_failing_journal_steps_down_and_later_rejoins()
     {
         var group = await reused.Start("--test-hooks");
@@ -58,6 +59,7 @@ public sealed class FaultTests(ReusedGroup reused) : IClassFixture<ReusedGroup>
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_node_far_behind_catches_up_by_a_snapshot_and_restarts_from_one()
     {
         await using var group = await StoreGroup.Start("--snapshot-every", "50", "--snapshot-trailing", "5");

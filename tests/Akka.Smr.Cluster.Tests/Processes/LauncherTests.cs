@@ -13,6 +13,7 @@ namespace Akka.Smr.Cluster.Tests.Processes;
 public sealed partial class LauncherTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Launcher_keeps_its_data_across_a_restart()
     {
         var folder = Directory.CreateTempSubdirectory("akka-smr-launcher-");

@@ -11,6 +11,7 @@ public sealed class LongPauseTests
 
     [Fact]
     [Hazard("12")]
+    [Trait("Category", "Long")]
     public async Task Leader_paused_for_40_seconds_rejoins_without_stale_reads()
     {
         await using var group = await StoreGroup.Start();
@@ -39,6 +40,7 @@ public sealed class LongPauseTests
 
     [Fact]
     [Hazard("53a")]
+    [Trait("Category", "Long")]
     public async Task Node_downed_by_the_resolver_exits_with_code_5_and_rejoins_after_a_restart()
     {
         using var config = new TemporaryFile("""

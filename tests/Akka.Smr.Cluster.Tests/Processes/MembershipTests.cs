@@ -9,6 +9,7 @@ public sealed class MembershipTests
 {
     [Fact]
     [Hazard("34")]
+    [Trait("Category", "Long")]
     public async Task Adding_the_leader_of_another_group_is_rejected_and_both_groups_keep_working()
     {
         await using var group = await StoreGroup.Start();
@@ -25,6 +26,7 @@ public sealed class MembershipTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Removed_node_reports_its_removal_also_after_a_restart()
     {
         await using var group = await StoreGroup.Start();

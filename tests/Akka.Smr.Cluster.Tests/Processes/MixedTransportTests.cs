@@ -12,6 +12,7 @@ public sealed class MixedTransportTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Long")]
     public async Task Mixed_group_stays_linearizable_when_its_leader_is_killed_and_returns_on_the_other_transport(bool usesTls)
     {
         using var tls = usesTls ? new SelfSigned() : null;

@@ -8,6 +8,7 @@ namespace Akka.Smr.Cluster.Tests.Processes;
 public sealed class OverloadTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Overloaded_node_rejects_requests_with_Retry_After()
     {
         await using var group = new StoreGroup();

@@ -7,6 +7,7 @@ namespace Akka.Smr.Cluster.Tests.Processes;
 public sealed class SmallMemoryTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Node_with_a_small_heap_accepts_more_writes_than_fit_in_memory()
     {
         await using var group = new StoreGroup();

@@ -7,6 +7,7 @@ namespace Akka.Smr.Cluster.Tests.Processes;
 public sealed class TlsTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Group_with_TLS_serves_requests_and_adds_a_member()
     {
         using var tls = new SelfSigned();

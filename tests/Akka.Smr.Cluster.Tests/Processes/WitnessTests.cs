@@ -8,6 +8,7 @@ public sealed class WitnessTests
 {
     [Fact]
     [Hazard(75)]
+    [Trait("Category", "Long")]
     public async Task Group_with_a_witness_survives_any_single_failure_without_data_loss()
     {
         await using var group = new StoreGroup { Witness = "n3" };

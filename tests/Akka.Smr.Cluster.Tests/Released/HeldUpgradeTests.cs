@@ -15,6 +15,7 @@ public sealed class HeldUpgradeTests(ITestOutputHelper output)
     private int _rounds;
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Finished_upgrade_with_the_level_held_is_rolled_back_and_repeated_with_every_write_once()
     {
         using var folder = new TemporaryFolder();

@@ -11,6 +11,7 @@ public sealed class RollbackTests(ITestOutputHelper output)
     [Theory]
     [InlineData(false)]
     [SoakData(true)]
+    [Trait("Category", "Long")]
     public async Task Late_rollback_is_refused_without_harm_to_the_log_or_the_snapshot(bool hasTables)
     {
         using var released = new ReleasedVersion(ReleasedVersion.Previous);

@@ -8,6 +8,7 @@ namespace Akka.Smr.Cluster.Tests.Released;
 public sealed class SiteUpgradeTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Sites_of_both_versions_switch_over_and_the_level_waits_for_the_standby()
     {
         using var folder = new TemporaryFolder();

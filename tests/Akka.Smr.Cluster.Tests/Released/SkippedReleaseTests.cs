@@ -12,6 +12,7 @@ public sealed class SkippedReleaseTests
     [InlineData("8417ec7c")]
     [SoakData("1fa5962")]
     [SoakData("625584f")]
+    [Trait("Category", "Long")]
     public async Task First_upgraded_member_reports_both_ways_forward_and_both_work(string version)
     {
         using var outdated = new ReleasedVersion(version);

@@ -9,9 +9,11 @@ namespace Akka.Smr.Cluster.Tests.Released;
 public sealed class StoredApplicationTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public Task Folders_and_backup_of_1_0_0_open_after_a_crash() => Check("1fa5962", TestProgram.Shop, ports: 3);
 
     [Fact]
+    [Trait("Category", "Long")]
     public Task Folders_and_backups_of_1_1_0_open_after_a_crash() => Check("8417ec7c", TestProgram.Market, ports: 6);
 
     [Fact]

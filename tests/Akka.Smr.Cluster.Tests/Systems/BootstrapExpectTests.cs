@@ -18,6 +18,7 @@ public sealed class BootstrapExpectTests
 
     [Fact]
     [Hazard(34)]
+    [Trait("Category", "Long")]
     public async Task Two_groups_with_one_name_stop_with_an_error_when_they_meet()
     {
         await using var nodes = new TestNodes("cluster", isDurable: true, extraConfig: BootstrapExpect);

@@ -63,6 +63,7 @@ public sealed class MovedNodesTests
     [Hazard(64)]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Long")]
     public async Task Moved_unnamed_members_do_not_bootstrap_again_and_recover_under_their_old_names(bool areShuffled)
     {
         await using var nodes = new TestNodes("remote", isDurable: true) { ListsNames = false };

@@ -108,6 +108,7 @@ public sealed class BrowserTests(GroupOfThree group) : IClassFixture<GroupOfThre
     }
 
     [BrowserFact]
+    [Trait("Category", "Long")]
     public async Task Unresponsive_member_is_shown_as_such()
     {
         await using var nodes = await Nodes.Bootstrap(3);

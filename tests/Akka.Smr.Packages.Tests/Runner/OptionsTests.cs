@@ -16,6 +16,16 @@ public sealed class OptionsTests
     }
 
     [Theory]
+    [InlineData("--slow", false)]
+    [InlineData("--slow --all", true)]
+    [InlineData("--all --slow", true)]
+    public void Long_tests_run_only_with_all(string line, bool includesLong)
+    {
+        var options = Options.Parse(line.Split(' '));
+        Assert.Equal((true, includesLong), (options.IncludesSlow, options.IncludesLong));
+    }
+
+    [Theory]
     [InlineData("--al", "--al is unknown")]
     [InlineData("-v q", "-v:VALUE")]
     [InlineData("--on arm", "one of icu, wine, qemu")]

@@ -7,6 +7,7 @@ namespace Akka.Smr.Packages.Tests.Tutorial;
 public sealed class TutorialTests(Feed feed)
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Code_compiles_before_and_after_the_migration_and_passes_its_tests()
     {
         var folder = feed.NewFolder("Tutorial-code");

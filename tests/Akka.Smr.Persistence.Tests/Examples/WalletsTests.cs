@@ -7,6 +7,7 @@ namespace Akka.Smr.Persistence.Tests.Examples;
 public sealed class WalletsTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Sums_are_exact_through_a_kill_a_partition_a_second_writer_and_a_rolling_update()
     {
         var lines = await ExampleProgram.Run("Wallets", ports: 4);

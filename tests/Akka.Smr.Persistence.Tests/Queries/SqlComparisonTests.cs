@@ -39,6 +39,7 @@ public sealed class SqlComparisonTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Seeds))]
+    [Trait("Category", "Long")]
     public async Task Recoveries_and_all_eight_queries_return_what_the_SQL_journal_returns(int seed)
     {
         var system = _node.System;

@@ -42,6 +42,7 @@ public sealed class SpecificationTests(ITestOutputHelper output) : IDisposable
     public Task Examples_get_their_verdicts_and_every_guard_is_needed() => AssertSucceeds("raft.test.js");
 
     [SpecFact]
+    [Trait("Category", "Long")]
     public Task Order_of_a_sender_is_safe_and_needs_every_guard() => AssertSucceeds("order.test.js");
 
     [SpecFact]
@@ -49,6 +50,7 @@ public sealed class SpecificationTests(ITestOutputHelper output) : IDisposable
 
     // The default backend would download a program.
     [SpecFact]
+    [Trait("Category", "Long")]
     public Task Random_behaviors_of_the_specification_are_safe() => AssertSucceeds(
         SpecChecker.Quint, "run", "model.qnt", "--backend=typescript", "--invariant=safety", "--verbosity=1",
         "--seed=1", "--max-steps=80", $"--max-samples={Soak.Seeds(10, 5000)}");

@@ -12,6 +12,7 @@ public sealed class PowerCutTests
     [InlineData(1, 1)]
     [InlineData(3, 13)]
     [Trait("Category", "Slow")]
+    [Trait("Category", "Long")]
     public void Counters_and_events_are_exact_after_a_power_cut_at_each_step_of_a_checkpoint(int members, int stride) => TableGroup.Run(
         group =>
         {

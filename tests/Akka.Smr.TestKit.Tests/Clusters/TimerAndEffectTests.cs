@@ -20,6 +20,7 @@ public sealed class TimerAndEffectTests
     };
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Timers_and_effects_survive_random_faults()
     {
         var sum = Books.Empty;

@@ -227,6 +227,7 @@ public sealed class GroupRecoveryTests
     [Theory]
     [InlineData("n3")]
     [InlineData("n4")]
+    [Trait("Category", "Long")]
     public void Power_loss_at_any_write_of_a_recovery_loses_nothing(string victim)
     {
         var isOver = false;

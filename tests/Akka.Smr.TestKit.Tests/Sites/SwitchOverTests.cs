@@ -144,6 +144,7 @@ public sealed class SwitchOverTests
 
     [Theory]
     [MemberData(nameof(Interruptions))]
+    [Trait("Category", "Long")]
     public void Interrupted_switch_over_can_be_repeated_reversed_or_turned_into_a_promotion(int milliseconds, string remedy) => Run(
         (ulong)milliseconds,
         sites =>

@@ -56,6 +56,7 @@ public sealed class SnapshotMemoryTests : SnapshotTest
 
     [Fact]
     [Hazard(52)]
+    [Trait("Category", "Long")]
     public void Memory_overhead_does_not_grow_with_the_state_size()
     {
         var taken = SaveOnLeader();

@@ -40,6 +40,7 @@ public sealed class EventLoopStallTests : IAsyncLifetime
     [Theory]
     [InlineData("handler")]
     [InlineData("disk")]
+    [Trait("Category", "Long")]
     public async Task First_stall_after_ten_thousand_fast_commands_costs_no_election(string cause)
     {
         StartNodes();
