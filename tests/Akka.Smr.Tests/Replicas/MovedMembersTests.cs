@@ -55,7 +55,7 @@ public sealed class MovedMembersTests : PeeredTest
     [Fact]
     public void Moved_member_that_answers_after_the_leader_has_recorded_its_address_is_no_copy()
     {
-        var (replica, corrected) = BeginFollowerOfMoved(Settings);
+        var (_, corrected) = BeginFollowerOfMoved(Settings);
         var first = new EntryId(new LogIndex(1), new Term(1));
         N2.Send(1, new RequestVoteResponse(false));
         N2.Probe.FishForMessage(static message => message is GetIdentity { IsAddressCheck: true });
@@ -63,9 +63,9 @@ public sealed class MovedMembersTests : PeeredTest
         N3.Append(1, EntryId.Zero, 1, new Entry(first, EntryKind.Configuration, 1, 0, ConfigurationCodec.Encode(corrected)));
         N3.ExpectBody<AppendResponse>();
         N2.Tell(new BootstrapHello(Name, N2.Member, MayBootstrap: false, GroupId));
-        N2.AwaitProcessed();
+        N2.Tell(GetStatus.Instance);
 
-        Assert.Null(Status(replica).CopyWarning);
+        Assert.IsType<StatusReport>(N2.Probe.FishForMessage(static reply => reply is StatusReport or GroupExists { MemberAt: not null }));
     }
 
     [Fact]
