@@ -245,6 +245,31 @@ public sealed class StandbyTests
     });
 
     [Fact]
+    public void Rejoin_after_a_recovery_with_a_clock_ahead_does_not_cover_a_later_recovery_of_another_group() => Run(12, sites =>
+    {
+        sites.Write("e1", 1, 1, group: Copies);
+        sites.AwaitCaughtUp("w1");
+        sites.Groups = [Notes];
+        sites.Crash("e1", "e2");
+        sites.Start("e1", "e2");
+        sites.World["e3"].Clock.Skew(TimeSpan.FromHours(1));
+        var rejoined = Recover(Copies);
+        sites.World["e3"].Clock.Skew(TimeSpan.FromHours(-1));
+        sites.Write("e3", 2, 1, group: Copies);
+        sites.AwaitNotes(West, [1, 2], Copies);
+        sites.Await(sites.Site("w2").Rejoin(discardLostCommands: true));
+        sites.Crash("e1", "e2");
+
+        Assert.InRange(Recover(Notes), rejoined + 1, long.MaxValue);
+
+        long Recover(string group)
+        {
+            var plan = sites.Until(() => sites["e3", group].InspectSurvivors(), static plan => plan.Obstacle is null);
+            return sites.Await(sites["e3", group].Recover(plan, RecoveryWorld.Confirmed)).Epoch;
+        }
+    }, groups: [Notes, Copies]);
+
+    [Fact]
     public void Recovery_of_a_single_group_at_the_standby_is_refused() => Run(13, sites =>
     {
         sites.Write("e1", 1, 1);

@@ -99,7 +99,11 @@ internal sealed class GroupRecovery(SmrClient client, IProgress<string>? progres
             && (report.Fence.Epoch < highest || report.Fence.Round == round));
         if (isOvertaken && !isShared && survivors.All.All(report => report.Group.Epoch < highest))
             throw Unavailable("another recovery with other survivors or members has taken over. Inspect the survivors again.");
-        var epoch = isShared ? highest : GroupEpochs.AfterRecovery(highest, client.System.Scheduler.Now, HaltedEpoch, round);
+
+        // An earlier rejoin must not count as the operator's consent to discard what this recovery loses.
+        var site = SiteContext.Of(client.System).View.Record;
+        var above = Math.Max(HaltedEpoch, Math.Max(site.DiscardEpoch, site.PrimaryDiscardEpoch));
+        var epoch = isShared ? highest : GroupEpochs.AfterRecovery(highest, client.System.Scheduler.Now, above, round);
         return _inspect with { Step = RecoveryStep.Fence, Successor = survivors.Source!.Group with { Epoch = epoch }, Round = round };
     }
 
