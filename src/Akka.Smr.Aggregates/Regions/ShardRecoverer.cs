@@ -74,7 +74,8 @@ internal sealed class ShardRecoverer(
         return silent is not null ? $"the node {silent.Name} is running, but its replica does not answer. See its log, and recover again."
             : plan.Missing.FirstOrDefault(member => HasGoneSinceInspection(member.Name)) is { } gone
                 ? $"the node {gone.Name} was running at the inspection, but sends no heartbeats now. Start it and recover again, or "
-                    + "inspect the survivors again to go on without it."
+                    + "inspect the survivors again to go on without it. If it is running, restart it with the current members of group 0 "
+                    + "first in its member list."
             : plan.Source is not null ? plan.Obstacle
             : plan.Survivors.Any(static one => one is { State: SurvivorState.Unusable, Fault: null }) ? plan.Obstacle
             : null;

@@ -25,6 +25,3 @@ internal sealed record NodesKnown(IReadOnlyList<string> Addresses) : ILocalMessa
 /// <param name="Replica">The replica; null if there is none.</param>
 /// <param name="Addresses">The known addresses of the group's members.</param>
 internal sealed record ReplicaMoved(IActorRef? Replica, IReadOnlyList<string> Addresses) : ILocalMessage;
-
-/// <summary>To a proxy: member addresses that are more recent than the list that the proxy was created with.</summary>
-internal sealed record MembersKnown(IReadOnlyList<string> Addresses) : ILocalMessage;

@@ -121,8 +121,8 @@ internal sealed class ReplySender(ReplicaContext host)
             localProxy.Tell(known, host.Me);
     }
 
-    /// <summary>Sends the state machine's new handled types to this node's proxy immediately.</summary>
-    public void NotifyLocalProxy(GroupDescription description) => _proxies.LocalProxy?.Tell(description, host.Me);
+    /// <summary>Tells this node's proxy of a change immediately, such as the state machine's new handled types.</summary>
+    public void NotifyLocalProxy(object change) => _proxies.LocalProxy?.Tell(change, host.Me);
 
     /// <summary>
     /// Announces a leader to this node's proxy and to the proxies whose requests were refused because no leader was known.

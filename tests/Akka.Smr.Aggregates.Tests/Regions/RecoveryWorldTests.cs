@@ -43,6 +43,27 @@ public sealed class RecoveryWorldTests
     });
 
     [Fact]
+    public void Node_whose_list_lacks_the_only_survivor_of_group_0_takes_part_in_the_recovery() => SimulatedWorld.Run(7, world =>
+    {
+        var region = new SimulatedRegion(world, 4, "replace-after = 1 h").StartAll();
+        region.Until(static plan => plan is { Nodes.Count: 4, IsMoving: false }, Long);
+        region.RunAdmin(static client => client.Move(0, "n1", "n4"));
+        region.Until(static plan => !plan.IsMoving, Long);
+        region.Start("n1", wiped: true);
+        world.RunFor(TimeSpan.FromSeconds(40));
+        Assert.All(Ids, id => region.Ask<int>(id, new Add(1)));
+        world.RunFor(TimeSpan.FromSeconds(3));
+        region.Kill("n2");
+        region.Kill("n3");
+        region.Start("n1");
+
+        var report = Recover(world, region, "n4");
+
+        Assert.Equal("n4", Assert.Single(report.Coordinator!.Members).Name);
+        Assert.All(Ids, id => Assert.Equal(2, region.Ask<int>(id, new Add(2), "n1")));
+    });
+
+    [Fact]
     public void Shard_of_a_split_that_group_0_has_lost_is_found_through_its_source() => SimulatedWorld.Run(2, world =>
     {
         var region = Filled(world, "replace-after = 1 h");

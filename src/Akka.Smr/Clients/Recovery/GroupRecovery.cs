@@ -200,7 +200,7 @@ internal sealed class GroupRecovery(SmrClient client, IProgress<string>? progres
             if (reports.Find(HasCommitted) is { Configuration: { } configuration } member)
             {
                 var members = configuration.Members.ToArray();
-                var supersede = _inspect with { Step = RecoveryStep.Supersede, Successor = member.Group };
+                var supersede = _inspect with { Step = RecoveryStep.Supersede, Successor = member.Group, Configuration = configuration };
                 var others = addresses.Except(members.Select(MemberNames.AddressOf));
                 await Survey(supersede, [.. others], static _ => true).ConfigureAwait(false);
                 return new RecoveryReport

@@ -35,7 +35,7 @@ internal sealed record RecoveryRequest(string GroupName, RecoveryStep Step) : IS
     /// <inheritdoc cref="RecoveryFence.Round" />
     public ulong Round { get; init; }
 
-    /// <summary>The successor's initial configuration, for <see cref="RecoveryStep.Found"/>; or the target of a move.</summary>
+    /// <summary>The successor's configuration, or the target of a move. Version 1.2.0 omits it when it supersedes.</summary>
     public Raft.Membership.Configuration? Configuration { get; init; }
 
     /// <summary>For a promotion, the last entry that the successor keeps; null to keep the whole log.</summary>

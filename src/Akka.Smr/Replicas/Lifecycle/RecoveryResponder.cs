@@ -152,7 +152,7 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
         if (request is { Step: RecoveryStep.Fence, Round: not 0 })
             Require(new StorageChange(StorageChangeKind.Fence, request.Successor, request.Round), isStopped);
         else if (request.Step == RecoveryStep.Supersede)
-            OnGroupSeen(request.Successor, isStopped);
+            Supersede(request, isStopped);
         else if (request.Step == RecoveryStep.Found)
             replica.Dormant?.Found(request);
         else if (request is { Step: RecoveryStep.Move, Configuration: { } target } && Host.Site.Record.AllowsMove((long)request.Round)
@@ -169,6 +169,16 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
         if (request.Step == RecoveryStep.Fence && (replica.Phase as ReplicaPhase.Corrupt)?.Replica.Fence(request.Successor) == false)
             report = report with { Stage = SurvivorStage.Starting };
         Host.Sender.Tell(report with { Fault = report.Fault ?? Host.Health.Detail, MissingEvents = Host.Health.MissingEvents }, Host.Me);
+    }
+
+    /// <summary>Also tells this node's proxy where the successor runs, because all the members that it knows may be lost.</summary>
+    private void Supersede(RecoveryRequest request, bool isStopped)
+    {
+        var own = Describe(isStopped);
+        var awaitsAdding = own.Stage == SurvivorStage.Bootstrapping || (own.Group == request.Successor && !own.HasData);
+        if (request.Configuration is { } successor && (awaitsAdding || request.Successor.Succeeds(own.Group)))
+            Host.Replies.NotifyLocalProxy(new MembersKnown([.. successor.Members.ToArray().Select(MemberNames.AddressOf)]));
+        OnGroupSeen(request.Successor, isStopped);
     }
 
     /// <summary>
