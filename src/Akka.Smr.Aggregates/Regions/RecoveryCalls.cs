@@ -51,6 +51,18 @@ internal sealed class RecoveryCalls(SmrClient coordinator, RegionGroups groups, 
 
     public Task<T> Query<T>(int group, object query) => Ask<T>(group, new SmrQuery(query, ReadConsistency.Linearizable), MessageKind.Query);
 
+    /// <summary>Records placements in the plan, with at least one command. A command that exceeds the size limit is halved.</summary>
+    public async Task Place(ShardPlacement[] placements)
+    {
+        var command = ProxyApi.Idempotent(new PlaceShards(placements));
+        var result = await Repeat(0, () => Submit<bool>(0, command, MessageKind.Command), isDivisible: placements.Length > 1)
+            .ConfigureAwait(false);
+        if (result.IsDone)
+            return;
+        foreach (var half in placements.Chunk((placements.Length + 1) / 2))
+            await Place(half).ConfigureAwait(false);
+    }
+
     /// <summary>Describes a survivor that may belong to the source of a clone, because an inspection follows stored addresses.</summary>
     public string? UnconfirmedSurvivorIn(IEnumerable<RecoveryPlan> groupPlans) => (
         from inspected in groupPlans
@@ -74,14 +86,14 @@ internal sealed class RecoveryCalls(SmrClient coordinator, RegionGroups groups, 
         return result;
     }
 
-    private async Task<SmrResult<T>> Repeat<T>(int group, Func<Task<SmrResult<T>>> call)
+    private async Task<SmrResult<T>> Repeat<T>(int group, Func<Task<SmrResult<T>>> call, bool isDivisible = false)
     {
         for (var end = Now + Patience; ;)
         {
             var started = Now;
             var result = await call().ConfigureAwait(false);
             cancellationToken.ThrowIfCancellationRequested();
-            if (result.IsDone)
+            if (result.IsDone || (isDivisible && result is { Outcome: SmrOutcome.Rejected, Rejection: SmrRejection.TooLarge }))
                 return result;
 
             // The proxy itself retries whatever may pass, until the request times out.

@@ -315,8 +315,8 @@ internal sealed class RegionRecovery(
             .OrderBy(static group => group.Key)
             .Select(static group => new ShardPlacement(
                 group.Key, [.. group.Value.Select(static one => new RegionNode(one.Name, one.Address, ""))]));
-        foreach (var some in placements.Chunk(ShardRecoverer.PlacementsPerCommand))
-            await _calls.Execute<bool>(0, new PlaceShards(some)).ConfigureAwait(false);
+        if (placements.ToArray() is [_, ..] changed)
+            await _calls.Place(changed).ConfigureAwait(false);
         var adopt = new AdoptSite([.. groups.Standby!.UnlistedIn(plan)], [.. absent.Select(static shard => shard.Number).Except(lost)]);
         await _calls.Execute<bool>(0, adopt).ConfigureAwait(false);
         await _calls.ReadPlan().ConfigureAwait(false);

@@ -17,8 +17,6 @@ namespace Akka.Smr.Aggregates.Regions;
 internal sealed class ShardRecoverer(
     RecoveryCalls calls, IReadOnlyList<RegionNode> live, IProgress<string>? progress, CancellationToken cancellationToken)
 {
-    public const int PlacementsPerCommand = 64;
-
     private const int MaxMembers = Raft.Membership.Configuration.MaxVoters;
 
     private readonly string[] _addresses = [.. live.Select(static node => node.Address)];
@@ -138,8 +136,7 @@ internal sealed class ShardRecoverer(
     /// <summary>Sends at least one command, which also makes all nodes adopt the plan.</summary>
     private async Task Place(List<ShardPlacement> placements)
     {
-        foreach (var some in placements.Chunk(PlacementsPerCommand).DefaultIfEmpty([]))
-            await calls.Execute<bool>(0, new PlaceShards(some)).ConfigureAwait(false);
+        await calls.Place([.. placements]).ConfigureAwait(false);
         await calls.ReadPlan().ConfigureAwait(false);
     }
 }

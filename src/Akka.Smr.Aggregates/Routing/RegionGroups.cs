@@ -1,6 +1,7 @@
 using System.Globalization;
 using Akka.Actor;
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Clients;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Protocol.Sites;
@@ -205,7 +206,15 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
     private IEnumerable<int> StartedNumbers() => Node.StartedGroups.Select(NumberOf).OfType<int>();
 
     private GroupSettings Of(int number) => number > 0
-        ? settings.Group with { Name = NameOf(number), Region = settings.Name, IsShard = true, Backup = Unscheduled, Feed = ShardFeed }
+        ? settings.Group with
+        {
+            Name = NameOf(number),
+            Region = settings.Name,
+            IsShard = true,
+            Backup = Unscheduled,
+            Feed = ShardFeed,
+            ExemptMessages = PlanSerializer.SliceLists,
+        }
         : settings.Group with
         {
             Backup = Unscheduled,
@@ -213,6 +222,7 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
             Region = settings.Name,
             Raft = settings.Group.Raft with { SleepAfter = TimeSpan.Zero },
             Effects = MoveOptions,
+            ExemptMessages = PlanSerializer.SliceLists,
             StateMachineVersionLimit = 0
         };
 

@@ -178,7 +178,7 @@ internal sealed class RequestIntake(ProxyContext proxy, RequestTracker tracker, 
         }
 
         var length = bytes.Length - request.SessionHeaderBytes;
-        if (length > proxy.Description.MaxPayloadBytes)
+        if (length > proxy.Description.MaxPayloadBytes && !UserPayload.IsExempt(bytes.AsSpan(request.SessionHeaderBytes), _settings))
         {
             tracker.Reject(request, SmrRejection.TooLarge,
                 $"{type} has {length} bytes, but the limit is {proxy.Description.MaxPayloadBytes}; see max-command-bytes.");

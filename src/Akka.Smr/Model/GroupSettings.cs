@@ -335,6 +335,9 @@ public sealed record GroupSettings
     /// <summary>If true, the group is a shard of a region, which logs one line for many shards instead of one for each.</summary>
     internal bool IsShard { get; init; }
 
+    /// <summary>The messages that may exceed <see cref="MaxCommandBytes"/>; null for none.</summary>
+    internal ExemptMessages? ExemptMessages { get; init; }
+
     /// <summary>The name of the group's region; empty for a group outside regions.</summary>
     internal string Region { get; init; } = "";
 

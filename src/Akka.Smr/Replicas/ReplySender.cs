@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
@@ -43,7 +44,7 @@ internal sealed class ReplySender(ReplicaContext host)
         {
             payload = KeyReply.Shorten(payload, host.Settings.MaxCommandBytes);
         }
-        else if (payload.Length > host.Settings.MaxCommandBytes)
+        else if (payload.Length > host.Settings.MaxCommandBytes && !UserPayload.IsExempt(payload.Span, host.Settings))
         {
             kind = ReplyKind.ReplyTooLarge;
             payload = Encoding.UTF8.GetBytes(

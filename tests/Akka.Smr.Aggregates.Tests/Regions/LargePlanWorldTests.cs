@@ -23,6 +23,18 @@ public sealed class LargePlanWorldTests
     });
 
     [Fact]
+    public void Region_is_backed_up_and_recovered_although_its_lists_of_slices_exceed_the_limit() => SimulatedWorld.Run(1, world =>
+    {
+        var region = RecoverySteps.Filled(world, "group.max-command-bytes = 1 KiB");
+        world.RunUntil(region.Operator("n1").Backup(Stream.Null), Long);
+        RecoverySteps.LoseAllButN3(region);
+
+        RecoverySteps.Recover(world, region, "n3");
+
+        Assert.All(RecoverySteps.Ids, id => Assert.Equal(2, region.Ask<int>(id, new Add(2))));
+    });
+
+    [Fact]
     public void Admin_commands_return_the_large_plan_and_data_of_moved_members_is_erased() => SimulatedWorld.Run(2, world =>
     {
         var region = StartRegion(world, Small);

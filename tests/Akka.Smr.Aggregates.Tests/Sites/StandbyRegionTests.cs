@@ -53,6 +53,18 @@ public sealed class StandbyRegionTests
     });
 
     [Fact]
+    public void Switch_over_places_more_shards_than_fit_into_one_command() => SimulatedWorld.Run(1, world =>
+    {
+        var sites = new TwoSites(world, more: "shards = 12, group.max-command-bytes = 3000").StartAll();
+        BookAll(sites, "e1", 1);
+
+        sites.SwitchOverTo(West);
+
+        BookAll(sites, "w1", 2);
+        sites.AssertEachSliceIsServedOnce(West);
+    });
+
+    [Fact]
     public void Split_whose_new_shard_cannot_start_delays_neither_the_cuts_nor_a_switch_over() => SimulatedWorld.Run(2, world =>
     {
         var sites = new TwoSites(world).StartAll();

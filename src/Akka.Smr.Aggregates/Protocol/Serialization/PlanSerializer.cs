@@ -10,6 +10,7 @@ using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Protocol.Stamps;
 using Akka.Smr.Aggregates.Protocol.Transactions;
+using Akka.Smr.Model.Settings;
 
 namespace Akka.Smr.Aggregates.Protocol.Serialization;
 
@@ -109,6 +110,15 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
     };
 
     private static readonly Dictionary<Type, string> Manifests = Types.ToDictionary(static type => type.Value, static type => type.Key);
+
+    private static readonly Type[] SliceListTypes =
+    [
+        typeof(Holdings), typeof(AssignSlices), typeof(AssignForkedSlices), typeof(RecordFindings), typeof(FinishRecovery),
+        typeof(RecoveryState),
+    ];
+
+    /// <summary>The messages that have a value for each slice. Backups, recoveries and the operations of sites need them.</summary>
+    public static ExemptMessages SliceLists { get; } = new(Id, Array.ConvertAll(SliceListTypes, static type => Manifests[type]));
 
     public static JsonSerializerOptions JsonOptions { get; } =
         new() { TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { OmitEmptyProperties } } };

@@ -32,6 +32,7 @@ internal static class NodeSettingsResolver
             NodeName = nodeName,
             Zone = requested.Zone.Length > 0 ? requested.Zone : NodeZone.Of(system),
             MaxCommandBytes = maxCommandBytes,
+            ExemptMessages = requested.ExemptMessages is { } exempt ? exempt with { MaxBytes = LargestCommand(system, requested) } : null,
             Raft = requested.Raft with { MaxCommandBytes = FrameBudget.WithSession(maxCommandBytes, requested.Sessions) },
         };
 

@@ -117,6 +117,16 @@ internal static class UserPayload
         return length <= payload.Length ? payload[..length] : [];
     }
 
+    /// <summary>Returns the serializer id and the manifest of a payload; null if it has no serializer of its own.</summary>
+    public static (int Serializer, string Manifest)? TypeOf(ReadOnlySpan<byte> payload) =>
+        HeadOf(payload) is { Length: >= HeaderBytes } head
+            ? (BinaryPrimitives.ReadInt32LittleEndian(head[1..]), Encoding.UTF8.GetString(head[HeaderBytes..]))
+            : null;
+
+    /// <summary>Returns true if a payload may exceed the group's <see cref="GroupSettings.MaxCommandBytes"/>.</summary>
+    public static bool IsExempt(ReadOnlySpan<byte> payload, GroupSettings group) =>
+        group.ExemptMessages?.Allow(TypeOf(payload), payload.Length) == true;
+
     /// <summary>Returns the header with which the second and third formats precede the output of a serializer.</summary>
     public static byte[] HeadFor(int serializerId, string manifest)
     {

@@ -1,5 +1,3 @@
-using System.Buffers.Binary;
-using System.Text;
 using Akka.Actor;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
@@ -60,9 +58,7 @@ internal sealed class RegionDataCheck(GroupSettings settings, JournalRecovered f
 
     /// <summary>The serializer alone proves nothing, because an application may store a region's events or plan in its own group.</summary>
     private static bool IsRegionPayload(ReadOnlySpan<byte> payload) =>
-        UserPayload.HeadOf(payload) is [_, _, _, _, _, _, _, .. var manifest]
-        && (BinaryPrimitives.ReadInt32LittleEndian(payload[1..]), Encoding.UTF8.GetString(manifest))
-            is (AggregateSerializerId, "c1" or "p1")
+        UserPayload.TypeOf(payload) is (AggregateSerializerId, "c1" or "p1")
             or (PlanSerializerId, "enlist-1" or "state-1" or "give-1" or "piece-1" or "holdings-1");
 
     private void Read(SnapshotReader? reader, int piece, SnapshotReadFailure? failure)

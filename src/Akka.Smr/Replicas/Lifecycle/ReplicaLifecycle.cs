@@ -194,7 +194,11 @@ internal sealed class ReplicaLifecycle
                 startup.Group,
                 kind,
                 startup.State,
-                KeptSnapshots.OptionsFor(Host.Settings) with { Seed = Host.Random.NextULong() })
+                KeptSnapshots.OptionsFor(Host.Settings) with
+                {
+                    Seed = Host.Random.NextULong(),
+                    MaxCommandBytes = Math.Max(Host.Settings.Raft.MaxCommandBytes, Host.Settings.ExemptMessages?.MaxBytes ?? 0),
+                })
             {
                 AnnouncedVersion = Host.AnnouncedLevel,
             };

@@ -238,6 +238,12 @@ internal sealed class CommandAdmission
                 continue;
             }
 
+            if (IsOversized(candidate.Proposal))
+            {
+                _requests.Refuse(candidate.Proposal.Waiter, RefusalReason.TooLarge);
+                continue;
+            }
+
             var lacksMemory = candidate.IsOutOfMemory || (candidate.Command is not null && _incarnation.Core.IsSnapshotLagging);
             if (lacksMemory || (toDecide is not null && _requests.Decisions.IsFull))
             {
@@ -251,9 +257,7 @@ internal sealed class CommandAdmission
                 _values.Add(MessageOf(candidate.Command!, CommandKinds.BodyOf(candidate.Proposal)!.Value).Payload.Span);
             var kind = CommandKinds.StrictOf(CommandKinds.Vetted(candidate.Proposal.Kind), _incarnation);
             var proposal = candidate.Proposal with { Kind = kind };
-
-            // The core refuses an oversized command.
-            if (toDecide is not null && proposal.Payload.Length <= _host.Settings.Raft.MaxCommandBytes)
+            if (toDecide is not null)
             {
                 toDecide.Add((proposal, candidate.Command));
                 continue;
@@ -269,6 +273,9 @@ internal sealed class CommandAdmission
             _requests.Decisions.Submit([.. toDecide]);
         _candidates.Clear();
     }
+
+    private bool IsOversized(in Proposal proposal) => proposal.Payload.Length > _host.Settings.Raft.MaxCommandBytes
+        && !(proposal.Kind == EntryKind.Command && UserPayload.IsExempt(proposal.Payload.Span, _host.Settings));
 
     private string? LossIn(CommandCandidate candidate) => candidate.Signature is { Missing.Count: > 0 } signature
         ? _reader!.Kept.FindLoss(candidate.Command!, signature.Missing)
@@ -286,8 +293,8 @@ internal sealed class CommandAdmission
     {
         using var level = PayloadSession.Enter(RulesFor.AtLevel(_requests.Levels.Level));
 
-        // The core refuses an oversized command, so there is no need to deserialize it.
-        if (!CommandKinds.IsCommand(proposal.Kind) || proposal.Payload.Length > _host.Settings.Raft.MaxCommandBytes)
+        // An oversized command is refused, so there is no need to deserialize it.
+        if (!CommandKinds.IsCommand(proposal.Kind) || IsOversized(proposal))
             return new CommandCandidate(proposal);
         if (CommandKinds.BodyOf(proposal) is not { } body)
             return new CommandCandidate(proposal, Objection: $"The payload is not a valid {proposal.Kind}.");
