@@ -9,6 +9,7 @@ public sealed class TemplateTests(Feed feed)
     [Theory]
     [InlineData("Shop.Orders", "false", "StateMachineActor")]
     [InlineData("Shop.Accounts", "true", "Aggregate<Balance>")]
+    [Trait("Category", "Long")]
     public async Task A_new_project_passes_its_own_test(string name, string aggregates, string baseClass)
     {
         var folder = feed.NewFolder(name);

@@ -32,6 +32,7 @@ public sealed class ProductSimulationTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Plans_that_have_once_failed_pass() => AssertPass(
         File.ReadLines(Path.Combine(AppContext.BaseDirectory, "Regressions.txt"))
             .TakeWhile(static line => Soak.IsOn || !line.StartsWith("# Only the soak", StringComparison.Ordinal))
@@ -77,6 +78,7 @@ public sealed class ProductSimulationTests(ITestOutputHelper output)
 
     /// <summary>String hash codes differ between processes, and so does everything that depends on the order of a hash table.</summary>
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Plan_has_the_same_trace_in_another_process()
     {
         var plan = $"1/2/{string.Join(',', WorkloadCatalog.All.Select(static workload => workload.Name))}/split:1,crash:1,restore:1";

@@ -33,6 +33,7 @@ public abstract class PowerCutTests
     [InlineData(Fault.Error)]
     [InlineData(Fault.Full)]
     [InlineData(Fault.ShortWrite)]
+    [Trait("Category", "Long")]
     public void Acknowledged_operations_survive_an_IO_error_at_any_step(Fault fault)
     {
         for (var step = 1; ; step++)

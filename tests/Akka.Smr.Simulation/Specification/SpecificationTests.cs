@@ -39,6 +39,7 @@ public sealed class SpecificationTests(ITestOutputHelper output) : IDisposable
     }
 
     [SpecFact]
+    [Trait("Category", "Long")]
     public Task Examples_get_their_verdicts_and_every_guard_is_needed() => AssertSucceeds("raft.test.js");
 
     [SpecFact]
