@@ -133,6 +133,7 @@ internal static class ClusterInventory
             state == PartState.Data && replicas.TrueForAll(static replica => replica.HasLeader()))
         {
             CommitQuorum = replicas.FirstOrDefault()?.CommitQuorum ?? 0,
+            IsWitness = replicas is [{ IsWitness: true }],
         };
     }
 

@@ -67,9 +67,12 @@ internal sealed class RolloutRules(IReadOnlyDictionary<string, NodeInventory> no
         nodes.Values.Select(node => node.Find(part)).OfType<PartReport>().Where(static report => report.State == PartState.Data);
 
     private bool LacksElectors(RestoreTarget part, PartReport report) => report.Members
-        .Select(voters => voters.Select(voter => AnswerOf(voter)?.StateOf(part)).ToList())
-        .Any(states => states.Contains(PartState.Absent)
-            && states.Count(static state => state == PartState.Data) < QuorumSizes.ToElect(states.Count, report.CommitQuorum));
+        .Any(voters => voters.Any(voter => AnswerOf(voter)?.StateOf(part) == PartState.Absent)
+            && voters.Count(voter => IsElector(part, AnswerOf(voter))) < QuorumSizes.ToElect(voters.Count, report.CommitQuorum));
+
+    /// <summary>A witness without a leader does not count. Its log may be ahead, so that it votes only for the absent member.</summary>
+    private static bool IsElector(RestoreTarget part, NodeInventory? node) =>
+        node?.StateOf(part) == PartState.Data && node.Find(part) is not { IsWitness: true, HasLeader: false };
 
     private NodeInventory? AnswerOf(string member) => nodes.GetValueOrDefault(member);
 

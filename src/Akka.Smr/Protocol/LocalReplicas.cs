@@ -19,6 +19,8 @@ internal sealed record LocalReplica(
 {
     /// <summary>The commit quorum of the voters. Zero stands for a majority.</summary>
     public int CommitQuorum { get; init; }
+
+    public bool IsWitness { get; init; }
 }
 
 /// <summary>The latest reports of a node's replicas. Thread-safe.</summary>

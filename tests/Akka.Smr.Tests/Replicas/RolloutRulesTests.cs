@@ -29,6 +29,9 @@ public sealed class RolloutRulesTests
     [InlineData("outside empty empty", "Deployed")]
     [InlineData("empty empty empty data", "Deployed")]
     [InlineData("data data absent", "Deployed")]
+    [InlineData("data witness absent", "Partial")]
+    [InlineData("leading following-witness absent", "Deployed")]
+    [InlineData("data witness silent", "Deployed")]
     [InlineData("data silent absent", "Partial")]
     [InlineData("data absent absent", "Partial")]
     [InlineData("data outside absent", "Partial")]
@@ -93,12 +96,14 @@ public sealed class RolloutRulesTests
         "wiped" => Reporting(PartState.Empty) with { HasAdmittedMember = false },
         "fresh" => Reporting(PartState.Outside) with { HasAdmittedMember = false },
         "leading" => Reporting(PartState.Data, hasLeader: true),
+        "witness" or "following-witness" => Reporting(PartState.Data, hasLeader: word != "witness", isWitness: true),
         _ => Reporting(Enum.Parse<PartState>(word, ignoreCase: true)),
     };
 
-    private static NodeInventory Reporting(PartState state, bool hasLeader = false) => new(0, [new InventoryGroup(Group.Name, [])], [])
-    {
-        Parts = [new PartReport(Group.Name, IsRegion: false, state, [["0", "1", "2"]], hasLeader)],
-        HasAdmittedMember = true,
-    };
+    private static NodeInventory Reporting(PartState state, bool hasLeader = false, bool isWitness = false) =>
+        new(0, [new InventoryGroup(Group.Name, [])], [])
+        {
+            Parts = [new PartReport(Group.Name, IsRegion: false, state, [["0", "1", "2"]], hasLeader) { IsWitness = isWitness }],
+            HasAdmittedMember = true,
+        };
 }

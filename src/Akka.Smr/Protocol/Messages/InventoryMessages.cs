@@ -75,6 +75,10 @@ internal sealed record PartReport(
     /// <summary>The <see cref="LocalReplica.CommitQuorum"/> of a group. A region has none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int CommitQuorum { get; init; }
+
+    /// <summary>True if the node's replica is a witness.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsWitness { get; init; }
 }
 
 /// <summary>A group in a <see cref="NodeInventory"/>.</summary>

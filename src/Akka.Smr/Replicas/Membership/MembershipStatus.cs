@@ -233,7 +233,8 @@ internal sealed class MembershipStatus(
             var voters = configuration.Members.ToArray().Where(static member => member.IsVoter)
                 .Select(member => member.Identity == incarnation.Self ? _host.Address : _host.Peers.AddressForProxies(member.Identity));
             var isAdmitted = startup.IsBootstrapDurable || _initialSnapshot is null;
-            _host.ReportToNode(PartState.Data, [.. voters.OfType<string>()], isAdmitted, configuration.CommitQuorum);
+            var isWitness = configuration.Find(incarnation.Self) is { IsWitness: true };
+            _host.ReportToNode(PartState.Data, [.. voters.OfType<string>()], isAdmitted, configuration.CommitQuorum, isWitness);
         }
         else if (configuration is null && _host.Site.TakesCommands && !startup.IsInvited && !_host.IsRefilling)
         {
