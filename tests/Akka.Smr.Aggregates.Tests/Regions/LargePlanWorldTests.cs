@@ -25,7 +25,7 @@ public sealed class LargePlanWorldTests
     [Fact]
     public void Region_is_backed_up_and_recovered_although_its_lists_of_slices_exceed_the_limit() => SimulatedWorld.Run(1, world =>
     {
-        var region = RecoverySteps.Filled(world, "group.max-command-bytes = 1 KiB");
+        var region = RecoverySteps.Filled(world, "group { max-command-bytes = 1 KiB, max-pending-bytes = 1 KiB }");
         world.RunUntil(region.Operator("n1").Backup(Stream.Null), Long);
         RecoverySteps.LoseAllButN3(region);
 
