@@ -253,19 +253,23 @@ public sealed class StandbyTests
         sites.Crash("e1", "e2");
         sites.Start("e1", "e2");
         sites.World["e3"].Clock.Skew(TimeSpan.FromHours(1));
-        var rejoined = Recover(Copies);
+        var rejoined = Recover(sites["e3", Copies]);
         sites.World["e3"].Clock.Skew(TimeSpan.FromHours(-1));
         sites.Write("e3", 2, 1, group: Copies);
         sites.AwaitNotes(West, [1, 2], Copies);
         sites.Await(sites.Site("w2").Rejoin(discardLostCommands: true));
         sites.Crash("e1", "e2");
 
-        Assert.InRange(Recover(Notes), rejoined + 1, long.MaxValue);
+        // The caller belongs to no site.
+        var outsider = sites.World.AddNode("tool", SimulatedGroup.NodeSettings).Start();
+        var settings = GroupSettings.Create(Notes, sites.World["e3"].System.Settings.Config) with { NodeName = "tool" };
+        Smr.Get(outsider).StartProxy(settings);
+        Assert.InRange(Recover(Smr.Get(outsider).Client(Notes)), rejoined + 1, long.MaxValue);
 
-        long Recover(string group)
+        long Recover(SmrClient client)
         {
-            var plan = sites.Until(() => sites["e3", group].InspectSurvivors(), static plan => plan.Obstacle is null);
-            return sites.Await(sites["e3", group].Recover(plan, RecoveryWorld.Confirmed)).Epoch;
+            var plan = sites.Until(() => client.InspectSurvivors(), static plan => plan.Obstacle is null);
+            return sites.Await(client.Recover(plan, RecoveryWorld.Confirmed)).Epoch;
         }
     }, groups: [Notes, Copies]);
 

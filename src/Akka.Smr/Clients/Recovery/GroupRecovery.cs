@@ -95,14 +95,13 @@ internal sealed class GroupRecovery(SmrClient client, IProgress<string>? progres
         var description = $"{string.Join(' ', participants)};{string.Join(' ', members)}";
         var round = SnapshotDigest.Of(Encoding.UTF8.GetBytes(description)) | 1;
         var highest = survivors.All.Max(static report => Math.Max(report.Group.Epoch, report.Fence.Epoch));
-        var isShared = highest > Math.Max(survivors.Epoch, HaltedEpoch) && survivors.All.All(report => report.Group.Epoch < highest
+
+        // An earlier rejoin must not count as the operator's consent to discard what this recovery loses.
+        var above = Math.Max(HaltedEpoch, survivors.All.Max(static report => report.DiscardEpoch));
+        var isShared = highest > Math.Max(survivors.Epoch, above) && survivors.All.All(report => report.Group.Epoch < highest
             && (report.Fence.Epoch < highest || report.Fence.Round == round));
         if (isOvertaken && !isShared && survivors.All.All(report => report.Group.Epoch < highest))
             throw Unavailable("another recovery with other survivors or members has taken over. Inspect the survivors again.");
-
-        // An earlier rejoin must not count as the operator's consent to discard what this recovery loses.
-        var site = SiteContext.Of(client.System).View.Record;
-        var above = Math.Max(HaltedEpoch, Math.Max(site.DiscardEpoch, site.PrimaryDiscardEpoch));
         var epoch = isShared ? highest : GroupEpochs.AfterRecovery(highest, client.System.Scheduler.Now, above, round);
         return _inspect with { Step = RecoveryStep.Fence, Successor = survivors.Source!.Group with { Epoch = epoch }, Round = round };
     }

@@ -133,6 +133,9 @@ internal sealed record SurvivorReport(Member Self, SurvivorStage Stage) : ISmrMe
     /// <summary>The feature level that a reader of its log needs; zero or too low if it is unknown.</summary>
     public int LoggedLevel { get; init; }
 
+    /// <summary>The highest epoch for which a rejoin has let either site discard its logs; zero from version 1.2.0.</summary>
+    public long DiscardEpoch { get; init; }
+
     /// <inheritdoc cref="Raft.RaftReplica.VoteFloor" />
     public EntryId VoteFloor { get; init; }
 

@@ -75,6 +75,7 @@ internal static class RecoveryCodec
             IsUpgraded = report.IsUpgraded,
             SupportedLevel = (uint)report.SupportedLevel,
             LoggedLevel = (uint)report.LoggedLevel,
+            DiscardEpoch = report.DiscardEpoch,
         };
         if (report.Fault is { } fault)
             message.Fault = fault;
@@ -107,6 +108,7 @@ internal static class RecoveryCodec
             IsUpgraded = message.IsUpgraded,
             SupportedLevel = Small(message.SupportedLevel, int.MaxValue),
             LoggedLevel = Small(message.LoggedLevel, int.MaxValue),
+            DiscardEpoch = Count(message.DiscardEpoch),
         };
     }
 

@@ -162,8 +162,10 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
         if (request.Repairing is { } repairing && replica.Incarnation is { } running && running.Core.Group == request.Successor)
             running.AssistRepair(repairing, request.Replaces);
 
+        var discardEpoch = Math.Max(Host.Site.Record.DiscardEpoch, Host.Site.Record.PrimaryDiscardEpoch);
+        var report = Describe(isStopped) with { SupportedLevel = FeatureLevels.Newest, DiscardEpoch = discardEpoch };
+
         // A deactivated replica does not run on this node, and so does not answer.
-        var report = Describe(isStopped) with { SupportedLevel = FeatureLevels.Newest };
         if (report.Stage == SurvivorStage.Unusable && Host.Health.Fault == ReplicaFault.None)
             return;
         if (request.Step == RecoveryStep.Fence && (replica.Phase as ReplicaPhase.Corrupt)?.Replica.Fence(request.Successor) == false)
