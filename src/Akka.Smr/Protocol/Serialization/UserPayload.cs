@@ -136,17 +136,12 @@ internal static class UserPayload
     }
 
     /// <summary>Describes a payload from its header alone, as the start of a sentence.</summary>
-    public static string Describe(ReadOnlyMemory<byte> payload)
+    public static string Describe(ReadOnlyMemory<byte> payload) => TypeOf(payload.Span) switch
     {
-        var head = HeadOf(payload.Span);
-        if (head.IsEmpty)
-            return "A message in an unknown format";
-        if (head.Length == 1)
-            return "A message without a serializer of its own";
-        var manifest = Encoding.UTF8.GetString(head[HeaderBytes..]);
-        return $"A message of serializer "
-            + $"{BinaryPrimitives.ReadInt32LittleEndian(head[1..])}{(manifest.Length > 0 ? $" and manifest '{manifest}'" : "")}";
-    }
+        (var serializer, "") => $"A message of serializer {serializer}",
+        var (serializer, manifest) => $"A message of serializer {serializer} and manifest '{manifest}'",
+        null => HeadOf(payload.Span).IsEmpty ? "A message in an unknown format" : "A message without a serializer of its own",
+    };
 
     /// <summary>
     /// Deserializes an object. Throws <see cref="InvalidDataException"/> for an unknown format. Exceptions of the serializer propagate.
