@@ -207,6 +207,23 @@ public sealed class DecisionWorldTests
     });
 
     [Fact]
+    public void New_event_is_served_once_the_follower_that_objected_stays_down() => SimulatedWorld.Run(1, world =>
+    {
+        var wallets = new WalletRegion(world);
+        wallets.Deploy(new WalletRelease { HasTips = true }, "n1", "n2");
+        wallets.MakeLeader("n1");
+        Assert.IsType<SmrRejectedException>(wallets.Await(wallets.Send("a", new Tip(1), "n1")));
+
+        wallets.Region.Kill("n3");
+        world.RunFor(TimeSpan.FromSeconds(70));
+
+        wallets.Region.Ask<int>("a", new Tip(2), "n1");
+        wallets.Region.Start("n3");
+        world.RunFor(TimeSpan.FromSeconds(10));
+        wallets.AssertPayments("a", 2);
+    });
+
+    [Fact]
     public void New_event_waits_for_the_answers_of_a_slow_majority_and_stops_no_follower() => SimulatedWorld.Run(1, world =>
     {
         var wallets = new WalletRegion(world);

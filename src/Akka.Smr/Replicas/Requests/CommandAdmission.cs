@@ -98,6 +98,15 @@ internal sealed class CommandAdmission
         _requests.Levels.Check();
         for (var i = _candidates.Count; i < _proposals.Count; i++)
             _candidates.Add(Read(_proposals[i], reader));
+
+        // A quiesced leader does not know which members are reachable.
+        if (_incarnation.Core.IsAsleep && _candidates.Exists(static candidate => candidate.Signature is { IsSettled: false }))
+        {
+            _incarnation.Step(Input.Proposed(default));
+            ProposeAgain();
+            return;
+        }
+
         if (!CheckCandidates())
         {
             ScheduleRetry();
@@ -189,7 +198,7 @@ internal sealed class CommandAdmission
             return;
         }
 
-        if (_supportTable.Record(answer))
+        if (_supportTable.Record(answer, _host.Clock))
         {
             _host.Log.Warning(
                 "Group {0}: commands of one type are refused because member {1} can't run them: {2} Upgrade or remove that member.",

@@ -60,14 +60,15 @@ internal sealed class CommandSignature(long number, byte[] head, ulong variant)
         /// <inheritdoc cref="CommandSupportResponse.Missing" />
         public IReadOnlyList<string> Missing { get; private set; } = [];
 
+        public TimeSpan AnsweredAt { get; private set; }
+
         private bool IsFinal => Objection is "" && Missing.Count == 0;
 
         /// <summary>Records the member's answer.</summary>
-        public void Record(CommandSupportResponse answer) => (Objection, Missing, _isOutdated) = (answer.Objection, answer.Missing, false);
+        public void Record(CommandSupportResponse answer, TimeSpan now) =>
+            (Objection, Missing, AnsweredAt, _isOutdated) = (answer.Objection, answer.Missing, now, false);
 
-        /// <summary>
-        /// Marks the answer as outdated, because the member may return with another version. An objection holds until it answers again.
-        /// </summary>
+        /// <summary>Marks the answer as outdated, because the member may return with another version. An objection still holds.</summary>
         public void MarkOutdated()
         {
             if (!_isOutdated)

@@ -11,20 +11,21 @@ namespace Akka.Smr.Replicas;
 /// rules balance that check against availability:
 /// <list type="bullet">
 /// <item>A reachable member is asked about the first command of each signature, and the leader waits for its answer.</item>
-/// <item>An objection holds until the member withdraws it, whether the member is up or down: it is being upgraded, or must be
-/// removed.</item>
+/// <item>An objection outlasts a restart of its member. It expires if the member stays silent, and a quorum can run the command.</item>
 /// <item>The leader does not wait for a silent member that has not objected, so a member that is down blocks nothing. If it returns with a
 /// version that cannot run a committed command, it stops there, which is no worse than being down.</item>
 /// <item>A signature that was admitted once is not checked again in this term, so a member that joins or returns with an older version
 /// cannot block commands that all others use.</item>
 /// <item>While a member lacks one of the <see cref="StateMachines.Fidelity.KeptMembers"/> of a signature, it is asked repeatedly, and only
-/// the commands that leave that member unset are admitted.</item>
+/// the commands that leave that member unset are admitted. That never expires, because the member would not stop at such a command.</item>
 /// </list>
 /// </summary>
 internal sealed class CommandSupportTable(TimeSpan replyTimeout)
 {
     // Hostile messages can name any number of constructed types. Clearing the table only causes members to be asked again.
     private const int MaxSignatures = 1024;
+
+    private static readonly TimeSpan ObjectionLifetime = TimeSpan.FromMinutes(1);
 
     private readonly Dictionary<Type, List<CommandSignature>> _byType = [];
     private readonly Dictionary<long, CommandSignature> _byNumber = [];
@@ -71,28 +72,31 @@ internal sealed class CommandSupportTable(TimeSpan replyTimeout)
             if (member.Identity == leader.Self || member.IsWitness)
                 continue;
             var memberAnswer = signature.AnswerOf(member.Identity);
-            if (leader.VersionReadBy(member.Identity) == 0)
+            var isSilent = leader.VersionReadBy(member.Identity) == 0;
+            if (isSilent)
                 memberAnswer.MarkOutdated();
             else if (memberAnswer.IsToBeAsked(now, replyTimeout))
                 toAsk.Add(member.Identity);
             isReady &= !memberAnswer.IsAwaited(now);
-            if (memberAnswer.Objection is { Length: > 0 } objection)
-                signature.Objection = $"{nameOf(member.Id)} can't run it: {objection}";
+            var name = isSilent ? $"The unreachable member {nameOf(member.Id)}" : nameOf(member.Id);
+            if (memberAnswer.Objection is { Length: > 0 } objection
+                && !(isSilent && now >= memberAnswer.AnsweredAt + ObjectionLifetime && signature.IsConfirmedByQuorum(leader)))
+                signature.Objection = $"{name} can't run it: {objection}";
             foreach (var missing in memberAnswer.Missing)
-                signature.Missing.Add((missing, nameOf(member.Id)));
+                signature.Missing.Add((missing, name));
         }
 
         return isReady;
     }
 
     /// <summary>Records a member's answer. Returns true if it is a new objection.</summary>
-    public bool Record(CommandSupportResponse answer)
+    public bool Record(CommandSupportResponse answer, TimeSpan now)
     {
         if (!_byNumber.TryGetValue(answer.Number, out var signature))
             return false;
         var memberAnswer = signature.AnswerOf(answer.From);
         var isNew = answer.Objection.Length > 0 && memberAnswer.Objection is not { Length: > 0 };
-        memberAnswer.Record(answer);
+        memberAnswer.Record(answer, now);
         return isNew;
     }
 
