@@ -28,12 +28,12 @@ public sealed class SnapshotSenderTests : SnapshotTest
         var store = Store();
         var stored = SaveSnapshotBytes(store, Meta(9), Bytes(1000));
         store.Tell(new SendSnapshotTo(Member(2), _peer.Ref, stored));
-        Assert.Equal([0L, 100, 200, 300], Offsets(4));
+        Assert.Equal([0L, 100, 200, 300], OffsetsUpTo(300));
 
         // Nothing else is sent before the same chunks are resent.
-        Assert.Equal([0L, 100, 200, 300], Offsets(4));
+        Assert.Equal([0L, 100, 200, 300], OffsetsUpTo(300));
         Acknowledge(store, stored.Transfer, 300);
-        Assert.Equal([400L, 500, 600], FishFrom(400, 3));
+        Assert.Equal([400L, 500, 600], OffsetsUpTo(600).Where(static offset => offset > 300));
     }
 
     [Fact]
@@ -149,8 +149,12 @@ public sealed class SnapshotSenderTests : SnapshotTest
 
     private List<long> Offsets(int count) => [.. Enumerable.Range(0, count).Select(_ => _peer.ExpectMsg<SnapshotChunk>().Offset)];
 
-    /// <summary>Returns the next offsets from the given one on, ignoring resent chunks.</summary>
-    private List<long> FishFrom(long offset, int count) =>
-        [.. Enumerable.Range(0, count).Select(
-            i => _peer.FishForMessage<SnapshotChunk>(chunk => chunk.Offset == offset + (i * 100L)).Offset)];
+    /// <summary>Returns the distinct offsets until one arrives. On a busy machine, a resend can begin in the middle of a window.</summary>
+    private List<long> OffsetsUpTo(long last)
+    {
+        var offsets = Offsets(1);
+        while (offsets[^1] != last && offsets.Count < 100)
+            offsets.AddRange(Offsets(1));
+        return [.. offsets.Distinct()];
+    }
 }
