@@ -20,10 +20,9 @@ internal sealed class PendingTable(int maxCount, long maxBytes)
     public void Add(PendingRequest request) => request.TableNode = _byDeadline.AddLast(request);
 
     /// <summary>Reserves bytes for a request. Returns false if that would exceed the limit.</summary>
-    /// <remarks>One of the <see cref="Model.Settings.ExemptMessages"/> may exceed it by itself. It is admitted if it is alone.</remarks>
     public bool TryReserve(PendingRequest request, int bytes)
     {
-        if (_bytes > 0 && _bytes + bytes > maxBytes)
+        if (_bytes + bytes > maxBytes)
             return false;
         request.ReservedBytes = bytes;
         _bytes += bytes;

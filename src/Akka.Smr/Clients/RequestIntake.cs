@@ -177,15 +177,15 @@ internal sealed class RequestIntake(ProxyContext proxy, RequestTracker tracker, 
             return false;
         }
 
-        var length = bytes.Length - request.SessionHeaderBytes;
-        if (length > proxy.Description.MaxPayloadBytes && !UserPayload.IsExempt(bytes.AsSpan(request.SessionHeaderBytes), _settings))
+        var payload = bytes.AsSpan(request.SessionHeaderBytes);
+        if (payload.Length > proxy.Description.MaxPayloadBytes && !UserPayload.IsExempt(payload, _settings))
         {
             tracker.Reject(request, SmrRejection.TooLarge,
-                $"{type} has {length} bytes, but the limit is {proxy.Description.MaxPayloadBytes}; see max-command-bytes.");
+                $"{type} has {payload.Length} bytes, but the limit is {proxy.Description.MaxPayloadBytes}; see max-command-bytes.");
             return false;
         }
 
-        if (!tracker.Pending.TryReserve(request, length))
+        if (!tracker.Pending.TryReserve(request, payload.Length) && !UserPayload.IsExempt(payload, _settings))
         {
             proxy.Shedder.OnLimitReached(proxy.Now);
             tracker.Finish(request, Results.Rejected(

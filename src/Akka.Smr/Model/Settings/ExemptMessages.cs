@@ -1,6 +1,8 @@
 namespace Akka.Smr.Model.Settings;
 
-/// <summary>A package's own commands and replies that cannot be divided, and to which <c>max-command-bytes</c> does not apply.</summary>
+/// <summary>
+/// A package's own commands and replies that cannot be divided. Neither <c>max-command-bytes</c> nor <c>max-pending-bytes</c> refuses them.
+/// </summary>
 /// <param name="Serializer">The id of their serializer.</param>
 /// <param name="Manifests">Their manifests.</param>
 internal sealed record ExemptMessages(int Serializer, IReadOnlyList<string> Manifests)
