@@ -97,7 +97,8 @@ internal sealed class GroupRecovery(SmrClient client, IProgress<string>? progres
         var highest = survivors.All.Max(static report => Math.Max(report.Group.Epoch, report.Fence.Epoch));
 
         // An earlier rejoin must not count as the operator's consent to discard what this recovery loses.
-        var above = Math.Max(HaltedEpoch, survivors.All.Max(static report => report.DiscardEpoch));
+        var known = Math.Max(HaltedEpoch, SiteContext.Of(client.System).View.Record.HighestDiscardEpoch());
+        var above = Math.Max(known, survivors.All.Max(static report => report.DiscardEpoch));
         var isShared = highest > Math.Max(survivors.Epoch, above) && survivors.All.All(report => report.Group.Epoch < highest
             && (report.Fence.Epoch < highest || report.Fence.Round == round));
         if (isOvertaken && !isShared && survivors.All.All(report => report.Group.Epoch < highest))

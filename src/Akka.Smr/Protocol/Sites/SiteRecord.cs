@@ -83,6 +83,9 @@ internal sealed record SiteRecord(long Term, string Primary, SiteChange Change)
 
     public long DiscardEpochOf(string site) => site == Primary ? PrimaryDiscardEpoch : DiscardEpoch;
 
+    /// <summary>Returns the higher of the two sites' discard epochs.</summary>
+    public long HighestDiscardEpoch() => Math.Max(DiscardEpoch, PrimaryDiscardEpoch);
+
     public SiteRole RoleOf(string site) => (site == Primary, Change, IsComplete) switch
     {
         (true, _, true) when IsContested => SiteRole.Halted,

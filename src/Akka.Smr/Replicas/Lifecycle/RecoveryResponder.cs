@@ -162,7 +162,7 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
         if (request.Repairing is { } repairing && replica.Incarnation is { } running && running.Core.Group == request.Successor)
             running.AssistRepair(repairing, request.Replaces);
 
-        var discardEpoch = Math.Max(Host.Site.Record.DiscardEpoch, Host.Site.Record.PrimaryDiscardEpoch);
+        var discardEpoch = Host.Site.Record.HighestDiscardEpoch();
         var report = Describe(isStopped) with { SupportedLevel = FeatureLevels.Newest, DiscardEpoch = discardEpoch };
 
         // A deactivated replica does not run on this node, and so does not answer.
