@@ -220,7 +220,7 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation, IActorR
         var request = new GetSupportedVersion(incarnation.Core.Group);
         foreach (var member in Others())
         {
-            if (incarnation.Core.VersionReadBy(member.Identity) > 0)
+            if (incarnation.Core.VersionAnnouncedBy(member.Identity) > 0)
                 _host.Peers.Tell(member.Identity, request, _host.Me);
         }
 
