@@ -21,7 +21,7 @@ public sealed class NewCommandTests
         world.RunFor(2 * Minute);
         Assert.Contains("n3 can't run it", RejectionIn(group), StringComparison.Ordinal);
 
-        world.RunFor(3 * Pause);
+        world.RunFor(2 * Minute);
         world["n3"].Crash();
         RejectionIn(group);
         world.RunFor(Pause);
@@ -44,6 +44,65 @@ public sealed class NewCommandTests
         Assert.True(world.RunUntil(client.Status(), Minute).IsAsleep);
 
         Assert.Contains("n3 can't run it", RejectionIn(group), StringComparison.Ordinal);
+    });
+
+    [Fact]
+    public void First_command_is_served_after_a_member_has_died_during_quiescence() => SimulatedWorld.Run(3, world =>
+    {
+        var group = Deploy(world, sleepAfter: 10);
+        RejectionIn(group);
+        world.RunFor(Minute);
+
+        world["n3"].Kill();
+        world.RunFor(2 * Minute);
+
+        Assert.Equal(10, group.Ask<int>("n1", new Multiply(2), Minute));
+    });
+
+    [Theory]
+    [InlineData(false, 40)]
+    [InlineData(true, 150)]
+    public void New_leader_awaits_a_member_from_which_it_has_not_heard_yet(bool isKilled, int latency) => SimulatedWorld.Run(4, world =>
+    {
+        var group = Deploy(world, sleepAfter: 0);
+        var client = Smr.Get(world["n2"].System).Client(group.Name);
+        world.Network.Between("n2", "n3").Delay(Latency.Of(TimeSpan.FromMilliseconds(latency)));
+
+        // n3 misses an entry, so that it cannot win.
+        world.Network.Between("n1", "n3").Partition();
+        group.Ask<int>("n1", new Assign(6), Minute);
+        if (isKilled)
+            world["n1"].Kill();
+        else
+            _ = client.TransferLeadership("n2");
+        while (world.RunUntil(client.Status(), Minute).Role != "Leader")
+            world.RunFor(TimeSpan.FromMilliseconds(1));
+
+        // The outcome is unknown instead of rejected if the proxy has resent the command meanwhile.
+        var failure = Assert.ThrowsAny<Exception>(() => group.Ask<int>("n2", new Multiply(2), Minute));
+        Assert.Contains("n3 can't run it", failure.Message, StringComparison.Ordinal);
+        Assert.Equal(6, group.Ask<int>("n3", new GetValue(), Minute));
+    });
+
+    [Fact]
+    public void Quiesced_leader_switches_to_the_version_with_the_command() => SimulatedWorld.Run(5, world =>
+    {
+        var group = Deploy(world, sleepAfter: 10);
+        group.Ask<int>("n1", new Assign(-1), Minute);
+        foreach (var node in group.Members)
+        {
+            world[node].Kill();
+            group.Start(node, Props.Create<UnsignedCalculator>());
+        }
+
+        world.RunFor(Pause);
+        group.Ask<int>("n1", new Assign(3), Minute);
+        world.RunFor(3 * Pause);
+        foreach (var node in group.Members)
+            world.RunUntil(Smr.Get(world[node].System).Client(group.Name).TakeSnapshot(), Minute);
+        world.RunFor(10 * Minute);
+
+        Assert.Equal(6, group.Ask<int>("n1", new Multiply(2), Minute));
     });
 
     private static SimulatedGroup Deploy(SimulatedWorld world, int sleepAfter)
@@ -84,6 +143,19 @@ public sealed class NewCommandTests
                 Command<Multiply>(multiply => _value *= multiply.Factor);
             Query<GetValue>(_ => _value);
             Snapshot(() => _value, saved => _value = saved);
+        }
+    }
+
+    [StateMachineVersion(2)]
+    internal sealed class UnsignedCalculator : StateMachineActor
+    {
+        private uint _value;
+
+        public UnsignedCalculator()
+        {
+            Command<Multiply>(multiply => (int)(_value *= (uint)multiply.Factor));
+            Snapshot(() => _value, saved => _value = saved);
+            Upgrade<int>(Props.Create<Calculator>(false), old => _value = checked((uint)old));
         }
     }
 }

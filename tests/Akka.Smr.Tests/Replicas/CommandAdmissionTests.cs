@@ -203,6 +203,7 @@ public sealed class CommandAdmissionTests : PeeredTest
         var (replica, session) = StartReadyLeader();
         foreach (var (peer, version) in new[] { (N2, n2), (N3, n3) })
         {
+            peer.ConfirmsCommands = false;
             if (version > 0)
                 peer.AnswerHeartbeat(version);
         }

@@ -28,8 +28,7 @@ internal sealed class Peer : IDisposable
     {
         Probe = probe;
         _system = (ExtendedActorSystem)ActorSystem.Create(name, config);
-        var seen = probe.Ref;
-        _forwarder = _system.SystemActorOf(Props.Create(() => new Forwarder(seen)), GroupPaths.Replica("bank"));
+        _forwarder = _system.SystemActorOf(Props.Create(() => new Forwarder(this)), GroupPaths.Replica("bank"));
         NodeAddress = _system.Provider.DefaultAddress.ToString();
         var identity = new Identity(MemberNames.IdOf(name), new StorageId(name[^1]));
         Member = new Member(identity, MemberRole.Voter, Address: MemberNames.AddressField(name, NodeAddress));
@@ -43,6 +42,9 @@ internal sealed class Peer : IDisposable
 
     /// <summary>The identity of the replica under test.</summary>
     public Identity Replica { get; set; }
+
+    /// <summary>True if this member confirms by itself that it can run every command. Otherwise the test gets those questions.</summary>
+    public bool ConfirmsCommands { get; set; } = true;
 
     public void ConnectTo(Address replica, GroupId group)
     {
@@ -117,8 +119,14 @@ internal sealed class Peer : IDisposable
 
     public void Dispose() => _system.Terminate().Wait(WaitTimeout);
 
-    private sealed class Forwarder(IActorRef probe) : UntypedActor
+    private sealed class Forwarder(Peer peer) : UntypedActor
     {
-        protected override void OnReceive(object message) => probe.Tell(message, Sender);
+        protected override void OnReceive(object message)
+        {
+            if (message is CheckCommandSupport question && peer.ConfirmsCommands)
+                peer.Tell(new CommandSupportResponse(question.Group, peer.Member.Identity, question.Number, ""));
+            else
+                peer.Probe.Ref.Tell(message, Sender);
+        }
     }
 }

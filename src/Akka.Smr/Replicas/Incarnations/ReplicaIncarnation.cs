@@ -291,7 +291,7 @@ internal sealed class ReplicaIncarnation : IReplicaIncarnation
             Role = effect.Role;
             if (effect.Role == RoleKind.Leader)
                 _components.Versions.OnBecameLeader();
-            _components.Requests.Admission.Reset();
+            _components.Requests.Admission.Reset(_lastLeader);
         }
 
         if (effect.Role == RoleKind.Candidate)

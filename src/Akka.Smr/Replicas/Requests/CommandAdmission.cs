@@ -33,7 +33,6 @@ internal sealed class CommandAdmission
     private readonly List<CommandCandidate> _candidates = [];
     private readonly List<Identity> _toAsk = [];
     private CommandReader? _reader;
-    private TimeSpan _leadsSince;
     private TimeSpan _retryAt;
     private long _pass;
 
@@ -54,7 +53,7 @@ internal sealed class CommandAdmission
     private TimeSpan ReplyTimeout => 2 * _host.Settings.Raft.HeartbeatInterval;
 
     // The leader of a new group waits briefly for each member's first reply, so that the first command already runs at their level.
-    private bool HasWaitedForFirstReplies => _incarnation.Core.CommonVersion is not null || _host.Clock >= _leadsSince + ReplyTimeout;
+    private bool HasWaitedForFirstReplies => _incarnation.Core.CommonVersion is not null || !_supportTable.AwaitsFirstReplies(_host.Clock);
 
     /// <summary>Sets the reader of the state machine's active version, once the state machine has started.</summary>
     public void SetReader(CommandReader? reader)
@@ -99,7 +98,7 @@ internal sealed class CommandAdmission
         for (var i = _candidates.Count; i < _proposals.Count; i++)
             _candidates.Add(Read(_proposals[i], reader));
 
-        // A quiesced leader does not know which members are reachable.
+        // A quiesced leader does not know which members are reachable. An empty proposal wakes it.
         if (_incarnation.Core.IsAsleep && _candidates.Exists(static candidate => candidate.Signature is { IsSettled: false }))
         {
             _incarnation.Step(Input.Proposed(default));
@@ -143,11 +142,12 @@ internal sealed class CommandAdmission
                 continue;
             var isReady = _supportTable.Evaluate(signature, _incarnation.Core, _host.Clock, _host.Peers.NameOf, _toAsk);
             if (_toAsk.Count > 0)
-                Ask(signature, messages[i].Payload, kept: []);
-            isReady &= signature.Objection is not null || (HasWaitedForFirstReplies && signature.IsConfirmedByQuorum(_incarnation.Core));
+                Ask(signature, messages[i].Payload);
+            isReady &= signature.Objection is not null
+                || (HasWaitedForFirstReplies && !signature.AwaitsQuorum(_incarnation.Core, _host.Clock, TimeSpan.MaxValue));
             isAwaited |= !isReady;
             objection = isReady ? signature.Objection : null;
-            signature.IsSettled = isReady && objection is null;
+            signature.IsAdmitted |= isReady && objection is null;
         }
 
         if (objection is not null || !isAwaited)
@@ -198,7 +198,7 @@ internal sealed class CommandAdmission
             return;
         }
 
-        if (_supportTable.Record(answer, _host.Clock))
+        if (_supportTable.Record(answer))
         {
             _host.Log.Warning(
                 "Group {0}: commands of one type are refused because member {1} can't run them: {2} Upgrade or remove that member.",
@@ -209,13 +209,12 @@ internal sealed class CommandAdmission
     }
 
     /// <summary>Marks a member's answers as outdated, because it may return with another version.</summary>
-    public void MarkOutdated(Identity member) => _supportTable.MarkOutdated(member);
+    public void MarkOutdated(Identity member) => _supportTable.MarkOutdated(member, _host.Clock);
 
     /// <summary>Resets after a change of role or term. Pending commands are checked again, or refused by the core.</summary>
-    public void Reset()
+    public void Reset(Identity lastLeader)
     {
-        _leadsSince = _host.Clock;
-        _supportTable.Clear();
+        _supportTable.OnRoleChanged(_incarnation.Role, lastLeader, _host.Clock);
         _decodedCommands.Clear();
         _candidates.Clear();
         ProposeAgain();
@@ -260,8 +259,7 @@ internal sealed class CommandAdmission
                 continue;
             }
 
-            if (candidate.Signature is { } signature)
-                signature.IsSettled = signature.Missing.Count == 0;
+            candidate.Signature?.IsAdmitted = true;
             if (candidate.Signature is { Variant: not 0 })
                 _values.Add(MessageOf(candidate.Command!, CommandKinds.BodyOf(candidate.Proposal)!.Value).Payload.Span);
             var kind = CommandKinds.StrictOf(CommandKinds.Vetted(candidate.Proposal.Kind), _incarnation);
@@ -381,16 +379,21 @@ internal sealed class CommandAdmission
                 continue;
             signature.CheckedInPass = _pass;
             isReady &= _supportTable.Evaluate(signature, _incarnation.Core, now, _host.Peers.NameOf, _toAsk);
-            if (_toAsk.Count > 0)
-                Ask(signature, CommandKinds.BodyOf(candidate.Proposal)!.Value, _reader!.Kept.Of(candidate.Command!.GetType()));
+
+            // The wait is limited, because a member that loads a large state stores entries long before it can answer.
+            isReady &= !signature.AwaitsQuorum(_incarnation.Core, now, _host.Settings.Raft.ElectionTimeoutMax);
+            if (_toAsk.Count == 0)
+                continue;
+            signature.Kept ??= _reader!.Kept.Of(candidate.Command!.GetType());
+            Ask(signature, CommandKinds.BodyOf(candidate.Proposal)!.Value);
         }
 
         return isReady && (!hasCommands || HasWaitedForFirstReplies);
     }
 
-    private void Ask(CommandSignature signature, ReadOnlyMemory<byte> command, IReadOnlyList<string> kept)
+    private void Ask(CommandSignature signature, ReadOnlyMemory<byte> command)
     {
-        var request = new CheckCommandSupport(_incarnation.Core.Group, signature.Number, command) { Kept = kept };
+        var request = new CheckCommandSupport(_incarnation.Core.Group, signature.Number, command) { Kept = signature.Kept ?? [] };
         foreach (var member in _toAsk)
             _host.Peers.Tell(member, request, _host.Me);
         _toAsk.Clear();

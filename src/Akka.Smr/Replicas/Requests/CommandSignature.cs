@@ -1,4 +1,3 @@
-using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
 
@@ -9,7 +8,8 @@ namespace Akka.Smr.Replicas;
 /// </summary>
 internal sealed class CommandSignature(long number, byte[] head, ulong variant)
 {
-    private readonly Dictionary<Identity, MemberAnswer> _answers = [];
+    private readonly Dictionary<Identity, SupportAnswer> _answers = [];
+    private TimeSpan? _unconfirmedSince;
 
     /// <summary>The id under which members are asked about this signature.</summary>
     public long Number => number;
@@ -24,7 +24,16 @@ internal sealed class CommandSignature(long number, byte[] head, ulong variant)
     /// True once such a command has been admitted as vetted in this term. This is irrevocable: a member that joins or returns with a
     /// version that cannot run it finds it in the log and stops there.
     /// </summary>
-    public bool IsSettled { get; set; }
+    public bool IsAdmitted { get; set; }
+
+    /// <summary>True if no further answer can affect these commands.</summary>
+    public bool IsSettled => IsAdmitted && Missing.Count == 0 && !(LacksAnswer && Kept is { Count: > 0 });
+
+    /// <summary>True if a member had not answered at the last check.</summary>
+    public bool LacksAnswer { get; set; }
+
+    /// <summary>The <see cref="StateMachines.Fidelity.KeptMembers"/>; null for an event, and until the members are asked.</summary>
+    public IReadOnlyList<string>? Kept { get; set; }
 
     /// <summary>The admission pass in which this signature was last checked.</summary>
     public long CheckedInPass { get; set; }
@@ -36,60 +45,21 @@ internal sealed class CommandSignature(long number, byte[] head, ulong variant)
     public List<(string Member, string? Node)> Missing { get; } = [];
 
     /// <summary>Returns a member's answer about this signature.</summary>
-    public MemberAnswer AnswerOf(Identity member)
+    public SupportAnswer AnswerOf(Identity member)
     {
         if (!_answers.TryGetValue(member, out var answer))
-            _answers[member] = answer = new MemberAnswer();
+            _answers[member] = answer = new SupportAnswer();
         return answer;
     }
 
-    /// <summary>Returns true if a commit quorum can run these commands. Witnesses run nothing, and count as able.</summary>
-    public bool IsConfirmedByQuorum(RaftReplica leader) => leader.Configuration?.CanCommit(
-        member => member.Identity == leader.Self || member.IsWitness || AnswerOf(member.Identity).Objection is "") ?? true;
-
-    /// <summary>One member's answer, and when to ask again.</summary>
-    internal sealed class MemberAnswer
+    /// <summary>Returns true, for a limited time, while there is neither an objection nor a quorum's confirmation.</summary>
+    public bool AwaitsQuorum(RaftReplica leader, TimeSpan now, TimeSpan limit)
     {
-        private TimeSpan _askAgainAt;
-        private TimeSpan? _awaitedUntil;
-        private bool _isOutdated;
-
-        /// <summary>The reason why the member cannot run the commands; empty if it can, null if it has not answered.</summary>
-        public string? Objection { get; private set; }
-
-        /// <inheritdoc cref="CommandSupportResponse.Missing" />
-        public IReadOnlyList<string> Missing { get; private set; } = [];
-
-        public TimeSpan AnsweredAt { get; private set; }
-
-        private bool IsFinal => Objection is "" && Missing.Count == 0;
-
-        /// <summary>Records the member's answer.</summary>
-        public void Record(CommandSupportResponse answer, TimeSpan now) =>
-            (Objection, Missing, AnsweredAt, _isOutdated) = (answer.Objection, answer.Missing, now, false);
-
-        /// <summary>Marks the answer as outdated, because the member may return with another version. An objection still holds.</summary>
-        public void MarkOutdated()
-        {
-            if (!_isOutdated)
-                (_isOutdated, _askAgainAt, _awaitedUntil) = (true, TimeSpan.Zero, null);
-        }
-
-        /// <summary>
-        /// Returns true if the member should be asked now. A member that objects is asked repeatedly, because it may be upgraded.
-        /// </summary>
-        public bool IsToBeAsked(TimeSpan now, TimeSpan timeout)
-        {
-            if (IsFinal || now < _askAgainAt)
-                return false;
-            _askAgainAt = now + timeout;
-            _awaitedUntil ??= _askAgainAt;
-            return true;
-        }
-
-        /// <summary>
-        /// Returns true if its answer is worth waiting for: its first answer, or the first after a possible version change.
-        /// </summary>
-        public bool IsAwaited(TimeSpan now) => !IsFinal && (Objection is null || _isOutdated) && now < _awaitedUntil;
+        _unconfirmedSince = IsAdmitted || Objection is not null || IsConfirmedByQuorum(leader) ? null : _unconfirmedSince ?? now;
+        return now - _unconfirmedSince < limit;
     }
+
+    /// <summary>Returns true if a commit quorum can run these commands. Witnesses run nothing, and count as able.</summary>
+    private bool IsConfirmedByQuorum(RaftReplica leader) => leader.Configuration?.CanCommit(
+        member => member.Identity == leader.Self || member.IsWitness || AnswerOf(member.Identity).Objection is "") ?? true;
 }

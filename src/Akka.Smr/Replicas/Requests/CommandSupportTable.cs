@@ -10,14 +10,15 @@ namespace Akka.Smr.Replicas;
 /// Records which commands the other members have told this leader that they can run. A command enters the log if no member objects. These
 /// rules balance that check against availability:
 /// <list type="bullet">
-/// <item>A reachable member is asked about the first command of each signature, and the leader waits for its answer.</item>
-/// <item>An objection outlasts a restart of its member. It expires if the member stays silent, and a quorum can run the command.</item>
-/// <item>The leader does not wait for a silent member that has not objected, so a member that is down blocks nothing. If it returns with a
-/// version that cannot run a committed command, it stops there, which is no worse than being down.</item>
-/// <item>A signature that was admitted once is not checked again in this term, so a member that joins or returns with an older version
-/// cannot block commands that all others use.</item>
-/// <item>While a member lacks one of the <see cref="StateMachines.Fidelity.KeptMembers"/> of a signature, it is asked repeatedly, and only
-/// the commands that leave that member unset are admitted. That never expires, because the member would not stop at such a command.</item>
+/// <item>All members are asked about the first command of each signature, and the leader briefly waits for each that may be reachable. At
+/// the start of a term, that is every member except a leader that was lost.</item>
+/// <item>The leader waits longer for the confirmation of a quorum, because the group would be unavailable if the others stopped.</item>
+/// <item>A member that is down blocks nothing. If it returns with a version that cannot run a committed command, it stops there, which is
+/// no worse than being down. Only an objection outlasts it, for the time of a restart.</item>
+/// <item>Once a signature was admitted, no objection counts in this term, so a member that joins or returns with an older version cannot
+/// block commands that all others use.</item>
+/// <item>A member would not stop at one of the <see cref="StateMachines.Fidelity.KeptMembers"/> that it lacks. So it is asked until it
+/// has them all, also after an admission. While it is known to lack one, only the commands that leave it unset are admitted.</item>
 /// </list>
 /// </summary>
 internal sealed class CommandSupportTable(TimeSpan replyTimeout)
@@ -25,11 +26,23 @@ internal sealed class CommandSupportTable(TimeSpan replyTimeout)
     // Hostile messages can name any number of constructed types. Clearing the table only causes members to be asked again.
     private const int MaxSignatures = 1024;
 
-    private static readonly TimeSpan ObjectionLifetime = TimeSpan.FromMinutes(1);
-
     private readonly Dictionary<Type, List<CommandSignature>> _byType = [];
     private readonly Dictionary<long, CommandSignature> _byNumber = [];
     private long _lastNumber;
+    private TimeSpan _firstRepliesDue;
+    private Identity _lostLeader;
+
+    /// <summary>Returns true at the start of a term, while a member that has not replied yet may still be reachable.</summary>
+    public bool AwaitsFirstReplies(TimeSpan now) => now < _firstRepliesDue;
+
+    /// <summary>Clears the table. An election that begins with a pre-vote is no transfer, so the last leader was lost.</summary>
+    public void OnRoleChanged(RoleKind role, Identity lastLeader, TimeSpan now)
+    {
+        if (role is RoleKind.Follower or RoleKind.PreCandidate)
+            _lostLeader = role == RoleKind.PreCandidate ? lastLeader : Identity.None;
+        _firstRepliesDue = now + replyTimeout;
+        Clear();
+    }
 
     /// <summary>Returns the signature of a command that was deserialized from this payload.</summary>
     public CommandSignature SignatureOf(Type type, ReadOnlySpan<byte> payload, ulong variant = 0)
@@ -65,46 +78,45 @@ internal sealed class CommandSupportTable(TimeSpan replyTimeout)
     public bool Evaluate(CommandSignature signature, RaftReplica leader, TimeSpan now, Func<MemberId, string?> nameOf, List<Identity> toAsk)
     {
         var isReady = true;
-        signature.Objection = null;
+        (signature.Objection, signature.LacksAnswer) = (null, false);
         signature.Missing.Clear();
         foreach (var member in leader.Configuration is { } configuration ? configuration.Members : [])
         {
             if (member.Identity == leader.Self || member.IsWitness)
                 continue;
-            var memberAnswer = signature.AnswerOf(member.Identity);
-            var isSilent = leader.VersionReadBy(member.Identity) == 0;
-            if (isSilent)
-                memberAnswer.MarkOutdated();
-            else if (memberAnswer.IsToBeAsked(now, replyTimeout))
+            var answer = signature.AnswerOf(member.Identity);
+            var isSilent = leader.VersionReadBy(member.Identity) == 0 && (!AwaitsFirstReplies(now) || member.Identity == _lostLeader);
+            isReady &= !answer.IsAwaited(isSilent, now, replyTimeout);
+            if (!(isSilent && signature.IsAdmitted) && answer.IsToBeAsked(now, replyTimeout))
                 toAsk.Add(member.Identity);
-            isReady &= !memberAnswer.IsAwaited(now);
-            var name = isSilent ? $"The unreachable member {nameOf(member.Id)}" : nameOf(member.Id);
-            if (memberAnswer.Objection is { Length: > 0 } objection
-                && !(isSilent && now >= memberAnswer.AnsweredAt + ObjectionLifetime && signature.IsConfirmedByQuorum(leader)))
-                signature.Objection = $"{name} can't run it: {objection}";
-            foreach (var missing in memberAnswer.Missing)
-                signature.Missing.Add((missing, name));
+            signature.LacksAnswer |= answer.Objection is null;
+            if (answer.Objection is { Length: > 0 } objection && !signature.IsAdmitted)
+                signature.Objection = $"{Describe(member.Id, isSilent)} can't run it: {objection}";
+            foreach (var missing in answer.Missing)
+                signature.Missing.Add((missing, Describe(member.Id, isSilent)));
         }
 
         return isReady;
+
+        string? Describe(MemberId member, bool isSilent) => isSilent ? $"The unreachable member {nameOf(member)}" : nameOf(member);
     }
 
     /// <summary>Records a member's answer. Returns true if it is a new objection.</summary>
-    public bool Record(CommandSupportResponse answer, TimeSpan now)
+    public bool Record(CommandSupportResponse answer)
     {
         if (!_byNumber.TryGetValue(answer.Number, out var signature))
             return false;
         var memberAnswer = signature.AnswerOf(answer.From);
-        var isNew = answer.Objection.Length > 0 && memberAnswer.Objection is not { Length: > 0 };
-        memberAnswer.Record(answer, now);
+        var isNew = !signature.IsAdmitted && answer.Objection.Length > 0 && memberAnswer.Objection is not { Length: > 0 };
+        memberAnswer.Record(answer);
         return isNew;
     }
 
     /// <summary>Marks a member's answers as outdated after its connection was lost, because it may return with another version.</summary>
-    public void MarkOutdated(Identity member)
+    public void MarkOutdated(Identity member, TimeSpan now)
     {
         foreach (var signature in _byNumber.Values)
-            signature.AnswerOf(member).MarkOutdated();
+            signature.AnswerOf(member).MarkOutdated(now);
     }
 
     /// <summary>Clears the table, for a new term or because it is full.</summary>
