@@ -89,13 +89,7 @@ public sealed class NewCommandTests
     {
         var group = Deploy(world, sleepAfter: 10);
         group.Ask<int>("n1", new Assign(-1), Minute);
-        foreach (var node in group.Members)
-        {
-            world[node].Kill();
-            group.Start(node, Props.Create<UnsignedCalculator>());
-        }
-
-        world.RunFor(Pause);
+        InstallVersion2(world, group, [.. group.Members]);
         group.Ask<int>("n1", new Assign(3), Minute);
         world.RunFor(3 * Pause);
         foreach (var node in group.Members)
@@ -105,17 +99,53 @@ public sealed class NewCommandTests
         Assert.Equal(6, group.Ask<int>("n1", new Multiply(2), Minute));
     });
 
-    private static SimulatedGroup Deploy(SimulatedWorld world, int sleepAfter)
+    [Fact]
+    public void Member_that_lacks_the_switch_to_a_version_causes_no_rejection() => SimulatedWorld.Run(6, world =>
     {
-        var config = ConfigurationFactory.ParseString($"akka.smr.group.raft.sleep-after = {sleepAfter} s");
-        var group = new SimulatedGroup(world, "calculator", Props.Create<Calculator>(false), ["n1", "n2", "n3"], config);
-        foreach (var node in group.Members)
-            group.Start(node, Props.Create<Calculator>(node != "n3"));
-        group.Ask<int>("n1", new Assign(5), Minute);
+        var group = Deploy(world, sleepAfter: 0);
+        InstallVersion2(world, group, "n1", "n3");
+        TransferToN1(world, group);
+
+        // n3 supports the version, but misses the switch and cannot store the snapshot that follows.
+        var links = world.Network.Across(["n3"], ["n1", "n2"]);
+        links.Partition();
+        InstallVersion2(world, group, "n2");
+        world.RunFor(Minute);
+        world.RunUntil(Smr.Get(world["n1"].System).Client(group.Name).TakeSnapshot(), Minute);
+        world["n3"].Disk.Stall();
+        links.Heal();
+        world.RunFor(Pause);
+
+        Assert.Equal([10, 20, 40], group.Members.Select(node => group.Ask<int>(node, new Multiply(2), Minute)).ToList());
+    });
+
+    private static void InstallVersion2(SimulatedWorld world, SimulatedGroup group, params string[] nodes)
+    {
+        foreach (var node in nodes)
+        {
+            world[node].Kill();
+            group.Start(node, Props.Create<UnsignedCalculator>());
+        }
+
+        world.RunFor(Pause);
+    }
+
+    private static void TransferToN1(SimulatedWorld world, SimulatedGroup group)
+    {
         var client = Smr.Get(world["n1"].System).Client(group.Name);
         while (world.RunUntil(client.Status(), Minute).Role != "Leader")
             world.RunUntil(client.TransferLeadership("n1"), Minute);
         world.RunFor(Pause);
+    }
+
+    private static SimulatedGroup Deploy(SimulatedWorld world, int sleepAfter)
+    {
+        var config = ConfigurationFactory.ParseString($"akka.smr.group.raft {{ sleep-after = {sleepAfter} s, trailing-entries = 0 }}");
+        var group = new SimulatedGroup(world, "calculator", Props.Create<Calculator>(false), ["n1", "n2", "n3"], config);
+        foreach (var node in group.Members)
+            group.Start(node, Props.Create<Calculator>(node != "n3"));
+        group.Ask<int>("n1", new Assign(5), Minute);
+        TransferToN1(world, group);
         return group;
     }
 

@@ -143,9 +143,9 @@ internal static class Samples
         new DigestReport("n1", At.Index, new byte[32]),
         new CheckCommandSupport(Group, 12, new byte[20]),
         new CheckCommandSupport(default, 0, default),
-        new CheckCommandSupport(default, 0, default) { Kept = ["a"] },
+        new CheckCommandSupport(default, 0, default) { Kept = ["a"], Version = 2 },
         new CommandSupportResponse(Group, Ann, 12, "not handled"),
-        new CommandSupportResponse(default, default, 0, "") { Missing = ["a"] },
+        new CommandSupportResponse(default, default, 0, "") { Missing = ["a"], IsStarting = true },
         new GetSupportedVersion(Group),
         new SupportedVersionResponse(Group, Ann, 3),
         new MessageBatch(

@@ -13,6 +13,9 @@ internal sealed record CheckCommandSupport(GroupId Group, long Number, ReadOnlyM
 {
     /// <summary>The members whose names both the command and the leader's state have. See <c>kept</c> in <c>smr.proto</c>.</summary>
     public IReadOnlyList<string> Kept { get; init; } = [];
+
+    /// <summary>The active version of the leader's state machine; zero from release 1.2.0.</summary>
+    public int Version { get; init; }
 }
 
 /// <summary>The answer to a <see cref="CheckCommandSupport"/>.</summary>
@@ -24,6 +27,9 @@ internal sealed record CommandSupportResponse(GroupId Group, Identity From, long
 {
     /// <summary>The names in <see cref="CheckCommandSupport.Kept"/> that the member has neither in the command nor in its state.</summary>
     public IReadOnlyList<string> Missing { get; init; } = [];
+
+    /// <summary>True if the member cannot tell yet, because its state machine has not started or reached the leader's version.</summary>
+    public bool IsStarting { get; init; }
 }
 
 /// <summary>A leader asks a member which version of the state machine it can run.</summary>

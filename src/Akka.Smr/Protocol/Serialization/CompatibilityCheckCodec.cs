@@ -12,12 +12,17 @@ internal static class CompatibilityCheckCodec
         Number = request.Number,
         Command = UnsafeByteOperations.UnsafeWrap(request.Command),
         Kept = { request.Kept },
+        Version = request.Version,
     }.ToByteArray();
 
     public static CheckCommandSupport ReadCheckCommandSupport(ReadOnlyMemory<byte> bytes)
     {
         var message = Proto.CheckCommandSupport.Parser.Read(bytes);
-        return new CheckCommandSupport(message.Group.ToCore(), message.Number, message.Command.Memory) { Kept = [.. message.Kept] };
+        return new CheckCommandSupport(message.Group.ToCore(), message.Number, message.Command.Memory)
+        {
+            Kept = [.. message.Kept],
+            Version = message.Version,
+        };
     }
 
     public static byte[] Write(CommandSupportResponse answer) => new Proto.CommandSupportResponse
@@ -27,6 +32,7 @@ internal static class CompatibilityCheckCodec
         Number = answer.Number,
         Objection = answer.Objection,
         Missing = { answer.Missing },
+        IsStarting = answer.IsStarting,
     }.ToByteArray();
 
     public static CommandSupportResponse ReadCommandSupportResponse(ReadOnlyMemory<byte> bytes)
@@ -35,6 +41,7 @@ internal static class CompatibilityCheckCodec
         return new CommandSupportResponse(message.Group.ToCore(), message.From.ToCore(), message.Number, message.Objection)
         {
             Missing = [.. message.Missing],
+            IsStarting = message.IsStarting,
         };
     }
 

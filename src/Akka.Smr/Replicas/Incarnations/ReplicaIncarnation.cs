@@ -274,7 +274,7 @@ internal sealed class ReplicaIncarnation : IReplicaIncarnation
     private void OnDeadline()
     {
         _pacing?.OnTimer(Host.Clock, Role);
-        _components.Requests.Decisions.KeepAwake();
+        _components.Requests.KeepAwake();
         Step(Input.TimerFired());
         _components.Log.CheckFollowers();
         _components.LeaderZone.OnCoreActive();

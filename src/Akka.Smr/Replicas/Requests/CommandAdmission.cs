@@ -32,7 +32,6 @@ internal sealed class CommandAdmission
     private readonly List<Proposal> _proposals = [];
     private readonly List<CommandCandidate> _candidates = [];
     private readonly List<Identity> _toAsk = [];
-    private CommandReader? _reader;
     private TimeSpan _retryAt;
     private long _pass;
 
@@ -44,6 +43,7 @@ internal sealed class CommandAdmission
         _requests = requests;
         _values = new UsedValues(_host.Context.System.Serialization);
         _supportTable = new CommandSupportTable(ReplyTimeout);
+        Responder = new CommandSupportResponder(incarnation, versions);
         Capacity = new CapacityRefusals(_host.Settings);
     }
 
@@ -58,7 +58,7 @@ internal sealed class CommandAdmission
     /// <summary>Sets the reader of the state machine's active version, once the state machine has started.</summary>
     public void SetReader(CommandReader? reader)
     {
-        _reader = reader;
+        Responder.Reader = reader;
 
         // Earlier answers from other members were about another version.
         _supportTable.Clear();
@@ -70,6 +70,10 @@ internal sealed class CommandAdmission
     public bool IsPaused { get => field || !_host.Site.TakesCommands; set; }
 
     public CapacityRefusals Capacity { get; }
+
+    public CommandSupportResponder Responder { get; }
+
+    public bool HasPending => _proposals.Count > 0 || _requests.Decisions.HasResults;
 
     public void Add(in Proposal proposal) => _proposals.Add(proposal);
 
@@ -91,21 +95,12 @@ internal sealed class CommandAdmission
             return;
 
         // A state machine that has not started yet triggers another attempt when it has.
-        if (_reader is not { } reader || _versions.IsChanging || _requests.Switch.IsUndetermined || IsHeld)
+        if (Responder.Reader is not { } reader || _versions.IsChanging || _requests.Switch.IsUndetermined || IsHeld)
             return;
         _requests.Switch.RecordUpgrade();
         _requests.Levels.Check();
         for (var i = _candidates.Count; i < _proposals.Count; i++)
             _candidates.Add(Read(_proposals[i], reader));
-
-        // A quiesced leader does not know which members are reachable. An empty proposal wakes it.
-        if (_incarnation.Core.IsAsleep && _candidates.Exists(static candidate => candidate.Signature is { IsSettled: false }))
-        {
-            _incarnation.Step(Input.Proposed(default));
-            ProposeAgain();
-            return;
-        }
-
         if (!CheckCandidates())
         {
             ScheduleRetry();
@@ -122,7 +117,7 @@ internal sealed class CommandAdmission
     /// <summary>Schedules another attempt after an event that pending commands may have been waiting for.</summary>
     public void ProposeAgain()
     {
-        if (_proposals.Count > 0 || _requests.Decisions.HasResults)
+        if (HasPending)
             _requests.FlushLater();
     }
 
@@ -143,8 +138,7 @@ internal sealed class CommandAdmission
             var isReady = _supportTable.Evaluate(signature, _incarnation.Core, _host.Clock, _host.Peers.NameOf, _toAsk);
             if (_toAsk.Count > 0)
                 Ask(signature, messages[i].Payload);
-            isReady &= signature.Objection is not null
-                || (HasWaitedForFirstReplies && !signature.AwaitsQuorum(_incarnation.Core, _host.Clock, TimeSpan.MaxValue));
+            isReady &= signature.Objection is not null || (HasWaitedForFirstReplies && !signature.LacksQuorum(_incarnation.Core));
             isAwaited |= !isReady;
             objection = isReady ? signature.Objection : null;
             signature.IsAdmitted |= isReady && objection is null;
@@ -161,33 +155,6 @@ internal sealed class CommandAdmission
 
     /// <summary>Returns the already deserialized commands of entries that are about to be applied.</summary>
     public ReadOnlyMemory<object?> TakeDecoded(ReadOnlySpan<Entry> entries) => _decodedCommands.TakeFor(entries);
-
-    /// <summary>Answers the leader's question whether this replica can run a command.</summary>
-    public void OnCheckRequest(CheckCommandSupport request)
-    {
-        if (request.Group != _incarnation.Core.Group)
-        {
-            _host.Metrics.Drop("foreign-group");
-            return;
-        }
-
-        // No reply counts as no objection. A member has none while its state machine is starting or memory is short.
-        if (_reader is not { } reader)
-            return;
-        try
-        {
-            var objection = ObjectionTo(request.Command, reader, isFromClient: false, out var command, out _);
-            var answer = new CommandSupportResponse(request.Group, _incarnation.Self, request.Number, objection ?? "")
-            {
-                Missing = objection is null ? reader.Kept.MissingOf(request.Kept, command.GetType()) : [],
-            };
-            _host.Sender.Tell(answer, _host.Me);
-        }
-        catch (Exception thrown) when (NonDeterministicFailure.IsResourceExhaustion(thrown))
-        {
-            _host.Log.Warning("Group {0}: there was not enough memory to check a command: {1}", _host.Settings.Name, thrown.Message);
-        }
-    }
 
     /// <summary>Handles a member's answer about a command.</summary>
     public void OnCheckResponse(CommandSupportResponse answer)
@@ -285,7 +252,7 @@ internal sealed class CommandAdmission
         && !(proposal.Kind == EntryKind.Command && UserPayload.IsExempt(proposal.Payload.Span, _host.Settings));
 
     private string? LossIn(CommandCandidate candidate) => candidate.Signature is { Missing.Count: > 0 } signature
-        ? _reader!.Kept.FindLoss(candidate.Command!, signature.Missing)
+        ? Responder.Reader!.Kept.FindLoss(candidate.Command!, signature.Missing)
         : null;
 
     private Proposal[] TakeProposals()
@@ -309,7 +276,8 @@ internal sealed class CommandAdmission
         {
             var isFromClient = proposal.Kind != EntryKind.EffectAnswer;
             var payload = KeyedPayload.WithRetention(proposal.Payload, body, _host.Settings.IdempotencyKeyRetention);
-            return ObjectionTo(body, reader, isFromClient, out var command, out var isTypeForbidden) is { } objection
+            var objection = CommandSupportResponder.ObjectionTo(body, reader, isFromClient, out var command, out var isTypeForbidden);
+            return objection is not null
                 ? new CommandCandidate(
                     proposal,
                     Objection: $"The leader {_host.Settings.NodeName} cannot run the command: {objection}",
@@ -332,35 +300,13 @@ internal sealed class CommandAdmission
     private static (Type Type, ReadOnlyMemory<byte> Payload) MessageOf(object command, ReadOnlyMemory<byte> body) =>
         command is ICommandEnvelope outer ? (outer.Message.GetType(), outer.Payload) : (command.GetType(), KeyedPayload.CommandOf(body));
 
-    /// <summary>
-    /// Returns the reason why this replica cannot run a command, or null if it can. Nothing is committed yet, so a missing assembly is no
-    /// reason to stop. It throws only on resource exhaustion.
-    /// </summary>
-    private static string? ObjectionTo(
-        ReadOnlyMemory<byte> payload, CommandReader reader, bool isFromClient, out object command, out bool isTypeForbidden)
-    {
-        isTypeForbidden = false;
-        payload = KeyedPayload.CommandOf(payload);
-        try
-        {
-            var handler = isFromClient
-                ? reader.ReadFromClient(payload, isQuery: false, out command, out var invalid, out isTypeForbidden)
-                : reader.Read(payload, isQuery: false, out command, out invalid);
-            return handler is null ? invalid : null;
-        }
-        catch (Exception thrown) when (!NonDeterministicFailure.IsResourceExhaustion(thrown))
-        {
-            command = string.Empty;
-            return $"{thrown.GetType().Name}: {thrown.Message}";
-        }
-    }
-
     /// <summary>Checks the pending commands. Returns true if no further answers are needed to decide.</summary>
     private bool CheckCandidates()
     {
         var now = _host.Clock;
         var isReady = true;
         var hasCommands = false;
+        bool? lacksQuorum = null;
         _pass++;
         foreach (var candidate in _candidates)
         {
@@ -379,21 +325,26 @@ internal sealed class CommandAdmission
                 continue;
             signature.CheckedInPass = _pass;
             isReady &= _supportTable.Evaluate(signature, _incarnation.Core, now, _host.Peers.NameOf, _toAsk);
-
-            // The wait is limited, because a member that loads a large state stores entries long before it can answer.
-            isReady &= !signature.AwaitsQuorum(_incarnation.Core, now, _host.Settings.Raft.ElectionTimeoutMax);
+            if (!signature.IsAdmitted)
+                lacksQuorum = lacksQuorum == true || signature.LacksQuorum(_incarnation.Core);
             if (_toAsk.Count == 0)
                 continue;
-            signature.Kept ??= _reader!.Kept.Of(candidate.Command!.GetType());
+            signature.Kept ??= Responder.Reader!.Kept.Of(candidate.Command!.GetType());
             Ask(signature, CommandKinds.BodyOf(candidate.Proposal)!.Value);
         }
 
+        if (lacksQuorum is { } isLacking)
+            isReady &= !_supportTable.AwaitsQuorum(isLacking, now, _host.Settings.Raft.ElectionTimeoutMax);
         return isReady && (!hasCommands || HasWaitedForFirstReplies);
     }
 
     private void Ask(CommandSignature signature, ReadOnlyMemory<byte> command)
     {
-        var request = new CheckCommandSupport(_incarnation.Core.Group, signature.Number, command) { Kept = signature.Kept ?? [] };
+        var request = new CheckCommandSupport(_incarnation.Core.Group, signature.Number, command)
+        {
+            Kept = signature.Kept ?? [],
+            Version = _versions.ActiveVersion,
+        };
         foreach (var member in _toAsk)
             _host.Peers.Tell(member, request, _host.Me);
         _toAsk.Clear();

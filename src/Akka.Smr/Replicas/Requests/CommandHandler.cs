@@ -66,7 +66,7 @@ internal sealed class CommandHandler : ReplicaComponent
     public override void Register(ComponentRoutes routes)
     {
         routes.On<ReplyDelegation>(delegation => _replier?.OnDelegated(delegation));
-        routes.On<CheckCommandSupport>(Admission.OnCheckRequest);
+        routes.On<CheckCommandSupport>(Admission.Responder.OnRequest);
         routes.On<CommandSupportResponse>(Admission.OnCheckResponse);
         routes.On<DisassociatedEvent>(
             lost => Admission.MarkOutdated(_host.Peers.MemberAt(lost.RemoteAddress)), when: _ => _incarnation.Role == RoleKind.Leader);
@@ -115,6 +115,16 @@ internal sealed class CommandHandler : ReplicaComponent
             return;
         _isFlushing = true;
         FlushTimer.Post();
+    }
+
+    /// <summary>
+    /// Counts commands that the core has not seen yet as activity. A quiesced leader sends no heartbeats, so a follower that gets a proxy's
+    /// retry would start an election.
+    /// </summary>
+    public void KeepAwake()
+    {
+        if (Admission.HasPending || Decisions.HasCommands)
+            _incarnation.Step(Input.Proposed(default));
     }
 
     /// <summary>Schedules a flush for commands that wait for an answer, which may never come.</summary>
@@ -248,12 +258,14 @@ internal sealed class CommandHandler : ReplicaComponent
     {
         _isFlushing = false;
 
+        // A quiesced leader does not know which members are reachable.
+        if (_incarnation.Core.IsAsleep)
+            KeepAwake();
+
         // An asynchronous handler may have seen a shard that is already past its cut, so its decision waits for the pause too.
         if (!Admission.IsPaused)
             Decisions.Propose();
         Admission.Propose();
-        if (_incarnation.Core.IsAsleep)
-            Decisions.KeepAwake();
         Queries.Flush();
         _incarnation.SendAnswers();
     }

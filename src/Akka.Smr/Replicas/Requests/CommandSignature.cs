@@ -9,7 +9,6 @@ namespace Akka.Smr.Replicas;
 internal sealed class CommandSignature(long number, byte[] head, ulong variant)
 {
     private readonly Dictionary<Identity, SupportAnswer> _answers = [];
-    private TimeSpan? _unconfirmedSince;
 
     /// <summary>The id under which members are asked about this signature.</summary>
     public long Number => number;
@@ -27,10 +26,10 @@ internal sealed class CommandSignature(long number, byte[] head, ulong variant)
     public bool IsAdmitted { get; set; }
 
     /// <summary>True if no further answer can affect these commands.</summary>
-    public bool IsSettled => IsAdmitted && Missing.Count == 0 && !(LacksAnswer && Kept is { Count: > 0 });
+    public bool IsSettled => IsAdmitted && Missing.Count == 0 && !(LacksConfirmation && Kept is { Count: > 0 });
 
-    /// <summary>True if a member had not answered at the last check.</summary>
-    public bool LacksAnswer { get; set; }
+    /// <summary>True if a member had not confirmed the commands at the last check.</summary>
+    public bool LacksConfirmation { get; set; }
 
     /// <summary>The <see cref="StateMachines.Fidelity.KeptMembers"/>; null for an event, and until the members are asked.</summary>
     public IReadOnlyList<string>? Kept { get; set; }
@@ -52,14 +51,8 @@ internal sealed class CommandSignature(long number, byte[] head, ulong variant)
         return answer;
     }
 
-    /// <summary>Returns true, for a limited time, while there is neither an objection nor a quorum's confirmation.</summary>
-    public bool AwaitsQuorum(RaftReplica leader, TimeSpan now, TimeSpan limit)
-    {
-        _unconfirmedSince = IsAdmitted || Objection is not null || IsConfirmedByQuorum(leader) ? null : _unconfirmedSince ?? now;
-        return now - _unconfirmedSince < limit;
-    }
-
-    /// <summary>Returns true if a commit quorum can run these commands. Witnesses run nothing, and count as able.</summary>
-    private bool IsConfirmedByQuorum(RaftReplica leader) => leader.Configuration?.CanCommit(
-        member => member.Identity == leader.Self || member.IsWitness || AnswerOf(member.Identity).Objection is "") ?? true;
+    /// <summary>Returns true if the answers so far neither reject these commands nor show that a commit quorum can run them.</summary>
+    /// <remarks>Witnesses run nothing, and count as able.</remarks>
+    public bool LacksQuorum(RaftReplica leader) => !IsAdmitted && Objection is null && leader.Configuration?.CanCommit(
+        member => member.Identity == leader.Self || member.IsWitness || AnswerOf(member.Identity).Objection is "") == false;
 }

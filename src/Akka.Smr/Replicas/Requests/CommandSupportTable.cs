@@ -13,12 +13,12 @@ namespace Akka.Smr.Replicas;
 /// <item>All members are asked about the first command of each signature, and the leader briefly waits for each that may be reachable. At
 /// the start of a term, that is every member except a leader that was lost.</item>
 /// <item>The leader waits longer for the confirmation of a quorum, because the group would be unavailable if the others stopped.</item>
-/// <item>A member that is down blocks nothing. If it returns with a version that cannot run a committed command, it stops there, which is
-/// no worse than being down. Only an objection outlasts it, for the time of a restart.</item>
+/// <item>If a silent member returns with a version that cannot run a committed command, it stops there, which is no worse than being down.
+/// An objection that it has made therefore holds only for the time of a restart.</item>
 /// <item>Once a signature was admitted, no objection counts in this term, so a member that joins or returns with an older version cannot
 /// block commands that all others use.</item>
-/// <item>A member would not stop at one of the <see cref="StateMachines.Fidelity.KeptMembers"/> that it lacks. So it is asked until it
-/// has them all, also after an admission. While it is known to lack one, only the commands that leave it unset are admitted.</item>
+/// <item>A member would ignore a property that it lacks; see <see cref="StateMachines.Fidelity.KeptMembers"/>. So it is asked until it has
+/// all, also after an admission. While it is known to lack one, commands that fill that property are rejected.</item>
 /// </list>
 /// </summary>
 internal sealed class CommandSupportTable(TimeSpan replyTimeout)
@@ -30,17 +30,25 @@ internal sealed class CommandSupportTable(TimeSpan replyTimeout)
     private readonly Dictionary<long, CommandSignature> _byNumber = [];
     private long _lastNumber;
     private TimeSpan _firstRepliesDue;
+    private TimeSpan? _lacksQuorumSince;
     private Identity _lostLeader;
 
     /// <summary>Returns true at the start of a term, while a member that has not replied yet may still be reachable.</summary>
     public bool AwaitsFirstReplies(TimeSpan now) => now < _firstRepliesDue;
+
+    /// <summary>
+    /// Records whether the pending new commands lack a quorum's confirmation, and returns true if they should wait for it. All signatures
+    /// share one limit, because a member that loads a large state stores entries long before it can confirm any.
+    /// </summary>
+    public bool AwaitsQuorum(bool isLacking, TimeSpan now, TimeSpan limit) =>
+        now - (_lacksQuorumSince = isLacking ? _lacksQuorumSince ?? now : null) < limit;
 
     /// <summary>Clears the table. An election that begins with a pre-vote is no transfer, so the last leader was lost.</summary>
     public void OnRoleChanged(RoleKind role, Identity lastLeader, TimeSpan now)
     {
         if (role is RoleKind.Follower or RoleKind.PreCandidate)
             _lostLeader = role == RoleKind.PreCandidate ? lastLeader : Identity.None;
-        _firstRepliesDue = now + replyTimeout;
+        (_firstRepliesDue, _lacksQuorumSince) = (now + replyTimeout, null);
         Clear();
     }
 
@@ -78,7 +86,7 @@ internal sealed class CommandSupportTable(TimeSpan replyTimeout)
     public bool Evaluate(CommandSignature signature, RaftReplica leader, TimeSpan now, Func<MemberId, string?> nameOf, List<Identity> toAsk)
     {
         var isReady = true;
-        (signature.Objection, signature.LacksAnswer) = (null, false);
+        (signature.Objection, signature.LacksConfirmation) = (null, false);
         signature.Missing.Clear();
         foreach (var member in leader.Configuration is { } configuration ? configuration.Members : [])
         {
@@ -89,7 +97,7 @@ internal sealed class CommandSupportTable(TimeSpan replyTimeout)
             isReady &= !answer.IsAwaited(isSilent, now, replyTimeout);
             if (!(isSilent && signature.IsAdmitted) && answer.IsToBeAsked(now, replyTimeout))
                 toAsk.Add(member.Identity);
-            signature.LacksAnswer |= answer.Objection is null;
+            signature.LacksConfirmation |= answer.Objection is not "";
             if (answer.Objection is { Length: > 0 } objection && !signature.IsAdmitted)
                 signature.Objection = $"{Describe(member.Id, isSilent)} can't run it: {objection}";
             foreach (var missing in answer.Missing)

@@ -37,6 +37,9 @@ internal sealed class DecisionProposer(IReplicaIncarnation incarnation, CommandH
 
     public bool HasResults => _results.Count > 0;
 
+    /// <summary>True while the state machine has commands that the core has not seen yet.</summary>
+    public bool HasCommands => _handedOver.Count > 0;
+
     private LogIndex NextIndex => incarnation.Core.LastEntry.Index.Next;
 
     public void Start()
@@ -70,16 +73,6 @@ internal sealed class DecisionProposer(IReplicaIncarnation incarnation, CommandH
             _handedOver.Add(proposal.Waiter);
         _awaitedSince ??= _host.Clock;
         machine.Tell(new DecideCommands(commands, NextIndex) { MemoryRefusal = requests.Admission.Capacity.OfNewEntities }, _host.Me);
-    }
-
-    /// <summary>
-    /// Counts commands that the core has not seen yet as activity. A quiesced leader sends no heartbeats, so a follower that gets a proxy's
-    /// retry would start an election.
-    /// </summary>
-    public void KeepAwake()
-    {
-        if (_handedOver.Count > 0)
-            incarnation.Step(Input.Proposed(default));
     }
 
     public void OnDecided(CommandsDecided decided)

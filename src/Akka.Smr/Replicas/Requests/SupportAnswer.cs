@@ -5,6 +5,8 @@ namespace Akka.Smr.Replicas;
 /// <summary>One member's answer about a <see cref="CommandSignature"/>, and when to ask again.</summary>
 internal sealed class SupportAnswer
 {
+    private const int TimeoutsInPause = 5;
+
     // An objection holds for this long after the contact with its member was lost.
     private static readonly TimeSpan RestartTime = TimeSpan.FromMinutes(1);
 
@@ -20,20 +22,32 @@ internal sealed class SupportAnswer
 
     private bool IsFinal => Objection is "" && Missing.Count == 0;
 
-    public void Record(CommandSupportResponse answer) =>
-        (Objection, Missing, _outdatedSince, _awaitedUntil) = (answer.Objection, answer.Missing, null, null);
+    public void Record(CommandSupportResponse answer)
+    {
+        if (answer.IsStarting)
+        {
+            _awaitedUntil = TimeSpan.Zero;
+            return;
+        }
+
+        (Objection, _outdatedSince, _awaitedUntil) = (answer.Objection, null, null);
+        if (Objection is "")
+            Missing = answer.Missing;
+    }
 
     /// <summary>Marks the answer as outdated, because the member may return with another version.</summary>
     public void MarkOutdated(TimeSpan now) => _outdatedSince ??= now;
 
     /// <summary>
     /// Ages the answer, and returns true if a new one is worth waiting for: the first, or the first after a possible version change. The
-    /// leader waits once each time that the member becomes reachable.
+    /// leader waits once each time that the member becomes reachable, and after each pause in the questions.
     /// </summary>
     public bool IsAwaited(bool isSilent, TimeSpan now, TimeSpan timeout)
     {
         if (Objection is { Length: > 0 } && now - _outdatedSince >= RestartTime)
             (Objection, _awaitedUntil) = (null, null);
+        if (now - _askAgainAt >= TimeoutsInPause * timeout)
+            _awaitedUntil = null;
         if (isSilent)
         {
             MarkOutdated(now);

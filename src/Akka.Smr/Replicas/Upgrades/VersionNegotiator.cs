@@ -82,7 +82,8 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation, IActorR
         }
     }
 
-    private int Newest => _host.Settings.StateMachineVersionLimit is > 0 and var limit ? Math.Min(limit, _ownNewest) : _ownNewest;
+    /// <summary>The highest version that this replica can run and that its settings allow.</summary>
+    public int Newest => _host.Settings.StateMachineVersionLimit is > 0 and var limit ? Math.Min(limit, _ownNewest) : _ownNewest;
 
     private bool NeedsTrial => _nextConversion <= Newest;
 
