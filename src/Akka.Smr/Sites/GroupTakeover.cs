@@ -90,9 +90,11 @@ internal sealed class GroupTakeover(SiteCalls calls)
                 $"No replica of {group} at {calls.Settings.Name} has answered with data. {SiteErrors.Interrupted(calls.Settings)}");
         }
 
-        // The configuration and the cut still have the old address of a member that has just started at a new one.
+        // The configuration and the cut still have the old address of a member that has just started at a new one. Without a cut,
+        // the leader can be on any node, because this site's replicas may have missed the move that is reversed.
         var members = first.Configuration?.Members.ToArray() ?? [];
-        var running = work.Picture.Others.Where(node => members.Any(member => MemberNames.NameOf(member) == node.Node));
+        var running = work.Picture.Others
+            .Where(node => work.Cut is null || members.Any(member => MemberNames.NameOf(member) == node.Node));
         return new PlannedMove(
             Members.Create(own.Select(static report => report.Self)),
             [

@@ -160,12 +160,35 @@ public sealed class OverlappingCallTests
 
         sites.Start(East);
         var query = sites["e1"].Query<int[]>(new GetNotes());
-        sites.World.RunFor(TimeSpan.FromSeconds(2));
+
+        // A link needs up to a second to recover, and the nodes wait only for site.timeout.
+        sites.World.RunFor(TimeSpan.FromSeconds(1));
 
         Assert.Equal(SiteRole.Starting, sites.Site("e1").Role);
         late.Heal();
         sites.AwaitRole(East, SiteRole.Halted);
         Assert.False(sites.Await(query).IsDone);
+    });
+
+    [Fact]
+    public void Reversal_finds_the_leader_although_a_replica_has_missed_the_move() => Run(1, sites =>
+    {
+        sites.Write("e1", 1, 1);
+        sites.AwaitCaughtUp("w1");
+        sites.Crash("e1");
+        sites.Write("e2", 2, 1);
+        using var cancellation = new CancellationTokenSource();
+        var forward = sites.Site("w1").SwitchOver(cancellationToken: cancellation.Token);
+        while (!forward.IsCompleted && West.All(node => sites.Await(sites[node].Status()).Role != "Leader"))
+            sites.World.RunFor(TimeSpan.FromMilliseconds(1));
+        cancellation.Cancel();
+        sites.Start("e1");
+        sites.AwaitRole(East, SiteRole.HandingOver);
+
+        sites.Await(sites.Site("e2").SwitchOver());
+
+        sites.Write("e1", 3, 1);
+        Assert.Equal([1, 2, 3], sites.Read("e1"));
     });
 
     /// <summary>Writes the first note. Each caller then begins a switch-over, which is cancelled after its first step.</summary>
