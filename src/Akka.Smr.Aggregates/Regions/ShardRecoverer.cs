@@ -119,7 +119,7 @@ internal sealed class ShardRecoverer(
                 : PlacementOf(shard, plan.LastMembers);
         }
 
-        // A survivor that is left out would keep its data, and could not be added again.
+        // A survivor that is left out drops its data, which may include events that the source lacks.
         var withData = plan.Survivors.Where(static one => one.State is SurvivorState.Running or SurvivorState.Fenced);
         var members = plan.Members.Union(withData.Select(static one => one.Name)).Where(name => name == plan.Source || group.Needs(name));
         var options = new RecoveryOptions { MissingMembersAreStopped = true, Members = [.. members.Take(MaxMembers)] };

@@ -64,6 +64,29 @@ public sealed class RecoveryWorldTests
     });
 
     [Fact]
+    public void Survivor_that_has_missed_its_removal_from_group_0_can_be_added_again() => SimulatedWorld.Run(7, world =>
+    {
+        var region = new SimulatedRegion(world, 4, "replace-after = 1 h").StartAll();
+        region.Until(static plan => plan is { Nodes.Count: 4, IsMoving: false }, Long);
+        Assert.All(Ids, id => region.Ask<int>(id, new Add(1)));
+        world.RunFor(TimeSpan.FromSeconds(3));
+        region.Kill("n1");
+        region.RunAdmin(static client => client.Move(0, "n1", "n4"));
+        region.Until(static plan => !plan.Groups[0].Members.Contains("n1"), Long);
+        world.RunFor(TimeSpan.FromSeconds(3));
+        region.Kill("n2");
+        region.Kill("n3");
+        region.Start("n1");
+
+        Assert.Equal("n4", Assert.Single(Recover(world, region, "n4").Coordinator!.Members).Name);
+
+        region.RunAdmin(static client => client.ResumeAfterRestore());
+        region.Until(static plan => !plan.IsMoving && plan.Groups[0].Members.Contains("n1"), Long);
+        Assert.Null(region.StatusOf(0, "n1").Fault);
+        Assert.All(Ids, id => Assert.Equal(2, region.Ask<int>(id, new Add(2), "n1")));
+    });
+
+    [Fact]
     public void Shard_of_a_split_that_group_0_has_lost_is_found_through_its_source() => SimulatedWorld.Run(2, world =>
     {
         var region = Filled(world, "replace-after = 1 h");

@@ -75,7 +75,7 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
     {
         if (Describe(isStopped) is var own && group.Succeeds(own.Group))
         {
-            var keepsData = own.HasData && !IsCopyLeftByPromotion(own) && !IsKeptByPromotion(own);
+            var keepsData = own.HasData && !IsCopyLeftByPromotion(own) && !IsKeptByPromotion(own) && !IsRegionSurvivor(own, group);
             Require(new StorageChange(keepsData ? StorageChangeKind.Supersede : StorageChangeKind.Join, group), isStopped);
         }
     }
@@ -226,6 +226,13 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
         else if (replica.Dormant is { IsWriting: false } dormant)
             dormant.Write(change);
     }
+
+    /// <summary>
+    /// True for a region's replica that took part in this very recovery, which has kept the best of the logs. If it is no member, for
+    /// example because it had been moved away, the region may place the group on its node again.
+    /// </summary>
+    private bool IsRegionSurvivor(SurvivorReport own, GroupId successor) =>
+        Host is { Settings.Region.Length: > 0, Site.TakesCommands: true } && !own.Fence.IsSuperseded && own.Fence.Epoch == successor.Epoch;
 
     /// <summary>True for a log that ends within the promotion's cut, such as that of a shard that a switch-over had moved away.</summary>
     private bool IsKeptByPromotion(SurvivorReport own) =>
