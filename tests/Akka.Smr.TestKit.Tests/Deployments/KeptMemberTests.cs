@@ -25,14 +25,14 @@ public sealed class KeptMemberTests
             world[node].Install(overrides: null, ChangedTypeBinder.SetupFor(Next));
             group.Start(node, Next.StateMachine);
             world.RunFor(TimeSpan.FromSeconds(10));
-            MakeLeader("n1");
+            world.MakeLeader(group, "n1");
 
             // The last old member misses the first command of the term.
             if (node == "n2")
             {
                 world["n3"].Kill();
-                MakeLeader("n2");
-                MakeLeader("n1");
+                world.MakeLeader(group, "n2");
+                world.MakeLeader(group, "n1");
                 group.Ask<string>("n1", new NextBook(2), Timeout);
                 group.Start("n3");
                 world.RunFor(TimeSpan.FromSeconds(10));
@@ -53,12 +53,6 @@ public sealed class KeptMemberTests
         Assert.Equal("3window", group.Ask<string>("n1", new NextBook(3, Wish: "window"), Timeout));
 
         GroupStatus StatusOf(string node) => world.RunUntil(Smr.Get(world[node].System).Status(group.Name), Timeout);
-
-        void MakeLeader(string node)
-        {
-            while (StatusOf(node).Role != "Leader")
-                world.RunUntil(Smr.Get(world[node].System).Client(group.Name).TransferLeadership(node), Timeout);
-        }
 
         void AssertRejected(NextBook book, string member)
         {

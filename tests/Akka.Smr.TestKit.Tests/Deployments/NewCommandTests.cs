@@ -104,7 +104,8 @@ public sealed class NewCommandTests
     {
         var group = Deploy(world, sleepAfter: 0);
         InstallVersion2(world, group, "n1", "n3");
-        TransferToN1(world, group);
+        world.MakeLeader(group, "n1");
+        world.RunFor(Pause);
 
         // n3 supports the version, but misses the switch and cannot store the snapshot that follows.
         var links = world.Network.Across(["n3"], ["n1", "n2"]);
@@ -130,14 +131,6 @@ public sealed class NewCommandTests
         world.RunFor(Pause);
     }
 
-    private static void TransferToN1(SimulatedWorld world, SimulatedGroup group)
-    {
-        var client = Smr.Get(world["n1"].System).Client(group.Name);
-        while (world.RunUntil(client.Status(), Minute).Role != "Leader")
-            world.RunUntil(client.TransferLeadership("n1"), Minute);
-        world.RunFor(Pause);
-    }
-
     private static SimulatedGroup Deploy(SimulatedWorld world, int sleepAfter)
     {
         var config = ConfigurationFactory.ParseString($"akka.smr.group.raft {{ sleep-after = {sleepAfter} s, trailing-entries = 0 }}");
@@ -145,7 +138,8 @@ public sealed class NewCommandTests
         foreach (var node in group.Members)
             group.Start(node, Props.Create<Calculator>(node != "n3"));
         group.Ask<int>("n1", new Assign(5), Minute);
-        TransferToN1(world, group);
+        world.MakeLeader(group, "n1");
+        world.RunFor(Pause);
         return group;
     }
 

@@ -54,6 +54,7 @@ internal static class HistorySamples
                 VoteFloor = snapshot.Id, CanRepair = true, HasOlderMember = true,
             },
             new SurvivorReport(snapshot.Configuration.Members[0], SurvivorStage.Running) { MayBeClone = true },
+            new SurvivorReport(snapshot.Configuration.Members[0], SurvivorStage.Running) { DiscardEpoch = 4000 },
             new StatusReport(new GroupStatus { Group = "", Node = "", Role = "", Members = [], LacksSiteLease = true }),
             new ReadBackup(default) { Archived = new ArchivePosition(7, group, snapshot.Id, 9, 8, start.TermHash) },
             new BackupPart(default, default, "there", 3) { Ancestry = new LogAncestry(lineage, [new(3, 6) { AfterTerm = 1 }]).Encode() },
