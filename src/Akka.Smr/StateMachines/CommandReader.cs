@@ -1,3 +1,4 @@
+using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.StateMachines.Fidelity;
@@ -33,6 +34,28 @@ internal sealed class CommandReader(
         isTypeForbidden = restriction?.Violation is not null;
         invalid = restriction?.Violation ?? invalid;
         return isTypeForbidden ? null : handler;
+    }
+
+    /// <summary>
+    /// Returns the reason why this replica cannot run a command, or null if it can. Nothing is committed yet, so a missing assembly is no
+    /// reason to stop. It throws only on resource exhaustion.
+    /// </summary>
+    public string? ObjectionTo(ReadOnlyMemory<byte> payload, bool isFromClient, out object command, out bool isTypeForbidden)
+    {
+        isTypeForbidden = false;
+        payload = KeyedPayload.CommandOf(payload);
+        try
+        {
+            var handler = isFromClient
+                ? ReadFromClient(payload, isQuery: false, out command, out var invalid, out isTypeForbidden)
+                : Read(payload, isQuery: false, out command, out invalid);
+            return handler is null ? invalid : null;
+        }
+        catch (Exception thrown) when (!NonDeterministicFailure.IsResourceExhaustion(thrown))
+        {
+            command = string.Empty;
+            return $"{thrown.GetType().Name}: {thrown.Message}";
+        }
     }
 
     /// <summary>

@@ -39,11 +39,22 @@ public sealed class SupportAnswerTests
         var table = new CommandSupportTable(Timeout);
         bool[] lacksQuorum = [true, true, true, true, false, true];
 
-        var waits = lacksQuorum.Select((isLacking, round) => table.AwaitsQuorum(isLacking, round * Timeout, limit: 2 * Timeout)).ToList();
+        var waits = lacksQuorum.Select((lacks, round) => table.UpdateQuorumWait(lacks, round * Timeout, limit: 2 * Timeout)).ToList();
 
         Assert.Equal([true, true, false, false, false, true], waits);
     }
 
+    [Fact]
+    public void New_command_waits_for_a_quorum_long_after_an_earlier_wait_has_expired()
+    {
+        var table = new CommandSupportTable(Timeout);
+        int[] rounds = [0, 2, 100, 101, 102];
+
+        var waits = rounds.Select(round => table.UpdateQuorumWait(isLacking: true, round * Timeout, limit: 2 * Timeout)).ToList();
+
+        Assert.Equal([true, false, true, true, false], waits);
+    }
+
     private (bool IsAwaited, bool IsAsked) Check(TimeSpan now) =>
-        (_answer.IsAwaited(isSilent: false, now, Timeout), _answer.IsToBeAsked(now, Timeout));
+        (_answer.UpdateWait(isSilent: false, now, Timeout), _answer.TryStartQuestion(now, Timeout));
 }

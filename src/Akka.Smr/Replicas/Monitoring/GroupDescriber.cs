@@ -1,6 +1,5 @@
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Raft;
 using Akka.Smr.Replicas.Tables;
 using Akka.Smr.Replicas.Upgrades;
 using Akka.Smr.Replicas.Zones;
@@ -16,10 +15,6 @@ internal sealed class GroupDescriber(
 
     /// <summary>The types that the active version of the state machine handles.</summary>
     public IReadOnlyList<HandledType> Handled { get; set; } = [];
-
-    // A lagging or new member may not have received the switch to its newest version, so it leaves the handlers to the leader.
-    private bool MayLackSwitch => versions.ActiveVersion < versions.Newest && incarnation is { IsCopy: false, Role: RoleKind.Follower }
-        && (incarnation.Leader is not null || incarnation.Core.Configuration is null);
 
     public override void Register(ComponentRoutes routes)
     {
@@ -42,7 +37,7 @@ internal sealed class GroupDescriber(
             : members.Select(member => member.Identity == incarnation.Self ? _host.Address : _host.Peers.AddressForProxies(member.Identity))
                 .OfType<string>().ToList();
         return new GroupDescription(
-            _host.Settings.Name, versions.IsCatchingUp || MayLackSwitch ? [] : Handled, addresses, incarnation.Leader?.Leader,
+            _host.Settings.Name, versions.MayLag ? [] : Handled, addresses, incarnation.Leader?.Leader,
             _host.Settings.MaxCommandBytes)
         {
             PayloadFormat = PayloadFormatVersion.Second,

@@ -43,7 +43,6 @@ internal sealed class CommandAdmission
         _requests = requests;
         _values = new UsedValues(_host.Context.System.Serialization);
         _supportTable = new CommandSupportTable(ReplyTimeout);
-        Responder = new CommandSupportResponder(incarnation, versions);
         Capacity = new CapacityRefusals(_host.Settings);
     }
 
@@ -58,7 +57,7 @@ internal sealed class CommandAdmission
     /// <summary>Sets the reader of the state machine's active version, once the state machine has started.</summary>
     public void SetReader(CommandReader? reader)
     {
-        Responder.Reader = reader;
+        Reader = reader;
 
         // Earlier answers from other members were about another version.
         _supportTable.Clear();
@@ -71,7 +70,8 @@ internal sealed class CommandAdmission
 
     public CapacityRefusals Capacity { get; }
 
-    public CommandSupportResponder Responder { get; }
+    /// <summary>The reader of the state machine's active version; null until it has started.</summary>
+    public CommandReader? Reader { get; private set; }
 
     public bool HasPending => _proposals.Count > 0 || _requests.Decisions.HasResults;
 
@@ -95,7 +95,7 @@ internal sealed class CommandAdmission
             return;
 
         // A state machine that has not started yet triggers another attempt when it has.
-        if (Responder.Reader is not { } reader || _versions.IsChanging || _requests.Switch.IsUndetermined || IsHeld)
+        if (Reader is not { } reader || _versions.IsChanging || _requests.Switch.IsUndetermined || IsHeld)
             return;
         _requests.Switch.RecordUpgrade();
         _requests.Levels.Check();
@@ -252,7 +252,7 @@ internal sealed class CommandAdmission
         && !(proposal.Kind == EntryKind.Command && UserPayload.IsExempt(proposal.Payload.Span, _host.Settings));
 
     private string? LossIn(CommandCandidate candidate) => candidate.Signature is { Missing.Count: > 0 } signature
-        ? Responder.Reader!.Kept.FindLoss(candidate.Command!, signature.Missing)
+        ? Reader!.Kept.FindLoss(candidate.Command!, signature.Missing)
         : null;
 
     private Proposal[] TakeProposals()
@@ -276,7 +276,7 @@ internal sealed class CommandAdmission
         {
             var isFromClient = proposal.Kind != EntryKind.EffectAnswer;
             var payload = KeyedPayload.WithRetention(proposal.Payload, body, _host.Settings.IdempotencyKeyRetention);
-            var objection = CommandSupportResponder.ObjectionTo(body, reader, isFromClient, out var command, out var isTypeForbidden);
+            var objection = reader.ObjectionTo(body, isFromClient, out var command, out var isTypeForbidden);
             return objection is not null
                 ? new CommandCandidate(
                     proposal,
@@ -306,7 +306,8 @@ internal sealed class CommandAdmission
         var now = _host.Clock;
         var isReady = true;
         var hasCommands = false;
-        bool? lacksQuorum = null;
+        var hasNewSignature = false;
+        var lacksQuorum = false;
         _pass++;
         foreach (var candidate in _candidates)
         {
@@ -325,16 +326,16 @@ internal sealed class CommandAdmission
                 continue;
             signature.CheckedInPass = _pass;
             isReady &= _supportTable.Evaluate(signature, _incarnation.Core, now, _host.Peers.NameOf, _toAsk);
-            if (!signature.IsAdmitted)
-                lacksQuorum = lacksQuorum == true || signature.LacksQuorum(_incarnation.Core);
+            hasNewSignature |= !signature.IsAdmitted;
+            lacksQuorum |= !signature.IsAdmitted && signature.LacksQuorum(_incarnation.Core);
             if (_toAsk.Count == 0)
                 continue;
-            signature.Kept ??= Responder.Reader!.Kept.Of(candidate.Command!.GetType());
+            signature.Kept ??= Reader!.Kept.Of(candidate.Command!.GetType());
             Ask(signature, CommandKinds.BodyOf(candidate.Proposal)!.Value);
         }
 
-        if (lacksQuorum is { } isLacking)
-            isReady &= !_supportTable.AwaitsQuorum(isLacking, now, _host.Settings.Raft.ElectionTimeoutMax);
+        if (hasNewSignature)
+            isReady &= !_supportTable.UpdateQuorumWait(lacksQuorum, now, _host.Settings.Raft.ElectionTimeoutMax);
         return isReady && (!hasCommands || HasWaitedForFirstReplies);
     }
 

@@ -21,6 +21,7 @@ internal sealed class CommandHandler : ReplicaComponent
     private readonly IReplicaIncarnation _incarnation;
     private readonly IActorRef _machine;
     private readonly ReplicaContext _host;
+    private readonly CommandSupportResponder _support;
     private readonly ReplySender _replies;
     private readonly WaiterTable _waiters;
 
@@ -36,6 +37,7 @@ internal sealed class CommandHandler : ReplicaComponent
         _waiters = waiters;
         _host = incarnation.Host;
         _replies = incarnation.Host.Replies;
+        _support = new CommandSupportResponder(incarnation, versions);
         Queries = new QueryHandler(incarnation, this, machine);
         Admission = new CommandAdmission(incarnation, this, versions);
         Decisions = new DecisionProposer(incarnation, this, machine, waiters);
@@ -66,7 +68,7 @@ internal sealed class CommandHandler : ReplicaComponent
     public override void Register(ComponentRoutes routes)
     {
         routes.On<ReplyDelegation>(delegation => _replier?.OnDelegated(delegation));
-        routes.On<CheckCommandSupport>(Admission.Responder.OnRequest);
+        routes.On<CheckCommandSupport>(request => _support.OnRequest(request, Admission.Reader));
         routes.On<CommandSupportResponse>(Admission.OnCheckResponse);
         routes.On<DisassociatedEvent>(
             lost => Admission.MarkOutdated(_host.Peers.MemberAt(lost.RemoteAddress)), when: _ => _incarnation.Role == RoleKind.Leader);

@@ -26,11 +26,15 @@ internal sealed class CommandSupportTable(TimeSpan replyTimeout)
     // Hostile messages can name any number of constructed types. Clearing the table only causes members to be asked again.
     private const int MaxSignatures = 1024;
 
+    // After this many limits without a new command, the next one waits for a quorum again.
+    private const int LimitsInPause = 10;
+
     private readonly Dictionary<Type, List<CommandSignature>> _byType = [];
     private readonly Dictionary<long, CommandSignature> _byNumber = [];
     private long _lastNumber;
     private TimeSpan _firstRepliesDue;
     private TimeSpan? _lacksQuorumSince;
+    private TimeSpan _quorumCheckedAt;
     private Identity _lostLeader;
 
     /// <summary>Returns true at the start of a term, while a member that has not replied yet may still be reachable.</summary>
@@ -40,8 +44,15 @@ internal sealed class CommandSupportTable(TimeSpan replyTimeout)
     /// Records whether the pending new commands lack a quorum's confirmation, and returns true if they should wait for it. All signatures
     /// share one limit, because a member that loads a large state stores entries long before it can confirm any.
     /// </summary>
-    public bool AwaitsQuorum(bool isLacking, TimeSpan now, TimeSpan limit) =>
-        now - (_lacksQuorumSince = isLacking ? _lacksQuorumSince ?? now : null) < limit;
+    public bool UpdateQuorumWait(bool isLacking, TimeSpan now, TimeSpan limit)
+    {
+        if (!isLacking)
+            _lacksQuorumSince = null;
+        else if (_lacksQuorumSince is null || now - _quorumCheckedAt >= LimitsInPause * limit)
+            _lacksQuorumSince = now;
+        _quorumCheckedAt = now;
+        return now - _lacksQuorumSince < limit;
+    }
 
     /// <summary>Clears the table. An election that begins with a pre-vote is no transfer, so the last leader was lost.</summary>
     public void OnRoleChanged(RoleKind role, Identity lastLeader, TimeSpan now)
@@ -94,8 +105,8 @@ internal sealed class CommandSupportTable(TimeSpan replyTimeout)
                 continue;
             var answer = signature.AnswerOf(member.Identity);
             var isSilent = leader.VersionReadBy(member.Identity) == 0 && (!AwaitsFirstReplies(now) || member.Identity == _lostLeader);
-            isReady &= !answer.IsAwaited(isSilent, now, replyTimeout);
-            if (!(isSilent && signature.IsAdmitted) && answer.IsToBeAsked(now, replyTimeout))
+            isReady &= !answer.UpdateWait(isSilent, now, replyTimeout);
+            if (!(isSilent && signature.IsAdmitted) && answer.TryStartQuestion(now, replyTimeout))
                 toAsk.Add(member.Identity);
             signature.LacksConfirmation |= answer.Objection is not "";
             if (answer.Objection is { Length: > 0 } objection && !signature.IsAdmitted)

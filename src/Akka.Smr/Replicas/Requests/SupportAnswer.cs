@@ -42,7 +42,7 @@ internal sealed class SupportAnswer
     /// Ages the answer, and returns true if a new one is worth waiting for: the first, or the first after a possible version change. The
     /// leader waits once each time that the member becomes reachable, and after each pause in the questions.
     /// </summary>
-    public bool IsAwaited(bool isSilent, TimeSpan now, TimeSpan timeout)
+    public bool UpdateWait(bool isSilent, TimeSpan now, TimeSpan timeout)
     {
         if (Objection is { Length: > 0 } && now - _outdatedSince >= RestartTime)
             (Objection, _awaitedUntil) = (null, null);
@@ -62,7 +62,7 @@ internal sealed class SupportAnswer
     }
 
     /// <summary>Returns true if the member should be asked now. One that objects is asked repeatedly, as it may be upgraded.</summary>
-    public bool IsToBeAsked(TimeSpan now, TimeSpan timeout)
+    public bool TryStartQuestion(TimeSpan now, TimeSpan timeout)
     {
         if (IsFinal || now < _askAgainAt)
             return false;

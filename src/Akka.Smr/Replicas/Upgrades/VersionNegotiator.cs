@@ -82,6 +82,10 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation, IActorR
         }
     }
 
+    /// <summary>True if the group may run a newer version than this replica. A lagging or new member may lack the switch.</summary>
+    public bool MayLag => IsCatchingUp || (CanSwitchTo(Newest) && incarnation is { IsCopy: false, Role: RoleKind.Follower }
+        && (incarnation.Leader is not null || incarnation.Core.Configuration is null));
+
     /// <summary>The highest version that this replica can run and that its settings allow.</summary>
     public int Newest => _host.Settings.StateMachineVersionLimit is > 0 and var limit ? Math.Min(limit, _ownNewest) : _ownNewest;
 
@@ -125,6 +129,9 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation, IActorR
         BeginHoldIfNew();
         CheckForUpgrade();
     }
+
+    /// <summary>Returns true for a version that this replica supports, but does not run yet.</summary>
+    public bool CanSwitchTo(int version) => ActiveVersion < version && version <= Newest;
 
     /// <summary>Scans the recovered log for version changes.</summary>
     public void Start() => _recorded = LastChange().At;
