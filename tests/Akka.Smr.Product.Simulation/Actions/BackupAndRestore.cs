@@ -1,5 +1,6 @@
 using Akka.Smr.Product.Simulation.Machines;
 using Akka.Smr.Product.Simulation.Runner;
+using Akka.Smr.Protocol.Sites;
 
 namespace Akka.Smr.Product.Simulation.Actions;
 
@@ -13,6 +14,8 @@ internal sealed record TakenBackup(string File, BackupInfo Info, TimeSpan Called
 /// <summary>The runbooks "Take backups", "All nodes are lost" and "Both sites are lost".</summary>
 internal static class BackupAndRestore
 {
+    private static readonly PromotionOptions Confirmed = new() { OtherSiteIsStopped = true, AcceptInconsistentCut = true };
+
     public static bool TakeBackup(ProductRun run, SeededRandom random)
     {
         run.Hurry(0.5);
@@ -62,6 +65,8 @@ internal static class BackupAndRestore
             ClaimRole(run);
         run.Faults.MayInterrupt(fleet.Primaries, random, 2);
         run.Wait(2);
+        if (fleet.Lease.ThirdSite is not null)
+            AwaitLease(run);
         foreach (var group in run.Health.AwaitPrimary().Where(group => fork.Kept.ContainsKey(group.Name)))
             run.Require(group.Seen.Leader!.Origin == GroupOriginKind.Restore, "not restored", $"{group.Seen.Leader}");
 
@@ -75,10 +80,23 @@ internal static class BackupAndRestore
     /// <summary>Promotes the rebuilt site if the third site or a client remembers another primary.</summary>
     private static void ClaimRole(ProductRun run)
     {
-        var options = new PromotionOptions { OtherSiteIsStopped = true, AcceptInconsistentCut = true };
         run.Wait(5);
         run.Admin.Do("promote the rebuilt site", host => run.Fleet.Primaries.TrueForAll(static one => one.Smr.Site.Role == SiteRole.Primary)
             ? Task.CompletedTask
-            : host.Smr.Site.Promote(options));
+            : host.Smr.Site.Promote(Confirmed));
+    }
+
+    /// <summary>Promotes the rebuilt site if its status says that the third site waits for the standby, which is lost.</summary>
+    private static void AwaitLease(ProductRun run)
+    {
+        run.Faults.AwaitEnd();
+        run.Admin.Until("get the lease", () =>
+        {
+            var status = run.Admin.Call("site status", static host => host.Smr.Site.Status());
+            var problem = status.Problems.FirstOrDefault(static one => one.Contains(SiteLease.Missing, StringComparison.Ordinal));
+            if (problem?.Contains("once a majority of the standby has answered", StringComparison.Ordinal) == true)
+                run.Admin.Do("promote the rebuilt site", static host => host.Smr.Site.Promote(Confirmed));
+            return problem;
+        });
     }
 }
