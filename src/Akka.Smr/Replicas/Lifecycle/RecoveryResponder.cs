@@ -70,13 +70,14 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
             RejoinIfDormant();
     }
 
-    /// <summary>Stops permanently if the group is a successor. A replica without data instead waits to be added.</summary>
+    /// <summary>Stops permanently if the group is a successor, unless the <see cref="DiscardRules"/> let the replica join.</summary>
     public void OnGroupSeen(GroupId group, bool isStopped = false)
     {
         if (Describe(isStopped) is var own && group.Succeeds(own.Group))
         {
-            var keepsData = own.HasData && !IsCopyLeftByPromotion(own) && !IsKeptByPromotion(own) && !IsRegionSurvivor(own, group);
-            Require(new StorageChange(keepsData ? StorageChangeKind.Supersede : StorageChangeKind.Join, group), isStopped);
+            var rules = new DiscardRules(Host.Settings.Name, Host.Settings.Region.Length > 0, Host.Site, Host.SiteSettings);
+            var kind = rules.MayDiscard(own, group) ? StorageChangeKind.Join : StorageChangeKind.Supersede;
+            Require(new StorageChange(kind, group), isStopped);
         }
     }
 
@@ -226,23 +227,4 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
         else if (replica.Dormant is { IsWriting: false } dormant)
             dormant.Write(change);
     }
-
-    /// <summary>
-    /// True for a region's replica that took part in this very recovery, which has kept the best of the logs. If it is no member, for
-    /// example because it had been moved away, the region may place the group on its node again.
-    /// </summary>
-    private bool IsRegionSurvivor(SurvivorReport own, GroupId successor) =>
-        Host is { Settings.Region.Length: > 0, Site.TakesCommands: true } && !own.Fence.IsSuperseded && own.Fence.Epoch == successor.Epoch;
-
-    /// <summary>True for a log that ends within the promotion's cut, such as that of a shard that a switch-over had moved away.</summary>
-    private bool IsKeptByPromotion(SurvivorReport own) =>
-        Host.Site.PromotedFrom?.Find(Host.Settings.Name) is { } kept && kept.Group == own.Group && own.Last.Index.Value <= kept.Index;
-
-    /// <summary>
-    /// True for a standby replica that was down while its site was promoted. Its entries after the cut were given up with that promotion.
-    /// </summary>
-    private bool IsCopyLeftByPromotion(SurvivorReport own) =>
-        Host.Site is { Role: SiteRole.Primary, Record.Change: SiteChange.Promotion } && own.Configuration is { } configuration
-        && !configuration.Members.ToArray().Any(member => member.Identity == own.Self.Identity
-            || Host.SiteSettings.Nodes.Any(node => node.Address == MemberNames.AddressOf(member)));
 }
