@@ -3,6 +3,7 @@ using Akka.Event;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft;
+using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Replicas.Durability;
 using Akka.Smr.Replicas.Membership;
@@ -28,6 +29,10 @@ internal sealed class RepairProgress(IReplicaIncarnation incarnation, Membership
     // The index that a standby must copy: the commit index of the first intact replica that has answered.
     private long? _target;
 
+    // The end of a leader's log when it first reported the new storage id alone, and whether it has committed that entry.
+    private EntryId? _acceptedAt;
+    private bool _isAcceptanceCommitted;
+
     private RaftReplica Core => incarnation.Core;
 
     private PeerSurvey Survey => field ??= new(_host);
@@ -38,7 +43,11 @@ internal sealed class RepairProgress(IReplicaIncarnation incarnation, Membership
         && (_host.Replacement is not { } replacement
             || (replacement.FindIn(configuration.Members.ToArray()) is null && (incarnation.IsCopy
                 ? Math.Min(Core.CopiedIndex.Value, Core.DurableIndex.Value) >= _target
-                : configuration.Find(incarnation.Self) is not null && membership.ConfiguredAt <= Core.AppliedIndex)));
+                : configuration.Find(incarnation.Self) is not null && IsConfigurationCommitted)));
+
+    // A witness that no commit needs gets no appends, so after a restart only the leader's report tells it what is committed.
+    private bool IsConfigurationCommitted => membership.ConfiguredAt <= Core.AppliedIndex
+        || (Core.Kind == MemberKind.Witness && _isAcceptanceCommitted && membership.ConfiguredAt <= Core.DurableIndex);
 
     public override void Register(ComponentRoutes routes)
     {
@@ -114,8 +123,14 @@ internal sealed class RepairProgress(IReplicaIncarnation incarnation, Membership
             _target ??= report.CommitIndex;
         if (!ReferenceEquals(report, Survey.LeaderOf(Core.Group)) || report.Configuration is not { } configuration)
             return;
-        var own = configuration.Find(incarnation.Self) ?? _host.Replacement?.FindIn(configuration.Members.ToArray());
-        membership.OnLeaderReport(isMember: own is not null);
+        var (own, replaced) = (configuration.Find(incarnation.Self), _host.Replacement?.FindIn(configuration.Members.ToArray()));
+        membership.OnLeaderReport(isMember: (own ?? replaced) is not null);
+        if (own is not null && replaced is null)
+        {
+            _acceptedAt = _acceptedAt?.Term == report.Last.Term ? _acceptedAt : report.Last;
+            _isAcceptanceCommitted |= report.CommitIndex >= _acceptedAt?.Index.Value;
+        }
+
         if (!_hasAskedLeader)
             Ask();
         _hasAskedLeader = true;
