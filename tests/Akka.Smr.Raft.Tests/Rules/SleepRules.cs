@@ -309,14 +309,28 @@ public sealed class SleepRules
         Assert.DoesNotContain(group.Members, member => member.Replica.IsAsleep);
     }
 
-    [Fact]
-    public void Group_with_a_witness_quiesces()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Group_with_a_witness_quiesces(bool restartsWitness)
     {
         var founders = TestGroup.Voters(2).Members.ToArray();
         var group = new TestGroup(
             Configuration.Create([.. founders, new Member(TestGroup.Named(3), MemberRole.Voter, MemberKind.Witness)]), Sleepy);
         group.StartAll();
         group.Elect(1);
+        if (restartsWitness)
+        {
+            // The witness gets entries only while a commit needs it.
+            group[2].Crash();
+            group.Propose(group[1], "b");
+            group.RunUntil(() => group[1].Replica.CommitIndex == group[1].Replica.LastEntry.Index);
+            group[2].Restart();
+            group.RunUntil(() => group[2].Replica.CommitIndex == group[1].Replica.CommitIndex);
+            group[3].Crash();
+            group[3].Restart();
+        }
+
         group.Propose(group[1], "a");
         FallAsleep(group);
 
