@@ -216,8 +216,7 @@ internal sealed class Follower : Role
             });
         }
 
-        // A follower whose log is longer or shorter than the leader's commit index stays active, and eventually wakes the leader. A
-        // restarted witness may get no append that verifies its log, and has no state that its commit index would update.
+        // A follower whose log is longer or shorter than the leader's commit index stays active, and eventually wakes the leader.
         if (message.Sleep && message.Commit == State.Log.Last.Index && (State.Commit == message.Commit || State.Kind == MemberKind.Witness))
             (_quiescedSince, _deadline) = (State.Now.Monotonic, TimeSpan.MaxValue);
         return this;
