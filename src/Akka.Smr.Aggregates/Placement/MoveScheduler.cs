@@ -4,8 +4,11 @@ using Akka.Smr.StateMachines;
 namespace Akka.Smr.Aggregates.Placement;
 
 /// <summary>Starts the replica moves and handovers of a plan as effects of the coordinator, and records their results.</summary>
-internal sealed class MoveScheduler(ReplicatedEffects effects, ApplyContext apply)
+internal sealed class MoveScheduler(StateMachineApi api, ReplicatedEffects effects, ApplyContext apply)
 {
+    /// <summary>The numbering of new shards, as of the running command.</summary>
+    public ShardNumbers Numbers => new(api.CommandHas(Feature.ShardNumbersByClock));
+
     /// <summary>Starts as many moves and handovers as the limits allow, and chooses the preferred leaders of the other groups.</summary>
     public PlanState Advance(PlanState state)
     {
@@ -88,7 +91,7 @@ internal sealed class MoveScheduler(ReplicatedEffects effects, ApplyContext appl
         return StartRemoval(state, group with { Joining = null }, node);
     }
 
-    public SplitMergePolicy SplitMerge(PlanState state) => new(state, apply.ClusterTime);
+    public SplitMergePolicy SplitMerge(PlanState state) => new(state, apply.ClusterTime, Numbers);
 
     /// <summary>Starts an effect for each new handover.</summary>
     public PlanState StartNewHandovers(PlanState before, PlanState after)

@@ -23,7 +23,7 @@ internal sealed class PlacementCoordinator : StateMachineActor<PlanState>
         : base(new PlanState(new RegionPlan(), null))
     {
         _api = new StateMachineApi(this);
-        _moves = new MoveScheduler(Effects, Apply);
+        _moves = new MoveScheduler(_api, Effects, Apply);
         Command<NodeHeartbeat>((state, node) => OnHeartbeat(state, node));
         Query<GetPlan>((state, query) =>
             UpdateSince(state, query.Known) with { IsFromMovedNode = hasMoved(state.Plan), LastShard = state.Growth?.LastShard ?? 0 });
@@ -193,7 +193,7 @@ internal sealed class PlacementCoordinator : StateMachineActor<PlanState>
         var next = state.WithHeartbeat(node, Apply.ClusterTime);
         if (state.Plan.IsFounded || !next.Plan.IsFounded || node.Backup is not { } backup)
             return next;
-        next = RestoredPlan.Restore(next, backup, Apply.UtcNow);
+        next = RestoredPlan.Restore(next, backup, Apply.UtcNow, _moves.Numbers);
         foreach (var handover in next.Plan.Handovers)
             _moves.StartHandover(handover, next.Plan);
         return next;

@@ -19,13 +19,15 @@ internal sealed class PlanRecovery(StateMachineApi api, ApplyContext apply, Move
         var members = succession.Members.Select(static member => new RegionNode(member.Name, member.Address, "")).ToList();
         var recovery = state.Recovery is { IsFinished: false } unfinished ? unfinished : new RecoveryState();
         var growth = state.Growth ?? new GrowthState(new GrowthSettings());
+        var numbers = new ShardNumbers(api.Has(Feature.ShardNumbersByClock));
+        var lastShard = Math.Max(growth.LastShard, state.Plan.InitialShards);
         return StopForRecovery(
             state with
             {
                 Plan = Place(state.Plan, new ShardPlacement(0, members)),
                 Growth = growth with
                 {
-                    LastShard = Math.Max(growth.LastShard, state.Plan.InitialShards) + ShardNumberGap,
+                    LastShard = numbers.LastSkipped(lastShard, succession.UtcMicroseconds, withoutClock: lastShard + ShardNumberGap),
                     LastHandover = Math.Max(growth.LastHandover + HandoverNumberGap, succession.UtcMicroseconds),
                 },
             },

@@ -30,10 +30,12 @@ internal static class RestoredPlan
         new ReadPlan(0, int.MaxValue)).Bytes;
 
     /// <summary>Replaces the shards of a region that has just been bootstrapped with those of a backup.</summary>
-    public static PlanState Restore(PlanState state, BackupSeed backup, DateTimeOffset now)
+    public static PlanState Restore(PlanState state, BackupSeed backup, DateTimeOffset now, ShardNumbers numbers)
     {
         var saved = PackedPlan.Read(backup.Plan);
         var lastShard = saved.AbandonedShards.Append(saved.LastNumber).Max();
+        var nextStep = ((lastShard + (ShardNumberStep / 2)) / ShardNumberStep * ShardNumberStep) + ShardNumberStep;
+        var utcMicroseconds = (long)(now - DateTimeOffset.UnixEpoch).TotalMicroseconds;
         var fresh = state.Plan with { Groups = [state.Plan.Find(0)!] };
         var placed = InitialPlacement.Place(fresh, saved.Groups.Select(static group => group.Number), fresh.Nodes)
             .Zip(saved.Groups, static (group, old) => group with { IsUnused = old.IsUnused, IsRestored = true });
@@ -42,7 +44,7 @@ internal static class RestoredPlan
             Plan = saved with
             {
                 // A proxy that keeps running may hold a plan from after the backup, and adopts only a higher version.
-                Version = Math.Max(Math.Max(saved.Version, fresh.Version) + 1, (long)(now - DateTimeOffset.UnixEpoch).TotalMicroseconds),
+                Version = Math.Max(Math.Max(saved.Version, fresh.Version) + 1, utcMicroseconds),
                 Replicas = fresh.Replicas,
                 Nodes = fresh.Nodes,
                 RecordsBootstraps = fresh.RecordsBootstraps,
@@ -57,7 +59,7 @@ internal static class RestoredPlan
             Growth = (state.Growth ?? new GrowthState(new GrowthSettings())) with
             {
                 LastHandover = saved.Version,
-                LastShard = ((lastShard + (ShardNumberStep / 2)) / ShardNumberStep * ShardNumberStep) + ShardNumberStep,
+                LastShard = numbers.LastSkipped(lastShard, utcMicroseconds, withoutClock: nextStep),
             },
         };
     }

@@ -7,7 +7,7 @@ namespace Akka.Smr.Aggregates.Placement;
 /// Decides shard splits and merges. Both are handovers: a split moves half of the slices to an empty shard, and a merge moves all of them
 /// to another shard. A method that starts one returns the state with the new handover last in <see cref="RegionPlan.Handovers"/>.
 /// </summary>
-internal sealed class SplitMergePolicy(PlanState state, TimeSpan now)
+internal sealed class SplitMergePolicy(PlanState state, TimeSpan now, ShardNumbers numbers)
 {
     /// <summary>True if the mere passing of time may start a merge.</summary>
     public bool AwaitsMerge => state.Growth is { SmallSince.Count: > 1 } && MayMerge(ProjectedShardCount());
@@ -66,7 +66,7 @@ internal sealed class SplitMergePolicy(PlanState state, TimeSpan now)
         if (FindEmptyShard() is { } spare)
             return StartHandover(state, shard, spare.Number, half);
 
-        var number = Math.Max(Growth.LastShard, Plan.InitialShards) + 1;
+        var number = numbers.Next(Math.Max(Growth.LastShard, Plan.InitialShards), Plan);
         while (Growth.ReservedNumbers.Contains(number))
             number++;
         var plan = Plan with

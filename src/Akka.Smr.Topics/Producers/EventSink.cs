@@ -8,7 +8,7 @@ namespace Akka.Smr.Topics.Producers;
 internal sealed class EventSink(TopicsGateway gateway, Partitioner partitioner, GetSource source, Func<object, TopicRecord?> convert)
     : IExportSink
 {
-    private const int BytesPerMark = 24;
+    private const int BytesPerMark = 26;
 
     public string Group => gateway.Group.Group;
 

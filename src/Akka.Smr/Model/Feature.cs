@@ -50,6 +50,9 @@ internal sealed record Feature(string Name, int Level)
     /// <summary>A shard does not split for its load while its node has no idle core.</summary>
     public static Feature SplitsNeedIdleCores { get; } = new("Splitting only with an idle core", 8);
 
+    /// <summary>A region numbers its new shards from the time of its last fork.</summary>
+    public static Feature ShardNumbersByClock { get; } = new("Numbering shards from the time of a fork", 8);
+
     /// <summary>A region's plan records that a switch-over has stopped it, so that any node can return it to service.</summary>
     public static Feature RecordedPreparation { get; } = new("Recording the preparation of a switch-over", 8);
 

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Smr.Aggregates.Model;
-using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Aggregates.Tests.Regions;
 using Akka.Smr.Coordination.Sessions;
@@ -67,12 +66,12 @@ public sealed class ForkTests
         Replacement.Restore,
         world =>
         {
-            Reshape(world, static region => region.Split(1));
+            world.Reshape(static region => region.Split(1));
             Commit();
             var added = world.Done(() => world.Region.Plan()).Value!.Slices.Max();
-            Reshape(world, region => region.Merge(added, into: 1));
+            world.Reshape(region => region.Merge(added, into: 1));
             Commit();
-            Reshape(world, static region => region.Split(1));
+            world.Reshape(static region => region.Split(1));
 
             // Each move repeats one effect.
             world.Until(() => world.Calls.Count >= Ids.Length + 2);
@@ -101,7 +100,7 @@ public sealed class ForkTests
             for (var restores = 0; restores < 2; restores++)
             {
                 world.Restore(backup);
-                Reshape(world, static region => region.Split(1));
+                world.Reshape(static region => region.Split(1));
                 Assert.Equal(2, Ids.DistinctBy(id => world.Done(() => world.Region.Plan()).Value!.Slices[Slices.Of(id)]).Count());
                 AssertOnlyNewVersionsFollow(shared);
             }
@@ -111,7 +110,7 @@ public sealed class ForkTests
             lost.AddRange(Ids.Select(id => world.Change(id, 4)));
             world.Restore(backup);
             var added = world.Done(() => world.Region.Plan()).Value!.Slices.Max();
-            Reshape(world, region => region.Merge(added, into: 1));
+            world.Reshape(region => region.Merge(added, into: 1));
             AssertOnlyNewVersionsFollow(shared);
             Assert.All(Ids, id => Assert.Single(world.KeysOf(id, attempts: 4).Distinct()));
 
@@ -284,16 +283,6 @@ public sealed class ForkTests
 
     private static FeedPosition? Subscribe(ForkWorld world, FeedReader reader) =>
         world.Await(reader.Next(new FeedPosition(After: null) { Subscription = "mailer" })).Value.Item1;
-
-    private static void Reshape(ForkWorld world, Func<RegionClient, Task<SmrResult<RegionPlan>>> change)
-    {
-        var before = world.Done(() => change(world.Region)).Value!.Slices;
-        while (world.Done(() => world.Region.Plan()).Value! is var plan && (plan.IsMoving || plan.Slices.SequenceEqual(before)))
-        {
-            Assert.True(world.World.Now < TimeSpan.FromMinutes(10), "The handover has not ended.");
-            world.Settle();
-        }
-    }
 
     /// <summary>Repeats a request to the replica until its report shows the expected state.</summary>
     private static SurvivorReport Request(ForkWorld world, RecoveryRequest request, Predicate<SurvivorReport> isDone)

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Configuration;
+using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Tests.Regions;
 using Akka.Smr.Persistence;
 using Akka.Smr.StateMachines;
@@ -110,6 +111,18 @@ internal sealed class ForkWorld
         Smr.StartAggregatesProxy(_name).Tell(new ShardingEnvelope(id, command), System.ActorOf(Props.Create(() => new Recorder(replies))));
         Until(() => replies.Count > 0);
         Assert.False(replies[0] is Status.Failure, $"{replies[0]}");
+    }
+
+    /// <summary>Starts a split or a merge, and returns the plan after its handover.</summary>
+    public RegionPlan Reshape(Func<RegionClient, Task<SmrResult<RegionPlan>>> change)
+    {
+        for (var before = Done(() => change(Region)).Value!.Slices; ; Settle())
+        {
+            var plan = Done(() => Region.Plan()).Value!;
+            if (!plan.IsMoving && !plan.Slices.SequenceEqual(before))
+                return plan;
+            Assert.True(World.Now < TimeSpan.FromMinutes(10), "The handover has not ended.");
+        }
     }
 
     /// <summary>Starts a node without a replica, which outlives the members of a restored or bootstrapped group.</summary>

@@ -9,13 +9,15 @@ namespace Akka.Smr.Aggregates.Tests.Placement;
 /// <summary>Tests when shards split and merge, and how the plan changes as a result.</summary>
 public sealed class SplitMergeRules
 {
+    private static readonly ShardNumbers Numbers = new(UsesClock: true);
+
     private GrowthSettings _limits = new() { SplitAboveBytes = 1000, SplitAboveCommands = 100, MergeAfter = TimeSpan.FromMinutes(10) };
     private TimeSpan _now;
     private PlanState _state = new(
         PlacementRules.InitialPlan(PlacementRules.Nodes(3), shards: 2, replicas: 3),
         new RegionParameters(3, 2, 3) { Moves = 2, AwayAfter = TimeSpan.FromDays(1), GoneAfter = TimeSpan.FromDays(3) });
 
-    private SplitMergePolicy Rules => new(_state, _now);
+    private SplitMergePolicy Rules => new(_state, _now, Numbers);
 
     private int[] Sizes => [.. _state.Plan.Groups.Skip(1).Select(group => _state.Plan.SlicesOf(group.Number).Count)];
 
@@ -107,7 +109,7 @@ public sealed class SplitMergeRules
     public void No_automatic_split_starts_while_the_plan_is_held_or_a_member_is_unreachable()
     {
         Report(Load(1, 2000));
-        Assert.Null(new SplitMergePolicy(_state with { Plan = _state.Plan with { IsHeld = true } }, _now).Next());
+        Assert.Null(new SplitMergePolicy(_state with { Plan = _state.Plan with { IsHeld = true } }, _now, Numbers).Next());
         Silence("n2", days: 2);
         Assert.Null(Rules.Next());
         Assert.Equal("too few nodes are available for another shard", Rules.SplitRefusal(1));

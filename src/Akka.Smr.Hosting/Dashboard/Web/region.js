@@ -4,6 +4,9 @@
 const maxColumns = 48;
 const maxListed = 6;
 
+// A column is too narrow for the number of a shard that was added after a fork.
+const columnLabel = number => number > 9999 ? `…${`${number}`.slice(-3)}` : `${number || "C"}`;
+
 const colourings = {
   Health: null,
   Commands: { valueOf: load => load.commands, format: value => `${whole.format(value)}/s` },
@@ -153,7 +156,7 @@ function shardMap() {
     map.className = `map ${shards.length > 6 * maxColumns ? "packed dense" : shards.length > maxColumns ? "packed" : "aligned"}`;
     map.style.setProperty("--columns", shards.length);
     for (const choice of choices) choice.ariaPressed = `${choice.textContent === colouring}`;
-    keep(ruler, shards.length > maxColumns ? [] : shards, shard => shard.number, ({ number }) => ({ node: element("span", {}, `${number || "C"}`), update() {} }));
+    keep(ruler, shards.length > maxColumns ? [] : shards, shard => shard.number, ({ number }) => ({ node: element("span", {}, columnLabel(number)), update() {} }));
     keep(rows, rowsOf(region, colourings[colouring]), row => row.name, mapRow);
     keep(legend, legendOf(colourings[colouring], shards), entry => `${entry}`, ([className, text]) =>
       ({ node: element("span", {}, element("i", { className }), text), update() {} }));
