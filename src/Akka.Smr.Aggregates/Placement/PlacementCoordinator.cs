@@ -26,10 +26,10 @@ internal sealed class PlacementCoordinator : StateMachineActor<PlanState>
         _moves = new MoveScheduler(_api, Effects, Apply);
         Command<NodeHeartbeat>((state, node) => OnHeartbeat(state, node));
         Query<GetPlan>((state, query) =>
-            UpdateSince(state, query.Known) with { IsFromMovedNode = hasMoved(state.Plan), LastShard = state.Growth?.LastShard ?? 0 });
+            UpdateSince(state, query.Known) with { IsFromMovedNode = hasMoved(state.Plan), LastShard = LastShardOf(state) });
         Query<ShowPlan>(static (state, _) => state.Plan);
         Query<ReadPlan>((state, query) =>
-            PackedPlan.PageOf(state.Plan, query) with { IsFromMovedNode = hasMoved(state.Plan), LastShard = state.Growth?.LastShard ?? 0 });
+            PackedPlan.PageOf(state.Plan, query) with { IsFromMovedNode = hasMoved(state.Plan), LastShard = LastShardOf(state) });
         Command<ReplicaAdded>((state, done) => WithoutReply(_moves.OnReplicaAdded(state, done)));
         Command<ReplicaRemoved>((state, done) => WithoutReply(_moves.OnReplicaRemoved(state, done)));
         Command<EffectGivenUp>(
@@ -96,6 +96,9 @@ internal sealed class PlacementCoordinator : StateMachineActor<PlanState>
             (state.Plan.IsSuspended ? state.WithNextPlan(state.Plan with { IsSuspended = false }) : state, true));
         Command<AdoptSite>((state, command) => (state.Plan.IsRecovering ? recovery.Adopt(state, command) : state, true));
     }
+
+    private int LastShardOf(PlanState state) =>
+        new ShardNumbers(_api.Has(Feature.ShardNumbersByClock)).LastOf(state.Plan, state.Growth?.LastShard ?? 0);
 
     private PlanUpdate UpdateSince(PlanState state, long known) =>
         new(state.Plan.Version > known ? state.Plan : null) { IsPaused = state.IsPaused && IsSettled(state, known) };

@@ -20,7 +20,7 @@ internal sealed class PlanRecovery(StateMachineApi api, ApplyContext apply, Move
         var recovery = state.Recovery is { IsFinished: false } unfinished ? unfinished : new RecoveryState();
         var growth = state.Growth ?? new GrowthState(new GrowthSettings());
         var numbers = new ShardNumbers(api.Has(Feature.ShardNumbersByClock));
-        var lastShard = Math.Max(growth.LastShard, state.Plan.InitialShards);
+        var lastShard = numbers.LastOf(state.Plan, Math.Max(growth.LastShard, state.Plan.InitialShards));
         return StopForRecovery(
             state with
             {

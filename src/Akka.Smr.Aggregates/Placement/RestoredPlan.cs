@@ -33,7 +33,7 @@ internal static class RestoredPlan
     public static PlanState Restore(PlanState state, BackupSeed backup, DateTimeOffset now, ShardNumbers numbers)
     {
         var saved = PackedPlan.Read(backup.Plan);
-        var lastShard = saved.AbandonedShards.Append(saved.LastNumber).Max();
+        var lastShard = numbers.LastOf(saved, saved.AbandonedShards.Append(saved.LastNumber).Max());
         var nextStep = ((lastShard + (ShardNumberStep / 2)) / ShardNumberStep * ShardNumberStep) + ShardNumberStep;
         var utcMicroseconds = (long)(now - DateTimeOffset.UnixEpoch).TotalMicroseconds;
         var fresh = state.Plan with { Groups = [state.Plan.Find(0)!] };

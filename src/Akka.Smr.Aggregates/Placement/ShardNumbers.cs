@@ -12,17 +12,17 @@ internal readonly record struct ShardNumbers(bool UsesClock)
     private const int MaxSeconds = 2_000_000_000;
 
     /// <summary>Returns the last number that a fork skips.</summary>
-    /// <param name="last">The last number that the kept state has used.</param>
+    /// <param name="last">The <see cref="LastOf"/> the kept plan.</param>
     /// <param name="utcMicroseconds">The time of the fork.</param>
     /// <param name="withoutClock">The result if the clock is not used, or is behind the numbers.</param>
     public int LastSkipped(int last, long utcMicroseconds, int withoutClock) =>
         NumberAt(utcMicroseconds) is var number && number > last ? number : withoutClock;
 
     /// <summary>
-    /// Returns the number of the next shard. A fork may have preceded the feature, as during a restore with a stopped standby. It has
-    /// still left its time in the plan's version.
+    /// Returns the last number that a plan has used or skipped. A fork that preceded the feature, such as a restore with a stopped standby,
+    /// has recorded a lower one. Its time is in the plan's version.
     /// </summary>
-    public int Next(int last, RegionPlan plan) => Math.Max(last, NumberAt(plan.Version)) + 1;
+    public int LastOf(RegionPlan plan, int recorded) => Math.Max(recorded, NumberAt(plan.Version));
 
     private int NumberAt(long utcMicroseconds) =>
         UsesClock ? (int)Math.Clamp((utcMicroseconds / TimeSpan.MicrosecondsPerSecond) - EpochUnixSeconds, 0, MaxSeconds) : 0;

@@ -66,7 +66,7 @@ internal sealed class SplitMergePolicy(PlanState state, TimeSpan now, ShardNumbe
         if (FindEmptyShard() is { } spare)
             return StartHandover(state, shard, spare.Number, half);
 
-        var number = numbers.Next(Math.Max(Growth.LastShard, Plan.InitialShards), Plan);
+        var number = numbers.LastOf(Plan, Math.Max(Growth.LastShard, Plan.InitialShards)) + 1;
         while (Growth.ReservedNumbers.Contains(number))
             number++;
         var plan = Plan with

@@ -80,7 +80,7 @@ internal sealed record PlanUpdate(RegionPlan? Plan) : IRegionMessage
     [OmittedWhileEmpty]
     public bool IsPaused { get; init; }
 
-    /// <summary>In the reply to <see cref="GetPlan"/>, the <see cref="GrowthState.LastShard"/>; zero from version 1.2.0.</summary>
+    /// <summary>In the reply to <see cref="GetPlan"/>, the last used or skipped shard number; zero from version 1.2.0.</summary>
     [OmittedWhileEmpty]
     public int LastShard { get; init; }
 }

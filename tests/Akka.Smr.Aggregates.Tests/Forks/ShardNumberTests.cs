@@ -1,4 +1,6 @@
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Plans;
+using Akka.Smr.Aggregates.Tests.Placement;
 using Xunit;
 using static Akka.Smr.Aggregates.Tests.Forks.ForkWorld;
 
@@ -24,6 +26,20 @@ public sealed class ShardNumberTests
             Assert.InRange(next, last + 1L, int.MaxValue);
             last = next + 1;
         }
+    }
+
+    [Fact]
+    public void Restore_skips_the_numbers_of_an_earlier_fork_whose_clock_was_ahead()
+    {
+        var (now, numbers) = (new DateTimeOffset(2030, 1, 1, 0, 0, 0, TimeSpan.Zero), new ShardNumbers(UsesClock: true));
+        var fresh = new PlanState(PlacementRules.InitialPlan(PlacementRules.Nodes(3), shards: 2, replicas: 3), null);
+
+        var ahead = Restore(fresh, now.AddDays(1));
+
+        Assert.InRange(Restore(ahead, now).Growth!.LastShard - ahead.Growth!.LastShard, 500, 1500);
+
+        PlanState Restore(PlanState saved, DateTimeOffset time) =>
+            RestoredPlan.Restore(fresh, new BackupSeed("backup", RestoredPlan.Save(saved.Plan)), time, numbers);
     }
 
     [Theory]
@@ -83,7 +99,9 @@ public sealed class ShardNumberTests
         world.Restart();
         world.Settle();
 
-        Assert.InRange(Split(world), SecondsIn2025, SecondsIn2025 + world.World.Now.TotalSeconds);
+        var skipped = world.Done(() => world.Smr.Client($"{Orders}.0").Query<PlanUpdate>(new GetPlan(0))).Value!.LastShard;
+        Assert.InRange(skipped, SecondsIn2025, SecondsIn2025 + world.World.Now.TotalSeconds);
+        Assert.Equal(skipped + 1, Split(world));
     });
 
     private static int Split(ForkWorld world) => world.Reshape(static region => region.Split(1)).LastNumber;
