@@ -23,6 +23,8 @@ internal sealed class RegionBackup(SmrClient coordinator, RegionGroups groups) :
 
     public SmrClient Coordinator => coordinator;
 
+    public IReadOnlyList<string> StandbyCoordinators => groups.Site.HasCopies ? groups.AtThisSite(0, []) : [];
+
     private string Region => groups.Settings.Name;
 
     public async Task<BackupScope> Describe(CancellationToken cancellationToken)

@@ -39,7 +39,7 @@ internal sealed class Rollout(Smr smr)
 
     /// <summary>Like <see cref="FindUndeployed"/>, but always asks. A group may lack a majority without this node's knowledge.</summary>
     public async Task<HashSet<RestoreTarget>> SurveyUndeployed(CancellationToken cancellationToken) =>
-        new RolloutRules(await Survey(reportsMissingPlugin: false, cancellationToken).ConfigureAwait(false)).FindUndeployed();
+        new RolloutRules(await Survey(further: [], reportsMissingPlugin: false, cancellationToken).ConfigureAwait(false)).FindUndeployed();
 
     /// <summary>Adds this node's own answer to those of a survey.</summary>
     public Dictionary<string, NodeInventory> WithOwn(Dictionary<Address, NodeInventory?> replies)
@@ -65,6 +65,8 @@ internal sealed class Rollout(Smr smr)
         {
             RolloutStage.New => $"{name} is new, and starts when all its listed members run a release that has it.",
             RolloutStage.Partial => $"{name} has no majority, because some of its members run a release without it.",
+            _ when isRegion && rules.LacksCoordinators(part, smr.BackupRegions.GetValueOrDefault(name)?.StandbyCoordinators ?? []) =>
+                $"The standby's nodes that keep the plan of {name} run a release without it.",
             _ when rules.ServesAsProxy(part, OwnAddress) =>
                 $"This node is no member of {name}, and forwards its requests. To make it one, use smr members add.",
             _ => null,
@@ -73,15 +75,18 @@ internal sealed class Rollout(Smr smr)
 
     private async Task<Dictionary<string, NodeInventory>> SurveyForReadiness()
     {
-        var nodes = await Survey(reportsMissingPlugin: true, CancellationToken.None).ConfigureAwait(false);
+        var coordinators = smr.BackupRegions.Values.SelectMany(static region => region.StandbyCoordinators);
+        var nodes = await Survey(coordinators, reportsMissingPlugin: true, CancellationToken.None).ConfigureAwait(false);
         _withoutPlugin = _withoutPlugin.After(nodes, Uptime);
         return nodes;
     }
 
     /// <summary>A backup must not take a member that is about to start Akka.Smr for one without groups.</summary>
-    private async Task<Dictionary<string, NodeInventory>> Survey(bool reportsMissingPlugin, CancellationToken cancellationToken)
+    private async Task<Dictionary<string, NodeInventory>> Survey(
+        IEnumerable<string> further, bool reportsMissingPlugin, CancellationToken cancellationToken)
     {
-        var members = ClusterInventory.PartsOf(smr).SelectMany(static part => part.Members).SelectMany(static addresses => addresses);
+        var members = ClusterInventory.PartsOf(smr).SelectMany(static part => part.Members).SelectMany(static addresses => addresses)
+            .Concat(further);
         return WithOwn(
             await ClusterInventory.Survey(smr, members, SurveyTimeout, reportsMissingPlugin, cancellationToken).ConfigureAwait(false));
     }

@@ -56,6 +56,16 @@ internal sealed class RolloutRules(IReadOnlyDictionary<string, NodeInventory> no
         && nodes.Values.Any(node => node.Find(part) is { HasLeader: true })
         && !ReportsWithData(part).Append(report).SelectMany(static other => other.Members).Any(members => members.Contains(address));
 
+    /// <summary>
+    /// Returns true if a standby node waits for the update of the nodes that copy a region's coordinator group. It needs one of them. The
+    /// stage does not show that, because a copy reports no voters.
+    /// </summary>
+    public bool LacksCoordinators(RestoreTarget region, IEnumerable<string> coordinators)
+    {
+        var states = coordinators.Select(node => AnswerOf(node)?.StateOf(region)).ToList();
+        return states.Contains(PartState.Absent) && !states.Contains(PartState.Data);
+    }
+
     private static bool ConfirmsNew(RestoreTarget part, NodeInventory? node) =>
         node?.StateOf(part) is { } state && (state == PartState.Absent || (state == PartState.Empty && node.HasAdmittedMember));
 

@@ -54,6 +54,14 @@ public sealed class RolloutRulesTests
     }
 
     [Theory]
+    [InlineData("absent absent absent data", true)]
+    [InlineData("absent absent starting data", true)]
+    [InlineData("absent absent data data", false)]
+    [InlineData("silent silent silent data", false)]
+    public void Standby_node_with_only_shards_waits_for_the_update_of_the_coordinators(string nodes, bool waits) =>
+        Assert.Equal(waits, RulesOf(nodes).LacksCoordinators(Group, ["0", "1", "2"]));
+
+    [Theory]
     [InlineData("leading data data outside", "3", true)]
     [InlineData("data silent silent outside", "3", false)]
     [InlineData("leading data data fresh", "3", false)]

@@ -12,6 +12,9 @@ internal interface IBackupRegion
     /// <summary>The group that holds the region's plan.</summary>
     SmrClient Coordinator { get; }
 
+    /// <summary>The addresses of this site's copies of that group; empty at the primary.</summary>
+    IReadOnlyList<string> StandbyCoordinators { get; }
+
     /// <summary>Returns the region's current shards, from a linearizable read.</summary>
     Task<BackupScope> Describe(CancellationToken cancellationToken);
 }
