@@ -47,6 +47,10 @@ internal sealed class PromotionRules
     public string Inconsistency => _picture.Role == SiteRole.Halted
         ? $"The site {_settings.Name} has no consistent cut, because it has halted and followed nothing since {_settings.OtherName} was "
             + $"promoted. All commands that {_settings.OtherName} has acknowledged since then would be lost."
+        : _picture.Role == SiteRole.HandingOver
+        ? $"The site {_settings.Name} has no consistent cut, because it was handing over to {_settings.OtherName}. If that site was "
+            + "promoted since, its commands would be lost, and new fencing tokens may be lower than its tokens. In that case, stop its "
+            + "lock holders, and reset the highest token of each guarded resource."
         : _wanted.Cut is null
         ? $"The site {_settings.Name} has no consistent cut, because it has not completed a copy of every group or is not a standby. "
             + "SiteClient.Status names the groups."

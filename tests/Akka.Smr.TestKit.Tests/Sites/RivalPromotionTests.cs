@@ -37,6 +37,19 @@ public sealed class RivalPromotionTests
     });
 
     [Fact]
+    public void Site_that_was_handing_over_warns_of_the_fencing_tokens_of_an_unknown_promotion() => Run(1, sites =>
+    {
+        sites.Write("e1", 1, 1);
+        sites.AwaitCaughtUp("w1");
+        sites.InterruptSwitchOver("w1");
+        sites.Crash(West);
+
+        var refusal = sites.Rejection(sites.Site("e1").Promote(Confirmed));
+
+        Assert.Contains("reset the highest token of each guarded resource", refusal, StringComparison.Ordinal);
+    });
+
+    [Fact]
     public void Site_of_the_earlier_promotion_rejoins_only_after_a_wipe() => Run(1, sites =>
     {
         PromoteBoth(sites, ClockFault.None);
