@@ -49,8 +49,8 @@ internal sealed class PromotionRules
             + $"promoted. All commands that {_settings.OtherName} has acknowledged since then would be lost."
         : _picture.Role == SiteRole.HandingOver
         ? $"The site {_settings.Name} has no consistent cut, because it was handing over to {_settings.OtherName}. If that site was "
-            + "promoted since, its commands would be lost, and new fencing tokens may be lower than its tokens. In that case, stop its "
-            + "lock holders, and reset the highest token of each guarded resource."
+            + "promoted since, it has issued fencing tokens and positions that this promotion may not exceed. In that case, back up and "
+            + "restore this site after the promotion, before clients return."
         : _wanted.Cut is null
         ? $"The site {_settings.Name} has no consistent cut, because it has not completed a copy of every group or is not a standby. "
             + "SiteClient.Status names the groups."

@@ -46,7 +46,7 @@ public sealed class RivalPromotionTests
 
         var refusal = sites.Rejection(sites.Site("e1").Promote(Confirmed));
 
-        Assert.Contains("reset the highest token of each guarded resource", refusal, StringComparison.Ordinal);
+        Assert.Contains("back up and restore this site after the promotion", refusal, StringComparison.Ordinal);
     });
 
     [Fact]
