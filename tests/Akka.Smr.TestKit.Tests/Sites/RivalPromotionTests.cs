@@ -43,6 +43,7 @@ public sealed class RivalPromotionTests
         sites.AwaitCaughtUp("w1");
         sites.InterruptSwitchOver("w1");
         sites.Crash(West);
+        sites.Until(() => sites.Site("e1").InspectPromotion(), static plan => plan.Obstacle is null);
 
         var refusal = sites.Rejection(sites.Site("e1").Promote(Confirmed));
 
