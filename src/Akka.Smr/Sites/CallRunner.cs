@@ -52,7 +52,8 @@ internal sealed class CallRunner(SiteCalls calls, long id)
                 await Wait(wait.Time).ConfigureAwait(false);
                 return null;
             case CallWork.Found found:
-                return await _groups.Found(found).ConfigureAwait(false);
+                await _groups.Found(found).ConfigureAwait(false);
+                return null;
             case CallWork.Move move:
                 return await _groups.Move(move).ConfigureAwait(false);
             case CallWork.Adopt adopt:

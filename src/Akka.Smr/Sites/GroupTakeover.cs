@@ -14,11 +14,7 @@ internal sealed class GroupTakeover(SiteCalls calls)
     private readonly Dictionary<string, PlannedMove> _moves = new(StringComparer.Ordinal);
 
     /// <inheritdoc cref="CallWork.Found" />
-    public async Task<IReadOnlyList<string>> Found(CallWork.Found work)
-    {
-        var isMoving = await Task.WhenAll(work.Groups.Select(group => Found(group, work))).ConfigureAwait(false);
-        return [.. work.Groups.Where((_, index) => isMoving[index])];
-    }
+    public Task Found(CallWork.Found work) => Task.WhenAll(work.Groups.Select(group => Found(group, work)));
 
     /// <inheritdoc cref="CallWork.Move" />
     public async Task<IReadOnlyList<string>> Move(CallWork.Move work)
@@ -46,16 +42,16 @@ internal sealed class GroupTakeover(SiteCalls calls)
 
     private static IEnumerable<Identity> IdentitiesOf(Members members) => members.Members.ToArray().Select(static one => one.Identity);
 
-    /// <summary>Returns true if the group needs no successor, and a change of its members is pending.</summary>
-    private async Task<bool> Found(string group, CallWork.Found work)
+    private async Task Found(string group, CallWork.Found work)
     {
         var (decision, picture) = (work.Decision, work.Picture);
-        var recovery = calls.RecoveryOf(group, decision.KeepsWholeLogs ? null : decision.Cut?.Find(group), picture.Record.HaltedEpoch ?? 0);
+        var cut = decision.KeepsWholeLogs ? null : decision.Cut?.Find(group);
+        var recovery = calls.RecoveryOf(group, cut, decision.ReplacedEpoch ?? picture.Record.HaltedEpoch);
         var survivors = await recovery.Inspect([.. picture.AddressesOf(group)], discovers: false).ConfigureAwait(false);
 
-        // An earlier call has founded the successor, or an interrupted switch-over has moved the group here.
+        // An earlier call has founded the successor.
         if (!survivors.NeedsRecovery)
-            return survivors.Source!.Configuration?.Intent is not null;
+            return;
 
         var plan = survivors.ToPlan();
         var members = survivors.Participants.OrderByDescending(report => report == survivors.Source)
@@ -63,7 +59,6 @@ internal sealed class GroupTakeover(SiteCalls calls)
         var count = Math.Min(Members.MaxVoters, 2 * survivors.Participants.Count(static report => !report.Self.IsWitness));
         var options = new RecoveryOptions { MissingMembersAreStopped = true, Members = [.. members.Take(count)], Revision = work.Revision };
         await recovery.Recover(plan, options).ConfigureAwait(false);
-        return false;
     }
 
     /// <summary>Makes this site's replicas the members of a group. That replaces a change that is pending.</summary>

@@ -30,8 +30,6 @@ internal sealed class PromotionRules
     /// <summary>True if the groups are promoted already.</summary>
     public bool IsDone => _picture.Role == SiteRole.Primary;
 
-    public SiteDecision Decision => HasCut ? _wanted : new SiteDecision(0, null, KeepsWholeLogs: true);
-
     /// <summary>
     /// The groups to promote. A shard that is newer than the cut had no slices at that moment. Any other such group keeps its whole log.
     /// </summary>
@@ -49,8 +47,7 @@ internal sealed class PromotionRules
             + $"promoted. All commands that {_settings.OtherName} has acknowledged since then would be lost."
         : _picture.Role == SiteRole.HandingOver
         ? $"The site {_settings.Name} has no consistent cut, because it was handing over to {_settings.OtherName}. If that site was "
-            + "promoted since, it has issued fencing tokens and positions that this promotion may not exceed. In that case, back up and "
-            + "restore this site after the promotion, before clients return."
+            + "promoted since, all commands that it has acknowledged would be lost."
         : _wanted.Cut is null
         ? $"The site {_settings.Name} has no consistent cut, because it has not completed a copy of every group or is not a standby. "
             + "SiteClient.Status names the groups."
@@ -99,6 +96,10 @@ internal sealed class PromotionRules
         }
     }
 
+    private SiteDecision Decision => HasCut ? _wanted : _wanted with { Cut = null, KeepsWholeLogs = true };
+
+    private bool WasPrimary => _picture is { Role: SiteRole.Halted or SiteRole.HandingOver } or { Role: SiteRole.TakingOver, Cut: null };
+
     private bool HasCut => _wanted.Cut is not null && _lacking.Count == 0;
 
     /// <summary>
@@ -113,7 +114,19 @@ internal sealed class PromotionRules
            select replicas.Key,
     ];
 
+    /// <summary>Without a cut, only the inventories name the groups and regions that have not started. Removed ones count too.</summary>
+    private string[] Unstarted => InventoryRules.Sorted(_picture.Own.SelectMany(static node => node.State.Inventory?.Held ?? [])
+        .Except(_picture.Own.SelectMany(static node => node.Replicas).Select(InventoryRules.EntryOf)));
+
     private List<string> Newer => [.. Groups.Select(static group => group.Name).Where(group => _wanted.Cut?.Find(group) is null)];
+
+    /// <summary>Returns the decision to store. Only a site that keeps its whole logs can have members of a group.</summary>
+    public SiteDecision Decide(DateTimeOffset now)
+    {
+        // The time covers a group that starts only before a repeated call.
+        long?[] epochs = [_picture.Record.HaltedEpoch, _picture.HighestEpoch, GroupEpochs.Before(now)];
+        return Decision is { KeepsWholeLogs: true, ReplacedEpoch: null } ? Decision with { ReplacedEpoch = epochs.Max() } : Decision;
+    }
 
     public PromotionPlan ToPlan(string? obstacle) => new()
     {
@@ -170,7 +183,7 @@ internal sealed class PromotionRules
             : $"{Inconsistency} Each group would keep its own whole log, so one may have a command whose cause in another is lost.";
         if (_picture.Others.Count > 0 && _picture.Record.Primary != _settings.Name && _picture.Role != SiteRole.Halted)
             yield return $"Nodes of {_settings.OtherName} are running, and would halt. If that site works, a switch-over loses nothing.";
-        if (_picture.Role == SiteRole.Halted && Groups.Any(static group => group.Name != group.Owner))
+        if (WasPrimary && Groups.Any(static group => group.Name != group.Owner))
         {
             yield return "After a restart, these nodes do not know a shard that began just before they stopped, or that ran only under "
                 + "version 1.1.0. A shard that this plan does not list is not forked: it runs its timers and effects at once, and "
@@ -186,6 +199,12 @@ internal sealed class PromotionRules
         {
             yield return $"The replicas of {SitePicture.List(unread)} have not started, or have not read their storage yet. Wait for them, "
                 + "because a promotion would leave these groups out.";
+        }
+
+        if (_wanted.Cut is null && Unstarted is [_, ..] unstarted)
+        {
+            yield return $"This site has had data of {SitePicture.List(unstarted)}, but runs no replica with it. A promotion would leave "
+                + "that data out. Unless you have removed these groups or regions, start them first.";
         }
 
         empty.RemoveAll(IsUnread);

@@ -65,8 +65,8 @@ internal sealed class SiteCalls(
         Site.Participants.GetValueOrDefault(region) ?? throw SiteErrors.Refused(SiteErrors.MissingRegion(region));
 
     /// <summary>Returns the driver of a group's recovery. It needs no proxy of that group on this node.</summary>
-    public GroupRecovery RecoveryOf(string group, CutPosition? cut = null, long haltedEpoch = 0) =>
-        new(anchor.For(group), progress, cancellationToken) { Cut = cut, HaltedEpoch = haltedEpoch };
+    public GroupRecovery RecoveryOf(string group, CutPosition? cut = null, long? replacedEpoch = null) =>
+        new(anchor.For(group), progress, cancellationToken) { Cut = cut, ReplacedEpoch = replacedEpoch };
 
     /// <summary>Sends a request to some nodes, and returns the reports of those that have answered.</summary>
     public Task<List<SiteReport>> Survey(SiteRequest request, IEnumerable<string> addresses, TimeSpan delay = default) =>

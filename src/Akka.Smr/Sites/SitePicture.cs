@@ -42,12 +42,16 @@ internal sealed class SitePicture
     /// <summary>The groups of which this site has replicas.</summary>
     public IEnumerable<(string Name, string Owner)> Groups => Replicas.Select(static group => (group.Key, group.First().Replica.Owner));
 
+    /// <summary>The highest epoch of those groups; null if there are none.</summary>
+    public long? HighestEpoch => Own.SelectMany(static report => report.Replicas).Max(static replica => (long?)replica.Group.Epoch);
+
     /// <summary>The union of the cuts that this site's nodes have stored. None of their replicas was told to apply more.</summary>
     public SiteCut? Cut => CutOf(Own);
 
     /// <summary>The latest decision of the current change that a node of this site has stored.</summary>
     public SiteDecision? Decision => Role == SiteRole.Halted ? null : Own.Select(static report => report.State.Decision)
-        .Where(decision => Record.Primary == _settings.Name && decision?.Term >= Record.FirstTerm).MaxBy(static decision => decision!.Term);
+        .Where(decision => Record.Primary == _settings.Name && decision?.Term >= Record.FirstTerm)
+        .MaxBy(static decision => (decision!.Term, decision.ReplacedEpoch));
 
     /// <summary>Explains why too few of this site's nodes have answered to decide anything; null if a majority has.</summary>
     public string? OwnMinority => MinorityOf(_settings.Name, _settings.Nodes, Own)

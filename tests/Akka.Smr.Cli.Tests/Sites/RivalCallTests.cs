@@ -29,7 +29,7 @@ public sealed class RivalCallTests(ITestOutputHelper output) : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Later_of_two_rival_promotions_continues_and_the_other_site_rejoins_only_after_a_wipe()
+    public async Task Later_of_two_rival_promotions_continues_and_the_other_site_rejoins()
     {
         await Promote(West, "503 taking", 2);
         await Both.Kill(West);
@@ -38,10 +38,6 @@ public sealed class RivalCallTests(ITestOutputHelper output) : IAsyncLifetime
         await Start(West, "503 halted");
 
         Assert.Equal([1, 3], await Both.Accounts(East));
-        (await Both.Through(West).Run("site rejoin --yes")).Expect(ExitCode.Refused, "stop w1, wipe their storage");
-        await Both.Kill(West);
-        Directory.Delete(Both.FolderOf(West), recursive: true);
-        await Start(West, "503 halted");
         await Both.Through(West).Json("site rejoin --yes");
         await Both.Through(West).Json("site status --wait --timeout 60");
     }

@@ -103,14 +103,13 @@ internal static class SiteRunbooks
             fork.MayMissNodes |= refusal is not null || isHalted;
             if ((isHalted || standbys.Count == 1)
                 && refusal?.Contains(nameof(options.AcceptInconsistentCut), StringComparison.Ordinal) == true)
-                options = options with { AcceptInconsistentCut = true, AcceptLossOfShards = [.. Enumerable.Range(1, 9999)] };
+                options = options with { AcceptInconsistentCut = true };
             if (options.AcceptInconsistentCut && refusal?.Contains(nameof(options.AcceptLossOfShards), StringComparison.Ordinal) == true)
                 options = options with { AcceptLossOfShards = [.. options.AcceptLossOfShards.Union(NumbersIn(refusal))] };
             return refusal;
         });
         Record(run, fork, report);
 
-        // The shards that were added after a fork have numbers that only the refusal names.
         static IEnumerable<int> NumbersIn(string text) => text.Split([' ', ',', '.', ';', ':'])
             .Select(static word => int.TryParse(word, out var number) ? number : 0).Where(static number => number > 0);
     }

@@ -44,10 +44,7 @@ internal sealed class CallHost(SiteHosts hosts)
                     ChangeLeases(world, LeaseHold.Ending, LeaseHold.None);
                 Finish(world, id, null);
                 break;
-            case CallWork.Found found when Found(world, site, found):
-                Finish(world, id, Array.Empty<string>());
-                break;
-            case CallWork.Found:
+            case CallWork.Found found when !Found(world, site, found):
                 Abandon(world, id);
                 break;
             case CallWork.Move move:
@@ -113,10 +110,15 @@ internal sealed class CallHost(SiteHosts hosts)
         if (survivors.Count == 0 || survivors.Exists(static machine => machine.View.Role is not (SiteRole.Promoting or SiteRole.Primary)))
             return false;
         UseCut(world, record, work.Decision.Cut);
-        if (!group.HasMembers || group.Epoch <= record.HaltedEpoch)
+        if (!group.HasMembers || group.Epoch <= work.Decision.ReplacedEpoch)
         {
             var now = SiteHosts.Noon.AddHours(hosts.NodesOf(site).Any(node => world.Machines[node].IsAhead) ? 1 : 0);
-            world.Groups[site] = new SiteGroup(GroupEpochs.AfterRecovery(group.Epoch, now), HasMembers: true);
+            var epoch = GroupEpochs.AfterRecovery(group.Epoch, now, above: work.Decision.ReplacedEpoch ?? 0);
+            world.Groups[site] = new SiteGroup(epoch, HasMembers: true);
+        }
+        else if (!GroupEpochs.IsRecovered(group.Epoch))
+        {
+            throw new SafetyViolation("PromotionForks", $"The promotion {record.Term} has continued the original group.");
         }
 
         world.Fork = record.Term > world.Fork.Term ? (record.Term, site) : world.Fork;

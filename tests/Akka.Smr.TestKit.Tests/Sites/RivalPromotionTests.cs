@@ -36,24 +36,83 @@ public sealed class RivalPromotionTests
         Assert.Equal([1, 3, 4], sites.Read("e1"));
     });
 
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public void Site_that_has_the_members_continues_above_the_indexes_of_its_rival(bool hasMoved, bool isReversed) => Run(1, sites =>
+    {
+        sites.Write("e1", 1, 1);
+        sites.AwaitCaughtUp("w1");
+        if (hasMoved)
+            sites.InterruptAfterMoves("w1");
+        else
+            sites.InterruptSwitchOver("w1");
+        if (isReversed)
+            sites.InterruptSwitchOver("e1");
+        var (rival, kept) = hasMoved ? (East, West) : (West, East);
+        sites.Crash(kept);
+        Promote(sites, rival[0]);
+        var lost = sites.Write(rival[0], 2, 1);
+        sites.Crash(rival);
+        sites.Start(kept);
+        sites.AwaitRole(kept, hasMoved || isReversed ? SiteRole.TakingOver : SiteRole.HandingOver);
+
+        Promote(sites, kept[0]);
+
+        Assert.InRange(sites.Write(kept[0], 3, 1), lost + 1, long.MaxValue);
+        sites.Start(rival);
+        sites.AwaitRole(rival, SiteRole.Halted);
+        sites.Await(sites.Site(rival[0]).Rejoin(discardLostCommands: true));
+        sites.AwaitNotes([.. East, .. West], [1, 3]);
+    });
+
     [Fact]
-    public void Site_that_was_handing_over_warns_of_the_fencing_tokens_of_an_unknown_promotion() => Run(1, sites =>
+    public void Repeated_promotion_of_a_site_that_was_handing_over_forks_once() => Run(1, sites =>
     {
         sites.Write("e1", 1, 1);
         sites.AwaitCaughtUp("w1");
         sites.InterruptSwitchOver("w1");
         sites.Crash(West);
         sites.Until(() => sites.Site("e1").InspectPromotion(), static plan => plan.Obstacle is null);
+        sites.AwaitCanceled(sites.Site("e1").Promote(WholeLogs, new StopAt("taking commands.")));
+        var founded = sites.Until(() => sites["e2"].InspectSurvivors(), static plan => plan is { Epoch: > 0, NeedsRecovery: false });
+        Assert.Equal(SiteRole.Promoting, sites.Site("e2").Role);
 
-        var refusal = sites.Rejection(sites.Site("e1").Promote(Confirmed));
+        Promote(sites, "e2");
 
-        Assert.Contains("back up and restore this site after the promotion", refusal, StringComparison.Ordinal);
+        Assert.Equal(founded.Epoch, sites.Await(sites["e2"].InspectSurvivors()).Epoch);
+        Assert.Equal([1], sites.Read("e2"));
     });
 
     [Fact]
-    public void Site_of_the_earlier_promotion_rejoins_only_after_a_wipe() => Run(1, sites =>
+    public void Repeated_promotion_ignores_the_cut_of_a_node_that_was_down_while_its_site_was_the_primary() => Run(1, sites =>
     {
-        PromoteBoth(sites, ClockFault.None);
+        sites.Write("e1", 1, 1);
+        sites.AwaitCaughtUp("w1");
+        sites.InterruptSwitchOver("w1");
+        sites.Crash("w3");
+        sites.Await(sites.Site("w1").SwitchOver());
+        sites.Write("w1", 2, 1);
+        sites.AwaitStatus("e1", static status => status is { CutAt: not null, LagEntries: 0 });
+        sites.InterruptSwitchOver("e1");
+        sites.Crash(East);
+        using var cancellation = new CancellationTokenSource();
+        _ = sites.Site("w1").Promote(WholeLogs, cancellationToken: cancellation.Token);
+        sites.AwaitRole(["w1"], SiteRole.Promoting);
+        cancellation.Cancel();
+        sites.Start("w3");
+        sites.World.RunFor(TimeSpan.FromSeconds(5));
+
+        Promote(sites, "w1");
+
+        Assert.Equal([1, 2], sites.Read("w1"));
+    });
+
+    [Fact]
+    public void Site_with_a_later_epoch_rejoins_only_after_a_wipe() => Run(1, sites =>
+    {
+        GiveUpLaterEpochOfWest(sites);
         sites.Start(West);
         sites.AwaitRole(West, SiteRole.Halted);
         sites.Until(() => sites["w1"].Status(), static status => status.FaultKind == ReplicaFault.Superseded);
@@ -71,7 +130,7 @@ public sealed class RivalPromotionTests
     [Fact]
     public void Rejoin_waits_for_replicas_that_are_reading_their_storage_and_names_all_their_nodes() => Run(1, sites =>
     {
-        PromoteBoth(sites, ClockFault.None);
+        GiveUpLaterEpochOfWest(sites);
         Array.ForEach(West, node => sites.World[node].Disk.ReadLatency = Latency.Of(TimeSpan.FromMilliseconds(300)));
         sites.Start(West);
         sites.AwaitRole(West, SiteRole.Halted);
@@ -84,7 +143,7 @@ public sealed class RivalPromotionTests
     [Fact]
     public void Rejoin_changes_nothing_if_no_replica_has_read_its_storage_in_time() => Run(1, sites =>
     {
-        PromoteBoth(sites, ClockFault.None);
+        GiveUpLaterEpochOfWest(sites);
         Array.ForEach(West, node => sites.World[node].Disk.ReadLatency = Latency.Of(TimeSpan.FromMilliseconds(2800)));
         sites.Start(West);
         sites.AwaitRole(West, SiteRole.Halted);
@@ -164,6 +223,22 @@ public sealed class RivalPromotionTests
     {
         sites.Until(() => sites.Site(node).InspectPromotion(), static plan => plan.Obstacle is null);
         sites.Await(sites.Site(node).Promote(WholeLogs));
+    }
+
+    /// <summary>Leaves east as the primary, and west stopped with an epoch from a clock that was ahead.</summary>
+    private static void GiveUpLaterEpochOfWest(SiteWorld sites)
+    {
+        sites.Write("e1", 1, 1);
+        sites.AwaitCaughtUp("w1");
+        sites.Crash(East);
+        Array.ForEach(West, node => sites.World[node].Clock.Skew(TimeSpan.FromHours(1)));
+        Promote(sites, "w1");
+        sites.Write("w1", 2, 1);
+        sites.Start(East);
+        sites.AwaitRole(East, SiteRole.Halted);
+        sites.Crash(West);
+        Promote(sites, "e1");
+        sites.Write("e1", 3, 1);
     }
 
     private static void PromoteBoth(SiteWorld sites, ClockFault fault, bool interruptsFirst = false)

@@ -112,7 +112,16 @@ internal sealed class SiteWorld
         _ = Site(caller).SwitchOver(cancellationToken: cancellation.Token);
         AwaitRole([caller], SiteRole.TakingOver);
         cancellation.Cancel();
-        AwaitRole(East.Contains(caller) ? West : East, SiteRole.HandingOver);
+        AwaitRole((East.Contains(caller) ? West : East).Where(node => World[node].State != NodeState.Down), SiteRole.HandingOver);
+    }
+
+    /// <summary>Begins a switch-over, and cancels it once all groups have moved.</summary>
+    public void InterruptAfterMoves(string caller) => AwaitCanceled(Site(caller).SwitchOver(new StopAt("taking commands.")));
+
+    public void AwaitCanceled(Task call)
+    {
+        World.RunUntil(() => call.IsCompleted, Long);
+        Assert.True(call.IsCanceled, call.Exception?.Message);
     }
 
     /// <summary>Writes consecutive numbers, and returns the index of the last.</summary>

@@ -3,7 +3,7 @@ using static Akka.Smr.TestKit.Tests.Sites.SiteWorld;
 
 namespace Akka.Smr.TestKit.Tests.Sites;
 
-/// <summary>An interrupted switch-over is repeated or reversed at a site that does not run one of the groups yet.</summary>
+/// <summary>An interrupted switch-over is repeated, reversed or ended by a promotion at a site that has not started a group.</summary>
 public sealed class UnstartedGroupTests
 {
     [Theory]
@@ -11,7 +11,7 @@ public sealed class UnstartedGroupTests
     [InlineData(false)]
     public void Reversal_is_refused_until_the_site_runs_each_group_that_has_moved(bool runsAtOtherSite) => RunBoth(sites =>
     {
-        InterruptAfterMoves(sites);
+        sites.InterruptAfterMoves("w1");
         Restart(sites, runsAtOtherSite ? East : [.. East, .. West], Notes);
 
         var refusal = sites.Rejection(sites.Site("e1").SwitchOver());
@@ -24,7 +24,7 @@ public sealed class UnstartedGroupTests
     [Fact]
     public void Reversal_does_not_complete_without_a_group_whose_only_running_replica_crashes() => RunBoth(sites =>
     {
-        InterruptAfterMoves(sites);
+        sites.InterruptAfterMoves("w1");
         Restart(sites, ["e1", "e2"], Notes);
         var back = sites.Site("e1").SwitchOver();
         sites.AwaitRole(East, SiteRole.TakingOver);
@@ -50,6 +50,30 @@ public sealed class UnstartedGroupTests
         AssertSwitchOverSucceedsWithAllGroups(sites, "w1");
     });
 
+    [Fact]
+    public void Promotion_warns_of_a_group_that_has_not_started_and_forks_it_when_it_is_repeated() => RunBoth(sites =>
+    {
+        var options = Confirmed with { AcceptInconsistentCut = true };
+        sites.Crash(East);
+        sites.Await(sites.Site("w1").Promote(Confirmed));
+        sites.Start(East);
+        sites.AwaitRole(East, SiteRole.Halted);
+        sites.Await(sites.Site("e1").Rejoin(discardLostCommands: true));
+        sites.AwaitCaughtUp("e1");
+        var before = sites.Await(sites["w1", Copies].InspectSurvivors()).Epoch;
+        sites.InterruptSwitchOver("e1");
+        sites.Crash(East);
+        Restart(sites, West, Notes);
+
+        var plan = sites.Await(sites.Site("w1").InspectPromotion());
+        sites.AwaitCanceled(sites.Site("w1").Promote(options, new StopAt("taking commands.")));
+        Restart(sites, West, Notes, Copies);
+        sites.Await(sites.Site("w1").Promote(options));
+
+        Assert.Contains(plan.Warnings, static warning => warning.StartsWith("This site has had data of copies,", StringComparison.Ordinal));
+        Assert.InRange(sites.Await(sites["w1", Copies].InspectSurvivors()).Epoch, before + 1, long.MaxValue);
+    });
+
     private static void RunBoth(Action<SiteWorld> script) => Run(
         1,
         sites =>
@@ -60,13 +84,6 @@ public sealed class UnstartedGroupTests
             script(sites);
         },
         groups: [Notes, Copies]);
-
-    private static void InterruptAfterMoves(SiteWorld sites)
-    {
-        var call = sites.Site("w1").SwitchOver(new StopAfterMoves());
-        sites.World.RunUntil(() => call.IsCompleted, Long);
-        Assert.True(call.IsCanceled);
-    }
 
     private static void Restart(SiteWorld sites, string[] nodes, params string[] groups)
     {
@@ -82,14 +99,5 @@ public sealed class UnstartedGroupTests
         sites.Await(sites.Site(caller).SwitchOver());
         sites.Write(caller, 2, 1, group: Copies);
         Assert.Equal([1, 2], sites.Read(caller, group: Copies));
-    }
-
-    private sealed class StopAfterMoves : IProgress<string>
-    {
-        public void Report(string value)
-        {
-            if (value.EndsWith("taking commands.", StringComparison.Ordinal))
-                throw new OperationCanceledException();
-        }
     }
 }

@@ -30,11 +30,11 @@ internal sealed class GroupRecovery(SmrClient client, IProgress<string>? progres
     /// <summary>For a promotion, the position up to which the successor keeps the log; null to keep all of it.</summary>
     public CutPosition? Cut { get; init; }
 
-    /// <summary>The epoch up to which the replicas of a promoted site stay halted. The successor gets a higher one.</summary>
-    public long HaltedEpoch { get; init; }
+    /// <inheritdoc cref="SiteDecision.ReplacedEpoch" />
+    public long? ReplacedEpoch { get; init; }
 
     public async Task<SurvivorSet> Inspect(IReadOnlyList<string> addresses, bool discovers) => new(
-        client.Group, await Survey(_inspect, addresses, IsKnown, discovers: discovers).ConfigureAwait(false), Cut);
+        client.Group, await Survey(_inspect, addresses, IsKnown, discovers: discovers).ConfigureAwait(false), Cut, ReplacedEpoch);
 
     public async Task<RecoveryReport> Recover(RecoveryPlan plan, RecoveryOptions options)
     {
@@ -97,7 +97,7 @@ internal sealed class GroupRecovery(SmrClient client, IProgress<string>? progres
         var highest = survivors.All.Max(static report => Math.Max(report.Group.Epoch, report.Fence.Epoch));
 
         // An earlier rejoin must not count as the operator's consent to discard what this recovery loses.
-        var known = Math.Max(HaltedEpoch, SiteContext.Of(client.System).View.Record.HighestDiscardEpoch());
+        var known = Math.Max(ReplacedEpoch ?? 0, SiteContext.Of(client.System).View.Record.HighestDiscardEpoch());
         var above = Math.Max(known, survivors.All.Max(static report => report.DiscardEpoch));
         var isShared = highest > Math.Max(survivors.Epoch, above) && survivors.All.All(report => report.Group.Epoch < highest
             && (report.Fence.Epoch < highest || report.Fence.Round == round));

@@ -12,6 +12,7 @@ namespace Akka.Smr.Clients.Recovery;
 internal sealed class SurvivorSet
 {
     private readonly string _group;
+    private readonly long? _replacedEpoch;
 
     // The last configuration that the source knows; empty if there is none.
     private readonly Member[] _members;
@@ -19,9 +20,10 @@ internal sealed class SurvivorSet
     /// <param name="group">The group's name.</param>
     /// <param name="reports">The reports.</param>
     /// <param name="cut">For a promotion, the position that the source must be able to provide.</param>
-    public SurvivorSet(string group, IReadOnlyList<SurvivorReport> reports, CutPosition? cut = null)
+    /// <param name="replacedEpoch">For a promotion, the epoch up to which even a working group needs a successor.</param>
+    public SurvivorSet(string group, IReadOnlyList<SurvivorReport> reports, CutPosition? cut = null, long? replacedEpoch = null)
     {
-        (_group, All) = (group, reports);
+        (_group, All, _replacedEpoch) = (group, reports, replacedEpoch);
 
         // Among equal logs the choice is arbitrary, but every caller must make the same one.
         Source = reports.Where(report => report is { HasData: true, Self.IsWitness: false } && (cut is null || CanPromote(report, cut)))
@@ -43,7 +45,7 @@ internal sealed class SurvivorSet
     /// <summary>True if a replica has stopped for a successor that no survivor holds.</summary>
     public bool IsInterrupted => Participants.Any(report => report.Fence.Epoch > Epoch || report.Group.Epoch > Epoch);
 
-    public bool NeedsRecovery => Source is null || IsInterrupted || !(CanElect || IsLed);
+    public bool NeedsRecovery => Source is null || IsInterrupted || Epoch <= _replacedEpoch || !(CanElect || IsLed);
 
     /// <summary>The reason why the group cannot be recovered; null if it can.</summary>
     public string? Obstacle

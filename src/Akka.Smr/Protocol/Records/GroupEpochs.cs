@@ -34,6 +34,9 @@ internal static class GroupEpochs
         return ((time > last ? time : last + 1 + (long)(round % MaxStepMilliseconds)) * Restores) + RestoreCount(epoch);
     }
 
+    /// <summary>Returns the highest epoch that a recovery with a correct clock can have chosen before a time.</summary>
+    public static long Before(DateTimeOffset time) => (time.ToUnixTimeMilliseconds() * Restores) - 1;
+
     /// <summary>Returns true if a recovery has replaced the other group with this one.</summary>
     public static bool Succeeds(this GroupId group, GroupId other) =>
         group.Id == other.Id && group.Epoch > other.Epoch && IsRecovered(group.Epoch);

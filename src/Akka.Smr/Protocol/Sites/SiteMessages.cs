@@ -58,7 +58,15 @@ internal sealed record NodeList(IReadOnlyList<string> Nodes, IReadOnlyList<strin
 /// <param name="Term">The term of the call that has stored it.</param>
 /// <param name="Cut">The cut; null if there is no consistent one.</param>
 /// <param name="KeepsWholeLogs">True if the entries after the cut are kept too.</param>
-internal sealed record SiteDecision(long Term, SiteCut? Cut, bool KeepsWholeLogs);
+internal sealed record SiteDecision(long Term, SiteCut? Cut, bool KeepsWholeLogs)
+{
+    /// <summary>
+    /// A promotion forks the groups up to this epoch even if they could elect a leader, because the other site may have been promoted
+    /// meanwhile. Their successors get higher epochs, so a repeated call leaves those alone. It is null if the logs are cut.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? ReplacedEpoch { get; init; }
+}
 
 /// <summary>Sent periodically to the nodes of both sites.</summary>
 /// <param name="Site">The sender's site.</param>

@@ -14,7 +14,7 @@ internal abstract record CallWork
     /// <summary>Waits on the clock of the lease.</summary>
     public sealed record Wait(TimeSpan Time) : CallWork;
 
-    /// <summary>Founds each group's successor. The result is the list of the groups that need none, but are moving elsewhere.</summary>
+    /// <summary>Founds each group's successor, unless an earlier call has done so.</summary>
     public sealed record Found(IReadOnlyList<string> Groups, SiteDecision Decision, SitePicture Picture, long Revision) : CallWork;
 
     /// <summary>Asks each group to move to this site. The result is the list of the groups that have not moved yet.</summary>

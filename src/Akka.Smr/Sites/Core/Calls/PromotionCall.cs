@@ -37,9 +37,7 @@ internal sealed class PromotionCall(NodeContext node, PromotionOptions options) 
         CallPhase.ClaimingLease => OnClaimed((LeaseAnswer)result!),
         CallPhase.AwaitingLease => Enter(CallPhase.ConfirmingClaim, new CallWork.AskThirdSite(_fence!.Terms!)),
         CallPhase.ConfirmingClaim => OnClaimRead((LeaseAnswer)result!),
-
-        // A move that has only begun would complete when the other site returns, and take the group to the standby.
-        CallPhase.Founding => Move((IReadOnlyList<string>)result!),
+        CallPhase.Founding => Complete(),
         _ => base.Advance(answers, result),
     };
 
@@ -53,7 +51,7 @@ internal sealed class PromotionCall(NodeContext node, PromotionOptions options) 
 
         var rules = Checked();
         _groups = [.. rules.Groups.Select(static group => group.Name)];
-        return Decide(rules.Decision);
+        return Decide(rules.Decide(Node.Facts.UtcNow));
     }
 
     protected override CallWork OnDecided(SitePicture picture)

@@ -14,6 +14,7 @@ internal sealed class SwitchOverCall(NodeContext node) : TakeoverCall(node, Site
     private PrimaryQuery? _query;
     private (SiteCut Cut, TimeSpan Until)? _awaited;
     private TimeSpan? _preparedAt;
+    private TimeSpan? _movesUntil;
     private bool _mayBeReversal;
 
     private bool IsTrial => Phase is CallPhase.TakingTrialCut or CallPhase.AwaitingTrialCut;
@@ -27,6 +28,7 @@ internal sealed class SwitchOverCall(NodeContext node) : TakeoverCall(node, Site
             _query!.OnAnswered(result) is { } report ? OnTaken(report.Taken!) : AskForCut(),
         CallPhase.AwaitingTrialCut or CallPhase.AwaitingFinalCut => AwaitCut(answers!),
         CallPhase.Preparing => _query!.OnAnswered(result) is null ? AskToPrepare() : StopCommands(),
+        CallPhase.Moving => OnMoved((IReadOnlyList<string>)result!),
         _ => base.Advance(answers, result),
     };
 
@@ -164,6 +166,18 @@ internal sealed class SwitchOverCall(NodeContext node) : TakeoverCall(node, Site
         _query = null;
         Report($"stopping the commands at {Settings.OtherName}.");
         return Reserve();
+    }
+
+    /// <summary>Moves groups to this site, and then completes the change.</summary>
+    private CallWork Move(IReadOnlyList<string> groups) =>
+        groups.Count == 0 ? Complete() : Enter(CallPhase.Moving, new CallWork.Move(groups, Decision!.Cut, Picture));
+
+    private CallWork OnMoved(IReadOnlyList<string> remaining)
+    {
+        _movesUntil ??= Node.Facts.Now + Patience;
+        return remaining.Count == 0 || Node.Facts.Now < _movesUntil ? Move(remaining) : throw SiteErrors.Unavailable(
+            $"The group {remaining[0]} has not moved. It needs a majority of its replicas at each site. "
+            + SiteErrors.Interrupted(Settings));
     }
 
     /// <summary>

@@ -11,7 +11,6 @@ internal abstract class TakeoverCall(NodeContext node, SiteChange change, Promot
 {
     // The request that begins the change, from the reservation of its term.
     private SiteRequest? _first;
-    private TimeSpan? _movesUntil;
 
     protected PromotionOptions Options => options;
 
@@ -26,7 +25,6 @@ internal abstract class TakeoverCall(NodeContext node, SiteChange change, Promot
         CallPhase.Reserving => OnReserved(Accepted(answers!)),
         CallPhase.Beginning => (Picture = Accepted(answers!)).HighestTerm > Term ? throw SiteErrors.Superseded() : OnBegun(),
         CallPhase.Deciding => OnDecided(Picture = Accepted(answers!)),
-        CallPhase.Moving => OnMoved((IReadOnlyList<string>)result!),
         CallPhase.Completing => Enter(CallPhase.Adopting, new CallWork.Adopt(Picture = Accepted(answers!), options)),
         CallPhase.Adopting => Store(CallPhase.Finishing, UpdateOf(Picture.Record with { IsFinished = true })),
         CallPhase.Finishing => OnFinished(answers!),
@@ -68,28 +66,24 @@ internal abstract class TakeoverCall(NodeContext node, SiteChange change, Promot
             PrimaryDiscardEpoch = record.DiscardEpochOf(Settings.Name),
             HaltedEpoch = Picture.Role switch
             {
-                SiteRole.Halted => Picture.Replicas.SelectMany(static group => group).Max(static one => (long?)one.Replica.Group.Epoch),
+                SiteRole.Halted => Picture.HighestEpoch,
                 SiteRole.Promoting => record.HaltedEpoch,
                 _ => null,
             },
         };
 
-        // A reversal has only one possible decision. Without it, a repeated call would wait for a cut of groups that have not left.
-        var isReversal = Picture.Role == SiteRole.HandingOver && change == SiteChange.SwitchOver;
+        // A former primary has only one possible decision. Without it, a repeated switch-over would wait for a cut of groups that have
+        // not left, and a repeated promotion could find the old cut of a node that has been down since its site was the standby.
+        var wasPrimary = Picture.Role is SiteRole.HandingOver or SiteRole.Halted;
         _first = UpdateOf(PromotionOrder.Begin(next, record, Node.Facts.UtcNow)) with
         {
-            Decision = isReversal ? new SiteDecision(term, null, KeepsWholeLogs: true) : null,
+            Decision = wasPrimary ? new SiteDecision(term, null, KeepsWholeLogs: true) : null,
         };
         return Store(CallPhase.Reserving, UpdateOf(record) with { ReservedTerm = term });
     }
 
     protected CallWork Decide(SiteDecision decision) =>
         Store(CallPhase.Deciding, UpdateOf(Picture.Record) with { Decision = Decision = decision with { Term = Term } });
-
-    /// <summary>Moves groups to this site, and then completes the change.</summary>
-    protected CallWork Move(IReadOnlyList<string> groups) => groups.Count == 0
-        ? Complete()
-        : Enter(CallPhase.Moving, new CallWork.Move(groups, change == SiteChange.SwitchOver ? Decision!.Cut : null, Picture));
 
     /// <summary>Lets this site take commands, and returns its regions to service.</summary>
     protected CallWork Complete()
@@ -122,14 +116,6 @@ internal abstract class TakeoverCall(NodeContext node, SiteChange change, Promot
     {
         (Term, _first) = (first.Record.Term, null);
         return Store(CallPhase.Beginning, first);
-    }
-
-    private CallWork OnMoved(IReadOnlyList<string> remaining)
-    {
-        _movesUntil ??= Node.Facts.Now + Patience;
-        return remaining.Count == 0 || Node.Facts.Now < _movesUntil ? Move(remaining) : throw SiteErrors.Unavailable(
-            $"The group {remaining[0]} has not moved. It needs a majority of its replicas at each site. "
-            + SiteErrors.Interrupted(Settings));
     }
 
     private CallWork.Succeed OnFinished(SitePicture answers)
