@@ -62,6 +62,7 @@ public sealed class StandbyTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Purge_removes_an_erased_aggregate_from_the_standby_and_reports_a_standby_that_is_down()
     {
         _east.Start("n1");
@@ -88,6 +89,7 @@ public sealed class StandbyTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Purge_after_a_rejoin_removes_the_lost_events_and_names_the_site()
     {
         _east.Start("n1");

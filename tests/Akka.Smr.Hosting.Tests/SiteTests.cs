@@ -108,6 +108,7 @@ public sealed class SiteTests : IAsyncLifetime
 
     [BrowserFact]
     [Trait("Category", "Slow")]
+    [Trait("Category", "Long")]
     public async Task Dashboard_of_a_standby_is_healthy_without_a_leader_and_shows_the_loss_of_the_primary()
     {
         var east = await Start(0);

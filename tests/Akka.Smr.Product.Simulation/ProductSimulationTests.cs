@@ -70,6 +70,7 @@ public sealed class ProductSimulationTests(ITestOutputHelper output)
     ]);
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Operators_of_both_sites_oppose_each_other() => AssertPass(
     [
         Plan.Parse("1001/1+1/decisions/opposed-switch-overs:1001"),

@@ -15,7 +15,9 @@ internal sealed class Schedule(IReadOnlyList<Project> projects, Options options,
 
     public async Task<IReadOnlyCollection<RunResult>> Run()
     {
-        List<TestRun> slow = options.IncludesSlow ? [.. projects.SelectMany(static project => TestRun.Slow(project.Name))] : [];
+        // The largest projects start first, so that no long run is left to end alone.
+        var ordered = projects.OrderByDescending(static project => project.Size).ToList();
+        List<TestRun> slow = options.IncludesSlow ? [.. ordered.SelectMany(static project => TestRun.Slow(project.Name))] : [];
         if (!options.IncludesLong)
             slow = slow.ConvertAll(static run => run.WithoutLongTests());
         var shortRuns = options.IncludesShortRuns ? await PrepareShortRuns() : [];
@@ -24,10 +26,7 @@ internal sealed class Schedule(IReadOnlyList<Project> projects, Options options,
         {
             using var load = round % 2 == 0 ? new BusyLoop() : null;
             progress.Report(load is null ? "Running the quick tests." : "Running the quick tests beside a busy loop.");
-
-            // The largest projects start first, so that no long run is left to end alone.
-            var quick = projects.OrderByDescending(static project => project.Size)
-                .Select(project => options.Platform?.RunOf(project.Name) ?? TestRun.Quick(project.Name, round));
+            var quick = ordered.Select(project => options.Platform?.RunOf(project.Name) ?? TestRun.Quick(project.Name, round));
             await Run(quick, ParallelQuickRuns);
         }
 

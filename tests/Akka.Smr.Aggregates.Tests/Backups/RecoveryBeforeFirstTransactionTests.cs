@@ -23,6 +23,7 @@ public sealed class RecoveryBeforeFirstTransactionTests
     private static readonly string[] Nodes = ["n1", "n2", "n3", "n4", "n5"];
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Recovery_on_a_node_without_the_other_region_finds_the_loss() => SimulatedWorld.Run(1, static world =>
     {
         StartNodes(world);
@@ -105,6 +106,7 @@ public sealed class RecoveryBeforeFirstTransactionTests
 
     /// <summary>Here n6 hosts "orders" too, so that each of the four nodes lacks a shard.</summary>
     [Fact]
+    [Trait("Category", "Long")]
     public void Recovery_without_the_other_region_finds_the_loss_if_a_whole_shard_is_lost_too() => SimulatedWorld.Run(1, static world =>
     {
         string[] hosts = ["n1", "n2", "n3", "n6"];

@@ -74,6 +74,7 @@ public sealed class RegionArchiveTests : IDisposable
     });
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Time_long_after_the_last_cut_before_it_is_refused() => SimulatedWorld.Run(2, world =>
     {
         var application = new Application(world, Schedule);

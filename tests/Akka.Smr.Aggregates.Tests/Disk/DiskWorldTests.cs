@@ -123,6 +123,7 @@ public sealed class DiskWorldTests : IDisposable
         keepsText: true);
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Backup_during_a_paged_handover_restores_every_aggregate_once()
     {
         var (path, ids) = (Path.Combine(_folder.FullName, "orders.backup").Replace('\\', '/'), ShardReplicas.IdsIn(300, 120));
@@ -158,6 +159,7 @@ public sealed class DiskWorldTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Sole_survivor_recovers_a_region_on_disk_and_new_members_copy_its_rows() => SimulatedWorld.Run(6, world =>
     {
         var region = Filled(world, OnDisk);

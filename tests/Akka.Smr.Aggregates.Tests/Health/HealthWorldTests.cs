@@ -97,6 +97,7 @@ public sealed class HealthWorldTests
     [InlineData(1, true)]
     [InlineData(0, false)]
     [InlineData(1, false)]
+    [Trait("Category", "Long")]
     public void Leader_that_leaves_or_is_told_to_choose_passes_over_a_replaying_member(int replaying, bool isLeaving) =>
         SimulatedWorld.Run(3, world =>
     {

@@ -34,6 +34,7 @@ public sealed class ClonedRegionTests
     });
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Twin_of_a_node_outside_the_coordinator_group_does_not_get_into_the_plan() => SimulatedWorld.Run(2, world =>
     {
         var region = Start(world);
@@ -53,6 +54,7 @@ public sealed class ClonedRegionTests
     [InlineData(3, "4 s")]
     [InlineData(3, "10 m")]
     [InlineData(1, "4 s")]
+    [Trait("Category", "Long")]
     public void Clone_that_started_in_isolation_sends_nothing_to_the_addresses_in_its_copied_plan(int copied, string awayAfter) =>
         SimulatedWorld.Run(3, world =>
     {
@@ -91,6 +93,7 @@ public sealed class ClonedRegionTests
     });
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Clone_finishes_a_copied_split_with_its_own_shards() => SimulatedWorld.Run(4, world =>
     {
         var region = Start(world);
@@ -173,6 +176,7 @@ public sealed class ClonedRegionTests
     });
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Copy_that_was_recovered_in_isolation_does_not_supersede_its_source() => SimulatedWorld.Run(3, world =>
     {
         var region = Start(world, "replace-after = 1 h");

@@ -29,6 +29,7 @@ public sealed class CoordinatorWorldTests
     [SoakData(2, 100_000)]
     [InlineData(2, 10)]
     [InlineData(3, 100_000)]
+    [Trait("Category", "Long")]
     public void Region_recovers_from_a_full_restart_after_its_initial_members_were_replaced(int replaced, int entriesOfSnapshot) =>
         SimulatedWorld.Run(1, world =>
     {
@@ -77,6 +78,7 @@ public sealed class CoordinatorWorldTests
     });
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Member_list_still_locates_the_plan_after_each_listed_node_was_wiped() => SimulatedWorld.Run(4, world =>
     {
         var region = StartRegion(world, nodes: 6, "");
@@ -120,6 +122,7 @@ public sealed class CoordinatorWorldTests
     });
 
     [Fact]
+    [Trait("Category", "Long")]
     public void One_of_five_coordinator_members_can_be_dismissed_without_a_replacement() => SimulatedWorld.Run(6, world =>
     {
         var list = string.Join(", ", Enumerable.Range(1, 5).Select(number => $"\"n{number}=akka.tcp://sim@n{number}:2552\""));

@@ -76,6 +76,7 @@ public sealed class DefaultShardsTests
     [Theory]
     [InlineData("n1")]
     [InlineData("n3")]
+    [Trait("Category", "Long")]
     public void Nodes_that_disagree_about_the_shard_count_bootstrap_one_region(string odd) => SimulatedWorld.Run(3, world =>
     {
         var region = new SimulatedRegion(world, 3, "shards = 0");

@@ -63,6 +63,7 @@ public sealed class ErasingWorldTests
     /// corrupt, and eventually no old data remains.
     /// </summary>
     [Fact]
+    [Trait("Category", "Long")]
     public void Erasing_survives_a_crash_after_any_step() => SimulatedWorld.Run(4, world =>
     {
         var region = WithEvents(world);

@@ -26,6 +26,7 @@ public sealed class IdleRegionTests
         });
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Only_the_node_that_fails_during_a_pause_is_replaced() => SimulatedWorld.Run(2, world =>
     {
         var region = new SimulatedRegion(world, 4, "growth.weigh-interval = 2 s").StartAll();

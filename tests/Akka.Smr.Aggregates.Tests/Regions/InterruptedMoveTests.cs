@@ -13,6 +13,7 @@ public sealed class InterruptedMoveTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Long")]
     public void Move_completes_soon_after_its_target_is_wiped(bool restartsLeader) => SimulatedWorld.Run(1, world =>
     {
         var move = new Move(world);
@@ -64,6 +65,7 @@ public sealed class InterruptedMoveTests
     [InlineData(false, true)]
     [InlineData(true, true)]
     [InlineData(true, false)]
+    [Trait("Category", "Long")]
     public void Lost_membership_change_ends_soon(bool isAnotherInProgress, bool isRemoval) => SimulatedWorld.Run(3, world =>
     {
         var move = new Move(world);

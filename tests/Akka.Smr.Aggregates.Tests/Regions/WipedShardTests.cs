@@ -126,6 +126,7 @@ public sealed class WipedShardTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Restored_shard_is_recorded_by_the_resume_if_its_member_cannot_reach_group_0()
     {
         const string FourShards = $"{OneReplica}, shards = 4";
@@ -163,6 +164,7 @@ public sealed class WipedShardTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Long")]
     public void Region_whose_group_0_was_wiped_serves_nothing_until_the_surviving_node_is_given_up(bool restartsSurvivor) =>
         SimulatedWorld.Run(9, world =>
     {
@@ -205,6 +207,7 @@ public sealed class WipedShardTests : IDisposable
     [Theory]
     [InlineData("n3")]
     [InlineData("n4")]
+    [Trait("Category", "Long")]
     public void Node_that_returns_with_data_from_before_a_restore_stays_out_and_stops_nothing(string old) => SimulatedWorld.Run(11, world =>
     {
         var file = Path.Combine(_folder.FullName, "orders.backup").Replace('\\', '/');

@@ -53,6 +53,7 @@ public sealed class StandbyRegionTests
     });
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Switch_over_places_more_shards_than_fit_into_one_command() => SimulatedWorld.Run(1, world =>
     {
         var sites = new TwoSites(world, more: "shards = 12, group.max-command-bytes = 3000").StartAll();
@@ -65,6 +66,7 @@ public sealed class StandbyRegionTests
     });
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Split_whose_new_shard_cannot_start_delays_neither_the_cuts_nor_a_switch_over() => SimulatedWorld.Run(2, world =>
     {
         var sites = new TwoSites(world).StartAll();
@@ -107,6 +109,7 @@ public sealed class StandbyRegionTests
     [InlineData(1, true)]
     [InlineData(3, true)]
     [InlineData(3, false)]
+    [Trait("Category", "Long")]
     public void Region_returns_to_service_after_a_cancelled_switch_over_although_the_preparing_node_has_crashed(int size, bool restarts) =>
         SimulatedWorld.Run(2, world =>
         {
@@ -182,6 +185,7 @@ public sealed class StandbyRegionTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Category", "Long")]
     public void Interrupted_change_of_the_primary_is_completed_through_another_node(bool isPromotion) => SimulatedWorld.Run(3, world =>
     {
         var sites = new TwoSites(world).StartAll();
@@ -218,6 +222,7 @@ public sealed class StandbyRegionTests
     });
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Repeated_promotion_leaves_a_region_alone_whose_members_have_moved() => SimulatedWorld.Run(4, world =>
     {
         var sites = new TwoSites(world, size: 4).StartAll();

@@ -99,6 +99,7 @@ public sealed class StandbyUpkeepTests : IDisposable
     });
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Halted_site_keeps_all_its_data_and_as_a_standby_only_the_shards_that_it_follows() => SimulatedWorld.Run(2, world =>
     {
         var sites = new TwoSites(world, size: 5, more: "shards = 4").StartAll();
@@ -198,6 +199,7 @@ public sealed class StandbyUpkeepTests : IDisposable
     });
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Region_without_a_member_list_is_followed_and_switched_over_between_two_clusters() => SimulatedWorld.Run(5, world =>
     {
         var sites = new TwoSites(world, size: 4, more: "members = [], expect-nodes = 4", ofSystems: "akka.actor.provider = cluster")

@@ -50,6 +50,7 @@ public sealed class TransactionBackupTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Region_with_gaps_in_its_shard_numbers_commits_and_resolves_a_lock_through_another_member()
     {
         SimulatedWorld.Run(1, world =>
@@ -138,6 +139,7 @@ public sealed class TransactionBackupTests : IDisposable
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(2)]
+    [Trait("Category", "Long")]
     public void Recovery_stops_only_if_a_shard_has_lost_its_part_of_a_transaction(int lagging) => SimulatedWorld.Run(6, world =>
     {
         var bank = new AccountRegions(world);

@@ -77,6 +77,7 @@ public sealed class TransactionFailureTests
     [Theory]
     [InlineData(10)]
     [SoakData(60)]
+    [Trait("Category", "Long")]
     public void Participant_keeps_its_lock_through_a_long_outage_of_the_home_and_then_commits(int minutes) => SimulatedWorld.Run(3, world =>
     {
         var expiry = $"group.sessions.expire-after = {minutes} m";
@@ -102,6 +103,7 @@ public sealed class TransactionFailureTests
     [Theory]
     [InlineData("memory")]
     [InlineData("disk")]
+    [Trait("Category", "Long")]
     public void Splits_merges_restarts_and_new_versions_between_the_steps_leave_one_outcome_and_no_lock(string state) =>
         SimulatedWorld.Run(4, world =>
         {

@@ -19,6 +19,7 @@ public sealed class ReleaseTests : IDisposable
     public ReleaseTests(ITestOutputHelper output) => _release = new Release(_bench = new Workbench(output));
 
     [NeedsFact("helm unshare")]
+    [Trait("Category", "Long")]
     public async Task Application_pod_beyond_the_member_list_serves_over_TLS_and_a_renewal_needs_no_restart()
     {
         await _release.Apply("application.image=TemplateActor,members=1,replicas=2,monitoring.serviceMonitor=true");

@@ -52,6 +52,7 @@ public sealed class RunningSitesTests(ITestOutputHelper output) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Standby_stays_ready_without_its_primary_and_the_old_primary_halts_after_a_promotion()
     {
         await Both.Start(East);

@@ -20,6 +20,7 @@ public sealed class RemotingTests
     /// This is why a killed leader is replaced long before Akka's failure detectors or an election timeout would trigger.
     /// </summary>
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Killed_process_causes_a_DisassociatedEvent_on_its_peers()
     {
         const string files = "group-in-hocon log three-nodes";

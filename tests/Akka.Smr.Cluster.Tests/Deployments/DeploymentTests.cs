@@ -44,6 +44,7 @@ public sealed class DeploymentTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Leader_transfers_leadership_on_SIGTERM_and_exits_with_code_0()
     {
         const string files = "group-in-hocon sqlite three-nodes";

@@ -64,6 +64,7 @@ public sealed class ExitCodeTests
     [Theory]
     [InlineData("[::ffff:127.0.0.1]:8080", "Cannot listen for HTTP at")]
     [InlineData("a-label-of-more-than-63-characters-fails-before-any-name-server-is-asked:8080", "a-label-of-more")]
+    [Trait("Category", "Long")]
     public async Task Unusable_address_is_reported_and_exits_with_code_2(string http, string words)
     {
         var folder = Directory.CreateTempSubdirectory("akka-smr-tests-");

@@ -10,6 +10,7 @@ public sealed class LargeReplyTests
     private static readonly string Half = new('x', 600);
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Oversized_reply_is_reported_as_too_large_instead_of_as_a_timeout()
     {
         await using var group = await StoreGroup.Start("--max-command-bytes", "1024");

@@ -17,6 +17,7 @@ public sealed class ReleasedClientTests : IDisposable
     [Theory]
     [InlineData("1fa5962")]
     [InlineData("8417ec7c")]
+    [Trait("Category", "Long")]
     public async Task Client_of_an_earlier_release_reads_replies_and_rejections(string version)
     {
         using var released = new ReleasedVersion(version, TestProgram.Shop);

@@ -58,6 +58,7 @@ public sealed class RollingUpgradeTests
     [Theory]
     [InlineData(AsJson)]
     [SoakData("")]
+    [Trait("Category", "Long")]
     public async Task Mixed_version_group_supports_retries_leases_and_snapshot_transfer(string configuration)
     {
         using var config = new TemporaryFile(configuration);

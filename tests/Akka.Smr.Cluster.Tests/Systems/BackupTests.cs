@@ -71,6 +71,7 @@ public sealed class BackupTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Sole_survivor_can_be_backed_up_without_a_majority()
     {
         await using (var old = await TestNodes.Start("remote"))

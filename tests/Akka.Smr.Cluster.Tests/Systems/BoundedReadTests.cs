@@ -27,6 +27,7 @@ public sealed class BoundedReadTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Last_surviving_node_serves_reads_that_need_no_leader()
     {
         await using var nodes = await TestNodes.Start("remote");

@@ -7,6 +7,7 @@ namespace Akka.Smr.Cluster.Tests.Systems;
 public sealed class PastStateTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Historical_query_returns_the_same_state_on_every_node()
     {
         await using var nodes = await TestNodes.Start("remote");

@@ -21,6 +21,7 @@ public sealed class StandbyTests
 
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Category", "Long")]
     public async Task Watch_that_requires_a_leader_runs_for_as_long_as_the_standby_follows_the_primary()
     {
         var ports = FreePorts.Take(2);

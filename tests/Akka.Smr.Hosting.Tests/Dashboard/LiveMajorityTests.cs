@@ -54,6 +54,7 @@ public sealed class LiveMajorityTests : IAsyncLifetime
     }
 
     [BrowserFact]
+    [Trait("Category", "Long")]
     public async Task Page_offers_to_force_a_refused_removal()
     {
         await using var tab = await Tab.Open();

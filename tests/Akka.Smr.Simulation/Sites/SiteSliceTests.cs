@@ -12,15 +12,18 @@ public sealed class SiteSliceTests(ITestOutputHelper output)
     public void Opposed_switch_overs() => Exhaust();
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Opposed_with_a_crash() => Exhaust();
 
     [Fact]
     public void Opposed_with_a_hello() => Exhaust();
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Repeated_against_reversed() => Exhaust();
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Repeated_with_a_wipe() => Exhaust();
 
     [Fact]
@@ -36,6 +39,7 @@ public sealed class SiteSliceTests(ITestOutputHelper output)
     public void Switch_overs_on_one_node() => Exhaust();
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Three_against_one() => Exhaust();
 
     [Fact]

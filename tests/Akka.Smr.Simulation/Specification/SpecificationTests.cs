@@ -47,6 +47,7 @@ public sealed class SpecificationTests(ITestOutputHelper output) : IDisposable
     public Task Order_of_a_sender_is_safe_and_needs_every_guard() => AssertSucceeds("order.test.js");
 
     [SpecFact]
+    [Trait("Category", "Long")]
     public Task Incomplete_or_malformed_traces_fail_the_check() => AssertSucceeds("follow.test.js");
 
     // The default backend would download a program.

@@ -13,6 +13,7 @@ public sealed class RolledBackPrimaryTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Long")]
     public void Standby_keeps_its_data_if_the_primary_has_compacted_past_it_and_can_be_promoted(bool reusesTerm) => Run(
         1,
         sites =>
@@ -68,6 +69,7 @@ public sealed class RolledBackPrimaryTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Long")]
     public void Promotion_is_refused_until_the_operator_has_chosen_between_two_histories(bool reusesTerm) => Run(3, sites =>
     {
         ForkWithoutW1(sites, reusesTerm);

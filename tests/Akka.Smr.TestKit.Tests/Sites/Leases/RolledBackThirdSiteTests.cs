@@ -43,6 +43,7 @@ public sealed class RolledBackThirdSiteTests
     });
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Restarted_old_primary_that_knows_a_later_change_takes_no_lease() => Run(static (it, rollBack) =>
     {
         foreach (var node in new[] { "w1", "e1" })
@@ -64,6 +65,7 @@ public sealed class RolledBackThirdSiteTests
     [Theory]
     [InlineData(0)]
     [InlineData(2)]
+    [Trait("Category", "Long")]
     public void Primary_that_has_read_a_longer_log_takes_no_lease_until_the_standby_has_answered(int restarts) => Run((it, rollBack) =>
     {
         for (var version = 1; version <= 5; version++)
