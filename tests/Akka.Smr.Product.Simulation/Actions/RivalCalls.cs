@@ -81,7 +81,8 @@ internal static class RivalCalls
         if (status.Role == SiteRole.Halted)
         {
             run.Admin.Until("the site halts", () => kept.Find(static host => !HasRole(host, SiteRole.Halted))?.Name);
-            (fleet.Primary, second) = (fleet.Standby, run.BeginFork(ForkKind.Promotion, keptBefore));
+            var third = run.BeginFork(ForkKind.Promotion, keptBefore);
+            (fleet.Primary, third.Previous, second) = (fleet.Standby, second, third);
             SiteRunbooks.Promote(run, random, second, isHalted: true);
         }
 

@@ -38,7 +38,11 @@ internal sealed class ProbeHistory(ProductRun run)
         var lost = Writes.FindAll(write => write is { IsLost: false, Result: { IsDone: true } result } && write.AnsweredAt < readAt
             && lists[write.Group].ElementAtOrDefault(result.Value - 1) != write.Number);
         foreach (var write in lost)
-            run.Require(write.IsLost = fork is not null && Covers(fork, write), "probe: lost write", $"No report covers {write}.");
+        {
+            write.IsLost = fork is not null && (Covers(fork, write) || (fork.Previous is { } previous && Covers(previous, write)));
+            run.Require(write.IsLost, "probe: lost write", $"No report covers {write}.");
+        }
+
         foreach (var read in Reads.Where(read => read.At < readAt))
         {
             if (lists[read.Group].Take(read.Numbers.Length).ToList() is var kept && !kept.SequenceEqual(read.Numbers))

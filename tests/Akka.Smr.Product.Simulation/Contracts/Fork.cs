@@ -22,6 +22,9 @@ internal sealed class Fork(ForkKind kind, TimeSpan startedAt)
     /// <summary>Every write or linearizable read that is sent after this time reaches the new history. Null while unfinished.</summary>
     public TimeSpan? EndedAt { get; set; }
 
+    /// <summary>The fork that this one continues, if its losses could not be judged in between; otherwise null.</summary>
+    public Fork? Previous { get; set; }
+
     /// <summary>The next revision that the operator gives, because an earlier fork's clock was further ahead; zero for none.</summary>
     public long Revision { get; set; }
 
