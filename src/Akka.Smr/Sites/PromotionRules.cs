@@ -42,10 +42,10 @@ internal sealed class PromotionRules
         select (replicas.Key, owner);
 
     /// <summary>Explains why there is no consistent cut.</summary>
-    public string Inconsistency => _picture.Role == SiteRole.Halted
+    public string Inconsistency => _picture is { Role: SiteRole.Halted } or { Role: SiteRole.Promoting, Record.HaltedEpoch: not null }
         ? $"The site {_settings.Name} has no consistent cut, because it has halted and followed nothing since {_settings.OtherName} was "
             + $"promoted. All commands that {_settings.OtherName} has acknowledged since then would be lost."
-        : _picture.Role == SiteRole.HandingOver
+        : _picture.WasPrimary && _wanted.Cut is null
         ? $"The site {_settings.Name} has no consistent cut, because it was handing over to {_settings.OtherName}. If that site was "
             + "promoted since, all commands that it has acknowledged would be lost."
         : _wanted.Cut is null
@@ -98,8 +98,6 @@ internal sealed class PromotionRules
 
     private SiteDecision Decision => HasCut ? _wanted : _wanted with { Cut = null, KeepsWholeLogs = true };
 
-    private bool WasPrimary => _picture is { Role: SiteRole.Halted or SiteRole.HandingOver } or { Role: SiteRole.TakingOver, Cut: null };
-
     private bool HasCut => _wanted.Cut is not null && _lacking.Count == 0;
 
     /// <summary>
@@ -123,7 +121,7 @@ internal sealed class PromotionRules
     /// <summary>Returns the decision to store. Only a site that keeps its whole logs can have members of a group.</summary>
     public SiteDecision Decide(DateTimeOffset now)
     {
-        // The time covers a group that starts only before a repeated call.
+        // A group may start between this call and its repetition. Its epoch is unknown here, but is earlier than the current time.
         long?[] epochs = [_picture.Record.HaltedEpoch, _picture.HighestEpoch, GroupEpochs.Before(now)];
         return Decision is { KeepsWholeLogs: true, ReplacedEpoch: null } ? Decision with { ReplacedEpoch = epochs.Max() } : Decision;
     }
@@ -183,7 +181,7 @@ internal sealed class PromotionRules
             : $"{Inconsistency} Each group would keep its own whole log, so one may have a command whose cause in another is lost.";
         if (_picture.Others.Count > 0 && _picture.Record.Primary != _settings.Name && _picture.Role != SiteRole.Halted)
             yield return $"Nodes of {_settings.OtherName} are running, and would halt. If that site works, a switch-over loses nothing.";
-        if (WasPrimary && Groups.Any(static group => group.Name != group.Owner))
+        if (_picture.WasPrimary && Groups.Any(static group => group.Name != group.Owner))
         {
             yield return "After a restart, these nodes do not know a shard that began just before they stopped, or that ran only under "
                 + "version 1.1.0. A shard that this plan does not list is not forked: it runs its timers and effects at once, and "
@@ -203,8 +201,9 @@ internal sealed class PromotionRules
 
         if (_wanted.Cut is null && Unstarted is [_, ..] unstarted)
         {
-            yield return $"This site has had data of {SitePicture.List(unstarted)}, but runs no replica with it. A promotion would leave "
-                + "that data out. Unless you have removed these groups or regions, start them first.";
+            yield return $"This site has had data of {SitePicture.List(unstarted)}, but runs no replica with it. Unless you have removed "
+                + "these groups or regions, start them first. The promotion does not fork one that starts later, so it may not serve, or "
+                + "may repeat effects and issue fencing tokens that are too low.";
         }
 
         empty.RemoveAll(IsUnread);

@@ -59,6 +59,10 @@ internal sealed record SiteRecord(long Term, string Primary, SiteChange Change)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? HaltedEpoch { get; init; }
 
+    /// <summary>True if the new primary was handing over or halted when this change began.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool WasPrimary { get; init; }
+
     /// <summary>For a promotion, the term of the last other change that it has seen; null if that is unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? KnownTerm { get; init; }
@@ -112,8 +116,14 @@ internal sealed record SiteRecord(long Term, string Primary, SiteChange Change)
     /// </summary>
     public bool AnswersMove(long term) => Term >= term;
 
+    /// <summary>
+    /// Returns true for a cut that this change must not use. A node has kept it because it has been down since its site was the standby.
+    /// </summary>
+    public bool IsStale(SiteCut? cut) => WasPrimary && !IsComplete && cut?.Term < FirstTerm;
+
     /// <summary>Returns the members that version 1.1.0 has. The third site's replicas must store the same in every version.</summary>
-    public SiteRecord ForThirdSite() => this with { HaltedEpoch = null, KnownTerm = null, RivalTerm = 0, HasClockFault = false };
+    public SiteRecord ForThirdSite() =>
+        this with { HaltedEpoch = null, WasPrimary = false, KnownTerm = null, RivalTerm = 0, HasClockFault = false };
 
     /// <summary>
     /// Combines two records. The result does not depend on their order, unless they disagree about the primary of one term.
@@ -130,6 +140,7 @@ internal sealed record SiteRecord(long Term, string Primary, SiteChange Change)
             DiscardEpoch = Math.Max(DiscardEpoch, other.DiscardEpoch),
             PrimaryDiscardEpoch = Math.Max(PrimaryDiscardEpoch, other.PrimaryDiscardEpoch),
             HaltedEpoch = HaltedEpoch ?? other.HaltedEpoch,
+            WasPrimary = WasPrimary || other.WasPrimary,
             KnownTerm = KnownTerm ?? other.KnownTerm,
             RivalTerm = Math.Max(RivalTerm, other.RivalTerm),
             HasClockFault = HasClockFault || other.HasClockFault,

@@ -64,6 +64,7 @@ internal abstract class TakeoverCall(NodeContext node, SiteChange change, Promot
             IsFinished = isOnlyStep,
             DiscardEpoch = record.DiscardEpochOf(Settings.OtherName),
             PrimaryDiscardEpoch = record.DiscardEpochOf(Settings.Name),
+            WasPrimary = Picture.WasPrimary,
             HaltedEpoch = Picture.Role switch
             {
                 SiteRole.Halted => Picture.HighestEpoch,
@@ -72,12 +73,11 @@ internal abstract class TakeoverCall(NodeContext node, SiteChange change, Promot
             },
         };
 
-        // A former primary has only one possible decision. Without it, a repeated switch-over would wait for a cut of groups that have
-        // not left, and a repeated promotion could find the old cut of a node that has been down since its site was the standby.
-        var wasPrimary = Picture.Role is SiteRole.HandingOver or SiteRole.Halted;
+        // A reversal has only one possible decision. Without it, a repeated call would wait for a cut of groups that have not left.
+        var isReversal = Picture.Role == SiteRole.HandingOver && change == SiteChange.SwitchOver;
         _first = UpdateOf(PromotionOrder.Begin(next, record, Node.Facts.UtcNow)) with
         {
-            Decision = wasPrimary ? new SiteDecision(term, null, KeepsWholeLogs: true) : null,
+            Decision = isReversal ? new SiteDecision(term, null, KeepsWholeLogs: true) : null,
         };
         return Store(CallPhase.Reserving, UpdateOf(record) with { ReservedTerm = term });
     }
