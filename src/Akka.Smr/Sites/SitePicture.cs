@@ -46,11 +46,11 @@ internal sealed class SitePicture
     public long? HighestEpoch => Own.SelectMany(static report => report.Replicas).Max(static replica => (long?)replica.Group.Epoch);
 
     /// <summary>The union of the cuts that this site's nodes have stored. None of their replicas was told to apply more.</summary>
-    public SiteCut? Cut => CutOf(Own.Where(report => !Record.IsStale(report.State.Cut)));
+    public SiteCut? Cut => CutOf(Own.Where(report => report.State.Cut?.Term >= Record.MinCutTermOf(_settings.Name)));
 
     /// <summary>True if this site has stopped being the primary, and has not followed the other site since.</summary>
-    public bool WasPrimary =>
-        Role is SiteRole.Halted or SiteRole.HandingOver || (Role is SiteRole.Promoting or SiteRole.TakingOver && Record.WasPrimary);
+    public bool WasPrimary => Role is SiteRole.Halted or SiteRole.HandingOver
+        || (Role is SiteRole.Promoting or SiteRole.TakingOver && Record.MinCutTerm == Record.FirstTerm);
 
     /// <summary>The latest decision of the current change that a node of this site has stored.</summary>
     public SiteDecision? Decision => Role == SiteRole.Halted ? null : Own.Select(static report => report.State.Decision)

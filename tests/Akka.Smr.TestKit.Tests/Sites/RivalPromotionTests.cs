@@ -88,19 +88,28 @@ public sealed class RivalPromotionTests
     [Fact]
     public void Repeated_promotion_ignores_the_cut_of_a_node_that_was_down_while_its_site_was_the_primary() => Run(1, sites =>
     {
-        sites.Write("e1", 1, 1);
-        sites.AwaitCaughtUp("w1");
-        sites.InterruptSwitchOver("w1");
-        sites.Crash("w3");
-        sites.Await(sites.Site("w1").SwitchOver());
-        sites.Write("w1", 2, 1);
-        sites.AwaitStatus("e1", static status => status is { CutAt: not null, LagEntries: 0 });
+        SwitchOverWithoutW3(sites);
         sites.InterruptSwitchOver("e1");
         sites.Crash(East);
         using var cancellation = new CancellationTokenSource();
         _ = sites.Site("w1").Promote(WholeLogs, cancellationToken: cancellation.Token);
         sites.AwaitRole(["w1"], SiteRole.Promoting);
         cancellation.Cancel();
+        sites.Start("w3");
+        sites.World.RunFor(TimeSpan.FromSeconds(5));
+
+        Promote(sites, "w1");
+
+        Assert.Equal([1, 2], sites.Read("w1"));
+    });
+
+    [Fact]
+    public void Standby_without_a_new_cut_ignores_one_from_before_it_was_the_primary() => Run(1, sites =>
+    {
+        SwitchOverWithoutW3(sites);
+        _ = sites.Site("e1").SwitchOver();
+        sites.AwaitRole(["w1"], SiteRole.Standby);
+        sites.Crash(East);
         sites.Start("w3");
         sites.World.RunFor(TimeSpan.FromSeconds(5));
 
@@ -223,6 +232,18 @@ public sealed class RivalPromotionTests
     {
         sites.Until(() => sites.Site(node).InspectPromotion(), static plan => plan.Obstacle is null);
         sites.Await(sites.Site(node).Promote(WholeLogs));
+    }
+
+    /// <summary>Makes west the primary, and writes the second note there. The stopped w3 has a cut with only the first.</summary>
+    private static void SwitchOverWithoutW3(SiteWorld sites)
+    {
+        sites.Write("e1", 1, 1);
+        sites.AwaitCaughtUp("w1");
+        sites.InterruptSwitchOver("w1");
+        sites.Crash("w3");
+        sites.Await(sites.Site("w1").SwitchOver());
+        sites.Write("w1", 2, 1);
+        sites.AwaitStatus("e1", static status => status is { CutAt: not null, LagEntries: 0 });
     }
 
     /// <summary>Leaves east as the primary, and west stopped with an epoch from a clock that was ahead.</summary>

@@ -49,7 +49,7 @@ internal static class SiteSamples
                 Problem = "none",
             },
             state,
-            new SiteState(record with { WasPrimary = true }),
+            new SiteState(record with { MinCutTerm = 5 }),
             new SiteState(record) { Decision = new SiteDecision(7, null, KeepsWholeLogs: true) { ReplacedEpoch = 3999 } },
             new LeaseState
             {

@@ -59,9 +59,12 @@ internal sealed record SiteRecord(long Term, string Primary, SiteChange Change)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? HaltedEpoch { get; init; }
 
-    /// <summary>True if the new primary was handing over or halted when this change began.</summary>
+    /// <summary>
+    /// The lowest term of a cut from which this change may continue. It is <see cref="FirstTerm"/> if the new primary was handing over or
+    /// halted, and zero if it is unknown.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool WasPrimary { get; init; }
+    public long MinCutTerm { get; init; }
 
     /// <summary>For a promotion, the term of the last other change that it has seen; null if that is unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -117,13 +120,14 @@ internal sealed record SiteRecord(long Term, string Primary, SiteChange Change)
     public bool AnswersMove(long term) => Term >= term;
 
     /// <summary>
-    /// Returns true for a cut that this change must not use. A node has kept it because it has been down since its site was the standby.
+    /// Returns the lowest term of a cut that a site may use. A node that was down can have one from an earlier time as the standby, which
+    /// lacks all commands that its site has taken since.
     /// </summary>
-    public bool IsStale(SiteCut? cut) => WasPrimary && !IsComplete && cut?.Term < FirstTerm;
+    public long MinCutTermOf(string site) => site == Primary && !IsComplete ? MinCutTerm : FirstTerm;
 
     /// <summary>Returns the members that version 1.1.0 has. The third site's replicas must store the same in every version.</summary>
     public SiteRecord ForThirdSite() =>
-        this with { HaltedEpoch = null, WasPrimary = false, KnownTerm = null, RivalTerm = 0, HasClockFault = false };
+        this with { HaltedEpoch = null, MinCutTerm = 0, KnownTerm = null, RivalTerm = 0, HasClockFault = false };
 
     /// <summary>
     /// Combines two records. The result does not depend on their order, unless they disagree about the primary of one term.
@@ -140,7 +144,7 @@ internal sealed record SiteRecord(long Term, string Primary, SiteChange Change)
             DiscardEpoch = Math.Max(DiscardEpoch, other.DiscardEpoch),
             PrimaryDiscardEpoch = Math.Max(PrimaryDiscardEpoch, other.PrimaryDiscardEpoch),
             HaltedEpoch = HaltedEpoch ?? other.HaltedEpoch,
-            WasPrimary = WasPrimary || other.WasPrimary,
+            MinCutTerm = Math.Max(MinCutTerm, other.MinCutTerm),
             KnownTerm = KnownTerm ?? other.KnownTerm,
             RivalTerm = Math.Max(RivalTerm, other.RivalTerm),
             HasClockFault = HasClockFault || other.HasClockFault,

@@ -224,7 +224,8 @@ internal sealed class RoleKeeper
     {
         var role = state.Record.RoleOf(Settings.Name);
         var keepsDecision = state.Record.Primary == Settings.Name && state.Decision?.Term >= state.Record.FirstTerm;
-        var keepsCut = role is SiteRole.Standby or SiteRole.Promoting or SiteRole.TakingOver && !state.Record.IsStale(state.Cut);
+        var keepsCut = role is SiteRole.Standby or SiteRole.Promoting or SiteRole.TakingOver
+            && state.Cut?.Term >= state.Record.MinCutTermOf(Settings.Name);
         state = _inventory.Refresh(state with { Decision = keepsDecision ? state.Decision : null, Cut = keepsCut ? state.Cut : null });
         _node.State = _agreement.Advance(state);
         if (!_isRoleKnown)

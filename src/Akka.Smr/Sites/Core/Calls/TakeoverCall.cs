@@ -64,7 +64,7 @@ internal abstract class TakeoverCall(NodeContext node, SiteChange change, Promot
             IsFinished = isOnlyStep,
             DiscardEpoch = record.DiscardEpochOf(Settings.OtherName),
             PrimaryDiscardEpoch = record.DiscardEpochOf(Settings.Name),
-            WasPrimary = Picture.WasPrimary,
+            MinCutTerm = Picture.Role is SiteRole.Halted or SiteRole.HandingOver ? term : record.MinCutTermOf(Settings.Name),
             HaltedEpoch = Picture.Role switch
             {
                 SiteRole.Halted => Picture.HighestEpoch,
