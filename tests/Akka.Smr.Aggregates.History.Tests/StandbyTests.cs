@@ -62,7 +62,6 @@ public sealed class StandbyTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Long")]
     public async Task Purge_removes_an_erased_aggregate_from_the_standby_and_reports_a_standby_that_is_down()
     {
         _east.Start("n1");

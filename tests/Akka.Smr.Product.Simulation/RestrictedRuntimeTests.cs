@@ -9,7 +9,6 @@ public sealed class RestrictedRuntimeTests
     private const string Plans = "1/1/actor/restore:1 2/1+1/transactions/split:2,promote:2 3/1/ledger/backup:3";
 
     [Fact]
-    [Trait("Category", "Long")]
     public async Task Product_needs_neither_dynamic_code_nor_the_default_reflection_of_System_Text_Json()
     {
         var program = typeof(Program).Assembly.Location;

@@ -47,7 +47,6 @@ public sealed class RejoinWorldTests
     });
 
     [Fact]
-    [Trait("Category", "Long")]
     public void Without_a_member_list_the_region_recovers_when_coordinators_restart_last() => SimulatedWorld.Run(1, world =>
     {
         var region = InCluster(world, nodes: 6);

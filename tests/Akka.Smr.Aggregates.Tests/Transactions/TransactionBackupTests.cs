@@ -139,7 +139,6 @@ public sealed class TransactionBackupTests : IDisposable
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(2)]
-    [Trait("Category", "Long")]
     public void Recovery_stops_only_if_a_shard_has_lost_its_part_of_a_transaction(int lagging) => SimulatedWorld.Run(6, world =>
     {
         var bank = new AccountRegions(world);

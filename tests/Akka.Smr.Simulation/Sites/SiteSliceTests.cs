@@ -19,7 +19,6 @@ public sealed class SiteSliceTests(ITestOutputHelper output)
     public void Opposed_with_a_hello() => Exhaust();
 
     [Fact]
-    [Trait("Category", "Long")]
     public void Repeated_against_reversed() => Exhaust();
 
     [Fact]

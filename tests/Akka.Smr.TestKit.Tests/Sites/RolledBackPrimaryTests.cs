@@ -69,7 +69,6 @@ public sealed class RolledBackPrimaryTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    [Trait("Category", "Long")]
     public void Promotion_is_refused_until_the_operator_has_chosen_between_two_histories(bool reusesTerm) => Run(3, sites =>
     {
         ForkWithoutW1(sites, reusesTerm);

@@ -43,7 +43,6 @@ public sealed class RolledBackThirdSiteTests
     });
 
     [Fact]
-    [Trait("Category", "Long")]
     public void Restarted_old_primary_that_knows_a_later_change_takes_no_lease() => Run(static (it, rollBack) =>
     {
         foreach (var node in new[] { "w1", "e1" })
