@@ -23,7 +23,9 @@ internal sealed class RegionBackup(SmrClient coordinator, RegionGroups groups) :
 
     public SmrClient Coordinator => coordinator;
 
-    public IReadOnlyList<string> StandbyCoordinators => groups.Site.HasCopies ? groups.AtThisSite(0, []) : [];
+    public IEnumerable<IReadOnlyList<string>> PlannedMembers =>
+        groups.Site.HasCopies ? [groups.AtThisSite(0, [])]
+        : groups.Addresses.OfGroupsInUse.DefaultIfEmpty([.. groups.Settings.CoordinatorMembers.Select(static member => member.Address)]);
 
     private string Region => groups.Settings.Name;
 
@@ -38,8 +40,11 @@ internal sealed class RegionBackup(SmrClient coordinator, RegionGroups groups) :
             return ([.. clocks.Partners], clocks.Histories);
         })
         {
-            Nodes = [.. plan.Nodes.Select(static node => node.Address)],
+            Nodes = [.. plan.Nodes.Where(static node => !node.IsAddressWithheld).Select(static node => node.Address).Where(MayAsk)],
         };
+
+        // In a clone, an unconfirmed address may belong to the source.
+        bool MayAsk(string address) => !plan.HasMovedNodes || groups.Addresses.MayUse(address);
     }
 
     /// <summary>Resumes the timers and effects of all shards, and then the splits and merges.</summary>

@@ -39,6 +39,13 @@ internal sealed class PlannedAddresses
     /// <summary>The addresses that wait for a heartbeat of their nodes. Without one, the plan withholds them from all nodes.</summary>
     public IReadOnlyList<string> Unconfirmed { get; }
 
+    /// <summary>The usable addresses of each group in use. A member that is joining is left out, because it may have no data yet.</summary>
+    public IEnumerable<IReadOnlyList<string>> OfGroupsInUse =>
+        from planned in _plan.Groups
+        where !planned.IsUnused
+        let joining = planned.Joining is { } name ? _plan.Find(name)?.Address : null
+        select _plan.AddressesOf(planned).Where(address => address != joining && MayUse(address)).ToList();
+
     /// <summary>Returns a node's usable address, given a stored one; null if it has none.</summary>
     public string? Update(string node, string stored) =>
         MayUse(stored) ? stored : _plan.Find(node)?.Address is { } planned && MayUse(planned) ? planned : null;

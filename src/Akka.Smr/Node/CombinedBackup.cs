@@ -66,7 +66,11 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
         var replies = await ClusterInventory.Survey(smr, nodes, cancellationToken).ConfigureAwait(false);
         var known = smr.KnownInventories =
             replies.ToDictionary(static node => node.Key, node => node.Value ?? smr.KnownInventories.GetValueOrDefault(node.Key));
-        var rules = new RolloutRules(smr.Rollout.WithOwn(replies)) { Earlier = known.Values.OfType<NodeInventory>() };
+        var rules = new RolloutRules(smr.Rollout.WithOwn(replies))
+        {
+            Earlier = known.Values.OfType<NodeInventory>(),
+            PlannedMembersOf = smr.Rollout.PlannedMembersOf,
+        };
         LeaveOut(rules.FindUndeployed());
         ThrowIfNotStarted([.. replies.Values.OfType<NodeInventory>()]);
 

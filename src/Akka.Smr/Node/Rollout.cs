@@ -31,15 +31,23 @@ internal sealed class Rollout(Smr smr)
 
     private string OwnAddress => smr.System.Provider.DefaultAddress.ToString();
 
-    /// <summary>Returns the groups and regions that a backup of the cluster leaves out. It asks no node while all have leaders.</summary>
+    /// <summary>Returns the groups and regions that a backup of the cluster leaves out. It asks no node if it knows all leaders.</summary>
     public async Task<HashSet<RestoreTarget>> FindUndeployed(CancellationToken cancellationToken) =>
         ClusterInventory.PartsOf(smr).TrueForAll(static part => part.HasLeader) && !ClusterInventory.NotStarted(smr, []).Any()
+        && smr.BackupRegions.Values.All(region => smr.HasReplica(region.Coordinator.Group))
             ? []
             : await SurveyUndeployed(cancellationToken).ConfigureAwait(false);
 
     /// <summary>Like <see cref="FindUndeployed"/>, but always asks. A group may lack a majority without this node's knowledge.</summary>
-    public async Task<HashSet<RestoreTarget>> SurveyUndeployed(CancellationToken cancellationToken) =>
-        new RolloutRules(await Survey(further: [], reportsMissingPlugin: false, cancellationToken).ConfigureAwait(false)).FindUndeployed();
+    public async Task<HashSet<RestoreTarget>> SurveyUndeployed(CancellationToken cancellationToken)
+    {
+        var nodes = await Survey(reportsMissingPlugin: false, cancellationToken).ConfigureAwait(false);
+        return new RolloutRules(nodes) { PlannedMembersOf = PlannedMembersOf }.FindUndeployed();
+    }
+
+    /// <inheritdoc cref="RolloutRules.PlannedMembersOf" />
+    public IEnumerable<IReadOnlyList<string>> PlannedMembersOf(RestoreTarget part) =>
+        part.IsRegion && smr.BackupRegions.GetValueOrDefault(part.Name) is { } region ? region.PlannedMembers : [];
 
     /// <summary>Adds this node's own answer to those of a survey.</summary>
     public Dictionary<string, NodeInventory> WithOwn(Dictionary<Address, NodeInventory?> replies)
@@ -56,7 +64,7 @@ internal sealed class Rollout(Smr smr)
         var survey = _shared is { IsCompleted: false } running ? running : _shared = SurveyForReadiness();
         var nodes = await survey.WaitAsync(cancellationToken).ConfigureAwait(false);
         var (part, own) = (new RestoreTarget(name, isRegion), nodes[OwnAddress]);
-        var rules = new RolloutRules(nodes) { WithoutPlugin = _withoutPlugin.Addresses };
+        var rules = new RolloutRules(nodes) { WithoutPlugin = _withoutPlugin.Addresses, PlannedMembersOf = PlannedMembersOf };
 
         // No member waits for a client, and a client of only this group has nothing else to serve.
         if (own.StateOf(part) is PartState.Absent or PartState.Unknown || own.Parts is [{ State: PartState.Proxy }])
@@ -65,8 +73,6 @@ internal sealed class Rollout(Smr smr)
         {
             RolloutStage.New => $"{name} is new, and starts when all its listed members run a release that has it.",
             RolloutStage.Partial => $"{name} has no majority, because some of its members run a release without it.",
-            _ when isRegion && rules.LacksCoordinators(part, smr.BackupRegions.GetValueOrDefault(name)?.StandbyCoordinators ?? []) =>
-                $"The standby's nodes that keep the plan of {name} run a release without it.",
             _ when rules.ServesAsProxy(part, OwnAddress) =>
                 $"This node is no member of {name}, and forwards its requests. To make it one, use smr members add.",
             _ => null,
@@ -75,18 +81,16 @@ internal sealed class Rollout(Smr smr)
 
     private async Task<Dictionary<string, NodeInventory>> SurveyForReadiness()
     {
-        var coordinators = smr.BackupRegions.Values.SelectMany(static region => region.StandbyCoordinators);
-        var nodes = await Survey(coordinators, reportsMissingPlugin: true, CancellationToken.None).ConfigureAwait(false);
+        var nodes = await Survey(reportsMissingPlugin: true, CancellationToken.None).ConfigureAwait(false);
         _withoutPlugin = _withoutPlugin.After(nodes, Uptime);
         return nodes;
     }
 
     /// <summary>A backup must not take a member that is about to start Akka.Smr for one without groups.</summary>
-    private async Task<Dictionary<string, NodeInventory>> Survey(
-        IEnumerable<string> further, bool reportsMissingPlugin, CancellationToken cancellationToken)
+    private async Task<Dictionary<string, NodeInventory>> Survey(bool reportsMissingPlugin, CancellationToken cancellationToken)
     {
-        var members = ClusterInventory.PartsOf(smr).SelectMany(static part => part.Members).SelectMany(static addresses => addresses)
-            .Concat(further);
+        var members = ClusterInventory.PartsOf(smr).SelectMany(static part => part.Members)
+            .Concat(smr.BackupRegions.Values.SelectMany(static region => region.PlannedMembers)).SelectMany(static addresses => addresses);
         return WithOwn(
             await ClusterInventory.Survey(smr, members, SurveyTimeout, reportsMissingPlugin, cancellationToken).ConfigureAwait(false));
     }

@@ -30,6 +30,9 @@ internal sealed class RolloutRules(IReadOnlyDictionary<string, NodeInventory> no
     /// <summary>See <see cref="MembersWithoutPlugin"/>. The update that adds Akka.Smr may have stopped or restarted them since.</summary>
     public IReadOnlyCollection<string> WithoutPlugin { get; init; } = [];
 
+    /// <summary>Returns the members' addresses of each group that this node needs of a region.</summary>
+    public Func<RestoreTarget, IEnumerable<IReadOnlyList<string>>> PlannedMembersOf { get; init; } = static _ => [];
+
     /// <summary>Returns the groups and regions that any node has started, and that are not deployed.</summary>
     public HashSet<RestoreTarget> FindUndeployed() =>
     [
@@ -40,11 +43,11 @@ internal sealed class RolloutRules(IReadOnlyDictionary<string, NodeInventory> no
     public RolloutStage StageOf(RestoreTarget part)
     {
         if (nodes.Values.Any(node => node.StateOf(part) >= PartState.Outside))
-            return ReportsWithData(part).Any(report => LacksElectors(part, report)) ? RolloutStage.Partial : RolloutStage.Deployed;
+            return StageOfExisting(part);
         var lists = nodes.Values.Concat(Earlier).SelectMany(node => node.Find(part)?.Members ?? []);
         return lists.Any(listed => IsMajority(listed, member => ConfirmsNew(part, AnswerOf(member))) || IsFirst(part, listed))
             ? RolloutStage.New
-            : RolloutStage.Deployed;
+            : StageOfExisting(part);
     }
 
     /// <summary>
@@ -56,15 +59,18 @@ internal sealed class RolloutRules(IReadOnlyDictionary<string, NodeInventory> no
         && nodes.Values.Any(node => node.Find(part) is { HasLeader: true })
         && !ReportsWithData(part).Append(report).SelectMany(static other => other.Members).Any(members => members.Contains(address));
 
+    private RolloutStage StageOfExisting(RestoreTarget part) =>
+        ReportsWithData(part).Any(report => LacksElectors(part, report)) || LacksPlannedGroup(part)
+            ? RolloutStage.Partial
+            : RolloutStage.Deployed;
+
     /// <summary>
-    /// Returns true if a standby node waits for the update of the nodes that copy a region's coordinator group. It needs one of them. The
-    /// stage does not show that, because a copy reports no voters.
+    /// Returns true if a planned group of a region has no replica left that could report its voters, and at least half of its members run
+    /// a release without the region. The other groups may all have their majorities.
     /// </summary>
-    public bool LacksCoordinators(RestoreTarget region, IEnumerable<string> coordinators)
-    {
-        var states = coordinators.Select(node => AnswerOf(node)?.StateOf(region)).ToList();
-        return states.Contains(PartState.Absent) && !states.Contains(PartState.Data);
-    }
+    private bool LacksPlannedGroup(RestoreTarget part) => PlannedMembersOf(part).Any(members =>
+        members.Count > 0 && !IsMajority(members, member => AnswerOf(member)?.StateOf(part) != PartState.Absent)
+        && members.All(member => AnswerOf(member)?.StateOf(part) != PartState.Data));
 
     private static bool ConfirmsNew(RestoreTarget part, NodeInventory? node) =>
         node?.StateOf(part) is { } state && (state == PartState.Absent || (state == PartState.Empty && node.HasAdmittedMember));

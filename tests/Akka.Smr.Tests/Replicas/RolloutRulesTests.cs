@@ -54,12 +54,12 @@ public sealed class RolloutRulesTests
     }
 
     [Theory]
-    [InlineData("absent absent absent data", true)]
-    [InlineData("absent absent starting data", true)]
-    [InlineData("absent absent data data", false)]
-    [InlineData("silent silent silent data", false)]
-    public void Standby_node_with_only_shards_waits_for_the_update_of_the_coordinators(string nodes, bool waits) =>
-        Assert.Equal(waits, RulesOf(nodes).LacksCoordinators(Group, ["0", "1", "2"]));
+    [InlineData("absent absent absent", "Partial")]
+    [InlineData("absent absent starting", "Partial")]
+    [InlineData("absent data data", "Deployed")]
+    [InlineData("absent silent silent", "Deployed")]
+    public void Region_is_partial_if_an_update_has_removed_all_members_of_a_planned_group(string members, string stage) =>
+        Assert.Equal(stage, RulesOf($"leading data data {members}", planned: ["3", "4", "5"]).StageOf(Group).ToString());
 
     [Theory]
     [InlineData("leading data data outside", "3", true)]
@@ -86,12 +86,13 @@ public sealed class RolloutRulesTests
         Assert.Equal(counts, members.Addresses.Contains("1"));
     }
 
-    private static RolloutRules RulesOf(string nodes)
+    private static RolloutRules RulesOf(string nodes, string[]? planned = null)
     {
         var words = nodes.Split(' ').Index().ToDictionary(static node => $"{node.Index}", static node => node.Item);
         return new RolloutRules(words.Where(static node => node.Value is not ("silent" or "stopped-plain"))
             .ToDictionary(static node => node.Key, static node => AnswerOf(node.Value)))
         {
+            PlannedMembersOf = _ => [planned ?? []],
             WithoutPlugin = [.. words.Keys.Where(node => words[node] is "plain" or "stopped-plain")],
         };
     }

@@ -12,8 +12,8 @@ internal interface IBackupRegion
     /// <summary>The group that holds the region's plan.</summary>
     SmrClient Coordinator { get; }
 
-    /// <summary>The addresses of this site's copies of that group; empty at the primary.</summary>
-    IReadOnlyList<string> StandbyCoordinators { get; }
+    /// <summary>The members' addresses of each group in this node's plan. Without one, and at a standby, only the coordinator's.</summary>
+    IEnumerable<IReadOnlyList<string>> PlannedMembers { get; }
 
     /// <summary>Returns the region's current shards, from a linearizable read.</summary>
     Task<BackupScope> Describe(CancellationToken cancellationToken);
