@@ -181,6 +181,12 @@ internal sealed class PromotionRules
             : $"{Inconsistency} Each group would keep its own whole log, so one may have a command whose cause in another is lost.";
         if (_picture.Others.Count > 0 && _picture.Record.Primary != _settings.Name && _picture.Role != SiteRole.Halted)
             yield return $"Nodes of {_settings.OtherName} are running, and would halt. If that site works, a switch-over loses nothing.";
+        if (_picture is { Role: SiteRole.Promoting, Decision: not null, Others.Count: 0 })
+        {
+            yield return $"This call continues an interrupted promotion. If {_settings.OtherName} was promoted since, its fencing tokens "
+                + "exceed this site's. In that case, take a backup after this call, and restore it before you start the clients.";
+        }
+
         if (_picture.WasPrimary && Groups.Any(static group => group.Name != group.Owner))
         {
             yield return "After a restart, these nodes do not know a shard that began just before they stopped, or that ran only under "

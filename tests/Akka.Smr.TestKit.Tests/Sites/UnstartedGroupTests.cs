@@ -55,7 +55,7 @@ public sealed class UnstartedGroupTests
     {
         var options = Confirmed with { AcceptInconsistentCut = true };
         sites.Crash(East);
-        sites.Await(sites.Site("w1").Promote(Confirmed));
+        var first = sites.Await(sites.Site("w1").Promote(Confirmed));
         sites.Start(East);
         sites.AwaitRole(East, SiteRole.Halted);
         sites.Await(sites.Site("e1").Rejoin(discardLostCommands: true));
@@ -68,8 +68,10 @@ public sealed class UnstartedGroupTests
         var plan = sites.Await(sites.Site("w1").InspectPromotion());
         sites.AwaitCanceled(sites.Site("w1").Promote(options, new StopAt("taking commands.")));
         Restart(sites, West, Notes, Copies);
-        sites.Await(sites.Site("w1").Promote(options));
+        var repeated = sites.Await(sites.Site("w1").Promote(options));
 
+        Assert.DoesNotContain("was promoted since, its fencing tokens", string.Join(' ', first.Warnings), StringComparison.Ordinal);
+        Assert.Contains("If east was promoted since, its fencing tokens", string.Join(' ', repeated.Warnings), StringComparison.Ordinal);
         Assert.Contains(plan.Warnings, static warning => warning.StartsWith("This site has had data of copies,", StringComparison.Ordinal));
         Assert.InRange(sites.Await(sites["w1", Copies].InspectSurvivors()).Epoch, before + 1, long.MaxValue);
     });
