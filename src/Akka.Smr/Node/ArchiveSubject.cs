@@ -36,7 +36,7 @@ internal sealed record ArchiveSubject(
             ArchiveFolder.Cluster,
             async stop =>
             {
-                var undeployed = await smr.Rollout.FindUndeployed(stop).ConfigureAwait(false);
+                var undeployed = await smr.Rollout.FindUndeployed(awaitsSlowNodes: false, stop).ConfigureAwait(false);
                 var parts = ClusterInventory.Started(smr).Except(undeployed).Where(part => !options.Except.Contains(part.Name));
                 return [.. parts.Select(part => ClusterInventory.RootOf(smr, part))];
             },

@@ -46,7 +46,7 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
     /// <summary>Writes the backup of all groups and regions. Throws if this node has not started one of them.</summary>
     public async Task<BackupInfo> OfCluster(Stream destination)
     {
-        _undeployed.UnionWith(await smr.Rollout.FindUndeployed(cancellationToken).ConfigureAwait(false));
+        _undeployed.UnionWith(await smr.Rollout.FindUndeployed(awaitsSlowNodes: Segment is null, cancellationToken).ConfigureAwait(false));
         ThrowIfNotStarted([]);
         _groups.UnionWith(smr.GroupsOutsideRegions.Where(WantsGroup));
         foreach (var region in smr.BackupRegions.Keys.Order(StringComparer.Ordinal).Where(WantsRegion))
@@ -190,7 +190,7 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
             catch (SmrRejectedException rejected) when (++failures < CutAttempts && rejected.Reason != SmrRejection.NotHandled)
             {
                 if (subject == BackupManifest.Cluster)
-                    LeaveOut(await smr.Rollout.SurveyUndeployed(cancellationToken).ConfigureAwait(false));
+                    LeaveOut(await smr.Rollout.SurveyUndeployed(awaitsSlowNodes: Segment is null, cancellationToken).ConfigureAwait(false));
                 continue;
             }
 

@@ -13,7 +13,7 @@ namespace Akka.Smr.Node;
 internal sealed record SurveyInventories(IReadOnlyList<Address> Nodes, IReadOnlySet<Address> Members, RequestCompletion Caller)
     : ILocalMessage
 {
-    /// <summary>A shorter time limit, after which silent nodes cause no warning; null for that of a backup.</summary>
+    /// <summary>A time limit after which silent nodes cause no warning; null for that of a backup.</summary>
     public TimeSpan? Timeout { get; init; }
 
     /// <summary>True to report a member without Akka.Smr as <see cref="NodeInventory.WithoutPlugin"/>, instead of waiting for it.</summary>
@@ -23,8 +23,9 @@ internal sealed record SurveyInventories(IReadOnlyList<Address> Nodes, IReadOnly
 /// <summary>Asks other nodes which groups and regions they have started. Logs a warning that names the nodes that do not answer.</summary>
 internal sealed class InventorySurvey(SurveyInventories request) : Survey<int>(request.Caller, Interval, request.Timeout ?? Timeout)
 {
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     private readonly SortedSet<int> _awaited = [.. Enumerable.Range(0, request.Nodes.Count)];
     private readonly HashSet<int> _reachable = [];

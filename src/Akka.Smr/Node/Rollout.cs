@@ -32,17 +32,25 @@ internal sealed class Rollout(Smr smr)
     private string OwnAddress => smr.System.Provider.DefaultAddress.ToString();
 
     /// <summary>Returns the groups and regions that a backup of the cluster leaves out. It asks no node if it knows all leaders.</summary>
-    public async Task<HashSet<RestoreTarget>> FindUndeployed(CancellationToken cancellationToken) =>
+    /// <param name="awaitsSlowNodes">True to leave nothing out until the silent nodes have had the time of a full survey.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public async Task<HashSet<RestoreTarget>> FindUndeployed(bool awaitsSlowNodes, CancellationToken cancellationToken) =>
         ClusterInventory.PartsOf(smr).TrueForAll(static part => part.HasLeader) && !ClusterInventory.NotStarted(smr, []).Any()
         && smr.BackupRegions.Values.All(region => smr.HasReplica(region.Coordinator.Group))
             ? []
-            : await SurveyUndeployed(cancellationToken).ConfigureAwait(false);
+            : await SurveyUndeployed(awaitsSlowNodes, cancellationToken).ConfigureAwait(false);
 
     /// <summary>Like <see cref="FindUndeployed"/>, but always asks. A group may lack a majority without this node's knowledge.</summary>
-    public async Task<HashSet<RestoreTarget>> SurveyUndeployed(CancellationToken cancellationToken)
+    public async Task<HashSet<RestoreTarget>> SurveyUndeployed(bool awaitsSlowNodes, CancellationToken cancellationToken)
     {
-        var nodes = await Survey(reportsMissingPlugin: false, cancellationToken).ConfigureAwait(false);
-        return new RolloutRules(nodes) { PlannedMembersOf = PlannedMembersOf }.FindUndeployed();
+        var undeployed = await Within(SurveyTimeout).ConfigureAwait(false);
+        return awaitsSlowNodes && undeployed.Count > 0 ? await Within(InventorySurvey.Timeout).ConfigureAwait(false) : undeployed;
+
+        async Task<HashSet<RestoreTarget>> Within(TimeSpan timeout)
+        {
+            var nodes = await Survey(timeout, reportsMissingPlugin: false, cancellationToken).ConfigureAwait(false);
+            return new RolloutRules(nodes) { PlannedMembersOf = PlannedMembersOf }.FindUndeployed();
+        }
     }
 
     /// <inheritdoc cref="RolloutRules.PlannedMembersOf" />
@@ -81,17 +89,16 @@ internal sealed class Rollout(Smr smr)
 
     private async Task<Dictionary<string, NodeInventory>> SurveyForReadiness()
     {
-        var nodes = await Survey(reportsMissingPlugin: true, CancellationToken.None).ConfigureAwait(false);
+        var nodes = await Survey(SurveyTimeout, reportsMissingPlugin: true, CancellationToken.None).ConfigureAwait(false);
         _withoutPlugin = _withoutPlugin.After(nodes, Uptime);
         return nodes;
     }
 
     /// <summary>A backup must not take a member that is about to start Akka.Smr for one without groups.</summary>
-    private async Task<Dictionary<string, NodeInventory>> Survey(bool reportsMissingPlugin, CancellationToken cancellationToken)
+    private async Task<Dictionary<string, NodeInventory>> Survey(TimeSpan timeout, bool reportsMissingPlugin, CancellationToken cancellation)
     {
         var members = ClusterInventory.PartsOf(smr).SelectMany(static part => part.Members)
             .Concat(smr.BackupRegions.Values.SelectMany(static region => region.PlannedMembers)).SelectMany(static addresses => addresses);
-        return WithOwn(
-            await ClusterInventory.Survey(smr, members, SurveyTimeout, reportsMissingPlugin, cancellationToken).ConfigureAwait(false));
+        return WithOwn(await ClusterInventory.Survey(smr, members, timeout, reportsMissingPlugin, cancellation).ConfigureAwait(false));
     }
 }

@@ -58,6 +58,20 @@ public sealed class AddedGroupTests
     });
 
     [Fact]
+    public void Backup_keeps_a_group_that_is_being_removed_while_a_slow_member_completes_its_majority() => SimulatedWorld.Run(1, world =>
+    {
+        var group = new ZoneWorld(world, "a1 a2 a3 a4");
+        Deploy(world, group, listed: 3, [.. Nodes, "a4"]);
+        group.Start("a3");
+        world.RunFor(Seconds(10));
+        foreach (var client in new[] { group["a1"], ClientOn(world, "a1") })
+            Assert.True(group.Await(client.TransferLeadership("a1")).IsDone);
+        world.Network.Between("a4", "a2").Delay(Latency.Of(Seconds(0.3)));
+
+        Assert.Empty(group.Await(Smr.Get(world["a4"].System).Backup(Stream.Null)).Omitted);
+    });
+
+    [Fact]
     public void Updated_nodes_stay_ready_while_a_rolling_update_adds_the_first_group() => SimulatedWorld.Run(1, world =>
     {
         var members = string.Join(", ", Nodes.Select(static node => $"\"{node}={SimulatedGroup.AddressOf(node)}\""));
