@@ -18,6 +18,9 @@ internal sealed class GroupDescriptionCache(
     private TimeSpan _dueAt;
     private TimeSpan _postponedUntil;
 
+    // The types of a follower that may lag. They are good enough to send a query, but not to reject a request.
+    private TypeClassifier? _provisional;
+
     /// <summary>Distinguishes commands from queries; null until a replica has reported the handled types.</summary>
     public TypeClassifier? Classifier { get; private set; }
 
@@ -67,6 +70,10 @@ internal sealed class GroupDescriptionCache(
         routing.Broadcast(new DescribeGroup(settings.Name));
     }
 
+    /// <summary>Returns the kind of a message type; null if its request must wait for a description.</summary>
+    public MessageKind? Classify(Type type) =>
+        Classifier?.Classify(type) ?? (_provisional?.Classify(type) == MessageKind.Query ? MessageKind.Query : null);
+
     /// <summary>Applies a description. Returns false if requests must wait for another, because it has no handled types yet.</summary>
     public bool Update(GroupDescription description)
     {
@@ -76,6 +83,11 @@ internal sealed class GroupDescriptionCache(
             SessionWindow = description.WindowCommands;
         if (description.Handled.Count == 0)
             return false;
+        if (description.MayLag)
+        {
+            _provisional = Classifier is null ? new TypeClassifier(description.Handled, boundNameOf) : null;
+            return _provisional is not null;
+        }
 
         IsRefreshing = false;
         if (Classifier is null || !Classifier.Handled.SequenceEqual(description.Handled))

@@ -173,8 +173,10 @@ internal sealed class ProxyRouting
         // The question may have been sent before the address was excluded.
         if (Finder.Excluded.Contains(sender.Path.Address.ToString()))
             return false;
+
+        // A replica that may lag is asked until the leader answers. Its hints would keep queries going to an unreachable leader.
         if (description.Addresses.Count > 0 || description.Leader is not null)
-            Finder.UpdateMembers(description.Addresses, description.Leader);
+            Finder.UpdateMembers(description.Addresses, description.MayLag ? null : description.Leader);
         if (_settings.Zone.Length > 0 && Finder.Candidates.FirstOrDefault(
             address => address != LocalAddress && sender.Path.Equals(Replicas.At(address)?.Path)) is { } from)
             _nearby.OnDescribed(from, description.Zone);

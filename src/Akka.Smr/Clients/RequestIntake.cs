@@ -37,10 +37,7 @@ internal sealed class RequestIntake(ProxyContext proxy, RequestTracker tracker, 
         }
 
         tracker.Add(request, callersSpan);
-        if (proxy.Description.Classifier is null)
-            _undescribed.Enqueue(request);
-        else
-            Prepare(request);
+        Prepare(request);
         return true;
     }
 
@@ -114,7 +111,11 @@ internal sealed class RequestIntake(ProxyContext proxy, RequestTracker tracker, 
         var message = request.Message!;
         var entityMessage = message as IEntityMessage;
         var type = (entityMessage?.Message ?? message).GetType();
-        var kind = proxy.Description.Classifier!.Classify(type);
+        if (proxy.Description.Classify(type) is not { } kind)
+        {
+            _undescribed.Enqueue(request);
+            return;
+        }
 
         // A request of an unknown type keeps its place until the group has described it.
         if (kind == MessageKind.Query)

@@ -120,6 +120,21 @@ public sealed class NewCommandTests
         Assert.Equal([10, 20, 40], group.Members.Select(node => group.Ask<int>(node, new Multiply(2), Minute)).ToList());
     });
 
+    [Fact]
+    public void New_client_reads_from_an_upgraded_follower_before_the_switch() => SimulatedWorld.Run(7, world =>
+    {
+        var group = Deploy(world, sleepAfter: 0);
+        InstallVersion2(world, group, "n3");
+        var smr = Smr.Get(world.AddNode("client", SimulatedGroup.NodeSettings).Start());
+        world.Network.Across(["client"], ["n1", "n2"]).Partition();
+
+        var members = GroupSettings.Create(group.Name, world["n1"].System.Settings.Config).Members;
+        smr.StartProxy(GroupSettings.Create(group.Name, smr.System.Settings.Config) with { Members = members });
+        var read = world.RunUntil(smr.Client(group.Name).Query<int>(new GetValue(), ReadConsistency.Local), Minute);
+
+        Assert.Equal((null, 5), (read.Detail, read.Value));
+    });
+
     private static void InstallVersion2(SimulatedWorld world, SimulatedGroup group, params string[] nodes)
     {
         foreach (var node in nodes)

@@ -83,6 +83,9 @@ internal sealed record GroupDescription(
     /// <summary>The region that the replica belongs to; empty for none, and before version 1.2.0.</summary>
     public string Region { get; init; } = "";
 
+    /// <summary>True if the group may run a newer version than the replica, and so handle other types.</summary>
+    public bool MayLag { get; init; }
+
     /// <summary>The reason why the replica cannot describe the group; null if it can.</summary>
     public string? Fault { get; init; }
 

@@ -18,6 +18,7 @@ internal static class DirectoryCodec
             Group = description.Group,
             Region = description.Region,
             Handled = { description.Handled.Select(h => new Proto.HandledType { TypeName = h.TypeName, IsQuery = h.IsQuery }) },
+            MayLag = description.MayLag,
             Addresses = { description.Addresses },
             MaxPayloadBytes = (uint)description.MaxPayloadBytes,
             Form = RequestCodec.NumberOf(description.PayloadFormat),
@@ -42,6 +43,7 @@ internal static class DirectoryCodec
             Small(message.MaxPayloadBytes, int.MaxValue))
         {
             Region = message.Region,
+            MayLag = message.MayLag,
             Fault = message.HasFault ? message.Fault : null,
             PayloadFormat = RequestCodec.FormatOf(Small(message.Form, int.MaxValue)),
             WindowCommands = Small(message.WindowCommands, int.MaxValue),

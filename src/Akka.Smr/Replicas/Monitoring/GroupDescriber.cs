@@ -37,9 +37,10 @@ internal sealed class GroupDescriber(
             : members.Select(member => member.Identity == incarnation.Self ? _host.Address : _host.Peers.AddressForProxies(member.Identity))
                 .OfType<string>().ToList();
         return new GroupDescription(
-            _host.Settings.Name, versions.MayLag ? [] : Handled, addresses, incarnation.Leader?.Leader,
+            _host.Settings.Name, versions.IsCatchingUp ? [] : Handled, addresses, incarnation.Leader?.Leader,
             _host.Settings.MaxCommandBytes)
         {
+            MayLag = versions.MayLag,
             PayloadFormat = PayloadFormatVersion.Second,
             WindowCommands = incarnation.Core.Configuration?.Sessions?.WindowCommands ?? 0,
             Zone = ReportZone(),

@@ -83,8 +83,8 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation, IActorR
     }
 
     /// <summary>True if the group may run a newer version than this replica. A lagging or new member may lack the switch.</summary>
-    public bool MayLag => IsCatchingUp || (CanSwitchTo(Newest) && incarnation is { IsCopy: false, Role: RoleKind.Follower }
-        && (incarnation.Leader is not null || incarnation.Core.Configuration is null));
+    public bool MayLag => CanSwitchTo(Newest) && incarnation is { IsCopy: false, Role: RoleKind.Follower }
+        && (incarnation.Leader is not null || incarnation.Core.Configuration is null);
 
     /// <summary>The highest version that this replica can run and that its settings allow.</summary>
     public int Newest => _host.Settings.StateMachineVersionLimit is > 0 and var limit ? Math.Min(limit, _ownNewest) : _ownNewest;
