@@ -42,6 +42,9 @@ public sealed partial class SmrClient
     /// <summary>The initial members, as this node's settings list them.</summary>
     internal IReadOnlyList<MemberAddress> ListedMembers { get; init; } = [];
 
+    /// <summary>The role of the nodes among which Akka.Cluster selects the members: empty for all nodes, and null with a list.</summary>
+    internal string? ClusterRole { get; init; }
+
     /// <summary>
     /// Executes a command once and returns its reply. If the reply is not a <typeparamref name="T"/> or cannot be deserialized on this
     /// node, the outcome is <see cref="SmrOutcome.Unknown"/> with <see cref="UnknownReason.UnreadableReply"/>, and the detail starts with

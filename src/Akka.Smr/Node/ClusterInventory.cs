@@ -58,6 +58,9 @@ internal static class ClusterInventory
             Parts = PartsOf(smr),
             IsStarting = smr.Rollout.IsStarting,
             HasAdmittedMember = LocalReplicas.Of(smr.System).HasAdmittedMember,
+            Roles = BootstrapValidator.IsInCluster(smr.System)
+                ? [.. Cluster.Cluster.Get(smr.System).SelfRoles.Order(StringComparer.Ordinal)]
+                : null,
         };
     }
 
@@ -122,9 +125,12 @@ internal static class ClusterInventory
 
     private static PartReport ReportOf(Smr smr, RestoreTarget part, List<LocalReplica> replicas)
     {
+        var root = RootOf(smr, part);
+        var seeksMembers = !LocalReplicas.Of(smr.System).MayKnowVoters(root.Group)
+            && SiteContext.Of(smr.System).ViewFor(part.Name).TakesCommands;
         var state = replicas.Count == 0 ? PartState.Proxy : replicas.Max(static replica => replica.State);
         var lists = replicas.Where(replica => replica.State == state).Select(static replica => replica.Members)
-            .DefaultIfEmpty([.. RootOf(smr, part).ListedMembers.Select(static member => member.Address)])
+            .DefaultIfEmpty([.. root.ListedMembers.Select(static member => member.Address)])
             .GroupBy(static members => string.Join(' ', members)).OrderBy(static same => same.Key, StringComparer.Ordinal)
             .Select(static same => same.First()).Take(MaxMemberLists);
         var awaitsRestore = state == PartState.Empty && RestoreAudit.Of(smr.System).FileOf(part).Length > 0;
@@ -134,6 +140,7 @@ internal static class ClusterInventory
         {
             CommitQuorum = replicas.FirstOrDefault()?.CommitQuorum ?? 0,
             IsWitness = replicas is [{ IsWitness: true }],
+            MemberRole = seeksMembers && !awaitsRestore ? root.ClusterRole : null,
         };
     }
 

@@ -60,7 +60,7 @@ internal sealed class RolloutRules(IReadOnlyDictionary<string, NodeInventory> no
         && !ReportsWithData(part).Append(report).SelectMany(static other => other.Members).Any(members => members.Contains(address));
 
     private RolloutStage StageOfExisting(RestoreTarget part) =>
-        ReportsWithData(part).Any(report => LacksElectors(part, report)) || LacksPlannedGroup(part)
+        ReportsWithData(part).Any(report => LacksElectors(part, report)) || LacksPlannedGroup(part) || LacksUnlistedMembers(part)
             ? RolloutStage.Partial
             : RolloutStage.Deployed;
 
@@ -71,6 +71,18 @@ internal sealed class RolloutRules(IReadOnlyDictionary<string, NodeInventory> no
     private bool LacksPlannedGroup(RestoreTarget part) => PlannedMembersOf(part).Any(members =>
         members.Count > 0 && !IsMajority(members, member => AnswerOf(member)?.StateOf(part) != PartState.Absent)
         && members.All(member => AnswerOf(member)?.StateOf(part) != PartState.Data));
+
+    /// <summary>
+    /// Returns true if no list, plan or running replica names the members, and a node that may be one runs a release without the group.
+    /// </summary>
+    private bool LacksUnlistedMembers(RestoreTarget part)
+    {
+        var roles = nodes.Values.Where(node => node.ListStarted().Contains(part) && node.StateOf(part) != PartState.Proxy)
+            .Select(node => node.Find(part)?.MemberRole).ToList();
+        return !roles.Contains(null) && PlannedMembersOf(part).All(static members => members.Count == 0)
+            && nodes.Values.Any(node => node.StateOf(part) == PartState.Absent
+                && roles.Exists(role => role is "" || node.Roles?.Contains(role) == true));
+    }
 
     private static bool ConfirmsNew(RestoreTarget part, NodeInventory? node) =>
         node?.StateOf(part) is { } state && (state == PartState.Absent || (state == PartState.Empty && node.HasAdmittedMember));

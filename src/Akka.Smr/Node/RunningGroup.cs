@@ -29,7 +29,12 @@ internal sealed class RunningGroup
         (_requestedSettings, _system, _guardian) = (requested, system, guardian);
         Description = description;
         Proxy = proxy;
-        Client = new SmrClient(requested.Name, proxy, system) { BackupSettings = requested.Backup, ListedMembers = resolved.Members };
+        Client = new SmrClient(requested.Name, proxy, system)
+        {
+            BackupSettings = requested.Backup,
+            ListedMembers = resolved.Members,
+            ClusterRole = resolved.BootstrapExpect > 0 ? resolved.Role : null,
+        };
     }
 
     /// <summary>The ref that users get.</summary>

@@ -45,6 +45,10 @@ internal sealed class LocalReplicas : IExtension
 
     public static LocalReplicas Of(ActorSystem system) => system.WithExtension<LocalReplicas, Provider>();
 
+    /// <summary>Returns true if this node's replica of a group knows its voters, or has yet to read its storage.</summary>
+    public bool MayKnowVoters(string group) =>
+        _replicas.GetValueOrDefault(group) is { State: PartState.Unknown } or { State: PartState.Data, Members.Count: > 0 };
+
     public void Set(string group, LocalReplica replica) => _replicas[group] = replica;
 
     public void Remove(string group) => _replicas.TryRemove(group, out _);

@@ -81,7 +81,7 @@ public sealed class RejoinWorldTests
         Assert.Equal(2, region.Ask<int>("order", new Add(2), "n7"));
     });
 
-    private static SimulatedRegion InCluster(SimulatedWorld world, int nodes)
+    internal static SimulatedRegion InCluster(SimulatedWorld world, int nodes)
     {
         var region = new SimulatedRegion(world, nodes, ofSystems: WithoutList);
         StartInTurn(world, region, region.Nodes);

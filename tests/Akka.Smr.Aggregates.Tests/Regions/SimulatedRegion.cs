@@ -62,10 +62,7 @@ internal sealed class SimulatedRegion
     /// </summary>
     public void Start(string node, bool wiped = false)
     {
-        var system = _world[node].Restart(wiped);
-        if (system.Settings.ProviderSelectionType is ProviderSelection.Cluster)
-            Akka.Cluster.Cluster.Get(system).Join(
-                Address.Parse($"akka.tcp://sim@{Refs.Select(static at => at.Node).FirstOrDefault(other => other != node, node)}:2552"));
+        var system = StartWithoutRegion(node, wiped);
         if (Observer is { } observer)
             system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new Listener(node, observer))), typeof(SmrEvent));
         var settings = RegionSettings.Create(Name, system.Settings.Config) with { BootstrapsWithCommands = BootstrapsWithCommands };
@@ -75,6 +72,16 @@ internal sealed class SimulatedRegion
         Action<object> onQuarantined = _ => _quarantined.Enqueue((node, system));
         system.EventStream.Subscribe(
             system.ActorOf(Props.Create(() => new Caller(onQuarantined))), typeof(ThisActorSystemQuarantinedEvent));
+    }
+
+    public ActorSystem StartWithoutRegion(string node, bool wiped = false)
+    {
+        _refs.Remove(node);
+        var system = _world[node].Restart(wiped);
+        var seed = Nodes.FirstOrDefault(other => other != node && _world[other].State == NodeState.Running, node);
+        if (system.Settings.ProviderSelectionType is ProviderSelection.Cluster)
+            Akka.Cluster.Cluster.Get(system).Join(Address.Parse(SimulatedGroup.AddressOf(seed)));
+        return system;
     }
 
     /// <summary>Starts all nodes and waits until the region has bootstrapped.</summary>

@@ -62,6 +62,20 @@ public sealed class RolloutRulesTests
         Assert.Equal(stage, RulesOf($"leading data data {members}", planned: ["3", "4", "5"]).StageOf(Group).ToString());
 
     [Theory]
+    [InlineData("absent silent silent unlisted", "Partial")]
+    [InlineData("absent starting starting unlisted proxy", "Partial")]
+    [InlineData("silent silent silent unlisted", "Deployed")]
+    [InlineData("silent silent silent unlisted other-role", "Deployed")]
+    [InlineData("data silent silent unlisted absent", "Deployed")]
+    [InlineData("1.2.0 silent silent unlisted absent", "Deployed")]
+    public void Group_without_a_list_or_a_running_member_is_partial_if_a_node_of_its_role_lacks_it(string nodes, string stage) =>
+        Assert.Equal(stage, RulesOf(nodes).StageOf(Group).ToString());
+
+    [Fact]
+    public void Node_outside_the_plan_is_no_evidence() =>
+        Assert.Equal(RolloutStage.Deployed, RulesOf("silent silent silent unlisted absent", planned: ["0", "1", "2"]).StageOf(Group));
+
+    [Theory]
     [InlineData("leading data data outside", "3", true)]
     [InlineData("data silent silent outside", "3", false)]
     [InlineData("leading data data fresh", "3", false)]
@@ -99,7 +113,12 @@ public sealed class RolloutRulesTests
 
     private static NodeInventory AnswerOf(string word) => word switch
     {
-        "absent" or "starting" => new NodeInventory(0, [], []) { IsStarting = word == "starting" },
+        "absent" or "starting" => new NodeInventory(0, [], []) { IsStarting = word == "starting", Roles = ["data"] },
+        "other-role" => new NodeInventory(0, [], []) { Roles = ["web"] },
+        "unlisted" => Reporting(PartState.Outside) with
+        {
+            Parts = [new PartReport(Group.Name, IsRegion: false, PartState.Outside, [], HasLeader: false) { MemberRole = "data" }],
+        },
         "plain" => NodeInventory.WithoutPlugin,
         "1.2.0" => new NodeInventory(0, [new InventoryGroup(Group.Name, [])], []),
         "wiped" => Reporting(PartState.Empty) with { HasAdmittedMember = false },

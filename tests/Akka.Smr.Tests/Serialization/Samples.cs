@@ -111,6 +111,7 @@ internal static class Samples
         new DescribeGroup("bank"),
         new GroupDescription("bank", [new HandledType("A, B", true), new HandledType("C, D", false)], ["x", "", "z"], "x", 100_000),
         new GroupDescription("bank", [], [], null, 0),
+        new GroupDescription("bank", [], [], null, 0) { MayLag = true },
         new GroupDescription("bank", [], [], null, 0)
         {
             Zone = new ZoneReport(Ann, "east", "west")
@@ -366,6 +367,11 @@ internal static class Samples
             Parts = [new PartReport("bank", IsRegion: true, PartState.Data, [["here"]], HasLeader: true)],
             IsStarting = true,
             HasAdmittedMember = true,
+        },
+        new NodeInventory(3, [], ["bank"])
+        {
+            Parts = [new PartReport("bank", IsRegion: true, PartState.Outside, [], HasLeader: false) { MemberRole = "data" }],
+            Roles = ["data"],
         },
         .. SiteSamples.Of(Snapshot, Entries),
         new SnapshotList([]),

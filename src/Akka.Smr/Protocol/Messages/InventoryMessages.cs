@@ -30,6 +30,10 @@ internal sealed record NodeInventory(int Number, IReadOnlyList<InventoryGroup> G
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasAdmittedMember { get; init; }
 
+    /// <summary>The node's roles; null outside Akka.Cluster, and from version 1.2.0.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Roles { get; init; }
+
     /// <summary>Returns the groups and regions.</summary>
     public IEnumerable<RestoreTarget> ListStarted() => Groups.Select(static group => new RestoreTarget(group.Name, IsRegion: false))
         .Concat(Regions.Select(static region => new RestoreTarget(region, IsRegion: true)));
@@ -79,6 +83,13 @@ internal sealed record PartReport(
     /// <summary>True if the node's replica is a witness.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsWitness { get; init; }
+
+    /// <summary>
+    /// The cluster role of the nodes that may be members of the group, or of the region's coordinator group; empty for all nodes. It is
+    /// null if this node has a member list, is a member itself, or is at a standby.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? MemberRole { get; init; }
 }
 
 /// <summary>A group in a <see cref="NodeInventory"/>.</summary>
