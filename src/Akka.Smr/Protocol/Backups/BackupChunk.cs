@@ -10,7 +10,7 @@ namespace Akka.Smr.Protocol.Backups;
 /// </summary>
 internal static class BackupChunk
 {
-    private const int HeadBytes = (4 * sizeof(long)) + (2 * sizeof(int));
+    public const int HeadBytes = (4 * sizeof(long)) + (2 * sizeof(int));
 
     /// <summary>Returns the size of a chunk without the unset members of its events.</summary>
     public static int SizeOf(in FeedChunk chunk) => HeadBytes + chunk.Length;

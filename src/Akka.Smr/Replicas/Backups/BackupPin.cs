@@ -86,7 +86,9 @@ internal sealed class BackupPin(long number, BackupHeader header, Entry[] entrie
     {
         var whole = BackupChunk.Encode(new FilledChunk(chunks[cursor.Item], events));
         var rest = whole.AsMemory(Math.Min(cursor.Offset, whole.Length));
-        return rest.Length > maxBytes
+
+        // A frame has room for the head. A second part would read the chunk's whole bundle from the store again.
+        return rest.Length > maxBytes + BackupChunk.HeadBytes
             ? Part(rest[..maxBytes], cursor with { Offset = cursor.Offset + maxBytes }, address)
             : Part(rest, cursor with { Item = cursor.Item + 1, Offset = 0 }, address);
     }

@@ -50,13 +50,18 @@ internal static class PageSource
     /// <summary>Encodes all pages for a backup, each after its length (int32), in pieces of a maximum size.</summary>
     public static IEnumerable<(ReadOnlyMemory<byte> Bytes, bool IsLast)> ToBackup(ITableReader file, int pieceBytes)
     {
+        // A buffer for each page would fill the large object heap, and cause a full collection for each.
+        using var buffer = new MemoryStream();
+        using var writer = new BinaryWriter(buffer);
         foreach (var page in All(file))
         {
-            byte[] bytes = [0, 0, 0, 0, .. page.Encode()];
-            BinaryPrimitives.WriteInt32LittleEndian(bytes, bytes.Length - sizeof(int));
+            buffer.Position = sizeof(int);
+            page.Write(writer);
+            var bytes = buffer.GetBuffer().AsMemory(0, (int)buffer.Position);
+            BinaryPrimitives.WriteInt32LittleEndian(bytes.Span, bytes.Length - sizeof(int));
             for (var at = 0; at < bytes.Length; at += pieceBytes)
             {
-                var piece = bytes.AsMemory(at, Math.Min(pieceBytes, bytes.Length - at));
+                var piece = bytes.Slice(at, Math.Min(pieceBytes, bytes.Length - at)).ToArray();
                 yield return (piece, page.Status == PageStatus.Complete && at + piece.Length == bytes.Length);
             }
         }

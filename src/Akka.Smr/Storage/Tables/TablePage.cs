@@ -92,7 +92,9 @@ internal sealed record TablePage(PageStatus Status, CopyPosition Next, IReadOnly
 
     public static TablePage Refusal(PageStatus status) => new(status, CopyPosition.Start, []);
 
-    public byte[] Encode() => TableBytes.Encode(to =>
+    public byte[] Encode() => TableBytes.Encode(Write);
+
+    public void Write(BinaryWriter to)
     {
         to.Write(Format);
         to.Write((byte)Status);
@@ -102,7 +104,7 @@ internal sealed record TablePage(PageStatus Status, CopyPosition Next, IReadOnly
             change.Write(to);
         to.WriteBlock(Summary?.Encode());
         to.WriteBlock(Root);
-    });
+    }
 
     /// <summary>Decodes a page and verifies its rows. Throws <see cref="InvalidDataException"/> for invalid input.</summary>
     public static TablePage Decode(ReadOnlyMemory<byte> bytes) => TableBytes.Decode(bytes, static from =>
