@@ -155,6 +155,9 @@ internal sealed class PromotionRules
         || (_wanted.KeepsWholeLogs && replica.Group == position.Group && replica.Stored >= position.Index)
         || (_picture.Decision is not null && replica.Group.Succeeds(position.Group) && HasData(replica));
 
+    private bool IsForked(ReplicaProgress replica) => replica.Group.Epoch > _wanted.ReplacedEpoch
+        || (_picture.Decision?.Cut?.Find(replica.Name) is { } position && replica.Group.Succeeds(position.Group));
+
     private IEnumerable<ReplicaProgress> FullReplicas(string group) => _picture.ReplicasOf(group).Where(static one => !one.IsWitness);
 
     /// <summary>Returns true if a replica is reading a group's storage, or if none has started although a node has the data.</summary>
@@ -181,7 +184,7 @@ internal sealed class PromotionRules
             : $"{Inconsistency} Each group would keep its own whole log, so one may have a command whose cause in another is lost.";
         if (_picture.Others.Count > 0 && _picture.Record.Primary != _settings.Name && _picture.Role != SiteRole.Halted)
             yield return $"Nodes of {_settings.OtherName} are running, and would halt. If that site works, a switch-over loses nothing.";
-        if (_picture is { Role: SiteRole.Promoting, Decision: not null, Others.Count: 0 })
+        if (_picture is { Role: SiteRole.Promoting, Others.Count: 0 } && _picture.Own.Any(node => node.Replicas.Any(IsForked)))
         {
             yield return $"This call continues an interrupted promotion. If {_settings.OtherName} was promoted since, its fencing tokens "
                 + "exceed this site's. In that case, take a backup after this call, and restore it before you start the clients.";

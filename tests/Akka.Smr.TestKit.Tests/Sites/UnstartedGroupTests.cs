@@ -76,6 +76,17 @@ public sealed class UnstartedGroupTests
         Assert.InRange(sites.Await(sites["w1", Copies].InspectSurvivors()).Epoch, before + 1, long.MaxValue);
     });
 
+    [Fact]
+    public void First_promotion_after_a_switch_over_is_not_taken_for_a_repetition() => RunBoth(sites =>
+    {
+        sites.InterruptAfterMoves("w1");
+        sites.Crash(East);
+
+        var report = sites.Await(sites.Site("w1").Promote(Confirmed));
+
+        Assert.DoesNotContain("interrupted promotion", string.Join(' ', report.Warnings), StringComparison.Ordinal);
+    });
+
     private static void RunBoth(Action<SiteWorld> script) => Run(
         1,
         sites =>
