@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
@@ -17,6 +18,9 @@ internal sealed class Rollout(Smr smr)
     private static readonly TimeSpan MinStartTime = TimeSpan.FromSeconds(5);
 
     private readonly TimeSpan _startedAt = smr.System.Scheduler.MonotonicClock;
+
+    // The groups for which this node has served as a proxy. A member that goes down later does not make it unready.
+    private readonly ConcurrentDictionary<RestoreTarget, bool> _forwarded = new();
 
     // The readiness checks of all groups share the survey that is in progress.
     private volatile Task<Dictionary<string, NodeInventory>>? _shared;
@@ -77,12 +81,17 @@ internal sealed class Rollout(Smr smr)
         // No member waits for a client, and a client of only this group has nothing else to serve.
         if (own.StateOf(part) is PartState.Absent or PartState.Unknown || own.Parts is [{ State: PartState.Proxy }])
             return null;
+        var isProxy = rules.ServesAsProxy(part, OwnAddress, _forwarded.ContainsKey(part));
+        if (isProxy)
+            _forwarded[part] = true;
         return rules.StageOf(part) switch
         {
             RolloutStage.New => $"{name} is new, and starts when all its listed members run a release that has it.",
             RolloutStage.Partial => $"{name} has no majority, because some of its members run a release without it.",
-            _ when rules.ServesAsProxy(part, OwnAddress) =>
-                $"This node is no member of {name}, and forwards its requests. To make it one, use smr members add.",
+            _ when isProxy => $"This node is no member of {name}, and forwards its requests. To make it one, use smr members add.",
+            _ when rules.MayAwaitUnlistedMembers(part) =>
+                $"No member of {name} is running, and nodes with its role run a release without it. Unless an update is adding or "
+                + "removing it, start its members, and give it a role that only its nodes have.",
             _ => null,
         };
     }

@@ -51,16 +51,38 @@ internal sealed class RolloutRules(IReadOnlyDictionary<string, NodeInventory> no
     }
 
     /// <summary>
-    /// Returns true for a node that was added to the cluster, and that a later group was bootstrapped without. It serves as a proxy. A node
-    /// that the group or its list names has lost its storage instead.
+    /// Returns true for a node that a group was bootstrapped without, and that was added to another group or exceeds
+    /// <c>bootstrap-expect</c>. It serves as a proxy. A node that the group or its list names has lost its storage instead.
     /// </summary>
-    public bool ServesAsProxy(RestoreTarget part, string address) =>
-        !part.IsRegion && nodes[address] is { HasAdmittedMember: true } own && own.Find(part) is { State: PartState.Outside } report
+    /// <param name="part">The group.</param>
+    /// <param name="address">The node.</param>
+    /// <param name="hasServed">True if the result has been true since the node started.</param>
+    public bool ServesAsProxy(RestoreTarget part, string address, bool hasServed = false) =>
+        !part.IsRegion && nodes[address].Find(part) is { State: PartState.Outside } report
+        && (hasServed || nodes[address].HasAdmittedMember || (report.MemberRole is not null && HasAllVoters(part)))
         && nodes.Values.Any(node => node.Find(part) is { HasLeader: true })
         && !ReportsWithData(part).Append(report).SelectMany(static other => other.Members).Any(members => members.Contains(address));
 
+    /// <summary>
+    /// Returns true if no list, plan or running replica names the members, and a node that may be one runs a release without the group.
+    /// That node may never have had the group, so this is no reason to leave it out of a backup.
+    /// </summary>
+    public bool MayAwaitUnlistedMembers(RestoreTarget part)
+    {
+        var roles = nodes.Values.Where(node => node.ListStarted().Contains(part) && node.StateOf(part) != PartState.Proxy)
+            .Select(node => node.Find(part)?.MemberRole).ToList();
+        return !roles.Contains(null) && PlannedMembersOf(part).All(static members => members.Count == 0)
+            && nodes.Values.Any(node => node.StateOf(part) == PartState.Absent
+                && roles.Exists(role => role is "" || node.Roles?.Contains(role) == true));
+    }
+
+    /// <summary>Returns true if all voters of a group answer with their data, so that no node can be a member that has lost it.</summary>
+    private bool HasAllVoters(RestoreTarget part) => ReportsWithData(part).Where(static report => report.HasLeader)
+        .SelectMany(static report => report.Members)
+        .Any(voters => voters.Count > 0 && voters.All(voter => AnswerOf(voter)?.StateOf(part) == PartState.Data));
+
     private RolloutStage StageOfExisting(RestoreTarget part) =>
-        ReportsWithData(part).Any(report => LacksElectors(part, report)) || LacksPlannedGroup(part) || LacksUnlistedMembers(part)
+        ReportsWithData(part).Any(report => LacksElectors(part, report)) || LacksPlannedGroup(part)
             ? RolloutStage.Partial
             : RolloutStage.Deployed;
 
@@ -71,18 +93,6 @@ internal sealed class RolloutRules(IReadOnlyDictionary<string, NodeInventory> no
     private bool LacksPlannedGroup(RestoreTarget part) => PlannedMembersOf(part).Any(members =>
         members.Count > 0 && !IsMajority(members, member => AnswerOf(member)?.StateOf(part) != PartState.Absent)
         && members.All(member => AnswerOf(member)?.StateOf(part) != PartState.Data));
-
-    /// <summary>
-    /// Returns true if no list, plan or running replica names the members, and a node that may be one runs a release without the group.
-    /// </summary>
-    private bool LacksUnlistedMembers(RestoreTarget part)
-    {
-        var roles = nodes.Values.Where(node => node.ListStarted().Contains(part) && node.StateOf(part) != PartState.Proxy)
-            .Select(node => node.Find(part)?.MemberRole).ToList();
-        return !roles.Contains(null) && PlannedMembersOf(part).All(static members => members.Count == 0)
-            && nodes.Values.Any(node => node.StateOf(part) == PartState.Absent
-                && roles.Exists(role => role is "" || node.Roles?.Contains(role) == true));
-    }
 
     private static bool ConfirmsNew(RestoreTarget part, NodeInventory? node) =>
         node?.StateOf(part) is { } state && (state == PartState.Absent || (state == PartState.Empty && node.HasAdmittedMember));

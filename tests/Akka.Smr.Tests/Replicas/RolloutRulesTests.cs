@@ -62,18 +62,29 @@ public sealed class RolloutRulesTests
         Assert.Equal(stage, RulesOf($"leading data data {members}", planned: ["3", "4", "5"]).StageOf(Group).ToString());
 
     [Theory]
-    [InlineData("absent silent silent unlisted", "Partial")]
-    [InlineData("absent starting starting unlisted proxy", "Partial")]
-    [InlineData("silent silent silent unlisted", "Deployed")]
-    [InlineData("silent silent silent unlisted other-role", "Deployed")]
-    [InlineData("data silent silent unlisted absent", "Deployed")]
-    [InlineData("1.2.0 silent silent unlisted absent", "Deployed")]
-    public void Group_without_a_list_or_a_running_member_is_partial_if_a_node_of_its_role_lacks_it(string nodes, string stage) =>
-        Assert.Equal(stage, RulesOf(nodes).StageOf(Group).ToString());
+    [InlineData("absent silent silent unlisted", true)]
+    [InlineData("absent starting starting unlisted proxy", true)]
+    [InlineData("silent silent silent unlisted", false)]
+    [InlineData("silent silent silent unlisted other-role", false)]
+    [InlineData("data silent silent unlisted absent", false)]
+    [InlineData("1.2.0 silent silent unlisted absent", false)]
+    public void Group_without_a_list_or_a_running_member_may_await_a_node_of_its_role_but_stays_in_backups(string nodes, bool awaits)
+    {
+        Assert.Equal(awaits, RulesOf(nodes).MayAwaitUnlistedMembers(Group));
+        Assert.Empty(RulesOf(nodes).FindUndeployed());
+    }
 
     [Fact]
     public void Node_outside_the_plan_is_no_evidence() =>
-        Assert.Equal(RolloutStage.Deployed, RulesOf("silent silent silent unlisted absent", planned: ["0", "1", "2"]).StageOf(Group));
+        Assert.False(RulesOf("silent silent silent unlisted absent", planned: ["0", "1", "2"]).MayAwaitUnlistedMembers(Group));
+
+    [Theory]
+    [InlineData("leading data data unlisted", false, true)]
+    [InlineData("leading data silent unlisted", false, false)]
+    [InlineData("leading data silent unlisted", true, true)]
+    [InlineData("data silent silent unlisted", true, false)]
+    public void Node_beyond_the_expected_ones_serves_as_a_proxy_once_it_has_seen_all_voters(string nodes, bool hasServed, bool serves) =>
+        Assert.Equal(serves, RulesOf(nodes).ServesAsProxy(Group, "3", hasServed));
 
     [Theory]
     [InlineData("leading data data outside", "3", true)]
@@ -115,7 +126,7 @@ public sealed class RolloutRulesTests
     {
         "absent" or "starting" => new NodeInventory(0, [], []) { IsStarting = word == "starting", Roles = ["data"] },
         "other-role" => new NodeInventory(0, [], []) { Roles = ["web"] },
-        "unlisted" => Reporting(PartState.Outside) with
+        "unlisted" => AnswerOf("fresh") with
         {
             Parts = [new PartReport(Group.Name, IsRegion: false, PartState.Outside, [], HasLeader: false) { MemberRole = "data" }],
         },
