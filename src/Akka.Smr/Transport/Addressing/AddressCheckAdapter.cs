@@ -9,7 +9,8 @@ namespace Akka.Smr.Transport.Addressing;
 /// <summary>
 /// The transport adapter <c>check-address</c>, which closes a connection that has reached another node than the intended one. Akka.Remote
 /// does not compare the two. It would keep the connection, drop every message on it, and take the uid of that node for the intended one's.
-/// The adapter adds nothing to the scheme of addresses, so nodes with and without it can connect.
+/// The adapter adds nothing to the scheme of addresses, so nodes with and without it can connect. It also closes
+/// <see cref="UnreadConnections"/>.
 /// </summary>
 internal sealed class AddressCheckAdapter : ITransportAdapterProvider
 {
@@ -36,7 +37,8 @@ internal sealed class AddressCheckAdapter : ITransportAdapterProvider
         public override Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen() => _inner.Listen().Then(bound =>
         {
             var (own, upstream) = (Handshakes.NameOf(bound.Item1), new TaskCompletionSource<IAssociationEventListener>());
-            upstream.Task.Then(listener => bound.Item2.TrySetResult(new Acceptor(listener, own, Warn)));
+            var unread = new UnreadConnections(System);
+            upstream.Task.Then(listener => bound.Item2.TrySetResult(new Acceptor(listener, own, Warn, unread)));
             return (bound.Item1, upstream);
         });
 
@@ -62,9 +64,10 @@ internal sealed class AddressCheckAdapter : ITransportAdapterProvider
         }
     }
 
-    private sealed class Acceptor(IAssociationEventListener upstream, string own, Action<string, string> warn) : IAssociationEventListener
+    private sealed class Acceptor(IAssociationEventListener upstream, string own, Action<string, string> warn, UnreadConnections unread)
+        : IAssociationEventListener
     {
         public void Notify(IAssociationEvent ev) => upstream.Notify(
-            ev is InboundAssociation inbound ? new InboundAssociation(CheckedHandle.Inbound(inbound.Association, own, warn)) : ev);
+            ev is InboundAssociation inbound ? new InboundAssociation(CheckedHandle.Inbound(inbound.Association, own, warn, unread)) : ev);
     }
 }

@@ -31,13 +31,15 @@ internal sealed class CheckedHandle : AssociationHandle, IHandleEventListener
         });
     }
 
+    private UnreadConnections? Unread { get; init; }
+
     /// <summary>Wraps a connection to a node. On a mismatch, <paramref name="warn"/> gets the intended and the reached node.</summary>
     public static CheckedHandle Outbound(AssociationHandle inner, string intended, Action<string, string> warn) =>
         new(inner, isOutbound: true, intended, warn);
 
     /// <summary>Wraps a connection that this node has accepted.</summary>
-    public static CheckedHandle Inbound(AssociationHandle inner, string own, Action<string, string> warn) =>
-        new(inner, isOutbound: false, own, warn);
+    public static CheckedHandle Inbound(AssociationHandle inner, string own, Action<string, string> warn, UnreadConnections unread) =>
+        new(inner, isOutbound: false, own, warn) { Unread = unread };
 
     public override bool Write(ByteString payload)
     {
@@ -72,6 +74,9 @@ internal sealed class CheckedHandle : AssociationHandle, IHandleEventListener
                 _upstream!.Notify(new Disassociated(DisassociateInfo.Unknown));
                 return;
             }
+
+            if (Handshakes.OriginOf(first.Payload) is { } origin)
+                Unread?.Watch(_upstream!, origin);
         }
 
         _upstream!.Notify(ev);
