@@ -61,14 +61,18 @@ internal static class BackupAndRestore
         fleet.Primaries.ForEach(host => (fleet[host].RestoreFrom, fleet[host].BootstrapsAlone) = (backup.File, true));
         fleet.Primaries.ForEach(host => fleet[host].RestoreAt = backup.At);
         fleet.Start(lost.Where(static host => host.Site == Fleet.East));
-        if (fleet.Lease.ThirdSite is not null || (keepsClient && run.Plan.Layout.HasStandby))
-            ClaimRole(run);
+        var isPromoted = (fleet.Lease.ThirdSite is not null || (keepsClient && run.Plan.Layout.HasStandby)) && ClaimRole(run);
         run.Faults.MayInterrupt(fleet.Primaries, random, 2);
         run.Wait(2);
         if (fleet.Lease.ThirdSite is not null)
             AwaitLease(run);
         foreach (var group in run.Health.AwaitPrimary().Where(group => fork.Kept.ContainsKey(group.Name)))
-            run.Require(group.Seen.Leader!.Origin == GroupOriginKind.Restore, "not restored", $"{group.Seen.Leader}");
+        {
+            // A group that was restored before the site learned of another primary is forked again by the promotion.
+            var leader = group.Seen.Leader!;
+            var hasOrigin = leader.Origin == GroupOriginKind.Restore || (isPromoted && leader.Origin == GroupOriginKind.Recovery);
+            run.Require(hasOrigin && leader.RestoredFrom == backup.Info.Id[..8], "not restored", $"{leader}");
+        }
 
         run.Admin.Resume(random);
         fleet.Primaries.ForEach(host => (fleet[host].RestoreFrom, fleet[host].BootstrapsAlone) = ("", false));
@@ -77,13 +81,18 @@ internal static class BackupAndRestore
         run.CompleteFork(fork);
     }
 
-    /// <summary>Promotes the rebuilt site if the third site or a client remembers another primary.</summary>
-    private static void ClaimRole(ProductRun run)
+    /// <summary>Promotes the rebuilt site if the third site or a client remembers another primary, and then returns true.</summary>
+    private static bool ClaimRole(ProductRun run)
     {
         run.Wait(5);
-        run.Admin.Do("promote the rebuilt site", host => run.Fleet.Primaries.TrueForAll(static one => one.Smr.Site.Role == SiteRole.Primary)
-            ? Task.CompletedTask
-            : host.Smr.Site.Promote(Confirmed));
+        var isPromoted = false;
+        run.Admin.Do("promote the rebuilt site", host =>
+        {
+            var isPrimary = run.Fleet.Primaries.TrueForAll(static one => one.Smr.Site.Role == SiteRole.Primary);
+            isPromoted |= !isPrimary;
+            return isPrimary ? Task.CompletedTask : host.Smr.Site.Promote(Confirmed);
+        });
+        return isPromoted;
     }
 
     /// <summary>Promotes the rebuilt site if its status says that the third site waits for the standby, which is lost.</summary>
