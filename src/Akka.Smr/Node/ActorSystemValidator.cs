@@ -77,7 +77,7 @@ internal static class ActorSystemValidator
             && config.GetStringList(AppliedAdapters, []) is var adapters && !adapters.Contains(AddressCheck))
             yield return $"{AppliedAdapters} = [{string.Join(", ", adapters)}] lacks {AddressCheck}: a connection that reaches another "
                 + $"node while a DNS record is outdated stays open, and the group may be down until nodes are restarted. Add "
-                + $"{AddressCheck} to the list.";
+                + $"{AddressCheck} at the start of the list.";
 
         var remoting = config.GetString("akka.remote.use-dispatcher", "");
         if (usesRemoting && remoting.Length > 0 && IsOnTheSharedPool(config, remoting))
@@ -90,11 +90,10 @@ internal static class ActorSystemValidator
                 + $"{ValidationErrors.Show(MaxHeartbeatPause)}: a node that disappears without closing its connections and returns at the "
                 + $"same address may be unreachable for that long. Set it to 10 s, with a heartbeat-interval of 2 s.";
         var silence = config.GetTimeSpan("akka.remote.quarantine-after-silence", TimeSpan.MaxValue);
-        if (usesRemoting && silence < MinQuarantineSilence
-            && !config.GetString("akka.actor.provider", "").Contains("cluster", StringComparison.OrdinalIgnoreCase))
-            yield return $"akka.remote.quarantine-after-silence = {ValidationErrors.Show(silence)}, and no cluster keeps connections in "
-                + $"use: two members that lose their connection and exchange no messages for that long quarantine each other until one is "
-                + $"restarted. Set it to 365 d.";
+        if (usesRemoting && silence < MinQuarantineSilence)
+            yield return $"akka.remote.quarantine-after-silence = {ValidationErrors.Show(silence)}: two members that lose a connection "
+                + $"and do not use it again for that long quarantine each other until one is restarted. Akka.Remote can abandon a "
+                + $"connection when a node restarts, so this affects busy clusters too. Set it to 365 d.";
 
         if (settings.RequestTimeout <= settings.Raft.ElectionTimeoutMax)
             yield return $"akka.smr.groups.{settings.Name}.request-timeout = {ValidationErrors.Show(settings.RequestTimeout)} does not "

@@ -311,14 +311,9 @@ public class ValidationTests() : ActorSystemTest(Basis)
     }
 
     [Fact]
-    public void Quarantine_after_silence_causes_no_warning_in_a_cluster()
-    {
-        const string ofCluster = "akka.remote.quarantine-after-silence = 2 d\nakka.actor.provider = ";
-        Assert.Empty(ActorSystemValidator.Warnings(ofCluster + "cluster", Complete(""), usesRemoting: true));
-        Assert.Empty(
-            ActorSystemValidator.Warnings(
-                ofCluster + "\"Akka.Cluster.ClusterActorRefProvider, Akka.Cluster\"", Complete(""), usesRemoting: true));
-    }
+    public void Quarantine_after_silence_causes_a_warning_in_a_cluster_too() => Assert.Single(
+        ActorSystemValidator.Warnings(
+            "akka.remote.quarantine-after-silence = 2 d\nakka.actor.provider = cluster", Complete(""), usesRemoting: true));
 
     [Fact]
     public void Unsuitable_timeouts_and_replay_size_cause_warnings()
