@@ -59,6 +59,8 @@ internal sealed class CallRunner(SiteCalls calls, long id)
             case CallWork.Adopt adopt:
                 await _groups.Adopt(adopt).ConfigureAwait(false);
                 return null;
+            case CallWork.ReadForks read:
+                return await _groups.ReadForks(read).ConfigureAwait(false);
             default:
                 return await Task.FromException<object?>(((CallWork.Fail)work).Failure).ConfigureAwait(false);
         }

@@ -40,6 +40,19 @@ internal sealed class GroupTakeover(SiteCalls calls)
         }
     }
 
+    /// <inheritdoc cref="CallWork.ReadForks" />
+    public async Task<Dictionary<string, long>> ReadForks(CallWork.ReadForks work)
+    {
+        var replaced = work.Picture.Decision?.ReplacedEpoch ?? 0;
+        var answers = await Task.WhenAll(work.Groups.Select(group => calls.RecoveryOf(group).Survey(
+                new RecoveryRequest(group, RecoveryStep.Inspect), [.. work.Picture.AddressesOf(group)], IsSuccessor, needsOnlyOne: true)))
+            .ConfigureAwait(false);
+        return work.Groups.Zip(answers.Select(reports => reports.Find(IsSuccessor))).Where(static group => group.Second is not null)
+            .ToDictionary(static group => group.First, static group => group.Second!.Gap.After);
+
+        bool IsSuccessor(SurvivorReport report) => report.Group.Epoch > replaced && report.Gap != default;
+    }
+
     private static IEnumerable<Identity> IdentitiesOf(Members members) => members.Members.ToArray().Select(static one => one.Identity);
 
     private async Task Found(string group, CallWork.Found work)

@@ -50,6 +50,9 @@ internal sealed class CallHost(SiteHosts hosts)
             case CallWork.Move move:
                 Finish(world, id, Move(world, site, move) ? [] : move.Groups);
                 break;
+            case CallWork.ReadForks:
+                Finish(world, id, new Dictionary<string, long>());
+                break;
             default:
                 Finish(world, id, null);
                 break;

@@ -24,7 +24,7 @@ public sealed record PromotionPlan
     /// </summary>
     public TimeSpan? LeaseWait { get; init; }
 
-    /// <summary>The position of each group, sorted by name.</summary>
+    /// <summary>The position of each group, sorted by name. Without a consistent cut, only the report has the final positions.</summary>
     public IReadOnlyList<PromotedGroup> Groups { get; init; } = [];
 
     /// <summary>Sentences that the operator should read before the promotion.</summary>
@@ -68,7 +68,7 @@ public sealed record PromotionReport
     /// <inheritdoc cref="PromotionPlan.CutAt" />
     public DateTimeOffset? CutAt { get; init; }
 
-    /// <inheritdoc cref="PromotionPlan.Groups" />
+    /// <summary>The position of each group, sorted by name.</summary>
     public IReadOnlyList<PromotedGroup> Groups { get; init; } = [];
 
     /// <summary>The warnings of the plan that this call has carried out, such as lost events. They are also logged.</summary>

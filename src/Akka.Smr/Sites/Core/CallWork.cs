@@ -23,6 +23,9 @@ internal abstract record CallWork
     /// <summary>Returns the regions to service at this site.</summary>
     public sealed record Adopt(SitePicture Picture, PromotionOptions Options) : CallWork;
 
+    /// <summary>Asks each group's successor for the last index that it has kept. The result has the answers by group.</summary>
+    public sealed record ReadForks(IReadOnlyList<string> Groups, SitePicture Picture) : CallWork;
+
     /// <summary>Ends the call with a result.</summary>
     public sealed record Succeed(object? Result = null) : CallWork;
 

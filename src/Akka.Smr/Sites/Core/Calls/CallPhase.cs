@@ -59,4 +59,7 @@ internal enum CallPhase
 
     /// <summary>Stores the call's last record.</summary>
     Finishing,
+
+    /// <summary>Asks the successors what they have kept, if no cut has determined that.</summary>
+    ReadingForks,
 }

@@ -21,7 +21,9 @@ internal sealed class PromotionCall(NodeContext node, PromotionOptions options) 
     private LeaseFence? _fence;
     private Guid _claim;
 
-    protected override object Result => new PromotionReport
+    protected override bool IsReadOnly => Phase == CallPhase.ReadingForks;
+
+    private PromotionReport Result => new()
     {
         Site = _plan.Site,
         IsConsistent = _plan.HasConsistentCut,
@@ -38,6 +40,7 @@ internal sealed class PromotionCall(NodeContext node, PromotionOptions options) 
         CallPhase.AwaitingLease => Enter(CallPhase.ConfirmingClaim, new CallWork.AskThirdSite(_fence!.Terms!)),
         CallPhase.ConfirmingClaim => OnClaimRead((LeaseAnswer)result!),
         CallPhase.Founding => Complete(),
+        CallPhase.ReadingForks => OnForksRead((Dictionary<string, long>)result!),
         _ => base.Advance(answers, result),
     };
 
@@ -64,6 +67,29 @@ internal sealed class PromotionCall(NodeContext node, PromotionOptions options) 
         _fence = new LeaseFence(Settings, picture, Node.Facts.ThirdSiteTerms);
         var claim = _fence.Claim();
         return Enter(CallPhase.ClaimingLease, new CallWork.AskThirdSite(_fence.Terms!, claim));
+    }
+
+    /// <summary>
+    /// Without a cut, the plan only predicts what a group keeps. Its longest log may be gone by the fork, or may already be a successor's.
+    /// </summary>
+    protected override CallWork Conclude()
+    {
+        // A call that has only finished a switch-over has forked nothing.
+        if (Picture is not { Record.Change: SiteChange.Promotion, Decision: { } decision }
+            || (_plan.HasConsistentCut && !decision.KeepsWholeLogs))
+            return new CallWork.Succeed(Result);
+
+        // A site that was the primary at the start of this call may no longer report its logs, so its plan can lack groups.
+        var promoted = Decision is null ? Picture.Groups.Select(static group => group.Name) : _groups;
+        var uncut = promoted.Where(group => decision.KeepsWholeLogs || decision.Cut?.Find(group) is null);
+        return Enter(CallPhase.ReadingForks, new CallWork.ReadForks([.. uncut], Picture));
+    }
+
+    private CallWork.Succeed OnForksRead(Dictionary<string, long> kept)
+    {
+        var groups = _plan.Groups.UnionBy(kept.Keys.Select(static name => new PromotedGroup(name, 0, 0)), static one => one.Group)
+            .Select(one => one with { Index = kept.GetValueOrDefault(one.Group, one.Index) });
+        return new CallWork.Succeed(Result with { Groups = [.. groups.OrderBy(static one => one.Group, StringComparer.Ordinal)] });
     }
 
     private CallWork OnInspected()

@@ -17,9 +17,6 @@ internal abstract class TakeoverCall(NodeContext node, SiteChange change, Promot
     /// <summary>The decision that this call has stored.</summary>
     protected SiteDecision? Decision { get; private set; }
 
-    /// <summary>The value with which the call ends.</summary>
-    protected virtual object? Result => null;
-
     protected override CallWork Advance(SitePicture? answers, object? result) => Phase switch
     {
         CallPhase.Reserving => OnReserved(Accepted(answers!)),
@@ -36,6 +33,9 @@ internal abstract class TakeoverCall(NodeContext node, SiteChange change, Promot
 
     /// <summary>Continues after a majority of this site has stored the decision.</summary>
     protected abstract CallWork OnDecided(SitePicture picture);
+
+    /// <summary>Continues after this call or an earlier one has finished the change.</summary>
+    protected virtual CallWork Conclude() => new CallWork.Succeed();
 
     /// <summary>Throws if the nodes that have stored the reservation do not allow the call to begin.</summary>
     protected virtual void CheckReservation(SitePicture current)
@@ -89,7 +89,7 @@ internal abstract class TakeoverCall(NodeContext node, SiteChange change, Promot
     protected CallWork Complete()
     {
         if (Picture.Record.IsFinished)
-            return new CallWork.Succeed(Result);
+            return Conclude();
         Report("taking commands.");
         return Store(CallPhase.Completing, UpdateOf(Picture.Record with { IsComplete = true }));
     }
@@ -118,10 +118,10 @@ internal abstract class TakeoverCall(NodeContext node, SiteChange change, Promot
         return Store(CallPhase.Beginning, first);
     }
 
-    private CallWork.Succeed OnFinished(SitePicture answers)
+    private CallWork OnFinished(SitePicture answers)
     {
         Picture = Accepted(answers);
-        return new CallWork.Succeed(Result);
+        return Conclude();
     }
 
     /// <summary>Sends a request to the nodes that have answered so far.</summary>
