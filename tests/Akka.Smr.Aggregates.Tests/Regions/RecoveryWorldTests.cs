@@ -87,6 +87,28 @@ public sealed class RecoveryWorldTests
     });
 
     [Fact]
+    public void Recovered_shard_returns_to_a_node_that_has_not_erased_its_former_replica() => SimulatedWorld.Run(7, world =>
+    {
+        var region = new SimulatedRegion(world, 4, "replace-after = 1 h, erase-after = 1 h").StartAll();
+        var members = region.Until(static plan => plan is { Nodes.Count: 4, IsMoving: false }, Long).Groups[1].Members;
+        var (former, target) = (members[0], Enumerable.Range(1, 4).Select(static node => $"n{node}").Except(members).Single());
+        Assert.All(Ids, id => region.Ask<int>(id, new Add(1)));
+        region.RunAdmin(client => client.Drain(former));
+        region.Until(plan => !plan.IsMoving && !plan.Groups[1].Members.Contains(former), Long);
+        world.RunFor(TimeSpan.FromSeconds(3));
+        region.Kill(members[1]);
+        region.Kill(members[2]);
+
+        Recover(world, region, target);
+
+        region.RunAdmin(static client => client.ResumeAfterRestore());
+        region.RunAdmin(client => client.Undrain(former));
+        region.Until(plan => plan.Groups[1].Members.Contains(former), Long);
+        Assert.Null(region.StatusOf(1, former).Fault);
+        Assert.All(Ids, id => Assert.Equal(2, region.Ask<int>(id, new Add(2), former)));
+    });
+
+    [Fact]
     public void Shard_of_a_split_that_group_0_has_lost_is_found_through_its_source() => SimulatedWorld.Run(2, world =>
     {
         var region = Filled(world, "replace-after = 1 h");

@@ -49,4 +49,19 @@ public sealed class DiscardRulesTests
 
         Assert.Equal(expected, rules.MayDiscard(Log with { Fence = new RecoveryFence(epoch, round) }, Successor));
     }
+
+    [Theory]
+    [InlineData(true, true, 9, 2, true)]
+    [InlineData(true, true, 40, 3, true)]
+    [InlineData(true, true, 8, 2, false)]
+    [InlineData(true, true, 40, 1, false)]
+    [InlineData(true, false, 9, 2, false)]
+    [InlineData(false, true, 9, 2, false)]
+    public void Stopped_shard_discards_a_log_that_the_successor_has(bool isInRegion, bool hasStopped, long index, long term, bool expected)
+    {
+        var rules = new DiscardRules("orders.1", isInRegion, SiteView.None, East);
+        var log = Log with { Fence = hasStopped ? new RecoveryFence(Successor.Epoch, 0) : default };
+
+        Assert.Equal(expected, rules.MayDiscard(log, Successor, new EntryId(new LogIndex(index), new Term(term))));
+    }
 }

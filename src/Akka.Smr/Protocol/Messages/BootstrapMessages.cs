@@ -79,6 +79,9 @@ internal sealed record GroupExists(string GroupName, GroupId Group, LogIndex Rem
 
     /// <summary>For a former member: the terms of the sender's log, with which it compares its own.</summary>
     public LogLineage Lineage { get; init; } = LogLineage.Unknown;
+
+    /// <summary>For a replica of an earlier epoch that is being added: the last entry of that epoch that the group has kept.</summary>
+    public EntryId Kept { get; init; }
 }
 
 /// <summary>

@@ -56,7 +56,7 @@ internal sealed class ReplicaComponents
         Snapshots = new ReplicaSnapshots(incarnation, startup.State.Snapshot, store, Machine, recorder, Membership, Requests.Queries);
         Writer = new JournalWriter(incarnation, Journal, recorder, Snapshots, startup.Owners);
         AdminRequests = new AdminRequests(incarnation);
-        MemberChanges = new MemberChanges(incarnation, AdminRequests, Membership);
+        MemberChanges = new MemberChanges(incarnation, AdminRequests, Membership, () => Feed!.IsCounting);
         Quiescence = new QuiescenceHandler(incarnation);
         var stuckHandlers = new StuckHandlerMonitor(incarnation, Machine, Requests.Switch);
         ScheduledWork = new ScheduledWorkDriver(incarnation, Machine, Requests.Switch, Versions);

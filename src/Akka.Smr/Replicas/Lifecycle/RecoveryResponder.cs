@@ -31,7 +31,7 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
     {
         routes.On<RecoveryRequest>(request => OnRecoveryRequest(request, IsStopped), when: request => IsOurs(request.GroupName));
         routes.On<Envelope>(envelope => OnEnvelope(envelope, IsStopped));
-        routes.On<GroupExists>(exists => OnGroupSeen(exists.Group, IsStopped), when: exists => IsOurs(exists.GroupName));
+        routes.On<GroupExists>(exists => OnGroupSeen(exists.Group, IsStopped, exists.Kept), when: exists => IsOurs(exists.GroupName));
         routes.On<GetIdentity>(_ => AnswerIfFenced(), when: request => IsOurs(request.GroupName));
         routes.On<FollowSuccessor>(
             follow => Require(new StorageChange(StorageChangeKind.Join, follow.Successor), isStopped: false),
@@ -71,12 +71,12 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
     }
 
     /// <summary>Stops permanently if the group is a successor, unless the <see cref="DiscardRules"/> let the replica join.</summary>
-    public void OnGroupSeen(GroupId group, bool isStopped = false)
+    public void OnGroupSeen(GroupId group, bool isStopped = false, EntryId kept = default)
     {
         if (Describe(isStopped) is var own && group.Succeeds(own.Group))
         {
             var rules = new DiscardRules(Host.Settings.Name, Host.Settings.Region.Length > 0, Host.Site, Host.SiteSettings);
-            var kind = rules.MayDiscard(own, group) ? StorageChangeKind.Join : StorageChangeKind.Supersede;
+            var kind = rules.MayDiscard(own, group, kept) ? StorageChangeKind.Join : StorageChangeKind.Supersede;
             Require(new StorageChange(kind, group), isStopped);
         }
     }

@@ -3,6 +3,7 @@ using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft;
+using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Runtime;
@@ -14,7 +15,8 @@ namespace Akka.Smr.Replicas.Membership;
 /// a complete target membership, which the core then carries out. Every change starts from the current target, so that it cannot
 /// accidentally undo another change.
 /// </summary>
-internal sealed class MemberChanges(IReplicaIncarnation incarnation, AdminRequests adminRequests, MembershipStatus membership)
+internal sealed class MemberChanges(
+    IReplicaIncarnation incarnation, AdminRequests adminRequests, MembershipStatus membership, Func<bool> isCountingEvents)
     : ReplicaComponent
 {
     private readonly ReplicaContext _host = incarnation.Host;
@@ -194,13 +196,29 @@ internal sealed class MemberChanges(IReplicaIncarnation incarnation, AdminReques
         // An empty replica of an earlier epoch follows the successor that it has just been told of. It is asked again.
         if (incarnation.Core.Group.Succeeds(hello.Group)
             && _adding.GetValueOrDefault(name)?.Deadline > _host.Clock + (2 * _host.Settings.IntroductionInterval))
+        {
+            TellKeptEntry(hello.Group);
             return;
+        }
+
         if (!_adding.Remove(name, out var adding))
             ReplaceWipedLearner(hello);
         else if ((Validate(hello, adding.Change.Step) ?? ForeignStorageError(hello)) is { } error)
             Refuse(adding.ReplyTo, error);
         else
             RequestChange(adding.Change, hello.Self, adding.ReplyTo);
+    }
+
+    /// <summary>Lets a replica find out that this group has its whole log. It must keep that log while events are missing.</summary>
+    private void TellKeptEntry(GroupId earlier)
+    {
+        if (_host.Health.MissingEvents > 0 || isCountingEvents())
+            return;
+        foreach (var fork in incarnation.Forks.Forks.Where(fork => fork.Earlier == earlier && !fork.IsMerged))
+        {
+            var kept = new EntryId(new LogIndex(fork.Gap.After), new Term(fork.Gap.AfterTerm));
+            _host.Sender.Tell(new GroupExists(_host.Settings.Name, incarnation.Core.Group, LogIndex.Zero) { Kept = kept }, _host.Me);
+        }
     }
 
     /// <summary>Continues an addition with the node's new storage. The lost storage has never belonged to a voter.</summary>

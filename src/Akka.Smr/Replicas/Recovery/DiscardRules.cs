@@ -1,6 +1,7 @@
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Runtime;
 
@@ -12,8 +13,8 @@ namespace Akka.Smr.Replicas.Recovery;
 /// </summary>
 internal sealed class DiscardRules(string group, bool isInRegion, SiteView site, SiteSettings settings)
 {
-    public bool MayDiscard(SurvivorReport own, GroupId successor) =>
-        !own.HasData || IsRegionSurvivor(own, successor) || IsCopyLeftByPromotion(own)
+    public bool MayDiscard(SurvivorReport own, GroupId successor, EntryId kept = default) =>
+        !own.HasData || IsRegionSurvivor(own, successor) || IsOlderThanKeptLog(own, kept) || IsCopyLeftByPromotion(own)
         || (site.PromotedFrom?.Find(group) is { } cut && (IsWithin(cut, own) || WasGivenUpBefore(cut, own)));
 
     /// <summary>True for a log that ends within a promotion's cut, such as that of a shard that a switch-over had moved away.</summary>
@@ -29,6 +30,13 @@ internal sealed class DiscardRules(string group, bool isInRegion, SiteView site,
     /// </summary>
     private bool IsRegionSurvivor(SurvivorReport own, GroupId successor) =>
         isInRegion && site.TakesCommands && !own.Fence.IsSuperseded && own.Fence.Epoch == successor.Epoch;
+
+    /// <summary>
+    /// True for a region's log that ends no later than <see cref="GroupExists.Kept"/>, such as that of a shard that had moved away. The
+    /// replica must have stopped, or its log could still grow. A wipe is no remedy, because the node may be another shard's only member.
+    /// </summary>
+    private bool IsOlderThanKeptLog(SurvivorReport own, EntryId kept) => isInRegion && site.TakesCommands && own.Fence.IsSuperseded
+        && kept != default && own.Last.Index <= kept.Index && own.Last.Term <= kept.Term;
 
     /// <summary>
     /// True for a standby replica that was down while its site was promoted. Its entries after the cut were given up with that promotion.
