@@ -1,3 +1,7 @@
+using Akka.Actor;
+using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Raft.Log;
+using Akka.Smr.Runtime;
 using Akka.Smr.TestKit;
 using Akka.Smr.TestKit.Tests.Recovery;
 using Xunit;
@@ -46,6 +50,33 @@ public sealed class OldVolumeRegionTests
 
         List<string> ShardData() =>
             [.. world["n1"].Disk.PersistenceIds.Where(static id => id.Contains("orders.1", StringComparison.Ordinal))];
+    });
+
+    [Fact]
+    public void Replica_with_two_histories_keeps_its_data_after_a_recovery_without_it() => SimulatedWorld.Run(1, world =>
+    {
+        var region = Fork(world);
+        region.Start("n1");
+        world.RunFor(Settling);
+        Assert.Equal(ReplicaFault.TwoHistories, region.StatusOf(1, "n1").FaultKind);
+        for (var number = 4; number < 24; number++)
+            region.Ask<int>("a", new Add(number));
+        Array.ForEach(["n1", "n2"], region.Kill);
+        RecoverySteps.Recover(world, region, "n3");
+        region.RunAdmin(static client => client.ResumeAfterRestore());
+        region.RunAdmin(static client => client.ResumeRebalancing());
+
+        // A stopped replica asks no member, so it learns of the successor only if it starts before the recovery's last step.
+        region.Start("n1");
+        region.Until(static plan => plan.Find(1)!.Joining == "n1", Long);
+        var successor = world.RunUntil(ReplicaOn("n3").Ask<BootstrapHello>(new GetIdentity("orders.1")), Long).Group;
+        ReplicaOn("n1").Tell(new GroupExists("orders.1", successor, LogIndex.Zero));
+        world.RunFor(TimeSpan.FromSeconds(30));
+
+        Assert.Equal(ReplicaFault.Superseded, region.StatusOf(1, "n1").FaultKind);
+        Assert.DoesNotContain("n1", region.RunAdmin(static client => client.Plan()).Find(1)!.Members);
+
+        ActorSelection ReplicaOn(string node) => world[node].System.ActorSelection($"/system/{GroupPaths.Replica("orders.1")}");
     });
 
     /// <summary>Returns the region with n1 down, with n4 as a spare node, and with its automatic moves paused.</summary>

@@ -89,23 +89,35 @@ public sealed class RecoveryWorldTests
     [Fact]
     public void Recovered_shard_returns_to_a_node_that_has_not_erased_its_former_replica() => SimulatedWorld.Run(7, world =>
     {
-        var region = new SimulatedRegion(world, 4, "replace-after = 1 h, erase-after = 1 h").StartAll();
-        var members = region.Until(static plan => plan is { Nodes.Count: 4, IsMoving: false }, Long).Groups[1].Members;
-        var (former, target) = (members[0], Enumerable.Range(1, 4).Select(static node => $"n{node}").Except(members).Single());
-        Assert.All(Ids, id => region.Ask<int>(id, new Add(1)));
-        region.RunAdmin(client => client.Drain(former));
-        region.Until(plan => !plan.IsMoving && !plan.Groups[1].Members.Contains(former), Long);
-        world.RunFor(TimeSpan.FromSeconds(3));
-        region.Kill(members[1]);
-        region.Kill(members[2]);
+        var (region, former, _) = RecoveredAfterDrain(world, static region => Assert.All(Ids, id => region.Ask<int>(id, new Add(1))));
 
-        Recover(world, region, target);
-
-        region.RunAdmin(static client => client.ResumeAfterRestore());
         region.RunAdmin(client => client.Undrain(former));
+
         region.Until(plan => plan.Groups[1].Members.Contains(former), Long);
         Assert.Null(region.StatusOf(1, former).Fault);
         Assert.All(Ids, id => Assert.Equal(2, region.Ask<int>(id, new Add(2), former)));
+    });
+
+    [Fact]
+    public void Former_replica_keeps_its_data_while_the_recovered_shard_lacks_events() => SimulatedWorld.Run(7, world =>
+    {
+        var (region, former, survivor) = RecoveredAfterDrain(
+            world, static region => Assert.All(Ids, id => region.Ask<int>(id, new Remark(new string('x', 40_000)))));
+        region.Kill(survivor);
+        var rows = world[survivor].Disk.Snapshots.Rows;
+        var events = rows.Keys.Single(static id => id.StartsWith("smr-orders.1-", StringComparison.Ordinal)
+            && id.EndsWith("-events", StringComparison.Ordinal));
+        rows.Of(events).Select(static row => row.Key).ToList().ForEach(number => rows.Set(events, number, null));
+        region.Start(survivor);
+
+        region.RunAdmin(client => client.Undrain(former));
+        region.Until(plan => plan.Groups[1].Joining == former, Long);
+        world.RunFor(TimeSpan.FromSeconds(30));
+
+        Assert.NotEqual(0, region.StatusOf(1, survivor).MissingEvents);
+        Assert.Equal(ReplicaFault.Superseded, region.StatusOf(1, former).FaultKind);
+        region.RunAdmin(_ => Smr.Get(world[survivor].System).Client("orders.1").DiscardLostEvents());
+        region.Until(plan => plan.Groups[1].Members.Contains(former), Long);
     });
 
     [Fact]
@@ -238,5 +250,23 @@ public sealed class RecoveryWorldTests
             if (Due == 0 && _crashes.GetValueOrDefault(value) is < 2 and var before)
                 Due = _crashes[value] = before + 1;
         }
+    }
+
+    /// <summary>Drains a member of shard 1 without erasing its data, and then recovers the region from that member's replacement.</summary>
+    private static (SimulatedRegion Region, string Former, string Survivor) RecoveredAfterDrain(
+        SimulatedWorld world, Action<SimulatedRegion> write)
+    {
+        var region = new SimulatedRegion(world, 4, "replace-after = 1 h, erase-after = 1 h").StartAll();
+        var members = region.Until(static plan => plan is { Nodes.Count: 4, IsMoving: false }, Long).Groups[1].Members;
+        var (former, survivor) = (members[0], region.Nodes.Except(members).Single());
+        write(region);
+        region.RunAdmin(client => client.Drain(former));
+        region.Until(plan => !plan.IsMoving && !plan.Groups[1].Members.Contains(former), Long);
+        world.RunFor(TimeSpan.FromSeconds(3));
+        region.Kill(members[1]);
+        region.Kill(members[2]);
+        Recover(world, region, survivor);
+        region.RunAdmin(static client => client.ResumeAfterRestore());
+        return (region, former, survivor);
     }
 }

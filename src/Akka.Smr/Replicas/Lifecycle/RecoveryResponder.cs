@@ -76,7 +76,10 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
         if (Describe(isStopped) is var own && group.Succeeds(own.Group))
         {
             var rules = new DiscardRules(Host.Settings.Name, Host.Settings.Region.Length > 0, Host.Site, Host.SiteSettings);
-            var kind = rules.MayDiscard(own, group, kept) ? StorageChangeKind.Join : StorageChangeKind.Supersede;
+
+            // The indexes and terms of another history say nothing about its entries.
+            var comparable = replica.Dormant is { HasOtherHistory: false } ? kept : default;
+            var kind = rules.MayDiscard(own, group, comparable) ? StorageChangeKind.Join : StorageChangeKind.Supersede;
             Require(new StorageChange(kind, group), isStopped);
         }
     }

@@ -194,11 +194,11 @@ internal sealed class MemberChanges(
         var name = MemberNames.NameOf(hello.Self);
 
         // An empty replica of an earlier epoch follows the successor that it has just been told of. It is asked again.
-        if (incarnation.Core.Group.Succeeds(hello.Group)
-            && _adding.GetValueOrDefault(name)?.Deadline > _host.Clock + (2 * _host.Settings.IntroductionInterval))
+        if (incarnation.Core.Group.Succeeds(hello.Group) && _adding.TryGetValue(name, out var pending))
         {
             TellKeptEntry(hello.Group);
-            return;
+            if (pending.Deadline > _host.Clock + (2 * _host.Settings.IntroductionInterval))
+                return;
         }
 
         if (!_adding.Remove(name, out var adding))
@@ -209,7 +209,7 @@ internal sealed class MemberChanges(
             RequestChange(adding.Change, hello.Self, adding.ReplyTo);
     }
 
-    /// <summary>Lets a replica find out that this group has its whole log. It must keep that log while events are missing.</summary>
+    /// <summary>Tells a replica how much of its epoch this group has kept. While events are missing, it must keep its data.</summary>
     private void TellKeptEntry(GroupId earlier)
     {
         if (_host.Health.MissingEvents > 0 || isCountingEvents())

@@ -35,6 +35,10 @@ internal sealed class DiscardRules(string group, bool isInRegion, SiteView site,
     /// True for a region's log that ends no later than <see cref="GroupExists.Kept"/>, such as that of a shard that had moved away. The
     /// replica must have stopped, or its log could still grow. A wipe is no remedy, because the node may be another shard's only member.
     /// </summary>
+    /// <remarks>
+    /// A recovery chooses among its survivors by the same comparison, and would have given this log up too. A fork records no earlier
+    /// terms, so the rule cannot prove that the log is a prefix of the kept one.
+    /// </remarks>
     private bool IsOlderThanKeptLog(SurvivorReport own, EntryId kept) => isInRegion && site.TakesCommands && own.Fence.IsSuperseded
         && kept != default && own.Last.Index <= kept.Index && own.Last.Term <= kept.Term;
 

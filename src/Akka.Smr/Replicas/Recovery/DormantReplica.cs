@@ -35,6 +35,9 @@ internal sealed class DormantReplica(
 
     public bool IsBuilding => _builder is not null;
 
+    /// <summary>True if the replica has stopped with <see cref="ReplicaFault.TwoHistories"/> since it joined its group.</summary>
+    public bool HasOtherHistory => stored.State.Conflict is not null;
+
     public SurvivorReport Report => _report with
     {
         Stage = IsWriting ? SurvivorStage.Starting
@@ -57,7 +60,10 @@ internal sealed class DormantReplica(
                 ReplicaFault.Superseded,
                 $"The group was recovered without this member, and continues as {group with { Epoch = fence.Epoch }}. This replica keeps "
                 + $"the data of {group} up to index {_report.Last.Index}, which may include commands that the successor lacks. Copy its "
-                + "storage if you need them. Then stop the node, wipe its storage, start it, and add it as a new member.");
+                + "storage if you need them. Then stop the node, wipe its storage, start it, and add it as a new member."
+                + (host.Settings.Region.Length > 0 && !HasOtherHistory
+                    ? " No wipe is needed if the recovery has kept that index: the region then replaces this data when it needs the node."
+                    : ""));
         }
         else if (fence.IsSet)
         {
