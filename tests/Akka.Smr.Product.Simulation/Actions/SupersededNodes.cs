@@ -7,13 +7,14 @@ namespace Akka.Smr.Product.Simulation.Actions;
 internal static class SupersededNodes
 {
     /// <summary>
-    /// Returns true if a status advises a wipe, in one of the documented cases: its node has missed a promotion, or a region's group had
-    /// moved away from it before a recovery. Any other superseded replica fails the run, because it stays unhealthy.
+    /// Returns true if a status advises a wipe, in one of the documented cases: its node has missed a promotion, or its log of a
+    /// region's group is ahead of the recovered one. Any other superseded replica fails the run if it stays unhealthy.
     /// </summary>
     public static bool MustBeWiped(ProductRun run, GroupStatus status) =>
         status.FaultKind == ReplicaFault.Superseded && status.Fault!.Contains("wipe its storage", StringComparison.Ordinal)
         && run.Forks.Exists(fork => fork.StartedAt > run.Fleet[HostOf(run, status)].WipedAt
-            && (fork.MayMissNodes || (fork.Kind == ForkKind.Recovery && !run.Groups.Contains(status.Group))));
+            && (fork.MayMissNodes || (fork.Kind == ForkKind.Recovery && !run.Groups.Contains(status.Group)
+                && status.LastLogIndex > fork.Kept.GetValueOrDefault(status.Group).Index)));
 
     /// <summary>Returns a server that must be wiped, and that no group needs; null if there is none.</summary>
     public static Host? FindWipeable(ProductRun run, SurveyedGroup[] groups) => groups.SelectMany(static group => group.Seen.Statuses)
