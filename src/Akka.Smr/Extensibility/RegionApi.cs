@@ -28,7 +28,7 @@ internal sealed class RegionApi(Smr smr, string region)
     public SiteSettings SiteSettings => _sites.Settings;
 
     /// <summary>True if the latest <see cref="ReportPreparation"/> had a term.</summary>
-    public bool IsPrepared => _sites.Prepared.ContainsKey(region);
+    public bool IsPrepared => _sites.Local.Prepared.ContainsKey(region);
 
     /// <summary>True if the region runs at one site and is followed by the other.</summary>
     public bool HasStandby => _sites.Covers(region);
@@ -38,23 +38,21 @@ internal sealed class RegionApi(Smr smr, string region)
 
     /// <summary>Returns the reason why the site keeps a local replica from bootstrapping, with the remedy; null if it does not.</summary>
     public string? SiteObstacleOf(string group) =>
-        _sites.Waiting.TryGetValue(group, out var waiting) ? _sites.BootstrapObstacle(Site, waiting.Owner) : null;
+        _sites.Local.Waiting.TryGetValue(group, out var waiting) ? _sites.BootstrapObstacle(Site, waiting.Owner) : null;
 
     /// <summary>Includes the region in the site's cuts, promotions and switch-overs.</summary>
-    public void JoinSite(ISiteParticipant participant) => _sites.Participants[region] = participant;
+    public void JoinSite(ISiteParticipant participant) =>
+        _sites.Report(local => local with { Regions = local.Regions.SetItem(region, participant) });
 
     /// <summary>Tells the site the sorted numbers of the groups that run here; see <see cref="SiteView.HostedShardsOf"/>.</summary>
     public void ReportHosted(int initialShards, IReadOnlyList<int> numbers) =>
-        _sites.Hosted[region] = new HostedShards(region, initialShards, numbers);
+        _sites.Report(local => local with { Hosted = local.Hosted.SetItem(region, new HostedShards(region, initialShards, numbers)) });
 
     /// <summary>Tells the site in which term, if any, the plan of this version was stopped for a switch-over.</summary>
-    public void ReportPreparation(long? term, long version)
+    public void ReportPreparation(long? term, long version) => _sites.Report(local => local with
     {
-        if (term is null)
-            _sites.Prepared.TryRemove(region, out _);
-        else
-            _sites.Prepared[region] = (term.Value, version);
-    }
+        Prepared = term is null ? local.Prepared.Remove(region) : local.Prepared.SetItem(region, (term.Value, version)),
+    });
 
     /// <inheritdoc cref="LocalReplicas.SetAwaitsNodes" />
     public void ReportAwaitsNodes(bool awaits) => LocalReplicas.Of(smr.System).SetAwaitsNodes(region, awaits);

@@ -26,7 +26,7 @@ internal static class ClusterInventory
 
     /// <summary>Returns the missing ones from the node's configuration, from the nodes of its site, and from a survey, sorted.</summary>
     public static IEnumerable<RestoreTarget> NotStarted(Smr smr, IReadOnlyList<NodeInventory> surveyed) => Configured(smr)
-        .Concat(SiteContext.Of(smr.System).Peers.Values.SelectMany(static hello => Targets(hello.Groups, hello.Regions)))
+        .Concat(SiteContext.Of(smr.System).Peers.SelectMany(static hello => Targets(hello.Groups, hello.Regions)))
         .Union(surveyed.SelectMany(static node => node.ListStarted()))
         .Except(Covered(smr)).OrderBy(static part => part.Name, StringComparer.Ordinal);
 

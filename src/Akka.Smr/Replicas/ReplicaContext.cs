@@ -217,29 +217,27 @@ internal sealed class ReplicaContext
     }
 
     /// <summary>Publishes the replica's report to its site, or withdraws it with null.</summary>
-    public void ReportToSite(ReplicaProgress? progress)
+    public void ReportToSite(ReplicaProgress? progress) => _sites.Report(local => local with
     {
-        _sites.Waiting.TryRemove(Settings.Name, out _);
-        if (progress is null)
-            _sites.Replicas.TryRemove(Settings.Name, out _);
-        else if (IsFollowed)
-            _sites.Replicas[Settings.Name] = progress;
-    }
+        Waiting = local.Waiting.Remove(Settings.Name),
+        Replicas = progress is not null && IsFollowed
+            ? local.Replicas.SetItem(Settings.Name, progress)
+            : local.Replicas.Remove(Settings.Name),
+    });
 
     /// <summary>Tells the site that this replica has empty storage, and would bootstrap its group if the site allowed it.</summary>
-    public void ReportWaiting()
+    public void ReportWaiting() => _sites.Report(local => local with
     {
-        _sites.Joined.TryRemove(InventoryEntry, out _);
-        _sites.Waiting[Settings.Name] = (InventoryEntry, Clock);
-    }
+        Joined = local.Joined.Remove(InventoryEntry),
+        Waiting = local.Waiting.SetItem(Settings.Name, (InventoryEntry, Clock)),
+    });
 
     /// <summary>Tells the site that this replica's group exists.</summary>
-    public void ReportJoined()
+    public void ReportJoined() => _sites.Report(local => local with
     {
-        _sites.Waiting.TryRemove(Settings.Name, out _);
-        if (IsFollowed)
-            _sites.Joined[InventoryEntry] = true;
-    }
+        Waiting = local.Waiting.Remove(Settings.Name),
+        Joined = IsFollowed ? local.Joined.Add(InventoryEntry) : local.Joined,
+    });
 
     // Without a list that has this node, any node of the site may have a replica.
     private IReadOnlyList<MemberAddress> SiteMembersOf(IReadOnlyList<MemberAddress> members) =>

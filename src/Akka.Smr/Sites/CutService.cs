@@ -29,7 +29,7 @@ internal sealed class CutService(IActorContext context, SiteContext site, SitePe
     /// <summary>Executes a step, and sends the report. It reads the site actor's state only before its first wait.</summary>
     public async Task Serve(SiteRequest request, SiteReport report, IActorRef requester)
     {
-        var own = GroupOwners.Of(site.Replicas.Values);
+        var own = GroupOwners.Of(site.Local.Replicas.Values);
         var groups = Covered(own.Groups.Concat(request.Groups).Concat(peers.OfOwnSite.SelectMany(static hello => hello.Groups)));
         var regions = Covered(own.Regions.Concat(request.Regions).Concat(peers.OfOwnSite.SelectMany(static hello => hello.Regions)));
         var (record, cancellationToken) = (report.State.Record, _stopped.Token);
@@ -41,7 +41,7 @@ internal sealed class CutService(IActorContext context, SiteContext site, SitePe
             // A caller of any version shows this refusal, before its switch-over has changed anything.
             if (site.VersionWarning is { } outdated && (request.Step == SiteStep.Prepare || site.IsOutdated($"{requester.Path.Address}")))
                 throw Failed(outdated);
-            var participants = regions.Select(region => (Name: region, Participant: site.Participants.GetValueOrDefault(region)
+            var participants = regions.Select(region => (Name: region, Participant: site.Local.Regions.GetValueOrDefault(region)
                 ?? throw Failed($"it has not started the region {region}. Start the region or its proxy on a listed node."))).ToList();
             if (request.Step == SiteStep.Prepare)
                 await Task.WhenAll(participants.Select(region => region.Participant.Prepare(cancellationToken))).ConfigureAwait(false);
@@ -65,7 +65,7 @@ internal sealed class CutService(IActorContext context, SiteContext site, SitePe
     public async Task ReleaseRegions()
     {
         var (hasSucceeded, cancellationToken) = (true, _stopped.Token);
-        foreach (var (region, participant) in site.Participants.OrderBy(static one => one.Key, StringComparer.Ordinal).ToList())
+        foreach (var (region, participant) in site.Local.Regions)
         {
             try
             {

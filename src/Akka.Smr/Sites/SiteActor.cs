@@ -115,12 +115,7 @@ internal sealed class SiteActor : TimerActor, IDisposable
     {
         var facts = new NodeFacts(Now, Context.System.Scheduler.Now)
         {
-            Replicas = _site.Replicas,
-            Joined = _site.Joined,
-            Hosted = _site.Hosted,
-            Waiting = _site.Waiting,
-            Prepared = _site.Prepared,
-            Regions = _site.Participants.Select(static region => region.Key),
+            Local = _site.Local,
             Mark = Lease.Mark,
             RetiredVersion = Lease.RetiredVersion,
             ThirdSiteTerms = Lease.ThirdSite?.Terms,
@@ -185,9 +180,7 @@ internal sealed class SiteActor : TimerActor, IDisposable
     private void OnHeard(string address, SiteHello hello)
     {
         var reported = _site.VersionWarning;
-        _site.RecordLevel(address, hello);
-        if (hello.Site == Settings.Name)
-            (_site.Peers[address], _site.PeersHeardAt[address]) = (hello, Now);
+        _site.RecordHello(address, hello);
         if (_site.VersionWarning is { } outdated && outdated != reported)
             _log.Error("Site {0}: {1}", Settings.Name, outdated);
     }
@@ -209,8 +202,7 @@ internal sealed class SiteActor : TimerActor, IDisposable
 
         report = report with
         {
-            Replicas = [.. _site.Replicas.Values.OrderBy(static replica => replica.Name, StringComparer.Ordinal)
-                .Select(static replica => replica with { CurrentAt = Now - replica.CurrentAt })],
+            Replicas = [.. _site.Local.Replicas.Values.Select(static replica => replica with { CurrentAt = Now - replica.CurrentAt })],
             Problem = report.Problem ?? _driver.Problem ?? _site.VersionWarning,
             ProblemCode = ReasonCode.Other,
         };

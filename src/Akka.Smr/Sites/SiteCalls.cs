@@ -62,7 +62,7 @@ internal sealed class SiteCalls(
     }
 
     public ISiteParticipant ParticipantOf(string region) =>
-        Site.Participants.GetValueOrDefault(region) ?? throw SiteErrors.Refused(SiteErrors.MissingRegion(region));
+        Site.Local.Regions.GetValueOrDefault(region) ?? throw SiteErrors.Refused(SiteErrors.MissingRegion(region));
 
     /// <summary>Returns the driver of a group's recovery. It needs no proxy of that group on this node.</summary>
     public GroupRecovery RecoveryOf(string group, CutPosition? cut = null, long? replacedEpoch = null) =>

@@ -18,7 +18,7 @@ internal sealed class SiteHosts
     private static readonly SiteInput Tick = new SiteInput.Tick();
 
     private readonly Dictionary<(int Node, int Input, bool HasWaited, bool IsAhead), Transition> _transitions = [];
-    private readonly Dictionary<string, ReplicaProgress> _replicas = new() { [Group] = new(Group, Group) };
+    private readonly LocalReports _local = new() { Replicas = LocalReports.None.Replicas.Add(Group, new(Group, Group)) };
     private readonly Numbered<SiteNode>[] _fresh;
     private readonly Origin[] _origins;
 
@@ -132,7 +132,7 @@ internal sealed class SiteHosts
     {
         var facts = new NodeFacts(machine.HasWaited ? Settings[0].Timeout : TimeSpan.Zero, Noon.AddHours(machine.IsAhead ? 1 : 0))
         {
-            Replicas = _replicas,
+            Local = _local,
             ThirdSiteTerms = Terms,
         };
         var node = Graph.Copy(machine.Node.Value);

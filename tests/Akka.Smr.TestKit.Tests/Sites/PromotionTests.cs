@@ -201,7 +201,7 @@ public sealed class PromotionTests
 
             sites.Link.Heal();
             sites.World.RunUntil(
-                () => Protocol.Sites.SiteContext.Of(sites.World["w1"].System).Replicas.Values.Any(
+                () => Protocol.Sites.SiteContext.Of(sites.World["w1"].System).Local.Replicas.Values.Any(
                     static replica => replica.Floor > 30),
                 Long);
             sites.Crash(East);

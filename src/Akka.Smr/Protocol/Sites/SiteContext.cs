@@ -1,4 +1,4 @@
-using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Runtime;
@@ -12,6 +12,10 @@ internal sealed class SiteContext : IExtension
     private readonly ExtendedActorSystem _system;
     private volatile SiteView _view;
     private volatile SiteState? _stored;
+    private LocalReports _local = LocalReports.None;
+
+    // The other nodes of both sites, by address. Only the site actor writes it.
+    private volatile ImmutableDictionary<string, HeardHello> _heard = ImmutableDictionary<string, HeardHello>.Empty;
 
     private SiteContext(ExtendedActorSystem system)
     {
@@ -38,17 +42,8 @@ internal sealed class SiteContext : IExtension
     /// <inheritdoc cref="GroupStatus.LacksSiteLease" />
     public bool LacksLease => Lease is { IsHeld: false } && View.Role == SiteRole.Primary;
 
-    /// <summary>The regions that were started on this node, by name.</summary>
-    public ConcurrentDictionary<string, ISiteParticipant> Participants { get; } = new(StringComparer.Ordinal);
-
-    /// <summary>The regions whose plans say that they were stopped for a switch-over, with the term and the plan's version.</summary>
-    public ConcurrentDictionary<string, (long Term, long Version)> Prepared { get; } = new(StringComparer.Ordinal);
-
-    /// <summary>The last report of each replica that runs on this node, by group name.</summary>
-    public ConcurrentDictionary<string, ReplicaProgress> Replicas { get; } = new(StringComparer.Ordinal);
-
-    /// <summary>The feature level that each other node of either site has announced, by address.</summary>
-    public ConcurrentDictionary<string, NodeLevel> AnnouncedLevels { get; } = new(StringComparer.Ordinal);
+    /// <summary>The current reports of this node's replicas and regions.</summary>
+    public LocalReports Local => Volatile.Read(ref _local);
 
     /// <summary>Names the listed nodes of both sites that are outdated, with the remedy; null if there are none.</summary>
     public string? VersionWarning { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
@@ -56,20 +51,8 @@ internal sealed class SiteContext : IExtension
     /// <summary>The feature level that the other site needs for a group on this node.</summary>
     public int LoggedLevel { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
-    /// <summary>The last hello of each other node of this site, by address.</summary>
-    public ConcurrentDictionary<string, SiteHello> Peers { get; } = new(StringComparer.Ordinal);
-
-    /// <summary>The time of each of those hellos on the monotonic clock, by address.</summary>
-    public ConcurrentDictionary<string, TimeSpan> PeersHeardAt { get; } = new(StringComparer.Ordinal);
-
-    /// <summary>The groups and regions that a replica on this node has found or bootstrapped. The values are unused.</summary>
-    public ConcurrentDictionary<string, bool> Joined { get; } = new(StringComparer.Ordinal);
-
-    /// <summary>The shards that run on this node, by region. A region is absent until it has had a plan or a cut.</summary>
-    public ConcurrentDictionary<string, HostedShards> Hosted { get; } = new(StringComparer.Ordinal);
-
-    /// <summary>The replicas with empty storage that the site keeps from bootstrapping, by group name.</summary>
-    public ConcurrentDictionary<string, (string Owner, TimeSpan Since)> Waiting { get; } = new(StringComparer.Ordinal);
+    /// <summary>The last hello of each other node of this site, in no particular order.</summary>
+    public IEnumerable<SiteHello> Peers => _heard.Values.Select(static last => last.Hello).Where(hello => hello.Site == Settings.Name);
 
     public static SiteContext Of(ActorSystem system) => system.WithExtension<SiteContext, Provider>();
 
@@ -95,24 +78,30 @@ internal sealed class SiteContext : IExtension
     public bool IsOutdated(string address) => CannotRead(address, FeatureLevels.Oldest);
 
     /// <summary>Returns true if a node's last hello was from a release below this level.</summary>
-    public bool CannotRead(string address, int level) => AnnouncedLevels.GetValueOrDefault(address)?.Supported < level;
+    public bool CannotRead(string address, int level) => LevelSupportedBy(address) < level;
+
+    /// <summary>Returns the feature level that a node can read; null if it has sent no hello.</summary>
+    public int? LevelSupportedBy(string address) => _heard.GetValueOrDefault(address)?.SupportedLevel;
 
     /// <summary>Returns a node's announcement; null if it is silent, because it may be in the middle of a rollback.</summary>
-    public int? AnnouncedBy(string address) =>
-        AnnouncedLevels.TryGetValue(address, out var last) && _system.Scheduler.MonotonicClock - last.At < Settings.Timeout
-            ? last.Announced
-            : null;
+    public int? AnnouncedBy(string address) => RecentHelloOf(address)?.EntryVersion;
+
+    /// <summary>Returns the last hello of a node of either site; null if it is older than the site's timeout.</summary>
+    public SiteHello? RecentHelloOf(string address) =>
+        _heard.TryGetValue(address, out var last) && _system.Scheduler.MonotonicClock - last.At < Settings.Timeout ? last.Hello : null;
 
     /// <summary>Returns true if a listed node has not announced its level since this node has started.</summary>
     public bool AwaitsLevelOf(string address) =>
-        !AnnouncedLevels.ContainsKey(address) && Settings.Nodes.Concat(Settings.OtherNodes).Any(node => node.Address == address);
+        !_heard.ContainsKey(address) && Settings.Nodes.Concat(Settings.OtherNodes).Any(node => node.Address == address);
 
-    /// <summary>Records the level in a node's hello. Only the site actor calls it.</summary>
-    public void RecordLevel(string address, SiteHello hello)
+    /// <summary>Changes <see cref="Local"/> atomically. The function may run more than once.</summary>
+    public void Report(Func<LocalReports, LocalReports> change) => ImmutableInterlocked.Update(ref _local, change);
+
+    /// <summary>Records a node's hello. Only the site actor calls it.</summary>
+    public void RecordHello(string address, SiteHello hello)
     {
         var wasOutdated = IsOutdated(address);
-        AnnouncedLevels[address] =
-            new NodeLevel(hello.EntryVersion, hello.SupportedLevel ?? hello.EntryVersion, _system.Scheduler.MonotonicClock);
+        _heard = _heard.SetItem(address, new HeardHello(hello, _system.Scheduler.MonotonicClock));
         if (wasOutdated == IsOutdated(address))
             return;
         var names = Settings.Nodes.Concat(Settings.OtherNodes).Where(node => IsOutdated(node.Address)).Select(static node => node.Name)

@@ -23,7 +23,7 @@ internal sealed record SiteInventory
     /// </summary>
     public IReadOnlyList<string> AtSite { get; init; } = [];
 
-    /// <summary>Each region's last <see cref="SiteContext.Hosted"/>, sorted by region; null if there is none.</summary>
+    /// <summary>Each region's last <see cref="LocalReports.Hosted"/>, sorted by region; null if there is none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<HostedShards>? Hosted { get; init; }
 

@@ -26,8 +26,8 @@ internal static class VotersWithoutLease
             return null;
 
         // A listed node is checked too. It may have been wiped and started without sites since the standby observed it.
-        var (site, now) = (SiteContext.Of(host.Context.System), host.Context.System.Scheduler.MonotonicClock);
-        var vote = site.PeersHeardAt.TryGetValue(address, out var at) && now - at < site.Settings.Timeout ? site.Peers[address].Vote : null;
+        var hello = SiteContext.Of(host.Context.System).RecentHelloOf(address);
+        var vote = hello?.Site == host.SiteSettings.Name ? hello.Vote : null;
         return vote?.CurrentVersion >= terms.Version && !vote.LocalGroups.Contains(host.Settings.Owner) ? null
             : $"Cannot make {MemberNames.NameOf(member)} a voter: its node, {address}, has not reported that it obeys the site lease. "
                 + $"Start it with version 1.2.0 or later and the akka.smr.site of {host.SiteSettings.Name}, and try again. It must be "

@@ -95,7 +95,7 @@ internal sealed class FetchServer(
 
     private string? DescribeRefusedStandby() =>
         _host.StandbyNodes.FirstOrDefault(node => _site.CannotRead(node.Address, incarnation.LoggedLevel)) is { } refused
-            ? FeatureLevels.RefusalOf(refused.Name, _site.AnnouncedLevels[refused.Address].Supported, incarnation.LoggedLevel)
+            ? FeatureLevels.RefusalOf(refused.Name, _site.LevelSupportedBy(refused.Address)!.Value, incarnation.LoggedLevel)
             : null;
 
     /// <summary>Lets a failed transfer start again. A complete one is remembered while the requester copies its tables.</summary>

@@ -29,7 +29,7 @@ internal sealed class InventoryKeeper(NodeContext node, SitePeers peers, TimeSpa
 
     // A replica normally finds its group, or gets the other site's answer, well within this time.
     private string[] Overdue =>
-        InventoryRules.Sorted(Facts.Waiting.Values.Where(one => Now - one.Since >= Settings.Timeout).Select(static one => one.Owner));
+        InventoryRules.Sorted(Facts.Local.Waiting.Values.Where(one => Now - one.Since >= Settings.Timeout).Select(static one => one.Owner));
 
     /// <summary>Asks the other nodes what they have, if this node needs to know.</summary>
     public void AskIfNeeded(SiteState state)
@@ -51,10 +51,10 @@ internal sealed class InventoryKeeper(NodeContext node, SitePeers peers, TimeSpa
     {
         var (role, inventory) = (state.Record.RoleOf(Settings.Name), state.Inventory ?? new SiteInventory());
         var released = Settings.LocalGroups.Where(owner => MayBecomeLocal(owner, state)).SelectMany(SiteInventory.EntriesOf);
-        inventory = inventory with { Held = InventoryRules.Sorted(inventory.Held.Concat(Facts.Joined.Keys).Except(released)) };
-        if (Facts.Hosted.Count > 0)
+        inventory = inventory with { Held = InventoryRules.Sorted(inventory.Held.Concat(Facts.Local.Joined).Except(released)) };
+        if (Facts.Local.Hosted.Count > 0)
         {
-            var hosted = Facts.Hosted.Values.UnionBy(inventory.Hosted ?? [], static one => one.Region);
+            var hosted = Facts.Local.Hosted.Values.UnionBy(inventory.Hosted ?? [], static one => one.Region);
             inventory = inventory with { Hosted = [.. hosted.OrderBy(static one => one.Region, StringComparer.Ordinal)] };
         }
 
@@ -73,7 +73,7 @@ internal sealed class InventoryKeeper(NodeContext node, SitePeers peers, TimeSpa
         if (MustAsk(state))
         {
             inventory = new InventoryRules(Settings, [.. _reports.Values.Select(static one => one.Report)], IsDown)
-                .Apply(inventory, Facts.Waiting.Values.Select(static one => one.Owner));
+                .Apply(inventory, Facts.Local.Waiting.Values.Select(static one => one.Owner));
         }
         else
         {
@@ -98,7 +98,7 @@ internal sealed class InventoryKeeper(NodeContext node, SitePeers peers, TimeSpa
     }
 
     private bool MustAsk(SiteState state) => state.Record.RoleOf(Settings.Name) == SiteRole.Primary
-        && (state.Inventory is { IsUnconfirmed: true } || Facts.Waiting.Count > 0);
+        && (state.Inventory is { IsUnconfirmed: true } || Facts.Local.Waiting.Count > 0);
 
     private bool IsDown(string address) =>
         Now - startedAt >= Settings.Timeout && !peers.IsUp(address, Now) && !_reports.ContainsKey(address);

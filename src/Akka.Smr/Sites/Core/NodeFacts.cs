@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Akka.Smr.Protocol.Sites;
 
 namespace Akka.Smr.Sites.Core;
@@ -8,25 +7,8 @@ namespace Akka.Smr.Sites.Core;
 /// <param name="UtcNow">The wall clock.</param>
 internal sealed record NodeFacts(TimeSpan Now, DateTimeOffset UtcNow)
 {
-    /// <inheritdoc cref="SiteContext.Replicas" />
-    public IReadOnlyDictionary<string, ReplicaProgress> Replicas { get; init; } = ImmutableDictionary<string, ReplicaProgress>.Empty;
-
-    /// <inheritdoc cref="SiteContext.Joined" />
-    public IReadOnlyDictionary<string, bool> Joined { get; init; } = ImmutableDictionary<string, bool>.Empty;
-
-    /// <inheritdoc cref="SiteContext.Hosted" />
-    public IReadOnlyDictionary<string, HostedShards> Hosted { get; init; } = ImmutableDictionary<string, HostedShards>.Empty;
-
-    /// <inheritdoc cref="SiteContext.Waiting" />
-    public IReadOnlyDictionary<string, (string Owner, TimeSpan Since)> Waiting { get; init; } =
-        ImmutableDictionary<string, (string Owner, TimeSpan Since)>.Empty;
-
-    /// <inheritdoc cref="SiteContext.Prepared" />
-    public IReadOnlyDictionary<string, (long Term, long Version)> Prepared { get; init; } =
-        ImmutableDictionary<string, (long Term, long Version)>.Empty;
-
-    /// <summary>The names of the regions that were started on this node.</summary>
-    public IEnumerable<string> Regions { get; init; } = [];
+    /// <inheritdoc cref="SiteContext.Local" />
+    public LocalReports Local { get; init; } = LocalReports.None;
 
     /// <inheritdoc cref="SiteLease.Mark" />
     public ThirdSiteMark? Mark { get; init; }

@@ -65,7 +65,7 @@ internal sealed class PreparationKeeper(NodeContext node)
 
     private void ObservePlans(long term)
     {
-        var versions = node.Facts.Prepared.Values.Where(plan => plan.Term == term).Sum(static plan => plan.Version);
+        var versions = node.Facts.Local.Prepared.Values.Where(plan => plan.Term == term).Sum(static plan => plan.Version);
         if (versions != _versions && versions != 0)
             _prepared = (term, node.Facts.Now);
         _versions = versions;

@@ -108,7 +108,7 @@ internal sealed class RoleKeeper
         Flush();
         if (!_writer.HasFailed && _fault == _storeFault)
             _fault = null;
-        if (_node.View.Role == SiteRole.Standby && !_peers.IsListed && _node.Facts.Replicas.Count > 0)
+        if (_node.View.Role == SiteRole.Standby && !_peers.IsListed && _node.Facts.Local.Replicas.Count > 0)
         {
             Report(
                 $"This node runs replicas, but akka.smr.site.nodes.{Settings.Name} lacks its address, {_peers.OwnAddress}. They apply "
@@ -364,7 +364,7 @@ internal sealed class RoleKeeper
 
     private SiteHello CreateHello()
     {
-        var (groups, regions) = GroupOwners.Of(_node.Facts.Replicas.Values);
+        var (groups, regions) = GroupOwners.Of(_node.Facts.Local.Replicas.Values);
         return new SiteHello(Settings.Name, State.Record, groups, regions)
         {
             EntryVersion = _node.Setup.Level,

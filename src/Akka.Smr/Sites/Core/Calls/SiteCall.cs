@@ -82,7 +82,7 @@ internal abstract class SiteCall(NodeContext node)
 
     /// <summary>Returns the reason why this node cannot finish a change for these groups; null if it can.</summary>
     protected string? MissingRegion(IEnumerable<(string Name, string Owner)> groups) =>
-        GroupOwners.Of(groups).Regions.Except(Node.Facts.Regions).Select(SiteErrors.MissingRegion).FirstOrDefault();
+        GroupOwners.Of(groups).Regions.Except(Node.Facts.Local.Regions.Keys).Select(SiteErrors.MissingRegion).FirstOrDefault();
 
     protected PromotionPlan PlanOf(PromotionRules rules) => rules.ToPlan(rules.Obstacle ?? MissingRegion(rules.Groups));
 
