@@ -60,10 +60,7 @@ internal sealed class DormantReplica(
                 ReplicaFault.Superseded,
                 $"The group was recovered without this member, and continues as {group with { Epoch = fence.Epoch }}. This replica keeps "
                 + $"the data of {group} up to index {_report.Last.Index}, which may include commands that the successor lacks. Copy its "
-                + "storage if you need them. Then stop the node, wipe its storage, start it, and add it as a new member."
-                + (host.Settings.Region.Length > 0 && !HasOtherHistory
-                    ? " No wipe is needed if the recovery has kept that index: the region then replaces this data when it needs the node."
-                    : ""));
+                + $"storage if you need them. {DescribeRemedy()}");
         }
         else if (fence.IsSet)
         {
@@ -141,6 +138,14 @@ internal sealed class DormantReplica(
             default:
                 return false;
         }
+    }
+
+    private string DescribeRemedy()
+    {
+        const string Wipe = "stop the node, wipe its storage, start it, and add it as a new member.";
+        return stored.State.Conflict is { } conflict ? $"Then {Wipe} It had stopped with {ReplicaFault.TwoHistories}: {conflict}"
+            : host.Settings.Region.Length == 0 ? $"Then {Wipe}"
+            : $"The region replaces this data when it needs the node, unless this log is ahead of the recovered one. In that case, {Wipe}";
     }
 
     private void Write(GroupId group, HardState hard, SnapshotMeta? snapshot, RecoveryFence fence)
