@@ -14,7 +14,7 @@ internal static class SupersededNodes
         status.FaultKind == ReplicaFault.Superseded && status.Fault!.Contains("wipe its storage", StringComparison.Ordinal)
         && run.Forks.Exists(fork => fork.StartedAt > run.Fleet[HostOf(run, status)].WipedAt
             && (fork.MayMissNodes || (fork.Kind == ForkKind.Recovery && !run.Groups.Contains(status.Group)
-                && status.LastLogIndex > fork.Kept.GetValueOrDefault(status.Group).Index)));
+                && fork.Kept.TryGetValue(status.Group, out var kept) && status.LastLogIndex > kept.Index)));
 
     /// <summary>Returns a server that must be wiped, and that no group needs; null if there is none.</summary>
     public static Host? FindWipeable(ProductRun run, SurveyedGroup[] groups) => groups.SelectMany(static group => group.Seen.Statuses)
