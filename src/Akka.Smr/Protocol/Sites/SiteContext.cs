@@ -95,7 +95,8 @@ internal sealed class SiteContext : IExtension
         !_heard.ContainsKey(address) && Settings.Nodes.Concat(Settings.OtherNodes).Any(node => node.Address == address);
 
     /// <summary>Changes <see cref="Local"/> atomically. The function may run more than once.</summary>
-    public void Report(Func<LocalReports, LocalReports> change) => ImmutableInterlocked.Update(ref _local, change);
+    public void Report(Func<LocalReports, LocalReports> change) =>
+        ImmutableInterlocked.Update(ref _local, before => change(before) is var after && after != before ? after : before);
 
     /// <summary>Records a node's hello. Only the site actor calls it.</summary>
     public void RecordHello(string address, SiteHello hello)
