@@ -3,7 +3,7 @@ using Akka.Smr.Product.Simulation.Runner;
 namespace Akka.Smr.Product.Simulation.Checks;
 
 /// <summary>One command of the probe.</summary>
-internal sealed record ProbeWrite(string Group, int Number, TimeSpan SentAt)
+internal sealed record ProbeWrite(string Group, int Number, string Node, TimeSpan SentAt)
 {
     public SmrResult<int>? Result { get; set; }
 
@@ -28,7 +28,7 @@ internal sealed class ProbeHistory(ProductRun run)
     {
         foreach (var (group, list) in lists)
         {
-            var possible = Writes.Where(write => write.Group == group && !write.IsLost && write.Result?.Outcome != SmrOutcome.Rejected);
+            var possible = Writes.Where(write => write.Group == group && !write.IsLost && !IsRejectedForGood(write));
             var foreign = list.Except(possible.Select(static write => write.Number)).ToList();
             run.Require(foreign.Count == 0, "probe: refused, lost or foreign write", $"{group} has {string.Join(", ", foreign)}.");
             if (list.CountBy(static number => number).FirstOrDefault(static count => count.Value > 1) is { Value: > 1 } twice)
@@ -52,6 +52,11 @@ internal sealed class ProbeHistory(ProductRun run)
         if (fork is { Kind: not ForkKind.Recovery, Damaged.Count: 0 })
             JudgeCut(fork, lost.MinBy(static write => write.AnsweredAt));
     }
+
+    /// <inheritdoc cref="Oracle.ClientLog.IsRejectedForGood" />
+    private bool IsRejectedForGood(ProbeWrite write) => write.Result is { Outcome: SmrOutcome.Rejected } result
+        && (result.Rejection != SmrRejection.NoLeader || !run.RepeatedCommands.Exists(command =>
+            command.WasSent(write.Node, write.SentAt, write.AnsweredAt) && command.Contains($"\"Number\":{write.Number},")));
 
     private void JudgeCut(Fork fork, ProbeWrite? firstLost)
     {

@@ -56,7 +56,7 @@ internal sealed class ProbeWorkload(ProductRun run) : IWorkload
     /// <summary>Sends one command. Returns true if it was acknowledged.</summary>
     public async Task<bool> Write(Host host, string group = Group)
     {
-        var write = new ProbeWrite(group, _history.Writes.Count + 1, run.World.Now);
+        var write = new ProbeWrite(group, _history.Writes.Count + 1, host.Name, run.World.Now);
         var command = new AppendNumber(write.Number, _random.Chance(0.03) ? new string('x', 20_000) : "");
         _history.Writes.Add(write);
         var result = await host.Smr.Client(group).Execute<int>(command).ConfigureAwait(false);

@@ -34,8 +34,12 @@ internal sealed record RepeatedCommand(string Node, TimeSpan SentAt, ReadOnlyMem
     }
 
     /// <summary>Returns true if the attempt's node sent this command during the attempt, and to one of its lists.</summary>
-    public bool BelongsTo(Attempt attempt) => Node == attempt.Sender.Node && SentAt >= attempt.SentAt && SentAt <= attempt.AnsweredAt
-        && attempt.Operation.Steps.Any(step => Payload.Span.IndexOf(Encoding.UTF8.GetBytes(step.List.Name)) >= 0);
+    public bool BelongsTo(Attempt attempt) =>
+        WasSent(attempt.Sender.Node, attempt.SentAt, attempt.AnsweredAt) && attempt.Operation.Steps.Any(step => Contains(step.List.Name));
+
+    public bool WasSent(string node, TimeSpan from, TimeSpan? until) => Node == node && SentAt >= from && SentAt <= until;
+
+    public bool Contains(string text) => Payload.Span.IndexOf(Encoding.UTF8.GetBytes(text)) >= 0;
 
     private static ReadOnlyMemory<byte> Field(ReadOnlyMemory<byte> message, int number)
     {
