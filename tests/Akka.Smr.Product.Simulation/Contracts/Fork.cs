@@ -51,4 +51,7 @@ internal sealed class Fork(ForkKind kind, TimeSpan startedAt)
     /// transactions or an inconsistent cut. Any earlier write to them may be missing.
     /// </summary>
     public HashSet<string> Damaged { get; } = [];
+
+    /// <summary>The groups whose older events the report says may be lost, because a standby had not copied them yet.</summary>
+    public HashSet<string> MayLackEvents { get; } = [];
 }

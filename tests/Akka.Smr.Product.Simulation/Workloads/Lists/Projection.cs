@@ -98,7 +98,9 @@ internal sealed class Projection(ClientPool clients, string name, Func<Host, obj
         clients.Run.Note(_lastError = $"{name} after {_last?.Position}: {failure.Message}");
         if (failure is SmrRejectedException)
             return;
-        var isTrimmed = failure is SmrEventsGoneException && MayBeTrimmed;
+        var isTrimmed = failure is SmrEventsGoneException gone
+            && (MayBeTrimmed || clients.Run.Forks.SelectMany(static fork => fork.MayLackEvents)
+                .Any(group => gone.Message.Contains($"\"{group}\"", StringComparison.Ordinal)));
         var isLost = failure is SmrInvalidPositionException or SmrCommandFailedException && MayHaveLostPosition();
         if (!isTrimmed && !isLost)
             clients.Run.Fail(Violations.UnexpectedError, $"{name} has failed after {_last?.Position}: {failure}");
