@@ -13,8 +13,10 @@ namespace Akka.Smr.Clients;
 internal sealed class LongPollClient(GroupSettings settings) : TimerActor
 {
     private readonly SortedDictionary<long, PendingPoll> _polls = [];
-    private string? _lastServed;
     private long _lastNumber;
+
+    // The replica that answered last, or the one after a silent replica. A poll may end before it gets past that replica.
+    private string? _preferred;
 
     /// <summary>Creates the long-poll client of a group, which runs next to its proxy.</summary>
     public static Props Props(GroupSettings settings) => Actor.Props.Create(() => new LongPollClient(settings));
@@ -47,8 +49,8 @@ internal sealed class LongPollClient(GroupSettings settings) : TimerActor
                 // A duplicate reply.
                 break;
             case PollTimeout timeout when _polls.TryGetValue(timeout.Number, out var poll):
-                if (poll.Target is { } silent && poll.Request.Nearby.Contains(silent))
-                    Context.Parent.Tell(new NearbyReplicaSilent(silent));
+                if (poll.Target is { } silent)
+                    OnSilent(silent, poll.Request);
                 AskNext(poll);
                 break;
             case DisassociatedEvent lost:
@@ -69,7 +71,7 @@ internal sealed class LongPollClient(GroupSettings settings) : TimerActor
         var first = 0;
         for (var i = 0; i < request.Replicas.Count && !isFirstNear; i++)
         {
-            if (request.Replicas[i].Address == _lastServed)
+            if (request.Replicas[i].Address == _preferred)
                 first = i;
         }
 
@@ -100,6 +102,13 @@ internal sealed class LongPollClient(GroupSettings settings) : TimerActor
         Timers.StartSingleTimer(poll.Number, new PollTimeout(poll.Number), MaxWait + settings.RetryInterval);
     }
 
+    private void OnSilent(string address, LongPollRequest request)
+    {
+        if (request.Nearby.Contains(address))
+            Context.Parent.Tell(new NearbyReplicaSilent(address));
+        _preferred = request.Replicas.Select(static replica => replica.Address).SkipWhile(other => other != address).ElementAtOrDefault(1);
+    }
+
     private void OnResponse(ILongPollResponse answer, PendingPoll poll)
     {
         if (answer.IsUnavailable)
@@ -108,7 +117,7 @@ internal sealed class LongPollClient(GroupSettings settings) : TimerActor
             return;
         }
 
-        _lastServed = poll.Target;
+        _preferred = poll.Target;
         Complete(poll, Results.Done(answer, default));
     }
 

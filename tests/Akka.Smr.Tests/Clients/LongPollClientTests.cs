@@ -46,6 +46,22 @@ public sealed class LongPollClientTests : ActorSystemTest
     }
 
     [Fact]
+    public void Read_after_a_timeout_starts_after_the_silent_replica()
+    {
+        Clock.Pause();
+        var reader = Open(Settings with { RetryInterval = TimeSpan.FromMinutes(1) });
+        var caller = Read(reader, 0, isOwn: false);
+        _first.ExpectMsg<ReadEvents>();
+        RunBetweenMessages(reader, () => Clock.Advance(TimeSpan.FromMinutes(3)));
+        caller.ExpectMsg<string>();
+
+        caller = Read(reader, 0, isOwn: false);
+
+        Serve(_second, first: 1);
+        caller.ExpectMsg<EventsPage>();
+    }
+
+    [Fact]
     public void Lost_connection_switches_to_another_replica_immediately()
     {
         var reader = Open(Settings with { RetryInterval = TimeSpan.FromSeconds(20) });
