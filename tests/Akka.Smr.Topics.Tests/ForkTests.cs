@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Akka.Smr.TestKit;
-using Akka.Smr.TestKit.Tests.Sites.Leases;
+using Akka.Smr.TestKit.Scenarios.Sites.Leases;
 using Akka.Smr.Topics.Batches;
 using Akka.Smr.Topics.Protos;
 using Akka.Smr.Topics.Tests.Support;

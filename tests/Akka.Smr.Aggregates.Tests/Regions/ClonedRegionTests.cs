@@ -3,7 +3,7 @@ using Akka.Cluster.Sharding;
 using Akka.Configuration;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.TestKit;
-using Akka.Smr.TestKit.Tests.Clones;
+using Akka.Smr.TestKit.Scenarios.Clones;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;

@@ -3,7 +3,7 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime;
 using Akka.Smr.TestKit;
-using Akka.Smr.TestKit.Tests.Recovery;
+using Akka.Smr.TestKit.Scenarios.Recovery;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;

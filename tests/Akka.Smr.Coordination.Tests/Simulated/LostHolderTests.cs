@@ -5,9 +5,9 @@ using Akka.Smr.Coordination.Model;
 using Akka.Smr.Coordination.Sessions;
 using Akka.Smr.Coordination.WaitQueues;
 using Akka.Smr.TestKit;
-using Akka.Smr.TestKit.Tests.Sites.Leases;
+using Akka.Smr.TestKit.Scenarios.Sites.Leases;
 using Xunit;
-using static Akka.Smr.TestKit.Tests.Sites.Leases.SimulatedSites;
+using static Akka.Smr.TestKit.Scenarios.Sites.Leases.SimulatedSites;
 
 namespace Akka.Smr.Coordination.Tests.Simulated;
 

@@ -1,8 +1,8 @@
 using Akka.Smr.Coordination.Keys;
 using Akka.Smr.TestKit;
-using Akka.Smr.TestKit.Tests.Sites.Leases;
+using Akka.Smr.TestKit.Scenarios.Sites.Leases;
 using Xunit;
-using static Akka.Smr.TestKit.Tests.Sites.Leases.SimulatedSites;
+using static Akka.Smr.TestKit.Scenarios.Sites.Leases.SimulatedSites;
 
 namespace Akka.Smr.Coordination.Tests.Simulated;
 

@@ -5,7 +5,7 @@ using Akka.Smr.Ledger.Verification;
 using Akka.Smr.Product.Simulation.Machines;
 using Akka.Smr.Retries;
 using Akka.Smr.StateMachines;
-using Akka.Smr.TestKit.Tests.Sites.Leases;
+using Akka.Smr.TestKit.Scenarios.Sites.Leases;
 using Xunit;
 using static Akka.Smr.Ledger.Tests.Support.LedgerWorld;
 

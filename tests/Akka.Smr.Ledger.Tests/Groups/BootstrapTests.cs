@@ -1,5 +1,5 @@
 using Akka.Smr.Ledger.Verification;
-using Akka.Smr.TestKit.Tests.Sites.Leases;
+using Akka.Smr.TestKit.Scenarios.Sites.Leases;
 using Xunit;
 using static Akka.Smr.Ledger.Tests.Support.LedgerWorld;
 

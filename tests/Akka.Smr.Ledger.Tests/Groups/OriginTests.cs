@@ -1,7 +1,7 @@
 using Akka.Smr.Ledger.Protos;
 using Akka.Smr.Ledger.Signing;
 using Akka.Smr.Ledger.Verification;
-using Akka.Smr.TestKit.Tests.Sites.Leases;
+using Akka.Smr.TestKit.Scenarios.Sites.Leases;
 using Google.Protobuf;
 using Xunit;
 using static Akka.Smr.Ledger.Tests.Support.LedgerWorld;

@@ -1,6 +1,6 @@
 using Akka.Smr.Ledger.Protos;
 using Akka.Smr.Ledger.Verification;
-using Akka.Smr.TestKit.Tests.Sites.Leases;
+using Akka.Smr.TestKit.Scenarios.Sites.Leases;
 using Xunit;
 using static Akka.Smr.Ledger.Tests.Support.LedgerWorld;
 

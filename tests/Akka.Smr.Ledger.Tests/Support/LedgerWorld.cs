@@ -5,7 +5,7 @@ using Akka.Smr.Ledger.Clients;
 using Akka.Smr.Ledger.Store;
 using Akka.Smr.Ledger.Verification;
 using Akka.Smr.Product.Simulation.Machines;
-using Akka.Smr.TestKit.Tests.Sites.Leases;
+using Akka.Smr.TestKit.Scenarios.Sites.Leases;
 using Xunit;
 
 namespace Akka.Smr.Ledger.Tests.Support;

@@ -4,9 +4,9 @@ using Akka.Smr.Persistence.Clients;
 using Akka.Smr.Persistence.Plugins;
 using Akka.Smr.Persistence.Tests.Support;
 using Akka.Smr.TestKit;
-using Akka.Smr.TestKit.Tests.Sites.Leases;
+using Akka.Smr.TestKit.Scenarios.Sites.Leases;
 using Xunit;
-using static Akka.Smr.TestKit.Tests.Sites.Leases.SimulatedSites;
+using static Akka.Smr.TestKit.Scenarios.Sites.Leases.SimulatedSites;
 
 namespace Akka.Smr.Persistence.Tests.Faults;
 

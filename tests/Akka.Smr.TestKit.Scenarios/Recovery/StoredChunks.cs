@@ -1,0 +1,22 @@
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Storage.Feeds;
+using Akka.Smr.TestKit.Storage;
+
+namespace Akka.Smr.TestKit.Scenarios.Recovery;
+
+internal static class StoredChunks
+{
+    /// <summary>Returns the number of each copy of an event chunk on a node's disk, including those in bundles.</summary>
+    public static List<long> On(SimulatedNode node)
+    {
+        var rows = node.Disk.Snapshots.Rows;
+        var id = rows.Keys.Single(static key => key.EndsWith("-events", StringComparison.Ordinal));
+        return
+        [
+            .. from row in rows.Of(id)
+               let bundle = ChunkBundle.Read(StorageEnvelope.Read(StoredRow.Read(row.Value).Payload.Bytes))
+               from position in Enumerable.Range(0, bundle?.Count ?? 1)
+               select ChunkStore.ChunkOf(row.Key) + position,
+        ];
+    }
+}
