@@ -344,9 +344,9 @@ public sealed class RaftCheckerTests
 
     private static Identity Disk(int number) => new(new MemberId(number + 1), new StorageId(number + 1));
 
-    private static RaftConfiguration Voters(params int[] disks) =>
-        RaftConfiguration.Create(disks.Select(disk => new Member(Disk(disk), MemberRole.Voter)));
+    private static Configuration Voters(params int[] disks) =>
+        Configuration.Create(disks.Select(disk => new Member(Disk(disk), MemberRole.Voter)));
 
-    private static RaftConfiguration Joint(int[] before, int[] after) => RaftConfiguration.Create(before.Union(after).Select(disk =>
+    private static Configuration Joint(int[] before, int[] after) => Configuration.Create(before.Union(after).Select(disk =>
         new Member(Disk(disk), (before.Contains(disk) ? MemberRole.OutgoingVoter : 0) | (after.Contains(disk) ? MemberRole.Voter : 0))));
 }

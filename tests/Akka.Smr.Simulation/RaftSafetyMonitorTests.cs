@@ -32,7 +32,7 @@ public sealed class RaftSafetyMonitorTests
 
         var other = new ShadowLog();
         other.Append(Entry(1, 1));
-        var founding = SnapshotMeta.Founding(new GroupId(Guid.Empty, 1), RaftConfiguration.Create([new Member(Me, MemberRole.Voter)]));
+        var founding = SnapshotMeta.Founding(new GroupId(Guid.Empty, 1), Configuration.Create([new Member(Me, MemberRole.Voter)]));
         Broken("Recovery", () => Recovery.CheckRecovered(0, recovered, Hard(2, You), disk.Durable, disk.Snapshot));
         Broken("Recovery", () => Recovery.CheckRecovered(0, recovered, disk.DurableHard, other, disk.Snapshot));
         other.Append(Entry(2, 1));
@@ -45,7 +45,7 @@ public sealed class RaftSafetyMonitorTests
     [Fact]
     public void Campaign_with_a_stalled_disk_as_a_non_voter_or_without_pre_votes_is_found()
     {
-        var three = RaftConfiguration.Create(
+        var three = Configuration.Create(
             [new Member(Me, MemberRole.Voter), new Member(You, MemberRole.Voter), new Member(Other, MemberRole.Voter)]);
         CampaignRule.OnCampaignStarted(0, isStalled: false, isKnownToVote: true);
         Broken("CampaignRule", () => CampaignRule.OnCampaignStarted(0, isStalled: true, isKnownToVote: true));
@@ -73,7 +73,7 @@ public sealed class RaftSafetyMonitorTests
     [Fact]
     public void Leader_that_continues_without_a_quorum_is_found()
     {
-        var three = RaftConfiguration.Create(
+        var three = Configuration.Create(
             [new Member(Me, MemberRole.Voter), new Member(You, MemberRole.Voter), new Member(Other, MemberRole.Voter)]);
         var contact = new CheckQuorum(patience: 10);
         contact.OnResponse(1, 95);

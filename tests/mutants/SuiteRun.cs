@@ -104,7 +104,7 @@ public static partial class SuiteRun
     }
 
     // Matches a violation that a search reports, or that is thrown while its initial state is set up.
-    [GeneratedRegex(@"(?: breaks |SafetyViolation : )([^:\n]+):")]
+    [GeneratedRegex(@"(?: breaks |SafetyViolationException : )([^:\n]+):")]
     private static partial Regex Property();
 
     [GeneratedRegex(@"Seed (\d+) failed\. ([\w.]+)")]

@@ -28,7 +28,7 @@ internal sealed class CampaignRule
     }
 
     /// <summary>A member becomes a candidate in a term without having received TimeoutNow.</summary>
-    public void OnCandidacy(int disk, long term, RaftConfiguration configuration)
+    public void OnCandidacy(int disk, long term, Configuration configuration)
     {
         var granted = _granted.GetValueOrDefault((disk, term)) | (1UL << disk);
         if (!Majority.Agrees(configuration, granted))

@@ -1,3 +1,5 @@
+using Akka.Smr.Raft.Membership;
+
 namespace Akka.Smr.Simulation.Checkers;
 
 /// <summary>
@@ -17,7 +19,7 @@ internal sealed class CheckQuorum(long patience)
     public void OnResponse(int disk, long now) => _heardAt[disk] = now;
 
     /// <summary>The leader's timer has fired, and it remains leader.</summary>
-    public void OnTick(int disk, long now, RaftConfiguration configuration)
+    public void OnTick(int disk, long now, Configuration configuration)
     {
         if (now - _since <= patience)
             return;

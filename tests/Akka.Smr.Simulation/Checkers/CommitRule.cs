@@ -1,4 +1,5 @@
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Membership;
 using Akka.Smr.Simulation.World;
 
 namespace Akka.Smr.Simulation.Checkers;
@@ -9,7 +10,7 @@ namespace Akka.Smr.Simulation.Checkers;
 /// </summary>
 internal sealed class CommitRule(LogMatching entries)
 {
-    private readonly Dictionary<(int Disk, long Term), List<(long Index, RaftConfiguration Configuration)>> _announced = [];
+    private readonly Dictionary<(int Disk, long Term), List<(long Index, Configuration Configuration)>> _announced = [];
 
     /// <summary>The highest index that a leader has committed and that this checker has verified.</summary>
     public long Proven { get; private set; }
@@ -18,7 +19,7 @@ internal sealed class CommitRule(LogMatching entries)
     /// <param name="term">The leader's term.</param>
     /// <param name="at">The leader's entry at that index.</param>
     /// <param name="configuration">The active configuration in the leader's log.</param>
-    public void OnLeaderCommit(long term, EntryId at, RaftConfiguration configuration)
+    public void OnLeaderCommit(long term, EntryId at, Configuration configuration)
     {
         if (at.Index.Value <= Proven)
             return;
@@ -32,14 +33,14 @@ internal sealed class CommitRule(LogMatching entries)
     }
 
     /// <summary>A leader announces an index to a follower.</summary>
-    public void OnAnnounced(int disk, long term, long index, RaftConfiguration configuration)
+    public void OnAnnounced(int disk, long term, long index, Configuration configuration)
     {
         _announced.TryAdd((disk, term), []);
         _announced[(disk, term)].Add((index, configuration));
     }
 
     /// <summary>Returns the configuration in which an index was first announced to a follower; null if it was not.</summary>
-    public RaftConfiguration? AnnouncedIn(int disk, long term, long index) =>
+    public Configuration? AnnouncedIn(int disk, long term, long index) =>
         _announced.GetValueOrDefault((disk, term))?.Find(one => one.Index >= index).Configuration;
 
     /// <summary>A member other than the leader acts on a commit index.</summary>
@@ -58,5 +59,5 @@ internal sealed class CommitRule(LogMatching entries)
     }
 
     /// <summary>Whether an entry is durable on a quorum.</summary>
-    public bool IsOnQuorum(EntryId at, RaftConfiguration configuration) => Majority.Commits(configuration, entries.DurableOn(at));
+    public bool IsOnQuorum(EntryId at, Configuration configuration) => Majority.Commits(configuration, entries.DurableOn(at));
 }

@@ -9,10 +9,10 @@ namespace Akka.Smr.Simulation.Checkers;
 /// </summary>
 internal sealed class ConfigurationRule
 {
-    private readonly Dictionary<EntryId, RaftConfiguration> _known = [];
+    private readonly Dictionary<EntryId, Configuration> _known = [];
 
     /// <summary>The configuration that an entry carries. Each is decoded once.</summary>
-    public RaftConfiguration Read(Entry entry)
+    public Configuration Read(Entry entry)
     {
         if (_known.TryGetValue(entry.Id, out var known))
             return known;
@@ -23,10 +23,10 @@ internal sealed class ConfigurationRule
     }
 
     /// <summary>The configuration of an entry that was read before, or null.</summary>
-    public RaftConfiguration? Find(EntryId id) => _known.GetValueOrDefault(id);
+    public Configuration? Find(EntryId id) => _known.GetValueOrDefault(id);
 
     /// <summary>One configuration follows another in a log.</summary>
-    public static void CheckSuccessor(EntryId at, RaftConfiguration before, RaftConfiguration after)
+    public static void CheckSuccessor(EntryId at, Configuration before, Configuration after)
     {
         var was = Majority.Voters(before, outgoing: false);
         var isNow = Majority.Voters(after, outgoing: false);

@@ -1,3 +1,5 @@
+using Akka.Smr.Raft.Membership;
+
 namespace Akka.Smr.Simulation.Checkers;
 
 /// <summary>
@@ -13,7 +15,7 @@ internal static class LeaseRule
     /// <param name="configuration">The leader's active configuration.</param>
     /// <param name="free">The disks that have had no contact with the leader for so long that they may vote for another member.</param>
     /// <param name="hasInvited">True if the leader has sent TimeoutNow in its term.</param>
-    public static void OnLeaseRead(int disk, long term, long lastElectedTerm, RaftConfiguration configuration, ulong free, bool hasInvited)
+    public static void OnLeaseRead(int disk, long term, long lastElectedTerm, Configuration configuration, ulong free, bool hasInvited)
     {
         if (lastElectedTerm > term)
             throw new RuleViolationException(

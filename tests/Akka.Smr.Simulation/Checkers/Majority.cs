@@ -8,10 +8,10 @@ namespace Akka.Smr.Simulation.Checkers;
 internal static class Majority
 {
     /// <summary>Whether these disks can elect a leader: in every half they are a majority, and the others cannot commit.</summary>
-    public static bool Agrees(RaftConfiguration configuration, ulong disks) => InEveryHalf(configuration, disks, isElection: true);
+    public static bool Agrees(Configuration configuration, ulong disks) => InEveryHalf(configuration, disks, isElection: true);
 
     /// <summary>Whether these disks can commit an entry.</summary>
-    public static bool Commits(RaftConfiguration configuration, ulong disks) => InEveryHalf(configuration, disks, isElection: false);
+    public static bool Commits(Configuration configuration, ulong disks) => InEveryHalf(configuration, disks, isElection: false);
 
     /// <summary>Whether some of the voters of one half are enough.</summary>
     public static bool Suffice(int count, int voters, int commitQuorum, bool isElection) => isElection
@@ -19,7 +19,7 @@ internal static class Majority
         : 2 * count > voters || (commitQuorum > 0 && count >= commitQuorum);
 
     /// <summary>The voters of one half, as a mask of disks.</summary>
-    public static ulong Voters(RaftConfiguration configuration, bool outgoing)
+    public static ulong Voters(Configuration configuration, bool outgoing)
     {
         var mask = 0UL;
         foreach (var member in configuration.Members)
@@ -37,11 +37,11 @@ internal static class Majority
     /// <summary>The disk of an identity.</summary>
     public static int DiskOf(Identity identity) => (int)identity.Storage.Value - 1;
 
-    private static bool InEveryHalf(RaftConfiguration configuration, ulong disks, bool isElection) =>
+    private static bool InEveryHalf(Configuration configuration, ulong disks, bool isElection) =>
         Half(configuration, disks, outgoing: false, isElection)
         && (!configuration.IsJoint || Half(configuration, disks, outgoing: true, isElection));
 
-    private static bool Half(RaftConfiguration configuration, ulong disks, bool outgoing, bool isElection)
+    private static bool Half(Configuration configuration, ulong disks, bool outgoing, bool isElection)
     {
         var voters = Voters(configuration, outgoing);
         var quorum = outgoing ? configuration.CommitQuorum : configuration.IncomingCommitQuorum;

@@ -152,7 +152,7 @@ internal sealed partial class SafetyMonitor
             disk.Written.LastIndex.Value);
     }
 
-    private (long Index, RaftConfiguration? Configuration) ConfigurationBefore(SimulatedNode node, long index)
+    private (long Index, Configuration? Configuration) ConfigurationBefore(SimulatedNode node, long index)
     {
         var log = node.Disk.Written;
         var before = log.ConfigurationBefore(index);

@@ -1,5 +1,6 @@
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Raft.Storage;
 using Akka.Smr.Simulation.Clients;
@@ -143,7 +144,7 @@ internal sealed partial class SafetyMonitor
     /// Returns the configuration whose quorum a leader commits with. This is the configuration at the start of the step. If that
     /// configuration's own entry is committed by its quorum, it may be the one that the leader has appended since (§4.3).
     /// </summary>
-    private RaftConfiguration CommitConfiguration(SimulatedNode node, EntryId at)
+    private Configuration CommitConfiguration(SimulatedNode node, EntryId at)
     {
         var before = node.Configuration!;
         if (node.Replica!.Configuration is not { } since || ReferenceEquals(since, before) || _commitRule.IsOnQuorum(at, before))

@@ -44,7 +44,7 @@ internal sealed class VoteRule
     }
 
     /// <summary>A candidate has won the election of a term under its active configuration.</summary>
-    public void OnElected(int disk, long term, RaftConfiguration configuration, HardState own)
+    public void OnElected(int disk, long term, Configuration configuration, HardState own)
     {
         var voters = _voters.GetValueOrDefault((disk, term));
 

@@ -20,7 +20,7 @@ internal static class Actions
             OfMember(world, slot, into);
     }
 
-    /// <summary>Returns the state after an action. Throws <see cref="SafetyViolation"/> if the action violates a safety property.</summary>
+    /// <summary>Returns the state after an action. Throws <see cref="SafetyViolationException"/> for a violated property.</summary>
     public static SmallWorld Apply(SmallWorld world, ExplorerAction action)
     {
         var next = world.Copy();
@@ -33,11 +33,11 @@ internal static class Actions
         }
         catch (InvariantException broken)
         {
-            throw new SafetyViolation("invariants", broken.Message);
+            throw new SafetyViolationException("invariants", broken.Message);
         }
         catch (InvalidDataException unreadable)
         {
-            throw new SafetyViolation("the disk can be read back", unreadable.Message);
+            throw new SafetyViolationException("the disk can be read back", unreadable.Message);
         }
 
         return next;
@@ -254,7 +254,7 @@ internal static class Actions
         host.InFlight = null;
         HostSteps.Step(world, slot, Input.StorageFailed(record.Number));
         if (world.Hosts[slot].Replica.Role != RoleKind.Halted)
-            throw new SafetyViolation("a failed write is final", $"{host.Identity} goes on after {record} failed");
+            throw new SafetyViolationException("a failed write is final", $"{host.Identity} goes on after {record} failed");
         Restart(world, slot, landed: false);
     }
 

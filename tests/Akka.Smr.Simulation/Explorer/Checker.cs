@@ -19,11 +19,11 @@ internal static class Checker
         switch (envelope.Body)
         {
             case RequestVoteResponse { Granted: true } when disk.Hard.Term != envelope.Term || disk.Hard.Vote != envelope.To:
-                throw new SafetyViolation("votes are durable when sent", $"{envelope}, but the disk has {disk.Hard}");
+                throw new SafetyViolationException("votes are durable when sent", $"{envelope}, but the disk has {disk.Hard}");
             case RequestVote when disk.Hard.Term != envelope.Term || disk.Hard.Vote != envelope.From:
-                throw new SafetyViolation("votes are durable when sent", $"{envelope}, but the disk has {disk.Hard}");
+                throw new SafetyViolationException("votes are durable when sent", $"{envelope}, but the disk has {disk.Hard}");
             case ReadIndexResponse { Confirmed: true } answer when answer.Index > ReplicaView.Commit(world.Hosts[slot].Replica):
-                throw new SafetyViolation("a read index is committed", $"{envelope}");
+                throw new SafetyViolationException("a read index is committed", $"{envelope}");
             case AppendResponse { Success: true } answer:
                 OnAcknowledgement(world, slot, envelope, answer.Index);
                 break;
@@ -31,7 +31,7 @@ internal static class Checker
                 OnAcknowledgement(world, slot, envelope, answer.Index);
                 break;
             case AppendEntries or Heartbeat or HeartbeatResponse or InstallSnapshot when disk.Hard.Term < envelope.Term:
-                throw new SafetyViolation("terms are durable when sent", $"{envelope}, but the disk has {disk.Hard}");
+                throw new SafetyViolationException("terms are durable when sent", $"{envelope}, but the disk has {disk.Hard}");
         }
     }
 
@@ -46,14 +46,14 @@ internal static class Checker
         // A member that has moved to a later term may have voted before.
         bool Voted(ExplorerDisk disk) => disk.Hard.Term > term || (disk.Hard.Term == term && disk.Hard.Vote == self);
         if (!HasQuorum(world, configuration, Voted, isElection: true))
-            throw new SafetyViolation("leaders have a quorum's votes", $"{self} leads term {term} of {configuration}");
+            throw new SafetyViolationException("leaders have a quorum's votes", $"{self} leads term {term} of {configuration}");
     }
 
     /// <summary>A message for another disk than the one that is here now changes nothing.</summary>
     public static void OnStray(RaftReplica replica, Envelope envelope, ObservableState before)
     {
         if (envelope.To != replica.Self && ObservableState.Of(replica) != before)
-            throw new SafetyViolation(
+            throw new SafetyViolationException(
                 "messages are for the disk that they name",
                 $"{replica.Self} heeds {envelope} for {envelope.To}: '{before}' becomes '{ObservableState.Of(replica)}'");
     }
@@ -62,14 +62,15 @@ internal static class Checker
     public static void OnMatch(RaftReplica replica, Identity follower, LogIndex? before)
     {
         if (before is { } known && ReplicaView.Match(replica, follower) is { } match && match < known)
-            throw new SafetyViolation("the match index never falls", $"{replica.Self} takes {follower} back from {known} to {match}");
+            throw new SafetyViolationException(
+                "the match index never falls", $"{replica.Self} takes {follower} back from {known} to {match}");
     }
 
     /// <summary>
     /// Checks that an entry that a member commits was committed before, or is now durable on a quorum (§3.6). The quorum is that of the
     /// configuration before the step or, once that configuration's entry is committed, of the one appended since (§4.3).
     /// </summary>
-    public static void OnCommit(SmallWorld world, int slot, RaftConfiguration? before, LogIndex since)
+    public static void OnCommit(SmallWorld world, int slot, Configuration? before, LogIndex since)
     {
         var replica = world.Hosts[slot].Replica;
         var commit = ReplicaView.Commit(replica);
@@ -80,7 +81,7 @@ internal static class Checker
             {
                 var known = world.History[(int)index.Value - 1].Id;
                 if (known != id)
-                    throw new SafetyViolation("state machine safety", $"{replica.Self} commits {id} where {known} is committed");
+                    throw new SafetyViolationException("state machine safety", $"{replica.Self} commits {id} where {known} is committed");
                 continue;
             }
 
@@ -93,16 +94,17 @@ internal static class Checker
     public static void OnApply(SmallWorld world, Host host, EntryId id)
     {
         if (id.Index.Value > world.History.Committed || world.History[(int)id.Index.Value - 1].Id != id)
-            throw new SafetyViolation("state machine safety", $"{host.Identity} applies {id}, which is not committed");
+            throw new SafetyViolationException("state machine safety", $"{host.Identity} applies {id}, which is not committed");
         if (!host.Disk.Holds(id))
-            throw new SafetyViolation("applied entries are durable here", $"{host.Identity} applies {id}, which its disk does not hold");
+            throw new SafetyViolationException(
+                "applied entries are durable here", $"{host.Identity} applies {id}, which its disk does not hold");
     }
 
     /// <summary>A snapshot equals the replay of the log that it covers.</summary>
     public static void OnInstall(SmallWorld world, Host host)
     {
         if (host.Applied.Value > world.History.Committed || host.Digest != world.History.DigestUpTo(host.Applied))
-            throw new SafetyViolation("a snapshot equals replay", $"{host.Identity} installs another state at {host.Applied}");
+            throw new SafetyViolationException("a snapshot equals replay", $"{host.Identity} installs another state at {host.Applied}");
     }
 
     /// <summary>Checks that a read sees everything that was committed when it was requested (§6.4).</summary>
@@ -111,7 +113,7 @@ internal static class Checker
         foreach (var read in host.Reads)
         {
             if (read.Waiter == waiter && index.Value < read.Floor)
-                throw new SafetyViolation(
+                throw new SafetyViolationException(
                     "reads are linearizable",
                     $"{host.Identity} serves a read at {index}, but {read.Floor} was committed when it was asked");
         }
@@ -134,33 +136,33 @@ internal static class Checker
     {
         var disk = world.Hosts[slot].Disk;
         if (disk.Hard.Term != envelope.Term)
-            throw new SafetyViolation("acknowledgements are durable when sent", $"{envelope}, but the disk has {disk.Hard}");
+            throw new SafetyViolationException("acknowledgements are durable when sent", $"{envelope}, but the disk has {disk.Hard}");
         var leader = world.Hosts[SmallWorld.SlotOf(envelope.To)].Replica;
         if (!ReplicaView.Leads(leader) || ReplicaView.Term(leader) != envelope.Term || index < ReplicaView.First(leader)
             || index > ReplicaView.Last(leader))
             return;
         var id = ReplicaView.EntryAt(leader, index).Id;
         if (!disk.Holds(id))
-            throw new SafetyViolation(
+            throw new SafetyViolationException(
                 "acknowledgements are durable when sent", $"{envelope}, but the disk does not hold the leader's {id}");
     }
 
-    private static void RequireQuorum(SmallWorld world, RaftReplica replica, EntryId id, RaftConfiguration? configuration)
+    private static void RequireQuorum(SmallWorld world, RaftReplica replica, EntryId id, Configuration? configuration)
     {
         if (!IsOnQuorum(world, id, configuration))
-            throw new SafetyViolation(
+            throw new SafetyViolationException(
                 "commit within a durable quorum", $"{replica.Self} commits {id}, which no quorum of {configuration} has on disk");
     }
 
-    private static bool IsOnQuorum(SmallWorld world, EntryId id, RaftConfiguration? configuration) =>
+    private static bool IsOnQuorum(SmallWorld world, EntryId id, Configuration? configuration) =>
         configuration is not null && HasQuorum(world, configuration, disk => disk.HasHeld(id), isElection: false);
 
-    private static bool HasQuorum(SmallWorld world, RaftConfiguration configuration, Func<ExplorerDisk, bool> counts, bool isElection) =>
+    private static bool HasQuorum(SmallWorld world, Configuration configuration, Func<ExplorerDisk, bool> counts, bool isElection) =>
         HasHalf(world, configuration, counts, outgoing: false, isElection)
         && (!configuration.IsJoint || HasHalf(world, configuration, counts, outgoing: true, isElection));
 
     private static bool HasHalf(
-        SmallWorld world, RaftConfiguration configuration, Func<ExplorerDisk, bool> counts, bool outgoing, bool isElection)
+        SmallWorld world, Configuration configuration, Func<ExplorerDisk, bool> counts, bool outgoing, bool isElection)
     {
         var (counted, all) = (0, 0);
         foreach (var member in configuration.Members)
@@ -188,7 +190,7 @@ internal static class Checker
             if (term >= ReplicaView.Term(replica) || id.Index < ReplicaView.First(replica))
                 continue;
             if (id.Index > ReplicaView.Last(replica) || ReplicaView.EntryAt(replica, id.Index).Id != id)
-                throw new SafetyViolation(
+                throw new SafetyViolationException(
                     "leader completeness", $"{replica.Self} leads term {ReplicaView.Term(replica)} without {id}, committed in term {term}");
         }
     }
@@ -203,9 +205,9 @@ internal static class Checker
         {
             var (one, other) = (ReplicaView.EntryAt(left, index), ReplicaView.EntryAt(right, index));
             if (one.Id == other.Id && one.Hash != other.Hash)
-                throw new SafetyViolation("log matching", $"{left.Self} and {right.Self} hold different entries {one.Id}");
+                throw new SafetyViolationException("log matching", $"{left.Self} and {right.Self} hold different entries {one.Id}");
             if (shared && one.Id != other.Id)
-                throw new SafetyViolation(
+                throw new SafetyViolationException(
                     "log matching", $"{left.Self} has {one.Id} and {right.Self} has {other.Id} below an entry that they share");
             shared |= one.Id == other.Id;
         }
@@ -228,19 +230,19 @@ internal static class Checker
                 continue;
             var configuration = ConfigurationCodec.TryDecode(entry.Payload.Span)!;
             if (index.Value > world.History.Committed && ++uncommitted > 1)
-                throw new SafetyViolation("one change at a time", $"{replica.Self} has two uncommitted configurations");
+                throw new SafetyViolationException("one change at a time", $"{replica.Self} has two uncommitted configurations");
             if (previous is not null && !Follows(previous, configuration))
-                throw new SafetyViolation("configuration safety", $"{configuration} cannot follow {previous}");
+                throw new SafetyViolationException("configuration safety", $"{configuration} cannot follow {previous}");
             previous = configuration;
         }
 
         var inForce = ReplicaView.Configuration(replica);
         if (previous is not null && inForce?.ToString() != previous.ToString())
-            throw new SafetyViolation(
+            throw new SafetyViolationException(
                 "configurations are in force from append", $"{replica.Self} goes by {inForce}, its log ends in {previous}");
     }
 
-    private static bool Follows(RaftConfiguration previous, RaftConfiguration next)
+    private static bool Follows(Configuration previous, Configuration next)
     {
         if (previous.IsJoint)
             return !next.IsJoint && Voters(next, outgoing: false).SetEquals(Voters(previous, outgoing: false));
@@ -249,7 +251,7 @@ internal static class Checker
             : Voters(next, outgoing: false).SetEquals(Voters(previous, outgoing: false));
     }
 
-    private static HashSet<Identity> Voters(RaftConfiguration configuration, bool outgoing)
+    private static HashSet<Identity> Voters(Configuration configuration, bool outgoing)
     {
         var voters = new HashSet<Identity>();
         foreach (var member in configuration.Members)

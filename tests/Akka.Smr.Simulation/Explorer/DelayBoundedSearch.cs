@@ -73,7 +73,7 @@ internal sealed class DelayBoundedSearch(Slice world, int depth, long maxSteps)
             if (IsNew(next.Hash(), delays, at + 1))
                 Visit(next, delays, at + 1);
         }
-        catch (SafetyViolation violation)
+        catch (SafetyViolationException violation)
         {
             Violation ??= $"{violation.Message}\n{string.Join('\n', _trail)}";
         }

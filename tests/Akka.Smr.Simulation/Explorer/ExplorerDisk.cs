@@ -47,9 +47,9 @@ internal sealed class ExplorerDisk
     {
         var hard = record.HardState ?? Hard;
         if (hard.Term < Hard.Term)
-            throw new SafetyViolation("votes", $"the term on a disk falls from {Hard} to {hard}");
+            throw new SafetyViolationException("votes", $"the term on a disk falls from {Hard} to {hard}");
         if (hard.Term == Hard.Term && Hard.Vote != Identity.None && hard.Vote != Hard.Vote)
-            throw new SafetyViolation("votes", $"the vote on a disk changes from {Hard} to {hard}");
+            throw new SafetyViolationException("votes", $"the vote on a disk changes from {Hard} to {hard}");
 
         var state = Recover();
         state.Replay(record);

@@ -32,7 +32,7 @@ internal sealed class History
         {
             if (known != term)
                 continue;
-            return leader == slot ? this : throw new SafetyViolation(
+            return leader == slot ? this : throw new SafetyViolationException(
                 "election safety", $"term {term} is led by {SmallWorld.NameOf(leader)} and by {SmallWorld.NameOf(slot)}");
         }
 

@@ -75,7 +75,7 @@ internal sealed class Host
     public void Apply(EntryId id)
     {
         if (id.Index != Applied.Next)
-            throw new SafetyViolation("state machine safety", $"{Identity} is told to apply {id} after {Applied}");
+            throw new SafetyViolationException("state machine safety", $"{Identity} is told to apply {id} after {Applied}");
         Applied = id.Index;
         Digest = Chain(Digest, id);
     }

@@ -59,7 +59,7 @@ internal static class HostSteps
         {
             case EffectKind.Persist:
                 if (host.InFlight is not null)
-                    throw new SafetyViolation(
+                    throw new SafetyViolationException(
                         "one record in flight", $"{host.Identity} asks for {effect.Record} while {host.InFlight} is on its way");
                 host.InFlight = effect.Record;
                 break;
@@ -99,7 +99,7 @@ internal static class HostSteps
                 break;
             case EffectKind.Halt:
                 if (effect.HaltReason != HaltReason.StorageFailed)
-                    throw new SafetyViolation("invariants", $"{host.Identity} halts, {effect.HaltReason}: {effect.Detail}");
+                    throw new SafetyViolationException("invariants", $"{host.Identity} halts, {effect.HaltReason}: {effect.Detail}");
                 break;
             case EffectKind.RoleChanged:
                 Checker.OnRole(world, slot, effect.Role, effect.Term);

@@ -20,7 +20,7 @@ internal static class ReplicaView
 
     public static Entry EntryAt(RaftReplica replica, LogIndex index) => replica.State.Log[index];
 
-    public static RaftConfiguration? Configuration(RaftReplica replica) => replica.State.Configurations.Latest;
+    public static Configuration? Configuration(RaftReplica replica) => replica.State.Configurations.Latest;
 
     public static LogIndex ConfigurationIndex(RaftReplica replica) => replica.State.Configurations.LatestIndex;
 

@@ -39,7 +39,7 @@ internal static class Shrinking
             {
                 world = Actions.Apply(world, action);
             }
-            catch (SafetyViolation violation)
+            catch (SafetyViolationException violation)
             {
                 return violation.Property == property ? played : null;
             }

@@ -76,7 +76,7 @@ internal sealed class SliceSearch(Slice slice, int maxStates)
                 world = next;
             return true;
         }
-        catch (SafetyViolation violation)
+        catch (SafetyViolationException violation)
         {
             Schedule = Shrinking.Shortest(slice, _trail, violation.Property);
             Violation = Describe(violation);
@@ -90,7 +90,7 @@ internal sealed class SliceSearch(Slice slice, int maxStates)
         return new Frame(world, [.. _enabled]);
     }
 
-    private string Describe(SafetyViolation violation)
+    private string Describe(SafetyViolationException violation)
     {
         var text = new StringBuilder();
         text.Append(slice.Name).Append(" breaks ").Append(violation.Message).Append('\n');
@@ -104,7 +104,7 @@ internal sealed class SliceSearch(Slice slice, int maxStates)
             {
                 world = Actions.Apply(world, action);
             }
-            catch (SafetyViolation last)
+            catch (SafetyViolationException last)
             {
                 text.Append(last.Message).Append('\n');
             }

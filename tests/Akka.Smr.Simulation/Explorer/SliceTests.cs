@@ -11,6 +11,8 @@ public abstract class SliceTests(ITestOutputHelper output)
 {
     private const int TooManyStates = 1_000_000;
 
+    internal static StateCounts Counts { get; } = new("tests/Akka.Smr.Simulation/Explorer");
+
     /// <summary>Searches the slice that the test is named after.</summary>
     protected void Exhaust([CallerMemberName] string test = "")
     {
@@ -19,7 +21,7 @@ public abstract class SliceTests(ITestOutputHelper output)
         output.WriteLine($"{name}: {search.States} states, {search.Steps} steps, depth {search.Depth}");
         Assert.True(search.Violation is null, search.Violation);
         Assert.True(search.IsExhausted, $"{name} has more than {TooManyStates} states.");
-        StateCounts.RequireAtLeast(name, search.States);
+        Counts.RequireAtLeast(name, search.States);
     }
 }
 

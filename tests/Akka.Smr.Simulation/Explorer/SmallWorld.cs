@@ -62,7 +62,7 @@ internal sealed class SmallWorld
     {
         var renaming = new Renaming(rules.Members, rules.Peers);
         var founding = SnapshotMeta.Founding(
-            Group, RaftConfiguration.Create(rules.InitialMembers, rules.Lease).WithCommitQuorum(rules.CommitQuorum));
+            Group, Configuration.Create(rules.InitialMembers, rules.Lease).WithCommitQuorum(rules.CommitQuorum));
         var hosts = new Host[rules.Members];
         var links = new Sent[rules.Members * rules.Members][];
         Array.Fill(links, []);
@@ -111,7 +111,7 @@ internal sealed class SmallWorld
     {
         var (from, to) = (SlotOf(envelope.From), SlotOf(envelope.To));
         if (to >= Members)
-            throw new SafetyViolation("addressing", $"{envelope} goes to nobody");
+            throw new SafetyViolationException("addressing", $"{envelope} goes to nobody");
         ref var link = ref _links[(from * Members) + to];
         link = [.. link, Sent.Of(envelope, _sent++, _writer)];
     }

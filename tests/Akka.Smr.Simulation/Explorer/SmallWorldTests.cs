@@ -22,7 +22,5 @@ public sealed class SmallWorldTests(ITestOutputHelper output)
 
     [Fact]
     public void Every_slice_is_searched_by_a_test() =>
-        Assert.Equal(
-            Slices.All.Select(slice => slice.Name).Concat(Sites.SiteSlices.All.Select(slice => slice.Name)).Order(StringComparer.Ordinal),
-            StateCounts.Names());
+        Assert.Equal(Slices.All.Select(slice => slice.Name).Order(StringComparer.Ordinal), SliceTests.Counts.Names);
 }

@@ -57,7 +57,7 @@ internal sealed class MembershipChanges(SimulatedGroup group)
         return true;
     }
 
-    private bool CanLose(RaftConfiguration configuration, SimulatedNode node, bool outgoing)
+    private bool CanLose(Configuration configuration, SimulatedNode node, bool outgoing)
     {
         int voters = 0, witnesses = 0, lost = 0;
         var isOneOfThem = false;

@@ -24,7 +24,7 @@ internal sealed class EventRecorder(TraceWriter trace)
     public Situations Seen { get; private set; }
 
     /// <summary>Records the bootstrap configuration.</summary>
-    public void Founded(RaftConfiguration configuration)
+    public void Founded(Configuration configuration)
     {
         trace.Begin("founded"u8).Voters(configuration, MemberRole.Voter).Number(configuration.CommitQuorum).End();
         foreach (var member in configuration.Members)

@@ -80,12 +80,12 @@ internal sealed class TraceWriter(Stream output)
     }
 
     /// <summary>Writes the voters, the outgoing voters and their commit quorums. Both sets are empty for null.</summary>
-    public TraceWriter Halves(RaftConfiguration? configuration) =>
+    public TraceWriter Halves(Configuration? configuration) =>
         Voters(configuration, MemberRole.Voter).Voters(configuration, MemberRole.OutgoingVoter)
             .Number(configuration?.IncomingCommitQuorum ?? 0).Number(configuration is { IsJoint: true } ? configuration.CommitQuorum : 0);
 
     /// <summary>Writes the set of members that have a role.</summary>
-    public TraceWriter Voters(RaftConfiguration? configuration, MemberRole role)
+    public TraceWriter Voters(Configuration? configuration, MemberRole role)
     {
         Open();
         foreach (var member in configuration is null ? [] : configuration.Members)

@@ -219,7 +219,7 @@ internal sealed class SimulatedGroup
         }
 
         var id = new GroupId(new Guid((int)parameters.Seed, 1, 2, [3, 4, 5, 6, 7, 8, 9, 10]), 1);
-        var founding = RaftConfiguration.Create(members, parameters.Lease, null, parameters.AgreesOnSessions ? parameters.Sessions : null);
+        var founding = Configuration.Create(members, parameters.Lease, null, parameters.AgreesOnSessions ? parameters.Sessions : null);
         return SnapshotMeta.Founding(id, founding.WithCommitQuorum(parameters.CommitQuorum));
     }
 

@@ -77,7 +77,7 @@ internal sealed partial class SimulatedNode
     public Term Term { get; private set; }
 
     /// <summary>The replica's active configuration, or null.</summary>
-    public RaftConfiguration? Configuration { get; private set; }
+    public Configuration? Configuration { get; private set; }
 
     /// <summary>The index of the active configuration.</summary>
     public long ConfigurationIndex { get; private set; }
@@ -337,7 +337,7 @@ internal sealed partial class SimulatedNode
     /// <summary>
     /// Returns how long leader contact binds a member: the minimum election timeout, or the lease duration if that is longer.
     /// </summary>
-    private long StickinessDuration(RaftConfiguration? configuration) =>
+    private long StickinessDuration(Configuration? configuration) =>
         Math.Max(_group.Parameters.Options.ElectionTimeoutMin.Ticks, configuration?.Lease?.Duration.Ticks ?? 0);
 
     private CheckQuorum NoContact() =>

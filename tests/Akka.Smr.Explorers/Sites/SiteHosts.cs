@@ -2,7 +2,7 @@ using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Sites.Core;
 
-namespace Akka.Smr.Simulation.Sites;
+namespace Akka.Smr.Explorers.Sites;
 
 /// <summary>
 /// Hosts the production nodes of a slice, as the site actor does. A write completes within its step. Each step of a node is computed once.

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Sites.Core;
 
-namespace Akka.Smr.Simulation.Sites;
+namespace Akka.Smr.Explorers.Sites;
 
 internal enum LeaseHold
 {

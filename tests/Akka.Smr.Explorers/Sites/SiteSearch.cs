@@ -1,6 +1,5 @@
-using Akka.Smr.Simulation.Explorer;
 
-namespace Akka.Smr.Simulation.Sites;
+namespace Akka.Smr.Explorers.Sites;
 
 /// <summary>Searches all states of a slice breadth first, so that a violation comes with a shortest execution.</summary>
 internal sealed class SiteSearch(SiteSlice slice, int maxFaults)
@@ -35,7 +34,7 @@ internal sealed class SiteSearch(SiteSlice slice, int maxFaults)
                         continue;
                     properties.Check(next);
                 }
-                catch (SafetyViolation violation)
+                catch (SafetyViolationException violation)
                 {
                     return $"{slice.Name} breaks {violation.Message}\n{Describe(actions, [.. PathTo(hash), action])}";
                 }

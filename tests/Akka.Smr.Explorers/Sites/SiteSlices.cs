@@ -1,6 +1,6 @@
 using Akka.Smr.Sites.Core;
 
-namespace Akka.Smr.Simulation.Sites;
+namespace Akka.Smr.Explorers.Sites;
 
 /// <summary>The faults of a slice. Each happens at most once. The clock and the hello do not count for its maximum.</summary>
 [Flags]

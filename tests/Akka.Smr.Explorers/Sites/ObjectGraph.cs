@@ -2,7 +2,7 @@ using System.Collections;
 using System.Reflection;
 using Akka.Smr.Sites.Core;
 
-namespace Akka.Smr.Simulation.Sites;
+namespace Akka.Smr.Explorers.Sites;
 
 /// <summary>A value with a number. Equal values have the same instance.</summary>
 internal sealed class Numbered<T>(int id, T value)

@@ -1,13 +1,19 @@
 using System.Runtime.CompilerServices;
-using Akka.Smr.Simulation.Explorer;
 using Xunit;
 using Xunit.Abstractions;
 
-namespace Akka.Smr.Simulation.Sites;
+namespace Akka.Smr.Explorers.Sites;
 
 /// <summary>Bounded model checking of the production node of a site.</summary>
 public sealed class SiteSliceTests(ITestOutputHelper output)
 {
+    private static readonly StateCounts Counts = new("tests/Akka.Smr.Explorers/Sites");
+
+    [Fact]
+    [Trait("Category", "Quick")]
+    public void Every_slice_is_searched_by_a_test() =>
+        Assert.Equal(SiteSlices.All.Select(static slice => slice.Name).Order(StringComparer.Ordinal), Counts.Names);
+
     [Fact]
     public void Opposed_switch_overs() => Exhaust();
 
@@ -58,6 +64,6 @@ public sealed class SiteSliceTests(ITestOutputHelper output)
         output.WriteLine($"{slice.Name}: {search.States} states");
         Assert.True(violation is null, violation);
         Assert.Equal(Enumerable.Range(0, slice.Calls.Length), search.Succeeded.Order());
-        StateCounts.RequireAtLeast(slice.Name, search.States);
+        Counts.RequireAtLeast(slice.Name, search.States);
     }
 }

@@ -1,7 +1,6 @@
-using Akka.Smr.Simulation.Explorer;
 using Akka.Smr.Sites.Core;
 
-namespace Akka.Smr.Simulation.Sites;
+namespace Akka.Smr.Explorers.Sites;
 
 /// <summary>
 /// The properties of each state. <see cref="CallHost"/> checks those of the calls' work: <c>OneCut</c> and <c>GroupsMoveToPrimary</c>.
@@ -13,14 +12,14 @@ internal sealed class SiteProperties(SiteHosts hosts, CallHost calls, SiteAction
     public void Check(SiteWorld world)
     {
         if (hosts.Slice.HasLease && TakesCommands(world, 0) && TakesCommands(world, 1))
-            throw new SafetyViolation("OneWriter", "Both sites take commands under the lease.");
+            throw new SafetyViolationException("OneWriter", "Both sites take commands under the lease.");
         RequireNoDiscard(world);
         RequireNoMissedChange(world);
         if (Array.Exists(world.Calls, static call => call.Status == CallStatus.Running))
             return;
         if ((world.Faults & ~SiteFaults.ClockJump) == SiteFaults.None
             && Array.TrueForAll(world.Calls, static call => call is { Command: SiteCommand.SwitchOver, Status: CallStatus.Failed }))
-            throw new SafetyViolation("OneSucceeds", "All switch-overs have failed without a fault.");
+            throw new SafetyViolationException("OneSucceeds", "All switch-overs have failed without a fault.");
         if (_recoverable.Add(world.HashOfSites()))
             RequireRecovery(world.Copy());
     }
@@ -32,7 +31,8 @@ internal sealed class SiteProperties(SiteHosts hosts, CallHost calls, SiteAction
         {
             if (world.RejoinedTerm < world.Fork.Term && view.Term >= world.Fork.Term
                 && view.Role is SiteRole.Standby or SiteRole.HandingOver or SiteRole.TakingOver)
-                throw new SafetyViolation("NoDiscardWithoutRejoin", $"A node is {view.Role} after a promotion, under {view.Record}.");
+                throw new SafetyViolationException(
+                    "NoDiscardWithoutRejoin", $"A node is {view.Role} after a promotion, under {view.Record}.");
         }
     }
 
@@ -45,7 +45,8 @@ internal sealed class SiteProperties(SiteHosts hosts, CallHost calls, SiteAction
             {
                 if (later.Command is SiteCommand.SwitchOver || hosts.SiteOf(later.Node) == hosts.SiteOf(earlier.Node)
                     || (world.Faults & ~SiteFaults.ClockJump) == SiteFaults.None)
-                    throw new SafetyViolation("NoMissedChange", $"The term {later.OwnTerm} replaces {earlier.OwnTerm} without knowing it.");
+                    throw new SafetyViolationException(
+                        "NoMissedChange", $"The term {later.OwnTerm} replaces {earlier.OwnTerm} without knowing it.");
             }
         }
     }
@@ -74,7 +75,7 @@ internal sealed class SiteProperties(SiteHosts hosts, CallHost calls, SiteAction
         if (!world.Groups[site].HasMembers
             || hosts.NodesOf(site).Any(node => world.Machines[node].View is not { Role: SiteRole.Primary, Record.IsFinished: true }))
         {
-            throw new SafetyViolation(
+            throw new SafetyViolationException(
                 "OneCallRecovers", $"One call at {SiteHosts.Names[site]} does not yield a primary after {record}. {calls.LastFailure}");
         }
     }

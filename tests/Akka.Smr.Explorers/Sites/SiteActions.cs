@@ -3,7 +3,7 @@ using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Sites.Core;
 using Akka.Smr.Sites.Leases;
 
-namespace Akka.Smr.Simulation.Sites;
+namespace Akka.Smr.Explorers.Sites;
 
 internal enum SiteActionKind
 {

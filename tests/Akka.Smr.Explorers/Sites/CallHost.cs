@@ -1,10 +1,9 @@
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Sites;
-using Akka.Smr.Simulation.Explorer;
 using Akka.Smr.Sites.Core;
 using Akka.Smr.Sites.Leases;
 
-namespace Akka.Smr.Simulation.Sites;
+namespace Akka.Smr.Explorers.Sites;
 
 internal enum Delivery
 {
@@ -85,7 +84,7 @@ internal sealed class CallHost(SiteHosts hosts)
 
         // Like Paxos, the rule needs nodes that remember what they have stored.
         if (world.UsedCuts.Any(earlier => earlier.Change == used.FirstTerm) && !world.Faults.HasFlag(SiteFaults.Wipe))
-            throw new SafetyViolation("OneCut", $"The change {used.FirstTerm} has used another cut before that of {used.Index}.");
+            throw new SafetyViolationException("OneCut", $"The change {used.FirstTerm} has used another cut before that of {used.Index}.");
         world.UsedCuts = world.UsedCuts.Add(used);
     }
 
@@ -121,7 +120,7 @@ internal sealed class CallHost(SiteHosts hosts)
         }
         else if (!GroupEpochs.IsRecovered(group.Epoch))
         {
-            throw new SafetyViolation("PromotionForks", $"The promotion {record.Term} has continued the original group.");
+            throw new SafetyViolationException("PromotionForks", $"The promotion {record.Term} has continued the original group.");
         }
 
         world.Fork = record.Term > world.Fork.Term ? (record.Term, site) : world.Fork;
@@ -133,7 +132,7 @@ internal sealed class CallHost(SiteHosts hosts)
     {
         var (record, other) = (work.Picture.Record, 1 - site);
         if (record.Primary != SiteHosts.Names[site])
-            throw new SafetyViolation("GroupsMoveToPrimary", $"A call at {SiteHosts.Names[site]} moves the group under {record}.");
+            throw new SafetyViolationException("GroupsMoveToPrimary", $"A call at {SiteHosts.Names[site]} moves the group under {record}.");
         UseCut(world, record, work.Cut);
         var home = world.Groups[site].HasMembers ? site : other;
         var leader = world.Machines[hosts.NodesOf(home).Last()].View;
@@ -161,7 +160,7 @@ internal sealed class CallHost(SiteHosts hosts)
         switch (work.Value)
         {
             case CallWork.Fail { Failure: not SmrRejectedException and var failure }:
-                throw new SafetyViolation("NoException", failure.ToString());
+                throw new SafetyViolationException("NoException", failure.ToString());
             case CallWork.Fail or CallWork.Succeed:
                 LastFailure = (work.Value as CallWork.Fail)?.Failure.Message;
                 End(world, id, work.Value is CallWork.Fail ? CallStatus.Failed : CallStatus.Succeeded);
