@@ -8,7 +8,7 @@ internal sealed class Solution(string root)
     public const string FileName = "Akka.Smr.sln";
 
     // It checks the links, public types, hazards and mutants of the whole repository.
-    private const string RepositoryChecks = "Akka.Smr.Raft.Tests";
+    private const string RepositoryChecks = "Akka.Smr.Conventions.Tests";
 
     public IReadOnlyList<Project> Projects { get; } =
     [

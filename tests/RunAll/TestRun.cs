@@ -25,7 +25,8 @@ internal sealed record TestRun(string Project, string Name, string Filter, bool 
         return project switch
         {
             "Akka.Smr.Simulation" or "Akka.Smr.Product.Simulation" or "Akka.Smr.Raft.Tests" or "Akka.Smr.Analyzers.Tests" => [background],
-            "Akka.Smr.Corpus.Tests" => [background],
+            "Akka.Smr.Corpus.Tests" or "Akka.Smr.Explorers" => [background],
+            "Akka.Smr.TestKit.Scenarios" => [background.Where("Clock!=Real"), foreground.Where("Clock=Real")],
             "Akka.Smr.Aggregates.Tests" => [background.Where("Clock=Virtual"), foreground.Where("Clock!=Virtual")],
 
             // TellerTests cannot have the trait, because the manual shows its source.

@@ -1,9 +1,8 @@
 using RunAll;
 using Xunit;
 
-namespace Akka.Smr.Packages.Tests.Runner;
+namespace Akka.Smr.Conventions.Tests.Runner;
 
-[Trait("Category", "Quick")]
 public sealed class OptionsTests
 {
     [Theory]

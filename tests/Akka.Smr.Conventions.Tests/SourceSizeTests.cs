@@ -1,8 +1,7 @@
 using System.Text.RegularExpressions;
-using Akka.Smr.Raft.Tests.Docs;
 using Xunit;
 
-namespace Akka.Smr.Raft.Tests;
+namespace Akka.Smr.Conventions.Tests;
 
 /// <summary>Checks the size of the classes in all product projects.</summary>
 public sealed partial class SourceSizeTests
@@ -15,7 +14,7 @@ public sealed partial class SourceSizeTests
     [Fact]
     public void No_class_exceeds_the_line_limit_through_partial_files()
     {
-        var source = Path.Combine(MarkdownPage.Root, "src");
+        var source = Path.Combine(Repository.Root, "src");
         var parts =
             from file in Directory.EnumerateFiles(source, "*.cs", SearchOption.AllDirectories)
             where Path.GetRelativePath(source, file).Split(Path.DirectorySeparatorChar) is not [_, "obj" or "bin", ..]

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Xunit;
 
-namespace Akka.Smr.Raft.Tests.Processes;
+namespace Akka.Smr.Conventions.Tests.Processes;
 
 /// <summary>Tests the launcher of the support library with shell scripts.</summary>
 public sealed class ProcessLauncherTests

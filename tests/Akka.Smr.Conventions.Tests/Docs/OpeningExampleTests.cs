@@ -1,6 +1,6 @@
 using Xunit;
 
-namespace Akka.Smr.Raft.Tests.Docs;
+namespace Akka.Smr.Conventions.Tests.Docs;
 
 /// <summary>Compares the first example of a guide with a file that another test project compiles.</summary>
 public sealed class OpeningExampleTests
@@ -18,5 +18,5 @@ public sealed class OpeningExampleTests
         Assert.Equal($"csharp\n{code}", Read($"docs/guides/{guide}").Split("```")[1]);
     }
 
-    private static string Read(string path) => File.ReadAllText(Path.Combine(MarkdownPage.Root, path)).ReplaceLineEndings("\n");
+    private static string Read(string path) => File.ReadAllText(Path.Combine(Repository.Root, path)).ReplaceLineEndings("\n");
 }

@@ -1,16 +1,13 @@
-using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 using Xunit;
 
-namespace Akka.Smr.Raft.Tests;
+namespace Akka.Smr.Conventions.Tests;
 
 /// <summary>Checks the public types of all packages. It reads their sources, because no test project references them all.</summary>
 public partial class PublicTypeTests
 {
     // The compiler loads the analyzers, and the template's types become the user's.
     private static readonly string[] NotLibraries = ["Akka.Smr.Analyzers", "Akka.Smr.Analyzers.CodeFixes", "Akka.Smr.Templates"];
-
-    private static readonly string Root = Path.GetFullPath(Path.Combine(Path.GetDirectoryName(SourceFile())!, "..", ".."));
 
     /// <summary>A program that imports both namespaces would stop compiling. The listed names were released, so they must stay.</summary>
     [Fact]
@@ -27,7 +24,7 @@ public partial class PublicTypeTests
     [Fact]
     public void Every_public_type_of_every_package_is_in_an_approved_API()
     {
-        var approved = Directory.GetDirectories(Path.Combine(Root, "tests"))
+        var approved = Directory.GetDirectories(Repository.PathOf("tests"))
             .SelectMany(static project => Directory.GetFiles(project, "PublicApi*.txt")).SelectMany(File.ReadLines)
             .Where(static line => !line.StartsWith(' ')).Select(static line => line[(line.IndexOf(' ', StringComparison.Ordinal) + 1)..]);
 
@@ -37,7 +34,7 @@ public partial class PublicTypeTests
     /// <summary>Returns the full names of the top-level public types.</summary>
     private static List<string> DeclaredTypes() =>
     [
-        .. Directory.GetDirectories(Path.Combine(Root, "src")).Where(static project => !NotLibraries.Contains(Path.GetFileName(project)))
+        .. Directory.GetDirectories(Repository.PathOf("src")).Where(static project => !NotLibraries.Contains(Path.GetFileName(project)))
             .SelectMany(static project => Directory.GetFiles(project, "*.cs", SearchOption.AllDirectories)
                 .Where(file => Path.GetRelativePath(project, file).Split(Path.DirectorySeparatorChar)[0] is not ("obj" or "bin")))
             .Select(File.ReadAllText)
@@ -55,6 +52,4 @@ public partial class PublicTypeTests
 
     [GeneratedRegex(@"^namespace ([\w.]+);", RegexOptions.Multiline)]
     private static partial Regex Namespace();
-
-    private static string SourceFile([CallerFilePath] string path = "") => path;
 }

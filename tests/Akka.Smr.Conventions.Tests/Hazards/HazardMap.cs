@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Akka.Smr.Raft.Tests.Scenarios;
 
-namespace Akka.Smr.Raft.Tests.Hazards;
+namespace Akka.Smr.Conventions.Tests.Hazards;
 
 /// <summary>
 /// Maps hazards to the tests that cover them. Reads the test sources of all projects: <c>[Hazard(13)]</c> above a method or class, and the
@@ -11,22 +11,24 @@ namespace Akka.Smr.Raft.Tests.Hazards;
 internal static partial class HazardMap
 {
     /// <summary>The folder that holds all test projects.</summary>
-    public static string TestsFolder => Path.GetFullPath(Path.Combine(ScenarioFolder.Source, "..", ".."));
+    public static string TestsFolder => Repository.PathOf("tests");
 
     public static string File => Path.Combine(TestsFolder, "HAZARDS.md");
+
+    public static IEnumerable<string> Sources =>
+        from path in Directory.EnumerateFiles(TestsFolder, "*.cs", SearchOption.AllDirectories)
+        let folders = Path.GetRelativePath(TestsFolder, path).Split(Path.DirectorySeparatorChar)
+        where !folders.Contains("obj") && !folders.Contains("bin")
+        select path;
 
     /// <summary>The tests by hazard, sorted.</summary>
     public static SortedDictionary<string, SortedSet<string>> Read()
     {
         var tests = new SortedDictionary<string, SortedSet<string>>(StringComparer.Ordinal);
-        foreach (var path in Directory.EnumerateFiles(TestsFolder, "*.cs", SearchOption.AllDirectories))
-        {
-            var parts = Path.GetRelativePath(TestsFolder, path).Split(Path.DirectorySeparatorChar);
-            if (!parts.Contains("obj") && !parts.Contains("bin"))
-                ReadSource(path, tests);
-        }
+        foreach (var path in Sources)
+            ReadSource(path, tests);
 
-        foreach (var path in Directory.EnumerateFiles(ScenarioFolder.Source, "*.txt"))
+        foreach (var path in Directory.EnumerateFiles(Repository.PathOf("tests/Akka.Smr.Raft.Tests/Scenarios"), "*.txt"))
         {
             var transcript = Transcript.Read(path);
             foreach (var number in transcript.Hazards)
@@ -42,8 +44,8 @@ internal static partial class HazardMap
         var text = new StringBuilder();
         text.Append("# Hazards and the tests that answer them\n\n");
         text.Append(
-            "Generated from the tests' traits by `SMR_REWRITE=1 dotnet test tests/Akka.Smr.Raft.Tests --filter Hazards`, and checked by "
-            + "the same tests.\n");
+            "Generated from the tests' traits by `SMR_REWRITE=1 dotnet test tests/Akka.Smr.Conventions.Tests --filter Hazards`, and "
+            + "checked by the same tests.\n");
         text.Append(
             "`dotnet test --filter Hazard=13` runs what answers number 13. "
             + "A class named twice, as in `BehaviourTests.BehaviourTests`, stands for all its tests.\n\n");

@@ -1,14 +1,10 @@
-using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 
-namespace Akka.Smr.Raft.Tests.Docs;
+namespace Akka.Smr.Conventions.Tests.Docs;
 
 /// <summary>Extracts the links, heading anchors and code blocks of a Markdown file.</summary>
 internal sealed partial class MarkdownPage(string text)
 {
-    /// <summary>The root folder of the repository.</summary>
-    public static string Root { get; } = Path.GetFullPath(Path.Combine(Path.GetDirectoryName(SourceFile())!, "..", "..", ".."));
-
     /// <summary>The contents of the fenced C# blocks.</summary>
     public IEnumerable<string> CSharpBlocks => Fence().Matches(text)
         .Where(block => block.Groups["language"].Value == "csharp")
@@ -22,7 +18,7 @@ internal sealed partial class MarkdownPage(string text)
     private string Prose => Fence().Replace(text, "");
 
     /// <summary>Reads a page by its path relative to the repository root.</summary>
-    public static MarkdownPage Read(string path) => new(File.ReadAllText(Path.Combine(Root, path)));
+    public static MarkdownPage Read(string path) => new(File.ReadAllText(Repository.PathOf(path)));
 
     /// <summary>The anchors of the headings, as GitHub generates them. A repeated heading gets the suffix -1, -2 and so on.</summary>
     public List<string> Anchors()
@@ -39,8 +35,6 @@ internal sealed partial class MarkdownPage(string text)
 
         return anchors;
     }
-
-    private static string SourceFile([CallerFilePath] string path = "") => path;
 
     [GeneratedRegex(@"^ *```(?<language>\w*)\r?\n(?<code>.*?)^ *```", RegexOptions.Multiline | RegexOptions.Singleline)]
     private static partial Regex Fence();

@@ -1,9 +1,8 @@
-using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 using Akka.Smr.Mutants;
 using Xunit;
 
-namespace Akka.Smr.Raft.Tests.Mutants;
+namespace Akka.Smr.Conventions.Tests.Mutants;
 
 /// <summary>
 /// Checks that the list of mutants matches the sources. Checking that each mutant is killed takes minutes: <c>dotnet run --project
@@ -15,17 +14,15 @@ public sealed partial class MutantListTests
 
     public static TheoryData<string> Names => new(All.Select(mutant => mutant.Name));
 
-    private static string Root { get; } = FindRoot();
-
     private static IReadOnlyList<Mutant> All { get; } = MutantList.Read(
-        File.ReadLines(Path.Combine(Root, "tests", "mutants", MutantList.FileName)));
+        File.ReadLines(Path.Combine(Repository.Root, "tests", "mutants", MutantList.FileName)));
 
     [Theory]
     [MemberData(nameof(Names))]
     public void The_text_of_a_mutant_occurs_exactly_once(string name)
     {
         var mutant = All.Single(mutant => mutant.Name == name);
-        var source = File.ReadAllText(Path.Combine(Root, mutant.Path));
+        var source = File.ReadAllText(Path.Combine(Repository.Root, mutant.Path));
 
         Assert.Equal(1, mutant.Occurrences(source));
         Assert.NotEqual(source, mutant.ApplyTo(source));
@@ -51,7 +48,7 @@ public sealed partial class MutantListTests
     [Fact]
     public void Every_mutant_is_listed_in_the_kill_table()
     {
-        var table = File.ReadAllText(Path.Combine(Root, "tests", "mutants", KillTable.FileName));
+        var table = File.ReadAllText(Path.Combine(Repository.Root, "tests", "mutants", KillTable.FileName));
         Assert.All(All, mutant => Assert.Contains($"| {mutant.Name} |", table, StringComparison.Ordinal));
     }
 
@@ -80,8 +77,8 @@ public sealed partial class MutantListTests
     /// <summary>Reads <c>Class.Method</c> of a project's public methods from its sources, and the names of its transcripts.</summary>
     private static List<string> TestNames(string project)
     {
-        var folder = Path.Combine(Root, "tests", project);
-        var names = Directory.EnumerateFiles(Path.Combine(Root, "tests", "Akka.Smr.Raft.Tests", "Scenarios"), "*.txt")
+        var folder = Path.Combine(Repository.Root, "tests", project);
+        var names = Directory.EnumerateFiles(Path.Combine(Repository.Root, "tests", "Akka.Smr.Raft.Tests", "Scenarios"), "*.txt")
             .Where(file => file.StartsWith(folder, StringComparison.Ordinal))
             .Select(file => Path.GetFileNameWithoutExtension(file)).ToList();
         foreach (var file in Directory.EnumerateFiles(folder, "*.cs", SearchOption.AllDirectories))
@@ -101,10 +98,4 @@ public sealed partial class MutantListTests
 
     [GeneratedRegex(@"^public [a-z ]*class (?<type>\w+)|^    public (?:async )?(?:void|Task) (?<method>\w+)\(", RegexOptions.Multiline)]
     private static partial Regex Declaration();
-
-    private static string FindRoot([CallerFilePath] string here = "")
-    {
-        var folder = Path.GetDirectoryName(here)!;
-        return Path.GetFullPath(Path.Combine(folder, "..", "..", ".."));
-    }
 }

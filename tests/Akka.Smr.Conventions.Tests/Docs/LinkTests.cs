@@ -1,14 +1,14 @@
 using System.Text.RegularExpressions;
 using Xunit;
 
-namespace Akka.Smr.Raft.Tests.Docs;
+namespace Akka.Smr.Conventions.Tests.Docs;
 
 /// <summary>Checks the links in all Markdown files of the repository.</summary>
 public sealed partial class LinkTests
 {
     private const string IndexPage = "docs/index.md";
 
-    private static readonly string[] Pages = [.. FindPages(MarkdownPage.Root).Select(RelativeToRoot)];
+    private static readonly string[] Pages = [.. FindPages(Repository.Root).Select(RelativeToRoot)];
 
     private static readonly string[] PackageReadmes = [.. Pages.Where(IsPackageReadme)];
 
@@ -31,7 +31,7 @@ public sealed partial class LinkTests
     [Fact]
     public void Navigation_of_the_site_lists_every_page_of_the_manual()
     {
-        var navigation = File.ReadAllText(Path.Combine(MarkdownPage.Root, "docs", "toc.yml"));
+        var navigation = File.ReadAllText(Path.Combine(Repository.Root, "docs", "toc.yml"));
         AssertNone("Not in docs/toc.yml", Pages.Where(page =>
             page.Split('/', 2) is ["docs", var path] && !navigation.Contains($"href: {path}", StringComparison.Ordinal)));
     }
@@ -49,7 +49,7 @@ public sealed partial class LinkTests
     public void Manual_pages_named_in_package_readmes_exist()
     {
         var named = PackageReadmes
-            .SelectMany(page => ManualPage().Matches(File.ReadAllText(Path.Combine(MarkdownPage.Root, page))))
+            .SelectMany(page => ManualPage().Matches(File.ReadAllText(Path.Combine(Repository.Root, page))))
             .Select(match => match.Value)
             .ToList();
         Assert.NotEmpty(named);
@@ -102,13 +102,13 @@ public sealed partial class LinkTests
     }
 
     private static bool IsPackageReadme(string page) => page.Split('/') is ["src", var project, "README.md"]
-        && !File.ReadAllText(Path.Combine(MarkdownPage.Root, "src", project, $"{project}.csproj"))
+        && !File.ReadAllText(Path.Combine(Repository.Root, "src", project, $"{project}.csproj"))
             .Contains("<IsPackable>false</IsPackable>", StringComparison.Ordinal);
 
     private static bool Resolves(string page, string link)
     {
         var target = TargetOf(page, link);
-        if (target.StartsWith("..", StringComparison.Ordinal) || !Path.Exists(Path.Combine(MarkdownPage.Root, target)))
+        if (target.StartsWith("..", StringComparison.Ordinal) || !Path.Exists(Path.Combine(Repository.Root, target)))
             return false;
         return link.Split('#', 2) is not [_, var anchor]
             || !target.EndsWith(".md", StringComparison.Ordinal)
@@ -118,12 +118,12 @@ public sealed partial class LinkTests
     private static string TargetOf(string page, string link)
     {
         var path = Uri.UnescapeDataString(link.Split('#')[0]);
-        return path.Length == 0 ? page : RelativeToRoot(Path.Combine(MarkdownPage.Root, Path.GetDirectoryName(page)!, path));
+        return path.Length == 0 ? page : RelativeToRoot(Path.Combine(Repository.Root, Path.GetDirectoryName(page)!, path));
     }
 
     private static IEnumerable<string> LinksOf(string page) => MarkdownPage.Read(page).RelativeLinks;
 
-    private static string RelativeToRoot(string path) => Path.GetRelativePath(MarkdownPage.Root, path).Replace('\\', '/');
+    private static string RelativeToRoot(string path) => Path.GetRelativePath(Repository.Root, path).Replace('\\', '/');
 
     private static IEnumerable<string> FindPages(string folder) => Directory.EnumerateDirectories(folder)
         .Where(child => Path.GetFileName(child) is not ("bin" or "obj" or "artifacts" or "TestResults" or "node_modules" or ".git"))

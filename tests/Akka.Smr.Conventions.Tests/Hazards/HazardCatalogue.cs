@@ -1,4 +1,4 @@
-namespace Akka.Smr.Raft.Tests.Hazards;
+namespace Akka.Smr.Conventions.Tests.Hazards;
 
 /// <summary>Failures that have occurred in similar systems, by number. A number is never reused.</summary>
 internal static class HazardCatalogue

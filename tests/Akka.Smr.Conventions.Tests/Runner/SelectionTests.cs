@@ -1,22 +1,22 @@
 using RunAll;
 using Xunit;
 
-namespace Akka.Smr.Packages.Tests.Runner;
+namespace Akka.Smr.Conventions.Tests.Runner;
 
 /// <summary>Tests which projects of this repository the test runner selects.</summary>
-[Trait("Category", "Quick")]
 public sealed class SelectionTests
 {
     private static readonly Solution Solution = new(Repository.Root);
 
     [Theory]
-    [InlineData("src/Akka.Smr.Topics.Kafka/New.cs", "Topics.Kafka Cli Packages Raft", "Ledger Simulation")]
+    [InlineData("src/Akka.Smr.Topics.Kafka/New.cs", "Topics.Kafka Cli Packages Conventions", "Ledger Simulation")]
+    [InlineData("src/Akka.Smr/Replicas/ReplySender.cs", "Akka.Smr.Tests Explorers TestKit.Scenarios", "Raft Simulation")]
     [InlineData("src/Akka.Smr.Raft/RaftReplica.cs", "Simulation Topics.Kafka Aspire", "Akka.Remote.Sockets")]
     [InlineData("src/Akka.Smr.TestKit/Linearizability/New.cs", "TestKit Simulation", "Akka.Remote.Sockets")]
     [InlineData("examples/Orders/New.cs", "Aggregates", "Topics")]
-    [InlineData("tests/Akka.Smr.Ledger.Tests/New.cs", "Ledger Raft", "Topics Cli")]
+    [InlineData("tests/Akka.Smr.Ledger.Tests/New.cs", "Ledger Conventions", "Topics Cli Raft")]
     [InlineData("tests/Akka.Smr.Corpus.FSharp/Orders.fs", "Corpus", "Sockets Kafka")]
-    [InlineData("docs/guides/ledger.md", "Ledger Raft", "Topics Cluster")]
+    [InlineData("docs/guides/ledger.md", "Ledger Conventions", "Topics Cluster Raft")]
     [InlineData("src/Akka.Smr.Analyzers/AnalyzerReleases.Shipped.md", "Analyzers", "Akka.Remote.Sockets")]
     public void Change_selects_the_projects_that_reference_link_or_read_the_file(string file, string selected, string omitted)
     {
