@@ -12,6 +12,9 @@ namespace Akka.Smr.Mutants;
 /// <param name="Killers">The tests that are expected to kill the mutant; at least one.</param>
 public sealed record Mutant(string Name, string Rule, string File, string Text, string Replacement, IReadOnlyList<Killer> Killers)
 {
+    /// <summary>The project of the Raft core.</summary>
+    public const string CoreProject = "Akka.Smr.Raft";
+
     /// <summary>True if the mutant changes the core, and not a project that builds on it.</summary>
     public bool IsOfCore =>
         !File.StartsWith("../", StringComparison.Ordinal) && Killers.All(static killer => killer.Suite < Suite.Plugin);
@@ -19,7 +22,7 @@ public sealed record Mutant(string Name, string Rule, string File, string Text, 
     /// <summary>The project that contains the file.</summary>
     public string Project =>
         File.Split('/') is ["..", var other, ..] ? other
-            : IsOfCore ? "Akka.Smr.Raft"
+            : IsOfCore ? CoreProject
             : Killers.Any(static killer => killer.Suite == Suite.Plugin) ? "Akka.Smr" : $"Akka.Smr.{Killers[0].Suite}";
 
     /// <summary>The file's path, relative to the repository root.</summary>
@@ -33,6 +36,9 @@ public sealed record Mutant(string Name, string Rule, string File, string Text, 
             count++;
         return count;
     }
+
+    /// <summary>The core's suites run for each of its mutants, and the others only where they are named.</summary>
+    public bool IsTestedBy(Suite suite) => (suite < Suite.Plugin && IsOfCore) || Killers.Any(killer => killer.Suite == suite);
 
     /// <summary>Returns the tests of a suite that are expected to kill the mutant. Empty if the list names the whole suite.</summary>
     public IReadOnlyList<string> TestsIn(Suite suite) =>

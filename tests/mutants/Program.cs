@@ -24,7 +24,12 @@ internal static class Program
 
         var commit = chosen.Count == all.Count && suites.Count == Enum.GetValues<Suite>().Length ? DescribeCommit(root) : null;
         Console.WriteLine("Building the tests.");
-        using var workshop = new Workshop(root, [.. suites.Select(SuiteProjects.Of).Distinct()]);
+        var projects =
+            from mutant in chosen
+            from suite in suites
+            where mutant.IsTestedBy(suite)
+            select SuiteProjects.Of(suite, mutant);
+        using var workshop = new Workshop(root, [.. projects.Distinct()]);
         var verdicts = new Verdicts(all, Path.Combine(folder, KillTable.FileName));
         if (!TryTestAll(workshop, chosen, suites, trustsCore: arguments.Contains(TrustCore), verdicts))
             return 1;
@@ -110,17 +115,14 @@ internal static class Program
 
     private static Verdict TestMutant(Workshop workshop, Bench bench, Mutant mutant, IReadOnlyList<Suite> suites)
     {
-        // The core's suites run for each of its mutants, and the others only where they are named.
-        var isTested = suites.Any(
-            suite => (suite < Suite.Plugin && mutant.IsOfCore) || mutant.Killers.Any(killer => killer.Suite == suite));
-        if (!isTested)
+        if (!suites.Any(mutant.IsTestedBy))
             return new Verdict();
         if (workshop.Make(mutant, bench, out var buildOutput))
         {
             var results = RunSuites(bench, [mutant], suites);
             if (suites.Contains(Suite.Product) && mutant.Killers.Any(static killer => killer.Suite == Suite.Product))
             {
-                var project = SuiteProjects.Of(Suite.Product);
+                var project = SuiteProjects.Of(Suite.Product, mutant);
                 results[Suite.Product] =
                     ProductSearch.Run(bench.TestsOf(project), workshop.OriginalTestsOf(project), mutant.TestsIn(Suite.Product));
             }
@@ -158,20 +160,26 @@ internal static class Program
     /// </summary>
     private static Verdict RunSuites(Bench bench, IReadOnlyList<Mutant> mutants, IReadOnlyList<Suite> suites)
     {
-        var tests = new Dictionary<Suite, IReadOnlyCollection<string>>();
-        foreach (var suite in suites.Except([Suite.Product]))
-        {
-            var isByName = suite is Suite.Explorer or >= Suite.Plugin;
-            var named = isByName ? mutants.SelectMany(mutant => mutant.TestsIn(suite)).Distinct(StringComparer.Ordinal).ToArray() : [];
-            if (isByName ? named.Length > 0 : mutants.Any(static mutant => mutant.IsOfCore))
-                tests.Add(suite, named);
-        }
+        var runs =
+            from suite in suites.Except([Suite.Product])
+            let isByName = suite is Suite.Explorer or >= Suite.Plugin
+            from mutant in mutants
+            where isByName ? mutant.TestsIn(suite).Count > 0 : mutant.IsOfCore
+            group (Suite: suite, Tests: isByName ? mutant.TestsIn(suite) : []) by SuiteProjects.Of(suite, mutant);
 
         var verdict = new Verdict();
-        foreach (var project in tests.GroupBy(static suite => SuiteProjects.Of(suite.Key)))
+        foreach (var project in runs)
         {
-            foreach (var (suite, outcome) in SuiteRun.Of(bench, project.Key, project.ToDictionary()))
-                verdict[suite] = outcome;
+            var tests = project.GroupBy(static run => run.Suite).ToDictionary(
+                static suite => suite.Key,
+                static IReadOnlyCollection<string> (suite) => [.. suite.SelectMany(static run => run.Tests).Distinct()]);
+
+            // A suite can span two projects, and the second must not hide a failure in the first.
+            foreach (var (suite, outcome) in SuiteRun.Of(bench, project.Key, tests))
+            {
+                if (verdict[suite] is null or { Trouble: "", Failed: [] })
+                    verdict[suite] = outcome;
+            }
         }
 
         return verdict;

@@ -3,9 +3,10 @@ namespace Akka.Smr.Mutants;
 /// <summary>Maps suites to test projects.</summary>
 public static class SuiteProjects
 {
-    /// <summary>Returns the project that contains a suite.</summary>
-    public static string Of(Suite suite) => suite switch
+    /// <summary>Returns the project in which a suite tests a mutant. The core and the plugin each have their own explorers.</summary>
+    public static string Of(Suite suite, Mutant mutant) => suite switch
     {
+        Suite.Explorer when mutant.Project != Mutant.CoreProject => "Akka.Smr.Explorers",
         Suite.Rules or Suite.Scenarios => "Akka.Smr.Raft.Tests",
         Suite.Plugin => "Akka.Smr.Tests",
         Suite.Coordination => "Akka.Smr.Coordination.Tests",

@@ -10,9 +10,6 @@ public sealed class Workshop : IDisposable
 {
     private static readonly TimeSpan BuildTimeout = TimeSpan.FromMinutes(10);
 
-    // No project reference leads to this folder, but its sources are compiled into a test project.
-    private const string UnreferencedFolder = "tests/mutants";
-
     // Mutants leave unused variables and unreachable code, and need no documentation. A warm compiler server builds a mutant in a second,
     // provided that it does not also serve the machine's other builds.
     private static readonly string[] BuildOptions =
@@ -36,7 +33,7 @@ public sealed class Workshop : IDisposable
             Copy(root, file);
         foreach (var file in Directory.EnumerateFiles(Path.Combine(root, "tests")))
             Copy(root, file);
-        var folders = new HashSet<string>(StringComparer.Ordinal) { Path.Combine(root, UnreferencedFolder) };
+        var folders = new HashSet<string>(StringComparer.Ordinal);
         foreach (var project in _testProjects)
             AddWithReferences(Path.Combine(root, "tests", project), folders);
         foreach (var folder in folders)

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.RegularExpressions;
 using Akka.Smr.Mutants;
 using Xunit;
@@ -31,12 +32,13 @@ public sealed partial class MutantListTests
     [Fact]
     public void Every_named_killer_matches_a_test_or_a_transcript()
     {
-        var names = Enum.GetValues<Suite>().Select(SuiteProjects.Of).Distinct().ToDictionary(project => project, TestNames);
+        var names = new ConcurrentDictionary<string, List<string>>(StringComparer.Ordinal);
         var stale =
             from mutant in All
             from killer in mutant.Killers
             where killer.Suite != Suite.Product
-            where !names[SuiteProjects.Of(killer.Suite)].Any(name => name.Contains(killer.Test, StringComparison.Ordinal))
+            let tests = names.GetOrAdd(SuiteProjects.Of(killer.Suite, mutant), TestNames)
+            where !tests.Any(name => name.Contains(killer.Test, StringComparison.Ordinal))
             select $"{mutant.Name}: {killer.Suite} {killer.Test}";
 
         Assert.Empty(stale);
