@@ -19,7 +19,6 @@ public sealed class ProductSimulationTests(ITestOutputHelper output)
 
     [Fact]
     [Hazard(77)]
-    [Trait("Category", "Long")]
     public void Every_seed_passes_all_checks()
     {
         var seeds = Soak.Range(RegularSeeds, SoakSeeds);
@@ -32,7 +31,6 @@ public sealed class ProductSimulationTests(ITestOutputHelper output)
     }
 
     [Fact]
-    [Trait("Category", "Long")]
     public void Plans_that_have_once_failed_pass() => AssertPass(
         File.ReadLines(Path.Combine(AppContext.BaseDirectory, "Regressions.txt"))
             .TakeWhile(static line => Soak.IsOn || !line.StartsWith("# Only the soak", StringComparison.Ordinal))

@@ -7,6 +7,7 @@ namespace RunAll;
 internal static class Build
 {
     private const string FilterFile = "artifacts/selected.slnf";
+    private const int AllocationBudget = 768 << 20;
 
     /// <summary>Builds the projects with their references. Returns false if the build has failed.</summary>
     public static async Task<bool> Run(IEnumerable<Project> projects, Options options, Progress progress)
@@ -25,12 +26,12 @@ internal static class Build
                 .. options.BuildArguments,
             ])
         {
-            // The compiler allocates heavily, and needs throughput rather than short pauses or a small heap. The size is 64 MiB.
+            // The compiler allocates heavily, and needs throughput rather than short pauses or a small heap. It has one heap for each core.
             Environment =
             {
                 ["DOTNET_gcConcurrent"] = "0",
                 ["DOTNET_GCDynamicAdaptationMode"] = "0",
-                ["DOTNET_GCgen0size"] = "4000000",
+                ["DOTNET_GCgen0size"] = $"{AllocationBudget / Environment.ProcessorCount:x}",
                 ["DOTNET_TC_CallCountThreshold"] = "400",
                 ["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0",
             },

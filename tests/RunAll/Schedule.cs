@@ -2,7 +2,10 @@ using System.Collections.Concurrent;
 
 namespace RunAll;
 
-/// <summary>Runs each round of the quick tests, then the short runs on other platforms, and then the slow tests.</summary>
+/// <summary>
+/// Runs each round of the quick tests, then the short runs on other platforms, and then the slow tests. If there are slow tests, the first
+/// round runs together with them.
+/// </summary>
 internal sealed class Schedule(IReadOnlyList<Project> projects, Options options, Progress progress)
 {
     // A quick run spends much of its time on starting its host, on one thread.
@@ -17,12 +20,13 @@ internal sealed class Schedule(IReadOnlyList<Project> projects, Options options,
     {
         // The largest projects start first, so that no long run is left to end alone.
         var ordered = projects.OrderByDescending(static project => project.Size).ToList();
-        List<TestRun> slow = options.IncludesSlow ? [.. ordered.SelectMany(static project => TestRun.Slow(project.Name))] : [];
+        var slow = ordered.Where(_ => options.IncludesSlow).SelectMany(static project => TestRun.QuickAndSlow(project.Name)).ToList();
         if (!options.IncludesLong)
             slow = slow.ConvertAll(static run => run.WithoutLongTests());
         var shortRuns = options.IncludesShortRuns ? await PrepareShortRuns() : [];
-        progress.Total = (options.Rounds * projects.Count) + shortRuns.Count + slow.Count;
-        for (var round = 1; round <= options.Rounds; round++)
+        var firstRound = options.IncludesSlow ? 2 : 1;
+        progress.Total = ((options.Rounds - firstRound + 1) * projects.Count) + shortRuns.Count + slow.Count;
+        for (var round = firstRound; round <= options.Rounds; round++)
         {
             using var load = round % 2 == 0 ? new BusyLoop() : null;
             progress.Report(load is null ? "Running the quick tests." : "Running the quick tests beside a busy loop.");
@@ -30,13 +34,14 @@ internal sealed class Schedule(IReadOnlyList<Project> projects, Options options,
             await Run(quick, ParallelQuickRuns);
         }
 
+        if (options.IncludesSlow)
+            progress.Report(options.IncludesLong ? "Running all tests." : "Running all tests but the long ones, which --all adds.");
+        var background = Run(slow.Where(static run => run.IsBackground), ParallelBackgroundRuns);
         await Run(shortRuns, ParallelQuickRuns);
-        if (slow is [])
-            return _results;
 
         // Slow tests of real processes time out if another project competes with them at equal priority.
-        progress.Report(options.IncludesLong ? "Running the slow tests." : "Running the slow tests. Only --all runs the long ones.");
-        await Task.WhenAll(slow.GroupBy(static run => run.IsBackground).Select(runs => Run(runs, runs.Key ? ParallelBackgroundRuns : 1)));
+        await Run(slow.Where(static run => !run.IsBackground), parallelRuns: 1);
+        await background;
         return _results;
     }
 

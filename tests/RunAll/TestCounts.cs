@@ -11,10 +11,10 @@ internal readonly record struct TestCounts(int Passed, int Failed, int Skipped)
     /// Reads the summary of <c>dotnet test</c>. A host that crashes or hangs reports only the tests that had finished, and a run can exit
     /// with 0 on SIGTERM. An error or a missing summary therefore counts as a failure.
     /// </summary>
-    public static TestCounts Of(string output, int exitCode, bool mayBeEmpty)
+    public static TestCounts Of(string output, int exitCode)
     {
         if (Regex.Matches(output, @"Failed: +(\d+), Passed: +(\d+), Skipped: +(\d+)") is not [.., var summary])
-            return mayBeEmpty && exitCode == 0 && output.Contains("No test matches", StringComparison.Ordinal) ? default : OneFailure;
+            return OneFailure;
         var hasError = exitCode != 0 || output.Contains("\nTest Run Aborted", StringComparison.Ordinal);
         return new(Passed: Count(2), Failed: Math.Max(Count(1), hasError ? 1 : 0), Skipped: Count(3));
 

@@ -3,7 +3,7 @@ namespace RunAll;
 /// <summary>One call of <c>dotnet test</c>.</summary>
 /// <param name="Project">The name of the test project.</param>
 /// <param name="Name">The name of the run, and of its result file.</param>
-/// <param name="Filter">Selects a part of the project. Each test matches either the quick run or exactly one slow run.</param>
+/// <param name="Filter">Selects a part of the project; empty for all its tests.</param>
 /// <param name="IsBackground">
 /// True for tests that only compute or run in virtual time. They pass however little processor time they get, so they run at low priority
 /// while the others wait for timers and disks.
@@ -11,29 +11,29 @@ namespace RunAll;
 internal sealed record TestRun(string Project, string Name, string Filter, bool IsBackground = false)
 {
     private const string QuickFilter = "Category!=Slow|Category=Quick";
-    private const string SlowFilter = "Category=Slow&Category!=Quick";
 
     /// <summary>Null for the usual environment.</summary>
     public Platform? Platform { get; init; }
 
     public static TestRun Quick(string project, int round) => new(project, round == 1 ? project : $"{project}.Round{round}", QuickFilter);
 
-    public static TestRun[] Slow(string project)
+    /// <summary>Returns the runs of a project's quick and slow tests. They share a host, whose start and warm-up take seconds.</summary>
+    public static TestRun[] QuickAndSlow(string project)
     {
-        TestRun foreground = new(project, $"{project}.Slow", SlowFilter);
-        TestRun background = new(project, $"{project}.Background", SlowFilter, IsBackground: true);
+        TestRun foreground = new(project, project, Filter: "");
+        TestRun background = new(project, $"{project}.Background", Filter: "", IsBackground: true);
         return project switch
         {
-            "Akka.Smr.Simulation" or "Akka.Smr.Product.Simulation" or "Akka.Smr.Raft.Tests" or "Akka.Smr.Analyzers.Tests" => [background],
-            "Akka.Smr.Corpus.Tests" or "Akka.Smr.Explorers" => [background],
-            "Akka.Smr.TestKit.Scenarios" => [background.Where("Clock!=Real"), foreground.Where("Clock=Real")],
+            "Akka.Smr.Simulation" or "Akka.Smr.Product.Simulation" or "Akka.Smr.Explorers" or "Akka.Smr.Raft.Tests" => [background],
+            "Akka.Smr.Analyzers.Tests" or "Akka.Smr.Corpus.Tests" => [background],
             "Akka.Smr.Aggregates.Tests" => [background.Where("Clock=Virtual"), foreground.Where("Clock!=Virtual")],
+            "Akka.Smr.TestKit.Scenarios" => [background.Where("Clock!=Real"), foreground.Where("Clock=Real")],
 
-            // TellerTests cannot have the trait, because the manual shows its source.
+            // The quick tests start real actor systems. TellerTests cannot have the trait, because the manual shows its source.
             "Akka.Smr.TestKit.Tests" =>
             [
-                background.Where("Clock!=Real&FullyQualifiedName!~TellerTests"),
-                foreground.Where("Clock=Real|FullyQualifiedName~TellerTests"),
+                background.Where("Clock!=Real&Category!=Quick&FullyQualifiedName!~TellerTests"),
+                foreground.Where("Clock=Real|Category=Quick|FullyQualifiedName~TellerTests"),
             ],
             _ => [foreground],
         };
@@ -46,7 +46,8 @@ internal sealed record TestRun(string Project, string Name, string Filter, bool 
     {
         var (exitCode, output, errors) = await Command.Run(
             [
-                "dotnet", "test", $"tests/{Project}/bin/Release/net10.0/{Project}.dll", "--filter", Filter,
+                "dotnet", "test", $"tests/{Project}/bin/Release/net10.0/{Project}.dll",
+                .. Filter is "" ? Array.Empty<string>() : ["--filter", Filter],
                 "--settings", "tests/tests.runsettings", "--results-directory", "artifacts/test-results",
                 "--logger", $"trx;LogFileName={Name}.trx", "--blame-hang-timeout", IsBackground ? "60min" : "10min",
                 .. Platform?.Arguments ?? [],
@@ -54,10 +55,9 @@ internal sealed record TestRun(string Project, string Name, string Filter, bool 
             hasLowPriority: IsBackground,
             Platform?.Variable);
 
-        // Every project must have quick tests, but need not have slow ones.
         var text = $"{output}\n{errors}";
-        return new(Name, text, TestCounts.Of(text, exitCode, mayBeEmpty: !Filter.Contains(QuickFilter, StringComparison.Ordinal)));
+        return new(Name, text, TestCounts.Of(text, exitCode));
     }
 
-    private TestRun Where(string condition) => this with { Filter = $"{Filter}&({condition})" };
+    private TestRun Where(string condition) => this with { Filter = Filter is "" ? $"({condition})" : $"{Filter}&({condition})" };
 }

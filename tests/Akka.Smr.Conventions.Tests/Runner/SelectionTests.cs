@@ -41,6 +41,15 @@ public sealed class SelectionTests
             .Select(Path.GetFileNameWithoutExtension).Order(StringComparer.Ordinal),
         Solution.Projects.Where(static project => project.IsTest).Select(static project => project.Name));
 
+    /// <summary>The README's command fails for a project without quick tests, and CI does not run them separately.</summary>
+    [Fact]
+    public void Every_slow_project_has_a_quick_test() => Assert.Empty(
+        from project in Solution.Projects
+        where File.ReadAllText(Repository.PathOf(project.File)).Contains("<IsSlowTestProject>", StringComparison.Ordinal)
+        let sources = Directory.EnumerateFiles(Repository.PathOf(project.Folder), "*.cs", SearchOption.AllDirectories)
+        where !sources.Any(static file => File.ReadAllText(file).Contains("\"Category\", \"Quick\"", StringComparison.Ordinal))
+        select project.Name);
+
     [Fact]
     public void Unknown_name_is_refused_with_the_known_ones() => Assert.Contains(
         "Akka.Smr.Topics.Tests", Assert.Throws<UsageException>(() => Solution.TestProjectNamed("Topic")).Message, StringComparison.Ordinal);
