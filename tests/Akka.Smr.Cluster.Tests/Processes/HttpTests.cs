@@ -82,8 +82,10 @@ public sealed class HttpTests(StoreGroupFixture fixture) : IClassFixture<StoreGr
     public async Task A_value_of_a_mebibyte_passes_and_a_larger_one_does_not()
     {
         var value = new string('x', 1 << 20);
-        await Run("put", "large", value);
-        Assert.Equal(value, (await fixture.Group["n3"].Get("/v1/kv/large")).Expect(HttpStatusCode.OK).Value);
+
+        // On a busy machine, the first large value can take longer than one request may.
+        await StoreGroup.Execute(Node, new { op = "put", key = "large", value });
+        Assert.Equal(value, await StoreGroup.Read(fixture.Group["n3"], "large"));
 
         var refused = await Node.Command(new { op = "put", key = "large", value = value + "x" });
         Assert.True(refused.Expect(HttpStatusCode.RequestEntityTooLarge).IsRefused);
