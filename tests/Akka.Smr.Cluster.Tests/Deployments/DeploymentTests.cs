@@ -4,7 +4,10 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Deployments;
 
-/// <summary>Checks that each combination of the files in <c>hocon/</c> that its README describes can execute commands.</summary>
+/// <summary>
+/// Checks that each combination of the files in <c>hocon/</c> that its README describes can execute commands. The combination with TLS is
+/// in <see cref="Contracts.RemotingTests"/>.
+/// </summary>
 [Collection(TestCollections.Systems)]
 public sealed class DeploymentTests
 {
@@ -17,7 +20,6 @@ public sealed class DeploymentTests
         "log one-machine",
         "log three-nodes",
         "sqlite one-machine",
-        "tls sqlite three-nodes",
         "hyperion sqlite three-nodes",
         "group-in-hocon fast-failover sqlite three-nodes",
         .. Postgres is null ? Array.Empty<string>() : ["postgres three-nodes"],
@@ -28,8 +30,7 @@ public sealed class DeploymentTests
     [SoakData("sqlite three-nodes")]
     public async Task Write_on_one_node_is_readable_on_all(string files)
     {
-        using var tls = new SelfSigned();
-        await using var nodes = await DeployedNodes.Start(files, ExtraConfigOf(files, tls));
+        await using var nodes = await DeployedNodes.Start(files, ExtraConfigOf(files));
 
         for (var i = 0; i < nodes.Systems.Length; i++)
         {
@@ -68,10 +69,9 @@ public sealed class DeploymentTests
     private static async Task<bool> Lead(DeployedNodes nodes, string name) =>
         (await nodes.AwaitLeader()).Leader == name || (await nodes.Client(1).TransferLeadership(name)).IsDone;
 
-    private static string ExtraConfigOf(string files, SelfSigned tls) =>
-        files.Contains("tls", StringComparison.Ordinal) ? tls.Certificate
-        : files.Contains("postgres", StringComparison.Ordinal)
+    private static string ExtraConfigOf(string files) =>
+        files.Contains("postgres", StringComparison.Ordinal)
             ? $"akka.persistence {{ journal.sql.connection-string = \"{Postgres}\", snapshot-store.sql.connection-string = "
                 + $"\"{Postgres}\" }}"
-        : "";
+            : "";
 }

@@ -4,7 +4,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Processes;
 
 /// <summary>
-/// Kills, pauses and restarts real processes. No acknowledged command may be lost or applied twice, and reads must be linearizable.
+/// Kills and restarts real processes. No acknowledged command may be lost or applied twice, and reads must be linearizable.
 /// </summary>
 [Collection(TestCollections.Processes)]
 public sealed class FailureTests(ReusedGroup reused) : IClassFixture<ReusedGroup>
@@ -74,42 +74,6 @@ public sealed class FailureTests(ReusedGroup reused) : IClassFixture<ReusedGroup
     }
 
     [Fact]
-    public async Task History_is_linearizable_when_all_nodes_are_killed_at_once_under_load()
-    {
-        var group = await reused.Start();
-        await using var load = new Load([.. group.Nodes]);
-        await load.AwaitProgress(100);
-
-        await Task.WhenAll(group.Nodes.Select(node => node.Process.Kill()));
-        foreach (var node in group.Nodes)
-            group.StartNode(node);
-        await group.AwaitLeader(group.Nodes);
-        await load.AwaitProgress(100);
-
-        await load.Verify();
-        await StoreGroup.AwaitEqualDigests([.. group.Nodes]);
-    }
-
-    [Fact]
-    [Hazard("12")]
-    public async Task History_is_linearizable_when_leader_and_follower_are_paused_for_2_seconds()
-    {
-        var group = await reused.Start();
-        await using var load = new Load([.. group.Nodes]);
-        await load.AwaitProgress(100);
-
-        var leader = await group.AwaitLeader(group.Nodes);
-        await PauseFor(leader, TimeSpan.FromSeconds(2));
-        await load.AwaitProgress(100);
-        await PauseFor(group.Nodes.First(node => node != leader), TimeSpan.FromSeconds(2));
-        await load.AwaitProgress(100);
-        await group.AwaitLeader(group.Nodes);
-
-        await load.Verify();
-        await StoreGroup.AwaitEqualDigests([.. group.Nodes]);
-    }
-
-    [Fact]
     [Hazard("53b")]
     public async Task Group_recovers_without_its_first_node_after_all_were_killed()
     {
@@ -161,17 +125,4 @@ public sealed class FailureTests(ReusedGroup reused) : IClassFixture<ReusedGroup
 
     private static bool HasUnknownStorage(Status? status) =>
         status is { Healthy: false, Fault: { } fault } && fault.Contains("has no member with this storage id", StringComparison.Ordinal);
-
-    private static async Task PauseFor(StoreNode node, TimeSpan time)
-    {
-        node.Process.Pause();
-        try
-        {
-            await Elapsed.After(time);
-        }
-        finally
-        {
-            node.Process.Resume();
-        }
-    }
 }

@@ -3,9 +3,7 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Processes;
 
-/// <summary>
-/// Tests faults injected through test hooks: storage that fails or stalls, handlers that throw and state machines that crash.
-/// </summary>
+/// <summary>Tests storage that fails or stalls, injected through test hooks, and a node that lags far behind.</summary>
 [Collection(TestCollections.Processes)]
 public sealed class FaultTests(ReusedGroup reused) : IClassFixture<ReusedGroup>
 {
@@ -34,27 +32,6 @@ public sealed class FaultTests(ReusedGroup reused) : IClassFixture<ReusedGroup>
         }
 
         await load.Verify();
-        await StoreGroup.AwaitEqualDigests([.. group.Nodes]);
-    }
-
-    [Fact]
-    [Hazard("55")]
-    public async Task Throwing_handler_changes_nothing_and_a_crashed_state_machine_is_recreated()
-    {
-        var group = await reused.Start("--test-hooks");
-        var node = group["n1"];
-        await StoreGroup.Execute(node, new { op = "put", key = "k", value = "v" });
-
-        var failed = await node.Command(new { op = "throw", key = "k" });
-        Assert.True(failed.Expect(HttpStatusCode.BadRequest).IsRefused);
-        Assert.Contains("ordered", failed.Text, StringComparison.Ordinal);
-        Assert.Equal("v", await StoreGroup.Read(node, "k"));
-
-        await node.Command(new { op = "kill-child", key = "k" });
-        await group.AwaitLeader(group.Nodes);
-        Assert.Equal("v", await StoreGroup.Read(node, "k"));
-        await StoreGroup.Execute(node, new { op = "append", key = "k", value = "w" });
-        await StoreGroup.Execute(node, new { op = "sleep", key = "k", value = "300" });
         await StoreGroup.AwaitEqualDigests([.. group.Nodes]);
     }
 

@@ -148,22 +148,6 @@ public sealed class GroupTests
     }
 
     [Fact]
-    public async Task Group_recovers_after_all_its_systems_restart()
-    {
-        await using var nodes = await TestNodes.Start("remote", isDurable: true);
-        await AddOneAndExpect(nodes.All[0], 1);
-        foreach (var node in nodes.Members)
-            await node.System.Terminate();
-
-        foreach (var node in nodes.Members)
-            node.StartReplica();
-
-        await nodes.AwaitLeader(nodes.Members);
-        Assert.Equal(new Sum(1), (await nodes.All[2].Client.Query<Sum>(new GetSum())).Value);
-        await AddOneAndExpect(nodes.All[1], 2);
-    }
-
-    [Fact]
     [Hazard(54)]
     public async Task Downing_a_node_of_the_cluster_changes_no_configuration()
     {

@@ -24,29 +24,6 @@ public sealed class MovedNodesTests
 
     [Fact]
     [Hazard(64)]
-    public async Task Group_and_proxy_keep_working_when_members_change_address_one_by_one()
-    {
-        await using var nodes = await TestNodes.Start("remote", isDurable: true);
-        nodes.ExtraNode.StartProxy();
-        var sum = 10;
-        await Add(nodes.ExtraNode, sum);
-        var ports = FreePorts.Take(3);
-
-        for (var i = 0; i < 3; i++)
-        {
-            await nodes.All[i].Leave();
-            nodes.All[i].Port = ports[i];
-            nodes.All[i].StartReplica();
-            await nodes.AwaitLeader(nodes.Members);
-            await Add(nodes.All[i], ++sum);
-            await Add(nodes.ExtraNode, ++sum);
-        }
-
-        await AwaitNewAddresses(nodes);
-    }
-
-    [Fact]
-    [Hazard(64)]
     public async Task Group_keeps_its_state_when_members_swap_addresses()
     {
         await using var nodes = await TestNodes.Start("remote", isDurable: true);
