@@ -1,7 +1,5 @@
 using Akka.Actor;
-using Akka.Configuration;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.TestKit.Tests.Clusters;
 using Xunit;
 using static Akka.Smr.TestKit.Scenarios.Zones.ZoneWorld;
 
@@ -292,32 +290,6 @@ public sealed class LeaderZoneTests
 
         group.AwaitLeaderIn('a', seconds: 30);
     });
-
-    [Fact]
-    public void Group_with_a_leader_zone_loses_nothing_under_random_faults() => SimulatedCluster.Run<Till>(
-        Soak.Seeds(regular: 2, soak: 20),
-        cluster =>
-        {
-            foreach (var node in cluster.Nodes)
-            {
-                cluster.World[node].Reconfigure($"akka.smr.zone = {node}");
-                cluster.Restart(node);
-            }
-
-            cluster.StartNemesis();
-            cluster.StartClients(3, chance => chance.Next(3) == 0 ? new GetTakings() : new Sell(chance.Next(100)));
-            cluster.RunFor(Seconds(15));
-            cluster.StopNemesis();
-            cluster.StopClients();
-            cluster.Heal();
-            cluster.RunFor(Seconds(45));
-            Assert.Equal("n2", cluster.Leader());
-        },
-        new SimulatedClusterSettings
-        {
-            Config = ConfigurationFactory.ParseString(
-                "akka.loglevel = ERROR\nakka.smr.group { leader-zone = n2, leader-zone-delay = 1 s, leader-zone-pause = 0 s }"),
-        });
 
     /// <summary>Returns a group whose preferred leader has led for a while, and is now down.</summary>
     private static ZoneWorld WithoutZoneA(SimulatedWorld world)

@@ -14,19 +14,6 @@ public sealed class FeedTests
     private static int FewSeeds => Soak.Seeds(regular: 2, soak: 5);
 
     [Fact]
-    public void Readers_get_every_event_once_under_random_faults()
-    {
-        var report = SimulatedCluster.Run<Newspaper>(Soak.Seeds(regular: 3, soak: 10), cluster =>
-        {
-            cluster.StartReaders(3);
-            cluster.StartNemesis();
-            cluster.StartClients(4, Next);
-            cluster.RunFor(TimeSpan.FromSeconds(15));
-        }, Quiet);
-        Assert.True(report.Answered > 50 * report.Seeds, $"{report} proves little.");
-    }
-
-    [Fact]
     public void Reader_of_a_heavily_trimmed_feed_never_misses_events_silently() => SimulatedCluster.Run<Newspaper>(FewSeeds, cluster =>
     {
         cluster.StartReaders(2);

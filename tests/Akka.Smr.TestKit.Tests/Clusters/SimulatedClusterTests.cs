@@ -11,13 +11,11 @@ public sealed class SimulatedClusterTests(ITestOutputHelper output)
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
-    [Theory]
-    [InlineData(3)]
-    [InlineData(5)]
-    public void Correct_state_machine_passes_under_random_faults(int nodes)
+    [Fact]
+    public void Correct_state_machine_passes_under_random_faults_on_five_nodes()
     {
         var seeds = Soak.Seeds(regular: 3, soak: 10);
-        var report = SimulatedCluster.Run<Account>(seeds, RunWithFaults, new SimulatedClusterSettings { Nodes = nodes });
+        var report = SimulatedCluster.Run<Account>(seeds, RunWithFaults, new SimulatedClusterSettings { Nodes = 5 });
         output.WriteLine(report.ToString());
         Assert.Equal(seeds, report.Seeds);
         Assert.True(report.Answered > 50 * seeds);

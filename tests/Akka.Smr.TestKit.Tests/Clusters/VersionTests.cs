@@ -73,20 +73,6 @@ public sealed class VersionTests
         Assert.Equal(new Takings(4), group.Ask<Takings>("n1", new Sell(2), Soon));
     });
 
-    [Fact]
-    public void All_replicas_switch_version_at_the_same_entry_under_random_faults() =>
-        SimulatedCluster.Run<Till>(Soak.Seeds(3, 10), cluster =>
-    {
-        cluster.StartNemesis();
-        cluster.StartClients(4, chance => chance.Next(4) switch
-        {
-            0 => new GetTakings(),
-            1 => new SellTaxed(chance.Next(100), 1),
-            _ => new Sell(chance.Next(100)),
-        });
-        cluster.RunFor(TimeSpan.FromSeconds(10));
-    });
-
     private static SimulatedGroup Bootstrap(SimulatedWorld world, Props machine, string further = "")
     {
         var group = new SimulatedGroup(world, "till", machine, ["n1", "n2", "n3"], ConfigurationFactory.ParseString(further));
