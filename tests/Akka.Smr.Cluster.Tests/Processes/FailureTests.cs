@@ -4,7 +4,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Processes;
 
 /// <summary>
-/// Kills and restarts real processes. No acknowledged command may be lost or applied twice, and reads must be linearizable.
+/// Stops, kills and restarts real processes. No acknowledged command may be lost or applied twice, and reads must be linearizable.
 /// </summary>
 [Collection(TestCollections.Processes)]
 public sealed class FailureTests(ReusedGroup reused) : IClassFixture<ReusedGroup>
@@ -71,6 +71,21 @@ public sealed class FailureTests(ReusedGroup reused) : IClassFixture<ReusedGroup
         group.StartNode(leader);
         await group.AwaitLeader(group.Nodes);
         await StoreGroup.AwaitEqualDigests([.. group.Nodes]);
+    }
+
+    [Fact]
+    public async Task Leader_transfers_leadership_on_SIGTERM_and_exits_with_code_0()
+    {
+        var group = await reused.Start();
+        var leader = await group.AwaitLeader(group.Nodes);
+        await StoreGroup.Execute(leader, new { op = "put", key = "term", value = "v" });
+
+        leader.Process.Terminate();
+
+        Assert.Equal(0, await leader.Process.WaitForExit(Polling.DefaultTimeout));
+        var others = group.Nodes.Where(node => node != leader).ToArray();
+        await group.AwaitLeader(others);
+        Assert.Equal("v", await StoreGroup.Read(others[0], "term"));
     }
 
     [Fact]
