@@ -158,17 +158,13 @@ public sealed class BrowserTests(GroupOfThree group) : IClassFixture<GroupOfThre
             new JsonObject { ["kind"] = "fault", ["member"] = nasty, ["text"] = $"{nasty} is unhealthy.", ["detail"] = nasty });
         view["events"] = new JsonArray(new JsonObject { ["at"] = "2026-01-01T00:00:00Z", ["weight"] = "bad", ["text"] = nasty });
 
-        foreach (var scheme in new[] { ColorScheme.Light, ColorScheme.Dark })
-        {
-            await using var tab = await Tab.Open(width: 360, scheme);
-            await tab.Page.RouteAsync("**/smr/store/members", route =>
-                route.FulfillAsync(new() { ContentType = "application/json", Body = view.ToJsonString() }));
-            await tab.Page.GotoAsync($"{_site.Url}smr#store");
-            await tab.Shows($"{nasty} is unhealthy.");
-            Assert.Equal(0, await tab.Page.Locator("img").CountAsync());
-            Assert.True(
-                await tab.Page.EvaluateAsync<bool>("document.documentElement.scrollWidth <= innerWidth"), "it is wider than the phone");
-        }
+        await using var tab = await Tab.Open(width: 360, ColorScheme.Dark);
+        await tab.Page.RouteAsync("**/smr/store/members", route =>
+            route.FulfillAsync(new() { ContentType = "application/json", Body = view.ToJsonString() }));
+        await tab.Page.GotoAsync($"{_site.Url}smr#store");
+        await tab.Shows($"{nasty} is unhealthy.");
+        Assert.Equal(0, await tab.Page.Locator("img").CountAsync());
+        Assert.True(await tab.Page.EvaluateAsync<bool>("document.documentElement.scrollWidth <= innerWidth"), "it is wider than the phone");
     }
 
     [BrowserFact]

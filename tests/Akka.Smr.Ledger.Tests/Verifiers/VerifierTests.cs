@@ -124,6 +124,13 @@ public sealed class VerifierTests
         await FailsAsync(failure, _verifier.Advance(other));
         await FailsAsync(failure, new LedgerVerifier(Policy).Confirm(accepted, other));
         Assert.Same(accepted, _verifier.Checkpoint);
+        Assert.Equal(1000, (await _verifier.Advance(MemoryLedger.Of(1000, originId: "2"))).Size);
+    }
+
+    [Fact]
+    public async Task Successor_with_three_levels_of_tiles_extends_the_checkpoint()
+    {
+        await _verifier.Advance(_ledger);
         Assert.Equal(70_000, (await _verifier.Advance(MemoryLedger.Of(70_000, originId: "2"))).Size);
     }
 

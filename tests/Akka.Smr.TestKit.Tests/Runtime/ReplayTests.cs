@@ -24,11 +24,12 @@ public class ReplayTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(SeedsFrom), 1)]
-    public void Five_nodes_under_random_faults_replay_event_by_event(ulong seed)
+    public void Five_nodes_under_random_faults_replay_event_by_event_and_differ_from_another_seed(ulong seed)
     {
         var (one, other) = (ClusterFaultRun.Of(seed, keepsText: true), ClusterFaultRun.Of(seed, keepsText: true));
 
         Assert.Null(SimulationTrace.FirstDifference(one.Trace, other.Trace));
+        Assert.NotEqual(Shared.Value.Hash, one.Trace.Hash);
         Assert.Equal(5, one.MaxMembers);
         output.WriteLine(
             $"seed {seed}: {one.Trace.Count} events, {one.Acknowledged.Values.Sum(numbers => numbers.Count)} writes acknowledged; "
@@ -41,9 +42,6 @@ public class ReplayTests(ITestOutputHelper output)
         var there = await Program.RunInChildProcess(SharedSeed);
         Assert.Equal(Shared.Value.Description, there);
     }
-
-    [Fact]
-    public void Different_seeds_have_different_runs() => Assert.NotEqual(Shared.Value.Hash, ClusterFaultRun.Of(6).Trace.Hash);
 
     [Fact]
     public void Randomness_that_does_not_come_from_the_seed_makes_traces_differ()
