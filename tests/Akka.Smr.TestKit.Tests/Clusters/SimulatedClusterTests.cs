@@ -67,11 +67,6 @@ public sealed class SimulatedClusterTests(ITestOutputHelper output)
         Fails<RandomAccount>(DepositWithFaults, "RandomAccount fails under seed", "DeterminismCheck.Of<RandomAccount>");
 
     [Fact]
-    public void Stale_read_is_detected() => Fails<Account>(
-        RunWithFaults, new SimulatedClusterSettings { Config = ConfigurationFactory.ParseString("akka.smr.group.read = local") },
-        "which was not correct at any moment between invocation and reply");
-
-    [Fact]
     public void Command_applied_twice_is_detected()
     {
         // The group keeps two sessions for one second. After it has dropped a client's session, a retry of that client's first command
@@ -115,10 +110,11 @@ public sealed class SimulatedClusterTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Failing_seed_is_reproducible_and_the_error_shows_how_to_rerun_it()
+    public void Stale_read_is_detected_and_the_error_shows_how_to_rerun_its_seed()
     {
         var settings = new SimulatedClusterSettings { Config = ConfigurationFactory.ParseString("akka.smr.group.read = local") };
         var first = Failure<Account>(RunWithFaults, settings);
+        Assert.Contains("which was not correct at any moment between invocation and reply", first.Message, StringComparison.Ordinal);
         var seed = ulong.Parse(first.Message.Split("under seed ")[1].Split(':')[0], null);
 
         var again = Assert.Throws<SimulationException>(
@@ -127,7 +123,7 @@ public sealed class SimulatedClusterTests(ITestOutputHelper output)
         Assert.Equal(first.Message.Split('\n')[0], again.Message.Split('\n')[0]);
         Assert.Contains(
             $"dotnet test -e SMR_SEED={seed} --filter "
-            + $"FullyQualifiedName~{nameof(Failing_seed_is_reproducible_and_the_error_shows_how_to_rerun_it)}", again.Message,
+            + $"FullyQualifiedName~{nameof(Stale_read_is_detected_and_the_error_shows_how_to_rerun_its_seed)}", again.Message,
                 StringComparison.Ordinal);
     }
 
