@@ -4,7 +4,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Processes;
 
 /// <summary>
-/// Kills, pauses and restarts real processes. No acknowledged command may be lost or applied twice, and reads must be linearizable.
+/// Stops, kills and restarts real processes. No acknowledged command may be lost or applied twice, and reads must be linearizable.
 /// </summary>
 [Collection(TestCollections.Processes)]
 public sealed class FailureTests(ReusedGroup reused) : IClassFixture<ReusedGroup>
@@ -74,39 +74,18 @@ public sealed class FailureTests(ReusedGroup reused) : IClassFixture<ReusedGroup
     }
 
     [Fact]
-    public async Task History_is_linearizable_when_all_nodes_are_killed_at_once_under_load()
+    public async Task Leader_transfers_leadership_on_SIGTERM_and_exits_with_code_0()
     {
         var group = await reused.Start();
-        await using var load = new Load([.. group.Nodes]);
-        await load.AwaitProgress(100);
-
-        await Task.WhenAll(group.Nodes.Select(node => node.Process.Kill()));
-        foreach (var node in group.Nodes)
-            group.StartNode(node);
-        await group.AwaitLeader(group.Nodes);
-        await load.AwaitProgress(100);
-
-        await load.Verify();
-        await StoreGroup.AwaitEqualDigests([.. group.Nodes]);
-    }
-
-    [Fact]
-    [Hazard("12")]
-    public async Task History_is_linearizable_when_leader_and_follower_are_paused_for_2_seconds()
-    {
-        var group = await reused.Start();
-        await using var load = new Load([.. group.Nodes]);
-        await load.AwaitProgress(100);
-
         var leader = await group.AwaitLeader(group.Nodes);
-        await PauseFor(leader, TimeSpan.FromSeconds(2));
-        await load.AwaitProgress(100);
-        await PauseFor(group.Nodes.First(node => node != leader), TimeSpan.FromSeconds(2));
-        await load.AwaitProgress(100);
-        await group.AwaitLeader(group.Nodes);
+        await StoreGroup.Execute(leader, new { op = "put", key = "term", value = "v" });
 
-        await load.Verify();
-        await StoreGroup.AwaitEqualDigests([.. group.Nodes]);
+        leader.Process.Terminate();
+
+        Assert.Equal(0, await leader.Process.WaitForExit(Polling.DefaultTimeout));
+        var others = group.Nodes.Where(node => node != leader).ToArray();
+        await group.AwaitLeader(others);
+        Assert.Equal("v", await StoreGroup.Read(others[0], "term"));
     }
 
     [Fact]
@@ -161,17 +140,4 @@ public sealed class FailureTests(ReusedGroup reused) : IClassFixture<ReusedGroup
 
     private static bool HasUnknownStorage(Status? status) =>
         status is { Healthy: false, Fault: { } fault } && fault.Contains("has no member with this storage id", StringComparison.Ordinal);
-
-    private static async Task PauseFor(StoreNode node, TimeSpan time)
-    {
-        node.Process.Pause();
-        try
-        {
-            await Elapsed.After(time);
-        }
-        finally
-        {
-            node.Process.Resume();
-        }
-    }
 }

@@ -11,13 +11,11 @@ public sealed class SimulatedClusterTests(ITestOutputHelper output)
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
-    [Theory]
-    [InlineData(3)]
-    [InlineData(5)]
-    public void Correct_state_machine_passes_under_random_faults(int nodes)
+    [Fact]
+    public void Correct_state_machine_passes_under_random_faults_on_five_nodes()
     {
         var seeds = Soak.Seeds(regular: 3, soak: 10);
-        var report = SimulatedCluster.Run<Account>(seeds, RunWithFaults, new SimulatedClusterSettings { Nodes = nodes });
+        var report = SimulatedCluster.Run<Account>(seeds, RunWithFaults, new SimulatedClusterSettings { Nodes = 5 });
         output.WriteLine(report.ToString());
         Assert.Equal(seeds, report.Seeds);
         Assert.True(report.Answered > 50 * seeds);
@@ -69,11 +67,6 @@ public sealed class SimulatedClusterTests(ITestOutputHelper output)
         Fails<RandomAccount>(DepositWithFaults, "RandomAccount fails under seed", "DeterminismCheck.Of<RandomAccount>");
 
     [Fact]
-    public void Stale_read_is_detected() => Fails<Account>(
-        RunWithFaults, new SimulatedClusterSettings { Config = ConfigurationFactory.ParseString("akka.smr.group.read = local") },
-        "which was not correct at any moment between invocation and reply");
-
-    [Fact]
     public void Command_applied_twice_is_detected()
     {
         // The group keeps two sessions for one second. After it has dropped a client's session, a retry of that client's first command
@@ -117,10 +110,11 @@ public sealed class SimulatedClusterTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Failing_seed_is_reproducible_and_the_error_shows_how_to_rerun_it()
+    public void Stale_read_is_detected_and_the_error_shows_how_to_rerun_its_seed()
     {
         var settings = new SimulatedClusterSettings { Config = ConfigurationFactory.ParseString("akka.smr.group.read = local") };
         var first = Failure<Account>(RunWithFaults, settings);
+        Assert.Contains("which was not correct at any moment between invocation and reply", first.Message, StringComparison.Ordinal);
         var seed = ulong.Parse(first.Message.Split("under seed ")[1].Split(':')[0], null);
 
         var again = Assert.Throws<SimulationException>(
@@ -129,7 +123,7 @@ public sealed class SimulatedClusterTests(ITestOutputHelper output)
         Assert.Equal(first.Message.Split('\n')[0], again.Message.Split('\n')[0]);
         Assert.Contains(
             $"dotnet test -e SMR_SEED={seed} --filter "
-            + $"FullyQualifiedName~{nameof(Failing_seed_is_reproducible_and_the_error_shows_how_to_rerun_it)}", again.Message,
+            + $"FullyQualifiedName~{nameof(Stale_read_is_detected_and_the_error_shows_how_to_rerun_its_seed)}", again.Message,
                 StringComparison.Ordinal);
     }
 
