@@ -1,8 +1,9 @@
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.TestKit.Tests.Clusters;
 using Xunit;
 
-namespace Akka.Smr.TestKit.Tests.Clusters;
+namespace Akka.Smr.TestKit.Scenarios.Recovery;
 
 /// <summary>Backs up a simulated group while it keeps working, and restores it.</summary>
 public sealed class BackupTests : IDisposable
@@ -52,12 +53,12 @@ public sealed class BackupTests : IDisposable
         var piece = paper.Step(BackupStep.Read, paper.Step(BackupStep.Read).Value).Value!;
         paper.Print(100);
         paper.TakeSnapshot("n1");
-        var (snapshots, chunks) = (Stored("-snap-"), Recovery.StoredChunks.On(world["n1"]).Count);
+        var (snapshots, chunks) = (Stored("-snap-"), StoredChunks.On(world["n1"]).Count);
 
         world.RunFor(TimeSpan.FromSeconds(21));
 
         Assert.InRange(Stored("-snap-"), 1, snapshots - 1);
-        Assert.InRange(Recovery.StoredChunks.On(world["n1"]).Count, 1, chunks - 3);
+        Assert.InRange(StoredChunks.On(world["n1"]).Count, 1, chunks - 3);
         Assert.Contains("backup.pin-timeout", paper.Step(BackupStep.Read, piece).Detail, StringComparison.Ordinal);
 
         int Stored(string kind) =>

@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 using Akka.Smr.Model.Health;
 using Xunit;
 
-namespace Akka.Smr.TestKit.Tests.Clusters;
+namespace Akka.Smr.TestKit.Scenarios.Recovery;
 
 /// <summary>Tests the backup schedule of a group whose nodes share a directory, in virtual time.</summary>
 public sealed class ScheduledBackupTests : IDisposable

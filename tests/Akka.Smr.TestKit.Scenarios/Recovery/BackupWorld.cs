@@ -1,9 +1,10 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.TestKit.Tests.Clusters;
 using Xunit;
 
-namespace Akka.Smr.TestKit.Tests.Clusters;
+namespace Akka.Smr.TestKit.Scenarios.Recovery;
 
 /// <summary>A simulated group of <see cref="Newspaper"/> for backup tests.</summary>
 internal sealed class BackupWorld
