@@ -127,7 +127,7 @@ public sealed class RaftReplica
     /// <summary>The highest feature level that this member agrees to. It reads up to <see cref="EntryCodec.Version"/> regardless.</summary>
     public int AnnouncedVersion { get => _state.AnnouncedVersion; init => _state.AnnouncedVersion = value; }
 
-    /// <summary>The newest entry version that this replica knows to have been in its log.</summary>
+    /// <summary>The highest entry version or feature level that this replica knows to have been in its log.</summary>
     public int VersionSeen => _state.VersionSeen;
 
     /// <summary>The number of messages that were dropped because they were misaddressed or invalid.</summary>

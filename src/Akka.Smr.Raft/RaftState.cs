@@ -280,7 +280,7 @@ internal sealed class RaftState
     public void Append(Entry entry)
     {
         Log.Append(entry);
-        VersionSeen = Math.Max(VersionSeen, EntryCodec.VersionOf(entry.Kind));
+        VersionSeen = Math.Max(VersionSeen, EntryCodec.LevelNeededFor(entry));
         if (entry.Kind != EntryKind.Configuration)
             return;
 

@@ -24,7 +24,7 @@ public sealed class TemplateTests(Feed feed)
         Assert.Contains("Passed:     2", output, StringComparison.Ordinal);
         Assert.Contains($"state json {name}.Balance", await File.ReadAllLinesAsync(Path.Combine(folder, $"{name}.Tests", "Account.types")));
         Assert.Contains($"ENTRYPOINT [\"dotnet\", \"{name}.dll\"]", await File.ReadAllLinesAsync(Path.Combine(folder, "Dockerfile")));
-        Assert.Contains("akka_smr.rule_level = 1.3.0", await File.ReadAllLinesAsync(Path.Combine(folder, ".editorconfig")));
+        Assert.Contains("akka_smr.rule_level = 1.4.0", await File.ReadAllLinesAsync(Path.Combine(folder, ".editorconfig")));
         Assert.Contains(
             $"namespace {name}.Tests;",
             await File.ReadAllTextAsync(Path.Combine(folder, $"{name}.Tests", "AccountTests.cs")),

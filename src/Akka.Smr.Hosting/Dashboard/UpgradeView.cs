@@ -57,7 +57,7 @@ internal sealed record UpgradeView(int? MinFeatureLevel, int? MaxFeatureLevel, I
         group status by status.HeldFeatureLevel into same
         orderby same.Key
         select same.Key < highestLevel
-            ? $"{FeatureLevelHold.Path} on {NodesOf(same)} has no effect on a group that is already above level {same.Key}. "
+            ? $"{FeatureLevelHold.Path} on {NodesOf(same)} cannot lower a group that is already above level {same.Key}. "
                 + $"A rollback to {FeatureLevels.ReleaseOf(same.Key)} is not possible."
             : $"Held at level {FeatureLevels.Show(same.Key)} by {NodesOf(same)}.";
 
@@ -69,12 +69,25 @@ internal sealed record UpgradeView(int? MinFeatureLevel, int? MaxFeatureLevel, I
             : obstacles;
     }
 
-    // A deposed leader may still report its obstacle, and a leader of 1.2.0 knows of no higher level.
+    // A deposed leader may still report its obstacle.
     private static string? ObstacleOf(IReadOnlyList<GroupStatus> group) =>
         group.Select(static status => status.VersionWarning).OfType<string>().FirstOrDefault()
         ?? group.MaxBy(static status => (status.Term, status.FormatWarning is not null))?.FormatWarning
-        ?? (NodesOf(group.Where(static status => status.SupportedFeatureLevel == 0)) is not { Length: > 0 } earlier ? null
-            : LevelOf(group) <= FeatureLevels.Oldest ? "The level cannot rise until all nodes are upgraded."
-            : $"The version on {earlier} cannot read level {LevelOf(group)}. Start {FeatureLevels.ReleaseOf(LevelOf(group))} there, "
-                + "and do not wipe the storage.");
+        ?? DescribeEarlierReleases(group);
+
+    // A leader of an earlier release knows of no higher level. Version 1.2.0 reports no supported level.
+    private static string? DescribeEarlierReleases(IReadOnlyList<GroupStatus> group)
+    {
+        var level = LevelOf(group);
+        var unable = NodesOf(group.Where(status => Math.Max(status.SupportedFeatureLevel, FeatureLevels.Oldest) < level));
+        if (unable.Length > 0)
+        {
+            return $"The version on {unable} cannot read level {level}. Start {FeatureLevels.ReleaseOf(level)} there, and do not wipe the "
+                + "storage.";
+        }
+
+        return group.Any(static status => status.SupportedFeatureLevel < FeatureLevels.Newest)
+            ? "The level cannot rise until all nodes are upgraded."
+            : null;
+    }
 }

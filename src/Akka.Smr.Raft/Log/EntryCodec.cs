@@ -11,7 +11,7 @@ namespace Akka.Smr.Raft.Log;
 public static class EntryCodec
 {
     /// <summary>The newest version that can be read. It is also the feature level of this release.</summary>
-    public const byte Version = 8;
+    public const byte Version = 9;
 
     /// <summary>The version of vetted commands: those that every member has confirmed it can execute.</summary>
     public const byte VettedVersion = 2;
@@ -31,7 +31,7 @@ public static class EntryCodec
     /// <summary>The version of strict commands; see <see cref="EntryKind.IsStrict"/>.</summary>
     public const byte StrictVersion = 7;
 
-    /// <summary>The version of <see cref="EntryKind.FeatureLevel"/>.</summary>
+    /// <summary>The version of <see cref="EntryKind.FeatureLevel"/>, whichever level its payload has.</summary>
     internal const byte FeatureLevelVersion = 8;
 
     /// <summary>The size of the header that precedes the payload.</summary>
@@ -55,6 +55,15 @@ public static class EntryCodec
             ? WorldVersion
         : kind.IsVetted ? VettedVersion
         : (byte)1;
+
+    /// <summary>Returns the feature level that a reader of an entry needs: the level that the entry sets, or else its version.</summary>
+    public static int LevelNeededFor(Entry entry)
+    {
+        ArgumentNullException.ThrowIfNull(entry);
+        return entry.Kind == EntryKind.FeatureLevel && BinaryPrimitives.TryReadInt32LittleEndian(entry.Payload.Span, out var level)
+            ? Math.Max(level, FeatureLevelVersion)
+            : VersionOf(entry.Kind);
+    }
 
     /// <summary>The length of the encoded entry.</summary>
     public static int SizeOf(Entry entry)

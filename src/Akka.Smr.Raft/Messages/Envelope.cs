@@ -23,6 +23,12 @@ public sealed record Envelope(GroupId Group, Identity From, Identity To, Term Te
     /// <summary>True if <see cref="TermStart"/> is committed, so that it is valid in later terms too.</summary>
     public bool IsTermStartCommitted { get; init; }
 
+    /// <summary>
+    /// The feature level of the sender's release, whichever level it holds. The host sets it on heartbeats and their responses, from
+    /// version 1.4.0 on. Otherwise it is zero. The core does not read it.
+    /// </summary>
+    public int SenderLevel { get; init; }
+
     /// <inheritdoc />
     public override string ToString() => $"{From.Member}->{To.Member} t{Term} {Body}";
 }

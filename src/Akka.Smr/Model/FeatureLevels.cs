@@ -11,8 +11,13 @@ namespace Akka.Smr;
 [ExtensionApi]
 internal static class FeatureLevels
 {
-    /// <summary>The level of the previous release. Every group may use it, and a member or standby below it is refused.</summary>
+    /// <summary>The lowest level that a group can have, and that a node can hold.</summary>
     public const int Oldest = EntryCodec.StrictVersion;
+
+    /// <summary>
+    /// The level of the previous release. A member or standby of an earlier release is refused. One that holds a lower level is not.
+    /// </summary>
+    public const int Previous = Newest - 1;
 
     /// <summary>The level of this release.</summary>
     public const int Newest = EntryCodec.Version;
@@ -29,23 +34,25 @@ internal static class FeatureLevels
         5 or 6 => "1.1.0",
         7 => "1.2.0",
         8 => "1.3.0",
+        9 => "1.4.0",
         _ => "a later release",
     };
 
     /// <summary>Returns a level with its release, such as "7 (1.2.0)".</summary>
     public static string Show(int level) => $"{level} ({ReleaseOf(level)})";
 
-    /// <summary>Returns true if a status is from a replica below <see cref="Oldest"/>. Version 1.2.0 has no level in its status.</summary>
-    public static bool IsOutdated(GroupStatus status) => status.Storage is null;
+    /// <summary>Returns true if a status is from a release before <see cref="Previous"/>.</summary>
+    public static bool IsOutdated(GroupStatus status) => status.SupportedFeatureLevel < Previous;
 
-    /// <summary>Explains why members or standby nodes below <see cref="Oldest"/> are refused, with both ways forward.</summary>
+    /// <summary>Explains why members or standby nodes before <see cref="Previous"/> are refused, with both ways forward.</summary>
     public static string DescribeOutdated(string nodes) =>
-        $"Akka.Smr on {nodes} is older than {ReleaseOf(Oldest)}, and cannot run together with {ReleaseOf(Newest)}. Either roll all nodes "
-        + $"to {ReleaseOf(Oldest)} first, or stop all nodes and start them with {ReleaseOf(Newest)}. Keep their storage: no data is lost.";
+        $"Akka.Smr on {nodes} is older than {ReleaseOf(Previous)}, and cannot run together with {ReleaseOf(Newest)}. Either roll all "
+        + $"nodes to {ReleaseOf(Previous)} first, or stop all nodes and start them with {ReleaseOf(Newest)}. Keep their storage: no data "
+        + "is lost.";
 
     /// <summary>Returns the reason why a node cannot have a replica of a group, with the remedy; null if it can.</summary>
     public static string? RefusalOf(string node, int supported, int levelOfGroup) =>
-        supported < Oldest ? DescribeOutdated(node)
+        supported < Previous ? DescribeOutdated(node)
         : supported < levelOfGroup
             ? $"{node} runs Akka.Smr {ReleaseOf(supported)}, but the group is at feature level {Show(levelOfGroup)}. Upgrade {node} first."
         : null;

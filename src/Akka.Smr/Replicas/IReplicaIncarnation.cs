@@ -18,8 +18,8 @@ internal interface IReplicaIncarnation
     /// <summary>The Raft core, for reading only. Inputs go through <see cref="Step"/>.</summary>
     RaftReplica Core { get; }
 
-    /// <summary>The feature level that a node needs to read this log, including the entries that are not applied yet.</summary>
-    int LoggedLevel => Math.Max(Core.VersionSeen, FeatureLevels.Oldest);
+    /// <summary>The feature level that a node's release needs to copy this log, including the entries that are not applied yet.</summary>
+    int RequiredLevel => Math.Max(Core.VersionSeen, FeatureLevels.Previous);
 
     /// <summary>The identity of this member.</summary>
     Identity Self { get; }

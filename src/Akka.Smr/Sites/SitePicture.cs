@@ -73,9 +73,10 @@ internal sealed class SitePicture
         ? $"{string.Join(", ", many.Take(MaxNames))} and {many.Count - MaxNames} more"
         : string.Join(", ", names);
 
-    /// <summary>Names the outdated nodes, with the remedy, or returns null. Their reports lack settings, and may precede a hello.</summary>
+    /// <summary>Names the outdated nodes, with the remedy, or returns null.</summary>
+    /// <remarks>A report may precede its node's first hello. Only releases from 1.3.0 on report what their platform lacks.</remarks>
     public static string? DescribeOutdated(IEnumerable<SiteReport> reports) =>
-        reports.Where(static report => report.Settings is null).Select(static report => report.Node).ToList() is [_, ..] names
+        reports.Where(static report => report.MissingPlatformData is null).Select(static report => report.Node).ToList() is [_, ..] names
             ? FeatureLevels.DescribeOutdated(List(names.Order(StringComparer.Ordinal)))
             : null;
 

@@ -64,6 +64,16 @@ public sealed class VersionRules
     }
 
     [Fact]
+    public void Level_above_the_version_of_its_entry_counts_as_seen()
+    {
+        var group = TestGroup.WithLeader(3);
+        Announce(group, 3, 9);
+
+        Assert.True(TryRaise(group, level: 9));
+        Assert.Equal(9, group[1].Replica.VersionSeen);
+    }
+
+    [Fact]
     public void Level_is_refused_while_a_member_that_has_announced_it_is_silent()
     {
         var group = TestGroup.WithLeader(3);
@@ -75,7 +85,7 @@ public sealed class VersionRules
 
     [Theory]
     [InlineData(7)]
-    [InlineData(9)]
+    [InlineData(10)]
     public void Level_that_has_no_such_entry_is_refused(byte level) => Assert.False(TryRaise(TestGroup.WithLeader(3), level));
 
     [Theory]

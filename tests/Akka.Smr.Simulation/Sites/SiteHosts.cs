@@ -1,5 +1,6 @@
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft.Membership;
+using Akka.Smr.Runtime;
 using Akka.Smr.Sites.Core;
 
 namespace Akka.Smr.Simulation.Sites;
@@ -110,7 +111,8 @@ internal sealed class SiteHosts
     {
         if (Step(world, to, new SiteInput.Request(_origins[from], request)).OfType<SiteEffect.Answer>().FirstOrDefault() is not { } answer)
             return null;
-        var (report, site) = (answer.Report with { LacksLease = !HoldsLease(world, to) }, SiteOf(to));
+        var report = answer.Report with { LacksLease = !HoldsLease(world, to), MissingPlatformData = PlatformData.None };
+        var site = SiteOf(to);
         var serves = report.State.Record.RoleOf(Names[site]) is SiteRole.Primary or SiteRole.HandingOver && world.Groups[site].HasMembers;
         var replica = world.Machines[to].HasData
             ? new ReplicaProgress(Group, Group) { Group = GroupOf(world.Groups[site].Epoch), Stored = world.Index }

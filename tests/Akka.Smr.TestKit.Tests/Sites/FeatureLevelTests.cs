@@ -12,6 +12,7 @@ public sealed class FeatureLevelTests
 {
     private const string Key = "akka.smr-upgrade.hold-feature-level";
     private const string Hold = $"{Key} = \"1.2.0\"";
+    private const string HoldPrevious = $"{Key} = \"1.3.0\"";
 
     // The cuts of a standby would keep the group awake.
     private const string Quiescing = "akka.smr.site.local-groups = [notes]\nakka.smr.group.raft.sleep-after = 3 s";
@@ -22,7 +23,7 @@ public sealed class FeatureLevelTests
         sites.Start([.. East, .. West]);
 
         Assert.Equal(1, Execute(sites, new NewCommand()).Value);
-        AwaitLevel(sites, [.. East, .. West], 8);
+        AwaitLevel(sites, [.. East, .. West], FeatureLevels.Newest);
     });
 
     [Theory]
@@ -42,13 +43,46 @@ public sealed class FeatureLevelTests
             sites.Until(() => sites["e1"].Status(), status => status.IsAsleep == (config == Quiescing) && status.FormatWarning is not null);
 
             Restart(sites, [last], $"{Key} = off");
-            AwaitLevel(sites, East, 8);
+            AwaitLevel(sites, East, FeatureLevels.Newest);
             Assert.Equal(1, Execute(sites, new NewCommand()).Value);
 
             // The failure replays the commands from before the raise, which must still see the old level.
             Assert.Equal(SmrOutcome.Failed, Execute(sites, "throw").Outcome);
             Assert.Equal(2, Execute(sites, "new").Value);
         });
+
+    [Fact]
+    public void New_group_that_holds_the_previous_release_runs_its_first_command_at_that_level() => Run(HoldPrevious, sites =>
+    {
+        sites.Start([.. East, .. West]);
+
+        Assert.Equal(1, Execute(sites, new NewCommand()).Value);
+        Assert.Contains(
+            $"needs feature level 9 (1.4.0). The group stays at feature level 8 (1.3.0), because {Key} holds it.",
+            Execute(sites, new NewestCommand()).Detail,
+            StringComparison.Ordinal);
+    });
+
+    [Theory]
+    [InlineData("e3", "e3")]
+    [InlineData("w3", "w3 (standby)")]
+    public void One_leader_raises_the_level_each_time_that_the_lowest_announcement_rises(string holder, string shown) => Run("", sites =>
+    {
+        sites.World[holder].Reconfigure(ConfigurationFactory.ParseString(Hold));
+        sites.Start([.. East, .. West]);
+        sites.Until(() => sites["e1"].TransferLeadership("e1"), static result => result.IsDone);
+        var term = sites.Await(sites["e1"].Status()).Term;
+
+        Restart(sites, [holder], HoldPrevious);
+        sites.Until(() => sites["e1"].Status(), static status => status.FeatureLevel == FeatureLevels.Previous);
+        Assert.Equal(1, Execute(sites, new NewCommand()).Value);
+        Assert.EndsWith($"remove their {Key}: {shown}.", Execute(sites, new NewestCommand()).Detail, StringComparison.Ordinal);
+
+        Restart(sites, [holder], $"{Key} = off");
+        AwaitLevel(sites, [.. East, .. West], FeatureLevels.Newest);
+        Assert.Equal(2, Execute(sites, new NewestCommand()).Value);
+        Assert.Equal(term, sites.Await(sites["e1"].Status()).Term);
+    });
 
     [Fact]
     public void Level_waits_for_a_silent_standby_node_and_then_survives_a_snapshot_a_hold_and_a_promotion() =>
@@ -59,7 +93,7 @@ public sealed class FeatureLevelTests
             AssertRefused(sites, "have not announced their level: w3 (standby).");
 
             sites.Start("w3");
-            AwaitLevel(sites, [.. East, .. West], 8);
+            AwaitLevel(sites, [.. East, .. West], FeatureLevels.Newest);
             Assert.All(East, node => Assert.True(sites.Await(sites[node].TakeSnapshot()).IsDone));
             Restart(sites, [.. East, .. West], Hold);
             Assert.Equal(1, Execute(sites, new NewCommand()).Value);
@@ -103,7 +137,7 @@ public sealed class FeatureLevelTests
 
         Restart(sites, West, $"{Key} = off");
 
-        AwaitLevel(sites, West, 8);
+        AwaitLevel(sites, West, FeatureLevels.Newest);
     });
 
     [Fact]
@@ -123,8 +157,8 @@ public sealed class FeatureLevelTests
 
         sites.Until(
             () => Task.WhenAll(East.Select(node => sites[node].Status())),
-            static all => all.Any(static one => one.Fault?.Contains("is at feature level 8 (1.3.0)", StringComparison.Ordinal) == true));
-        Restart(sites, East, "level = 8");
+            static all => all.Any(static one => one.Fault?.Contains("is at feature level 9 (1.4.0)", StringComparison.Ordinal) == true));
+        Restart(sites, East, "level = 9");
         Assert.Equal(2, Execute(sites, new NewCommand()).Value);
     });
 
@@ -163,7 +197,12 @@ public sealed class FeatureLevelTests
         Feature? IVersionedCommand.RequiredFeature => Feature.RecordedLevel;
     }
 
-    /// <summary>Counts the commands that have run at the newest level.</summary>
+    public sealed record NewestCommand : IVersionedCommand
+    {
+        Feature? IVersionedCommand.RequiredFeature => new("This command", FeatureLevels.Newest);
+    }
+
+    /// <summary>Counts the commands that have run above the oldest level.</summary>
     public sealed class Machine : StateMachineActor
     {
         private int _count;
@@ -173,6 +212,7 @@ public sealed class FeatureLevelTests
             var api = new StateMachineApi(this);
             Command<string>(text => text == "throw" ? throw new InvalidOperationException(text) : Count());
             Command<NewCommand>(_ => Count());
+            Command<NewestCommand>(_ => Count());
             Snapshot(() => _count, count => _count = count);
 
             int Count() => _count += api.CommandHas(Feature.RecordedLevel) ? 1 : 0;

@@ -5,23 +5,19 @@ using static Akka.Smr.TestKit.Tests.Sites.SiteWorld;
 
 namespace Akka.Smr.TestKit.Tests.Sites;
 
-/// <summary>Sites with nodes of a version before 1.2.0.</summary>
+/// <summary>Sites with nodes of an earlier release.</summary>
 [Trait("Category", "Slow")]
 public sealed class OutdatedSiteTests
 {
+    private const string Hold = "akka.smr-upgrade.hold-feature-level = 7";
+
     [Fact]
-    public void Outdated_standby_keeps_its_copy_and_follows_again_once_it_is_upgraded_with_a_hold() => RunFollowed(1, static sites =>
-    {
-        Restart(sites, Outdated, West);
+    public void Outdated_standby_keeps_its_copy_and_follows_again_once_it_is_upgraded_with_a_hold() =>
+        RunFollowed(1, static sites => AssertRefusedUntil(sites, ConfigurationFactory.ParseString(Hold).WithFallback(Upgraded)));
 
-        AssertNotServed(sites, West);
-        AssertReported(sites, "e1", "w1, w2, w3");
-
-        Restart(sites, ConfigurationFactory.ParseString("akka.smr-upgrade.hold-feature-level = 7").WithFallback(Upgraded), West);
-        sites.AwaitNotes(West, [1, 2]);
-        sites.AwaitCaughtUp("e1");
-        Assert.Null(sites.Await(sites["e1"].Status()).VersionWarning);
-    });
+    [Fact]
+    public void Outdated_standby_of_a_group_at_its_level_is_refused_until_it_runs_the_previous_release_with_the_hold() =>
+        RunFollowed(8, static sites => AssertRefusedUntil(sites, Previous), Hold);
 
     [Fact]
     public void Standby_of_the_previous_release_gets_nothing_from_a_group_above_its_level() => RunFollowed(1, static sites =>
@@ -29,7 +25,7 @@ public sealed class OutdatedSiteTests
         Restart(sites, Previous, West);
 
         AssertNotServed(sites, West);
-        Assert.Equal(FeatureLevels.RefusalOf("w1", 7, 8), sites.Await(sites["e1"].Status()).VersionWarning);
+        Assert.Equal(FeatureLevels.RefusalOf("w1", 8, 9), sites.Await(sites["e1"].Status()).VersionWarning);
     });
 
     [Fact]
@@ -105,15 +101,31 @@ public sealed class OutdatedSiteTests
 
         sites.Until(
             () => sites["e2"].InspectSurvivors(),
-            static plan => plan.NeedsRecovery && plan.Obstacle == FeatureLevels.RefusalOf("e3", 7, 8));
+            static plan => plan.NeedsRecovery && plan.Obstacle == FeatureLevels.RefusalOf("e3", 8, 9));
     });
 
-    private static void RunFollowed(ulong seed, Action<SiteWorld> script) => Run(seed, sites =>
+    private static void RunFollowed(ulong seed, Action<SiteWorld> script, string config = "") => Run(
+        seed,
+        sites =>
+        {
+            sites.Write("e1", 1, 1);
+            sites.AwaitNotes(West, [1]);
+            script(sites);
+        },
+        config);
+
+    private static void AssertRefusedUntil(SiteWorld sites, Config upgrade)
     {
-        sites.Write("e1", 1, 1);
-        sites.AwaitNotes(West, [1]);
-        script(sites);
-    });
+        Restart(sites, Outdated, West);
+
+        AssertNotServed(sites, West);
+        AssertReported(sites, "e1", "w1, w2, w3");
+
+        Restart(sites, upgrade, West);
+        sites.AwaitNotes(West, [1, 2]);
+        sites.AwaitCaughtUp("e1");
+        Assert.Null(sites.Await(sites["e1"].Status()).VersionWarning);
+    }
 
     private static void Restart(SiteWorld sites, Config version, params string[] nodes)
     {

@@ -10,7 +10,7 @@ namespace Akka.Smr.Tests.Replicas;
 [Trait("Category", "Slow")]
 public sealed class OutdatedMemberTests : PeeredTest
 {
-    private const string BothWays = "Either roll all nodes to 1.2.0 first, or stop all nodes and start them with 1.3.0.";
+    private const string BothWays = "Either roll all nodes to 1.3.0 first, or stop all nodes and start them with 1.4.0.";
 
     [Fact]
     public void Node_that_has_skipped_a_release_reports_a_fault_and_is_silent_until_a_quorum_is_upgraded()
@@ -19,26 +19,30 @@ public sealed class OutdatedMemberTests : PeeredTest
         var replica = StartBootstrapped();
         N2.SendHeartbeat(1, round: 1);
         foreach (var peer in Peers)
-            AnswerQuestion(peer, level: 6);
+            AnswerQuestion(peer, level: 7);
 
         var status = AwaitStatus(replica, static status => status.FaultKind == ReplicaFault.UnsupportedUpgrade);
-        Assert.Contains("n2, n3 is older than 1.2.0", status.Fault, StringComparison.Ordinal);
+        Assert.Contains("n2, n3 is older than 1.3.0", status.Fault, StringComparison.Ordinal);
         N2.Skip<BootstrapCompleted>();
         N2.Skip<HeartbeatResponse>();
         N2.Append(1, EntryId.Zero, 0, CommandEntry(1, 1, [0]));
         Assert.Equal(0, N2.ExpectSilence().LastLogIndex);
 
-        AnswerQuestion(N3, level: 7);
+        AnswerQuestion(N3, level: 8);
         status = AwaitStatus(replica, static status => status.IsHealthy);
         Assert.Contains("on n2 is older", status.VersionWarning, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void Leader_sends_nothing_to_an_outdated_member_until_it_is_upgraded()
+    [Theory]
+    [InlineData(6)]
+    [InlineData(7)]
+    public void Leader_sends_nothing_to_an_outdated_member_until_it_is_upgraded(int level)
     {
         ExpectError(BothWays);
         var (replica, _) = StartReadyLeader();
-        N3.AnswerHeartbeat(level: 6);
+        N3.AnswerHeartbeat(level);
+        if (level == FeatureLevels.Oldest)
+            AnswerQuestion(N3, level);
         N3.AwaitProcessed();
 
         N2.AwaitProcessed();
@@ -54,9 +58,36 @@ public sealed class OutdatedMemberTests : PeeredTest
         Assert.Null(Status(replica).VersionWarning);
     }
 
+    [Fact]
+    public void Member_of_the_previous_release_that_holds_the_oldest_level_is_admitted()
+    {
+        var (replica, _) = StartReadyLeader();
+        N3.AnswerHeartbeat(FeatureLevels.Oldest);
+
+        AnswerQuestion(N3, FeatureLevels.Previous);
+
+        N3.AwaitProcessed();
+        N3.Probe.FishForMessage(static message => message is Envelope { Body: Heartbeat, SenderLevel: FeatureLevels.Newest });
+        Assert.Null(Status(replica).VersionWarning);
+    }
+
+    [Fact]
+    public void Response_that_names_the_release_ends_a_refusal_although_it_announces_the_oldest_level()
+    {
+        ExpectError(BothWays);
+        var (replica, session) = StartReadyLeader();
+        N3.AnswerHeartbeat(level: 6);
+        AwaitStatus(replica, static status => status.VersionWarning is not null);
+
+        var response = new HeartbeatResponse(session, 0, LogIndex.Zero, 0, FeatureLevels.Oldest);
+        N3.Tell(new Envelope(GroupId, N3.Member.Identity, N3.Replica, new Term(2), response) { SenderLevel = FeatureLevels.Newest });
+
+        AwaitStatus(replica, static status => status.VersionWarning is null);
+    }
+
     [Theory]
-    [InlineData(7, 6, BothWays)]
-    [InlineData(8, 7, "n3 runs Akka.Smr 1.2.0, but the group is at feature level 8 (1.3.0). Upgrade n3 first.")]
+    [InlineData(8, 7, BothWays)]
+    [InlineData(9, 8, "n3 runs Akka.Smr 1.3.0, but the group is at feature level 9 (1.4.0). Upgrade n3 first.")]
     public void Node_that_cannot_read_the_log_is_not_added(int levelOfGroup, int levelOfNode, string error)
     {
         AllowError(BothWays);

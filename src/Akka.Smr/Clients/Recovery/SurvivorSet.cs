@@ -182,7 +182,7 @@ internal sealed class SurvivorSet
 
     // Such a node would stop at the successor's state, and could leave it without a quorum.
     private static string? RefusalOf(SurvivorReport report, SurvivorReport source) =>
-        FeatureLevels.RefusalOf(NameOf(report), Math.Max(report.SupportedLevel, FeatureLevels.Oldest), source.LoggedLevel);
+        FeatureLevels.RefusalOf(NameOf(report), report.SupportedLevel, source.LoggedLevel);
 
     // The second case is a successor that an earlier call has founded from the cut.
     private static bool CanPromote(SurvivorReport report, CutPosition cut) => report.Group == cut.Group

@@ -6,8 +6,7 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Model.Settings;
 
 /// <summary>
-/// Reads the operator's hold on the feature level. Its key is outside <c>akka.smr</c>, where version 1.2.0 refuses unknown keys, so that
-/// one configuration serves both versions during an upgrade and a rollback.
+/// Reads the operator's hold on the feature level. Its key is outside <c>akka.smr</c>, where version 1.2.0 refuses unknown keys.
 /// </summary>
 [ExtensionApi]
 internal static class FeatureLevelHold
@@ -38,7 +37,7 @@ internal static class FeatureLevelHold
         throw new ConfigurationException(
             $"{Path} is \"{text}\", but this version can hold only the levels from {FeatureLevels.Show(FeatureLevels.Oldest)} to "
             + $"{FeatureLevels.Show(FeatureLevels.Newest)}. Write the release to which you may have to roll back, as in "
-            + $"\"{FeatureLevels.ReleaseOf(FeatureLevels.Oldest)}\", or off.");
+            + $"\"{FeatureLevels.ReleaseOf(FeatureLevels.Previous)}\", or off.");
     }
 
     /// <summary>

@@ -124,16 +124,16 @@ internal sealed record SurvivorReport(Member Self, SurvivorStage Stage) : ISmrMe
 
     public bool IsLeader { get; init; }
 
-    /// <summary>In the answer to an inspection: true if the replica's version is below <see cref="FeatureLevels.Oldest"/>.</summary>
-    public bool IsOutdated { get; init; }
+    /// <summary>The feature level of the replica's release; zero before version 1.3.0.</summary>
+    public int SupportedLevel { get; init; } = FeatureLevels.Newest;
 
-    /// <summary>In the answer to an inspection: the feature level of the replica's release; zero from version 1.2.0.</summary>
-    public int SupportedLevel { get; init; }
+    /// <summary>True if the replica's release is before <see cref="FeatureLevels.Previous"/>.</summary>
+    public bool IsOutdated => SupportedLevel < FeatureLevels.Previous;
 
     /// <summary>The feature level that a reader of its log needs; zero or too low if it is unknown.</summary>
     public int LoggedLevel { get; init; }
 
-    /// <summary>The highest epoch for which a rejoin has let either site discard its logs; zero from version 1.2.0.</summary>
+    /// <summary>The highest epoch for which a rejoin has let either site discard its logs.</summary>
     public long DiscardEpoch { get; init; }
 
     /// <inheritdoc cref="Raft.RaftReplica.VoteFloor" />

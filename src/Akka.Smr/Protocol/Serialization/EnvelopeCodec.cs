@@ -23,6 +23,7 @@ internal static class EnvelopeCodec
         writer.Fixed64(6, envelope.TermStart.TermHash);
         writer.Bool(7, envelope.IsTermStartCommitted);
         WriteBody(ref writer, envelope.Body);
+        writer.Int64(900, envelope.SenderLevel);
         return writer.ToArray();
     }
 
@@ -33,6 +34,7 @@ internal static class EnvelopeCodec
         var to = default(Identity);
         var term = 0L;
         var (start, startHash, isCommitted) = (0L, 0UL, false);
+        var senderLevel = 0;
         Message? body = null;
         for (var reader = new ProtoReader(bytes); reader.Next();)
         {
@@ -59,6 +61,9 @@ internal static class EnvelopeCodec
                 case 7:
                     isCommitted = reader.Bool();
                     break;
+                case 900:
+                    senderLevel = reader.Small(int.MaxValue);
+                    break;
                 case >= BodyField.First and <= BodyField.Last:
                     body = ReadBody(reader.Field, reader.Message());
                     break;
@@ -71,6 +76,7 @@ internal static class EnvelopeCodec
             {
                 TermStart = start == 0 ? default : new EntryFingerprint(new EntryId(new LogIndex(start), new Term(term)), startHash),
                 IsTermStartCommitted = isCommitted,
+                SenderLevel = senderLevel,
             };
     }
 

@@ -74,8 +74,8 @@ internal sealed class SiteContext : IExtension
             ? SiteInventory.DescribeWait(owner, Settings)
             : null;
 
-    /// <summary>Returns true if a node has announced a level below <see cref="FeatureLevels.Oldest"/>.</summary>
-    public bool IsOutdated(string address) => CannotRead(address, FeatureLevels.Oldest);
+    /// <summary>Returns true if a node's last hello was from a release before <see cref="FeatureLevels.Previous"/>.</summary>
+    public bool IsOutdated(string address) => CannotRead(address, FeatureLevels.Previous);
 
     /// <summary>Returns true if a node's last hello was from a release below this level.</summary>
     public bool CannotRead(string address, int level) => LevelSupportedBy(address) < level;

@@ -60,8 +60,7 @@ internal sealed class ReplicaInbox(ReplicaIncarnation incarnation, ReplicaCompon
                 timer.Fire();
                 return true;
             case BootstrapHello hello:
-                components.OutdatedMembers.OnHello(hello);
-                return components.Routes.TryHandle(message);
+                return components.OutdatedMembers.OnHello(hello) || components.Routes.TryHandle(message);
             default:
                 return components.Routes.TryHandle(message);
         }

@@ -9,6 +9,7 @@ using Akka.Smr.Raft.Messages;
 using Akka.Smr.Replicas.Durability;
 using Akka.Smr.Replicas.Leadership;
 using Akka.Smr.Replicas.Membership;
+using Akka.Smr.Replicas.Upgrades;
 using Envelope = Akka.Smr.Raft.Messages.Envelope;
 
 namespace Akka.Smr.Replicas.Incarnations;
@@ -256,6 +257,7 @@ internal sealed class ReplicaIncarnation : IReplicaIncarnation
     {
         if (_components.OutdatedMembers.Contains(envelope.To))
             return;
+        envelope = OutdatedMembers.WithSenderLevel(envelope);
         if (envelope.Body is AppendEntries { Entries.IsEmpty: false } append && SmrMetrics.ReplicationBytes.Enabled)
             Host.Metrics.Replicated(JournalWriter.SizeOf(append.Entries.Span));
         _pacing?.OnSent(envelope.Body);

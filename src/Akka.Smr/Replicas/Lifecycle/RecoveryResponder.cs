@@ -146,7 +146,7 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
         if (request.Step == RecoveryStep.Fence && !Host.Site.TakesCommands && Host.Site.Role != SiteRole.Promoting)
         {
             const string Why = "Its site is not the primary. A standby is recovered as a whole, with SiteClient.Promote.";
-            Host.Sender.Tell(Describe(isStopped) with { SupportedLevel = FeatureLevels.Newest, Fault = Why }, Host.Me);
+            Host.Sender.Tell(Describe(isStopped) with { Fault = Why }, Host.Me);
             return;
         }
 
@@ -167,7 +167,7 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
             running.AssistRepair(repairing, request.Replaces);
 
         var discardEpoch = Host.Site.Record.HighestDiscardEpoch();
-        var report = Describe(isStopped) with { SupportedLevel = FeatureLevels.Newest, DiscardEpoch = discardEpoch };
+        var report = Describe(isStopped) with { DiscardEpoch = discardEpoch };
 
         // A deactivated replica does not run on this node, and so does not answer.
         if (report.Stage == SurvivorStage.Unusable && Host.Health.Fault == ReplicaFault.None)

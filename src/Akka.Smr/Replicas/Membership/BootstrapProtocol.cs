@@ -144,7 +144,7 @@ internal sealed class BootstrapProtocol
             return null;
         }
 
-        if (members.FindAll(static member => member.SupportedVersion < FeatureLevels.Oldest) is [_, ..] outdated)
+        if (members.FindAll(static member => member.SupportedVersion < FeatureLevels.Previous) is [_, ..] outdated)
         {
             BlockingReason = FeatureLevels.DescribeOutdated(string.Join(", ", outdated.Select(static one => MemberNames.NameOf(one.Self))));
             return null;

@@ -348,7 +348,7 @@ internal sealed class MemberChanges(
         if (hello.Self.IsWitness && incarnation.Core.Configuration?.Intended.CommitQuorum is > 0 and var quorum)
             return $"The group has a commit quorum of {quorum}, but a witness needs majorities. Change the commit quorum to 0 first.";
 
-        return FeatureLevels.RefusalOf(name, hello.SupportedVersion, incarnation.LoggedLevel);
+        return FeatureLevels.RefusalOf(name, hello.SupportedVersion, incarnation.RequiredLevel);
     }
 
     private static string? Validate(SessionOptions limits, SessionOptions? active)

@@ -41,7 +41,7 @@ internal static class SurvivorReports
             VoteFloor = state.Promises is { IsRepairing: true } promises ? promises.Floor : default,
             Last = last?.Id ?? state.Snapshot?.Id ?? default,
             LastUtcTicks = last?.UtcTicks ?? 0,
-            LoggedLevel = state.Entries.Max(static entry => (int?)EntryCodec.VersionOf(entry.Kind)) ?? 0,
+            LoggedLevel = state.Entries.Max(static entry => (int?)EntryCodec.LevelNeededFor(entry)) ?? 0,
             CommitIndex = state.Snapshot?.Id.Index.Value ?? 0,
             Configuration = state.Entries.LastOrDefault(static entry => entry.Kind == EntryKind.Configuration) is { } configured
                 ? ConfigurationCodec.TryDecode(configured.Payload.Span)

@@ -83,19 +83,19 @@ internal sealed class FetchServer(
 
     /// <summary>
     /// Returns false if the requester may be outdated. It could not read entries and snapshots, and the description of a successor would
-    /// make it give up its log. A request rarely precedes its node's first hello, and is repeated. No outdated node sends a cut.
+    /// make it give up its log. A request rarely precedes its node's first hello, and is repeated. No node before 1.2.0 sends a cut.
     /// </summary>
     private bool IsSafeToAnswer(FetchEntries request)
     {
         var node = _host.Sender.Path.Address.ToString();
         return _site.AwaitsLevelOf(node)
             ? request.Cut != default || (request.Group == default && incarnation.Core.Group.Epoch == 0)
-            : !_site.CannotRead(node, incarnation.LoggedLevel);
+            : !_site.CannotRead(node, incarnation.RequiredLevel);
     }
 
     private string? DescribeRefusedStandby() =>
-        _host.StandbyNodes.FirstOrDefault(node => _site.CannotRead(node.Address, incarnation.LoggedLevel)) is { } refused
-            ? FeatureLevels.RefusalOf(refused.Name, _site.LevelSupportedBy(refused.Address)!.Value, incarnation.LoggedLevel)
+        _host.StandbyNodes.FirstOrDefault(node => _site.CannotRead(node.Address, incarnation.RequiredLevel)) is { } refused
+            ? FeatureLevels.RefusalOf(refused.Name, _site.LevelSupportedBy(refused.Address)!.Value, incarnation.RequiredLevel)
             : null;
 
     /// <summary>Lets a failed transfer start again. A complete one is remembered while the requester copies its tables.</summary>

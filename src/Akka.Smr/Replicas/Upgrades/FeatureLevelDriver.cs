@@ -8,15 +8,13 @@ using Akka.Smr.StateMachines;
 namespace Akka.Smr.Replicas.Upgrades;
 
 /// <summary>
-/// Raises the group's feature level through the log, once all members and all listed nodes of the standby announce this release's level. A
-/// node with a hold announces the held level, so one such node keeps the whole group back.
+/// Raises the group's feature level through the log, to the lowest that the members and the listed nodes of the standby announce. A node
+/// announces the level of its release, or the level that it holds, so one node can keep the whole group back.
 /// </summary>
 /// <param name="incarnation">The replica.</param>
 /// <param name="isPaused">Returns true while the leader must log nothing, as during a cut.</param>
 internal sealed class FeatureLevelDriver(IReplicaIncarnation incarnation, Func<bool> isPaused) : ReplicaComponent
 {
-    private const int Target = FeatureLevels.Newest;
-
     private readonly ReplicaContext _host = incarnation.Host;
     private readonly SiteContext _sites = SiteContext.Of(incarnation.Host.Context.System);
     private readonly bool _hasStartedEmpty = incarnation.Core is { Configuration: not null, LastEntry.Index.Value: 0 };
@@ -24,16 +22,15 @@ internal sealed class FeatureLevelDriver(IReplicaIncarnation incarnation, Func<b
     // Zero until the state machine has reported, and on a witness.
     private int _level;
     private TimeSpan? _readySince;
-    private Term _proposedIn;
+    private (Term Term, int Level) _proposal;
 
     /// <summary>The level of the applied log; zero until the state machine has reported.</summary>
     public int Level => _level;
 
     private RaftReplica Core => incarnation.Core;
 
-    private bool WantsToRaise => _level < Target && _host.AnnouncedLevel >= Target && Core.Role == RoleKind.Leader;
-
-    private bool IsProposed => _proposedIn == Core.Term;
+    // The level that the group has once this leader's proposal is applied.
+    private int ExpectedLevel => Math.Max(Math.Max(_level, FeatureLevels.Oldest), _proposal.Term == Core.Term ? _proposal.Level : 0);
 
     // Such a group is raised before its first command. Any other first shows that this release can apply its log.
     private bool IsNewGroup => Core.SnapshotId.Index == LogIndex.Zero && Core.VersionSeen <= 1;
@@ -51,7 +48,7 @@ internal sealed class FeatureLevelDriver(IReplicaIncarnation incarnation, Func<b
     public override GroupStatus AddStatus(GroupStatus status) => status with
     {
         FeatureLevel = _level,
-        FormatWarning = _readySince is not null && _level < Target && !IsProposed ? DescribeObstacles() : null,
+        FormatWarning = _readySince is not null && ExpectedLevel < FeatureLevels.Newest ? DescribeObstacles() : null,
     };
 
     /// <summary>Handles the state machine's progress, before the core learns of it.</summary>
@@ -62,22 +59,24 @@ internal sealed class FeatureLevelDriver(IReplicaIncarnation incarnation, Func<b
         _host.Metrics.FeatureLevel = _level = Math.Max(level, FeatureLevels.Oldest);
     }
 
-    /// <summary>Logs the new level if nothing keeps the group back. Called after each announcement of a member.</summary>
+    /// <summary>Logs a higher level if all nodes agree to one. Called after each announcement of a member.</summary>
     public void Check()
     {
-        if (!WantsToRaise || IsProposed || (_readySince is null && !IsNewGroup) || MembersBelowTarget().Any())
+        if (!MayPropose(ExpectedLevel + 1) || (_readySince is null && !IsNewGroup))
             return;
-        if (!isPaused() && !StandbyBelowTarget().Any())
-            Propose();
+        var ofMembers = Lowest(Members());
+        var agreed = Math.Min(ofMembers, Lowest(StandbyNodes()));
+        if (agreed > ExpectedLevel && !isPaused())
+            Propose(agreed);
 
         // The standby announces its level to the site's actor, and a quiesced group gets no further responses.
-        if (!IsProposed && !CheckTimer.IsActive && !incarnation.HasEnded)
+        if (ofMembers > ExpectedLevel && !CheckTimer.IsActive && !incarnation.HasEnded)
             CheckTimer.Start(_host.Settings.Raft.ElectionTimeoutMin);
     }
 
     /// <summary>Returns true if a command that needs the feature must wait, because the level is unknown or is about to rise.</summary>
     public bool IsUndetermined(Feature feature) => _level < feature.Level
-        && (_readySince is not { } since || (IsProposed && _level < Target) || (WantsToRaise && MayRiseSoon(since)));
+        && (_readySince is not { } since || ExpectedLevel >= feature.Level || MayRiseSoon(feature.Level, since));
 
     /// <summary>On the leader, returns false if an entry that it logs now is certainly applied without the feature.</summary>
     public bool MayReach(Feature feature) => _level >= feature.Level || IsUndetermined(feature);
@@ -87,39 +86,49 @@ internal sealed class FeatureLevelDriver(IReplicaIncarnation incarnation, Func<b
         ? null
         : $"{feature.Name} needs feature level {FeatureLevels.Show(feature.Level)}. {DescribeObstacles() ?? "Try again shortly."}";
 
-    // A new leader may not have heard all members yet.
-    private bool MayRiseSoon(TimeSpan readySince) => _host.Clock < readySince + _host.Settings.Raft.ElectionTimeoutMin
-        && MembersBelowTarget().Concat(StandbyBelowTarget()).All(static node => node.Level == 0);
+    private bool MayPropose(int level) => _host.AnnouncedLevel >= level && Core.Role == RoleKind.Leader;
 
-    private void Propose()
+    // A new leader may not have heard all members yet.
+    private bool MayRiseSoon(int level, TimeSpan readySince) =>
+        MayPropose(level) && _host.Clock < readySince + _host.Settings.Raft.ElectionTimeoutMin
+        && Members().Concat(StandbyNodes()).All(node => node.Level == 0 || node.Level >= level);
+
+    private void Propose(int level)
     {
         var isNew = IsNewGroup;
-        if (!incarnation.TryLog(EntryKind.FeatureLevel, VersionChange.Encode(Target)))
+        if (!incarnation.TryLog(EntryKind.FeatureLevel, VersionChange.Encode(level)))
             return;
-        _proposedIn = Core.Term;
+        _proposal = (Core.Term, level);
         if (!isNew)
-            _host.Announce(LogLevel.InfoLevel, $"the feature level rises to {FeatureLevels.Show(Target)}, which rules out a rollback.");
+        {
+            _host.Announce(
+                LogLevel.InfoLevel,
+                $"the feature level rises to {FeatureLevels.Show(level)}, which rules out a rollback to an earlier release.");
+        }
     }
 
     private string? DescribeObstacles()
     {
         var stays = $"The group stays at feature level {FeatureLevels.Show(_level)}";
-        if (_host.AnnouncedLevel < Target)
+        if (_host.AnnouncedLevel <= Math.Max(_level, FeatureLevels.Oldest))
             return $"{stays}, because {FeatureLevelHold.Path} holds it. Remove that setting from all nodes once you need no rollback.";
-        var nodes = MembersBelowTarget().Concat(StandbyBelowTarget().Select(static node => node with { Name = $"{node.Name} (standby)" }))
+        var nodes = Members().Concat(StandbyNodes().Select(static node => node with { Name = $"{node.Name} (standby)" }))
+            .Where(node => node.Level <= ExpectedLevel && node.Level < _host.AnnouncedLevel)
             .OrderBy(static node => node.Name, StringComparer.Ordinal).ToLookup(static node => node.Level == 0, static node => node.Name);
-        var (silent, lower) = (string.Join(", ", nodes[true]), string.Join(", ", nodes[false]));
+        var silent = string.Join(", ", nodes[true]);
+        var lower = string.Join(", ", nodes[false]);
         return nodes.Count == 0 ? null : $"{stays}."
             + (lower.Length == 0 ? "" : $" Upgrade these nodes, or remove their {FeatureLevelHold.Path}: {lower}.")
             + (silent.Length == 0 ? "" : $" Start or remove these nodes, which have not announced their level: {silent}.");
     }
 
-    private IEnumerable<(string Name, int Level)> MembersBelowTarget() => (Core.Configuration?.Members.ToArray() ?? [])
-        .Where(member => Core.VersionAnnouncedBy(member.Identity) < Target)
+    private int Lowest(IEnumerable<(string Name, int Level)> nodes) =>
+        nodes.Select(static node => node.Level).Append(_host.AnnouncedLevel).Min();
+
+    private IEnumerable<(string Name, int Level)> Members() => (Core.Configuration?.Members.ToArray() ?? [])
         .Select(member => (_host.Peers.NameOf(member.Id) ?? $"{member.Id}", Core.VersionAnnouncedBy(member.Identity)));
 
     // A new group, such as a new shard, does not wait for a silent node that another group already needs at that level.
-    private IEnumerable<(string Name, int Level)> StandbyBelowTarget() => _host.StandbyNodes
-        .Select(node => (node.Name, Level: _sites.AnnouncedBy(node.Address) ?? (_hasStartedEmpty ? _sites.LoggedLevel : 0)))
-        .Where(static node => node.Level < Target);
+    private IEnumerable<(string Name, int Level)> StandbyNodes() => _host.StandbyNodes
+        .Select(node => (node.Name, _sites.AnnouncedBy(node.Address) ?? (_hasStartedEmpty ? _sites.LoggedLevel : 0)));
 }
