@@ -89,22 +89,19 @@ public sealed class CommandLineTests
         (await smr.Run("status orders")).Expect(ExitCode.Success, "until smr resume");
     }
 
-    [Theory]
-    [InlineData("Follower", true, "Members that may fail: 1.")]
-    [InlineData("PreCandidate", false, "Members that may fail: 0.")]
-    public async Task Status_judges_the_members_that_an_older_node_reports(string role, bool isHealthy, string words)
+    [Fact]
+    public async Task Status_of_a_node_that_reports_no_verdict_is_refused_with_the_remedy()
     {
-        var view = OlderView($$""" "answers":true,"said":{"role":"{{role}}","healthy":true} """);
-        await using var site = await Serve(_ => Results.Text(view));
+        await using var site = await Serve(static _ => Results.Text("""{"groups":[{"name":"accounts"}],"members":[]}"""));
 
-        (await new Tool(site.Urls.First()).Run("status accounts")).Expect(isHealthy ? ExitCode.Success : ExitCode.Unhealthy, words);
+        (await new Tool(site.Urls.First()).Run("status accounts")).Expect(ExitCode.Refused, "Use the tool of the node's version.");
     }
 
     [Fact]
     public async Task Replace_waits_for_a_member_whose_node_has_just_started()
     {
         var looks = 0;
-        await using var site = await Serve(_ => Results.Text(OlderView(Interlocked.Increment(ref looks) < 5
+        await using var site = await Serve(_ => Results.Text(GroupView(Interlocked.Increment(ref looks) < 5
             ? """ "answers":false """
             : """ "answers":true,"said":{"role":"Follower","fault_kind":"NotAMember"} """)));
 
@@ -188,9 +185,9 @@ public sealed class CommandLineTests
             : command.Subcommands.SelectMany(child => Leaves($"{path} {child.Name}", child));
     }
 
-    /// <summary>Returns a group as version 1.1.0 reports it, with the given fields for its third member.</summary>
-    private static string OlderView(string third) => $$$"""
-        {"groups":[{"name":"accounts"}],"group":"accounts","leader":"n1","may_fail":1,"members":[
+    /// <summary>Returns the view of a group, with the given fields for its third member.</summary>
+    private static string GroupView(string third) => $$$"""
+        {"groups":[{"name":"accounts"}],"group":"accounts","leader":"n1","health":"degraded","may_fail":1,"members":[
         {"name":"n1","kind":"voter","answers":true,"said":{"role":"Leader","healthy":true}},
         {"name":"n2","kind":"voter","answers":true,"said":{"role":"Follower","healthy":true}},
         {"name":"n3","kind":"voter","address":"127.0.0.1:1",{{{third}}} }]}

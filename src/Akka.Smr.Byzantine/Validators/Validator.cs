@@ -35,7 +35,11 @@ public sealed class Validator
             Props.Create<ValidatorActor>(setup, persistence.JournalFor(chain.JournalPluginId), _monitor)
                 .OnDispatcher(SmrDispatchers.Replicas),
             $"smr-validator-{_group}");
-        var id = GroupOrigin.Mark(new Guid(setup.Genesis.Hash.ToArray().AsSpan(0, 16)), isChecked: true, isUpgraded: true);
+
+        // Existing replicas have stored this id, in which both bits of the GUID's variant are set.
+        var idBytes = setup.Genesis.Hash.ToArray().AsSpan(0, 16);
+        idBytes[8] |= 0b1100_0000;
+        var id = GroupOrigin.Mark(new Guid(idBytes), isChecked: true);
         actor.Tell(new ValidatorActor.Open(() =>
         {
             var order = new ExternalOrder(new GroupId(id, 0), actor, () => Status.Health, () => _monitor.FormatWarning);

@@ -178,7 +178,7 @@ internal static class MembersCommands
 
         await call.Await(
             $"Adding {name}",
-            async () => OlderNodeVerdict.AddTo(await call.Api.Get(group.Route("members"))),
+            () => call.Api.Get(group.Route("members")),
             view => Find(view, name) is var member && member is not null && member.Text("kind") == kind
                 && GroupHealth.ProblemOf(view, member).Text("kind") is null or "warning"
                 && member["said"].Number("missing_events") == 0

@@ -111,16 +111,10 @@ internal sealed class TopicsGateway
     public async Task<List<TopicEntry>> Topics(IEnumerable<string> names, CancellationToken cancellation = default)
     {
         var (found, valid) = (new List<TopicEntry>(), names.Where(Limits.IsTopicName).Distinct().DefaultIfEmpty("").ToList());
+        if (valid.Count > Limits.Partitions)
+            return await Topics(cancellation).ConfigureAwait(false);
         foreach (var part in valid.Chunk(Limits.PageTopics))
-        {
-            // A member of version 1.2.0 cannot select.
-            if (valid.Count > Limits.Partitions
-                || await Query<TopicPage>(new ListTopics { Names = { part } }, cancellation).ConfigureAwait(false)
-                    is not { IsSelection: true } page)
-                return await Topics(cancellation).ConfigureAwait(false);
-            found.AddRange(page.Topics);
-        }
-
+            found.AddRange((await Query<TopicPage>(new ListTopics { Names = { part } }, cancellation).ConfigureAwait(false)).Topics);
         return found;
     }
 

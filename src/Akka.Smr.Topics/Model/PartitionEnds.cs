@@ -2,7 +2,7 @@ using Akka.Smr.Topics.Protos;
 
 namespace Akka.Smr.Topics.Model;
 
-/// <summary>Selects the offset up to which a reader can read a partition. A replica of version 1.2.0 reports only one end.</summary>
+/// <summary>Selects the offset up to which a reader can read a partition. A reply omits the offsets that equal its end.</summary>
 internal static class PartitionEnds
 {
     public static long EndFor(this FetchedPartition fetched, PartitionPosition position) =>

@@ -12,7 +12,7 @@ internal enum ReasonCode
     /// <summary>There is no error, or its sender runs a version before 1.3.0.</summary>
     None = 0,
 
-    /// <summary>A cause to which no receiver reacts. Unlike <see cref="None"/>, it keeps the receiver from interpreting the text.</summary>
+    /// <summary>A cause to which no receiver reacts. Unlike <see cref="None"/>, it keeps 1.3.0 from interpreting the text.</summary>
     Other = 1,
 
     /// <summary>A member cannot deserialize or handle the command.</summary>

@@ -1,7 +1,7 @@
 namespace Akka.Smr.Protocol;
 
 /// <summary>
-/// The parts of error texts by which clients and members before 1.3.0 recognize a cause. Never change them, or their place in the text.
+/// The parts of error texts by which clients before 1.3.0 recognize a cause. Never change them, or their place in the text.
 /// The same holds for <see cref="Keys.KeyText.WasKey"/> and <see cref="Sites.SiteLease.Missing"/>, which they compare as a whole.
 /// </summary>
 internal static class ReleasedTexts

@@ -170,7 +170,7 @@ public sealed class ForkTests
             var successor = old.Group with { Epoch = GroupEpochs.AfterRecovery(old.Group.Epoch, world.System.Scheduler.Now) };
             var fence = inspect with { Step = RecoveryStep.Fence, Successor = successor, Round = 1 };
             Request(world, fence, static report => report.Stage == SurvivorStage.Fenced);
-            var found = fence with { Step = RecoveryStep.Found, Configuration = old.Configuration, RecordsFork = false };
+            var found = fence with { Step = RecoveryStep.Found, Configuration = old.Configuration };
             Request(world, found, report => report.Group == successor);
             world.Settle();
 

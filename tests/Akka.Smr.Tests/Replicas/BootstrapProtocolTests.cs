@@ -29,15 +29,15 @@ public class BootstrapProtocolTests
 
         var bootstrap = initiator.TryBootstrap(() => SomeGuid);
         Assert.NotNull(bootstrap);
-        Assert.Equal(GroupOrigin.Mark(SomeGuid, isChecked: true, isUpgraded: true), bootstrap.Group.Id);
+        Assert.Equal(GroupOrigin.Mark(SomeGuid, isChecked: true), bootstrap.Group.Id);
         Assert.Equal(Names.Order(), bootstrap.Configuration.Members.ToArray().Select(MemberNames.NameOf).Order());
         Assert.All(others, other => Assert.Null(other.TryBootstrap(() => SomeGuid)));
     }
 
     [Theory]
     [InlineData(0, true)]
-    [InlineData(6, true)]
-    [InlineData(7, false)]
+    [InlineData(7, true)]
+    [InlineData(8, false)]
     [Hazard(60)]
     public void Member_before_the_previous_release_prevents_the_bootstrap(int version, bool isRefused)
     {

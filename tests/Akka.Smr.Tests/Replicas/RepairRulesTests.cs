@@ -38,8 +38,8 @@ public sealed class RepairRulesTests
     public void Group_with_a_member_of_an_earlier_version_is_not_repaired()
     {
         Assert.IsType<RepairDecision.Discard>(Decide(Found, Leader));
-        Assert.IsType<RepairDecision.Refuse>(Decide(Found, Leader with { HasOlderMember = true }));
-        var outdated = new SurvivorReport(MemberAt("n3", "three"), SurvivorStage.Running) { Group = Group, IsOutdated = true };
+        Assert.IsType<RepairDecision.Discard>(Decide(Found, Leader with { SupportedLevel = FeatureLevels.Previous }));
+        var outdated = new SurvivorReport(MemberAt("n3", "three"), SurvivorStage.Running) { Group = Group, SupportedLevel = 0 };
         Assert.Equal(new RepairDecision.Refuse(FeatureLevels.DescribeOutdated("n3")), Decide(Found, Leader, outdated));
     }
 

@@ -51,7 +51,7 @@ internal static class HistorySamples
             new RecoveryRequest("bank", RecoveryStep.Inspect) { Repairing = snapshot.Configuration.Members[0], Replaces = new(-4) },
             new SurvivorReport(snapshot.Configuration.Members[0], SurvivorStage.Running)
             {
-                VoteFloor = snapshot.Id, CanRepair = true, HasOlderMember = true,
+                VoteFloor = snapshot.Id, CanRepair = true,
             },
             new SurvivorReport(snapshot.Configuration.Members[0], SurvivorStage.Running) { MayBeClone = true },
             new SurvivorReport(snapshot.Configuration.Members[0], SurvivorStage.Running) { DiscardEpoch = 4000 },

@@ -12,7 +12,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Serialization;
 
-/// <summary>A receiver follows a message's code. It reads the text only if there is no code, as in the messages of 1.2.0.</summary>
+/// <summary>A receiver follows a message's code, and not its text. Clients before 1.3.0 know only the text.</summary>
 public sealed class ReasonCodeTests : ActorSystemTest
 {
     // Released versions send and match these texts. Never change them.
@@ -119,8 +119,7 @@ public sealed class ReasonCodeTests : ActorSystemTest
     private static void AssertRecognized(ReasonCode code, string releasedText, Func<ReasonCode, string, bool> isRecognized)
     {
         Assert.True(isRecognized(code, "Another text."));
-        Assert.True(isRecognized(ReasonCode.None, releasedText));
-        Assert.False(isRecognized(ReasonCode.None, "Another text."));
+        Assert.False(isRecognized(ReasonCode.None, releasedText));
         Assert.False(isRecognized(ReasonCode.Other, releasedText));
         Assert.False(isRecognized(OfLaterVersion, releasedText));
     }

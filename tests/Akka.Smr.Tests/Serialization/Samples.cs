@@ -196,9 +196,7 @@ internal static class Samples
             Configuration = Snapshot.Configuration, MissingEvents = 8, Fault = "The disk is full.",
             Gap = new RestoreIndexGap(9, 10) { AfterTerm = 11 },
         },
-        new BootstrapHello("bank", new Member(Bob, MemberRole.Voter), true, default) { ReadsForks = false },
-        new RecoveryRequest("bank", RecoveryStep.Found) { RecordsFork = false },
-        new SurvivorReport(Snapshot.Configuration.Members[0], SurvivorStage.Fenced) { IsOutdated = true, IsUpgraded = false },
+        new SurvivorReport(Snapshot.Configuration.Members[0], SurvivorStage.Fenced) { SupportedLevel = 0 },
         new EventsPage(5, EventsAnswer.Events, 12, default) { Origin = ulong.MaxValue },
         new CommandBatch([new Request(1, EntryKind.SessionCommand, new byte[] { 1 }) { SessionOrigin = ulong.MaxValue }]),
         new CommandBatch([new Request(1, EntryKind.SessionCommand, new byte[] { 1 }) { Order = new(-2, 5, 300, 299, 290, 3) }]),
@@ -290,6 +288,7 @@ internal static class Samples
         new CommandBatch([]) { Replier = "akka.tcp://store@b:1", Zone = "east" },
         new ReplyDelegation(ulong.MaxValue, [new DelegatedReply(3, 17, 99), default]),
         new Envelope(default, Bob, Bob, new Term(2), new Heartbeat(1, 0, new LogIndex(4), 9) { Announced = new LogIndex(6) }),
+        new Envelope(default, Bob, Bob, new Term(2), new Heartbeat(1, 0, new LogIndex(4), 9)) { SenderLevel = 9 },
         new ChangeCommitQuorum(2),
         new StatusReport(
             new() { Group = "", Node = "", Role = "", Members = [], CommitQuorum = 2, ElectionQuorum = 4, IncomingCommitQuorum = 3 }),

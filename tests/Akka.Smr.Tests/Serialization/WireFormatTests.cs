@@ -5,6 +5,7 @@ using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Serialization;
+using Google.Protobuf;
 using Xunit;
 
 namespace Akka.Smr.Tests.Serialization;
@@ -18,6 +19,9 @@ namespace Akka.Smr.Tests.Serialization;
 public sealed class WireFormatTests : ActorSystemTest
 {
     private static readonly string File = Path.Combine(Path.GetDirectoryName(SourceFile())!, "Forms.txt");
+
+    /// <summary>The fields that earlier versions wrote, and that this version does not read, by manifest.</summary>
+    private static readonly Dictionary<string, int[]> UnreadFields = new() { ["FI1"] = [100], ["RR1"] = [100], ["RS1"] = [100, 573, 600] };
 
     private readonly SmrSerializer _serializer;
 
@@ -40,8 +44,9 @@ public sealed class WireFormatTests : ActorSystemTest
         foreach (var line in System.IO.File.ReadAllLines(File))
         {
             var manifest = line[..line.IndexOf(' ', StringComparison.Ordinal)];
-            var message = _serializer.FromBinary(Convert.FromHexString(line[(manifest.Length + 1)..]), manifest);
-            Assert.Equal(line, Line(manifest, message));
+            var approved = Convert.FromHexString(line[(manifest.Length + 1)..]);
+            var written = _serializer.ToBinary(_serializer.FromBinary(approved, manifest));
+            Assert.Equal(WithoutUnreadFields(manifest, approved), WithoutUnreadFields(manifest, written));
         }
     }
 
@@ -72,6 +77,22 @@ public sealed class WireFormatTests : ActorSystemTest
     }
 
     private string Line(string manifest, object message) => $"{manifest} {Convert.ToHexString(_serializer.ToBinary(message))}";
+
+    private static string WithoutUnreadFields(string manifest, byte[] bytes)
+    {
+        if (!UnreadFields.TryGetValue(manifest, out var unread))
+            return $"{manifest} {Convert.ToHexString(bytes)}";
+        var line = new StringBuilder(manifest).Append(' ');
+        using var input = new CodedInputStream(bytes);
+        for (var start = 0; input.ReadTag() is not 0 and var tag; start = (int)input.Position)
+        {
+            input.SkipLastField();
+            if (!unread.Contains(WireFormat.GetTagFieldNumber(tag)))
+                line.Append(Convert.ToHexString(bytes.AsSpan(start..(int)input.Position)));
+        }
+
+        return line.ToString();
+    }
 
     private static string SourceFile([CallerFilePath] string path = "") => path;
 }

@@ -55,7 +55,7 @@ internal sealed record TransactionReply(ReplyStatus Status)
 
     /// <summary>
     /// The cause of <see cref="ReplyStatus.Unavailable"/> in a decoded reply. It is not written: decisions and sessions store replies, and
-    /// every replica encodes them again in a purge, where a member of 1.2.0 would drop a new field and diverge.
+    /// every replica encodes them again in a purge, where an earlier release would drop a new field and diverge.
     /// </summary>
     public ReasonCode Code { get; init; }
 

@@ -36,9 +36,6 @@ internal sealed record BootstrapHello(string GroupName, Member Self, bool MayBoo
     /// <inheritdoc cref="GroupSettings.RestoreRevision" />
     public long RestoreRevision { get; init; }
 
-    /// <summary>Lets a founder of version 1.2.0 restore a backup with this member. Later versions do not read it.</summary>
-    public bool ReadsForks { get; init; } = true;
-
     /// <summary>In the answer of a replica that has stopped as a copy: the address of the member. Otherwise null.</summary>
     public string? MemberAt { get; init; }
 

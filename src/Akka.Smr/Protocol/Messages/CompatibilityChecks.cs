@@ -14,7 +14,7 @@ internal sealed record CheckCommandSupport(GroupId Group, long Number, ReadOnlyM
     /// <summary>The members whose names both the command and the leader's state have. See <c>kept</c> in <c>smr.proto</c>.</summary>
     public IReadOnlyList<string> Kept { get; init; } = [];
 
-    /// <summary>The active version of the leader's state machine; zero from release 1.2.0.</summary>
+    /// <summary>The active version of the leader's state machine.</summary>
     public int Version { get; init; }
 }
 

@@ -40,7 +40,11 @@ internal sealed record NodeInventory(int Number, IReadOnlyList<InventoryGroup> G
 
     public PartReport? Find(RestoreTarget part) => Parts?.FirstOrDefault(one => one.Name == part.Name && one.IsRegion == part.IsRegion);
 
-    /// <summary>Returns the node's data of a group or region. A node of version 1.2.0 is taken to have all that it has started.</summary>
+    /// <summary>Returns the node's data of a group or region.</summary>
+    /// <remarks>
+    /// A node of version 1.2.0 is taken to have all that it has started. If a refused member counted as absent, its group would seem to be
+    /// in a rollout, which excuses it from readiness and backups.
+    /// </remarks>
     public PartState StateOf(RestoreTarget part) =>
         Find(part)?.State ?? (ListStarted().Contains(part) ? PartState.Data : IsStarting ? PartState.Unknown : PartState.Absent);
 }

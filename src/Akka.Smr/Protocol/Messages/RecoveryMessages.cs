@@ -50,9 +50,6 @@ internal sealed record RecoveryRequest(string GroupName, RecoveryStep Step) : IS
     /// <summary>Identifies one call, so that the founder repeats a failed attempt only when the operator repeats the call.</summary>
     public ulong Attempt { get; init; }
 
-    /// <summary>Makes a founder of version 1.2.0 record the fork in the <see cref="ForkHistory"/>. Later ones always do.</summary>
-    public bool RecordsFork { get; init; } = true;
-
     /// <summary>The sender, if it is a replica of <see cref="Successor"/> that waits for data to replace its corrupt storage.</summary>
     public Member? Repairing { get; init; }
 
@@ -142,14 +139,8 @@ internal sealed record SurvivorReport(Member Self, SurvivorStage Stage) : ISmrMe
     /// <summary>True if the replica runs, and has an intact log and state from which another can be repaired.</summary>
     public bool CanRepair { get; init; }
 
-    /// <summary>From a leader of version 1.2.0: true if a member has last reported an earlier version.</summary>
-    public bool HasOlderMember { get; init; }
-
     /// <inheritdoc cref="StoredRecord.MayBeClone" />
     public bool MayBeClone { get; init; }
-
-    /// <summary>Lets a replica of version 1.2.0 repair itself while a member is silent. Later versions do not read it.</summary>
-    public bool IsUpgraded { get; init; } = true;
 
     /// <summary>True if the replica holds any part of a group's log.</summary>
     public bool HasData => Configuration is not null || Last.Index > LogIndex.Zero;

@@ -106,7 +106,7 @@ internal static class AdministrationCodec
     public static StatusReport ReadStatus(ReadOnlyMemory<byte> bytes)
     {
         var message = Proto.StatusReport.Parser.Read(bytes);
-        return new StatusReport(ErrorTextAdapter.WithCode(new GroupStatus
+        return new StatusReport(new GroupStatus
         {
             Group = message.Group,
             Node = message.Node,
@@ -170,7 +170,7 @@ internal static class AdministrationCodec
             BackupWarning = message.BackupWarning.Length > 0 ? message.BackupWarning : null,
             RestoreProgress = message.RestoreProgress.Length > 0 ? message.RestoreProgress : null,
             PartialTransactions = message.PartialTransactions.Length > 0 ? message.PartialTransactions : null,
-        }));
+        });
     }
 
     /// <summary>Returns the later fault if this version knows it, and otherwise the fault that all versions know.</summary>
@@ -273,12 +273,11 @@ internal static class AdministrationCodec
     public static AdministrationDone ReadDone(ReadOnlyMemory<byte> bytes)
     {
         var message = Proto.AdministrationDone.Parser.Read(bytes);
-        var done = new AdministrationDone(message.Succeeded, message.IsUnknown, message.Error, message.HasLeader ? message.Leader : null)
+        return new AdministrationDone(message.Succeeded, message.IsUnknown, message.Error, message.HasLeader ? message.Leader : null)
         {
             IsRetryable = message.TryAgain,
             Code = (ReasonCode)message.Code,
         };
-        return ErrorTextAdapter.WithCode(done);
     }
 
     private static Proto.GroupMember ToProto(GroupMember member) => new()

@@ -39,7 +39,6 @@ internal static class BootstrapCodec
         RestoreAt = hello.RestoreAt,
         RestoreAtTime = hello.RestoreAtTime,
         RestoreRevision = hello.RestoreRevision,
-        ReadsForks = hello.ReadsForks,
         MemberAt = hello.MemberAt ?? "",
     }.ToByteArray();
 
@@ -55,7 +54,6 @@ internal static class BootstrapCodec
             RestoreAt = message.RestoreAt,
             RestoreAtTime = message.RestoreAtTime,
             RestoreRevision = message.RestoreRevision,
-            ReadsForks = message.ReadsForks,
             MemberAt = OrNull(message.MemberAt),
         };
     }

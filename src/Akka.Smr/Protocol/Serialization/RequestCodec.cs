@@ -162,14 +162,14 @@ internal static class RequestCodec
             }
         }
 
-        return ErrorTextAdapter.WithCode(new ReplyBatch(replies, leader, leaderName, TimeSpan.FromTicks(retryAfter))
+        return new ReplyBatch(replies, leader, leaderName, TimeSpan.FromTicks(retryAfter))
         {
             Fault = fault,
             FaultCode = faultCode,
             PayloadFormat = format,
             Origin = origin,
             Deferred = deferred ?? (IReadOnlyList<long>)[],
-        });
+        };
     }
 
     // An absent field means the first format. A format from a newer version maps to the newest format that this version writes.
@@ -318,6 +318,6 @@ internal static class RequestCodec
             }
         }
 
-        return ErrorTextAdapter.WithCode(reply);
+        return reply;
     }
 }

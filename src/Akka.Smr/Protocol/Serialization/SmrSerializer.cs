@@ -92,7 +92,7 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
         Row<CutReply>("DD1", SiteCodec.Write, b => SiteCodec.Read<CutReply>(b)),
         Row<SiteHello>("DH1", SiteCodec.Write, b => SiteCodec.Read<SiteHello>(b)),
         Row<SiteRequest>("DQ1", SiteCodec.Write, b => SiteCodec.Read<SiteRequest>(b)),
-        Row<SiteReport>("DA1", SiteCodec.Write, b => ErrorTextAdapter.WithCode(SiteCodec.Read<SiteReport>(b))),
+        Row<SiteReport>("DA1", SiteCodec.Write, b => SiteCodec.Read<SiteReport>(b)),
         Row<SiteState>(Manifests.SiteState, SiteCodec.Write, b => SiteCodec.Read<SiteState>(b)),
         Row<LeaseState>("LS1", SiteCodec.Write, b => SiteCodec.Read<LeaseState>(b)),
         Row<GetLeaseState>("LQ1", SiteCodec.Write, b => SiteCodec.Read<GetLeaseState>(b)),

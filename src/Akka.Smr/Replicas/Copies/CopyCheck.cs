@@ -104,7 +104,7 @@ internal sealed class CopyCheck(ReplicaContext host, Func<SurvivorReport> descri
             case BootstrapHello hello when hello.GroupName == host.Settings.Name:
                 return OnHello(hello);
             case GroupExists { MemberAt: { } memberAt } notice:
-                // Version 1.2.0 can take a member that has just moved for a copy of itself.
+                // Version 1.2.0 can take a moved member for a copy of itself, and that notice may precede its own refusal.
                 if (memberAt != host.Address)
                     OnRefused(notice, memberAt);
                 return true;

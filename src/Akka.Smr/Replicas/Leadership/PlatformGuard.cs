@@ -82,8 +82,7 @@ internal sealed class PlatformGuard(
         if (_host.Clock >= _askAgainAt)
             return;
 
-        // A member of version 1.2.0 does not say what it lacks, and may have everything.
-        _answers[status.Node] = status.FaultKind is ReplicaFault.None ? status.MissingPlatformData ?? PlatformData.None : null;
+        _answers[status.Node] = status.FaultKind is ReplicaFault.None ? status.MissingPlatformData : null;
         Check();
     }
 

@@ -185,7 +185,7 @@ internal sealed class BootstrapProtocol
         if (founding.Configuration?.WithCommitQuorum(_settings.CommitQuorum) is { } configuration)
             return Restores
                 ? BootstrapFromBackup(newGuid, configuration)
-                : SnapshotMeta.Founding(new GroupId(GroupOrigin.Mark(newGuid(), isChecked: true, isUpgraded: true), 0), configuration);
+                : SnapshotMeta.Founding(new GroupId(GroupOrigin.Mark(newGuid(), isChecked: true), 0), configuration);
         var witnesses = members.Where(member => member.Self.IsWitness).Select(member => MemberNames.NameOf(member.Self));
         BlockingReason =
             $"{string.Join(", ", witnesses)} have started as witnesses, but there must be fewer witnesses than a quorum. "

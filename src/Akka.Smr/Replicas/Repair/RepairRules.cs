@@ -71,9 +71,7 @@ internal sealed class RepairRules(Salvage found, Member own, bool isStandby)
     }
 
     private static string? FindOutdated(List<SurvivorReport> peers) =>
-        peers.Find(static peer => peer.IsOutdated || peer.HasOlderMember) is { } peer
-            ? FeatureLevels.DescribeOutdated(peer.IsOutdated ? MemberNames.NameOf(peer.Self) : "a member")
-            : null;
+        peers.Find(static peer => peer.IsOutdated) is { } peer ? FeatureLevels.DescribeOutdated(MemberNames.NameOf(peer.Self)) : null;
 
     /// <summary>Returns the storage ids that this node has had. If they are lost, the group's member of this name stands in.</summary>
     private List<StorageId> Replaced(Member[] namesakes)

@@ -20,9 +20,7 @@ internal sealed class CommandSupportResponder(IReplicaIncarnation incarnation, V
 
         try
         {
-            // A leader of release 1.2.0 would take the answer of a starting member for a confirmation.
-            if (AnswerTo(request, reader) is var answer && (request.Version > 0 || !answer.IsStarting))
-                _host.Sender.Tell(answer, _host.Me);
+            _host.Sender.Tell(AnswerTo(request, reader), _host.Me);
         }
         catch (Exception thrown) when (NonDeterministicFailure.IsResourceExhaustion(thrown))
         {

@@ -6,23 +6,20 @@ namespace Akka.Smr.StateMachines.Fidelity;
 /// Records in a group's id that its state has been checked for serialization loss from the start. Such an id is a GUID of version 8,
 /// whereas release 1.0.0 creates version 4. Every member knows the id, it never changes, and 1.0.0 treats it as opaque.
 /// </summary>
-/// <remarks>A second mark tells members of 1.2.0 that the group has no earlier member: the GUID's variant is 11, not 10.</remarks>
 internal static class GroupOrigin
 {
     private const int CheckedVersion = 8;
-    private const int UpgradedVariant = 0b1100;
 
     /// <summary>Returns true if the id has the mark.</summary>
     public static bool IsChecked(GroupId group) => group.Id.Version == CheckedVersion;
 
     /// <summary>Returns the id for a new group, given a random GUID.</summary>
-    public static Guid Mark(Guid random, bool isChecked, bool isUpgraded = false)
+    public static Guid Mark(Guid random, bool isChecked)
     {
         if (!isChecked)
             return random;
         var bytes = random.ToByteArray(bigEndian: true);
         bytes[6] = (byte)((bytes[6] & 0x0F) | (CheckedVersion << 4));
-        bytes[8] |= (byte)(isUpgraded ? UpgradedVariant << 4 : 0);
         return new Guid(bytes, bigEndian: true);
     }
 

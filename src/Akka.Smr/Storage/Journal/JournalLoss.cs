@@ -5,7 +5,6 @@ internal static class JournalLoss
 {
     public const string EndUncertainKey = "Akka.Persistence.Log.EndUncertain";
     public const string CorruptEventKey = "Akka.Persistence.Log.CorruptEvent";
-    public const string DiskFullKey = "Akka.Persistence.Log.DiskFull";
     private const string MalformedKey = "Akka.Persistence.Log.Malformed";
 
     /// <summary>True if unknown events are lost. The persistence id is unusable until <see cref="EmbeddedFolder.StartAfresh"/>.</summary>
@@ -13,9 +12,6 @@ internal static class JournalLoss
 
     /// <summary>Returns the sequence number of the corrupt event that has failed a replay, or null after any other failure.</summary>
     public static long? CorruptEventOf(Exception failure) => Find(failure, CorruptEventKey) as long?;
-
-    /// <summary>True if a write was refused, without any effect, because the disk is full.</summary>
-    public static bool IsDiskFull(Exception failure) => Find(failure, DiskFullKey) is true;
 
     /// <summary>True if the structure of the journal is corrupt, so that it cannot store a repair.</summary>
     public static bool IsMalformed(Exception failure) => Find(failure, MalformedKey) is true;

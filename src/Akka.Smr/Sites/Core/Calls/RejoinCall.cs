@@ -65,12 +65,12 @@ internal sealed class RejoinCall(NodeContext node, bool isConfirmed) : SiteCall(
         }
 
         // The cut also shows that all groups of the primary work, before the only other copy is given up.
-        _query = new PrimaryQuery(CutRules.Request(Picture.Record, null, []), Picture, Settings, Node.Facts.Now);
+        _query = new PrimaryQuery(CutRules.Request(Picture.Record, null, []), Picture, Settings.OtherName);
         return AskForCut();
     }
 
     private CallWork AskForCut() =>
-        Enter(CallPhase.TakingTrialCut, _query!.Next(Node.Facts.Now) ?? throw SiteErrors.Unavailable(_query.Problem));
+        Enter(CallPhase.TakingTrialCut, _query!.Next() ?? throw SiteErrors.Unavailable(_query.Problem));
 
     private CallWork OnTaken(SiteCut cut)
     {

@@ -124,12 +124,12 @@ internal sealed class SwitchOverCall(NodeContext node) : TakeoverCall(node, Site
     private CallWork TakeCut(CallPhase phase)
     {
         var request = CutRules.Request(Picture.Record, Picture.Cut, Picture.Own.SelectMany(static report => report.Replicas));
-        (Phase, _query) = (phase, new PrimaryQuery(request, Picture, Settings, Node.Facts.Now));
+        (Phase, _query) = (phase, new PrimaryQuery(request, Picture, Settings.OtherName));
         return AskForCut();
     }
 
     private CallWork AskForCut() =>
-        Enter(Phase, _query!.Next(Node.Facts.Now) ?? throw SiteErrors.Unavailable($"{_query.Problem} {Consequence}"));
+        Enter(Phase, _query!.Next() ?? throw SiteErrors.Unavailable($"{_query.Problem} {Consequence}"));
 
     private CallWork OnTaken(SiteCut cut)
     {
@@ -151,14 +151,14 @@ internal sealed class SwitchOverCall(NodeContext node) : TakeoverCall(node, Site
         (Picture, _awaited) = (new SitePicture(Settings, own.Record, [.. own.Own, .. Picture.Others], default), null);
         if (!IsTrial)
             return Decide(new SiteDecision(0, cut, KeepsWholeLogs: true));
-        _query = new PrimaryQuery(new SiteRequest(1, SiteStep.Prepare, Picture.Record), Picture, Settings, Node.Facts.Now);
+        _query = new PrimaryQuery(new SiteRequest(1, SiteStep.Prepare, Picture.Record), Picture, Settings.OtherName);
         return AskToPrepare();
     }
 
     private CallWork AskToPrepare()
     {
         _preparedAt = Node.Facts.Now;
-        return Enter(CallPhase.Preparing, _query!.Next(Node.Facts.Now) ?? throw SiteErrors.Unavailable(_query.Problem));
+        return Enter(CallPhase.Preparing, _query!.Next() ?? throw SiteErrors.Unavailable(_query.Problem));
     }
 
     private CallWork StopCommands()
