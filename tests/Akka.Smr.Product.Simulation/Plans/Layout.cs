@@ -10,7 +10,7 @@ namespace Akka.Smr.Product.Simulation.Plans;
 /// <param name="HasZones">True if each site has three zones, and prefers one for its leaders.</param>
 internal sealed record Layout(int East, int West = 0, bool HasLease = false, bool HasWitness = false, bool HasZones = false)
 {
-    private static readonly string[] Options = ["lease", "witness", "zones", "quorum", "replies", "auto", "held"];
+    private static readonly string[] Options = ["lease", "witness", "zones", "quorum", "replies", "auto", "held", "previous"];
     private static readonly Layout[] TwoSites = [new(1, 1), new(1, 1), new(1, 3), new(3, 1), new(3, 1), new(3, 1), new(3, 3), new(4, 3)];
 
     /// <summary>True if the groups outside regions have a commit quorum of two.</summary>
@@ -23,6 +23,11 @@ internal sealed record Layout(int East, int West = 0, bool HasLease = false, boo
 
     /// <summary>True if all nodes start with a hold on the feature level.</summary>
     public bool IsHeld { get; init; }
+
+    /// <summary>True if the hold is on the level of the previous release, and not on the oldest one.</summary>
+    public bool HoldsPrevious { get; init; }
+
+    public int HeldLevel => HoldsPrevious ? FeatureLevels.Previous : FeatureLevels.Oldest;
 
     public bool HasStandby => West > 0;
 
@@ -46,6 +51,7 @@ internal sealed record Layout(int East, int West = 0, bool HasLease = false, boo
             HasFollowerReplies = has[4],
             HasAutoZone = has[5],
             IsHeld = has[6],
+            HoldsPrevious = has[7],
         };
     }
 
@@ -60,5 +66,5 @@ internal sealed record Layout(int East, int West = 0, bool HasLease = false, boo
     public override string ToString() =>
         $"{East}{(HasStandby ? $"+{West}" : "")}{(HasLease ? "+lease" : "")}{(HasWitness ? "+witness" : "")}{(HasZones ? "+zones" : "")}"
         + (HasCommitQuorum ? "+quorum" : "") + (HasFollowerReplies ? "+replies" : "") + (HasAutoZone ? "+auto" : "")
-        + (IsHeld ? "+held" : "");
+        + (IsHeld ? "+held" : "") + (HoldsPrevious ? "+previous" : "");
 }
