@@ -15,12 +15,13 @@ public sealed class HeldUpgradeTests(ITestOutputHelper output)
     private int _rounds;
 
     [Fact]
-    [Trait("Category", "Long")]
     public async Task Finished_upgrade_with_the_level_held_is_rolled_back_and_repeated_with_every_write_once()
     {
         using var folder = new TemporaryFolder();
         using var released = new ReleasedVersion(ReleasedVersion.Previous, TestProgram.Harbor);
-        var (old, current, ports) = (released.Program, TestProgram.Harbor.Current, FreePorts.Take(9));
+        var old = released.Program;
+        var current = TestProgram.Harbor.Current;
+        var ports = FreePorts.Take(9);
         await using ApplicationNode n1 = NewNode(1), n2 = NewNode(2), n3 = NewNode(3);
         _nodes = [n1, n2, n3];
         foreach (var node in _nodes)

@@ -39,12 +39,13 @@ public sealed class ReleasedClientTests : IDisposable
     }
 
     [Fact]
-    public async Task Application_of_the_previous_release_works_with_a_server_at_the_current_level()
+    public async Task Applications_of_the_last_two_releases_work_with_a_server_at_the_current_level()
     {
-        using var harbor = new ReleasedVersion(ReleasedVersion.Previous, TestProgram.Harbor);
+        using ReleasedVersion older = new("5b6daad6", TestProgram.Harbor), previous = new(ReleasedVersion.Previous, TestProgram.Harbor);
         var ports = FreePorts.Take(4);
-        await using var application = new ApplicationNode(_folder.Path, ports, 0);
-        application.Start(harbor.Program);
+        await using ApplicationNode first = new(_folder.Path, ports, 0), second = new(_folder.Path, ports, 0);
+        first.Start(older.Program);
+        second.Start(previous.Program);
         await using var server = StoreProcess.Start(TestProgram.Tool, null,
         [
             "serve", "--data", Path.Combine(_folder.Path, "server"),
@@ -61,9 +62,10 @@ public sealed class ReleasedClientTests : IDisposable
             }, static status => status?.FeatureLevel == ReleasedVersion.CurrentLevel);
         }
 
-        await application.Run("set-up");
-        for (var round = 1; round <= 5; round++)
-            await application.Run($"write {round}");
-        await application.Run("verify 5");
+        // Each reads what the other has written. Every fourth round takes a snapshot and deletes events.
+        await first.Run("set-up");
+        for (var round = 1; round <= 9; round++)
+            await (round <= 5 ? first : second).Run($"write {round}");
+        await Task.WhenAll(first.Run("verify 9"), second.Run("verify 9"));
     }
 }

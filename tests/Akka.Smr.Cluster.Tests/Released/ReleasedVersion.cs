@@ -9,11 +9,12 @@ namespace Akka.Smr.Cluster.Tests.Released;
 /// </summary>
 internal sealed class ReleasedVersion : IDisposable
 {
-    /// <summary>The release from which members can roll: 1.2.0.</summary>
-    public const string Previous = "5b6daad6";
+    /// <summary>The release from which members can roll: 1.3.0.</summary>
+    public const string Previous = "6a11dbfe";
 
-    public const int PreviousLevel = 7;
-    public const int CurrentLevel = 8;
+    public const int OldestLevel = 7;
+    public const int PreviousLevel = 8;
+    public const int CurrentLevel = 9;
 
     private static readonly string[] ProductPrefixes = ["Akka.Smr.", "Akka.Persistence.Log.", "Akka.Remote.Sockets."];
 

@@ -21,7 +21,7 @@ public sealed class RollbackTests(ITestOutputHelper output)
         await Polling.Until("the level has risen", node.Status, static status => status?.FeatureLevel == ReleasedVersion.CurrentLevel);
         await StoreGroup.Execute(node, new { op = "put", key = "k", value = "kept" });
 
-        await AssertRefused(group, node, released, "start this node with the version");
+        await AssertRefused(group, node, released, $"supports only up to {ReleasedVersion.PreviousLevel}");
 
         // A member that has installed a snapshot has never stored the entry that raised the level.
         foreach (var other in group.Nodes.Skip(1))
@@ -36,7 +36,7 @@ public sealed class RollbackTests(ITestOutputHelper output)
         await group.RemoveAndAddAgain(node, through: group["n2"]);
         await StoreGroup.AwaitEqualDigests([.. group.Nodes]);
 
-        await AssertRefused(group, node, released, "The snapshot has parts that this version of Akka.Smr does not support");
+        await AssertRefused(group, node, released, $"The snapshot has feature level {ReleasedVersion.CurrentLevel}");
     }
 
     /// <summary>The other members keep running, so a repair could erase the node's storage.</summary>

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Released;
 
-/// <summary>Checks that nodes of the previous release and current nodes work in one group, without a hold.</summary>
+/// <summary>Checks that nodes of the previous release and current nodes work in one group, at each level that both have.</summary>
 [Collection(TestCollections.Processes)]
 [Hazard(60)]
 public sealed class RollingUpgradeTests
@@ -20,39 +20,45 @@ public sealed class RollingUpgradeTests
     private const string AsJson = """akka.actor.serialization-bindings."KeyValue.Store.IStoreMessage, KeyValue" = json""";
 
     [Fact]
-    public async Task Rolling_upgrade_under_load_keeps_the_history_linearizable_and_raises_the_level()
+    public async Task Rolling_upgrade_from_a_held_level_keeps_the_history_linearizable_and_raises_the_level_as_far_as_all_members_agree()
     {
+        using var hold = new TemporaryFile($"akka.smr-upgrade.hold-feature-level = {ReleasedVersion.OldestLevel}");
         using var released = new ReleasedVersion(ReleasedVersion.Previous);
         await using var group = new StoreGroup();
-        await Start(group, released, "n1", "n2", "n3");
+        string[] held = ["--config", hold.Path];
+        await Start(group, released, ["n1", "n2", "n3"], held);
         await AssertKeysWork(group);
         await using var load = new Load([.. group.Nodes]);
         await load.AwaitProgress(100);
 
-        foreach (var node in group.Nodes)
+        await Restart(group["n1"], StoreProcess.CurrentBuild, held, ReleasedVersion.OldestLevel);
+        await Restart(group["n2"], StoreProcess.CurrentBuild, [], ReleasedVersion.OldestLevel);
+        await Restart(group["n1"], StoreProcess.CurrentBuild, [], ReleasedVersion.OldestLevel);
+        await Restart(group["n3"], released.Program, [], ReleasedVersion.PreviousLevel);
+        await Restart(group["n3"], StoreProcess.CurrentBuild, [], ReleasedVersion.CurrentLevel);
+
+        await load.Verify();
+        await AssertKeysWork(group);
+        await StoreGroup.AwaitEqualDigests([.. group.Nodes]);
+
+        async Task Restart(StoreNode node, FileInfo program, string[] options, int level)
         {
             await load.AwaitProgress(20);
             node.Process.Terminate();
             Assert.Equal(0, await node.Process.WaitForExit(Polling.DefaultTimeout));
-            node.Program = StoreProcess.CurrentBuild;
-            group.StartNode(node);
+            node.Program = program;
+            group.StartNode(node, options);
 
             // Each version leads the other for a while.
-            foreach (var leader in group.Nodes.Where(other => other == node || other.Program != node.Program).Take(2))
+            foreach (var leader in group.Nodes.DistinctBy(static one => one.Program))
             {
                 await group.MakeLeader(leader);
                 await load.AwaitProgress(100);
             }
 
+            await Polling.Until($"{node.Name} is at level {level}", node.Status, status => status?.FeatureLevel == level);
             await load.WhilePaused(() => StoreGroup.AwaitEqualDigests([.. group.Nodes]));
         }
-
-        await Polling.Until("the level has risen", group["n1"].Status, status => status?.FeatureLevel == ReleasedVersion.CurrentLevel);
-        await load.AwaitProgress(100);
-        await load.WhilePaused(() => StoreGroup.AwaitEqualDigests([.. group.Nodes]));
-        await load.Verify();
-        await AssertKeysWork(group);
-        await StoreGroup.AwaitEqualDigests([.. group.Nodes]);
     }
 
     [Theory]
@@ -64,7 +70,7 @@ public sealed class RollingUpgradeTests
         using var config = new TemporaryFile(configuration);
         using var released = new ReleasedVersion(ReleasedVersion.Previous);
         await using var group = new StoreGroup("--config", config.Path, "--snapshot-trailing", "0");
-        await Start(group, released, "n1", "n2");
+        await Start(group, released, ["n1", "n2"]);
         await using var load = new Load([.. group.Nodes]);
         await StoreGroup.Execute(group["n1"], new { op = "put", key = "large-1", value = Large });
         await StoreGroup.Execute(group["n3"], new { op = "put", key = "large-2", value = Large });
@@ -94,12 +100,12 @@ public sealed class RollingUpgradeTests
     private static Task<StoreResponse> IncrementWithKey(StoreNode node, string value) =>
         node.CommandWithKey(new { op = "incr", key = "keyed", value }, "key-1");
 
-    private static async Task Start(StoreGroup group, ReleasedVersion released, params string[] old)
+    private static async Task Start(StoreGroup group, ReleasedVersion released, string[] old, params string[] options)
     {
         foreach (var node in group.Nodes)
         {
             node.Program = old.Contains(node.Name) ? released.Program : StoreProcess.CurrentBuild;
-            group.StartNode(node);
+            group.StartNode(node, options);
         }
 
         await group.AwaitLeader(group.Nodes);

@@ -19,6 +19,9 @@ public sealed class StoredApplicationTests
     [Fact]
     public Task Folders_backup_and_archive_of_1_2_0_open_after_a_crash() => Check("5b6daad6", TestProgram.Harbor, ports: 9);
 
+    [Fact]
+    public Task Folders_backup_and_archive_of_1_3_0_open_after_a_crash() => Check("6a11dbfe", TestProgram.Warehouse, ports: 0);
+
     private static async Task Check(string version, TestProgram program, int ports)
     {
         using var folder = new TemporaryFolder();

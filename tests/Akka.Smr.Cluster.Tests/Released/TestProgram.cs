@@ -4,7 +4,7 @@ namespace Akka.Smr.Cluster.Tests.Released;
 
 /// <summary>A program that runs with both the current and a released version.</summary>
 /// <param name="Current">Its current build.</param>
-/// <param name="ArchivedName">Its name in <c>program.tgz</c>. Three programs have the same assembly name.</param>
+/// <param name="ArchivedName">Its name in <c>program.tgz</c>. Four programs have the same assembly name.</param>
 internal sealed record TestProgram(FileInfo Current, string ArchivedName)
 {
     public static TestProgram KeyValue { get; } = new(StoreProcess.CurrentBuild, "KeyValue.dll");
@@ -14,6 +14,9 @@ internal sealed record TestProgram(FileInfo Current, string ArchivedName)
     public static TestProgram Market { get; } = new(Built("tests/Market", "released.dll"), "market.dll");
 
     public static TestProgram Harbor { get; } = new(Built("tests/Harbor", "released.dll"), "harbor.dll");
+
+    /// <summary>No archive has it, because it only checks stored data.</summary>
+    public static TestProgram Warehouse { get; } = new(Built("tests/Warehouse", "released.dll"), "warehouse.dll");
 
     /// <summary>The current build of the tool.</summary>
     public static FileInfo Tool { get; } = Built("src/Akka.Smr.Cli", "Akka.Smr.Cli.dll");

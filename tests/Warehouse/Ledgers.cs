@@ -1,0 +1,43 @@
+using System.Buffers.Binary;
+using System.Net;
+using System.Security.Cryptography;
+using Akka.Smr.Ledger.Verification;
+using static Released.Support;
+
+namespace Released;
+
+/// <summary>A witness inside this process, so its URL is never opened. It cosigns any checkpoint.</summary>
+internal sealed class Witness : HttpMessageHandler
+{
+    private const long Time = 1_700_000_000;
+
+    private static readonly SigningKey Key = Keys.Of("witness");
+
+    public static string PolicyLines => $"witnesses 1\nwitness {Key.PublicKey} http://127.0.0.1:26466/witness\n";
+
+    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        var checkpoint = (await request.Content!.ReadAsStringAsync(cancellationToken)).Split("\n\n")[1];
+        byte[] time = new byte[8], id = SHA256.HashData([.. Bytes("witness\n"), 4, .. Key.PublicKey.Bytes.Span])[..4];
+        BinaryPrimitives.WriteInt64BigEndian(time, Time);
+        var signature = Key.Sign(Bytes($"cosignature/v1\ntime {Time}\n{checkpoint}\n"));
+        var line = $"— witness {Convert.ToBase64String([.. id, .. time, .. signature])}\n";
+        return new(HttpStatusCode.OK) { Content = new StringContent(line) };
+    }
+}
+
+/// <summary>Saves each file that a verifier fetches, which gives a static copy of the ledger.</summary>
+internal sealed class Mirror(ILedgerSource source, string folder) : ILedgerSource
+{
+    public async Task<byte[]?> Fetch(string path, int maxBytes, CancellationToken cancellationToken = default)
+    {
+        var bytes = await source.Fetch(path, maxBytes, cancellationToken);
+        if (bytes is not null)
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName($"{folder}/{path}")!);
+            File.WriteAllBytes($"{folder}/{path}", bytes);
+        }
+
+        return bytes;
+    }
+}
