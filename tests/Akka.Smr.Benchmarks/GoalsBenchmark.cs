@@ -29,7 +29,7 @@ internal static class GoalsBenchmark
         NodeProcess.UseCollectorOfTemplate();
         var sections = options.Choices("sections", Sections);
         var variants = options.Choices("variants", ["dotnetty", "defaults", "disk", "orders"]);
-        var rivals = RivalSet.Wanted(options.With("rows", "rivals"));
+        var rivals = RivalSet.Wanted(options);
         var file = options.Text("json") ?? "goals.json";
         var results = await GoalResults.Load(file);
         Deployment? idleGroup = null;

@@ -7,8 +7,8 @@ using Google.Protobuf;
 namespace Akka.Smr.Benchmarks.Comparisons;
 
 /// <summary>
-/// Sends puts and linearizable reads over etcd's native gRPC protocol, on a multiplexed connection and without a gateway. Each client's
-/// messages are serialized only once, which favors etcd over Akka.Smr.
+/// Sends puts over etcd's native gRPC protocol, on a multiplexed connection and without a gateway. Each client's messages are serialized
+/// only once, which favors etcd over Akka.Smr.
 /// </summary>
 internal sealed class EtcdClient : IDisposable
 {
@@ -28,12 +28,7 @@ internal sealed class EtcdClient : IDisposable
     /// <summary>Builds the request that sets a key.</summary>
     public static byte[] Putting(string key, byte[] value) => Framed(Encoding.UTF8.GetBytes(key), value);
 
-    /// <summary>Builds the request that reads a key. Reads in etcd are linearizable by default.</summary>
-    public static byte[] Getting(string key) => Framed(Encoding.UTF8.GetBytes(key), null);
-
     public Task Put(byte[] request) => Call("/etcdserverpb.KV/Put", request);
-
-    public Task Get(byte[] request) => Call("/etcdserverpb.KV/Range", request);
 
     public void Dispose() => _http.Dispose();
 
@@ -53,7 +48,7 @@ internal sealed class EtcdClient : IDisposable
             throw new HttpRequestException("etcd has refused a request.");
     }
 
-    private static byte[] Framed(byte[] key, byte[]? value)
+    private static byte[] Framed(byte[] key, byte[] value)
     {
         using var stream = new MemoryStream();
         stream.Write(new byte[FrameHeaderBytes]);
@@ -61,11 +56,8 @@ internal sealed class EtcdClient : IDisposable
         {
             output.WriteTag(KeyTag);
             output.WriteBytes(ByteString.CopyFrom(key));
-            if (value is not null)
-            {
-                output.WriteTag(ValueTag);
-                output.WriteBytes(ByteString.CopyFrom(value));
-            }
+            output.WriteTag(ValueTag);
+            output.WriteBytes(ByteString.CopyFrom(value));
         }
 
         var bytes = stream.ToArray();

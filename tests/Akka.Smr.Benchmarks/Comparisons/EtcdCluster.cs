@@ -50,9 +50,6 @@ internal sealed class EtcdCluster : IRival
 
     public Task<Row> Write(Measurement measurement, Workload workload) => EtcdLoad.Measure(this, What, workload, measurement);
 
-    /// <summary>Measures linearizable reads.</summary>
-    public Task<Row> Read(Measurement measurement, Workload workload) => EtcdLoad.Measure(this, RowNames.EtcdReads, workload, measurement);
-
     public void Dispose() => _processes.Dispose();
 
     private void StartNode(int node)

@@ -15,7 +15,7 @@ internal static class EtcdLoad
         try
         {
             await using var all = new TaskClients(
-                workload, client => RequestsOf(connections[client % connections.Length], name, client, bytes), sampler);
+                workload, client => RequestsOf(connections[client % connections.Length], client, bytes), sampler);
             await Task.Delay(measurement.WarmUp);
             sampler.Take();
             await Task.Delay(measurement.Time);
@@ -31,15 +31,15 @@ internal static class EtcdLoad
         }
     }
 
-    private static Func<Task<bool>> RequestsOf(EtcdClient etcd, string name, int client, int bytes)
+    private static Func<Task<bool>> RequestsOf(EtcdClient etcd, int client, int bytes)
     {
         var key = string.Create(CultureInfo.InvariantCulture, $"key-{client}");
-        var (put, get) = (EtcdClient.Putting(key, Workload.BytesOf(client, bytes)), EtcdClient.Getting(key));
+        var put = EtcdClient.Putting(key, Workload.BytesOf(client, bytes));
         return async () =>
         {
             try
             {
-                await (name == RowNames.EtcdReads ? etcd.Get(get) : etcd.Put(put));
+                await etcd.Put(put);
                 return true;
             }
             catch (HttpRequestException)

@@ -32,7 +32,7 @@ internal abstract class RivalNode(NodeOptions options) : INode
             case Verb.Sample:
                 return _meter.Take(records: 0);
             case Verb.Memory:
-                return MemorySample.Take(state: 0, status: null);
+                return MemorySample.Take();
             default:
                 throw new InvalidDataException($"{request.Verb} is unknown to {GetType().Name}.");
         }

@@ -9,14 +9,12 @@ namespace Akka.Smr.Benchmarks.Comparisons;
 /// </summary>
 internal sealed class RivalSet : IDisposable
 {
-    public const string Etcd = "etcd";
-
     private static readonly TimeSpan MeasureTimeout = TimeSpan.FromMinutes(1);
 
     private static readonly SortedDictionary<string, Func<string, TimeSpan, Task<IRival>>> Known = new(StringComparer.Ordinal)
     {
         ["dotnext"] = static (folder, warmUp) => RivalDeployment.Start(NodeKind.DotNext, RowNames.DotNextWrites, folder, warmUp),
-        [Etcd] = static async (folder, _) => await EtcdCluster.Start(folder),
+        ["etcd"] = static async (folder, _) => await EtcdCluster.Start(folder),
         ["kommander"] = static (folder, warmUp) => RivalDeployment.Start(NodeKind.Kommander, RowNames.KommanderWrites, folder, warmUp),
     };
 
@@ -33,14 +31,11 @@ internal sealed class RivalSet : IDisposable
     /// <summary>The reason, by name, why a requested system did not start or has failed.</summary>
     public IReadOnlyDictionary<string, string> LeftOut => _leftOut;
 
-    /// <summary>
-    /// Returns the systems requested by <c>--rivals</c> or, without it, by <c>--rows</c>. Throws <see cref="ArgumentException"/> for an
-    /// unknown name.
-    /// </summary>
+    /// <summary>Returns the systems in <c>--rivals</c>, or all. Throws <see cref="ArgumentException"/> for an unknown name.</summary>
     public static IReadOnlyList<string> Wanted(Options options)
     {
         if (options.Text("rivals") is not { } rivals)
-            return options.IsWanted("rivals") ? [.. Known.Keys] : options.IsWanted("etcd") ? [Etcd] : [];
+            return [.. Known.Keys];
         string[] names = rivals == "none" ? [] : rivals.Split(',');
         return names.FirstOrDefault(name => !Known.ContainsKey(name)) is { } unknown
             ? throw new ArgumentException(

@@ -7,7 +7,7 @@ internal sealed class LoadGenerator(ActorSystem system, IActorRef group) : IDisp
 {
     private static readonly TimeSpan FirstTry = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan SecondTry = TimeSpan.FromMilliseconds(500);
-    private readonly Dictionary<(Target, string Journal), IActorRef> _loneLogs = [];
+    private readonly Dictionary<string, IActorRef> _loneLogs = [];
     private readonly RecordCounter _records = new();
     private readonly LoadMeter _meter = new();
     private IActorRef _clients = ActorRefs.Nobody;
@@ -84,19 +84,15 @@ internal sealed class LoadGenerator(ActorSystem system, IActorRef group) : IDisp
     private IActorRef TargetOf(Workload workload) => workload.Target switch
     {
         Target.Group => group,
-        Target.Persist or Target.PersistAsync => LoneLogOf(workload),
+        Target.PersistAsync => LoneLogOf(workload.Journal),
         Target.Echo => EchoAt(workload.EchoAt),
         _ => throw new InvalidOperationException($"Nobody is {workload.Target}."),
     };
 
     /// <summary>Starts the actor on first use. Until then, the node has not started its journal.</summary>
-    private IActorRef LoneLogOf(Workload workload)
-    {
-        if (_loneLogs.TryGetValue((workload.Target, workload.Journal), out var log))
-            return log;
-        var (async, journal) = (workload.Target == Target.PersistAsync, workload.Journal);
-        return _loneLogs[(workload.Target, journal)] = system.ActorOf(Props.Create(() => new LoneLog(async, journal)));
-    }
+    private IActorRef LoneLogOf(string journal) => _loneLogs.TryGetValue(journal, out var log)
+        ? log
+        : _loneLogs[journal] = system.ActorOf(Props.Create(() => new LoneLog(journal)));
 
     private IActorRef EchoAt(string? address)
     {

@@ -19,7 +19,6 @@ internal sealed class LoadMeter
         var cost = ProcessCost.Now(records);
         var used = cost - _costSoFar;
         _costSoFar = cost;
-        return new LoadSample(
-            latencies.Total / seconds, latencies, failures, used, Environment.WorkingSet, GC.GetGCMemoryInfo().HeapSizeBytes, quiet);
+        return new LoadSample(latencies.Total / seconds, latencies, failures, used, GC.GetGCMemoryInfo().HeapSizeBytes, quiet);
     }
 }

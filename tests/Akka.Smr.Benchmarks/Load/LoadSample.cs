@@ -5,11 +5,10 @@ namespace Akka.Smr.Benchmarks.Load;
 /// <param name="Latencies">The latencies of the successful requests.</param>
 /// <param name="Failures">Requests that did not succeed.</param>
 /// <param name="Cost">The resources that the processes used.</param>
-/// <param name="WorkingSet">The working set of the largest process at the end, in bytes.</param>
 /// <param name="Heap">The largest managed heap of a process after its last collection, in bytes.</param>
 /// <param name="Quiet">The periods without a successful request. Set only for a single node.</param>
 internal sealed record LoadSample(
-    double PerSecond, Histogram Latencies, long Failures, ProcessCost Cost, long WorkingSet, long Heap, IReadOnlyList<QuietTime> Quiet)
+    double PerSecond, Histogram Latencies, long Failures, ProcessCost Cost, long Heap, IReadOnlyList<QuietTime> Quiet)
 {
     /// <summary>Combines the samples of several nodes.</summary>
     public static LoadSample Sum(IReadOnlyList<LoadSample> samples)
@@ -22,7 +21,6 @@ internal sealed record LoadSample(
             latencies,
             samples.Sum(sample => sample.Failures),
             samples.Aggregate(default(ProcessCost), (sum, sample) => sum + sample.Cost),
-            samples.Max(sample => sample.WorkingSet),
             samples.Max(sample => sample.Heap),
             []);
     }

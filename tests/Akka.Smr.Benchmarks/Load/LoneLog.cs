@@ -7,22 +7,17 @@ namespace Akka.Smr.Benchmarks.Load;
 /// <summary>The baseline for replication: one unreplicated persistent actor on this node.</summary>
 internal sealed class LoneLog : UntypedPersistentActor
 {
-    private readonly bool _async;
-
-    /// <param name="async">If true, uses PersistAsync so that commands share flushes.</param>
     /// <param name="journal">The journal plugin id, or empty for the default.</param>
-    public LoneLog(bool async, string journal) => (_async, JournalPluginId) = (async, journal);
+    public LoneLog(string journal) => JournalPluginId = journal;
 
-    public override string PersistenceId => _async ? "lone-async" : "lone";
+    public override string PersistenceId => "lone-async";
 
     protected override void OnCommand(object message)
     {
-        if (message is not Write write)
-            Unhandled(message);
-        else if (_async)
+        if (message is Write write)
             PersistAsync(write, stored => Sender.Tell(stored.Slot));
         else
-            Persist(write, stored => Sender.Tell(stored.Slot));
+            Unhandled(message);
     }
 
     protected override void OnRecover(object message)

@@ -8,10 +8,7 @@ internal enum Target
     /// <summary>The group's ref.</summary>
     Group,
 
-    /// <summary>One unreplicated actor on this node that persists each command separately.</summary>
-    Persist,
-
-    /// <summary>The same, with PersistAsync, so that commands share flushes.</summary>
+    /// <summary>One unreplicated actor on this node. It uses PersistAsync, so that commands share flushes.</summary>
     PersistAsync,
 
     /// <summary>An actor that sends everything back, on this node or on another one.</summary>
@@ -25,7 +22,6 @@ internal enum Target
 /// <param name="Slots">The number of slots that a client writes in turn.</param>
 /// <param name="Bytes">The size of a write.</param>
 /// <param name="ReadPercent">The percentage of requests that are reads.</param>
-/// <param name="Consistency">The consistency of the reads.</param>
 /// <param name="EchoAt">The address of the node for <see cref="Target.Echo"/>, or null for this node.</param>
 /// <param name="Journal">The journal plugin of the unreplicated actor, or empty for the node's default.</param>
 /// <param name="Groups">The number of the node's additional groups over which the clients are spread, or zero to use none.</param>
@@ -35,8 +31,7 @@ internal enum Target
 /// <param name="PerSecond">The rate of each client if it is an <see cref="OpenLoopClient"/>; zero for closed loops.</param>
 internal sealed record Workload(
     Target Target, int Clients, int FirstSlot = 0, int Slots = 1, int Bytes = 128, int ReadPercent = 0,
-    ReadConsistency Consistency = ReadConsistency.Linearizable, string? EchoAt = null, string Journal = "", int Groups = 0,
-    int LedHereOf = 0, double PerSecond = 0)
+    string? EchoAt = null, string Journal = "", int Groups = 0, int LedHereOf = 0, double PerSecond = 0)
 {
     /// <summary>If true, the requests are <see cref="Standby.Orders"/>, and each slot is a customer.</summary>
     public bool PlacesOrders { get; init; }
@@ -54,7 +49,9 @@ internal sealed record Workload(
         for (var i = 0; ; i = (i + 1) % Slots)
         {
             var slot = ((FirstSlot + client) * Slots) + i;
-            yield return random.Next(100) < ReadPercent ? new SmrQuery(new Read(slot), Consistency) : new Write(slot, bytes);
+            yield return random.Next(100) < ReadPercent
+                ? new SmrQuery(new Read(slot), ReadConsistency.Linearizable)
+                : new Write(slot, bytes);
         }
     }
 

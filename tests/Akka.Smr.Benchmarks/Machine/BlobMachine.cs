@@ -8,13 +8,10 @@ internal sealed class BlobMachine : StateMachineActor
     private const int PieceBytes = 32 * 1024;
     private const int MaxSlots = 1 << 20;
 
-    private readonly StateSize _size;
     private byte[][] _slots = [];
 
-    /// <param name="size">Updated with the size of the state.</param>
-    public BlobMachine(StateSize size)
+    public BlobMachine()
     {
-        _size = size;
         Command<Write>(write => Set(write.Slot, write.Bytes));
         Command<Fill>(FillSlots);
         Query<Read>(read => new Value(read.Slot < _slots.Length ? _slots[read.Slot] : []));
@@ -28,7 +25,6 @@ internal sealed class BlobMachine : StateMachineActor
         if (slot is < 0 or >= MaxSlots)
             return Fail("There is no such slot.");
         Grow(slot + 1);
-        _size.Add(bytes.Length - _slots[slot].Length);
         _slots[slot] = bytes;
         return null;
     }
@@ -47,11 +43,7 @@ internal sealed class BlobMachine : StateMachineActor
         return null;
     }
 
-    private void Clear()
-    {
-        _slots = [];
-        _size.Clear();
-    }
+    private void Clear() => _slots = [];
 
     private void Grow(int count)
     {

@@ -14,10 +14,10 @@ public class CoreBenchmarks
 
     private readonly Proposal[] _one = Proposals(1);
     private readonly Proposal[] _many = Proposals(Many);
-    private RaftCoreBenchmark _group = null!;
+    private CoreGroup _group = null!;
 
     [GlobalSetup]
-    public void Setup() => _group = new RaftCoreBenchmark(new RaftOptions { SnapshotAfterEntries = 100_000, TrailingEntries = 1000 });
+    public void Setup() => _group = new CoreGroup(new RaftOptions { SnapshotAfterEntries = 100_000, TrailingEntries = 1000 });
 
     [Benchmark]
     public void CommandByItself() => _group.Commit(_one);

@@ -49,7 +49,7 @@ internal sealed class Deployment : IDisposable
         {
             foreach (var (name, port) in nodes)
             {
-                var options = deployment.OptionsOf(name, port, joins: false) with { Build = build };
+                var options = deployment.OptionsOf(name, port) with { Build = build };
                 deployment._nodes.Add(NodeProcess.Start(options, deployment._processes));
             }
 
@@ -61,14 +61,6 @@ internal sealed class Deployment : IDisposable
             deployment.Dispose();
             throw;
         }
-    }
-
-    /// <summary>Starts one more node, which waits to be added.</summary>
-    public NodeProcess StartJoining(string name)
-    {
-        var node = NodeProcess.Start(OptionsOf(name, FreePorts.Take(1)[0], joins: true), _processes);
-        _nodes.Add(node);
-        return node;
     }
 
     /// <summary>Restarts a stopped node with its existing storage.</summary>
@@ -155,6 +147,6 @@ internal sealed class Deployment : IDisposable
             node.Dispose();
     }
 
-    private NodeOptions OptionsOf(string name, int port, bool joins) =>
-        new(_kind, name, port, _peers, Path.Combine(_processes.Folder, name), joins, _settings);
+    private NodeOptions OptionsOf(string name, int port) =>
+        new(_kind, name, port, _peers, Path.Combine(_processes.Folder, name), Joins: false, _settings);
 }

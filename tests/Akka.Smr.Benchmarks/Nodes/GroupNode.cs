@@ -8,19 +8,17 @@ namespace Akka.Smr.Benchmarks.Nodes;
 internal sealed class GroupNode : PlainNode
 {
     private static readonly TimeSpan AdministrationTime = TimeSpan.FromMinutes(5);
-    private readonly StateSize _size;
     private readonly SmrClient _client;
     private readonly List<string> _members;
 
-    private GroupNode(NodeOptions options, StateSize size)
-        : base(options, system => Smr.Get(system).Start(NodeConfiguration.Group, Props.Create(() => new BlobMachine(size))))
+    private GroupNode(NodeOptions options)
+        : base(options, system => Smr.Get(system).Start(NodeConfiguration.Group, Props.Create<BlobMachine>()))
     {
-        _size = size;
         _members = [.. options.PortsByName().Keys];
         _client = Smr.Get(System).Client(NodeConfiguration.Group);
     }
 
-    public static GroupNode Start(NodeOptions options) => new(options, new StateSize());
+    public static GroupNode Start(NodeOptions options) => new(options);
 
     public override async Task<object> Answer(NodeRequest request)
     {
@@ -28,8 +26,6 @@ internal sealed class GroupNode : PlainNode
         {
             case Verb.Status:
                 return await Status();
-            case Verb.Memory:
-                return await Memory();
             case Verb.Fill:
                 var fill = request.Workload!;
                 return (await _client.Execute<object>(new Fill(fill.FirstSlot, fill.Slots, fill.Bytes))).IsDone;
@@ -60,23 +56,11 @@ internal sealed class GroupNode : PlainNode
         {
             var status = await _client.Status();
             return new NodeStatus(
-                status.Role, status.Leader, status.Term, status.CommitIndex, status.AppliedIndex, status.SnapshotIndex, status.IsHealthy);
+                status.Role, status.Leader, status.CommitIndex, status.AppliedIndex, status.SnapshotIndex, status.IsHealthy);
         }
         catch (SmrRejectedException)
         {
             return NodeStatus.Absent;
-        }
-    }
-
-    private async Task<MemorySample> Memory()
-    {
-        try
-        {
-            return MemorySample.Take(_size.Bytes, await _client.Status());
-        }
-        catch (SmrRejectedException)
-        {
-            return MemorySample.Take(_size.Bytes, null);
         }
     }
 
@@ -89,7 +73,7 @@ internal sealed class GroupNode : PlainNode
         for (var i = 0; i < groups; i++)
         {
             var name = string.Create(CultureInfo.InvariantCulture, $"{NodeConfiguration.Group}-{i}");
-            FurtherGroups.Add(smr.Start(settings with { Name = name }, Props.Create(() => new BlobMachine(_size))));
+            FurtherGroups.Add(smr.Start(settings with { Name = name }, Props.Create<BlobMachine>()));
             clients.Add(smr.Client(name));
         }
 

@@ -29,9 +29,6 @@ internal sealed class NodeProcess : IDisposable
     /// <summary>Its memory in bytes.</summary>
     public long WorkingSet => _process.Memory;
 
-    /// <summary>The size of its files in bytes.</summary>
-    public long DiskBytes => new DirectoryInfo(Options.Folder).EnumerateFiles().Sum(file => file.Exists ? file.Length : 0);
-
     /// <summary>
     /// Gives all .NET processes that start from now on the server collector, unless the environment chooses one. The template has it, as
     /// every web project does.

@@ -114,14 +114,14 @@ internal sealed record NodeRequest(Verb Verb, Workload? Workload = null, string 
 }
 
 /// <summary>The status of a node's replica, which the benchmarks poll.</summary>
-internal sealed record NodeStatus(string Role, string? Leader, long Term, long Commit, long Applied, long Snapshot, bool IsHealthy)
+internal sealed record NodeStatus(string Role, string? Leader, long Commit, long Applied, long Snapshot, bool IsHealthy)
 {
     /// <summary>The role name of the leader.</summary>
     public const string LeaderRole = "Leader";
 
-    public static NodeStatus Absent { get; } = new("Absent", null, 0, 0, 0, 0, false);
+    public static NodeStatus Absent { get; } = new("Absent", null, 0, 0, 0, false);
 
     /// <summary>Creates the status of a node that reports no log positions.</summary>
     public static NodeStatus Of(string name, string? leader) =>
-        new(name == leader ? LeaderRole : "Follower", leader, 0, 0, 0, 0, leader is not null);
+        new(name == leader ? LeaderRole : "Follower", leader, 0, 0, 0, leader is not null);
 }

@@ -61,7 +61,7 @@ internal class PlainNode : INode
                     await Task.WhenAll(smr.Groups.Where(group => group.HasReplica).Select(group => smr.Client(group.Name).TakeSnapshot()));
                 return true;
             case Verb.Memory:
-                return MemorySample.Take(state: 0, status: null);
+                return MemorySample.Take();
             default:
                 throw new InvalidDataException($"{request.Verb} is unknown to {GetType().Name}.");
         }

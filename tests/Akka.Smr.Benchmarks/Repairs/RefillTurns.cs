@@ -21,8 +21,8 @@ internal sealed class RefillTurns(Deployment deployment)
     public async Task Run(int megabytes, int runs)
     {
         var nodes = await deployment.LeaderFirst();
-        await FreshMemberBenchmark.Fill(nodes[0], megabytes);
-        await Task.WhenAll((await deployment.LeaderFirst()).Select(FreshMemberBenchmark.TakeSnapshot));
+        await LargeState.Fill(nodes[0], megabytes);
+        await Task.WhenAll((await deployment.LeaderFirst()).Select(LargeState.TakeSnapshot));
 
         // Round 0 warms up. The order of the turns rotates.
         List<double>[] seconds = [[], [], []];
@@ -64,7 +64,7 @@ internal sealed class RefillTurns(Deployment deployment)
         var folder = Path.Combine(member.Options.Folder, "log");
 
         if ((await member.Status()).Snapshot == 0)
-            await FreshMemberBenchmark.TakeSnapshot(member);
+            await LargeState.TakeSnapshot(member);
 
         // A new storage id gets its first high-water mark up to a second after its first record.
         while (corruptFolders is not null && !Folders().SelectMany(Directory.GetFiles).Any())

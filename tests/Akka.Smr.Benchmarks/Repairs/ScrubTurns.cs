@@ -35,7 +35,7 @@ internal sealed class ScrubTurns(Deployment deployment, Workload load, TimeSpan 
     {
         // Every turn starts with a trimmed log.
         var nodes = await deployment.LeaderFirst();
-        await Task.WhenAll(nodes.Select(FreshMemberBenchmark.TakeSnapshot));
+        await Task.WhenAll(nodes.Select(LargeState.TakeSnapshot));
         await Deployment.StartLoad(nodes, load);
         await Task.Delay(Settling);
         if (scrubs)

@@ -33,8 +33,6 @@ internal static class Aims
                 yield return Goal.LoneActor(row.Clients).Measured(row.PerSecond / lone.PerSecond);
             if (Find(RowNames.Linearizable, row.Clients) is { } reads && row.PerSecond > 0)
                 yield return Goal.Reads(row.Clients).Measured(reads.PerSecond / row.PerSecond);
-            if (Find(RowNames.WritesOf(5), row.Clients) is { } five)
-                yield return new Finding("growth: writes of five nodes to writes", five.PerSecond / row.PerSecond, "", 0.6, IsLimit: false);
         }
 
         foreach (var row in round.Where(row => row.What == RowNames.Aggregates))

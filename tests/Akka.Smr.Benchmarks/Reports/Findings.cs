@@ -29,9 +29,6 @@ internal static class Findings
         }
     }
 
-    /// <summary>Prints a Markdown table of the goals, with the findings added since the last save.</summary>
-    public static void PrintGoals() => WriteGoals(Console.Out, Goal.All, Found);
-
     /// <summary>Writes a Markdown table of the goals, each with the last of its findings.</summary>
     public static void WriteGoals(TextWriter to, IEnumerable<Goal> goals, IReadOnlyList<Finding> findings)
     {

@@ -37,9 +37,6 @@ internal sealed record Goal(string What, double Aim, bool IsLimit, string Unit =
     public static Goal Restart { get; } = new(
         "first write after three nodes were killed and started, to that of three plain Akka.NET nodes", 1.25, IsLimit: true);
 
-    public static Goal CpuAtRest { get; } = new(
-        "at rest: CPU of a node, less that of one without the plugin", 1, IsLimit: true, "% of a core");
-
     public static Goal CpuOfGroups { get; } = new(
         "at rest: CPU of a node with 1,000 groups, less that of one with one", 2, IsLimit: true, "% of a core");
 
@@ -48,9 +45,6 @@ internal sealed record Goal(string What, double Aim, bool IsLimit, string Unit =
 
     public static Goal MemoryOfGroups { get; } = new(
         "at rest: memory of a node with 1,000 groups, less that of one with one", 100, IsLimit: true, "MB");
-
-    public static Goal MemoryAtRest { get; } = new(
-        "at rest: memory of a node, less that of one without the plugin", 20, IsLimit: true, "MB");
 
     public static Goal HandedBytes { get; } = new(
         "bytes that a node hands to write calls for one client's command of 128 bytes", 1_000, IsLimit: true);
@@ -66,9 +60,6 @@ internal sealed record Goal(string What, double Aim, bool IsLimit, string Unit =
         .. RivalsOfAggregates.SelectMany(static rival => ClientsOfAggregates.Select(clients => Aggregates(rival, clients))),
         HandedBytes, Restart, NoWriteAfterKill,
     ];
-
-    /// <summary>All goals, in display order.</summary>
-    public static IEnumerable<Goal> All => [.. OfSpeed, CpuAtRest, MemoryAtRest];
 
     public static Goal Rivals(int clients) => new(
         $"writes to those of the best rival, {Shown(clients)}",

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
-using System.Text.Json;
 
 namespace Akka.Smr.Benchmarks.Reports;
 
@@ -11,11 +10,6 @@ namespace Akka.Smr.Benchmarks.Reports;
 /// <param name="Findings">The median result for each goal.</param>
 internal sealed record Report(string Machine, int Runs, IReadOnlyList<Row> Rows, IReadOnlyList<Finding> Findings)
 {
-    private const string Page = "report.html";
-    private const string DataMark = "\"DATA\"";
-
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web) { WriteIndented = true };
-
     public static Report Of(IReadOnlyList<IReadOnlyList<Row>> runs) => new(
         ThisMachine,
         runs.Count,
@@ -47,16 +41,5 @@ internal sealed record Report(string Machine, int Runs, IReadOnlyList<Row> Rows,
         foreach (var row in Rows)
             to.WriteLine(LineOf(row));
         to.WriteLine();
-    }
-
-    public string ToJson() => JsonSerializer.Serialize(this, Json);
-
-    /// <summary>Renders the report as a self-contained HTML page.</summary>
-    public string ToHtml()
-    {
-        using var stream = typeof(Report).Assembly.GetManifestResourceStream(Page)
-            ?? throw new InvalidOperationException("The page is missing.");
-        using var reader = new StreamReader(stream);
-        return reader.ReadToEnd().Replace(DataMark, ToJson(), StringComparison.Ordinal);
     }
 }

@@ -6,11 +6,7 @@ namespace Akka.Smr.Benchmarks.Reports;
 internal static class RowNames
 {
     public const string Flush = "disk: write a page, fdatasync";
-    public const string ClientsAlone = "clients alone, an actor answers";
     public const string RoundTrip = "Akka remote round trip";
-    public const string Persist = "one actor, Persist, embedded";
-    public const string PersistAsync = "one actor, PersistAsync, embedded";
-    public const string PersistSql = "one actor, Persist, SQLite";
     public const string PersistAsyncSql = "one actor, PersistAsync, SQLite";
     public const string Writes = "writes";
     public const string WritesBetweenSnapshots = "writes, between snapshots";
@@ -19,14 +15,10 @@ internal static class RowNames
     public const string LargeState = "writes, ten times the state";
     public const string WritesOnDotNetty = "writes, DotNetty";
     public const string WritesOnDefaults = "writes, without the template";
-    public const string WritesElsewhere = "writes, client beside a follower";
     public const string Linearizable = "reads, linearizable";
-    public const string Local = "reads, local";
-    public const string Mixed = "reads 90, writes 10";
     public const string EtcdWrites = "etcd writes";
     public const string KommanderWrites = "Kommander writes";
     public const string DotNextWrites = "DotNext writes";
-    public const string EtcdReads = "etcd reads, linearizable";
     public const string Aggregates = "Akka.Smr.Aggregates";
     public const string AggregatesOnDisk = "Aggregates, state on disk";
     public const string AggregatesWithJson = "Aggregates, JSON orders";
@@ -43,7 +35,4 @@ internal static class RowNames
 
     public static string KommanderWith(int partitions) =>
         string.Create(CultureInfo.InvariantCulture, $"Kommander, {partitions} partitions");
-
-    /// <summary>Writes to a group of another size.</summary>
-    public static string WritesOf(int nodes) => string.Create(CultureInfo.InvariantCulture, $"writes, {nodes} nodes");
 }

@@ -19,9 +19,6 @@ internal static class WritesTable
         (RowNames.DotNextWrites, "DotNext.Net.Cluster", "on a majority of disks, since the benchmark has followers wait for their flush"),
         (RowNames.EtcdWrites, "etcd", Majority),
         (RowNames.PersistAsyncSql, "one actor, PersistAsync, Akka.Persistence.Sql on SQLite", OneDisk),
-        (RowNames.PersistAsync, "one actor, PersistAsync, Akka.Persistence.Log", OneDisk),
-        (RowNames.PersistSql, "one actor, Persist, Akka.Persistence.Sql on SQLite", OneDisk),
-        (RowNames.Persist, "one actor, Persist, Akka.Persistence.Log", OneDisk),
     ];
 
     /// <summary>Returns the display name of a row.</summary>

@@ -56,7 +56,7 @@ internal sealed class TopicsNode(NodeOptions options) : PlainNode(options, Start
         KafkaListener.Get(system);
         var settings = GroupSettings.Create(NodeConfiguration.Group, system.Settings.Config);
         Smr.Get(system).Start(settings with { Name = TableGroup }, Props.Create<BatchTable>());
-        return Smr.Get(system).Start(settings with { Name = PlainGroup }, Props.Create(() => new BlobMachine(new StateSize())));
+        return Smr.Get(system).Start(settings with { Name = PlainGroup }, Props.Create<BlobMachine>());
     }
 
     private async Task<string> Prepare(int partitions)

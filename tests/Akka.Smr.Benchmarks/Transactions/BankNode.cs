@@ -67,7 +67,7 @@ internal sealed class BankNode : PlainNode, IBankClient
                 if (accounts++ % AccountsPerSample != 0)
                     continue;
                 watch.Stop();
-                live.Add(MemorySample.Take(state: 0, status: null).Live);
+                live.Add(MemorySample.Take().Live);
                 watch.Start();
             }
         }

@@ -41,7 +41,7 @@ public sealed class DeterministicMachinesTests
 
     [Fact]
     public void Blob_machine_is_deterministic() => DeterminismCheck.Of(
-        Props.Create(() => new BlobMachine(new StateSize())),
+        Props.Create<BlobMachine>(),
         [new Write(3, [1, 2, 3]), new Fill(0, 200, 1000), new Read(3), new Write(500, [9]), new Write(-1, []), new Read(500)],
         Bound<IBlobMessage, BlobSerializer>());
 
