@@ -12,16 +12,16 @@ public sealed class ChartValuesTests(ITestOutputHelper output) : IDisposable
     private readonly Workbench _bench = new(output);
 
     [NeedsFact("helm")]
-    public async Task Schema_names_every_value_that_would_be_ignored_or_misread()
+    public async Task Schema_names_misspelt_keys_in_sections_and_values_that_would_be_misread()
     {
         var (code, _, error) = await _bench.Try(
             $"helm template bank {Workbench.RequiredValues} --set-string scaling.guard=false --set",
-            "replicaCount=5,storage.storageClass=fast,storage.size=10GB,ports.http=80800,env[0].value=a,baseName=Bank",
+            "storage.storageClass=fast,storage.size=10GB,ports.http=80800,env[0].value=a,baseName=Bank",
             Workbench.Chart);
 
         Assert.NotEqual(0, code);
         Assert.All(
-            ["replicaCount", "storageClass", "storage.size", "ports.http", "scaling.guard", "env.0", "baseName"],
+            ["storageClass", "storage.size", "ports.http", "scaling.guard", "env.0", "baseName"],
             value => Assert.Matches(value, error));
     }
 
@@ -29,7 +29,7 @@ public sealed class ChartValuesTests(ITestOutputHelper output) : IDisposable
     public async Task Schema_accepts_the_forms_of_values_that_worked_in_version_1_2_0()
     {
         var values = _bench.Write("values.yaml", """
-            x-labels: &labels { team: a }
+            labels: &labels { team: a }
             podLabels: *labels
             toolImage: smr
             tokenSecret: 2024
@@ -50,6 +50,30 @@ public sealed class ChartValuesTests(ITestOutputHelper output) : IDisposable
         Assert.Equal("5", objects["StatefulSet"].Single()["spec"].Text("replicas"));
         Assert.Equal(("a,b", "b"), (Variable(objects, "SMR_JOURNALS"), Variable(objects, "A")));
         Assert.Empty(HttpsPorts(objects));
+    }
+
+    [NeedsFact("helm")]
+    public async Task Notes_warn_of_exactly_the_top_level_keys_that_the_schema_lacks()
+    {
+        // "helm template" prints no notes, so a chart without the schema and the other templates puts them into an object.
+        var notes = await File.ReadAllTextAsync(Path.Combine(Workbench.Chart, "templates", "NOTES.txt"));
+        _bench.Write("chart/Chart.yaml", "{ apiVersion: v2, name: akka-smr, version: 1.0.0 }");
+        _bench.Write("chart/templates/NOTES.txt", notes);
+        _bench.Write("chart/templates/notes.yaml", """
+            kind: Notes
+            text: {{ include (print .Template.BasePath "/NOTES.txt") . | quote }}
+            """);
+        var schema = JsonNode.Parse(await File.ReadAllTextAsync(Path.Combine(Workbench.Chart, "values.schema.json")))!;
+        var known = string.Join(',', schema["properties"]!.AsObject().Select(static property => $"{property.Key}=1"));
+
+        Assert.Equal("", await Notes($"{known},x-labels.team=a,_labels.team=a"));
+        Assert.StartsWith(
+            "WARNING: The chart akka-smr ignores these values: labels, replicaCount.",
+            await Notes($"{known},replicaCount=5,labels.team=a"),
+            StringComparison.Ordinal);
+
+        async Task<string?> Notes(string values) =>
+            Workbench.Parse(await _bench.Run("helm template bank chart --set", values))["Notes"].Single().Text("text");
     }
 
     [NeedsFact("helm")]
