@@ -156,6 +156,8 @@ public sealed class TransactionTests
             var (proposal, execution) = (transaction.Proposal, transaction.Execution);
             Assert.Equal((held == 0 ? "ChooseDay" : "SetDay", arguments), (proposal.Type, proposal.Arguments.ToStringUtf8()));
             Assert.Equal((value, value), (execution.Writes[0].Value.ToStringUtf8(), execution.Reply.ToStringUtf8()));
+            var entry = TransactionEntry.Parse(verdict.Entry.Span);
+            Assert.Equal((true, new SetDay(DayOfWeek.Friday)), (entry.HasType<SetDay>(), entry.ReadArguments<SetDay>()));
             Assert.Equal(DayOfWeek.Friday, verdict.Reply<DayOfWeek>());
             Assert.Equal(DayOfWeek.Friday, ledger.Await(ledger.Client.Get<DayOfWeek>("day")));
             Assert.Equal(1, Audit(ledger, ledger.Client).AppliedTransactions);

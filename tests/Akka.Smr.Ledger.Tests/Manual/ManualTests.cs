@@ -66,6 +66,14 @@ public sealed class ManualTests
         return proof;
     }
 
+    internal static int AddDeposit(int total, byte[] entry)
+    {
+        var transaction = TransactionEntry.Parse(entry);
+        if (transaction.IsApplied && transaction.HasType<Deposit>())
+            total += transaction.ReadArguments<Deposit>().Amount;
+        return total;
+    }
+
     private static string Unindented(string code) => string.Join('\n', code.Split('\n').Select(static line => line.Trim()));
 
     private static string SourceFile([CallerFilePath] string path = "") => path;

@@ -4,11 +4,10 @@ using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
-namespace Akka.Smr.Ledger.Contracts;
+namespace Akka.Smr.Ledger.Verification.Json;
 
 /// <summary>
-/// The names under which the members of one type are read and written, by its <see cref="FormerNameAttribute"/> and
-/// <see cref="DroppedMemberAttribute"/> declarations.
+/// The names under which the members of one type are read and written, by its <see cref="NameDeclarations"/>.
 /// </summary>
 internal sealed class MemberNames
 {
@@ -21,9 +20,7 @@ internal sealed class MemberNames
 
     private MemberNames(JsonTypeInfo contract)
     {
-        _dropped = new HashSet<string>(
-            contract.Type.GetCustomAttributes<DroppedMemberAttribute>(inherit: true).Select(static dropped => dropped.Name),
-            StringComparer.OrdinalIgnoreCase);
+        _dropped = new HashSet<string>(NameDeclarations.DroppedMembers(contract.Type), StringComparer.OrdinalIgnoreCase);
 
         // A computed property may keep a renamed member's old name for its callers. It comes last, and is then not stored.
         foreach (var member in contract.Properties.OrderBy(IsComputed).ToList())
@@ -84,17 +81,17 @@ internal sealed class MemberNames
     {
         if (member.AttributeProvider is not MemberInfo declared)
             return [member.Name];
-        var parameter = ParametersOf(owner).FirstOrDefault(one =>
-            string.Equals(one.Name, declared.Name, StringComparison.OrdinalIgnoreCase) && one.IsDefined(typeof(FormerNameAttribute)));
-        var own = declared.GetCustomAttribute<FormerNameAttribute>();
-        if ((own ?? parameter?.GetCustomAttribute<FormerNameAttribute>()) is not { } former)
+        var parameter = ParametersOf(owner).FirstOrDefault(one => string.Equals(one.Name, declared.Name, StringComparison.OrdinalIgnoreCase)
+            && NameDeclarations.FormerNames(one.CustomAttributes).Length > 0);
+        var own = NameDeclarations.FormerNames(declared.CustomAttributes);
+        var names = own.Length > 0 ? own : NameDeclarations.FormerNames(parameter?.CustomAttributes ?? []);
+        if (names.Length == 0)
             return [member.Name];
-        string[] names = [former.Name, .. former.OtherNames];
         if (Array.Exists(names, string.IsNullOrWhiteSpace))
             throw new InvalidOperationException($"The [FormerName] of {declared.Name} in {owner} is empty. Give the name that it had.");
 
         // The parameter "sum" stood for the property "Sum", and the property's name is the stored one.
-        if (own is null && parameter!.Name != declared.Name && char.IsUpper(declared.Name[0]))
+        if (own.Length == 0 && parameter!.Name != declared.Name && char.IsUpper(declared.Name[0]))
             names = [.. names.Select(static name => char.ToUpperInvariant(name[0]) + name[1..])];
         return declared.IsDefined(typeof(JsonPropertyNameAttribute)) ? [member.Name, .. names] : names;
     }

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
-namespace Akka.Smr.Ledger.Contracts;
+namespace Akka.Smr.Ledger.Verification.Json;
 
 /// <summary>
 /// Prepares stored JSON for its reader, because System.Text.Json knows only one name for a member. It replaces each of the

@@ -1,22 +1,25 @@
 using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
 
-namespace Akka.Smr.Ledger.Contracts;
+namespace Akka.Smr.Ledger.Verification.Json;
 
-/// <summary>Writes enums under their <see cref="EnumNames"/>, and reads names and numbers. A user's converter takes precedence.</summary>
-internal sealed class EnumNameConverter : JsonConverterFactory
+/// <summary>Writes enums under their stored names, and reads names and numbers. A user's converter takes precedence.</summary>
+/// <param name="nameOf">Returns the stored name of a value, or null if it has none.</param>
+/// <param name="valueOf">Returns the value of an enum with a stored name, or null if there is none.</param>
+internal sealed class EnumNameConverter(Func<Enum, string?> nameOf, Func<Type, string, object?> valueOf) : JsonConverterFactory
 {
     public override bool CanConvert(Type typeToConvert) =>
         typeToConvert.IsEnum && !typeToConvert.IsDefined(typeof(JsonConverterAttribute), inherit: false);
 
     public override JsonConverter? CreateConverter(Type typeToConvert, JsonSerializerOptions options) =>
         (JsonConverter?)Activator.CreateInstance(
-            typeof(Converter<>).MakeGenericType(typeToConvert), new JsonStringEnumConverter().CreateConverter(typeToConvert, options));
+            typeof(Converter<>).MakeGenericType(typeToConvert), new JsonStringEnumConverter().CreateConverter(typeToConvert, options),
+            nameOf, valueOf);
 
-    /// <param name="library">Handles numbers, and the names that <see cref="JsonStringEnumMemberNameAttribute"/> declares.</param>
-    private sealed class Converter<T>(JsonConverter<T> library) : JsonConverter<T>
+    // The library's converter handles numbers, and the names that JsonStringEnumMemberNameAttribute declares.
+    private sealed class Converter<T>(JsonConverter<T> library, Func<Enum, string?> nameOf, Func<Type, string, object?> valueOf)
+        : JsonConverter<T>
         where T : struct, Enum
     {
         private readonly bool _hasLibraryNames =
@@ -44,12 +47,12 @@ internal sealed class EnumNameConverter : JsonConverterFactory
                 library.WriteAsPropertyName(writer, value, options);
         }
 
-        private string? NameOf(T value) => _hasLibraryNames ? null : EnumNames.StoredNameOf(value);
+        private string? NameOf(T value) => _hasLibraryNames ? null : nameOf(value);
 
         private T ReadName(ref Utf8JsonReader reader, JsonSerializerOptions options)
         {
             var name = reader.GetString()!;
-            var declared = (T?)EnumNames.ValueOf(typeof(T), name);
+            var declared = (T?)valueOf(typeof(T), name);
             if (declared is { } value && !_hasLibraryNames)
                 return value;
             try
