@@ -10,8 +10,11 @@ public sealed class SmrEventsGoneException : AkkaException
     public SmrEventsGoneException(string group, long after, long firstLeft)
         : base(
             $"Cannot read the events of group \"{group}\" after sequence number {after}: they are no longer retained. "
-            + $"The oldest available event is {firstLeft}. To skip the missing events, resume with after = {firstLeft - 1}.") =>
+            + $"The oldest available event is {firstLeft}. To skip the missing events, resume with after = {firstLeft - 1}.")
+    {
+        Group = group;
         FirstLeft = firstLeft;
+    }
 
 #pragma warning disable SYSLIB0051, CS0672 // Akka.NET needs these two members to send an exception to another node.
     private SmrEventsGoneException(SerializationInfo info, StreamingContext context)
@@ -27,4 +30,7 @@ public sealed class SmrEventsGoneException : AkkaException
 
     /// <summary>The sequence number of the oldest available event.</summary>
     public long FirstLeft { get; }
+
+    /// <summary>The group or shard; null after deserialization.</summary>
+    internal string? Group { get; }
 }

@@ -118,6 +118,12 @@ internal sealed class PromotionRules
 
     private List<string> Newer => [.. Groups.Select(static group => group.Name).Where(group => _wanted.Cut?.Find(group) is null)];
 
+    private string[] LackingEvents =>
+    [
+        .. Groups.Select(static group => group.Name)
+            .Where(group => FullReplicas(group).Any(replica => replica.MayLackEventsDespite(FullReplicas(group)))),
+    ];
+
     /// <summary>Returns the decision to store. Only a site that keeps its whole logs can have members of a group.</summary>
     public SiteDecision Decide(DateTimeOffset now)
     {
@@ -135,6 +141,7 @@ internal sealed class PromotionRules
         IsOtherSiteReachable = _picture.Others.Count > 0,
         Groups = [.. Groups.Select(static group => group.Name).Order(StringComparer.Ordinal).Select(Describe)],
         Warnings = IsDone ? [] : [.. Warnings()],
+        GroupsLackingEvents = IsDone ? [] : LackingEvents,
     };
 
     private static bool HasData(ReplicaProgress replica) => replica.Group != default && (replica.Stored > 0 || !replica.IsCopying);
@@ -221,8 +228,7 @@ internal sealed class PromotionRules
         if (promoted.FindAll(group =>
             FullReplicas(group).Count() < FullReplicas(group).Max(static one => (int?)one.Expected)) is [_, ..] few)
             yield return $"Only the replicas that are running become members, so {SitePicture.List(few)} will tolerate fewer failures.";
-        if (promoted.FindAll(group =>
-            FullReplicas(group).Any(replica => replica.MayLackEventsDespite(FullReplicas(group)))) is [_, ..] incomplete)
+        if (LackingEvents is [_, ..] incomplete)
         {
             yield return $"Some published events of {SitePicture.List(incomplete)} may not have been copied, and may be lost with all "
                 + "older ones. If their readers wait after the promotion, fail back or call SmrClient.DiscardLostEvents.";

@@ -118,8 +118,7 @@ internal static class SiteRunbooks
     {
         foreach (var group in report.Groups)
             fork.Kept[group.Group] = (group.Index, long.MaxValue);
-        var warnings = report.Warnings.Where(static warning => warning.StartsWith("Some published events of", StringComparison.Ordinal));
-        fork.MayLackEvents.UnionWith(warnings.SelectMany(static warning => warning.Split(' ', ',')).Intersect(fork.Kept.Keys));
+        fork.MayLackEvents.UnionWith(report.GroupsLackingEvents);
 
         // The time of a cut is that of the primary's clock.
         if (report.IsConsistent)

@@ -1,4 +1,4 @@
-using Akka.Smr.Product.Simulation.Runner;
+using Akka.Smr.Product.Simulation.Oracle;
 
 namespace Akka.Smr.Product.Simulation.Checks;
 
@@ -10,13 +10,17 @@ internal sealed record ProbeWrite(string Group, int Number, string Node, TimeSpa
     public TimeSpan AnsweredAt { get; set; }
 
     public bool IsLost { get; set; }
+
+    /// <summary>Returns true if a repeated command is this very command. Its number is unique in the run.</summary>
+    public bool Is(RepeatedCommand command) =>
+        command.WasSent(Node, SentAt, AnsweredAt) && command.Contains(nameof(AppendNumber)) && command.Contains($"\"Number\":{Number},");
 }
 
 /// <summary>A local read at either site.</summary>
 internal sealed record ProbeRead(string Group, Host Host, TimeSpan At, int[] Numbers);
 
 /// <summary>Compares what the probe's clients were told with the lists that its groups have, and with the reports of forks.</summary>
-internal sealed class ProbeHistory(ProductRun run)
+internal sealed class ProbeHistory(IRun run)
 {
     public List<ProbeWrite> Writes { get; } = [];
 
@@ -30,7 +34,8 @@ internal sealed class ProbeHistory(ProductRun run)
         {
             var possible = Writes.Where(write => write.Group == group && !write.IsLost && !IsRejectedForGood(write));
             var foreign = list.Except(possible.Select(static write => write.Number)).ToList();
-            run.Require(foreign.Count == 0, "probe: refused, lost or foreign write", $"{group} has {string.Join(", ", foreign)}.");
+            if (foreign.Count > 0)
+                run.Fail("probe: refused, lost or foreign write", $"{group} has {string.Join(", ", foreign)}.");
             if (list.CountBy(static number => number).FirstOrDefault(static count => count.Value > 1) is { Value: > 1 } twice)
                 run.Fail("probe: applied twice", $"{group} has {twice.Key} {twice.Value} times.");
         }
@@ -40,7 +45,8 @@ internal sealed class ProbeHistory(ProductRun run)
         foreach (var write in lost)
         {
             write.IsLost = fork is not null && (Covers(fork, write) || (fork.Previous is { } previous && Covers(previous, write)));
-            run.Require(write.IsLost, "probe: lost write", $"No report covers {write}.");
+            if (!write.IsLost)
+                run.Fail("probe: lost write", $"No report covers {write}.");
         }
 
         foreach (var read in Reads.Where(read => read.At < readAt))
@@ -53,10 +59,8 @@ internal sealed class ProbeHistory(ProductRun run)
             JudgeCut(fork, lost.MinBy(static write => write.AnsweredAt));
     }
 
-    /// <inheritdoc cref="Oracle.ClientLog.IsRejectedForGood" />
-    private bool IsRejectedForGood(ProbeWrite write) => write.Result is { Outcome: SmrOutcome.Rejected } result
-        && (result.Rejection != SmrRejection.NoLeader || !run.RepeatedCommands.Exists(command =>
-            command.WasSent(write.Node, write.SentAt, write.AnsweredAt) && command.Contains($"\"Number\":{write.Number},")));
+    private bool IsRejectedForGood(ProbeWrite write) =>
+        write.Result is { } result && RepeatedCommand.IsRejectedForGood(run, result.Outcome, result.Rejection, write.Is);
 
     private void JudgeCut(Fork fork, ProbeWrite? firstLost)
     {

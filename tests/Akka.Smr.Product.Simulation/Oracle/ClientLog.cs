@@ -28,12 +28,9 @@ internal sealed class ClientLog(IRun run, IReadOnlyList<Part> parts)
     /// <summary>The time at which a write was last acknowledged.</summary>
     public TimeSpan LastWriteAt { get; private set; }
 
-    /// <summary>
-    /// Returns true if a rejection rules out an effect. That relies on Akka.Remote, which delivers a message at most once. The simulated
-    /// network can deliver a request again after the replica that refused it has become the leader.
-    /// </summary>
-    public bool IsRejectedForGood(Attempt attempt) => attempt.Answer.Outcome == SmrOutcome.Rejected
-        && (attempt.Answer.Rejection != SmrRejection.NoLeader || !run.RepeatedCommands.Exists(command => command.BelongsTo(attempt)));
+    /// <summary>Returns true if an attempt was rejected in a way that rules out an effect.</summary>
+    public bool IsRejectedForGood(Attempt attempt) =>
+        RepeatedCommand.IsRejectedForGood(run, attempt.Answer.Outcome, attempt.Answer.Rejection, command => command.BelongsTo(attempt));
 
     /// <summary>Returns the histories as far as they are known now.</summary>
     public Histories Histories() => new(run.Forks, parts);

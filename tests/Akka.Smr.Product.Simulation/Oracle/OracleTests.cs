@@ -198,7 +198,7 @@ public sealed class OracleTests
     [InlineData(new[] { 1, 2, 2, 3 }, false, false)]
     public void Reader_needs_every_event_once_and_in_order(int[] events, bool startsLate, bool passes)
     {
-        var model = new ReadModel(_run, _run.Log, "reader", startsLate);
+        var model = new ReadModel(_run, _run.Log, "reader", startsLate ? ReaderStart.AfterRetention : ReaderStart.FirstEvent);
         Array.ForEach(events, value => model.Add(A, value));
         Assert.Equal(passes, model.Difference([new(A, [1, 2, 3])]) is null);
     }
@@ -273,45 +273,5 @@ public sealed class OracleTests
     {
         new HistoryChecker(_run, _run.Log).Check();
         return _run.Failure;
-    }
-
-    private sealed class ScriptedRun : IRun
-    {
-        // A world belongs to the thread that creates it, which may not be that of the constructor.
-        public SimulatedWorld World => field ??= new SimulatedWorld(1);
-
-        public ClientLog Log => field ??= new ClientLog(this, [new Part("group")]);
-
-        public IReadOnlyList<Host> Hosts => [];
-
-        public string Primary => "";
-
-        public IReadOnlyList<Fork> Forks { get; set; } = [];
-
-        public List<RepeatedCommand> RepeatedCommands { get; } = [];
-
-        public int Release => 0;
-
-        public string? Failure { get; private set; }
-
-        public TimeSpan Tick()
-        {
-            World.RunFor(TimeSpan.FromSeconds(1));
-            return World.Now;
-        }
-
-        public Host? Pick(SeededRandom random) => null;
-
-        public T Choose<T>(string name, params T[] values) => values[0];
-
-        public void Count(string outcome)
-        {
-        }
-
-        public void Note(string text)
-        {
-        }
-
-        public void Fail(string check, string detail) => Failure ??= check;
     }
 }

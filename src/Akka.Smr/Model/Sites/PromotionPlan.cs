@@ -29,6 +29,9 @@ public sealed record PromotionPlan
 
     /// <summary>Sentences that the operator should read before the promotion.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <summary>The groups of the warning about published events that were not copied.</summary>
+    internal IReadOnlyList<string> GroupsLackingEvents { get; init; } = [];
 }
 
 /// <summary>The position up to which a promotion keeps a group's commands.</summary>
@@ -73,4 +76,7 @@ public sealed record PromotionReport
 
     /// <summary>The warnings of the plan that this call has carried out, such as lost events. They are also logged.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <inheritdoc cref="PromotionPlan.GroupsLackingEvents" />
+    internal IReadOnlyList<string> GroupsLackingEvents { get; init; } = [];
 }

@@ -98,14 +98,13 @@ internal sealed class Projection(ClientPool clients, string name, Func<Host, obj
         clients.Run.Note(_lastError = $"{name} after {_last?.Position}: {failure.Message}");
         if (failure is SmrRejectedException)
             return;
-        var isTrimmed = failure is SmrEventsGoneException gone
-            && (MayBeTrimmed || clients.Run.Forks.SelectMany(static fork => fork.MayLackEvents)
-                .Any(group => gone.Message.Contains($"\"{group}\"", StringComparison.Ordinal)));
+        var start = failure is SmrEventsGoneException gone ? _model.StartAfter(gone, MayBeTrimmed) : ReaderStart.FirstEvent;
         var isLost = failure is SmrInvalidPositionException or SmrCommandFailedException && MayHaveLostPosition();
-        if (!isTrimmed && !isLost)
+        if (start == ReaderStart.FirstEvent && !isLost)
             clients.Run.Fail(Violations.UnexpectedError, $"{name} has failed after {_last?.Position}: {failure}");
         _model.Discard(isLost);
-        (_model, _last) = (new ReadModel(clients.Run, clients.Log, name, startsLate: isTrimmed), null);
+        _model = new ReadModel(clients.Run, clients.Log, name, start);
+        _last = null;
     }
 
     // A second fork may lose the gap of the first, into which the reader has advanced.

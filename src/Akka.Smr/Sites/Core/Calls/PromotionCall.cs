@@ -30,6 +30,7 @@ internal sealed class PromotionCall(NodeContext node, PromotionOptions options) 
         CutAt = _plan.CutAt,
         Groups = _plan.Groups,
         Warnings = _plan.Warnings,
+        GroupsLackingEvents = _plan.GroupsLackingEvents,
     };
 
     protected override CallWork Advance(SitePicture? answers, object? result) => Phase switch
