@@ -34,7 +34,7 @@ public static class DeterminismCheck
     /// <summary>Like <see cref="Of{TMachine}"/>, for a state machine whose constructor has arguments.</summary>
     /// <param name="stateMachine">Creates the state machine. The arguments must be serializable like the content of a message.</param>
     /// <param name="commands">The commands and queries, in order.</param>
-    /// <param name="config">The configuration of any serializers that are bound to the state machine's messages.</param>
+    /// <param name="config">The serializers that are bound to the state machine's messages, and its group's size limit.</param>
     /// <exception cref="DeterminismException">Two copies differ.</exception>
     /// <exception cref="ArgumentException">There are no commands, or the state machine has no handler for one of them.</exception>
     public static void Of(Props stateMachine, IEnumerable<object> commands, Config? config = null)

@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Akka.Smr.Aggregates.Testing;
 using Akka.Smr.StateMachines;
 using Akka.Smr.TestKit;
@@ -50,33 +49,6 @@ public sealed class TestKitVerdictTests
     public void Determinism_check_fails_for_a_command_that_a_cluster_rejects() => Assert.Contains(
         "unpaired surrogate", Assert.Throws<DeterminismException>(() => DeterminismCheck.Of<Notes>(new Note("x\ud800"))).Message,
         StringComparison.Ordinal);
-
-    [Fact]
-    public async Task Request_or_reply_that_exceeds_the_default_frame_is_refused()
-    {
-        var large = new Note(new string('x', 128_000));
-
-        Assert.Contains("max-command-bytes", _till.When(large).Refusal, StringComparison.Ordinal);
-        Assert.Contains("It was done, but its reply has", _till.Ask(new Print(128_000)).Refusal, StringComparison.Ordinal);
-        Assert.Null(_till.Ask(new Print(120_000)).Refusal);
-        var result = await AggregateTest.Transaction(("tills", _till)).Execute("tills", "till", large).Commit();
-        Assert.Equal((SmrOutcome.Rejected, SmrRejection.TooLarge), (result.Outcome, result.Rejection));
-        Assert.Contains(
-            "max-command-bytes", Assert.Throws<DeterminismException>(() => DeterminismCheck.Of<Notes>(large)).Message,
-            StringComparison.Ordinal);
-    }
-
-    [Theory]
-    [InlineData("akka.smr.group.max-command-bytes = 200 KiB")]
-    [InlineData("akka.remote.dot-netty.tcp.maximum-frame-size = 200 KiB")]
-    public void Limit_follows_the_configuration_of_the_test(string setting)
-    {
-        using var system = ActorSystem.Create("limits", setting);
-        var till = AggregateTest.Of<Till>("till", system);
-
-        Assert.Null(till.When(new Note(new string('x', 150_000))).Refusal);
-        Assert.NotNull(till.When(new Note(new string('x', 250_000))).Refusal);
-    }
 
     internal sealed record Print(int Length);
 

@@ -62,7 +62,7 @@ public sealed class AggregateTest
     /// <summary>Creates a test for a new aggregate.</summary>
     /// <typeparam name="TAggregate">The aggregate's class, with a parameterless constructor.</typeparam>
     /// <param name="id">The aggregate's id.</param>
-    /// <param name="system">The actor system whose serializers are used; null for one without custom serializers.</param>
+    /// <param name="system">The actor system whose serializers and size limits are used; null for one without configuration.</param>
     /// <exception cref="InvalidOperationException">
     /// The constructor throws, the state fails a serialization round trip or loses content in it, or the upgrade is from the wrong type.
     /// </exception>
@@ -98,7 +98,7 @@ public sealed class AggregateTest
     public AggregateOutcome When(object command)
     {
         ArgumentNullException.ThrowIfNull(command);
-        return Outcome(_shard.TryEncode(new AggregateCommand(_id, command), out var bytes, out var rejection)
+        return Outcome(_shard.TryEncode(new AggregateCommand(_id, command), region: null, out var bytes, out var rejection)
             ? _shard.Deliver(Verified(() => _shard.Run(bytes)))
             : (null, rejection.Detail));
     }
@@ -107,7 +107,7 @@ public sealed class AggregateTest
     public AggregateOutcome Ask(object query)
     {
         ArgumentNullException.ThrowIfNull(query);
-        return Outcome(_shard.TryEncode(new AggregateQuery(_id, query), out var bytes, out var rejection)
+        return Outcome(_shard.TryEncode(new AggregateQuery(_id, query), region: null, out var bytes, out var rejection)
             ? _shard.Deliver(_shard.Ask(bytes))
             : (null, rejection.Detail));
     }

@@ -19,11 +19,14 @@ internal sealed class InMemoryShard
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
     private readonly ActorSystem _system;
+    private readonly Type _aggregate;
+    private readonly Dictionary<string, TestSizeLimit> _limits = [];
 
     public InMemoryShard(ActorSystem system, Props aggregate, ShardOptions options)
     {
         AggregateSerializer.Bind(system);
         _system = system;
+        _aggregate = aggregate.Type;
         var factory = system.ActorOf(Props.Create(() => new MachineFactoryActor(ShardMachine.Props(aggregate, options))));
         Runner = factory.Ask<object>("make", Timeout).GetAwaiter().GetResult() switch
         {
@@ -60,18 +63,19 @@ internal sealed class InMemoryShard
         EntityMessages.Encode(_system.Serialization, message);
 
     /// <summary>Serializes a request as a client of a cluster does, or gives the reason why that client would reject it.</summary>
-    public bool TryEncode(object request, out byte[] bytes, out (SmrRejection Reason, string? Detail) rejection)
+    /// <remarks>The region is null if the test does not name it.</remarks>
+    public bool TryEncode(object request, string? region, out byte[] bytes, out (SmrRejection Reason, string? Detail) rejection)
     {
         var type = ((request as AggregateEnvelope)?.Message ?? request).GetType();
         rejection = EntityMessages.TryEncodeForTest(_system, request, type, out bytes, out var error)
-            ? (SmrRejection.TooLarge, EntityMessages.SizeErrorForTest(_system, type.ToString(), bytes.Length))
+            ? (SmrRejection.TooLarge, LimitOf(region).Judge(type.ToString(), bytes.Length))
             : (SmrRejection.NotSerializable, error);
         return rejection.Detail is null;
     }
 
     /// <summary>Returns the result of the last request as its caller gets it, which is an error if the reply is too large.</summary>
     public (object? Reply, string? WhyNot) Deliver((object? Reply, string? WhyNot) result) =>
-        result.WhyNot is null && EntityMessages.SizeErrorForTest(_system, "It was done, but its reply", Runner.LastReplyBytes) is { } error
+        result.WhyNot is null && LimitOf(region: null).Judge("It was done, but its reply", Runner.LastReplyBytes) is { } error
             ? (null, error)
             : result;
 
@@ -146,6 +150,13 @@ internal sealed class InMemoryShard
 
     /// <summary>Returns the events published since the last call.</summary>
     public List<AggregateEvent> TakeEvents() => [.. Runner.TakeEvents().Cast<AggregateEvent>()];
+
+    private TestSizeLimit LimitOf(string? region)
+    {
+        if (!_limits.TryGetValue(region ?? "", out var limit))
+            _limits[region ?? ""] = limit = TestSizeLimit.OfRegion(_system.Settings.Config, _aggregate, region);
+        return limit;
+    }
 
     private Entry NextEntry(ReadOnlyMemory<byte> payload) =>
         new(new EntryId(new LogIndex(++Index), new Term(1)), EntryKind.VettedCommand.Strict,

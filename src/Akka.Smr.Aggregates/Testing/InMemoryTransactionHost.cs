@@ -37,7 +37,7 @@ internal sealed class InMemoryTransactionHost(
     public void Send(string region, TransactionMessage message, (string Name, long Number)? session, Action<SmrResult<object?>> onResult)
     {
         var shard = shardOf(new AggregateAddress(region, message.Id));
-        if (!shard.TryEncode(message, out var bytes, out var rejection))
+        if (!shard.TryEncode(message, region, out var bytes, out var rejection))
         {
             onResult(new SmrResult<object?> { Outcome = SmrOutcome.Rejected, Rejection = rejection.Reason, Detail = rejection.Detail });
             return;

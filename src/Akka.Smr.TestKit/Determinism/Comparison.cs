@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Clients;
+using Akka.Smr.Extensibility;
 using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.TestKit.StateMachines;
 
@@ -42,6 +43,7 @@ internal sealed class Comparison(Props stateMachine, IReadOnlyList<object> messa
     public bool Run()
     {
         var first = new InMemoryStateMachine(stateMachine, config, checksAllMessages: true);
+        var limit = TestSizeLimit.OfStateMachine(first.System.Settings.Config, stateMachine.Type);
         _commands = [.. messages.Select(message => new Command(first.Encode(message), first.IsQuery(message)))];
         foreach (var step in new PerturbedCopy(first, Perturbation.None).Execute(_commands))
         {
@@ -49,8 +51,11 @@ internal sealed class Comparison(Props stateMachine, IReadOnlyList<object> messa
             var isSent = RequestEncoder.TryEncodeForTest(first.System, sent, sent.GetType(), out var bytes, out var error);
             var loss = MessageCheck.FindLoss(first.System.Serialization, sent)?.Message ?? (isSent ? first.FindLoss() : error);
             _expected.Add(step);
-            if (RequestEncoder.SizeErrorForTest(first.System, sent.GetType().ToString(), bytes.Length) is { } size)
+            if (limit.Judge(sent.GetType().ToString(), bytes.Length) is { } size)
                 throw new DeterminismException($"A cluster rejects number {_expected.Count} of {messages.Count}. {size}", _expected.Count);
+
+            // A query that returns the whole state is a good probe, even if no client would send it.
+            limit.Warn($"The reply to {sent.GetType()}", first.LastReplyBytes);
             _loss ??= loss is null ? null : (_expected.Count, loss);
         }
 

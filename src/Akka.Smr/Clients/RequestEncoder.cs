@@ -2,10 +2,8 @@ using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using Akka.Event;
-using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
-using Akka.Smr.Raft.Sessions;
 using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.Clients;
@@ -47,25 +45,6 @@ internal sealed class RequestEncoder
         var handling = SmrSettings.ToleratesUnknownComparers(system.Settings.Config) ? LossyStateHandling.Warn : LossyStateHandling.Block;
         return new RequestEncoder(new GroupSettings { Name = system.Name, LossyState = handling }, system, NoLogger.Instance)
             .TryEncode(message, type, reservedBytes: 0, PayloadFormatVersion.Second, out bytes, out error);
-    }
-
-    /// <summary>
-    /// Returns the reason why a cluster with the configuration of a test's actor system would not send a request or reply of this size;
-    /// null if it would.
-    /// </summary>
-    /// <param name="system">The actor system. It need not use remoting.</param>
-    /// <param name="subject">Names the message, at the start of the reason.</param>
-    /// <param name="bytes">The size of the message.</param>
-    public static string? SizeErrorForTest(ActorSystem system, string subject, int bytes)
-    {
-        const string Key = "akka.smr.group.max-command-bytes";
-        var config = system.Settings.Config;
-        var limit = config.GetByteSize(Key, null) is > 0 and { } configured
-            ? configured
-            : new FrameBudget(FrameBudget.MaxMessageBytes(config)).LargestCommand(new SessionOptions());
-        return bytes <= limit
-            ? null
-            : $"{subject} has {bytes} bytes, and the limit is {limit}. If your nodes allow more, set {Key} in the test's configuration.";
     }
 
     /// <summary>

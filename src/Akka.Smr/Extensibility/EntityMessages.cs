@@ -95,10 +95,6 @@ internal static class EntityMessages
         ActorSystem system, object request, Type type, out byte[] bytes, [NotNullWhen(false)] out string? error) =>
         RequestEncoder.TryEncodeForTest(system, request, type, out bytes, out error);
 
-    /// <inheritdoc cref="RequestEncoder.SizeErrorForTest" />
-    public static string? SizeErrorForTest(ActorSystem system, string subject, int bytes) =>
-        RequestEncoder.SizeErrorForTest(system, subject, bytes);
-
     /// <summary>
     /// Members are asked once about each type. An earlier version may read a type only without <see cref="ExtendedContent"/>, so a message
     /// with such content is checked under a second type, which no message can have.

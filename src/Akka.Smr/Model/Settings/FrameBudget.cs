@@ -14,6 +14,9 @@ internal readonly record struct FrameBudget(long FrameBytes)
     /// <summary>The HOCON key of the frame size.</summary>
     public const string Key = "akka.remote.dot-netty.tcp.maximum-frame-size";
 
+    /// <summary>Akka.NET's default frame size.</summary>
+    public const int DefaultFrameBytes = 128_000;
+
     /// <summary>
     /// The maximum envelope size: the paths of receiver and sender with their host names, the serializer id, and the fixed part of the
     /// plugin's message.
@@ -43,7 +46,8 @@ internal readonly record struct FrameBudget(long FrameBytes)
     }
 
     /// <summary>Returns an upper bound on the size of a serialized message. Without remoting, that is Akka.NET's default frame.</summary>
-    public static int MaxMessageBytes(Config config) => (int)Math.Clamp(config.GetByteSize(Key, null) ?? 128_000, 1, Array.MaxLength);
+    public static int MaxMessageBytes(Config config) =>
+        (int)Math.Clamp(config.GetByteSize(Key, null) ?? DefaultFrameBytes, 1, Array.MaxLength);
 
     /// <summary>Returns the size of the largest command that fits in an append with a single entry.</summary>
     public int LargestCommand(SessionOptions sessions) =>
