@@ -79,7 +79,7 @@ public sealed class TestKitSizeTests
     [InlineData("akka.smr.groups { a.max-command-bytes = 1000, b.request-timeout = 1 s }", null)]
     [InlineData("akka.smr { groups.a.max-command-bytes = 1000, group.max-command-bytes = 2000 }", 2000)]
     [InlineData("akka.smr { groups.a.max-command-bytes = 3000, group.max-command-bytes = 2000 }", 3000)]
-    [InlineData($"akka.smr.groups {{ a {{ state-machine = {NotesType}, max-command-bytes = 1000 }}, b.max-command-bytes = 2000 }}", 1000)]
+    [InlineData($"akka.smr.groups {{ b.max-command-bytes = 2000, a {{ state-machine = {NotesType}, max-command-bytes = 1000 }} }}", 1000)]
     [InlineData("akka.smr.groups.a { state-machine = \"Bank.Account, Bank\", max-command-bytes = 1000 }", null)]
     [InlineData($"{Frame} = 200000b, akka.smr {{ groups.a.max-command-bytes = 0, group.max-command-bytes = 2000 }}", 195_520)]
     [InlineData($"{Frame} = 200000b, akka.smr.group.sessions.max-name-bytes = 56", 195_720)]
