@@ -13,9 +13,12 @@ internal sealed class Project
 
     public Project(string root, string file)
     {
-        (_root, File, Folder) = (root, file, file[..(file.LastIndexOf('/') + 1)]);
+        _root = root;
+        File = file;
+        Folder = file[..(file.LastIndexOf('/') + 1)];
         var elements = XDocument.Load(Path.Combine(root, file)).Descendants().ToList();
         IsTest = elements.Exists(static element => element is { Name.LocalName: "IsTestProject", Value: "true" });
+        SlowTestsAreLong = elements.Exists(static element => element is { Name.LocalName: "SlowTestsAreLong", Value: "true" });
         _included =
         [
             .. from include in elements.Attributes("Include")
@@ -32,6 +35,9 @@ internal sealed class Project
     public string Name => Path.GetFileNameWithoutExtension(File);
 
     public bool IsTest { get; }
+
+    /// <summary>True if only <c>--all</c> runs the project's slow tests.</summary>
+    public bool SlowTestsAreLong { get; }
 
     /// <summary>The length of the source code.</summary>
     public int Size => Sources.Length;

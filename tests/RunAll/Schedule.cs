@@ -20,9 +20,7 @@ internal sealed class Schedule(IReadOnlyList<Project> projects, Options options,
     {
         // The largest projects start first, so that no long run is left to end alone.
         var ordered = projects.OrderByDescending(static project => project.Size).ToList();
-        var slow = ordered.Where(_ => options.IncludesSlow).SelectMany(static project => TestRun.QuickAndSlow(project.Name)).ToList();
-        if (!options.IncludesLong)
-            slow = slow.ConvertAll(static run => run.WithoutLongTests());
+        List<TestRun> slow = options.IncludesSlow ? [.. ordered.SelectMany(QuickAndSlowRunsOf)] : [];
         var shortRuns = options.IncludesShortRuns ? await PrepareShortRuns() : [];
         var firstRound = options.IncludesSlow ? 2 : 1;
         progress.Total = ((options.Rounds - firstRound + 1) * projects.Count) + shortRuns.Count + slow.Count;
@@ -45,11 +43,16 @@ internal sealed class Schedule(IReadOnlyList<Project> projects, Options options,
         return _results;
     }
 
+    private IEnumerable<TestRun> QuickAndSlowRunsOf(Project project) =>
+        options.IncludesLong ? TestRun.QuickAndSlow(project.Name)
+        : project.SlowTestsAreLong ? [TestRun.Quick(project.Name, round: 1)]
+        : TestRun.QuickAndSlow(project.Name).Select(static run => run.WithoutLongTests());
+
     /// <summary>Each run on a platform that is not available counts as one skipped test.</summary>
     private async Task<List<TestRun>> PrepareShortRuns()
     {
         List<TestRun> available = [];
-        foreach (var platform in Platform.All)
+        foreach (var platform in Platform.All.Where(platform => options.IncludesLong || !platform.IsEmulated))
         {
             var runs = platform.ShortRun.Where(part => projects.Any(project => project.Name == part.Project))
                 .Select(part => platform.RunOf(part.Project, part.Filter)).ToList();

@@ -14,6 +14,7 @@ public sealed class RivalCallTests(ITestOutputHelper output) : IAsyncLifetime
     private DepotSites Both { get; } = new();
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task One_of_two_opposed_switch_overs_succeeds_and_nothing_is_lost()
     {
         await Task.WhenAll(Start(East, "503 handing"), Start(West, "503 taking"));

@@ -17,6 +17,7 @@ public sealed class StoredApplicationTests
     public Task Folders_and_backups_of_1_1_0_open_after_a_crash() => Check("8417ec7c", TestProgram.Market, ports: 6);
 
     [Fact]
+    [Trait("Category", "Long")]
     public Task Folders_backup_and_archive_of_1_2_0_open_after_a_crash() => Check("5b6daad6", TestProgram.Harbor, ports: 9);
 
     [Fact]
