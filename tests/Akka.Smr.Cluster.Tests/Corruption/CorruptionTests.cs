@@ -30,6 +30,14 @@ public sealed class CorruptionTests(ITestOutputHelper output)
         Assert.True(failures.Count == 0, string.Join('\n', failures));
     }
 
+    [PostgreSqlFact]
+    public async Task Member_with_a_corrupt_row_in_PostgreSQL_repairs_itself()
+    {
+        await using var group = new CorruptedGroup("postgres");
+
+        Assert.NotEqual(CorruptedGroup.NeedsOperator, await group.Run(Target.ByStorage["postgres"][0], Damage.FlippedBit, kills: true));
+    }
+
     /// <summary>Runs cells on one group, so that each also checks what the repairs before it have left.</summary>
     private async Task RunWhileHealthy(string storage, Queue<Cell> cells, List<string> failures)
     {
