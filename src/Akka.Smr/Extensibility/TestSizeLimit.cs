@@ -83,12 +83,14 @@ internal sealed class TestSizeLimit
         }
     }
 
-    // A group that is configured in code has no section, so a limit in the defaults counts too.
+    // A group that is configured in code has no section, so the defaults count too. Any section may be another group's: it
+    // can raise the limit, but a lower one only causes a warning.
     private static List<Limit> LimitsOfAny(Config config, IEnumerable<string> sections, string[] defaults)
     {
         List<Limit> limits = [.. sections.Select(section => LimitOf(config, [section, .. defaults]))];
         var fallback = LimitOf(config, defaults);
-        return fallback.IsGiven || limits.Count == 0 ? [.. limits, fallback] : limits;
+        var isLargest = limits.TrueForAll(limit => limit.Bytes < fallback.Bytes);
+        return fallback.IsGiven || isLargest ? [.. limits, fallback] : limits;
     }
 
     /// <summary>Reads a group's limit from its sections, of which the first takes precedence.</summary>
