@@ -141,6 +141,9 @@ internal sealed class ReplicaContext
     /// <summary>The repair for which the storage id was created; null once the corrupt data has been erased.</summary>
     public Protocol.Records.StorageReplacement? Replacement { get; set; }
 
+    /// <summary>The record that every later incarnation must find, until a repair gives up the log.</summary>
+    public Storage.Journal.AcknowledgedRecord Acknowledged { get; set; }
+
     /// <summary>True from a start on an emptied log until the replica has the group's data and membership again.</summary>
     public bool IsRefilling { get; set; }
 

@@ -8,7 +8,7 @@ internal sealed class DiskImage(SimulatedNode node)
     private readonly (string Key, long Number, byte[] Row)[] _journal = Read(node.Disk.Journal);
     private readonly (string Key, long Number, byte[] Row)[] _snapshots = Read(node.Disk.Snapshots);
 
-    /// <summary>Replaces the content of the node's disk with the copy. The node must be down.</summary>
+    /// <summary>Replaces the content of the node's disk with the copy. The node must be down or idle.</summary>
     public void Restore()
     {
         node.Disk.Wipe();

@@ -68,6 +68,7 @@ internal sealed class JournalWriter(
         if (number != _stallDetector.InFlight)
             return;
         recorder.OnWritten();
+        _host.Acknowledged = _host.Acknowledged with { Number = number };
         var duration = _host.PreciseClock - _startedAt;
         _host.Metrics.RecordWritten(_bytes, duration);
         if (_stallDetector.Finished())

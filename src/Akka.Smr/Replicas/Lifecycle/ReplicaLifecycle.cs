@@ -230,6 +230,7 @@ internal sealed class ReplicaLifecycle
     /// <summary>Starts on the emptied log. Storage that is corrupt again before any entry is applied makes the replica back off.</summary>
     private void StartRepair()
     {
+        Host.Acknowledged = default;
         var isFirst = Host.FaultsInARow == 0;
         var delay = NextRestartDelay();
         Restart(isFirst ? TimeSpan.Zero : delay);

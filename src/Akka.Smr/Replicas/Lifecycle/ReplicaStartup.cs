@@ -45,7 +45,7 @@ internal sealed class ReplicaStartup
         _onStarted = onStarted;
         _fail = fail;
         _journal = host.Context.Watch(
-            host.Context.ActorOnSameDispatcher(JournalActor.Props(host.Settings), $"{ChildNames.Journal}-{number}"));
+            host.Context.ActorOnSameDispatcher(JournalActor.Props(host.Settings, host.Acknowledged), $"{ChildNames.Journal}-{number}"));
         _owners = new StorageOwners(host, number);
     }
 
@@ -88,6 +88,7 @@ internal sealed class ReplicaStartup
     private void OnRecovered(JournalRecovered found)
     {
         Self = new Identity(_host.Member, found.Storage);
+        _host.Acknowledged = new AcknowledgedRecord(found.Storage, found.State?.LastRecord ?? 0);
         if (_host.IsFollowed || (found.State is not null && _host.SiteSettings.IsEnabled))
             StoredRoles.Of(_host.Context.System).KeepIn(_host.Settings);
         _inspection = new StorageInspection(_host, found, _owners, () => Advance(found), detail => _fail(ReplicaFault.DiskFault, detail));

@@ -162,6 +162,7 @@ internal sealed class DormantReplica(
     private void OnWritten(WriteRecord written)
     {
         (_writing, _lastRecord, _failure) = (null, written.Record.Number, null);
+        host.Acknowledged = host.Acknowledged with { Number = _lastRecord };
         if (written is { Fence.IsSet: false, Record.Snapshot: { } founding })
         {
             host.Log.Info(

@@ -78,7 +78,9 @@ internal sealed class CorruptReplica
                 Decide();
                 return true;
             case Salvage found when _host.Sender.Equals(_worker):
-                (_worker, _found) = (null, found with { IsEndIntact = found.IsEndIntact && !_hasLostEntries });
+                var hasLostEnd = _hasLostEntries || _host.Acknowledged.IsMissingFrom(found.Self?.Storage, found.Last?.Record.Number ?? 0);
+                _worker = null;
+                _found = found with { IsEndIntact = found.IsEndIntact && !hasLostEnd };
                 _patientUntil = _host.Clock + _host.Settings.Raft.ElectionTimeoutMax;
                 Ask();
                 return true;

@@ -9,7 +9,7 @@ namespace Akka.Smr.Storage.Journal;
 /// replica sends its writes directly to that actor. This actor sends <see cref="JournalCorrupt"/> or <see cref="JournalFailed"/> at most
 /// once and then stops. The replica starts the next incarnation under another actor name, so late replies to this one are dropped.
 /// </summary>
-internal sealed class JournalActor(GroupSettings settings) : UntypedActor
+internal sealed class JournalActor(GroupSettings settings, AcknowledgedRecord acknowledged) : UntypedActor
 {
     private readonly RecoveryPermits _permits = RecoveryPermits.For(Context.System, settings.JournalPluginId);
     private IActorRef? _child;
@@ -21,9 +21,10 @@ internal sealed class JournalActor(GroupSettings settings) : UntypedActor
     // The result of the first attempt to read, while a second one runs.
     private JournalCorrupt? _corruption;
 
-    private Props IdentityProps => StorageIdActor.Props(settings);
+    private Props IdentityProps => StorageIdActor.Props(settings, acknowledged);
 
-    public static Props Props(GroupSettings settings) => Actor.Props.Create(() => new JournalActor(settings));
+    public static Props Props(GroupSettings settings, AcknowledgedRecord acknowledged = default) =>
+        Actor.Props.Create(() => new JournalActor(settings, acknowledged));
 
     protected override void PreStart()
     {
@@ -60,7 +61,7 @@ internal sealed class JournalActor(GroupSettings settings) : UntypedActor
                 break;
             case StorageIdentified identified:
                 (_identified, _corruption) = (identified, null);
-                Read(RecordsActor.Props(settings, identified, Context.Parent), _hasDeletedId ? null : "records");
+                Read(RecordsProps(identified), _hasDeletedId ? null : "records");
                 break;
             case MarkMissing missing when !settings.Repair:
                 ReportAndStop(RecoveryFailureClassifier.MissingHighWaterMark(missing.Storage, missing.Last));
@@ -81,12 +82,12 @@ internal sealed class JournalActor(GroupSettings settings) : UntypedActor
                 Read(UnusedStreamReset.Props(settings, _identified?.Self.Storage), name: null);
                 break;
             case UnusedStreamReset.Done:
-                Read(_identified is null ? IdentityProps : RecordsActor.Props(settings, _identified, Context.Parent), name: null);
+                Read(_identified is null ? IdentityProps : RecordsProps(_identified), name: null);
                 break;
             case JournalCorrupt { IsRepairable: true } corrupt when _identified is not null:
                 // Corrupt records stay until their repair is complete, and a crash may precede their deletion.
                 _corruption = corrupt;
-                Read(RecordsActor.Props(settings, _identified, Context.Parent, skipsUnneeded: true), "needed-records");
+                Read(RecordsProps(_identified, skipsUnneeded: true), "needed-records");
                 break;
             case JournalCorrupt or JournalFailed:
                 ReportAndStop((ILocalMessage)message);
@@ -100,6 +101,9 @@ internal sealed class JournalActor(GroupSettings settings) : UntypedActor
                 break;
         }
     }
+
+    private Props RecordsProps(StorageIdentified identified, bool skipsUnneeded = false) =>
+        RecordsActor.Props(settings, identified, acknowledged, Context.Parent, skipsUnneeded);
 
     /// <summary>Replaces the child with that of the next stage.</summary>
     private void Read(Props props, string? name)

@@ -27,6 +27,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
     private readonly RecordReader _reader;
     private readonly FlushingPlugin? _sqlite;
     private readonly bool _expectsMark;
+    private readonly AcknowledgedRecord _acknowledged;
 
     // Null once the recovered state has been sent to the replica.
     private JournalReplay? _replay;
@@ -44,10 +45,12 @@ internal sealed class RecordsActor : UntypedPersistentActor
     private bool _seeksStart;
     private long _start = 1;
 
-    public RecordsActor(GroupSettings settings, StorageIdentified identified, IActorRef replica, bool skipsUnneeded)
+    public RecordsActor(
+        GroupSettings settings, StorageIdentified identified, AcknowledgedRecord acknowledged, IActorRef replica, bool skipsUnneeded)
     {
         var self = identified.Self;
         _expectsMark = settings.Repair && identified is { IsNew: false, Replacement: null };
+        _acknowledged = acknowledged;
         _seeksStart = skipsUnneeded;
         _settings = settings;
         _self = self;
@@ -70,8 +73,9 @@ internal sealed class RecordsActor : UntypedPersistentActor
     // Akka.NET's recovery only determines the highest sequence number, for the next write. The records are read separately.
     public override Recovery Recovery => Recovery.None;
 
-    public static Props Props(GroupSettings settings, StorageIdentified identified, IActorRef replica, bool skipsUnneeded = false) =>
-        Actor.Props.Create(() => new RecordsActor(settings, identified, replica, skipsUnneeded));
+    public static Props Props(
+        GroupSettings settings, StorageIdentified identified, AcknowledgedRecord acknowledged, IActorRef replica, bool skipsUnneeded) =>
+        Actor.Props.Create(() => new RecordsActor(settings, identified, acknowledged, replica, skipsUnneeded));
 
     protected override void PostStop()
     {
@@ -240,10 +244,13 @@ internal sealed class RecordsActor : UntypedPersistentActor
         try
         {
             _mark.Loaded(found);
-            if (_mark.Acknowledged > last)
+            var acknowledged = Math.Max(_mark.Acknowledged, _acknowledged.Number);
+            if (acknowledged > last)
+            {
                 throw new CorruptJournalException(
-                    $"It ends with record {last}, and record {_mark.Acknowledged} had been acknowledged: the last "
-                    + $"{_mark.Acknowledged - last} or more are missing.");
+                    $"It ends with record {last}, and record {acknowledged} had been acknowledged: the last {acknowledged - last} or more "
+                    + $"are missing.{(_mark.Saved <= last && _acknowledged.Number > last ? $" {AcknowledgedRecord.Explanation}" : "")}");
+            }
         }
         catch (Exception failure) when (failure is CorruptJournalException or SerializationException)
         {

@@ -32,6 +32,7 @@ internal sealed class StorageIdActor : UntypedPersistentActor
     private readonly GroupSettings _settings;
     private readonly MemberId _member;
     private readonly RecordReader _reader;
+    private readonly AcknowledgedRecord _acknowledged;
     private Identity? _self;
     private string? _owner;
     private StorageReplacement? _replacement;
@@ -39,9 +40,10 @@ internal sealed class StorageIdActor : UntypedPersistentActor
     private long _fenceEpoch;
     private bool _isNew;
 
-    public StorageIdActor(GroupSettings settings)
+    public StorageIdActor(GroupSettings settings, AcknowledgedRecord acknowledged)
     {
         _settings = settings;
+        _acknowledged = acknowledged;
         _member = MemberNames.IdOf(settings.NodeName);
         JournalPluginId = settings.JournalPluginId;
         SnapshotPluginId = settings.SnapshotPluginId;
@@ -56,7 +58,8 @@ internal sealed class StorageIdActor : UntypedPersistentActor
 
     private bool HasOtherOwner => _owner is not null && _owner != _settings.Owner;
 
-    public static Props Props(GroupSettings settings) => Actor.Props.Create(() => new StorageIdActor(settings));
+    public static Props Props(GroupSettings settings, AcknowledgedRecord acknowledged) =>
+        Actor.Props.Create(() => new StorageIdActor(settings, acknowledged));
 
     /// <summary>Returns this node's member with a new storage id.</summary>
     public static Identity CreateIdentity(ActorSystem system, GroupSettings settings)
@@ -82,6 +85,12 @@ internal sealed class StorageIdActor : UntypedPersistentActor
     {
         switch (message)
         {
+            case RecoveryCompleted when _acknowledged.IsMissingFrom(_self?.Storage, last: long.MaxValue):
+                Context.Parent.Tell(RecoveryFailureClassifier.Damaged(
+                    $"It lacks the storage id {_acknowledged.Storage}, whose record {_acknowledged.Number} had been acknowledged: all its "
+                    + $"records are missing. {AcknowledgedRecord.Explanation}",
+                    PersistenceId));
+                break;
             case RecoveryCompleted when HasOtherOwner:
                 var records = JournalIds.Records(_settings, _self!.Value.Storage);
                 Journal.Tell(new ReplayMessages(1, MaxBlankRecords, long.MaxValue, records, Self), Self);
