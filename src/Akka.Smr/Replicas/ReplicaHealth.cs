@@ -7,8 +7,13 @@ namespace Akka.Smr.Replicas;
 /// <summary>The current fault of a replica, if any. It is kept for status requests, and logged and published whenever it changes.</summary>
 internal sealed class ReplicaHealth(ReplicaContext host)
 {
+    private const int MaxDiskFaults = 16;
+
     private readonly PartialTransactionReports _losses = PartialTransactionReports.Of(host.Context.System);
     private readonly PackageWarnings _packages = PackageWarnings.Of(host.Context.System);
+
+    // The details of the current disk fault that were reported. The retries during an outage alternate among a few.
+    private readonly HashSet<string> _diskFaults = new(StringComparer.Ordinal);
     private bool _isStuckHandlerHistorical;
 
     public StorageHealth Storage { get; } = new(host);
@@ -85,8 +90,12 @@ internal sealed class ReplicaHealth(ReplicaContext host)
     {
         if (fault == Fault && detail == Detail)
             return;
+        if (fault != Fault || _diskFaults.Count >= MaxDiskFaults)
+            _diskFaults.Clear();
         (Fault, Detail) = (fault, detail);
         host.Metrics.Fault = fault;
+        if (fault == ReplicaFault.DiskFault && !_diskFaults.Add(detail))
+            return;
 
         // These faults affect all shards of a node at once. A shard's replica is also not a member at both ends of every move.
         if (host.Settings.IsShard && fault is (ReplicaFault.DiskFault or ReplicaFault.Quarantined or ReplicaFault.UnsupportedUpgrade))

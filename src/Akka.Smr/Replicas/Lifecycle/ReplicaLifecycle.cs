@@ -98,6 +98,7 @@ internal sealed class ReplicaLifecycle
     {
         var (core, isWriting, isRepairable) = (Incarnation?.Core, Incarnation is { IsWriting: true }, Host.IsRepairable);
         var repairs = Host.Settings.Repair && fault == ReplicaFault.StorageDamaged && (isRepairable || core is { HasLostEntries: true });
+        var isOutage = Phase is ReplicaPhase.Starting { Startup.IsStorageUnavailable: true };
         Host.IsRepairable = false;
         Host.Health.Report(fault, repairs ? CorruptReplica.Describe(detail) : detail);
         Release();
@@ -108,7 +109,7 @@ internal sealed class ReplicaLifecycle
         if (repairs)
             Phase = new ReplicaPhase.Corrupt(new CorruptReplica(Host, detail, core, isWriting, StartRepair));
         else if (restarts && !isPermanent)
-            BackOff(NextRestartDelay());
+            BackOff(isOutage ? Host.Settings.JournalRestartInterval : NextRestartDelay());
     }
 
     /// <summary>Ends the current phase without a fault, and reads the storage again after a delay.</summary>

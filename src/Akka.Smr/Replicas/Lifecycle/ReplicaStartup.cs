@@ -52,6 +52,9 @@ internal sealed class ReplicaStartup
     /// <summary>True if the storage was empty and the replica is looking for its group.</summary>
     public bool IsBootstrapping => _search is not null;
 
+    /// <inheritdoc cref="JournalFailed.IsUnavailable" />
+    public bool IsStorageUnavailable { get; private set; }
+
     /// <summary>The member's identity, once the journal has been read.</summary>
     public Identity Self { get; private set; }
 
@@ -68,6 +71,7 @@ internal sealed class ReplicaStartup
                 _fail(ReplicaFault.StorageDamaged, damaged.Detail);
                 return true;
             case JournalFailed failed when _host.Sender.Equals(_journal):
+                IsStorageUnavailable = failed.IsUnavailable;
                 _fail(failed.Fault, failed.Detail);
                 return true;
             case JournalRecovered found when _host.Sender.Equals(_journal):

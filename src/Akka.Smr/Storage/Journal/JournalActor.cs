@@ -89,6 +89,9 @@ internal sealed class JournalActor(GroupSettings settings, AcknowledgedRecord ac
                 _corruption = corrupt;
                 Read(RecordsProps(_identified, skipsUnneeded: true), "needed-records");
                 break;
+            case JournalFailed { Fault: ReplicaFault.DiskFault } failed when _identified is null:
+                ReportAndStop(failed with { IsUnavailable = true });
+                break;
             case JournalCorrupt or JournalFailed:
                 ReportAndStop((ILocalMessage)message);
                 break;

@@ -62,6 +62,9 @@ internal sealed record JournalFailed(string Detail) : ILocalMessage
     /// <summary>The fault that the replica reports.</summary>
     public ReplicaFault Fault { get; private init; } = ReplicaFault.DiskFault;
 
+    /// <summary>True if not even the storage id could be read, as during an outage. Such an attempt costs almost nothing.</summary>
+    public bool IsUnavailable { get; init; }
+
     /// <summary>Describes a failure that an exception has caused.</summary>
     public static JournalFailed Of(Exception? cause, string detail)
     {
