@@ -14,15 +14,14 @@ internal static class RecoveryFailureClassifier
     /// </summary>
     public static ILocalMessage Of(Exception reason, string persistenceId)
     {
-        // Akka.NET's replay filter throws IllegalStateException when it detects two writers. A journal may also report that its own file is
-        // corrupt.
+        // A journal may also report that its own file is corrupt.
         if (StoreFailures.Find(
             reason, static cause => cause is CorruptJournalException or CorruptBytesException or InvalidDataException
-                or Pattern.IllegalStateException) is { } damage)
+                || IsOfReplayFilter(cause)) is { } damage)
         {
             return Damaged(damage.Message, persistenceId) with
             {
-                HasOtherWriter = damage is CorruptJournalException { HasOtherWriter: true } or Pattern.IllegalStateException,
+                HasOtherWriter = damage is CorruptJournalException { HasOtherWriter: true } || IsOfReplayFilter(damage),
                 IsEndUncertain = JournalLoss.IsEndUncertain(reason),
                 IsMalformed = JournalLoss.IsMalformed(reason),
             };
@@ -49,4 +48,11 @@ internal static class RecoveryFailureClassifier
         "first record. Restore the configuration or volume of the snapshot store that it had before, and no data is lost. "
         + "If that store is permanently lost, remove " +
         "this member from the group, wipe its journal, and add it again. It then recovers all data from the other members.");
+
+    /// <summary>
+    /// Returns true if Akka.NET's replay filter has detected two writers. Akka.Streams throws the same type if a journal's materializer has
+    /// stopped.
+    /// </summary>
+    private static bool IsOfReplayFilter(Exception cause) =>
+        cause is Pattern.IllegalStateException && cause.Message.StartsWith("Invalid replayed event", StringComparison.Ordinal);
 }
