@@ -62,7 +62,8 @@ internal static class BootstrapRecords
         : $"The region \"{region}\" serves nothing, because group 0 was bootstrapped again while these nodes had an earlier plan: "
             + $"{string.Join(", ", plan.NodesWithOtherPlan)}. "
             + (plan.RestoredFrom is null
-                ? "The new shards lack the earlier data. Stop and wipe all nodes, and restore a backup. To keep the new shards instead, "
+                ? "The new shards lack the earlier data. Those nodes may have its last copy, so copy their storage first. Stop and wipe "
+                    + "all nodes, and restore a backup. To keep the new shards instead, "
                 : "The shards were restored from a backup, and lack any later data of those nodes. To keep the restored shards, ")
             + "stop and wipe those nodes, and drain each with \"smr region drain\" or RegionClient.Drain.";
 

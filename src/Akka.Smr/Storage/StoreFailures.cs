@@ -5,6 +5,12 @@ namespace Akka.Smr.Storage;
 /// <summary>Examines the exceptions of journals and snapshot stores.</summary>
 internal static class StoreFailures
 {
+    /// <summary>The remedy for lost or corrupt data. The other members may have lost the same, or use the same database.</summary>
+    public const string Remedy =
+        "If a majority of the group is healthy without this member, remove it from the group, wipe its journal and its snapshots, and add "
+        + "it again. In a shared database, delete only this member's rows. Without such a majority, keep all storage, which may have the "
+        + "last copy.";
+
     /// <summary>
     /// Returns the outermost exception that matches, or null. The search ends at an open circuit breaker, which wraps the failure of an
     /// earlier call, possibly for another persistence id.

@@ -27,6 +27,7 @@ public sealed class DatabaseFailoverTests
             var status = group.AwaitStatus(node, static status => status.FaultKind == ReplicaFault.StorageDamaged);
             Assert.Contains(loss, status.Fault, StringComparison.Ordinal);
             Assert.Contains("fails over to a lagging standby", status.Fault, StringComparison.Ordinal);
+            Assert.Contains("Without such a majority, keep all storage", status.Fault, StringComparison.Ordinal);
         }
 
         Assert.False(group.Await(group["n1"].Execute<int>(new Note(16))).IsDone);

@@ -252,8 +252,9 @@ internal sealed class CopyCheck(ReplicaContext host, Func<SurvivorReport> descri
         var last = describe().Last.Index;
         (_originalAt, _asked, _proceed) = (originalAt, [], null);
         stop(
-            $"{finding} This replica has stopped, and keeps its data. Stop this node, and wipe the copy. To move a member, stop its node "
-            + "before you copy its storage. To clone a cluster, restore a backup into empty storage.");
+            $"{finding} This replica has stopped, and keeps its data. If both nodes use the same database, it is the member's only "
+            + "storage: delete nothing, and stop one of the two nodes. Otherwise stop this node, and delete the copy. To move a member, "
+            + "stop its node before you copy its storage. To clone a cluster, restore a backup into empty storage.");
         if (_self is not null)
             _refusal.Save(_self.Identity.Storage, last > _startedWith ? last : _startedWith, originalAt);
         Report();

@@ -47,7 +47,8 @@ internal sealed class StoredRefusal(ReplicaContext host)
             {
                 host.Announce(
                     LogLevel.WarningLevel,
-                    $"member {host.Settings.NodeName} could not store that it is a copy, and retries. Wipe the copy before you restart it.",
+                    $"member {host.Settings.NodeName} could not store that it is a copy, and retries. Do not restart it while the "
+                    + "original is down, because it would then replace the original.",
                     $"The snapshot store has failed: {failure}");
             }
 

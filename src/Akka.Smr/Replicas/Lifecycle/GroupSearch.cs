@@ -213,7 +213,8 @@ internal sealed class GroupSearch(
             host.Health.Report(
                 ReplicaFault.NotAMember,
                 "Cannot bootstrap a new group in storage that was already used by this group. "
-                + $"{_earlierUse} To discard the old data, wipe the journal, the snapshots and any table files.");
+                + $"{_earlierUse} The old data may be the group's last copy. To discard it, delete this group's records, snapshots and "
+                + "table files.");
         }
         else if (host.Clock >= _warnAt)
         {

@@ -86,7 +86,8 @@ internal sealed class DuplicateGroupDetector(ReplicaContext host, Action<string>
     public void Stop(string? member, string? address, GroupId theirs, GroupId own) => stop(
         $"Member {member} at {address} belongs to group {theirs}, but this member, {host.Settings.NodeName} at {host.Address}, belongs to "
         + $"{own}: two groups were bootstrapped under the name {host.Settings.Name}, and both may have acknowledged commands. "
-        + $"Choose the group to keep. Stop the nodes of the other group, wipe their disks, and add them to the chosen group.");
+        + "Choose the group to keep. Stop the nodes of the other group, and copy their storage, which has the only copy of its commands. "
+        + "Then wipe their disks, or only their rows in a shared database, and add them to the chosen group.");
 
     /// <summary>In a region, the list may come from a copied plan. A successor's probe would stop the members of its source.</summary>
     private bool MayProbe(Address address) => host.Settings.Region.Length == 0 || _upNodes.Contains(address)

@@ -364,7 +364,8 @@ internal sealed class MemberChanges(
     private string? ForeignStorageError(BootstrapHello hello) => hello.Group == default || hello.Group == incarnation.Core.Group
         ? null
         : $"The storage of {MemberNames.NameOf(hello.Self)} belongs to another group of this name, {hello.Group}, but this group is "
-            + $"{incarnation.Core.Group}. Stop that node, wipe its disk, start it with bootstrap = join, and add it again.";
+            + $"{incarnation.Core.Group}. If you no longer need the other group's data, stop that node, wipe its disk, start it with "
+            + "bootstrap = join, and add it again. In a shared database, delete only that member's rows.";
 
     /// <summary>A member that is being added, and the message of the timer that asks again for its identity.</summary>
     public sealed record PendingAddition(ChangeMembership Change, Address Address, IActorRef ReplyTo, TimeSpan Deadline) : ILocalMessage;

@@ -275,7 +275,11 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
         else if (own.Succeeds(answer.Group))
         {
             if (!_sources.IsFromSibling)
-                OnConflict($"The primary's group is {answer.Group}, but this replica has the data of its successor {own}. Wipe this node.");
+            {
+                OnConflict(
+                    $"The primary's group is {answer.Group}, but this replica has the data of its successor {own}, perhaps the last copy. "
+                    + "Copy its storage if you need that data. Then wipe this node.");
+            }
         }
         else if (answer.Group.Succeeds(own) && MustKeepState(snapshot: null))
         {

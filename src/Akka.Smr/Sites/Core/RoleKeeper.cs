@@ -144,7 +144,7 @@ internal sealed class RoleKeeper
             Report(
                 $"This node has stored that it belongs to the site {stored.Site}, and that {stored.Record.Primary} is the primary, but "
                 + $"akka.smr.site has the sites {Settings.Name} (this node's) and {Settings.OtherName}. Its groups do not start. Restore "
-                + "the names of the sites, or wipe the node's storage.");
+                + "the names of the sites. Wipe the node's storage instead only if you no longer need its data.");
             return;
         }
 
@@ -170,7 +170,8 @@ internal sealed class RoleKeeper
             _disputedAt = Now;
             Report(
                 $"A node of {hello.Site} takes {hello.Record.Primary} for the initial primary, and this node {State.Record.Primary}. Give "
-                + "all nodes the same akka.smr.site.initial-primary, and wipe the storage of those that had the wrong one.");
+                + "all nodes the same akka.smr.site.initial-primary, and wipe the storage of those that had the wrong one. Copy it first "
+                + "if they have acknowledged commands.");
             return;
         }
 

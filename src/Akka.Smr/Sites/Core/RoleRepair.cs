@@ -20,7 +20,8 @@ internal sealed class RoleRepair(SiteSettings settings, string ownAddress)
     /// <summary>The reason why the role cannot be rebuilt now, with the remedy; null if it can.</summary>
     public string? Obstacle =>
         settings.Nodes.Count < 2 || settings.Nodes.All(node => node.Address != ownAddress)
-            ? "Only a listed node of a site with further nodes can repair it. Wipe this node's storage."
+            ? "Only a listed node of a site with further nodes can repair it. If another node or a backup has this node's data, wipe its "
+                + "storage."
         : Unheard(settings.Nodes).Any() || 2 * Unheard(settings.OtherNodes).Count() >= settings.OtherNodes.Count
             ? $"Its repair waits for {SitePicture.List(Unheard(settings.Nodes.Concat(settings.OtherNodes)))}. Start them."
         : _record is { IsComplete: true } ? null

@@ -20,7 +20,7 @@ internal sealed class PreviousMarksReader(GroupSettings settings) : StorageProce
     protected override ILocalMessage ResultOf(string? failure) => failure is null && _found is not null ? _found : new JournalFailed(
         failure is not null ? $"The high-water marks {_id} cannot be read: {failure}"
         : $"The high-water marks {_id} are corrupt, and no earlier list is intact, so the journal may have lost its last records. "
-            + "Wipe this node, and add it again. If no other member has the data, delete that id from the snapshot store instead.");
+            + $"{StoreFailures.Remedy} To continue with that copy, delete that id from the snapshot store.");
 
     protected override IEnumerable<Action> Steps()
     {

@@ -35,8 +35,7 @@ internal static class RecoveryFailureClassifier
     /// <summary>Creates the report of a corrupt journal, with the remedy.</summary>
     public static JournalCorrupt Damaged(string what, string persistenceId) => new(
         $"The journal {persistenceId} is corrupt. {what} This replica has stopped, because it may have lost votes or entries that it "
-        + $"acknowledged. Remove its member " +
-        "from the group, wipe its journal and its snapshots, and add it again. It then recovers all data from the other members.");
+        + $"acknowledged. {StoreFailures.Remedy}");
 
     /// <summary>
     /// Creates the report of a journal that has records but no high-water mark. Its snapshot store was lost, or a different one is
@@ -44,10 +43,8 @@ internal static class RecoveryFailureClassifier
     /// </summary>
     public static JournalFailed MissingHighWaterMark(StorageId storage, long last) => new(
         $"The journal of storage id {storage} has records up to {last}, but its high-water mark is missing from the snapshot store, "
-        + $"although it was saved before the " +
-        "first record. Restore the configuration or volume of the snapshot store that it had before, and no data is lost. "
-        + "If that store is permanently lost, remove " +
-        "this member from the group, wipe its journal, and add it again. It then recovers all data from the other members.");
+        + "although it was saved before the first record. Restore the configuration or volume of the snapshot store that it had before, "
+        + $"and no data is lost. If that store is permanently lost, the member must be replaced. {StoreFailures.Remedy}");
 
     /// <summary>
     /// Returns true if Akka.NET's replay filter has detected two writers. Akka.Streams throws the same type if a journal's materializer has

@@ -5,5 +5,4 @@ namespace Akka.Smr.Storage.Snapshots;
 /// </summary>
 internal sealed class CorruptSnapshotException(string what) : Exception(
     $"The snapshot store is corrupt. {what} This replica has stopped, because its log was trimmed up to that snapshot. "
-    + $"Remove its member from the " +
-    "group, wipe its journal and its snapshots, and add it again. It then recovers all data from the other members.");
+    + StoreFailures.Remedy);

@@ -53,7 +53,7 @@ internal sealed class SnapshotDeleter(SnapshotStoreClient store, SnapshotCatalog
         Sweep();
         catalog.Open(failure => done(
             failure is not null ? $"Its snapshots cannot be checked: {failure}."
-            : catalog.IsIncomplete ? "Its list of snapshots was corrupt, so older ones may remain. Wipe this member, and add it again."
+            : catalog.IsIncomplete ? "Its list of snapshots was corrupt, so older ones may remain. " + StoreFailures.Remedy
             : catalog.Known.Any(known => known.Name.Index < index) ? "It is still sending or deleting an older snapshot." : null));
     }
 
