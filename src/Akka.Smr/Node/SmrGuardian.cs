@@ -42,6 +42,7 @@ internal sealed class SmrGuardian(SmrSettings settings) : TimerActor
 
     private readonly SortedDictionary<string, string> _notStarted = SettingsWarnings.ExpectedGroups(Context.System.Settings.Config);
     private readonly HashSet<(string Journal, string SnapshotStore)> _checkedStorage = [];
+    private readonly DatabaseWarnings _databases = new((ExtendedActorSystem)Context.System, Context.GetLogger());
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly SortedDictionary<string, GroupStarted> _groups = new(StringComparer.Ordinal);
     private readonly HashSet<IActorRef> _handingOver = [];
@@ -71,6 +72,8 @@ internal sealed class SmrGuardian(SmrSettings settings) : TimerActor
                 Add(started);
                 break;
             case CheckStorage check:
+                _databases.CheckLater(check.Settings);
+
                 // The check may wait for a busy database, so groups that share their plugins are checked once.
                 if (!OperatingSystem.IsWindows() || !_checkedStorage.Add((check.Settings.JournalPluginId, check.Settings.SnapshotPluginId)))
                     break;
@@ -132,6 +135,7 @@ internal sealed class SmrGuardian(SmrSettings settings) : TimerActor
 
         if (started.Replica is not null)
         {
+            _databases.CheckAtStart(started.Settings);
             Timers.StartSingleTimer(started.Settings.Name, new CheckStorage(started.Settings), StorageCheckDelay);
             _healthSurvey.Tell(started);
         }
