@@ -70,7 +70,7 @@ internal static class EntityMessages
     {
         if (read.GetType() != original.GetType() || StateComparison.Find(original, read) is not { } loss)
             return;
-        loss = loss with { IsOfBoundSerializer = serialization.FindSerializerFor(original) is not NewtonSoftJsonSerializer };
+        loss = loss with { IsOfBoundSerializer = PayloadSerializers.For(serialization, original) is not NewtonSoftJsonSerializer };
         if (machine.Losses.Refuses(loss))
             throw new InvalidOperationException($"The {purpose} {original.GetType().Name} would lose content. {loss.Message}");
         machine.Losses.ReportMessage(loss, purpose);

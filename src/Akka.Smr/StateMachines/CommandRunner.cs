@@ -59,8 +59,8 @@ internal sealed class CommandRunner(
         ScheduledWork.Encoder.IgnoresOrder = ignoresOrder;
         definition.Watch.Enter(command);
         _unsetEnums.Clear();
-        using var rules = PayloadSession.Enter(
-            RulesFor.RunningCommand(entry.Kind, LevelAt(entry), definition.Decider is not null, _unsetEnums));
+        var running = RulesFor.RunningCommand(entry.Kind, LevelAt(entry), definition.Decider is not null, _unsetEnums);
+        using var rules = PayloadSession.Enter(running with { Command = (command as ICommandEnvelope)?.Message ?? command });
         try
         {
             var reply = early is null ? handler.Run(command) : ((SplitHandler)handler).Apply(command, early.Value);

@@ -38,7 +38,7 @@ internal sealed class RequestHasher(Akka.Serialization.Serialization serializati
 
     public RequestFingerprint HashRequest(object request)
     {
-        if (TextOf(request) is null && serialization.FindSerializerFor(request).GetType() != typeof(NewtonSoftJsonSerializer))
+        if (TextOf(request) is null && PayloadSerializers.For(serialization, request).GetType() != typeof(NewtonSoftJsonSerializer))
             return Describe(request.GetType()).Name.Append(HashSerialized(request));
         var hash = Hash(request, typeof(object));
         return _hasCycle ? HashSerialized(request) : hash;

@@ -70,6 +70,9 @@ internal readonly record struct PayloadRules
     /// <summary>Replaces this node's serializers with those of a node with or without remoting; null to keep them.</summary>
     public RemotingSerializers? Variant { get; init; }
 
+    /// <summary>The command, without its envelope, whose results are being written; otherwise null.</summary>
+    public object? Command { get; init; }
+
     /// <summary>Restricts the types that are read; null if all are allowed.</summary>
     public AllowedTypes.Restriction? Restriction { get; init; }
 

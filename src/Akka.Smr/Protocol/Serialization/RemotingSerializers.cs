@@ -78,7 +78,7 @@ internal sealed class RemotingSerializers
     /// <summary>Returns the serializer that a node of this variant would use for an object, and its id.</summary>
     public (Serializer Serializer, int Id) For(object message)
     {
-        var own = _serialization.FindSerializerFor(message);
+        var own = PayloadSerializers.For(_serialization, message);
         var fallback = _serialization.FindSerializerForType(typeof(object));
         if (own != fallback && !Contains(own))
             return (own, own.Identifier);

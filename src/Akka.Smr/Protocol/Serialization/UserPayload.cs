@@ -215,7 +215,7 @@ internal static class UserPayload
         ref readonly var rules = ref PayloadSession.Rules;
         var (use, format, limitDepth) = (rules.Use, rules.WrittenFormat, rules.LimitsDepth);
         var chosen = rules.Variant?.For(message);
-        var serializer = chosen?.Serializer ?? serialization.FindSerializerFor(message);
+        var serializer = chosen?.Serializer ?? PayloadSerializers.For(serialization, message);
         var isDefault = serializer.GetType() == typeof(NewtonSoftJsonSerializer);
         if (isDefault ? format != PayloadFormatVersion.First : chosen is null && NeedsEscapes(message, serializer, format))
             return UserJson.Of(serialization).Write(message, use, OfJson, reservedBytes, format);

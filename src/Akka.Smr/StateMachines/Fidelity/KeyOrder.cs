@@ -17,7 +17,7 @@ internal sealed class KeyOrder(Akka.Serialization.Serialization serialization, o
 
     public TItem[] Sort<TItem, TKey>(IEnumerable<TItem> items, Func<TItem, TKey> keyOf)
     {
-        var (own, key) = (serialization.FindSerializerFor(message), TypeModel.Of(typeof(TKey)));
+        var (own, key) = (PayloadSerializers.For(serialization, message), TypeModel.Of(typeof(TKey)));
         if (own.GetType() == typeof(NewtonSoftJsonSerializer))
         {
             return key.Type == typeof(string) ? SortByText(static one => Newtonsoft.Json.JsonConvert.ToString((string)one))

@@ -46,7 +46,7 @@ internal sealed class LossGuard(ComparisonRule rule, Action<StateLoss>? onPrivat
                 throw new LossyStateException(replaced);
         }
 
-        if (model.PlainData.IsOwn || serialization.FindSerializerFor(message) is not NewtonSoftJsonSerializer json
+        if (model.PlainData.IsOwn || PayloadSerializers.For(serialization, message) is not NewtonSoftJsonSerializer json
             || json.GetType() != typeof(NewtonSoftJsonSerializer) || (IsOrdinary(json, payload.Span) && model.PlainData.Covers(message))
             || FindLoss(serialization, message, model, payload) is not { } loss)
         {

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Serialization;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 
 namespace Akka.Smr.StateMachines.Fidelity;
@@ -62,7 +63,7 @@ internal sealed class LossPolicy
     /// <summary>Returns true if a state would be stored even if its serializer changed a public member.</summary>
     public bool ToleratesPublicLoss(Akka.Serialization.Serialization serialization, object state) =>
         _handling == LossyStateHandling.Auto
-            ? !IsChecked && serialization.FindSerializerFor(state) is not NewtonSoftJsonSerializer
+            ? !IsChecked && PayloadSerializers.For(serialization, state) is not NewtonSoftJsonSerializer
             : _handling != LossyStateHandling.Block;
 
     /// <summary>Reports any loss of a state that is about to be stored. Throws <see cref="LossyStateException"/> to block.</summary>

@@ -21,7 +21,7 @@ internal sealed class MissingMembers(Type declared, object? sample, Akka.Seriali
 
     private HashedTypes Types => field ??= new(IsJson ? UserJson.Of(serialization).MemberModel : null);
 
-    private bool IsJson => sample is null || serialization.FindSerializerFor(sample) is NewtonSoftJsonSerializer;
+    private bool IsJson => sample is null || PayloadSerializers.For(serialization, sample) is NewtonSoftJsonSerializer;
 
     /// <summary>Returns true if the outline of a state may have a value that this node cannot keep.</summary>
     /// <param name="hashes">The hashes of the state.</param>

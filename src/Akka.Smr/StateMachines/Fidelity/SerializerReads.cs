@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Akka.Serialization;
+using Akka.Smr.Protocol.Serialization;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Serialization;
 using TextJsonOptions = System.Text.Json.JsonSerializerOptions;
@@ -34,7 +35,7 @@ internal sealed class SerializerReads(Akka.Serialization.Serialization serializa
             return false;
         if (_parts.TryGetValue(part.GetType(), out var mayRead))
             return mayRead;
-        var serializer = serialization.FindSerializerFor(part);
+        var serializer = PayloadSerializers.For(serialization, part);
         var knownKeys = _keys.Count;
         if (!_serializers.TryGetValue(serializer, out mayRead))
             _serializers[serializer] = mayRead =

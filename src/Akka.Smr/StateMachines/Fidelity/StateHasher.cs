@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Akka.Serialization;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Runtime;
 
@@ -90,7 +91,7 @@ internal sealed class StateHasher(Type declared, Akka.Serialization.Serializatio
         var isLossless = losses.IsChecked;
         if (_last.Hasher is { } last && _last.State == state?.GetType() && _last.IsLossless == isLossless)
             return last;
-        var isJson = state is not null && serialization.FindSerializerFor(state) is NewtonSoftJsonSerializer;
+        var isJson = state is not null && PayloadSerializers.For(serialization, state) is NewtonSoftJsonSerializer;
         if (!_hashers.TryGetValue((isJson, isLossless), out var hasher))
             _hashers.Add((isJson, isLossless), hasher = new(isJson ? UserJson.Of(serialization).MemberModel : null, isLossless));
         _last = (state?.GetType(), isLossless, hasher);

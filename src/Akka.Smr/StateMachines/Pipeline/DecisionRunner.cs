@@ -38,7 +38,10 @@ internal sealed class DecisionRunner(MachineDefinition definition, ApplyContext 
             if (Decider.Decide(command, prepared, started, out refusal) is { } draft)
             {
                 definition.Rows?.ThrowIfFaulted();
-                var rules = RulesFor.LocalReply(format, definition.Losses.Replies);
+                var rules = RulesFor.LocalReply(format, definition.Losses.Replies) with
+                {
+                    Command = (command as ICommandEnvelope)?.Message ?? command,
+                };
                 var reply = UserPayload.Encode(serialization, CommandRunner.ThrowIfTask(draft.Reply), rules);
                 return (head with { Reply = reply, Change = draft.Change }, draft);
             }

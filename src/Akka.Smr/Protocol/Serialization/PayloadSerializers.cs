@@ -1,0 +1,39 @@
+using System.Runtime.Serialization;
+using Akka.Serialization;
+
+namespace Akka.Smr.Protocol.Serialization;
+
+/// <summary>
+/// Finds the serializer of a payload. With <c>allow-unregistered-types = off</c>, Akka.NET refuses a type without a binding. That applies
+/// to the application's values. Those of the packages still get the serializer of <see cref="object"/>, so that their bytes, and with them
+/// digests and receipts, do not depend on the setting. No binding is added, because it would apply to the whole actor system.
+/// </summary>
+internal static class PayloadSerializers
+{
+    private const string Aggregates = "Akka.Smr.Aggregates";
+
+    /// <summary>Returns the serializer. Throws <see cref="SerializationException"/> if the application must bind one.</summary>
+    public static Serializer For(Akka.Serialization.Serialization serialization, object value)
+    {
+        try
+        {
+            return serialization.FindSerializerFor(value);
+        }
+        catch (SerializationException) when (NeedsNoBinding(value))
+        {
+            return serialization.FindSerializerForType(typeof(object));
+        }
+    }
+
+    private static bool NeedsNoBinding(object value) => value switch
+    {
+        // Akka.Remote binds these, and a node without remoting must run the same groups.
+        int or long or string => true,
+
+        // The application's own commands must keep failing, because a log may have recorded that outcome.
+        bool => AssemblyOf(PayloadSession.Rules.Command) == Aggregates,
+        _ => AssemblyOf(value) is "Akka.Smr" or Aggregates,
+    };
+
+    private static string? AssemblyOf(object? value) => value?.GetType().Assembly.GetName().Name;
+}
