@@ -29,7 +29,8 @@ internal sealed class AuthorityWarningFilter(ILoggingAdapter log, IssuerFiles fi
 
     public void Log(LogLevel logLevel, Exception? cause, LogMessage message)
     {
-        if (!IsAboutAuthority(message.ToString() ?? ""))
+        // The application's formatter may change the text, as Serilog's does by quoting each value.
+        if (!IsAboutAuthority(SemanticLogMessageFormatter.Instance.Format(message.Format, message.Parameters())))
             log.Log(logLevel, cause, message);
     }
 

@@ -70,7 +70,7 @@ internal sealed partial class UnreachableNodeLogLimiter : MinimalActorRef
         var isOfRemoting = line.LogSource.StartsWith("remoting", StringComparison.Ordinal)
             || line.LogSource.Contains("/system/endpointManager", StringComparison.Ordinal)
             || line.LogClass?.Namespace?.StartsWith("Akka.Remote", StringComparison.Ordinal) == true;
-        if (!isOfRemoting || FailedAttempt().Match(line.Message?.ToString() ?? "") is not { Success: true } attempt)
+        if (!isOfRemoting || FailedAttempt().Match(TextOf(line)) is not { Success: true } attempt)
             return false;
         var key = (attempt.Groups["node"].Value.TrimEnd('.', ':', ']'), line is Info);
         var now = _system.Scheduler.MonotonicClock;
@@ -81,6 +81,11 @@ internal sealed partial class UnreachableNodeLogLimiter : MinimalActorRef
         _loggedAt[key] = now;
         return false;
     }
+
+    /// <summary>Renders a line without the application's formatter. Serilog's, for example, puts quotes around each value.</summary>
+    private static string TextOf(LogEvent line) => line.Message is LogMessage message
+        ? SemanticLogMessageFormatter.Instance.Format(message.Format, message.Parameters())
+        : line.Message?.ToString() ?? "";
 
     [GeneratedRegex(@"^log\d+-")]
     private static partial Regex LoggerName();
