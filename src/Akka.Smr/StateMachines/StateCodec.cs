@@ -81,7 +81,8 @@ internal sealed class StateCodec(Akka.Serialization.Serialization serialization,
         return Decode(bytes) is var readBack && IsCompared && StateComparison.Find(original, readBack, rule, Warn) is { } loss
             ? loss with
             {
-                IsOfBoundSerializer = original is not null && PayloadSerializers.For(serialization, original) is not NewtonSoftJsonSerializer,
+                IsOfBoundSerializer = original is not null
+                    && PayloadSerializers.For(serialization, original) is not NewtonSoftJsonSerializer,
             }
             : null;
     }

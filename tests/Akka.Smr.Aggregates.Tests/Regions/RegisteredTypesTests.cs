@@ -25,13 +25,13 @@ public sealed class RegisteredTypesTests
 
     /// <summary>A replica whose bytes differed from those in the log's receipts, or from another replica's, would stop.</summary>
     [Theory]
-    [InlineData("", "", "n1 n2 n3")]
-    [InlineData("", "", "n2")]
-    [InlineData("replicate = commands", Hyperion, "n1")]
-    public void Region_starts_and_replays_its_log_with_the_setting_on_any_of_its_nodes(string more, string fallback, string strictFirst) =>
+    [InlineData(false, "", "n1 n2 n3")]
+    [InlineData(true, "", "n2")]
+    [InlineData(true, Hyperion, "n1")]
+    public void Region_starts_and_replays_its_log_with_the_setting_on_any_node(bool logsCommands, string fallback, string strictFirst) =>
         SimulatedWorld.Run(1, world =>
         {
-            var region = new SimulatedRegion(world, 3, more, Bindings + fallback);
+            var region = new SimulatedRegion(world, 3, ofSystems: Bindings + fallback) { BootstrapsWithCommands = logsCommands };
             foreach (var node in strictFirst.Split(' '))
                 world[node].Reconfigure(Strict);
             region.StartAll();
@@ -48,7 +48,7 @@ public sealed class RegisteredTypesTests
             Assert.Equal(2, region.Ask<int>("bob", new Add(2)));
             Assert.True(region.Ask<bool>("bob", new EraseAggregate()));
             region.RunFor(TimeSpan.FromSeconds(5));
-            var groups = region.RunAdmin(static client => client.Plan()).Shards.Select(static shard => shard.Number).Append(0);
+            var groups = region.RunAdmin(static client => client.Plan()).Groups.Select(static group => group.Number);
             Assert.All(groups, group => Assert.All(region.Nodes, node => Assert.Null(region.StatusOf(group, node).Fault)));
         });
 
@@ -61,7 +61,7 @@ public sealed class RegisteredTypesTests
             var serialization = system.Serialization;
             var ofErasure = RulesFor.Message() with { Command = new EraseAggregate() };
 
-            Assert.Equal(true, UserPayload.Decode(serialization, UserPayload.Encode(serialization, true, ofErasure)));
+            Assert.True(UserPayload.Decode(serialization, UserPayload.Encode(serialization, true, ofErasure)) is true);
             Assert.Equal(7L, UserPayload.Decode(serialization, UserPayload.Encode(serialization, 7L, RulesFor.Message())));
             Assert.Throws<SerializationException>(() => UserPayload.Encode(serialization, true, ofErasure with { Command = new Add(1) }));
             Assert.Throws<SerializationException>(() => UserPayload.Encode(serialization, new Add(1), ofErasure));
