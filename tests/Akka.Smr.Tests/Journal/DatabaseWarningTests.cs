@@ -94,7 +94,8 @@ public sealed class DatabaseWarningTests() : ActorSystemTest(SqlPersistence.Defa
         Sys.Settings.InjectTopLevelFallback(plugin);
         var lines = Subscribe(Sys);
 
-        new DatabaseWarnings((ExtendedActorSystem)Sys, Sys.Log).CheckLater(new GroupSettings { JournalPluginId = "pg" });
+        new DatabaseWarnings((ExtendedActorSystem)Sys, Sys.Log)
+            .CheckLater(new GroupSettings { Name = "accounts", JournalPluginId = "pg", SnapshotPluginId = "pg" });
 
         if (mode.Length == 0)
             lines.FishForMessage<Info>(static line => $"{line.Message}".Contains("cannot check that synchronous_commit is on"));

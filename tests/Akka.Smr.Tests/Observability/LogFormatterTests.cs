@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using Akka.Actor;
 using Akka.Event;
@@ -20,8 +21,9 @@ public sealed class LogFormatterTests() : ActorSystemTest($$"""
         var log = Logging.GetLogger(Sys, "remoting");
         var here = Address.Parse("akka.tcp://bank@here:1");
         var gone = Address.Parse("akka.tcp://bank@gone:1");
+        var logged = new ConcurrentQueue<string>();
 
-        EventFilter.Custom(static line => $"{line.Message}".Contains("bank@gone") || $"{line.Message}" == "the end").Expect(3, () =>
+        EventFilter.Custom(IsLast).ExpectOne(() =>
         {
             for (var i = 0; i < 3; i++)
             {
@@ -32,6 +34,14 @@ public sealed class LogFormatterTests() : ActorSystemTest($$"""
 
             log.Warning("the end");
         });
+
+        Assert.Equal(2, logged.Count(static text => text.Contains("\"akka.tcp://bank@gone:1\"", StringComparison.Ordinal)));
+
+        bool IsLast(LogEvent line)
+        {
+            logged.Enqueue($"{line.Message}");
+            return line.Message is "the end";
+        }
     }
 
     public sealed class QuotingFormatter : ILogMessageFormatter
