@@ -45,12 +45,15 @@ internal sealed class ReplicaStartup
         _onStarted = onStarted;
         _fail = fail;
         _journal = host.Context.Watch(
-            host.Context.ActorOnSameDispatcher(JournalActor.Props(host.Settings), $"{ChildNames.Journal}-{number}"));
+            host.Context.ActorOnSameDispatcher(JournalActor.Props(host.Settings, host.Acknowledged), $"{ChildNames.Journal}-{number}"));
         _owners = new StorageOwners(host, number);
     }
 
     /// <summary>True if the storage was empty and the replica is looking for its group.</summary>
     public bool IsBootstrapping => _search is not null;
+
+    /// <inheritdoc cref="JournalFailed.IsUnavailable" />
+    public bool IsStorageUnavailable { get; private set; }
 
     /// <summary>The member's identity, once the journal has been read.</summary>
     public Identity Self { get; private set; }
@@ -68,6 +71,7 @@ internal sealed class ReplicaStartup
                 _fail(ReplicaFault.StorageDamaged, damaged.Detail);
                 return true;
             case JournalFailed failed when _host.Sender.Equals(_journal):
+                IsStorageUnavailable = failed.IsUnavailable;
                 _fail(failed.Fault, failed.Detail);
                 return true;
             case JournalRecovered found when _host.Sender.Equals(_journal):
@@ -88,6 +92,7 @@ internal sealed class ReplicaStartup
     private void OnRecovered(JournalRecovered found)
     {
         Self = new Identity(_host.Member, found.Storage);
+        _host.Acknowledged = new AcknowledgedRecord(found.Storage, found.State?.LastRecord ?? 0);
         if (_host.IsFollowed || (found.State is not null && _host.SiteSettings.IsEnabled))
             StoredRoles.Of(_host.Context.System).KeepIn(_host.Settings);
         _inspection = new StorageInspection(_host, found, _owners, () => Advance(found), detail => _fail(ReplicaFault.DiskFault, detail));
