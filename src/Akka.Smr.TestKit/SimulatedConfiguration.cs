@@ -2,6 +2,7 @@ using Akka.Configuration;
 using Akka.Smr.TestKit.Loop;
 using Akka.Smr.TestKit.Network;
 using Akka.Smr.TestKit.Storage;
+using Akka.Smr.Transport.Addressing;
 
 namespace Akka.Smr.TestKit;
 
@@ -75,9 +76,13 @@ internal static class SimulatedConfiguration
     {
         var given = config ?? Config.Empty;
         var gate = given.GetTimeSpan("akka.remote.retry-gate-closed-for", TimeSpan.FromSeconds(5));
+
+        // The simulated transport has the default of the socket transport.
+        var pause = HeartbeatPause.IsLeftToDefaults(given) ? $"{HeartbeatPause.Key} = {HeartbeatPause.Short.TotalMilliseconds} ms" : "";
         var own = ConfigurationFactory.ParseString($$"""
             akka.stdout-loglevel = {{given.GetString("akka.loglevel", QuietLevel)}}
             akka.remote.dot-netty.tcp.simulated-gate = {{gate.TotalMilliseconds}} ms
+            {{pause}}
             {{Plugins<SimulatedJournal>(given, "journal", TimeSpan.FromSeconds(10))}}
             {{Plugins<SimulatedSnapshotStore>(given, "snapshot-store", TimeSpan.FromSeconds(20))}}
             """);

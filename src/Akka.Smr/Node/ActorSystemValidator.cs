@@ -4,6 +4,7 @@ using Akka.Event;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Journal;
+using Akka.Smr.Transport.Addressing;
 
 namespace Akka.Smr.Node;
 
@@ -21,7 +22,6 @@ internal static class ActorSystemValidator
     private const string AppliedAdapters = "akka.remote.dot-netty.tcp.applied-adapters";
     private const string AddressCheck = "check-address";
 
-    private static readonly TimeSpan MaxHeartbeatPause = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan MinQuarantineSilence = TimeSpan.FromDays(30);
 
     /// <summary>Validates settings that have been completed; see <see cref="NodeSettingsResolver"/>.</summary>
@@ -73,22 +73,22 @@ internal static class ActorSystemValidator
                 + "they get replies only with on.";
 
         // The list replaces that of the defaults, which declare the adapter.
-        if (usesRemoting && config.HasPath($"akka.remote.adapters.{AddressCheck}")
-            && config.GetStringList(AppliedAdapters, []) is var adapters && !adapters.Contains(AddressCheck))
+        var hasDefaults = config.HasPath($"akka.remote.adapters.{AddressCheck}");
+        if (usesRemoting && hasDefaults && config.GetStringList(AppliedAdapters, []) is var adapters && !adapters.Contains(AddressCheck))
             yield return $"{AppliedAdapters} = [{string.Join(", ", adapters)}] lacks {AddressCheck}: a connection that reaches another "
-                + $"node while a DNS record is outdated stays open, and the group may be down until nodes are restarted. Add "
-                + $"{AddressCheck} at the start of the list.";
+                + $"node while a DNS record is outdated stays open, and the group may be down until nodes are restarted. A node that "
+                + $"returns after a power cut may be unreachable for two minutes. Add {AddressCheck} at the start of the list.";
 
         var remoting = config.GetString("akka.remote.use-dispatcher", "");
         if (usesRemoting && remoting.Length > 0 && IsOnTheSharedPool(config, remoting))
             yield return $"{remoting} runs on .NET's thread pool: an application that blocks the pool delays the heartbeats between nodes "
                 + $"and causes elections. Set {remoting} {{ type = ForkJoinDispatcher, dedicated-thread-pool.thread-count = 2 }}.";
 
-        var pause = config.GetTimeSpan("akka.remote.transport-failure-detector.acceptable-heartbeat-pause", TimeSpan.Zero);
-        if (usesRemoting && pause > MaxHeartbeatPause)
-            yield return $"akka.remote.transport-failure-detector.acceptable-heartbeat-pause = {ValidationErrors.Show(pause)} exceeds "
-                + $"{ValidationErrors.Show(MaxHeartbeatPause)}: a node that disappears without closing its connections and returns at the "
-                + $"same address may be unreachable for that long. Set it to 10 s, with a heartbeat-interval of 2 s.";
+        if (usesRemoting && !hasDefaults && HeartbeatPause.IsLong(config))
+            yield return $"{HeartbeatPause.Key} = {ValidationErrors.Show(config.GetTimeSpan(HeartbeatPause.Key))} exceeds "
+                + $"{ValidationErrors.Show(HeartbeatPause.MaxWithoutRestartCheck)}: a node that disappears without closing its "
+                + $"connections and returns at the same address may be unreachable for that long. Add SmrDefaults.Config as a fallback, "
+                + $"whose adapter {AddressCheck} detects such a restart. A shorter pause also helps, but loses messages in a partition.";
         var silence = config.GetTimeSpan("akka.remote.quarantine-after-silence", TimeSpan.MaxValue);
         if (usesRemoting && silence < MinQuarantineSilence)
             yield return $"akka.remote.quarantine-after-silence = {ValidationErrors.Show(silence)}: two members that lose a connection "

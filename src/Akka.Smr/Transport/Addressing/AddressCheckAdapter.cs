@@ -10,7 +10,7 @@ namespace Akka.Smr.Transport.Addressing;
 /// The transport adapter <c>check-address</c>, which closes a connection that has reached another node than the intended one. Akka.Remote
 /// does not compare the two. It would keep the connection, drop every message on it, and take the uid of that node for the intended one's.
 /// The adapter adds nothing to the scheme of addresses, so nodes with and without it can connect. It also closes
-/// <see cref="UnreadConnections"/>.
+/// <see cref="UnreadConnections"/>, and watches the <see cref="OpenConnections"/>.
 /// </summary>
 internal sealed class AddressCheckAdapter : ITransportAdapterProvider
 {
@@ -25,8 +25,15 @@ internal sealed class AddressCheckAdapter : ITransportAdapterProvider
 
         private readonly RemoteTransport _inner;
         private readonly ConcurrentDictionary<string, TimeSpan> _warnedAt = new(StringComparer.Ordinal);
+        private readonly OpenConnections _connections;
 
-        public CheckedTransport(RemoteTransport inner, ActorSystem system) => (_inner, System, Config) = (inner, system, inner.Config);
+        public CheckedTransport(RemoteTransport inner, ActorSystem system)
+        {
+            _inner = inner;
+            _connections = new OpenConnections(system, Warn);
+            System = system;
+            Config = inner.Config;
+        }
 
         public override string SchemeIdentifier => _inner.SchemeIdentifier;
 
@@ -38,22 +45,30 @@ internal sealed class AddressCheckAdapter : ITransportAdapterProvider
         {
             var (own, upstream) = (Handshakes.NameOf(bound.Item1), new TaskCompletionSource<IAssociationEventListener>());
             var unread = new UnreadConnections(System);
-            upstream.Task.Then(listener => bound.Item2.TrySetResult(new Acceptor(listener, own, Warn, unread)));
+            upstream.Task.Then(listener => bound.Item2.TrySetResult(new Acceptor(listener, own, WarnOfMismatch, _connections, unread)));
             return (bound.Item1, upstream);
         });
 
-        public override Task<AssociationHandle> Associate(Address remoteAddress) => _inner.Associate(remoteAddress)
-            .Then<AssociationHandle, AssociationHandle>(handle => CheckedHandle.Outbound(handle, Handshakes.NameOf(remoteAddress), Warn));
+        public override Task<AssociationHandle> Associate(Address remoteAddress)
+        {
+            var intended = Handshakes.NameOf(remoteAddress);
+            var onFailure = _connections.OnConnecting(intended);
+            var attempt = _inner.Associate(remoteAddress);
+            attempt.OnFailure(onFailure);
+            return attempt.Then<AssociationHandle, AssociationHandle>(
+                handle => CheckedHandle.Outbound(handle, intended, WarnOfMismatch, _connections, onFailure));
+        }
 
         public override Task<bool> Shutdown() => _inner.Shutdown();
 
         public override Task<bool> ManagementCommand(object message) => _inner.ManagementCommand(message);
 
-        private void Warn(string intended, string reached)
+        private void WarnOfMismatch(string intended, string reached) => Warn(
+            $"Closed a connection that was meant for {intended}, because it has reached {reached}. It is retried, which suffices if a DNS "
+            + "record is outdated. Otherwise use the address that the node advertises, or set its public-hostname and public-port.");
+
+        private void Warn(string text)
         {
-            var text = $"Closed a connection that was meant for {intended}, because it has reached {reached}. It is retried, which "
-                + "suffices if a DNS record is outdated. Otherwise use the address that the node advertises, or set its public-hostname "
-                + "and public-port.";
             var now = System.Scheduler.MonotonicClock;
             if (_warnedAt.TryGetValue(text, out var last) && now - last < WarningInterval)
                 return;
@@ -64,10 +79,12 @@ internal sealed class AddressCheckAdapter : ITransportAdapterProvider
         }
     }
 
-    private sealed class Acceptor(IAssociationEventListener upstream, string own, Action<string, string> warn, UnreadConnections unread)
+    private sealed class Acceptor(
+        IAssociationEventListener upstream, string own, Action<string, string> warn, OpenConnections connections, UnreadConnections unread)
         : IAssociationEventListener
     {
-        public void Notify(IAssociationEvent ev) => upstream.Notify(
-            ev is InboundAssociation inbound ? new InboundAssociation(CheckedHandle.Inbound(inbound.Association, own, warn, unread)) : ev);
+        public void Notify(IAssociationEvent ev) => upstream.Notify(ev is InboundAssociation inbound
+            ? new InboundAssociation(CheckedHandle.Inbound(inbound.Association, own, warn, connections, unread))
+            : ev);
     }
 }

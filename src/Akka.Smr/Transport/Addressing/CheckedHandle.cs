@@ -15,15 +15,19 @@ internal sealed class CheckedHandle : AssociationHandle, IHandleEventListener
     // The node that was dialled, or this node for an inbound connection.
     private readonly string _target;
     private readonly Action<string, string> _warn;
+    private readonly OpenConnections _connections;
     private IHandleEventListener? _upstream;
+    private volatile OpenConnection? _open;
     private volatile bool _mustNameTarget;
     private volatile bool _isChecked;
     private volatile bool _isRefused;
+    private volatile bool _hasEnded;
 
-    private CheckedHandle(AssociationHandle inner, bool isOutbound, string target, Action<string, string> warn)
+    private CheckedHandle(AssociationHandle inner, bool isOutbound, string target, Action<string, string> warn, OpenConnections connections)
         : base(inner.LocalAddress, inner.RemoteAddress)
     {
         (_inner, _isOutbound, _mustNameTarget, _target, _warn) = (inner, isOutbound, isOutbound, target, warn);
+        _connections = connections;
         ReadHandlerSource.Task.Then(listener =>
         {
             _upstream = listener;
@@ -33,13 +37,17 @@ internal sealed class CheckedHandle : AssociationHandle, IHandleEventListener
 
     private UnreadConnections? Unread { get; init; }
 
+    private Action? OnFailure { get; init; }
+
     /// <summary>Wraps a connection to a node. On a mismatch, <paramref name="warn"/> gets the intended and the reached node.</summary>
-    public static CheckedHandle Outbound(AssociationHandle inner, string intended, Action<string, string> warn) =>
-        new(inner, isOutbound: true, intended, warn);
+    public static CheckedHandle Outbound(
+        AssociationHandle inner, string intended, Action<string, string> warn, OpenConnections connections, Action onFailure) =>
+        new(inner, isOutbound: true, intended, warn, connections) { OnFailure = onFailure };
 
     /// <summary>Wraps a connection that this node has accepted.</summary>
-    public static CheckedHandle Inbound(AssociationHandle inner, string own, Action<string, string> warn, UnreadConnections unread) =>
-        new(inner, isOutbound: false, own, warn) { Unread = unread };
+    public static CheckedHandle Inbound(
+        AssociationHandle inner, string own, Action<string, string> warn, OpenConnections connections, UnreadConnections unread) =>
+        new(inner, isOutbound: false, own, warn, connections) { Unread = unread };
 
     public override bool Write(ByteString payload)
     {
@@ -55,7 +63,11 @@ internal sealed class CheckedHandle : AssociationHandle, IHandleEventListener
     }
 
     [Obsolete("Use the overload that states a reason.")]
-    public override void Disassociate() => _inner.Disassociate();
+    public override void Disassociate()
+    {
+        OnEnded();
+        _inner.Disassociate();
+    }
 
     public void Notify(IHandleEvent ev)
     {
@@ -68,17 +80,48 @@ internal sealed class CheckedHandle : AssociationHandle, IHandleEventListener
                 _isOutbound ? (_target, Handshakes.OriginOf(first.Payload)) : (Handshakes.IntendedOf(first.Payload), _target);
             if (intended is not null && reached is not null && intended != reached)
             {
-                // Akka.Remote closes the connection, and tries again after retry-gate-closed-for.
                 _isRefused = true;
                 _warn(intended, reached);
-                _upstream!.Notify(new Disassociated(DisassociateInfo.Unknown));
+                Close();
                 return;
             }
 
             if (Handshakes.OriginOf(first.Payload) is { } origin)
-                Unread?.Watch(_upstream!, origin);
+                OnHandshake(origin, Handshakes.UidOf(first.Payload));
+        }
+        else if (ev is InboundPayload && _open is { } open)
+        {
+            _connections.OnFrame(open);
+        }
+        else if (ev is Disassociated)
+        {
+            OnEnded();
         }
 
         _upstream!.Notify(ev);
+    }
+
+    private void OnHandshake(string origin, ulong? uid)
+    {
+        Unread?.Watch(_upstream!, origin);
+        var open = new OpenConnection(origin, uid, _isOutbound, Close);
+        _open = open;
+        _connections.Add(open);
+
+        // Akka.Remote may have given up the connection on another thread.
+        if (_hasEnded)
+            _connections.Remove(open);
+    }
+
+    // Akka.Remote closes the connection, and tries again after retry-gate-closed-for.
+    private void Close() => _upstream!.Notify(new Disassociated(DisassociateInfo.Unknown));
+
+    private void OnEnded()
+    {
+        _hasEnded = true;
+        if (_open is { } open)
+            _connections.Remove(open);
+        else
+            OnFailure?.Invoke();
     }
 }

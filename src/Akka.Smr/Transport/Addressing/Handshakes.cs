@@ -7,10 +7,11 @@ namespace Akka.Smr.Transport.Addressing;
 /// <summary>Reads and extends the first frame of a connection, which is Akka.Remote's <c>AkkaProtocolMessage</c>.</summary>
 internal static class Handshakes
 {
-    // The path to the sender's advertised address, and the fields of that address.
+    // The path to the sender's advertised address and uid, and the fields of that address.
     private const int Instruction = 2;
     private const int HandshakeInfo = 2;
     private const int Origin = 1;
+    private const int Uid = 2;
     private const int SystemName = 1;
     private const int Host = 2;
     private const int Port = 3;
@@ -51,6 +52,12 @@ internal static class Handshakes
             ? NameOf(new Address("tcp", system.ToStringUtf8(), host.ToStringUtf8(), port))
             : null;
     }
+
+    /// <summary>Returns the uid of the actor system that has sent a handshake; null for any other frame.</summary>
+    public static ulong? UidOf(ByteString frame) => Read<ulong?>(
+        Bytes(Bytes(frame, Instruction), HandshakeInfo),
+        WireFormat.MakeTag(Uid, WireFormat.WireType.Fixed64),
+        static input => input.ReadFixed64());
 
     private static ByteString? Bytes(ByteString? message, int field) =>
         Read(message, WireFormat.MakeTag(field, WireFormat.WireType.LengthDelimited), static input => input.ReadBytes());

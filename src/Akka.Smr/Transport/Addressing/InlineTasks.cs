@@ -9,4 +9,11 @@ internal static class InlineTasks
         CancellationToken.None,
         TaskContinuationOptions.ExecuteSynchronously,
         TaskScheduler.Default);
+
+    /// <summary>Runs an action if a task fails or is cancelled.</summary>
+    public static void OnFailure(this Task task, Action action) => task.ContinueWith(
+        _ => action(),
+        CancellationToken.None,
+        TaskContinuationOptions.ExecuteSynchronously | TaskContinuationOptions.NotOnRanToCompletion,
+        TaskScheduler.Default);
 }
