@@ -45,6 +45,8 @@ public sealed class Smr : IExtension
         Settings = SmrSettings.Create(system.Settings.Config);
         SmrSettingsValidator.Check(Settings);
         SettingsWarnings.Log(system);
+        DefaultsReport.Log(system);
+        BlockedDispatcherWatch.Start(system);
         DotNettyTls.Monitor(system);
         if (Settings.LowLatencyGc && !SmrGarbageCollection.UseLowLatency())
             system.Log.Warning("akka.smr.low-latency-gc has no effect without concurrent collection. Set System.GC.Concurrent to true.");
