@@ -1,4 +1,3 @@
-using System.Reflection;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence;
@@ -9,10 +8,6 @@ namespace Akka.Smr.Persistence.Plugins;
 /// <summary>Repeats the request with which a recovering actor has loaded its snapshot from another store.</summary>
 internal sealed class ForeignSnapshotLoader : ReceiveActor
 {
-    // A replay request names neither the snapshot store nor the criteria. Only the actor's instance has them.
-    private static readonly PropertyInfo? Instance =
-        typeof(ActorCell).GetProperty("Actor", BindingFlags.Instance | BindingFlags.NonPublic | BindingFlags.Public);
-
     public ForeignSnapshotLoader(IActorRef actor, IActorRef store, LoadSnapshot request, TaskCompletionSource<long> result)
     {
         Receive<LoadSnapshotResult>(loaded => Stop(() => result.SetResult(loaded.Snapshot?.Metadata.SequenceNr ?? 0)));
@@ -51,7 +46,9 @@ internal sealed class ForeignSnapshotLoader : ReceiveActor
 
     private static (IActorRef Store, string? Plugin, LoadSnapshot Request)? RequestOf(IActorRef actor)
     {
-        if (actor is not ActorRefWithCell { Underlying: ActorCell cell } || Instance?.GetValue(cell) is not Eventsourced instance)
+        // A replay request names neither the snapshot store nor the criteria. Only the actor's instance has them.
+        if (actor is not ActorRefWithCell { Underlying: ActorCell cell }
+            || AkkaInternals.Current.ActorOf(cell) is not Eventsourced instance)
             return null;
 
         // An id is often computed from Context.Self, so the properties need the actor's context. The actor is waiting for its replay.

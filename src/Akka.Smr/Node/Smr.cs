@@ -45,6 +45,7 @@ public sealed class Smr : IExtension
         Settings = SmrSettings.Create(system.Settings.Config);
         SmrSettingsValidator.Check(Settings);
         SettingsWarnings.Log(system);
+        AkkaVersionCheck.Log(system, AkkaInternals.Current);
         DefaultsReport.Log(system);
         BlockedDispatcherWatch.Start(system);
         DotNettyTls.Monitor(system);

@@ -1,4 +1,3 @@
-using System.Reflection;
 using Akka.Serialization;
 using Akka.Smr.Runtime;
 using AkkaSerialization = Akka.Serialization.Serialization;
@@ -12,16 +11,12 @@ namespace Akka.Smr.Protocol.Serialization;
 [ExtensionApi]
 internal static class DeclaredSerializers
 {
-    // No public member lists the bindings, which come from the settings, from a SerializationSetup and from calls.
-    private static readonly FieldInfo? Bindings =
-        typeof(AkkaSerialization).GetField("_serializerMap", BindingFlags.Instance | BindingFlags.NonPublic);
-
     /// <summary>Returns the serializer and adds no binding. Like Akka.NET, it throws if there is none.</summary>
     public static Serializer Of(AkkaSerialization serialization, Type declared)
     {
-        if (declared.IsSealed || Bindings?.GetValue(serialization) is not IReadOnlyDictionary<Type, Serializer> bindings)
+        if (declared.IsSealed || AkkaInternals.Current.BoundTypesOf(serialization) is not { } boundTypes)
             return serialization.FindSerializerForType(declared.IsAbstract ? typeof(object) : declared);
-        var matching = bindings.Keys.Where(bound => bound != typeof(object) && bound.IsAssignableFrom(declared)).ToList();
+        var matching = boundTypes.Where(bound => bound != typeof(object) && bound.IsAssignableFrom(declared)).ToList();
         var nearest = matching.Where(bound => !matching.Exists(other => other != bound && bound.IsAssignableFrom(other)))
             .MinBy(static bound => bound.FullName, StringComparer.Ordinal);
         return serialization.FindSerializerForType(nearest ?? typeof(object));

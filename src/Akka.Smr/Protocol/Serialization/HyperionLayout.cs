@@ -26,22 +26,18 @@ internal sealed class HyperionLayout
     /// <summary>Returns the layout with a serializer's settings; null for another serializer than Hyperion.</summary>
     public static HyperionLayout? Of(Serializer serializer)
     {
-        if (!TypeHierarchy.Of(serializer.GetType()).Any(static type => type.FullName == "Akka.Serialization.HyperionSerializer"))
+        if (!AkkaInternals.IsHyperion(serializer))
             return null;
-        var settings = ValueOf(serializer, "Settings");
+        var settings = AkkaInternals.ValueOf(serializer, "Settings");
         return new HyperionLayout
         {
-            Known = ValueOf(ValueOf(ValueOf(serializer, "_serializer"), "Options"), "KnownTypes") as Type[] ?? [],
-            _renames = [.. ItemsOf(ValueOf(settings, "PackageNameOverrides")).OfType<Func<string, string>>()],
-            _surrogated = [.. ItemsOf(ValueOf(settings, "Surrogates")).Select(static one => ValueOf(one, "From")).OfType<Type>()],
+            Known = AkkaInternals.Current.KnownTypesOf(serializer) ?? [],
+            _renames = [.. ItemsOf(settings, "PackageNameOverrides").OfType<Func<string, string>>()],
+            _surrogated = [.. ItemsOf(settings, "Surrogates").Select(static one => AkkaInternals.ValueOf(one, "From")).OfType<Type>()],
         };
 
-        static object? ValueOf(object? owner, string member) => owner is null
-            ? null
-            : TypeHierarchy.Of(owner.GetType()).Select(level => level.GetField(member, Instance)).OfType<FieldInfo>().FirstOrDefault()
-                ?.GetValue(owner) ?? owner.GetType().GetProperty(member)?.GetValue(owner);
-
-        static IEnumerable<object> ItemsOf(object? list) => (list as IEnumerable)?.Cast<object>() ?? [];
+        static IEnumerable<object> ItemsOf(object? owner, string list) =>
+            (AkkaInternals.ValueOf(owner, list) as IEnumerable)?.Cast<object>() ?? [];
     }
 
     public static bool IsStoredByFields(Type type) => !Array.Exists(NotByFields, type.IsAssignableTo);

@@ -1,11 +1,10 @@
 using System.Buffers.Binary;
 using System.Collections.Concurrent;
-using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Runtime.Serialization;
 using System.Text;
-using Akka.Serialization;
 using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.Runtime;
 using AkkaSerialization = Akka.Serialization.Serialization;
 
 namespace Akka.Smr.Protocol.Serialization;
@@ -20,7 +19,7 @@ namespace Akka.Smr.Protocol.Serialization;
 internal sealed class HyperionManifests(HyperionLayout layout)
 {
     /// <summary>The id of Akka.NET's Hyperion serializer.</summary>
-    public const int SerializerId = -5;
+    public const int SerializerId = AkkaInternals.HyperionId;
 
     private const byte Marker = 251;
     private const byte MarkerWithoutFields = 255;
@@ -73,10 +72,9 @@ internal sealed class HyperionManifests(HyperionLayout layout)
         return [];
     }
 
-    // No public member finds a serializer by its id. Without the settings, a type under a name override is not checked.
+    // Without the settings, a type under a name override is not checked.
     private static HyperionLayout? LayoutOf(AkkaSerialization serialization) =>
-        typeof(AkkaSerialization).GetField("_serializersById", BindingFlags.Instance | BindingFlags.NonPublic)?.GetValue(serialization)
-            is IReadOnlyDictionary<int, Serializer> all && all.TryGetValue(SerializerId, out var serializer)
+        AkkaInternals.Current.SerializersOf(serialization)?.GetValueOrDefault(SerializerId) is { } serializer
             ? HyperionLayout.Of(serializer)
             : null;
 

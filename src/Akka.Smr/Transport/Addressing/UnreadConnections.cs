@@ -1,4 +1,3 @@
-using System.Reflection;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Remote;
@@ -15,22 +14,16 @@ namespace Akka.Smr.Transport.Addressing;
 /// </remarks>
 internal sealed class UnreadConnections(ActorSystem system)
 {
-    // No event tells whether a connection is read. If Akka.NET renames these internal members, no connection is closed, and a test fails.
-    private const string StateWithoutReader = "AssociatedWaitHandler";
-
-    private static readonly PropertyInfo? Instance =
-        typeof(ActorCell).GetProperty("Actor", BindingFlags.Instance | BindingFlags.NonPublic | BindingFlags.Public);
-
     // An attempt ends within the handshake timeout. The margin is for a busy node.
     private readonly TimeSpan _timeout = new AkkaProtocolSettings(system.Settings.Config).HandshakeTimeout + TimeSpan.FromSeconds(5);
 
     /// <summary>Schedules the only check of a connection whose handshake has arrived.</summary>
     public void Watch(IHandleEventListener connection, string origin) => _ = CloseIfUnread(connection, origin);
 
+    // No event tells whether a connection is read.
     private static bool LacksReader(IHandleEventListener connection) =>
         connection is ActorHandleEventListener { Actor: ActorRefWithCell { Underlying: ActorCell { IsTerminated: false } cell } }
-        && Instance?.GetValue(cell) is { } actor
-        && actor.GetType().GetProperty(nameof(FSM<,>.StateData))?.GetValue(actor)?.GetType().Name == StateWithoutReader;
+        && AkkaInternals.Current.LacksReader(cell);
 
     private async Task CloseIfUnread(IHandleEventListener connection, string origin)
     {
