@@ -22,6 +22,7 @@ public sealed class HealthTests
 
         var alive = await host.Health("live");
         Assert.Equal((HealthStatus.Healthy, "n1 is Recovering."), (alive.Status, alive.Description));
+        Assert.Equal(alive.Description, (await host.Health("liveness")).Description);
         var ready = await host.Health("ready");
         Assert.Equal(HealthStatus.Unhealthy, ready.Status);
         Assert.StartsWith("n1 is Recovering", ready.Description, StringComparison.Ordinal);

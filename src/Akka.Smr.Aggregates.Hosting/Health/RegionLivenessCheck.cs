@@ -11,7 +11,8 @@ internal sealed class RegionLivenessCheck(string region) : IAkkaHealthCheck
 {
     /// <summary>Creates the check's registration.</summary>
     public static AkkaHealthCheckRegistration For(string region) =>
-        new($"akka.smr.regions.{region}.live", new RegionLivenessCheck(region), HealthStatus.Unhealthy, ["akka", "smr", "live"]);
+        new($"akka.smr.regions.{region}.live", new RegionLivenessCheck(region), HealthStatus.Unhealthy,
+            ["akka", "smr", "live", "liveness"]);
 
     /// <inheritdoc />
     public async Task<HealthCheckResult> CheckHealthAsync(AkkaHealthCheckContext context, CancellationToken cancellationToken = default)

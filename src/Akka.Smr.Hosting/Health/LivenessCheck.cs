@@ -13,7 +13,7 @@ internal sealed class LivenessCheck(Func<ActorSystem, string> groupOf) : IAkkaHe
 {
     /// <summary>Creates the check's registration.</summary>
     public static AkkaHealthCheckRegistration For(string name, Func<ActorSystem, string> groupOf) =>
-        new($"akka.smr.{name}.live", new LivenessCheck(groupOf), HealthStatus.Unhealthy, ["akka", "smr", "live"]);
+        new($"akka.smr.{name}.live", new LivenessCheck(groupOf), HealthStatus.Unhealthy, ["akka", "smr", "live", "liveness"]);
 
     /// <inheritdoc />
     public async Task<HealthCheckResult> CheckHealthAsync(AkkaHealthCheckContext context, CancellationToken cancellationToken = default)
