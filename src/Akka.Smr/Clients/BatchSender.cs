@@ -1,5 +1,7 @@
 using System.Buffers.Binary;
+using System.Text;
 using Akka.Actor;
+using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Transport.Batching;
@@ -9,6 +11,9 @@ namespace Akka.Smr.Clients;
 /// <summary>Sends a proxy's queued requests to the replicas, in batches.</summary>
 internal sealed class BatchSender(ProxyContext proxy, ProxyQueues queues, PendingTable pending, MessageBatcher batcher)
 {
+    // The settings of a batch leave no room for trace states, so they must fit in the spare bytes of FrameBudget.EnvelopeBytes.
+    private const int MaxTraceStateBytes = 2048;
+
     public void Send(RequestQueue queue, TimeSpan now)
     {
         while (now >= queue.PausedUntil && queue.HasWork
@@ -38,6 +43,7 @@ internal sealed class BatchSender(ProxyContext proxy, ProxyQueues queues, Pendin
                     : new CommandBatch(requests)
                     {
                         Spans = SpansOf(inflight),
+                        TraceStates = TraceStatesOf(inflight),
                         Replier = proxy.Routing.ReplierFor(target, now),
                         Zone = proxy.Settings.Zone,
                     },
@@ -65,6 +71,24 @@ internal sealed class BatchSender(ProxyContext proxy, ProxyQueues queues, Pendin
         }
 
         return spans;
+    }
+
+    private static Dictionary<long, string>? TraceStatesOf(InflightBatch inflight)
+    {
+        Dictionary<long, string>? states = null;
+        var room = MaxTraceStateBytes;
+        foreach (var sent in inflight.Attempts)
+        {
+            if (sent.Request.Activity is not { Recorded: true, TraceStateString: { Length: > 0 } state })
+                continue;
+            var bytes = Encoding.UTF8.GetByteCount(state) + FrameBudget.BytesPerRequest;
+            if (bytes > room)
+                continue;
+            room -= bytes;
+            (states ??= []).Add(sent.Id, state);
+        }
+
+        return states;
     }
 
     private static EntryKind KindOf(PendingRequest request) => request.Kind switch

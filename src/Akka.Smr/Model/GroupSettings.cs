@@ -99,6 +99,9 @@ public sealed record GroupSettings
     /// </summary>
     public bool FollowerReplies { get; init; }
 
+    /// <summary>If true, each batch that a replica applies starts a trace of its own, with the span <c>smr.apply</c>.</summary>
+    public bool TraceApply { get; init; } = true;
+
     /// <summary>The consistency level of queries that do not specify one.</summary>
     public ReadConsistency Read { get; init; } = ReadConsistency.Linearizable;
 

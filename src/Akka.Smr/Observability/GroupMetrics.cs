@@ -224,7 +224,8 @@ internal sealed class GroupMetrics(string group, string node, string? owner = nu
 
     private static KeyValuePair<string, object?> KindTag(bool isQuery) => new("smr.kind", isQuery ? "query" : "command");
 
-    private static string Name(SmrOutcome outcome) => outcome switch
+    /// <summary>The value of the tag <c>smr.outcome</c> of a measurement.</summary>
+    public static string Name(SmrOutcome outcome) => outcome switch
     {
         SmrOutcome.Done => "done",
         SmrOutcome.Failed => "failed",

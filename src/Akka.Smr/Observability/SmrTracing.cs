@@ -6,7 +6,7 @@ namespace Akka.Smr.Observability;
 /// <summary>
 /// The activity source "Akka.Smr". The caller's span is the parent of the request's span at the proxy. For a command, that span is the
 /// parent of one span at each replica that received it; the leader's ends when the command is applied. A separate span covers each batch of
-/// entries that a state machine applies. All spans are null without a listener.
+/// entries that a state machine applies, if the group asks for it. All spans are null without a listener.
 /// </summary>
 internal static class SmrTracing
 {
@@ -32,16 +32,17 @@ internal static class SmrTracing
     public static void EndRequest(Activity? request, SmrOutcome outcome, long index)
     {
         if (request is not null)
-            EndDetached(request, outcome.ToString(), outcome == SmrOutcome.Done, index);
+            EndDetached(request, outcome.ToString(), outcome == SmrOutcome.Done ? null : GroupMetrics.Name(outcome), index);
     }
 
     /// <summary>Starts the span of a command at a replica.</summary>
     /// <param name="group">The group.</param>
     /// <param name="node">The member's name.</param>
     /// <param name="request">The request's span, from <see cref="Protocol.Messages.CommandBatch.Spans"/>.</param>
-    public static Activity? StartReplication(string group, string node, string request)
+    /// <param name="traceState">That span's <c>tracestate</c>; null for none.</param>
+    public static Activity? StartReplication(string group, string node, string request, string? traceState)
     {
-        if (!Source.HasListeners() || !ActivityContext.TryParse(request, traceState: null, isRemote: true, out var parent))
+        if (!Source.HasListeners() || !ActivityContext.TryParse(request, traceState, isRemote: true, out var parent))
             return null;
         return StartDetached("smr.replicate", ActivityKind.Server, parent, group)?.SetTag("smr.node", node);
     }
@@ -51,9 +52,15 @@ internal static class SmrTracing
     /// </summary>
     public static void EndReplication(Activity? replication, in Reply reply)
     {
-        if (replication is not null)
-            EndDetached(
-                replication, reply.Kind.ToString(), reply.Kind is not (ReplyKind.Refused or ReplyKind.Unknown), reply.At.Index.Value);
+        if (replication is null)
+            return;
+        var error = reply.Kind switch
+        {
+            ReplyKind.Refused => "refused",
+            ReplyKind.Unknown => "unknown",
+            _ => null,
+        };
+        EndDetached(replication, reply.Kind.ToString(), error, reply.At.Index.Value);
     }
 
     /// <summary>
@@ -82,13 +89,13 @@ internal static class SmrTracing
         return activity?.SetTag("smr.group", group);
     }
 
-    private static void EndDetached(Activity activity, string outcome, bool isDone, long index)
+    private static void EndDetached(Activity activity, string outcome, string? error, long index)
     {
         var current = Activity.Current;
         activity.SetTag("smr.outcome", outcome);
         activity.SetTag("smr.index", index);
-        if (!isDone)
-            activity.SetStatus(ActivityStatusCode.Error);
+        if (error is not null)
+            activity.SetTag("error.type", error).SetStatus(ActivityStatusCode.Error);
         activity.Stop();
         RestoreCurrent(current);
     }

@@ -101,24 +101,64 @@ public class MeasurementTests() : ActorSystemTest("""
     {
         var group = $"g-{Guid.NewGuid():N}";
         var spans = new ConcurrentQueue<Activity>();
-        using var listener = new ActivityListener
-        {
-            ShouldListenTo = source => source.Name == "Akka.Smr",
-            Sample = (ref ActivityCreationOptions<ActivityContext> _) => ActivitySamplingResult.AllData,
-            ActivityStopped = activity =>
-            {
-                if (Equals(activity.GetTagItem("smr.group"), group))
-                    spans.Enqueue(activity);
-            },
-        };
-        ActivitySource.AddActivityListener(listener);
+        using var listener = RecordSpans(group, spans);
         var done = await Serve(group).Execute<int>(new Add(7));
 
         var command = Assert.Single(spans, span => span.OperationName == "smr.command");
         Assert.Equal("Done", command.GetTagItem("smr.outcome"));
         Assert.Equal(done.Index, command.GetTagItem("smr.index"));
         AwaitCondition(() => spans.Any(span => span.OperationName == "smr.apply" && span.GetTagItem("smr.entries") is > 0));
+        Assert.Null(command.GetTagItem("error.type"));
         Assert.Null(Activity.Current);
+    }
+
+    [Fact]
+    public async Task Span_of_a_rejected_request_has_an_error_type()
+    {
+        var group = $"g-{Guid.NewGuid():N}";
+        var spans = new ConcurrentQueue<Activity>();
+        using var listener = RecordSpans(group, spans);
+
+        Assert.Equal(SmrOutcome.Rejected, (await Serve(group).Execute<int>("not handled")).Outcome);
+
+        Assert.Equal("rejected", Assert.Single(spans, span => span.OperationName == "smr.command").GetTagItem("error.type"));
+    }
+
+    [Theory]
+    [InlineData(10, true)]
+    [InlineData(3000, false)]
+    public async Task Span_of_the_leader_keeps_a_trace_state_that_fits_in_the_batch(int length, bool isKept)
+    {
+        var group = $"g-{Guid.NewGuid():N}";
+        var spans = new ConcurrentQueue<Activity>();
+        using var listener = RecordSpans(group, spans);
+        var client = Serve(group);
+        var state = $"shop={new string('a', length)}";
+
+        using (var caller = new Activity("caller") { TraceStateString = state })
+        {
+            caller.Start();
+            Assert.True((await client.Execute<int>(new Add(7))).IsDone);
+        }
+
+        AwaitCondition(() => spans.Any(span => span.OperationName == "smr.replicate"));
+        Assert.Equal(isKept ? state : null, spans.First(span => span.OperationName == "smr.replicate").TraceStateString);
+    }
+
+    [Fact]
+    public async Task Without_trace_apply_only_requests_have_spans()
+    {
+        var group = $"g-{Guid.NewGuid():N}";
+        var spans = new ConcurrentQueue<Activity>();
+        using var listener = RecordSpans(group, spans);
+        Smr.Get(Sys).Start(GroupSettings.Create(group, Sys.Settings.Config) with { TraceApply = false }, Props.Create<Sum>());
+
+        // The span of a batch would have ended before the next one is applied.
+        Assert.True((await Smr.Get(Sys).Client(group).Execute<int>(new Add(7))).IsDone);
+        Assert.True((await Smr.Get(Sys).Client(group).Execute<int>(new Add(7))).IsDone);
+
+        Assert.Contains(spans, span => span.OperationName == "smr.command");
+        Assert.DoesNotContain(spans, span => span.OperationName == "smr.apply");
     }
 
     [Fact]
@@ -135,6 +175,22 @@ public class MeasurementTests() : ActorSystemTest("""
         Assert.Equal(("told", "measured"), (led.Group, led.Leader));
         var saved = (SmrSnapshotTaken)FishForMessage(message => message is SmrSnapshotTaken, WaitTimeout);
         Assert.InRange(saved.Index, 2, 100);
+    }
+
+    private static ActivityListener RecordSpans(string group, ConcurrentQueue<Activity> spans)
+    {
+        var listener = new ActivityListener
+        {
+            ShouldListenTo = source => source.Name == "Akka.Smr",
+            Sample = (ref ActivityCreationOptions<ActivityContext> _) => ActivitySamplingResult.AllDataAndRecorded,
+            ActivityStopped = activity =>
+            {
+                if (Equals(activity.GetTagItem("smr.group"), group))
+                    spans.Enqueue(activity);
+            },
+        };
+        ActivitySource.AddActivityListener(listener);
+        return listener;
     }
 
     private SmrClient Serve(string group)

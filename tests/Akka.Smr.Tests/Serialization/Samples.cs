@@ -86,6 +86,10 @@ internal static class Samples
         {
             Spans = new Dictionary<long, string> { [8] = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01" },
         },
+        new CommandBatch([new Request(8, EntryKind.SessionCommand, new byte[1])])
+        {
+            TraceStates = new Dictionary<long, string> { [8] = "ot=th:8" },
+        },
         new QueryBatch(ReadConsistency.Local, [new Request(-1, default, "q"u8.ToArray())]),
         new QueryBatch(
             ReadConsistency.Linearizable,

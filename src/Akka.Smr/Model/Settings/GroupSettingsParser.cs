@@ -55,6 +55,7 @@ internal static class GroupSettingsParser
         LeaderZoneDelay = reader.Time("leader-zone-delay"),
         LeaderZonePause = reader.Time("leader-zone-pause"),
         FollowerReplies = reader.Switch("follower-replies"),
+        TraceApply = reader.Switch("trace-apply"),
         Read = reader.Choice<ReadConsistency>("read"),
         Lease = ReadLease(reader.Section("lease")),
         CommitQuorum = reader.Count("commit-quorum"),

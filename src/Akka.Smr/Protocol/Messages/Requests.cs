@@ -44,6 +44,9 @@ internal sealed record CommandBatch(IReadOnlyList<Request> Requests) : ISmrMessa
     /// </summary>
     public IReadOnlyDictionary<long, string>? Spans { get; init; }
 
+    /// <summary>The W3C <c>tracestate</c> of those spans that have one, by request id; null for none.</summary>
+    public IReadOnlyDictionary<long, string>? TraceStates { get; init; }
+
     /// <summary>The address of a follower near the proxy that may answer too; null for none. See <see cref="ReplyDelegation"/>.</summary>
     public string? Replier { get; init; }
 

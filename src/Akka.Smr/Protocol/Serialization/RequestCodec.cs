@@ -16,9 +16,11 @@ internal static class RequestCodec
         var writer = new ProtoWriter(SizeOf(batch.Requests));
         Requests(ref writer, 1, batch.Requests);
         if (batch.Spans is not null)
-            Spans(ref writer, 2, batch);
+            Spans(ref writer, 2, batch.Requests, batch.Spans);
         writer.String(670, batch.Replier);
         writer.String(671, batch.Zone);
+        if (batch.TraceStates is not null)
+            Spans(ref writer, 672, batch.Requests, batch.TraceStates);
         return writer.ToArray();
     }
 
@@ -35,6 +37,7 @@ internal static class RequestCodec
     {
         var requests = new List<Request>();
         Dictionary<long, string>? spans = null;
+        Dictionary<long, string>? states = null;
         string? replier = null;
         var zone = "";
         for (var reader = new ProtoReader(bytes); reader.Next();)
@@ -54,10 +57,14 @@ internal static class RequestCodec
                 case 671:
                     zone = reader.String();
                     break;
+                case 672:
+                    var (request, state) = ReadSpan(reader.Message());
+                    (states ??= [])[request] = state;
+                    break;
             }
         }
 
-        return new CommandBatch(requests) { Spans = spans, Replier = replier, Zone = zone };
+        return new CommandBatch(requests) { Spans = spans, TraceStates = states, Replier = replier, Zone = zone };
     }
 
     public static QueryBatch ReadQueries(ReadOnlyMemory<byte> bytes)
@@ -214,11 +221,11 @@ internal static class RequestCodec
     }
 
     // In the order of the requests, so that the same batch always has the same bytes.
-    private static void Spans(ref ProtoWriter writer, int field, CommandBatch batch)
+    private static void Spans(ref ProtoWriter writer, int field, IReadOnlyList<Request> requests, IReadOnlyDictionary<long, string> spans)
     {
-        foreach (var request in batch.Requests)
+        foreach (var request in requests)
         {
-            if (batch.Spans?.GetValueOrDefault(request.Id) is not { } span)
+            if (spans.GetValueOrDefault(request.Id) is not { } span)
                 continue;
             var start = writer.Begin(field);
             writer.Int64(1, request.Id);

@@ -274,7 +274,7 @@ internal sealed class CommandHandler : ReplicaComponent
 
     private Activity? SpanOf(CommandBatch batch, long request) =>
         batch.Spans?.GetValueOrDefault(request) is { } span
-            ? SmrTracing.StartReplication(_host.Settings.Name, _host.Settings.NodeName, span)
+            ? SmrTracing.StartReplication(_host.Settings.Name, _host.Settings.NodeName, span, batch.TraceStates?.GetValueOrDefault(request))
             : null;
 
     private static bool IsForUsers(EntryKind kind) =>

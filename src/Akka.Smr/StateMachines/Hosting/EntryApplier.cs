@@ -35,7 +35,8 @@ internal sealed class EntryApplier(
             return;
         }
 
-        using (SmrTracing.StartApply(_settings.Name, request.Entries.Span[0].Index.Value, request.Entries.Length))
+        var first = request.Entries.Span[0].Index.Value;
+        using (_settings.TraceApply ? SmrTracing.StartApply(_settings.Name, first, request.Entries.Length) : null)
             Continue(new EntryBatch(request));
     }
 
