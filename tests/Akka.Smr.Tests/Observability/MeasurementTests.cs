@@ -96,6 +96,21 @@ public class MeasurementTests() : ActorSystemTest("""
         Assert.Equal(0, meter.Count("smr.proxy.pending"));
     }
 
+    [Theory]
+    [InlineData("smr.storage.corruptions", "smr.storage.corruptions_found")]
+    [InlineData("smr.storage.repairs", "smr.storage.repairs_completed")]
+    public async Task Counts_of_the_storage_are_reported_under_both_names(string gauge, string counter)
+    {
+        var group = $"g-{Guid.NewGuid():N}";
+        using var meter = new MeterRecorder(group);
+        Assert.True((await Serve(group).Execute<int>(new Add(7))).IsDone);
+
+        meter.Observe();
+
+        Assert.Equal(1, meter.Count(gauge));
+        Assert.Equal(1, meter.Count(counter));
+    }
+
     [Fact]
     public async Task Request_and_apply_each_produce_a_span()
     {
