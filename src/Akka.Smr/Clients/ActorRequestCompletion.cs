@@ -8,7 +8,7 @@ namespace Akka.Smr.Clients;
 /// Completes a request for an actor or an Ask. It sends the reply itself, or <see cref="Status.Failure"/> with a typed exception, so that
 /// <c>Ask&lt;T&gt;</c> throws the real failure and never an ArgumentException about a wrong type.
 /// </summary>
-internal sealed class ActorRequestCompletion(IActorRef receiver, IActorRef self) : RequestCompletion
+internal sealed class ActorRequestCompletion(IActorRef receiver, IActorRef self, ExtendedActorSystem system) : RequestCompletion
 {
     // Maps the type of an Ask's temporary ref to the reply type that it expects. A program has a bounded number of such types.
     private static readonly ConcurrentDictionary<Type, Type?> ExpectedTypes = new();
@@ -19,7 +19,7 @@ internal sealed class ActorRequestCompletion(IActorRef receiver, IActorRef self)
     {
         var typed = Expected is { } expected && expected != typeof(Done) ? Results.OfType(result, expected) : result;
         if (!typed.IsDone)
-            receiver.Tell(new Status.Failure(typed.ToException()), self);
+            RemoteFailures.Send(system, receiver, typed.ToException(), self);
         else if (typed.Value is null && Expected is { } type && type != typeof(Done))
             TellNull();
         else

@@ -68,7 +68,9 @@ internal static class ProxyApi
 
     /// <summary>Returns a caller that replies to an actor or an <c>Ask</c>; null if the message had no sender.</summary>
     public static RequestCompletion? CallerFor(IActorRef sender, IActorContext context) =>
-        sender.IsNobody() || sender.Equals(context.System.DeadLetters) ? null : new ActorRequestCompletion(sender, context.Self);
+        sender.IsNobody() || sender.Equals(context.System.DeadLetters)
+            ? null
+            : new ActorRequestCompletion(sender, context.Self, (ExtendedActorSystem)context.System);
 
     /// <summary>Returns the client's proxy, and a caller with the task that it completes. The token only ends the wait.</summary>
     public static (IActorRef Proxy, RequestCompletion Caller, Task<SmrResult<T>> Result) NewCall<T>(

@@ -30,6 +30,9 @@ internal static class GroupPaths
     /// <summary>The name of the actor that knows the role of the node's site, under <c>/system</c>.</summary>
     public const string Site = "smr-site";
 
+    /// <summary>The name of the actor that asks whether a sender's node has the package, under <c>/system</c>.</summary>
+    public const string PackageProbe = "smr-package-probe";
+
     /// <summary>The name of a group's replica, under <c>/system</c>.</summary>
     public static string Replica(string group) => $"smr-replica-{group}";
 

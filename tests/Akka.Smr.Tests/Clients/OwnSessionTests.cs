@@ -171,7 +171,8 @@ public sealed class OwnSessionTests : ProxyTest
 
         // An idempotent command needs no opening and has no order, so it shows what the proxy sends first.
         _n1.Reply(two, ReplyKind.SessionExpired);
-        proxy.Tell(new ClientRequest(ProxyApi.Idempotent(new Add(3)), MessageKind.Command, new ActorRequestCompletion(TestActor, proxy)));
+        var caller = new ActorRequestCompletion(TestActor, proxy, (ExtendedActorSystem)Sys);
+        proxy.Tell(new ClientRequest(ProxyApi.Idempotent(new Add(3)), MessageKind.Command, caller));
         _n1.Complete(_n1.Commands());
         Assert.Equal(1, _n1.Openings);
         _n1.Reply(one, ReplyKind.SessionExpired);
