@@ -36,7 +36,7 @@ internal static class AkkaVersionCheck
     /// <summary>Returns a warning that lists Akka.NET's packages by version; null if they have the same.</summary>
     public static string? MixedVersions(IEnumerable<AssemblyName> assemblies)
     {
-        var versions = assemblies.Where(static assembly => ReleasedTogether.Contains(assembly.Name))
+        var versions = assemblies.Where(static assembly => ReleasedTogether.Contains(assembly.Name ?? ""))
             .GroupBy(static assembly => assembly.Version, static assembly => assembly.Name)
             .OrderByDescending(static packages => packages.Key)
             .Select(static packages => $"{packages.Key?.ToString(3)} ({string.Join(", ", packages.Order(StringComparer.Ordinal))})")

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Cluster;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Akka.Event;
@@ -27,7 +26,7 @@ internal static class DefaultsReport
             system.Log.Info(
                 "Akka.Smr has changed these settings of Akka.NET for the whole actor system. A value of your own replaces each; see "
                 + "\"What the defaults change\" in docs/reference/configuration.md. {0}",
-                string.Join("; ", Changes(config, usesRemoting, usesCluster: system.Provider is IClusterActorRefProvider)));
+                string.Join("; ", Changes(config, usesRemoting, usesCluster: system.Settings.HasCluster)));
         }
 
         if (usesRemoting && HeartbeatWarning(config) is { } warning)
@@ -50,7 +49,7 @@ internal static class DefaultsReport
         }
     }
 
-    /// <summary>Akka.Remote adds the interval to the pause, so the default interval shortens a pause that the application has set.</summary>
+    /// <summary>Akka.Remote adds the interval to the pause, so the default interval shortens the application's own pause.</summary>
     public static string? HeartbeatWarning(Config config)
     {
         var interval = config.GetTimeSpan(HeartbeatPause.IntervalKey);

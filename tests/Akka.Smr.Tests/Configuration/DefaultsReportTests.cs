@@ -39,7 +39,7 @@ public sealed class DefaultsReportTests : RemotingTest
     {
         var config = SocketTransport.Selection.WithFallback(SmrDefaults.Config);
 
-        Assert.Contains($"{HeartbeatPause.Key} = 10 s", DefaultsReport.Changes(config, usesRemoting: true, usesCluster: true));
+        Assert.Contains($"{HeartbeatPause.Key} = 10000 ms", DefaultsReport.Changes(config, usesRemoting: true, usesCluster: true));
         Assert.All(
             DefaultsReport.Changes(config, usesRemoting: false, usesCluster: false),
             static change => Assert.StartsWith("akka.actor.", change, StringComparison.Ordinal));
