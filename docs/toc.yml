@@ -1,5 +1,6 @@
 - { name: Overview, href: index.md }
 - href: getting-started.md
+- href: guides/existing-cluster.md
 - href: tutorial.md
 - name: Concepts
   items:
