@@ -24,10 +24,13 @@ internal sealed class AkkaInternals(Func<string, string> nameOf)
     private readonly FieldInfo? _serializersById = typeof(AkkaSerialization).GetField(nameOf("_serializersById"), Instance);
     private readonly FieldInfo? _serializersByType = typeof(AkkaSerialization).GetField(nameOf("_serializerMap"), Instance);
     private readonly PropertyInfo? _actorOfCell = typeof(ActorCell).GetProperty(nameOf("Actor"), Instance);
+    private readonly FieldInfo? _stateOfCell = typeof(ActorCell).GetField(nameOf("_state"), Instance);
     private readonly Type? _stateWithoutReader =
         typeof(RemoteSettings).Assembly.GetType($"Akka.Remote.Transport.{nameOf("AssociatedWaitHandler")}");
 
     public static AkkaInternals Current { get; } = new(static name => name);
+
+    private MethodInfo? CurrentBehavior => _stateOfCell?.FieldType.GetMethod(nameOf("GetCurrentBehavior"));
 
     /// <summary>Returns true for Akka.NET's Hyperion serializer, which the product does not reference, and for its subclasses.</summary>
     public static bool IsHyperion(Serializer serializer) =>
@@ -54,6 +57,9 @@ internal sealed class AkkaInternals(Func<string, string> nameOf)
     /// <summary>Returns the instance of an actor's class.</summary>
     public object? ActorOf(ActorCell cell) => _actorOfCell?.GetValue(cell);
 
+    /// <summary>Returns the handler that an actor has last chosen with <c>Become</c>, or else its initial one.</summary>
+    public Receive? BehaviorOf(ActorCell cell) => CurrentBehavior?.Invoke(_stateOfCell!.GetValue(cell), null) as Receive;
+
     /// <summary>Returns true if Akka.Remote's actor for a connection has its handshake, but nothing reads the connection.</summary>
     public bool LacksReader(ActorCell connection) =>
         _stateWithoutReader is not null && _stateWithoutReader.IsInstanceOfType(ValueOf(ActorOf(connection), nameof(FSM<,>.StateData)));
@@ -77,6 +83,8 @@ internal sealed class AkkaInternals(Func<string, string> nameOf)
             yield return "On the replicated journal, an actor with another snapshot store can recover without events that were deleted.";
         if (_actorOfCell is null || _stateWithoutReader is null)
             yield return "A connection that Akka.Remote accepts but never reads stays open.";
+        if (CurrentBehavior is null)
+            yield return "A call of Cluster.Join is not noticed, so set akka.smr.form-cluster-after = 0 s to prevent a second cluster.";
         if (!CanAbandonChildren())
             yield return "A handler that never returns can keep its replica from restarting, and the actor system from terminating.";
     }

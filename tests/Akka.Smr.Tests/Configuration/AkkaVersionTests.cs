@@ -1,4 +1,5 @@
 using System.Reflection;
+using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Node;
 using Akka.Smr.Runtime;
@@ -20,7 +21,10 @@ public sealed class AkkaVersionTests : RemotingTest
     [Fact]
     public void Referenced_release_has_every_member_and_one_version()
     {
-        Assert.Empty(AkkaInternals.Current.MissingProtections(Start(WithHyperion).Serialization));
+        var system = Start(WithHyperion);
+
+        Assert.Empty(AkkaInternals.Current.MissingProtections(system.Serialization));
+        Assert.NotNull(AkkaInternals.Current.BehaviorOf((ActorCell)((ActorRefWithCell)system.Guardian).Underlying));
         Assert.NotNull(AkkaInternals.Current.RandomGenerators());
         Assert.Null(AkkaVersionCheck.MixedVersions(AppDomain.CurrentDomain.GetAssemblies().Select(static one => one.GetName())));
     }
@@ -31,6 +35,7 @@ public sealed class AkkaVersionTests : RemotingTest
     [InlineData("KnownTypes", "known types")]
     [InlineData("Actor", "replicated journal", "never reads")]
     [InlineData("AssociatedWaitHandler", "never reads")]
+    [InlineData("GetCurrentBehavior", "second cluster")]
     [InlineData("DeathWatchNotification", "never returns")]
     [InlineData("ChildrenContainer", "never returns")]
     public async Task Renamed_member_causes_a_warning_for_each_protection_that_needs_it(string member, params string[] protections)
