@@ -52,8 +52,9 @@ public sealed record SmrSettings
 
     /// <summary>
     /// If no Akka cluster has formed after this time, the leader's node starts one and the other nodes join it. Zero disables this.
+    /// With <c>form-cluster-after = auto</c>, the default, it applies only to an application that has no other way to join a cluster.
     /// </summary>
-    public TimeSpan FormClusterAfter { get; init; } = TimeSpan.FromSeconds(10);
+    public TimeSpan FormClusterAfter { get; init; } = AutomaticFormClusterAfter;
 
     /// <summary>The interval of the liveness probe, which checks that another node still leads its quiesced groups.</summary>
     public TimeSpan PulseInterval { get; init; } = TimeSpan.FromMilliseconds(250);
@@ -88,6 +89,11 @@ public sealed record SmrSettings
     /// <summary>The names of all groups that <c>akka.smr.groups</c> mentions, sorted.</summary>
     public IReadOnlyList<string> Groups { get; init; } = [];
 
+    /// <summary>False for <c>form-cluster-after = auto</c>.</summary>
+    internal bool IsFormClusterAfterExplicit { get; init; }
+
+    private static TimeSpan AutomaticFormClusterAfter => TimeSpan.FromSeconds(10);
+
     /// <summary>The embedded reference configuration.</summary>
     internal static Config Reference { get; } = ConfigurationFactory.FromResource<SmrSettings>("Akka.Smr.reference.conf");
 
@@ -102,6 +108,7 @@ public sealed record SmrSettings
         FeatureLevelHold.CheckPlace(whole);
         var reader = new SettingsReader(whole.GetConfig("akka.smr"), "akka.smr");
         var (restrictTypes, allowedTypes) = ReadPayloadTypes(whole);
+        var formClusterAfter = reader.TimeOrAuto("form-cluster-after");
         return new SmrSettings
         {
             RestrictPayloadTypes = restrictTypes,
@@ -116,7 +123,8 @@ public sealed record SmrSettings
             AutoStart = reader.Switch("auto-start"),
             HandOverTimeout = reader.Time("hand-over-timeout"),
             StopSnapshotTimeout = reader.Time("stop-snapshot-timeout"),
-            FormClusterAfter = reader.Time("form-cluster-after"),
+            FormClusterAfter = formClusterAfter ?? AutomaticFormClusterAfter,
+            IsFormClusterAfterExplicit = formClusterAfter is not null,
             PulseInterval = reader.Time("pulse-interval"),
             PulseTimeout = reader.Time("pulse-timeout"),
             UnreachableLogInterval = reader.Time("unreachable-log-interval"),

@@ -8,7 +8,7 @@ using Akka.Smr.Storage.Sqlite;
 namespace Akka.Smr.Node;
 
 /// <summary>To the guardian: a group has started on this node.</summary>
-internal sealed record GroupStarted(GroupSettings Settings, IActorRef? Replica, IActorRef Proxy) : ILocalMessage
+internal sealed record GroupStarted(GroupSettings Settings, IActorRef? Replica, IActorRef Proxy) : ILocalMessage, IDeadLetterSuppression
 {
     /// <summary>The actor that executes the group's effects; null if there is none.</summary>
     public IActorRef? EffectExecutor { get; init; }
@@ -48,7 +48,7 @@ internal sealed class SmrGuardian(SmrSettings settings) : TimerActor
     private readonly HashSet<IActorRef> _stopping = [];
     private readonly List<IActorRef> _waiting = [];
     private readonly bool _isInCluster = BootstrapValidator.IsInCluster((ExtendedActorSystem)Context.System);
-    private (string Group, IActorRef Actor)? _joinFallback;
+    private IActorRef? _joinFallback;
     private IActorRef _healthSurvey = ActorRefs.Nobody;
     private bool _isLeaving;
 
@@ -140,21 +140,10 @@ internal sealed class SmrGuardian(SmrSettings settings) : TimerActor
             return;
         if (started.Settings.BootstrapExpect > 0)
             Context.ActorOnSameDispatcher(ClusterWatch.Props(started));
-        if (started.Replica is not null && settings.FormClusterAfter > TimeSpan.Zero)
-            FormClusterBy(started.Settings.Name, started.Replica);
-    }
-
-    // One group decides which node forms the cluster. It is the one whose name sorts first, so that nodes with the same groups agree.
-    private void FormClusterBy(string group, IActorRef replica)
-    {
-        if (_joinFallback is { } fallback)
-        {
-            if (string.CompareOrdinal(fallback.Group, group) <= 0)
-                return;
-            Context.Stop(fallback.Actor);
-        }
-
-        _joinFallback = (group, Context.ActorOnSameDispatcher(ClusterJoinFallback.Props(group, replica, settings.FormClusterAfter)));
+        if (started.Replica is null || settings.FormClusterAfter == TimeSpan.Zero)
+            return;
+        _joinFallback ??= Context.ActorOnSameDispatcher(ClusterJoinFallback.Props(settings));
+        _joinFallback.Tell(started);
     }
 
     private void BeginHandOver()

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster;
+using Akka.Event;
 using Akka.Smr.Node;
 using Akka.Smr.Protocol.Messages;
 using Xunit;
@@ -9,7 +10,7 @@ namespace Akka.Smr.Tests.Groups;
 /// <summary>Tests that, if no cluster forms, the nodes of a group form one through its leader and never form a second one.</summary>
 public class ClusterJoinFallbackTests : ClusterNodes
 {
-    private static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(100);
+    private static readonly SmrSettings Soon = new() { FormClusterAfter = TimeSpan.FromMilliseconds(100) };
 
     [Fact]
     [Hazard(53)]
@@ -17,7 +18,7 @@ public class ClusterJoinFallbackTests : ClusterNodes
     {
         ActorSystem[] nodes = [StartNode(), StartNode(), StartNode()];
         foreach (var node in nodes)
-            node.ActorOf(ClusterJoinFallback.Props("g", Replica(node, "n1", nodes), Soon));
+            StartFallback(node, Replica(node, "n1", nodes));
 
         await Task.WhenAll(nodes.Select(UpOf));
         await AllSeeAll(nodes);
@@ -31,7 +32,7 @@ public class ClusterJoinFallbackTests : ClusterNodes
         ClusterOf(nodes[1]).Join(ClusterOf(nodes[1]).SelfAddress);
         await UpOf(nodes[1]);
 
-        nodes[0].ActorOf(ClusterJoinFallback.Props("g", Replica(nodes[0], "n0", nodes), Soon));
+        StartFallback(nodes[0], Replica(nodes[0], "n0", nodes));
         await UpOf(nodes[0]);
         await AllSeeAll(nodes);
     }
@@ -42,8 +43,51 @@ public class ClusterJoinFallbackTests : ClusterNodes
         var node = StartNode();
         ClusterOf(node).Join(ClusterOf(node).SelfAddress);
         await UpOf(node);
-        var fallback = node.ActorOf(ClusterJoinFallback.Props("g", Replica(node, "n0", node), Soon));
+        var fallback = StartFallback(node, Replica(node, "n0", node));
         Assert.True(await fallback.WatchAsync(WaitTimeout));
+    }
+
+    [Theory]
+    [InlineData("seed-nodes", "akka.cluster.seed-nodes")]
+    [InlineData("Join", "passed to Join")]
+    [InlineData("JoinSeedNodes", "passed to Join")]
+    public async Task Leader_keeps_waiting_for_the_late_seed_of_its_application(string method, string expected)
+    {
+        var seed = StartNode();
+        var address = ClusterOf(seed).SelfAddress;
+        var node = StartNode(
+            "akka.cluster.retry-unsuccessful-join-after = 200 ms\n"
+            + (method == "seed-nodes" ? $"akka.cluster.seed-nodes = [\"{address}\"]" : ""));
+        if (method == "Join")
+            ClusterOf(node).Join(address);
+        else if (method == "JoinSeedNodes")
+            ClusterOf(node).JoinSeedNodes([address]);
+        await Polling.Until("the request is visible", () => JoinRequests.Exist((ExtendedActorSystem)node));
+        var warned = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+        node.EventStream.Subscribe(node.ActorOf(Props.Create(() => new WarningListener(warned))), typeof(Warning));
+
+        Assert.True(await StartFallback(node, Replica(node, "n0", node)).WatchAsync(WaitTimeout));
+
+        Assert.Contains(expected, await warned.Task.WaitAsync(WaitTimeout), StringComparison.Ordinal);
+        ClusterOf(seed).Join(address);
+        await AllSeeAll([seed, node]);
+    }
+
+    [Fact]
+    public async Task Explicit_duration_forms_a_cluster_without_the_seed_node()
+    {
+        var node = StartNode($"akka.cluster.seed-nodes = [\"{AddressOf(StartNode())}\"]");
+
+        StartFallback(node, Replica(node, "n0", node), Soon with { IsFormClusterAfterExplicit = true });
+
+        await UpOf(node);
+    }
+
+    private static IActorRef StartFallback(ActorSystem node, IActorRef replica, SmrSettings? settings = null)
+    {
+        var fallback = node.ActorOf(ClusterJoinFallback.Props(settings ?? Soon));
+        fallback.Tell(new GroupStarted(new GroupSettings { Name = "g" }, replica, ActorRefs.Nobody));
+        return fallback;
     }
 
     private static IActorRef Replica(ActorSystem node, string leader, params ActorSystem[] nodes)
@@ -67,6 +111,15 @@ public class ClusterJoinFallbackTests : ClusterNodes
             var all = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             node.ActorOf(Props.Create(() => new UpCount(nodes.Length, all)));
             await all.Task.WaitAsync(WaitTimeout);
+        }
+    }
+
+    private sealed class WarningListener(TaskCompletionSource<string> warned) : UntypedActor
+    {
+        protected override void OnReceive(object message)
+        {
+            if ($"{message}".Contains("akka.smr.form-cluster-after", StringComparison.Ordinal))
+                warned.TrySetResult($"{message}");
         }
     }
 

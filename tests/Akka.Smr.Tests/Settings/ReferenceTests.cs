@@ -115,6 +115,7 @@ public partial class ReferenceTests
         "on" => "off",
         "off" => "on",
         "new" => "join",
+        "auto" when key == "form-cluster-after" => "11 s",
         "auto" => key == "compression" ? "on" : "block",
         "linearizable" => "local",
         "" or "zone-" => "some-text",

@@ -83,6 +83,12 @@ internal sealed class SettingsReader(Config section, string path)
         return time;
     }
 
+    /// <summary>A duration; null for <c>auto</c>.</summary>
+    public TimeSpan? TimeOrAuto(string key) =>
+        ValueText.Trim(section.GetString(key) ?? "").Equals("auto", StringComparison.OrdinalIgnoreCase)
+            ? null
+            : Read(key, "a duration or auto", "10 s", ValueText.Duration);
+
     public T Choice<T>(string key)
         where T : struct, Enum
     {

@@ -94,7 +94,8 @@ internal static class SettingsWarnings
                 .SelectMany(item => DurationsWithoutUnit(item.Value, known.Items[item.Key], $"{path}.{item.Key}"));
         }
 
-        var isDuration = reference.GetString() is { } usual && ValueText.Duration(usual) is not null && char.IsAsciiLetter(usual[^1]);
+        var isDuration = path == "akka.smr.form-cluster-after"
+            || (reference.GetString() is { } usual && ValueText.Duration(usual) is not null && char.IsAsciiLetter(usual[^1]));
         if (!isDuration || written?.GetString() is not { } text || !ValueText.LacksUnit(text))
             return [];
         return [$"{path} = {text} has no unit, so it means {text} ms. Add a unit: ms, s, m, h or d. {SettingsReader.NoBreakSpaceHint}"];
