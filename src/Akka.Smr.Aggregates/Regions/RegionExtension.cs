@@ -6,6 +6,7 @@ using Akka.Smr.Aggregates.Regions.Transactions;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Clients;
+using Akka.Smr.Extensibility;
 using Akka.Smr.Model.Settings;
 
 namespace Akka.Smr.Aggregates.Regions;
@@ -91,10 +92,7 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
     private IActorRef StartTransactionDriver(Props props)
     {
         var driver = system.SystemActorOf(props, "smr-transactions");
-        CoordinatedShutdown.Get(system).AddTask(
-            CoordinatedShutdown.PhaseServiceStop,
-            "smr-transactions",
-            () => driver.Ask<Done>(new TransactionDriver.Drain(), Timeout.InfiniteTimeSpan));
+        RegionApi.AskBeforeProxiesClose("smr-transactions", system, driver, new TransactionDriver.Drain());
         return driver;
     }
 

@@ -88,4 +88,8 @@ internal sealed class RegionApi(Smr smr, string region)
 
     /// <inheritdoc cref="RunningGroup.AllowBootstrap" />
     public void AllowBootstrap(string group) => smr.Running(group).AllowBootstrap();
+
+    /// <inheritdoc cref="ShutdownTasks.AskBeforeProxiesClose" />
+    public static void AskBeforeProxiesClose(string task, ExtendedActorSystem system, IActorRef actor, object request) =>
+        ShutdownTasks.AskBeforeProxiesClose(task, system, actor, request);
 }

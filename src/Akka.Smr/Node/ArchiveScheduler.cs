@@ -54,15 +54,13 @@ internal sealed class ArchiveScheduler : TimerActor, IDisposable
     private TimeSpan? Lag => IsPrimary ? _progress.LagAt(_clock) : null;
 
     /// <summary>Starts to archive, if the settings ask for it.</summary>
-    public static void Start(ExtendedActorSystem system, ArchiveSubject subject, BackupSettings settings, string node)
+    public static void Start(ExtendedActorSystem system, IActorRef guardian, ArchiveSubject subject, BackupSettings settings, string node)
     {
         if (settings.ArchiveInterval <= TimeSpan.Zero)
             return;
         var name = $"smr-log-archive-{subject.Kind}-{subject.Target.Name}";
         var scheduler = system.SystemActorOf(Props.Create(() => new ArchiveScheduler(subject, settings, node)), name);
-
-        // In this phase, the proxies have completed their commands and sharding has stopped its entities, but the replicas still run.
-        ShutdownTasks.AskIn(CoordinatedShutdown.PhaseClusterLeave, name, system, scheduler, Signal.NodeStops);
+        ShutdownTasks.AskAfterProxiesClose(name, system, guardian, scheduler, Signal.NodeStops);
     }
 
     public void Dispose()

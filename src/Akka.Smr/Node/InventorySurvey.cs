@@ -20,6 +20,10 @@ internal sealed record SurveyInventories(IReadOnlyList<Address> Nodes, IReadOnly
     public bool ReportsMissingPlugin { get; init; }
 }
 
+/// <summary>The result of <see cref="InventorySurvey.Start"/>.</summary>
+/// <param name="Replies">The reply of each node, or null if it was silent. A node that does not run Akka.Smr has no entry.</param>
+internal sealed record InventoriesKnown(Dictionary<Address, NodeInventory?> Replies) : ILocalMessage, IDeadLetterSuppression;
+
 /// <summary>Asks other nodes which groups and regions they have started. Logs a warning that names the nodes that do not answer.</summary>
 internal sealed class InventorySurvey(SurveyInventories request) : Survey<int>(request.Caller, Interval, request.Timeout ?? Timeout)
 {
@@ -34,6 +38,10 @@ internal sealed class InventorySurvey(SurveyInventories request) : Survey<int>(r
     protected override IEnumerable<int> Awaited => _awaited;
 
     public static Props Props(SurveyInventories request) => Actor.Props.Create(() => new InventorySurvey(request));
+
+    /// <summary>Runs a survey in a child of an actor, which then receives <see cref="InventoriesKnown"/>.</summary>
+    public static void Start(IActorContext actor, IReadOnlyList<Address> nodes, TimeSpan timeout) => actor.ActorOnSameDispatcher(
+        Props(new SurveyInventories(nodes, new HashSet<Address>(), new ParentCompletion(actor.Self)) { Timeout = timeout }));
 
     protected override void Ask(int node) =>
         Context.ActorSelection(AddressCache.SystemAt(request.Nodes[node]) / GroupPaths.Guardian).Tell(new Identify(node), Self);
@@ -84,5 +92,14 @@ internal sealed class InventorySurvey(SurveyInventories request) : Survey<int>(r
         foreach (var number in _awaited)
             _inventories[request.Nodes[number]] = null;
         return _inventories;
+    }
+
+    private sealed class ParentCompletion(IActorRef parent) : RequestCompletion
+    {
+        public override void Answer(in SmrResult<object?> result)
+        {
+            if (result.Value is Dictionary<Address, NodeInventory?> replies)
+                parent.Tell(new InventoriesKnown(replies), ActorRefs.NoSender);
+        }
     }
 }

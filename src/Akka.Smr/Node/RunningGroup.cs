@@ -62,7 +62,7 @@ internal sealed class RunningGroup
         guardian.Tell(new GroupStarted(settings, replica, proxy) { EffectExecutor = effectExecutor });
         var description = new StartedGroup(settings.Name, settings.NodeName, replica is not null);
         var group = new RunningGroup(requested, settings, description, proxy, system, guardian) { _replica = replica };
-        ArchiveScheduler.Start(system, ArchiveSubject.OfGroup(group.Client), settings.Backup, settings.NodeName);
+        ArchiveScheduler.Start(system, guardian, ArchiveSubject.OfGroup(group.Client), settings.Backup, settings.NodeName);
         BackupScheduler.Start(system, $"smr-backups-{settings.Name}", settings, group.Client.Backup);
         return group;
     }

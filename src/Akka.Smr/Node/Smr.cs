@@ -56,10 +56,10 @@ public sealed class Smr : IExtension
         var negotiator = system.SystemActorOf(CompressionNegotiator.Props().OnDispatcher(SmrDispatchers.Replicas), GroupPaths.Compression);
         var node = Settings.NodeName.Length > 0 ? Settings.NodeName : MemberList.NameOf(system.Provider.DefaultAddress);
         MessageCompressor.Of(system).Start(Settings, negotiator, new CompressionMetrics(node));
-        ShutdownTasks.Register(system, _guardian);
+        ShutdownTasks.Register(system, _guardian, Settings);
         Site = SiteStartup.Start(system, FindClient);
         LeaseGroup.StartKeeper(system);
-        ArchiveScheduler.Start(system, ArchiveSubject.OfCluster(this), Settings.Backup.ToSchedule(), node);
+        ArchiveScheduler.Start(system, _guardian, ArchiveSubject.OfCluster(this), Settings.Backup.ToSchedule(), node);
         BackupScheduler.StartForCluster(system, Settings.Backup, node, Backup);
     }
 

@@ -374,6 +374,7 @@ internal static class Samples
             Parts = [new PartReport("bank", IsRegion: true, PartState.Outside, [], HasLeader: false) { MemberRole = "data" }],
             Roles = ["data"],
         },
+        new NodeInventory(4, [], []) { IsStopping = true },
         .. SiteSamples.Of(Snapshot, Entries),
         new SnapshotList([]),
         new SnapshotList([default, new KnownSnapshot(new SnapshotName(Bob.Storage, LogIndex.Zero), -1)]),

@@ -34,6 +34,10 @@ internal sealed record NodeInventory(int Number, IReadOnlyList<InventoryGroup> G
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Roles { get; init; }
 
+    /// <summary>True from the start of a cluster node's shutdown until its proxies have closed. Version 1.3.0 never sets it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsStopping { get; init; }
+
     /// <summary>Returns the groups and regions.</summary>
     public IEnumerable<RestoreTarget> ListStarted() => Groups.Select(static group => new RestoreTarget(group.Name, IsRegion: false))
         .Concat(Regions.Select(static region => new RestoreTarget(region, IsRegion: true)));
