@@ -12,7 +12,8 @@ namespace Akka.Smr.Aggregates.Hosting.Health;
 
 /// <summary>
 /// A region's readiness check. It passes if the coordinator group has a leader, and every replica on this node has a leader and has caught
-/// up with it. It wakes no quiesced shard. At a standby site, the replicas must have applied the last cut instead.
+/// up with it. It wakes no quiesced shard. At a standby site, the replicas must have applied the last cut instead. See also
+/// <see cref="FirstReadiness"/>.
 /// </summary>
 internal sealed class RegionReadinessCheck(string region) : IAkkaHealthCheck
 {
@@ -47,6 +48,8 @@ internal sealed class RegionReadinessCheck(string region) : IAkkaHealthCheck
             checks.Insert(0, CheckCoordinator(system, plan, cancellationToken));
         var groups = await Task.WhenAll(checks).ConfigureAwait(false);
         var problems = groups.Select(static group => group.Problem).OfType<string>().ToList();
+        if (problems.Count == 0 && await FindFirstObstacle(system, cancellationToken).ConfigureAwait(false) is { } obstacle)
+            return Readiness.Report(failure, obstacle, groups);
         var description = problems is [var first, ..] ? $"{problems.Count} of {checks.Count} groups of {region} are not ready. {first}"
             : site is { HasNoMembers: true } ? $"This node follows {region} of site {site.Other}."
             : $"{region} has a leader, and the {hosted.Count} replicas on this node are up to date.";
@@ -58,6 +61,18 @@ internal sealed class RegionReadinessCheck(string region) : IAkkaHealthCheck
     /// target of a split before it has received anything.
     /// </summary>
     private static bool Serves(RegionGroup group, string node) => group.Members.Contains(node) && group.Leaving != node && !group.IsUnused;
+
+    private async Task<string?> FindFirstObstacle(ActorSystem system, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await RegionExtension.Of(system).Find(region)!.FirstReadiness.FindObstacle(cancellationToken).ConfigureAwait(false);
+        }
+        catch (SmrRejectedException)
+        {
+            return "This node is stopping.";
+        }
+    }
 
     private async Task<Readiness> CheckCoordinator(ActorSystem system, RegionPlan plan, CancellationToken cancellationToken)
     {

@@ -145,6 +145,8 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
     public sealed record Running(IActorRef Region, RegionSettings Requested, RegionGroups Groups, bool IsProxy, RegionMetrics Metrics)
     {
         public RegionSettings Settings => Groups.Settings;
+
+        public FirstReadiness FirstReadiness { get; } = new(Groups, Metrics);
     }
 
     private sealed class Provider : ExtensionIdProvider<RegionExtension>

@@ -56,8 +56,16 @@ internal sealed class RegionMetrics(string region, string node)
     public RegionPlan Plan
     {
         get => _plan;
-        set => _plan = value;
+        set
+        {
+            if (!_plan.IsFounded)
+                WasMemberAtStart = value.Groups.Any(group => group.Members.Contains(node));
+            _plan = value;
+        }
     }
+
+    /// <summary>True if this node is a member of a group in the first plan that it has followed since it started.</summary>
+    public bool WasMemberAtStart { get; private set; }
 
     /// <summary>The last measured number of locks in the shards of which this node is the preferred leader.</summary>
     public IReadOnlyList<(int Shard, int Count)> Locks

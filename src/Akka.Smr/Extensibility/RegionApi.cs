@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Node;
 using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Runtime;
@@ -88,6 +89,24 @@ internal sealed class RegionApi(Smr smr, string region)
 
     /// <inheritdoc cref="RunningGroup.AllowBootstrap" />
     public void AllowBootstrap(string group) => smr.Running(group).AllowBootstrap();
+
+    /// <summary>
+    /// Asks the cluster's nodes for the addresses of the voters that have left it in order. Returns null if no other node of the region
+    /// has answered.
+    /// </summary>
+    public async Task<HashSet<string>?> FindDepartedVoters(TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var replies = await ClusterInventory.Survey(smr, [], timeout, reportsMissingPlugin: false, cancellationToken).ConfigureAwait(false);
+        var nodes = replies.Values.OfType<NodeInventory>().ToList();
+        return nodes.Exists(node => node.StateOf(new RestoreTarget(region, IsRegion: true)) == PartState.Data)
+            ? [.. nodes.SelectMany(static node => node.Departed ?? [])]
+            : null;
+    }
+
+    /// <summary>Returns the addresses of the nodes that are up in the cluster and have a role; an empty role stands for any.</summary>
+    public IEnumerable<string> UpNodesWith(string role) => Cluster.Cluster.Get(smr.System).State.Members
+        .Where(member => member.Status == Cluster.MemberStatus.Up && (role.Length == 0 || member.HasRole(role)))
+        .Select(static member => member.Address.ToString());
 
     /// <inheritdoc cref="ShutdownTasks.AskBeforeProxiesClose" />
     public static void AskBeforeProxiesClose(string task, ExtendedActorSystem system, IActorRef actor, object request) =>

@@ -58,6 +58,7 @@ internal static class ClusterInventory
             Parts = PartsOf(smr),
             IsStarting = smr.Rollout.IsStarting,
             HasAdmittedMember = LocalReplicas.Of(smr.System).HasAdmittedMember,
+            Departed = ClusterObservations.Of(smr.System).Departed is { IsEmpty: false } departed ? [.. departed] : null,
             Roles = BootstrapValidator.IsInCluster(smr.System)
                 ? [.. Cluster.Cluster.Get(smr.System).SelfRoles.Order(StringComparer.Ordinal)]
                 : null,
@@ -141,6 +142,7 @@ internal static class ClusterInventory
             CommitQuorum = replicas.FirstOrDefault()?.CommitQuorum ?? 0,
             IsWitness = replicas is [{ IsWitness: true }],
             MemberRole = seeksMembers && !awaitsRestore ? root.ClusterRole : null,
+            HasExisted = ClusterObservations.Of(smr.System).HasExisted(part),
         };
     }
 

@@ -16,12 +16,13 @@ namespace Akka.Smr.Node;
 internal sealed class ClusterWatch(GroupStarted group) : UntypedActor
 {
     private readonly Cluster.Cluster _cluster = Cluster.Cluster.Get(Context.System);
-    private readonly List<Member> _members = [];
+    private readonly List<Member> _up = [];
     private IReadOnlyList<MemberAddress> _lastExpected = [];
 
     public static Props Props(GroupStarted group) => Actor.Props.Create(() => new ClusterWatch(group));
 
-    protected override void PreStart() => _cluster.Subscribe(Self, InitialStateAsEvents, typeof(IMemberEvent));
+    // A part of the initial members must not pass for the whole cluster, so they come as one message.
+    protected override void PreStart() => _cluster.Subscribe(Self, InitialStateAsSnapshot, typeof(IMemberEvent));
 
     protected override void PostStop() => _cluster.Unsubscribe(Self);
 
@@ -29,15 +30,15 @@ internal sealed class ClusterWatch(GroupStarted group) : UntypedActor
     {
         switch (message)
         {
-            case MemberUp up:
-                Remove(up.Member);
-                if (group.Settings.Role.Length == 0 || up.Member.HasRole(group.Settings.Role))
-                    _members.Add(up.Member);
+            case CurrentClusterState state:
+                _up.AddRange(state.Members.Where(static member => member.Status == MemberStatus.Up));
                 Notify();
                 break;
             case IMemberEvent changed:
                 // A joining node is not in the list yet, and a leaving node no longer takes part in a bootstrap.
-                Remove(changed.Member);
+                _up.RemoveAll(known => known.UniqueAddress.Equals(changed.Member.UniqueAddress));
+                if (changed is MemberUp)
+                    _up.Add(changed.Member);
                 Notify();
                 break;
             default:
@@ -46,22 +47,22 @@ internal sealed class ClusterWatch(GroupStarted group) : UntypedActor
         }
     }
 
-    private void Remove(Member member) => _members.RemoveAll(known => known.UniqueAddress.Equals(member.UniqueAddress));
-
     private void Notify()
     {
         // Age is the order in which nodes came up, on which all nodes of one cluster agree.
-        _members.Sort(Member.AgeOrdering);
-        group.Replica?.Tell(new ClusterNodesKnown([.. _members.Select(member => member.Address)]));
+        _up.Sort(Member.AgeOrdering);
+        var members = _up.FindAll(member => group.Settings.Role.Length == 0 || member.HasRole(group.Settings.Role));
+        group.Replica?.Tell(
+            new ClusterNodesKnown([.. members.Select(member => member.Address)]) { AllUp = [.. _up.Select(member => member.Address)] });
 
         // Send all nodes, because after restarts the oldest ones need not be those that bootstrapped the group.
-        group.Proxy.Tell(new NodesKnown([.. _members.Select(member => member.Address.ToString())]));
+        group.Proxy.Tell(new NodesKnown([.. members.Select(member => member.Address.ToString())]));
         var expect = group.Settings.BootstrapExpect;
-        if (_members.Count < expect)
+        if (members.Count < expect)
             return;
 
         List<MemberAddress> oldest =
-            [.. _members.Take(expect).Select(member => new MemberAddress(MemberList.NameOf(member.Address), member.Address.ToString()))];
+            [.. members.Take(expect).Select(member => new MemberAddress(MemberList.NameOf(member.Address), member.Address.ToString()))];
         if (oldest.SequenceEqual(_lastExpected))
             return;
         _lastExpected = oldest;

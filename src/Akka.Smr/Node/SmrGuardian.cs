@@ -27,6 +27,7 @@ internal sealed class SmrGuardian(SmrSettings settings) : TimerActor
     private readonly HashSet<(string Journal, string SnapshotStore)> _checkedStorage = [];
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly bool _isInCluster = BootstrapValidator.IsInCluster((ExtendedActorSystem)Context.System);
+    private IActorRef? _clusterObserver;
     private IActorRef? _joinFallback;
     private IActorRef _healthSurvey = ActorRefs.Nobody;
 
@@ -88,6 +89,9 @@ internal sealed class SmrGuardian(SmrSettings settings) : TimerActor
 
         if (!_isInCluster)
             return;
+        _clusterObserver ??= Context.ActorOnSameDispatcher(ClusterObserver.Props());
+        if (!started.Settings.IsShard)
+            _clusterObserver.Tell(started);
         if (started.Settings.BootstrapExpect > 0)
             Context.ActorOnSameDispatcher(ClusterWatch.Props(started));
         if (started.Replica is null || settings.FormClusterAfter == TimeSpan.Zero)

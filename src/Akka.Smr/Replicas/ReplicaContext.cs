@@ -54,6 +54,12 @@ internal sealed class ReplicaContext
 
     public LocalReplicas LocalReplicas { get; }
 
+    /// <summary>With <c>bootstrap-expect</c>, the nodes with the group's role that are up in the cluster.</summary>
+    public IReadOnlyList<Address> UpNodes { get; set; } = [];
+
+    /// <summary>With <c>bootstrap-expect</c>, all nodes that are up in the cluster.</summary>
+    public IReadOnlyList<Address> AllUpNodes { get; set; } = [];
+
     /// <summary>The view of the site as of the last message about it. It does not change while a message is handled.</summary>
     public SiteView Site { get; private set; }
 

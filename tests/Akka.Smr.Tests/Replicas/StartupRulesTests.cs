@@ -16,6 +16,7 @@ public sealed class StartupRulesTests
     private static readonly StorageFacts Used = Empty with { HasRecords = true, HasGroup = true, StoredRole = new(null, null) };
     private static readonly StorageFacts LikeShard = Used with { Settings = Group with { Name = "g.1" } };
     private static readonly StorageFacts Local = Used with { Sites = new SiteSettings { Name = "west", OtherName = "east" } };
+    private static readonly StorageFacts Existed = Empty with { HasExistedInCluster = true, LacksDenials = true };
     private static readonly StorageFacts Helper = Empty with { Settings = Joins, HasAdmittedMember = true, IsConfirmedNew = true };
 
     private static readonly Dictionary<string, Row> Table = new()
@@ -57,6 +58,13 @@ public sealed class StartupRulesTests
         ["validator"] = new(
             Empty with { Settings = Group with { ExternalOrder = new(default, ActorRefs.Nobody, null!, null!) } }, RunExternal),
 
+        ["cluster has not answered"] = new(Empty with { LacksDenials = true }, WaitForCluster),
+        ["has existed"] = new(Existed, WaitForMembers, "restore-from"),
+        ["has existed, restore"] = new(Existed with { IsRestoreExpected = true }, Bootstrap),
+        ["has existed, volatile journal"] = new(Existed with { Settings = Group with { AllowVolatileJournal = true } }, Bootstrap),
+        ["has existed, records"] = new(Used with { HasExistedInCluster = true }, Run),
+
+        ["join, has existed"] = new(Helper with { HasExistedInCluster = true }, WaitForMembers, "has existed"),
         ["join, admitted and confirmed"] = new(Helper, Bootstrap),
         ["join, bootstrap-expect"] = new(Helper with { Settings = Joins with { Members = [], BootstrapExpect = 3 } }, Bootstrap),
         ["join, not confirmed"] = new(Helper with { IsConfirmedNew = false }, ProbeMembers),

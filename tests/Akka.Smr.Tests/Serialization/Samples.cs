@@ -375,6 +375,11 @@ internal static class Samples
             Roles = ["data"],
         },
         new NodeInventory(4, [], []) { IsStopping = true },
+        new NodeInventory(5, [], ["bank"])
+        {
+            Parts = [new PartReport("bank", IsRegion: true, PartState.Proxy, [], HasLeader: false) { HasExisted = true }],
+            Departed = ["there"],
+        },
         .. SiteSamples.Of(Snapshot, Entries),
         new SnapshotList([]),
         new SnapshotList([default, new KnownSnapshot(new SnapshotName(Bob.Storage, LogIndex.Zero), -1)]),

@@ -38,6 +38,10 @@ internal sealed record NodeInventory(int Number, IReadOnlyList<InventoryGroup> G
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsStopping { get; init; }
 
+    /// <summary>See <see cref="ClusterObservations.Departed"/>; null if there are none, and from version 1.3.0.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Departed { get; init; }
+
     /// <summary>Returns the groups and regions.</summary>
     public IEnumerable<RestoreTarget> ListStarted() => Groups.Select(static group => new RestoreTarget(group.Name, IsRegion: false))
         .Concat(Regions.Select(static region => new RestoreTarget(region, IsRegion: true)));
@@ -94,6 +98,10 @@ internal sealed record PartReport(
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? MemberRole { get; init; }
+
+    /// <summary>True if this node, or one that it has asked, has seen it running in their Akka.Cluster.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasExisted { get; init; }
 }
 
 /// <summary>A group in a <see cref="NodeInventory"/>.</summary>

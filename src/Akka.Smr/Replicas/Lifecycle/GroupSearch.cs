@@ -1,4 +1,7 @@
+using Akka.Actor;
 using Akka.Event;
+using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft.Membership;
@@ -25,6 +28,11 @@ internal sealed class GroupSearch(
 {
     private static readonly TimeSpan WarnAfter = TimeSpan.FromMinutes(1);
 
+    // A new node learns from the cluster that its group exists, a moment before a member answers it.
+    private static readonly TimeSpan FindWithin = TimeSpan.FromSeconds(10);
+
+    private readonly ClusterObservations _cluster = ClusterObservations.Of(host.Context.System);
+    private readonly RestoreTarget _part = RestoreTarget.Of(host.Settings);
     private readonly HelloSender _hellos = new(host);
     private readonly NewGroupProbe _probe = new(host);
     private readonly string? _earlierUse = StartupRules.DescribeEarlierUse(storage.Facts);
@@ -40,14 +48,20 @@ internal sealed class GroupSearch(
     private TimeSpan? _warnAt = host.Settings.IsShard ? null : host.Clock + WarnAfter;
     private StartupVerdict _verdict = new(StartupStep.Join);
     private bool _hasSeenGroup;
+    private TimeSpan? _refuseAt;
 
     private bool Joins => host.Settings.Bootstrap == BootstrapMode.Join;
+
+    private IEnumerable<Address> UnconfirmedNodes =>
+        host.AllUpNodes.Where(node => node.ToString() != host.Address && !_cluster.HasDenied(_part, node));
+
+    // A region's coordinator group is bootstrapped empty, and then takes its plan from the backup.
+    private bool RestoresRegion => _part.IsRegion && RestoreAudit.Of(host.Context.System).FileOf(_part).Length > 0;
 
     /// <summary>Starts the search, with the expected members if cluster membership has determined them.</summary>
     public void Start(IReadOnlyList<MemberAddress>? expected)
     {
         Expect(expected ?? []);
-        Decide();
         if (_verdict.Step == StartupStep.WaitForSite)
             host.ReportWaiting();
         RunRound();
@@ -57,7 +71,7 @@ internal sealed class GroupSearch(
     public void Expect(IReadOnlyList<MemberAddress> members)
     {
         _bootstrap.Expect(members);
-        Report();
+        Decide();
     }
 
     /// <summary>Handles a message of the search. Returns false for any other message.</summary>
@@ -114,15 +128,19 @@ internal sealed class GroupSearch(
         _verdict = StartupRules.Decide(storage.Facts with
         {
             HasSeenGroup = _hasSeenGroup,
-            IsRestoreExpected = _bootstrap.IsRestoreExpected,
+            IsRestoreExpected = _bootstrap.IsRestoreExpected || RestoresRegion,
+            HasExistedInCluster = !host.Settings.IsShard && _cluster.HasExisted(_part),
+            LacksDenials = UnconfirmedNodes.Any(),
             HasAdmittedMember = needsEvidence && host.LocalReplicas.HasAdmittedMember,
             IsConfirmedNew = needsEvidence && _probe.IsConfirmed(_bootstrap),
         });
         _bootstrap.IsAllowed = _verdict.Step == StartupStep.Bootstrap;
+        _refuseAt = _verdict.Step == StartupStep.WaitForMembers ? _refuseAt ?? host.Clock + FindWithin : null;
+        Report();
     }
 
     private void Report() => host.ReportToNode(
-        _earlierUse is null && !_hasSeenGroup ? PartState.Empty : PartState.Outside,
+        _earlierUse is null && !_hasSeenGroup && _refuseAt is null ? PartState.Empty : PartState.Outside,
         [.. _bootstrap.Expected.Select(static member => member.Address)]);
 
     private void RunRound()
@@ -214,6 +232,10 @@ internal sealed class GroupSearch(
                 ReplicaFault.NotAMember,
                 "Cannot bootstrap a new group in storage that was already used by this group. "
                 + $"{_earlierUse} To discard the old data, wipe the journal, the snapshots and any table files.");
+        }
+        else if (host.Clock >= _refuseAt)
+        {
+            host.Health.Report(ReplicaFault.NotAMember, _verdict.Reason!);
         }
         else if (host.Clock >= _warnAt)
         {

@@ -44,6 +44,8 @@ internal sealed class NodeEvents(ReplicaLifecycle replica)
 
     private void OnNodesKnown(ClusterNodesKnown known)
     {
+        Host.UpNodes = known.Up;
+        Host.AllUpNodes = known.AllUp;
         replica.DuplicateGroups.OnNodesKnown(known, replica.Incarnation?.Core.Configuration);
         if (Host.Settings.Members.Count > 0)
             return;

@@ -1,3 +1,4 @@
+using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Sites;
 
 namespace Akka.Smr.Replicas.Lifecycle;
@@ -100,9 +101,23 @@ internal static class StartupRules
         { IsAtOtherSite: true } => new(StartupStep.Follow),
         { SiteObstacle: { } obstacle, Settings.Bootstrap: BootstrapMode.New } => new(StartupStep.WaitForSite, obstacle),
         _ when facts.SiteObstacle is not null || facts.AwaitsPlan || DescribeEarlierUse(facts) is not null => new(StartupStep.Join),
-        { Settings.Bootstrap: BootstrapMode.New } => new(StartupStep.Bootstrap),
+        { Settings.Bootstrap: BootstrapMode.New } => BootstrapOnce(facts),
         _ when !MayHelpDespiteJoin(facts) => new(StartupStep.Join),
-        _ => new(facts.IsConfirmedNew ? StartupStep.Bootstrap : StartupStep.ProbeMembers),
+        { IsConfirmedNew: true } => BootstrapOnce(facts),
+        _ => new(StartupStep.ProbeMembers),
+    };
+
+    /// <summary>Empty storage looks like a first start, also after a rollout has replaced all members. Only the cluster knows better.</summary>
+    private static StartupVerdict BootstrapOnce(StorageFacts facts) => facts switch
+    {
+        { IsRestoreExpected: true } or { Settings.AllowVolatileJournal: true } => new(StartupStep.Bootstrap),
+        { HasExistedInCluster: true } => new(
+            StartupStep.WaitForMembers,
+            $"The {RestoreTarget.Of(facts.Settings)} has existed in this Akka cluster, and this node finds no member with its data. It is "
+            + "not bootstrapped again, because it would be empty. Start its members with their storage, or restore a backup with "
+            + "restore-from. To start it empty, first stop all nodes that run it or its proxy."),
+        { LacksDenials: true } => new(StartupStep.WaitForCluster),
+        _ => new(StartupStep.Bootstrap),
     };
 
     /// <summary>

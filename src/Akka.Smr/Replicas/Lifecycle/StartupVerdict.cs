@@ -24,6 +24,12 @@ internal enum StartupStep
     /// <summary>Like <see cref="Join"/>, but also ask the site for its permission to bootstrap.</summary>
     WaitForSite,
 
+    /// <summary>Like <see cref="Join"/>, until all nodes of the cluster have denied that the group has existed.</summary>
+    WaitForCluster,
+
+    /// <summary>Like <see cref="Join"/>, but report a fault if the group is not found. It has existed, and would return empty.</summary>
+    WaitForMembers,
+
     /// <summary>Run on the stored data.</summary>
     Run,
 
@@ -42,5 +48,5 @@ internal enum StartupStep
 
 /// <summary>The result of <see cref="StartupRules"/>.</summary>
 /// <param name="Step">The next step.</param>
-/// <param name="Reason">The cause and the remedy of a refusal, or of a wait for the site; otherwise null.</param>
+/// <param name="Reason">The cause and the remedy of a refusal, or of a wait for the site or the members; otherwise null.</param>
 internal sealed record StartupVerdict(StartupStep Step, string? Reason = null);

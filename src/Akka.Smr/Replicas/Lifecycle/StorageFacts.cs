@@ -54,4 +54,10 @@ internal sealed record StorageFacts(GroupSettings Settings, SiteSettings Sites)
 
     /// <summary>True if all expected members, and all members of the node's other groups, have no data of the group.</summary>
     public bool IsConfirmedNew { get; init; }
+
+    /// <summary>True if a node of the Akka.Cluster has seen the group, or the region of a coordinator group.</summary>
+    public bool HasExistedInCluster { get; init; }
+
+    /// <summary>True if a node that is up in the cluster has yet to deny that. A group with a member list waits for no such node.</summary>
+    public bool LacksDenials { get; init; }
 }

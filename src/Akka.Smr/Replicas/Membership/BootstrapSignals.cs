@@ -10,7 +10,11 @@ namespace Akka.Smr.Replicas.Membership;
 internal sealed record ExpectedMembersKnown(IReadOnlyList<MemberAddress> Members) : ILocalMessage;
 
 /// <summary>
-/// To a replica that bootstraps its group from cluster membership: the nodes that are up, including its own. It is sent again when they
-/// change.
+/// To a replica that bootstraps its group from cluster membership: the nodes with its role that are up, including its own. It is sent again
+/// when they change.
 /// </summary>
-internal sealed record ClusterNodesKnown(IReadOnlyList<Address> Up) : ILocalMessage;
+internal sealed record ClusterNodesKnown(IReadOnlyList<Address> Up) : ILocalMessage
+{
+    /// <summary>The nodes that are up, with or without the role.</summary>
+    public IReadOnlyList<Address> AllUp { get; init; } = [];
+}
