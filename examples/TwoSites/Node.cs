@@ -24,6 +24,7 @@ internal static class Node
             .WithRemoting("127.0.0.1", layout.PortOf(name))
             .WithSocketTransport()
             .WithClustering(new ClusterOptions { SeedNodes = [.. Layout.NodesOf(site).Select(layout.AddressOf)] })
+            .AddHocon("akka.cluster.downing-provider-class = \"\"", HoconAddMode.Prepend) // Nothing on these nodes needs downing.
             .WithSite(options =>
             {
                 options.Name = site;

@@ -30,6 +30,7 @@ internal sealed class SmrGuardian(SmrSettings settings) : TimerActor
     private IActorRef? _clusterObserver;
     private IActorRef? _joinFallback;
     private IActorRef _healthSurvey = ActorRefs.Nobody;
+    private bool _hasCheckedDowning;
 
     private NodeShutdown Shutdown => field ??= new(Context, Timers, settings);
 
@@ -94,7 +95,12 @@ internal sealed class SmrGuardian(SmrSettings settings) : TimerActor
             _clusterObserver.Tell(started);
         if (started.Settings.BootstrapExpect > 0)
             Context.ActorOnSameDispatcher(ClusterWatch.Props(started));
-        if (started.Replica is null || settings.FormClusterAfter == TimeSpan.Zero)
+        if (started.Replica is null)
+            return;
+        if (!_hasCheckedDowning && DowningCheck.Warning(Context.System.Settings.Config) is { } warning)
+            _log.Warning("{0}", warning);
+        _hasCheckedDowning = true;
+        if (settings.FormClusterAfter == TimeSpan.Zero)
             return;
         _joinFallback ??= Context.ActorOnSameDispatcher(ClusterJoinFallback.Props(settings));
         _joinFallback.Tell(started);

@@ -1,0 +1,29 @@
+using Akka.Configuration;
+
+namespace Akka.Smr.Node;
+
+/// <summary>Finds settings with which the split brain resolver can terminate all members of a healthy group.</summary>
+internal static class DowningCheck
+{
+    private const string Resolver = "akka.cluster.split-brain-resolver";
+
+    /// <summary>Returns the warning for a cluster node that hosts a replica; null if its settings are safe.</summary>
+    public static string? Warning(Config config)
+    {
+        var provider = config.GetString("akka.cluster.downing-provider-class") ?? "";
+        if (!provider.StartsWith("Akka.Cluster.", StringComparison.Ordinal)
+            || !provider.Contains("SplitBrainResolver", StringComparison.Ordinal))
+            return null;
+        var strategy = config.GetString($"{Resolver}.active-strategy") ?? "";
+        if (strategy is "" or "off" or "lease-majority")
+            return null;
+        var role = config.GetString($"{Resolver}.{strategy}.role");
+        if (config.GetStringList("akka.cluster.roles", []).Contains(role))
+            return null;
+        var counting = strategy is "keep-majority" or "static-quorum" or "keep-oldest" ? strategy : "keep-majority";
+        return $"{Resolver}.active-strategy = {strategy} does not consider which nodes are members of a group. If enough other nodes "
+            + "fail, it terminates all members, although they are healthy. Unless every node of the cluster is a member, give the members "
+            + $"a role of their own, and set {Resolver}.{counting}.role to it on all nodes. Alternatively, use the strategy lease-majority "
+            + "with the leases of Akka.Smr.Coordination.";
+    }
+}
