@@ -71,6 +71,29 @@ public sealed class HealthTests
     }
 
     [Fact]
+    public async Task Proxy_fails_the_liveness_check_only_if_a_member_has_quarantined_it()
+    {
+        await using var hosts = new TestHosts(1);
+        var proxy = await hosts.Start(1);
+        var own = ((ExtendedActorSystem)proxy.System()).Provider.DefaultAddress;
+        var member = own.WithPort(hosts.PortOf(0));
+
+        // The proxy subscribes when it starts, and the first quarantine that counts is the one that is reported.
+        var health = await Polling.Until(
+            "not alive",
+            () =>
+            {
+                proxy.System().EventStream.Publish(new ThisActorSystemQuarantinedEvent(own, own.WithSystem("client")));
+                proxy.System().EventStream.Publish(new ThisActorSystemQuarantinedEvent(own, member));
+                return proxy.Health("live");
+            },
+            health => health.Status == HealthStatus.Unhealthy);
+
+        Assert.StartsWith($"{member} has quarantined", health.Description, StringComparison.Ordinal);
+        Assert.Equal(health.Description, (await proxy.Health("ready")).Description);
+    }
+
+    [Fact]
     public async Task Quarantined_node_fails_the_liveness_check()
     {
         await using var hosts = new TestHosts(2);

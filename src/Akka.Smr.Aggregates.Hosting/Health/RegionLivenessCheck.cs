@@ -24,8 +24,11 @@ internal sealed class RegionLivenessCheck(string region) : IAkkaHealthCheck
 
         // A replica that is too busy to reply at once is still alive. One that is not a member is being moved or replaced.
         var smr = Smr.Get(system);
-        var replicas = await Task.WhenAll(smr.Groups
-            .Where(group => group.HasReplica && smr.Names.RegionOf(group.Name) == region)
+        var groups = smr.Groups.Where(group => smr.Names.RegionOf(group.Name) == region).ToList();
+        if (!groups.Exists(static group => group.HasReplica)
+            && groups.Select(group => smr.QuarantineOf(group.Name)).OfType<string>().FirstOrDefault() is { } quarantine)
+            return new HealthCheckResult(context.Registration.FailureStatus, quarantine);
+        var replicas = await Task.WhenAll(groups.Where(static group => group.HasReplica)
             .Select(group => ReplicaStatusProbe.Ask(system, group.Name, system.OwnAddress(), cancellationToken))).ConfigureAwait(false);
         var faulty = replicas.OfType<GroupStatus>()
             .Where(static status => status.FaultKind is not (ReplicaFault.None or ReplicaFault.NotAMember) || status.Warning() is not null)

@@ -23,7 +23,11 @@ internal sealed class LivenessCheck(Func<ActorSystem, string> groupOf) : IAkkaHe
         if (system.WhenTerminated.IsCompleted)
             return new HealthCheckResult(context.Registration.FailureStatus, "The actor system has terminated. Restart the process.");
         if (!system.TryGetExtension<Smr>(out var smr) || !smr.HasReplica(group))
-            return HealthCheckResult.Healthy($"No replica of {group} runs on this node.");
+        {
+            return smr?.QuarantineOf(group) is { } quarantine
+                ? new HealthCheckResult(context.Registration.FailureStatus, quarantine)
+                : HealthCheckResult.Healthy($"No replica of {group} runs on this node.");
+        }
 
         // A replica that is too busy to reply at once is still alive.
         var status = await ReplicaStatusProbe.Ask(system, group, system.OwnAddress(), cancellationToken).ConfigureAwait(false);

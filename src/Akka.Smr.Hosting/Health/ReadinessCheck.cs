@@ -55,7 +55,8 @@ internal sealed class ReadinessCheck(Func<ActorSystem, string> groupOf) : IAkkaH
         }
         catch (Exception failed) when (failed is TimeoutException or SmrRejectedException)
         {
-            return $"No member of {group} answers. This node is not a member; check akka.smr.groups.{group}.members.";
+            return smr.QuarantineOf(group)
+                ?? $"No member of {group} answers. This node is not a member; check akka.smr.groups.{group}.members.";
         }
     }
 }

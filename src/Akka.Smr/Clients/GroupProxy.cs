@@ -61,6 +61,7 @@ internal sealed class GroupProxy : TimerActor
     protected override void PreStart()
     {
         SharedSubscription<DisassociatedEvent>.Add(Context);
+        SharedSubscription<ThisActorSystemQuarantinedEvent>.Add(Context);
         Routing.SubscribeToLeaders();
         _proxy.Description.Prefetch(_proxy.Now);
     }
@@ -101,6 +102,11 @@ internal sealed class GroupProxy : TimerActor
             case DisassociatedEvent lost:
                 _retries.OnConnectionLost(lost.RemoteAddress.ToString());
                 ProcessDueWork();
+                break;
+            case ThisActorSystemQuarantinedEvent quarantined:
+                // Any other node, such as a client that was suspended, must not get this one restarted.
+                if (Routing.Finder.Candidates.Contains(quarantined.RemoteAddress.ToString()))
+                    QuarantinedProxies.Of(Context.System).Add(_settings.Name, quarantined.RemoteAddress);
                 break;
             case NodesKnown known:
                 if (Routing.OnNodesKnown(known))
@@ -158,6 +164,7 @@ internal sealed class GroupProxy : TimerActor
     protected override void PostStop()
     {
         SharedSubscription<DisassociatedEvent>.Remove(Context);
+        SharedSubscription<ThisActorSystemQuarantinedEvent>.Remove(Context);
         while (_tracker.Pending.First is { } request)
             _tracker.Finish(request, RetryDecision.Stopped(request));
         _batches.CloseSession();

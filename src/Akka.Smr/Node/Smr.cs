@@ -214,6 +214,9 @@ public sealed class Smr : IExtension
     /// <summary>Returns true if a replica of the group was started here, and not only a proxy.</summary>
     internal bool HasReplica(string group) => _running.TryGetValue(group, out var running) && running.Value.Description.HasReplica;
 
+    /// <summary>Describes the quarantine that cuts this node's proxy off from a member of a group; null if there is none.</summary>
+    internal string? QuarantineOf(string group) => QuarantinedProxies.Of(_system).ReasonOf(group);
+
     /// <summary>The node's <see cref="SmrGuardian"/>.</summary>
     internal IActorRef Guardian => _guardian;
 

@@ -51,6 +51,9 @@ public sealed class RegionHealthTests : IAsyncLifetime
         var own = ((ExtendedActorSystem)SystemOf(first)).Provider.DefaultAddress;
         SystemOf(first).EventStream.Publish(new ThisActorSystemQuarantinedEvent(own, own.WithPort(_ports[1])));
         await Until(first, "live", HealthStatus.Unhealthy);
+        Assert.Equal(HealthStatus.Healthy, (await Check(proxy, "live")).Status);
+        SystemOf(proxy).EventStream.Publish(new ThisActorSystemQuarantinedEvent(own.WithPort(_ports[3]), own));
+        await Until(proxy, "live", HealthStatus.Unhealthy);
     }
 
     public Task InitializeAsync() => Task.CompletedTask;

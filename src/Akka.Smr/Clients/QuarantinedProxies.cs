@@ -1,0 +1,23 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+
+namespace Akka.Smr.Clients;
+
+/// <summary>Records the proxies that cannot reach a member of their group, because it has quarantined this actor system. Thread-safe.</summary>
+internal sealed class QuarantinedProxies : IExtension
+{
+    private readonly ConcurrentDictionary<string, string> _reasons = new(StringComparer.Ordinal);
+
+    public static QuarantinedProxies Of(ActorSystem system) => system.WithExtension<QuarantinedProxies, Provider>();
+
+    public void Add(string group, Address member) =>
+        _reasons.TryAdd(group, $"{member} has quarantined this actor system: the process must be restarted.");
+
+    /// <summary>Returns the cause and the remedy; null if the group's proxy is not affected.</summary>
+    public string? ReasonOf(string group) => _reasons.GetValueOrDefault(group);
+
+    private sealed class Provider : ExtensionIdProvider<QuarantinedProxies>
+    {
+        public override QuarantinedProxies CreateExtension(ExtendedActorSystem system) => new();
+    }
+}
