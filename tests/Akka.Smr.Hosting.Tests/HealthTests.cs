@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Cluster.Hosting;
 using Akka.Hosting;
 using Akka.Remote;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -53,7 +54,8 @@ public sealed class HealthTests
         await using var hosts = new TestHosts(3);
         var first = await hosts.Start(0);
         var lonely = await Polling.Until(
-            "a reason", () => first.Health("ready"), health => health.Description!.Contains("majority", StringComparison.Ordinal));
+            "a reason", () => first.Health("ready"), health => health.Description!.Contains("waits for n2, n3", StringComparison.Ordinal));
+        Assert.Contains("akka.smr.groups.accounts.members", lonely.Description, StringComparison.Ordinal);
         Assert.Equal(HealthStatus.Unhealthy, lonely.Status);
         Assert.Equal(HealthStatus.Healthy, (await first.Health("live")).Status);
 
@@ -68,6 +70,25 @@ public sealed class HealthTests
         await third.StopAsync();
         await Polling.Until("not ready", () => first.Health("ready"), health => health.Status == HealthStatus.Unhealthy);
         Assert.Equal(HealthStatus.Healthy, (await first.Health("live")).Status);
+    }
+
+    [Fact]
+    public async Task Node_beyond_bootstrap_expect_is_live_and_healthy()
+    {
+        await using var hosts = new TestHosts(1);
+        var member = await hosts.Start(0, Configure);
+        await member.UntilReady();
+        var spare = await hosts.Start(1, Configure);
+
+        var health = await Polling.Until(
+            "a notice", () => spare.Health("live"), health => health.Description!.Contains("forwards", StringComparison.Ordinal));
+
+        Assert.Equal(HealthStatus.Healthy, health.Status);
+
+        void Configure(AkkaConfigurationBuilder akka) => akka
+            .WithClustering(new ClusterOptions { SeedNodes = [$"akka.tcp://bank@127.0.0.1:{hosts.PortOf(0)}"] })
+            .AddHocon("akka.cluster { gossip-interval = 100 ms, leader-actions-interval = 100 ms }", HoconAddMode.Prepend)
+            .WithReplicatedActor<Account>("accounts", options => (options.BootstrapExpect, options.InMemory) = (1, true));
     }
 
     [Fact]

@@ -33,8 +33,8 @@ internal sealed class RegionReadinessCheck(string region) : IAkkaHealthCheck
             return new HealthCheckResult(failure, site.Detail);
         if (!plan.IsFounded)
         {
-            return new HealthCheckResult(
-                failure, local.NameConflict ?? $"This node has no plan of {region} yet: the region's first nodes must be up.");
+            var wait = RegionWait.Describe(RegionExtension.Of(system).GroupsOf(region), plan);
+            return new HealthCheckResult(failure, local.NameConflict ?? $"This node has no plan of {region} yet. {wait}");
         }
 
         if (BootstrapRecords.LossIn(plan, region) is { } loss)

@@ -35,9 +35,9 @@ internal sealed class FirstReadiness(RegionGroups groups, RegionMetrics local)
         if (await groups.Node.FindDepartedVoters(SurveyTimeout, cancellationToken).ConfigureAwait(false) is not { } departed)
             return $"{missing[0].Name}, a member of {region}, is not up in the cluster, and no other member has answered yet.";
         return missing.Find(node => departed.Contains(node.Address)) is { } left
-            ? $"This new node is not ready while {left.Name}, which has left the cluster, is still a member of {region}. Stopping a further "
-                + $"node could lose the majority. Start {left.Name} again with its storage, or move its replicas with RegionClient.Drain or "
-                + $"smr region drain {region} {left.Name}. Otherwise the region replaces it after replace-after."
+            ? $"This new node is not ready while {left.Name}, which has left the cluster, is still a member of {region}. Stopping "
+                + $"another node could lose the majority. Start {left.Name} again with its storage, or move its replicas with "
+                + $"RegionClient.Drain or smr region drain {region} {left.Name}. Otherwise the region replaces it after replace-after."
             : null;
     }
 }

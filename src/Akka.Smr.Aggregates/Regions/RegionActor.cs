@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Event;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Protocol.Transactions;
@@ -16,6 +17,8 @@ namespace Akka.Smr.Aggregates.Regions;
 /// </summary>
 internal sealed class RegionActor : TimerActor
 {
+    private static readonly TimeSpan WarnAfter = TimeSpan.FromMinutes(1);
+
     private readonly RegionSettings _settings;
     private readonly RegionGroups _groups;
     private readonly IActorRef _coordinator;
@@ -32,6 +35,7 @@ internal sealed class RegionActor : TimerActor
     private readonly IActorRef _log;
     private readonly PlanFollower _follower;
     private readonly RequestRouter _router;
+    private TimeSpan _warnAt = Now + WarnAfter;
 
     public RegionActor(
         RegionSettings settings,
@@ -130,6 +134,7 @@ internal sealed class RegionActor : TimerActor
                 break;
             case PlanWatch.PollDue:
                 _watch.Poll(Plan);
+                WarnIfNotStarted();
                 _follower.RecordOwnShards();
                 if (_groups.Addresses.Unconfirmed.Count == 0)
                     _reconciler?.StartIfDue(Plan, Now);
@@ -218,6 +223,15 @@ internal sealed class RegionActor : TimerActor
         }
     }
 
+    /// <summary>While the coordinator group itself waits, its replica logs the warning.</summary>
+    private void WarnIfNotStarted()
+    {
+        if (Plan.IsFounded || Plan.Nodes.Count == 0 || Plan.Nodes.Count >= _settings.BootstrapNodes || Now < _warnAt)
+            return;
+        _warnAt = TimeSpan.MaxValue;
+        Context.GetLogger().Warning("Region {0} has not started yet: {1}", _settings.Name, RegionWait.Describe(_groups, Plan));
+    }
+
     private void RejectOverdue()
     {
         var why = _names.Conflict is { } conflict ? conflict
@@ -227,8 +241,7 @@ internal sealed class RegionActor : TimerActor
                 ? $"This site is the standby, and has no copy of the region \"{_settings.Name}\" yet. See the status of the sites."
             : _groups.SiteObstacle is { } forbidden ? forbidden
             : RestoreSource.ObstacleIn(Plan) is { } obstacle ? $"The region \"{_settings.Name}\" cannot start, because {obstacle}"
-            : $"The region \"{_settings.Name}\" has not started, as far as this node knows: {Plan.Nodes.Count} of "
-                + $"{_settings.BootstrapNodes} nodes have registered. Check that all of them are running and can reach each other.";
+            : $"The region \"{_settings.Name}\" has not started, as far as this node knows: {RegionWait.Describe(_groups, Plan)}";
         _router.RejectOverdue(request => _watch.Loss ?? _watch.LastError ?? _routes.UnrecordedShardOf(request) ?? why);
     }
 }

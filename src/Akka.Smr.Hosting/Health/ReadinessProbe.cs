@@ -32,6 +32,8 @@ internal sealed class ReadinessProbe(ActorSystem system, CancellationToken cance
             return new Readiness(group, $"{status.Node} is {status.Role} in {group}: {fault}");
         if (status.IsStandby())
             return new Readiness(group, await FindLagOfStandby(status).ConfigureAwait(false));
+        if (status.Role == RoleNames.Founding && Smr.Get(system).WaitOf(group) is { } wait)
+            return new Readiness(group, $"{status.Node} is {status.Role}, and has not found {group}. {wait}");
         if (status.Leader is null)
         {
             return new Readiness(

@@ -3,7 +3,7 @@ using Akka.Actor;
 
 namespace Akka.Smr.Clients;
 
-/// <summary>Records the proxies that cannot reach a member of their group, because it has quarantined this actor system. Thread-safe.</summary>
+/// <summary>Records the proxies whose group has a member that has quarantined this actor system. Thread-safe.</summary>
 internal sealed class QuarantinedProxies : IExtension
 {
     private readonly ConcurrentDictionary<string, string> _reasons = new(StringComparer.Ordinal);

@@ -108,6 +108,9 @@ internal sealed class RegionApi(Smr smr, string region)
         .Where(member => member.Status == Cluster.MemberStatus.Up && (role.Length == 0 || member.HasRole(role)))
         .Select(static member => member.Address.ToString());
 
+    /// <inheritdoc cref="LocalReplica.Wait" />
+    public string? WaitOf(string group) => smr.WaitOf(group);
+
     /// <inheritdoc cref="ShutdownTasks.AskBeforeProxiesClose" />
     public static void AskBeforeProxiesClose(string task, ExtendedActorSystem system, IActorRef actor, object request) =>
         ShutdownTasks.AskBeforeProxiesClose(task, system, actor, request);

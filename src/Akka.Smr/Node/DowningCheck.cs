@@ -23,7 +23,7 @@ internal static class DowningCheck
         var counting = strategy is "keep-majority" or "static-quorum" or "keep-oldest" ? strategy : "keep-majority";
         return $"{Resolver}.active-strategy = {strategy} does not consider which nodes are members of a group. If enough other nodes "
             + "fail, it terminates all members, although they are healthy. Unless every node of the cluster is a member, give the members "
-            + $"a role of their own, and set {Resolver}.{counting}.role to it on all nodes. Alternatively, use the strategy lease-majority "
-            + "with the leases of Akka.Smr.Coordination.";
+            + $"a role of their own, and use {counting} with {Resolver}.{counting}.role set to it on all nodes. Alternatively, use "
+            + "lease-majority with the leases of Akka.Smr.Coordination.";
     }
 }

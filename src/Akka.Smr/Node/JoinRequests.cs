@@ -3,7 +3,7 @@ using Akka.Actor;
 
 namespace Akka.Smr.Node;
 
-/// <summary>Finds out whether a node has been asked to join an Akka.Cluster. Akka.NET has neither a property nor an event for that.</summary>
+/// <summary>Finds out whether a node has been asked to join an Akka.Cluster. Akka.NET has no public API for that.</summary>
 internal static class JoinRequests
 {
     private static readonly FieldInfo? State = typeof(ActorCell).GetField("_state", BindingFlags.Instance | BindingFlags.NonPublic);

@@ -8,8 +8,10 @@ using Akka.Smr.Clients.Backups;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Node;
 using Akka.Smr.Observability;
+using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Compressing;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Replicas;
 using Akka.Smr.Runtime;
 using Akka.Smr.Sites;
 using Akka.Smr.Sites.Leases;
@@ -216,6 +218,12 @@ public sealed class Smr : IExtension
 
     /// <summary>Describes the quarantine that cuts this node's proxy off from a member of a group; null if there is none.</summary>
     internal string? QuarantineOf(string group) => QuarantinedProxies.Of(_system).ReasonOf(group);
+
+    /// <inheritdoc cref="LocalReplica.Wait" />
+    internal string? WaitOf(string group) => LocalReplicas.Of(_system).WaitOf(group);
+
+    /// <summary>Returns true for the status of a node beyond <c>bootstrap-expect</c>, which only forwards requests.</summary>
+    internal static bool IsSpare(GroupStatus status) => status.Fault == ReplicaHealth.SpareNotice;
 
     /// <summary>The node's <see cref="SmrGuardian"/>.</summary>
     internal IActorRef Guardian => _guardian;

@@ -21,6 +21,9 @@ internal sealed record LocalReplica(
     public int CommitQuorum { get; init; }
 
     public bool IsWitness { get; init; }
+
+    /// <summary>Explains for which nodes a replica with empty storage waits; null if it does not.</summary>
+    public string? Wait { get; init; }
 }
 
 /// <summary>The latest reports of a node's replicas. Thread-safe.</summary>
@@ -48,6 +51,9 @@ internal sealed class LocalReplicas : IExtension
     /// <summary>Returns true if this node's replica of a group knows its voters, or has yet to read its storage.</summary>
     public bool MayKnowVoters(string group) =>
         _replicas.GetValueOrDefault(group) is { State: PartState.Unknown } or { State: PartState.Data, Members.Count: > 0 };
+
+    /// <inheritdoc cref="LocalReplica.Wait" />
+    public string? WaitOf(string group) => _replicas.GetValueOrDefault(group)?.Wait;
 
     public void Set(string group, LocalReplica replica) => _replicas[group] = replica;
 

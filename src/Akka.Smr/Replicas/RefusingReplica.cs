@@ -12,8 +12,9 @@ internal sealed class RefusingReplica : IRefusingReplica
 
     public string GroupName => _host.Settings.Name;
 
-    public string Reason =>
-        IsDiverged ? _host.Health.Divergence! : $"The replica is {_stage}: {_host.Health.Detail ?? "it is not ready yet."}";
+    public string Reason => IsDiverged
+        ? _host.Health.Divergence!
+        : $"The replica is {_stage}: {_host.Health.Detail ?? $"it is not ready yet. {_host.LocalReplicas.WaitOf(GroupName)}".TrimEnd()}";
 
     public bool IsDiverged => _stage is null;
 

@@ -215,11 +215,12 @@ internal sealed class ReplicaContext
 
     /// <summary>Publishes this replica's <see cref="LocalReplica"/>.</summary>
     public void ReportToNode(
-        PartState state, IReadOnlyList<string> members, bool isAdmitted = false, int commitQuorum = 0, bool isWitness = false)
+        PartState state, IReadOnlyList<string> members, bool isAdmitted = false, int commitQuorum = 0, bool isWitness = false,
+        string? wait = null)
     {
         var report = new LocalReplica(
             RestoreTarget.Of(Settings), state, members, isAdmitted, () => Metrics.HasLeader || Settings.ExternalOrder is not null);
-        LocalReplicas.Set(Settings.Name, report with { CommitQuorum = commitQuorum, IsWitness = isWitness });
+        LocalReplicas.Set(Settings.Name, report with { CommitQuorum = commitQuorum, IsWitness = isWitness, Wait = wait });
     }
 
     /// <summary>Publishes the replica's report to its site, or withdraws it with null.</summary>

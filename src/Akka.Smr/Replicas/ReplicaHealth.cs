@@ -7,6 +7,9 @@ namespace Akka.Smr.Replicas;
 /// <summary>The current fault of a replica, if any. It is kept for status requests, and logged and published whenever it changes.</summary>
 internal sealed class ReplicaHealth(ReplicaContext host)
 {
+    /// <summary>The <see cref="Detail"/> of a node beyond <c>bootstrap-expect</c>, for which it is normal not to be a member.</summary>
+    public const string SpareNotice = "Older nodes of the cluster are the members of this group. This node forwards requests to them.";
+
     private readonly PartialTransactionReports _losses = PartialTransactionReports.Of(host.Context.System);
     private readonly PackageWarnings _packages = PackageWarnings.Of(host.Context.System);
     private bool _isStuckHandlerHistorical;
@@ -93,6 +96,8 @@ internal sealed class ReplicaHealth(ReplicaContext host)
             host.Announce(LogLevel.ErrorLevel, $"member {host.Settings.NodeName} is out of service ({fault}): {detail}");
         else if (host.Settings.IsShard && fault == ReplicaFault.NotAMember)
             host.Announce(LogLevel.InfoLevel, $"{host.Settings.NodeName} is not a member. The region adds or stops its replica.", detail);
+        else if (detail == SpareNotice)
+            host.Log.Info("Group {0}: {1}", host.Settings.Name, detail);
         else if (isRunning)
             host.Log.Warning("Group {0}, member {1}: {2}", host.Settings.Name, host.Settings.NodeName, detail);
         else

@@ -61,6 +61,9 @@ internal sealed record StartupResult(
     /// <summary>Describes the group's earlier use of storage that has no records; null if there was none or it does not matter.</summary>
     public string? EarlierUse { get; init; }
 
+    /// <summary>True for a node beyond <c>bootstrap-expect</c>, which is not meant to be a member.</summary>
+    public bool IsSpare { get; init; }
+
     /// <summary>Returns the writer for the records of a Raft core. Call it at most once.</summary>
     public IRecordWriter StartWriting(IActorRef replica)
     {

@@ -11,7 +11,8 @@ public sealed class ClusterJoinRulesTests
     private const string Management = "akka.management.cluster.bootstrap.contact-point-discovery.discovery-method = akka.discovery\n";
     private const string Discovery = "akka.discovery.method = config\n";
     private const string OwnDiscovery = "akka.management.cluster.bootstrap.contact-point-discovery.discovery-method = dns\n";
-    private const string Extension = "akka.extensions = [\"Akka.Management.Cluster.Bootstrap.ClusterBootstrapProvider, Akka.Management\"]\n";
+    private const string Extension =
+        "akka.extensions = [\"Akka.Management.Cluster.Bootstrap.ClusterBootstrapProvider, Akka.Management\"]\n";
     private const string Explicit = "akka.smr.form-cluster-after = 10 s\n";
 
     [Theory]

@@ -52,6 +52,13 @@ internal sealed class GroupSearch(
 
     private bool Joins => host.Settings.Bootstrap == BootstrapMode.Join;
 
+    /// <summary>
+    /// True if older nodes fill <c>bootstrap-expect</c>, or may do so once they are up. The storage must be unused, or be a database that
+    /// several other members share.
+    /// </summary>
+    private bool IsSpare => host.Settings.BootstrapExpect > 0 && _bootstrap.Peers.Count() == _bootstrap.Expected.Count
+        && (_earlierUse is null || (storage.Facts.Owners is { Count: > 1 } owners && !owners.Contains(host.Settings.NodeName)));
+
     private IEnumerable<Address> UnconfirmedNodes =>
         host.AllUpNodes.Where(node => node.ToString() != host.Address && !_cluster.HasDenied(_part, node));
 
@@ -141,7 +148,8 @@ internal sealed class GroupSearch(
 
     private void Report() => host.ReportToNode(
         _earlierUse is null && !_hasSeenGroup && _refuseAt is null ? PartState.Empty : PartState.Outside,
-        [.. _bootstrap.Expected.Select(static member => member.Address)]);
+        [.. _bootstrap.Expected.Select(static member => member.Address)],
+        wait: host.Clock >= _refuseAt ? _verdict.Reason : DescribeWait());
 
     private void RunRound()
     {
@@ -200,6 +208,12 @@ internal sealed class GroupSearch(
     /// <summary>Starts with empty storage in an existing group, and waits to be contacted by the leader.</summary>
     private void CompleteAsOutsider(GroupId group)
     {
+        if (IsSpare)
+        {
+            Complete(blank with { Group = group, IsSpare = true });
+            return;
+        }
+
         // A member that is configured to join may share a database with the other members.
         var earlierUse = Joins ? null : _earlierUse;
         host.Log.Write(
@@ -226,7 +240,7 @@ internal sealed class GroupSearch(
         {
             host.Health.Report(ReplicaFault.NotAMember, obstacle, isRunning: true);
         }
-        else if (_earlierUse is not null)
+        else if (_earlierUse is not null && !IsSpare)
         {
             host.Health.Report(
                 ReplicaFault.NotAMember,
@@ -237,25 +251,32 @@ internal sealed class GroupSearch(
         {
             host.Health.Report(ReplicaFault.NotAMember, _verdict.Reason!);
         }
-        else if (host.Clock >= _warnAt)
+        else if (host.Clock >= _warnAt && DescribeWait() is { } wait)
         {
             _warnAt = null;
-            WarnOfWait();
+            host.Log.Warning("Group {0} is not bootstrapped yet. {1} That is normal during a rolling update.", host.Settings.Name, wait);
         }
     }
 
-    private void WarnOfWait()
+    /// <summary>Names the awaited nodes and the setting; null if the search waits for something else.</summary>
+    private string? DescribeWait()
     {
-        var awaited = _bootstrap.Awaited.Select(static member => member.Name)
+        var settings = host.Settings;
+        if (settings.IsShard || _verdict.Step is StartupStep.Follow or StartupStep.WaitForSite or StartupStep.WaitForMembers)
+            return null;
+        if (_earlierUse is not null && !IsSpare)
+            return _earlierUse;
+        if (host.UpNodes.Count < settings.BootstrapExpect)
+            return BootstrapWait.ForMoreNodes(settings, host.UpNodes);
+        if (_verdict.Step == StartupStep.WaitForCluster)
+            return BootstrapWait.ForDenials(settings, UnconfirmedNodes);
+
+        // A node that is to be added to a group waits for an operator.
+        if (Joins && !host.LocalReplicas.HasAdmittedMember)
+            return null;
+        var awaited = _bootstrap.Awaited.Intersect(_bootstrap.Peers).Select(static member => member.Name)
             .Concat(_verdict.Step == StartupStep.ProbeMembers ? _probe.Unconfirmed(_bootstrap) : []).ToList();
-        if (awaited.Count == 0 || !host.LocalReplicas.HasAdmittedMember)
-            return;
-        host.Log.Warning(
-            "Group {0} is not bootstrapped yet, and waits for {1}. That is normal during a rolling update. Otherwise start the group on "
-            + "those nodes, or remove those that have left from its members. A node with bootstrap = join takes part only if it is a "
-            + "member of another group, and all members of its groups confirm that this one is new. Remove any restore-from that is left "
-            + "from an earlier restore.",
-            host.Settings.Name, string.Join(", ", awaited));
+        return awaited.Count == 0 ? null : BootstrapWait.ForMembers(settings, awaited, Joins || _bootstrap.HasAbstainingPeer);
     }
 
     private enum Signal

@@ -107,7 +107,7 @@ internal static class StartupRules
         _ => new(StartupStep.ProbeMembers),
     };
 
-    /// <summary>Empty storage looks like a first start, also after a rollout has replaced all members. Only the cluster knows better.</summary>
+    /// <summary>Empty storage looks like a first start, also after a rollout has replaced all members.</summary>
     private static StartupVerdict BootstrapOnce(StorageFacts facts) => facts switch
     {
         { IsRestoreExpected: true } or { Settings.AllowVolatileJournal: true } => new(StartupStep.Bootstrap),

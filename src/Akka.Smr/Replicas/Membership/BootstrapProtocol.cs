@@ -54,6 +54,9 @@ internal sealed class BootstrapProtocol
     /// <summary>The expected members that have not offered to take part.</summary>
     public IEnumerable<MemberAddress> Awaited => Expected.Where(member => !_hellos.Values.Any(hello => Is(hello.Self, member)));
 
+    /// <summary>True if another expected member has empty storage, but takes no part.</summary>
+    public bool HasAbstainingPeer => Peers.Any(IsAbstaining);
+
     /// <summary>True if every expected member has reported that its storage belongs to no group.</summary>
     public bool AreAllEmpty => Expected.Count > 0 && Expected.All(HasNoGroup);
 

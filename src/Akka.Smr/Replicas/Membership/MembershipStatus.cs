@@ -82,6 +82,7 @@ internal sealed class MembershipStatus(
         var (ownerDescription, wasMember) = (startup.EarlierUse, WasMember(startup.State));
         Report(wasMember
             ? RemovedMessage
+            : startup.IsSpare ? ReplicaHealth.SpareNotice
             : ownerDescription is null ? UnknownStorageMessage : $"{UnknownStorageMessage} {ownerDescription}");
 
         // A replica that knows of its removal requests no votes. The members answer a hello with their history too.

@@ -1,0 +1,82 @@
+using Akka.Smr.Aggregates.Tests.Observability;
+using Akka.Smr.TestKit;
+using Xunit;
+using static Akka.Smr.Aggregates.Tests.InCluster.ClusterWorld;
+
+namespace Akka.Smr.Aggregates.Tests.InCluster;
+
+/// <summary>Tests what a starting node says about the nodes for which it waits.</summary>
+[Trait("Category", "Slow")]
+public sealed class WaitTests
+{
+    private static readonly TimeSpan UntilWarning = TimeSpan.FromSeconds(62);
+
+    [Fact]
+    public void Counted_node_without_the_plugin_is_named_with_the_role_setting() => Run((world, log) =>
+    {
+        var cluster = new ClusterWorld(world, size: 2);
+        cluster.AddPlain("lighthouse");
+        cluster.Add("n1");
+        world.RunFor(UntilWarning);
+
+        Assert.Single(log.Of("n1", $"WarningLevel .*waits for lighthouse:2552.*akka.smr.groups.{Group}.role"));
+        Assert.Single(log.Of("n1", $"WarningLevel .*waits for lighthouse:2552.*akka.smr.regions.{Region}.role"));
+        Assert.Contains("waits for lighthouse:2552", cluster.Increase("n1").Detail, StringComparison.Ordinal);
+        Assert.InRange(world.Trace.Lines.Count(static line => line.Contains("[4100]", StringComparison.Ordinal)), 0, 10);
+    });
+
+    [Fact]
+    public void Missing_and_unreachable_nodes_are_named_with_the_setting() => Run((world, _) =>
+    {
+        var cluster = new ClusterWorld(world, size: 2).Add("n1");
+        world.RunFor(TimeSpan.FromSeconds(2));
+        Assert.Matches($"until 2 nodes .*groups.{Group}.bootstrap-expect.*sim@n1", cluster["n1"].WaitOf(Group));
+
+        cluster.AddPlain("n2");
+        world.RunFor(TimeSpan.FromSeconds(2));
+        cluster.AddPlain("web");
+        world["web"].Pause();
+        cluster.StartGroups("n2");
+        world.RunFor(TimeSpan.FromSeconds(5));
+        Assert.Matches("waits for .*sim@web.*unreachable", cluster["n2"].WaitOf(Group));
+
+        world["web"].Resume();
+        cluster.Use("n2");
+    });
+
+    [Fact]
+    public void Region_names_the_node_that_has_not_registered() => Run((world, log) =>
+    {
+        var cluster = new ClusterWorld(world, size: 1);
+        cluster.AddPlain("n1", $"akka.smr.regions.{Region}.expect-nodes = 2");
+        cluster.StartGroups("n1");
+        cluster.AddPlain("web");
+        world.RunFor(UntilWarning);
+
+        Assert.Single(log.Of("n1", $"WarningLevel .*1 of 2 nodes .*waits for .*sim@web.*regions.{Region}.expect-nodes"));
+    });
+
+    [Fact]
+    public void Node_beyond_the_expected_number_logs_no_warning() => Run((world, log) =>
+    {
+        new ClusterWorld(world, size: 1).Add("n1").Use("n1").Add("n2").Use("n2");
+
+        Assert.Single(log.Of("n2", $"InfoLevel .*Group {Group}: .*forwards requests"));
+        Assert.Empty(log.Of("n2", "WarningLevel|ErrorLevel"));
+    });
+
+    [Fact]
+    public void Member_warns_once_of_the_default_split_brain_resolver() => Run((world, _) =>
+    {
+        var cluster = new ClusterWorld(world, size: 1);
+        cluster.AddPlain("n1", "akka.cluster.downing-provider-class = \"Akka.Cluster.SBR.SplitBrainResolverProvider, Akka.Cluster\"");
+        cluster.StartGroups("n1");
+        world.RunFor(TimeSpan.FromSeconds(1));
+
+        Assert.Single(world.Trace.Lines, static line => line.Contains("WarningLevel", StringComparison.Ordinal)
+            && line.Contains("keep-majority.role", StringComparison.Ordinal));
+    });
+
+    private static void Run(Action<SimulatedWorld, NodeLogs> test) =>
+        SimulatedWorld.Run(1, world => test(world, new NodeLogs(world)), keepsText: true);
+}
