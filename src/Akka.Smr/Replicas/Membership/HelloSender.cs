@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Smr.Protocol;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Runtime;
 using Akka.Smr.Transport.Batching;
@@ -14,7 +13,6 @@ internal sealed class HelloSender(ReplicaContext host)
 {
     // Each member is answered once in a round, or two replicas would answer each other endlessly.
     private readonly HashSet<MemberId> _answered = [];
-    private readonly ClusterObservations _cluster = ClusterObservations.Of(host.Context.System);
     private bool _isPostponed;
 
     /// <summary>Sends a hello to all expected members, and returns the delay until the next round.</summary>
@@ -32,7 +30,6 @@ internal sealed class HelloSender(ReplicaContext host)
     /// <summary>Handles the hello of a member, which may have started after the last round.</summary>
     public void OnHello(BootstrapProtocol bootstrap, MemberId member)
     {
-        _cluster.ForgetMissingPlugin(host.Sender.Path.Address);
         if (_answered.Add(member))
             AnswerIfPostponed(bootstrap);
     }
@@ -44,9 +41,8 @@ internal sealed class HelloSender(ReplicaContext host)
             Send(bootstrap, host.Sender.Path.Address);
     }
 
-    // A node without Akka.Smr would log a warning for each hello.
     private IEnumerable<Address> AddressesOf(BootstrapProtocol bootstrap) =>
-        bootstrap.Peers.Select(host.Peers.ContactAddressOf).OfType<Address>().Where(node => !_cluster.LacksPlugin(node));
+        bootstrap.Peers.Select(host.Peers.ContactAddressOf).OfType<Address>();
 
     private void Send(BootstrapProtocol bootstrap, Address peer) =>
         MessageBatcher.Of(host.Context.System).Tell(host.Peers.ReplicaAt(peer), bootstrap.CreateHello(), host.Me);
