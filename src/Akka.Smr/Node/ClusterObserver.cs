@@ -112,7 +112,6 @@ internal sealed class ClusterObserver : TimerActor
         foreach (var node in _surveyed ?? [])
         {
             var isSilent = replies.TryGetValue(node, out var reply) && reply is null;
-            _observations.ForgetMissingPlugin(node);
             if (!isSilent)
                 _pending.ForEach(part => _observations.Record(part, node, reply));
         }
@@ -125,12 +124,7 @@ internal sealed class ClusterObserver : TimerActor
     private void ScheduleSurvey()
     {
         if (_pending.Count == 0)
-        {
-            // No survey would correct this any more.
-            _otherUpNodes.ForEach(_observations.ForgetMissingPlugin);
             return;
-        }
-
         Timers.StartSingleTimer(Signal.SurveyDue, Backoff.Doubled(FirstInterval, _doublings));
         _doublings = Math.Min(_doublings + 1, MaxDoublings);
     }

@@ -14,7 +14,6 @@ internal sealed class ClusterObservations : IExtension
 {
     private readonly ConcurrentDictionary<RestoreTarget, bool> _existed = new();
     private readonly ConcurrentDictionary<(RestoreTarget Part, Address Node), bool> _denials = new();
-    private readonly ConcurrentDictionary<Address, bool> _withoutPlugin = new();
     private volatile ImmutableSortedSet<string> _departed = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
 
     /// <summary>The addresses of the voters of this node's groups that have left the cluster in order, and have not returned.</summary>
@@ -32,9 +31,6 @@ internal sealed class ClusterObservations : IExtension
     /// <summary>Returns true if a node's latest reply has shown no sign that a group or region has ever existed.</summary>
     public bool HasDenied(RestoreTarget part, Address node) => _denials.GetValueOrDefault((part, node));
 
-    /// <summary>Returns true if a node was last seen without Akka.Smr, so that it could not read a hello.</summary>
-    public bool LacksPlugin(Address node) => _withoutPlugin.ContainsKey(node);
-
     public void RecordExistence(RestoreTarget part) => _existed[part] = true;
 
     /// <summary>Records a node's reply; null if it does not run Akka.Smr.</summary>
@@ -46,17 +42,11 @@ internal sealed class ClusterObservations : IExtension
         if (report is { HasExisted: true } or { HasLeader: true })
             RecordExistence(part);
         _denials[(part, node)] = report is null or { State: <= PartState.Empty };
-        if (reply is null)
-            _withoutPlugin[node] = true;
     }
-
-    /// <summary>Records that a node may have started Akka.Smr. A replica calls this too, when it gets a hello.</summary>
-    public void ForgetMissingPlugin(Address node) => _withoutPlugin.TryRemove(node, out _);
 
     /// <summary>Forgets a node's replies, because another process may take its address.</summary>
     public void Forget(Address node)
     {
-        ForgetMissingPlugin(node);
         foreach (var key in _denials.Keys.Where(key => key.Node == node))
             _denials.TryRemove(key, out _);
     }
