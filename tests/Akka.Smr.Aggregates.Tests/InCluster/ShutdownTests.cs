@@ -1,5 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster.Tools.Singleton;
+using Akka.Configuration;
+using Akka.Smr.Aggregates.Tests.Observability;
 using Akka.Smr.TestKit;
 using Xunit;
 using static Akka.Smr.Aggregates.Tests.InCluster.ClusterWorld;
@@ -27,13 +29,11 @@ public sealed class ShutdownTests
     });
 
     [Fact]
-    public void Singleton_of_a_downed_node_is_served_and_the_final_snapshot_has_its_commands() => SimulatedWorld.Run(1, world =>
+    public void Final_snapshot_has_the_last_commands_of_a_singleton() => SimulatedWorld.Run(1, world =>
     {
         var cluster = new ClusterWorld(world, size: 1).Add("n1").Use("n1");
         var stopping = StartSingleton(world);
 
-        cluster.ClusterOf("n1").Down(cluster.ClusterOf("n1").SelfAddress);
-        world.RunUntil(() => stopping.Count > 0, Long);
         var left = world["n1"].Leave();
 
         var index = CallAndStop(world, cluster, stopping);
@@ -43,6 +43,65 @@ public sealed class ShutdownTests
         world.RunFor(TimeSpan.FromSeconds(5));
         Assert.InRange(cluster.Await(cluster["n1"].Status(Group)).SnapshotIndex, index, long.MaxValue);
     });
+
+    /// <summary>Akka.NET stops such a singleton without waiting for it. Only on real threads can that take time.</summary>
+    [Fact]
+    public async Task Singleton_of_a_downed_node_is_served_until_it_has_stopped()
+    {
+        var system = ActorSystem.Create("shop", ConfigurationFactory.ParseString($$"""
+            akka {
+              loglevel = OFF
+              actor.provider = cluster
+              remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }
+              cluster { periodic-tasks-initial-delay = 50 ms, leader-actions-interval = 50 ms }
+              coordinated-shutdown.phases.cluster-exiting.timeout = 2 m
+              persistence.journal.plugin = "akka.persistence.journal.inmem"
+              persistence.snapshot-store.plugin = "akka.persistence.snapshot-store.inmem"
+              smr { hand-over-timeout = 1 m, groups.{{Group}} { bootstrap-expect = 1, allow-volatile-journal = on, request-timeout = 1 m } }
+            }
+            """).WithFallback(SmrDefaults.Config).WithFallback(ClusterSingleton.DefaultConfig()));
+        try
+        {
+            var cluster = Cluster.Cluster.Get(system);
+            cluster.Join(cluster.SelfAddress);
+            Smr.Get(system).Start(Group, Props.Create<GroupLogTests.Sum>());
+            var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            var mayStop = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            var singleton = Props.Create(() => new BlockingSingleton(started, mayStop.Task));
+            system.ActorOf(ClusterSingletonManager.Props(singleton, ClusterSingletonManagerSettings.Create(system)));
+            await started.Task.WaitAsync(Long);
+            Assert.True((await Increase()).IsDone);
+            var exiting = StartOf(CoordinatedShutdown.PhaseClusterExiting);
+            var closing = StartOf(CoordinatedShutdown.PhaseClusterShutdown);
+
+            cluster.Down(cluster.SelfAddress);
+
+            await exiting.WaitAsync(Long);
+            var calls = new List<SmrResult<int>>();
+            while (calls.Count < 200 && !closing.IsCompleted)
+                calls.Add(await Increase());
+            mayStop.SetResult();
+            Assert.Equal(200, calls.Count(static call => call.IsDone));
+            await system.WhenTerminated.WaitAsync(Long);
+        }
+        finally
+        {
+            await system.Terminate().WaitAsync(Long);
+        }
+
+        Task<SmrResult<int>> Increase() => Smr.Get(system).Client(Group).Execute<int>(new GroupLogTests.Increase());
+
+        Task StartOf(string phase)
+        {
+            var begun = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            CoordinatedShutdown.Get(system).AddTask(phase, "observe", () =>
+            {
+                begun.SetResult();
+                return Task.FromResult(Done.Instance);
+            });
+            return begun.Task;
+        }
+    }
 
     /// <summary>Starts a singleton on n1. It adds itself to the returned list when it is told to stop.</summary>
     private static List<IActorRef> StartSingleton(SimulatedWorld world)
@@ -66,6 +125,15 @@ public sealed class ShutdownTests
         Assert.True(cluster.Transact("n1").IsDone);
         stopping[0].Tell(PoisonPill.Instance);
         return last.Index;
+    }
+
+    private sealed class BlockingSingleton(TaskCompletionSource started, Task mayStop) : UntypedActor
+    {
+        protected override void PreStart() => started.SetResult();
+
+        protected override void OnReceive(object message) => Unhandled(message);
+
+        protected override void PostStop() => mayStop.Wait(Long);
     }
 
     private sealed class SlowSingleton(List<IActorRef> stopping) : UntypedActor

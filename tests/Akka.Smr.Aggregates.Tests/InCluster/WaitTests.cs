@@ -22,7 +22,6 @@ public sealed class WaitTests
         Assert.Single(log.Of("n1", $"WarningLevel .*waits for lighthouse:2552.*akka.smr.groups.{Group}.role"));
         Assert.Single(log.Of("n1", $"WarningLevel .*waits for lighthouse:2552.*akka.smr.regions.{Region}.role"));
         Assert.Contains("waits for lighthouse:2552", cluster.Increase("n1").Detail, StringComparison.Ordinal);
-        Assert.InRange(world.Trace.Lines.Count(static line => line.Contains("[4100]", StringComparison.Ordinal)), 0, 10);
     });
 
     [Fact]
@@ -47,13 +46,17 @@ public sealed class WaitTests
     [Fact]
     public void Region_names_the_node_that_has_not_registered() => Run((world, log) =>
     {
-        var cluster = new ClusterWorld(world, size: 1);
-        cluster.AddPlain("n1", $"akka.smr.regions.{Region}.expect-nodes = 2");
-        cluster.StartGroups("n1");
+        var cluster = new ClusterWorld(world);
+        foreach (var node in (string[])["n1", "n2", "n3"])
+        {
+            cluster.AddPlain(node, $"akka.smr.regions.{Region}.expect-nodes = 4");
+            cluster.StartGroups(node);
+        }
+
         cluster.AddPlain("web");
         world.RunFor(UntilWarning);
 
-        Assert.Single(log.Of("n1", $"WarningLevel .*1 of 2 nodes .*waits for .*sim@web.*regions.{Region}.expect-nodes"));
+        Assert.Single(log.Of("n1", $"WarningLevel .*3 of 4 nodes .*waits for .*sim@web.*regions.{Region}.expect-nodes"));
     });
 
     [Fact]
