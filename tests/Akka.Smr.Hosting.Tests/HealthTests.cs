@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Cluster.Hosting;
 using Akka.Hosting;
 using Akka.Remote;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -54,7 +55,8 @@ public sealed class HealthTests
         await using var hosts = new TestHosts(3);
         var first = await hosts.Start(0);
         var lonely = await Polling.Until(
-            "a reason", () => first.Health("ready"), health => health.Description!.Contains("majority", StringComparison.Ordinal));
+            "a reason", () => first.Health("ready"), health => health.Description!.Contains("waits for n2, n3", StringComparison.Ordinal));
+        Assert.Contains("akka.smr.groups.accounts.members", lonely.Description, StringComparison.Ordinal);
         Assert.Equal(HealthStatus.Unhealthy, lonely.Status);
         Assert.Equal(HealthStatus.Healthy, (await first.Health("live")).Status);
 
@@ -69,6 +71,48 @@ public sealed class HealthTests
         await third.StopAsync();
         await Polling.Until("not ready", () => first.Health("ready"), health => health.Status == HealthStatus.Unhealthy);
         Assert.Equal(HealthStatus.Healthy, (await first.Health("live")).Status);
+    }
+
+    [Fact]
+    public async Task Node_beyond_bootstrap_expect_is_live_and_healthy()
+    {
+        await using var hosts = new TestHosts(1);
+        var member = await hosts.Start(0, Configure);
+        await member.UntilReady();
+        var spare = await hosts.Start(1, Configure);
+
+        var health = await Polling.Until(
+            "a notice", () => spare.Health("live"), health => health.Description!.Contains("forwards", StringComparison.Ordinal));
+
+        Assert.Equal(HealthStatus.Healthy, health.Status);
+
+        void Configure(AkkaConfigurationBuilder akka) => akka
+            .WithClustering(new ClusterOptions { SeedNodes = [$"akka.tcp://bank@127.0.0.1:{hosts.PortOf(0)}"] })
+            .AddHocon("akka.cluster { gossip-interval = 100 ms, leader-actions-interval = 100 ms }", HoconAddMode.Prepend)
+            .WithReplicatedActor<Account>("accounts", options => (options.BootstrapExpect, options.InMemory) = (1, true));
+    }
+
+    [Fact]
+    public async Task Proxy_fails_the_liveness_check_only_if_a_member_has_quarantined_it()
+    {
+        await using var hosts = new TestHosts(1);
+        var proxy = await hosts.Start(1);
+        var own = ((ExtendedActorSystem)proxy.System()).Provider.DefaultAddress;
+        var member = own.WithPort(hosts.PortOf(0));
+
+        // The proxy subscribes when it starts, and the first quarantine that counts is the one that is reported.
+        var health = await Polling.Until(
+            "not alive",
+            () =>
+            {
+                proxy.System().EventStream.Publish(new ThisActorSystemQuarantinedEvent(own, own.WithSystem("client")));
+                proxy.System().EventStream.Publish(new ThisActorSystemQuarantinedEvent(own, member));
+                return proxy.Health("live");
+            },
+            health => health.Status == HealthStatus.Unhealthy);
+
+        Assert.StartsWith($"{member} has quarantined", health.Description, StringComparison.Ordinal);
+        Assert.Equal(health.Description, (await proxy.Health("ready")).Description);
     }
 
     [Fact]

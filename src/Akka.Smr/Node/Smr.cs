@@ -8,8 +8,10 @@ using Akka.Smr.Clients.Backups;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Node;
 using Akka.Smr.Observability;
+using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Compressing;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Replicas;
 using Akka.Smr.Runtime;
 using Akka.Smr.Sites;
 using Akka.Smr.Sites.Leases;
@@ -59,10 +61,10 @@ public sealed class Smr : IExtension
         var negotiator = system.SystemActorOf(CompressionNegotiator.Props().OnDispatcher(SmrDispatchers.Replicas), GroupPaths.Compression);
         var node = Settings.NodeName.Length > 0 ? Settings.NodeName : MemberList.NameOf(system.Provider.DefaultAddress);
         MessageCompressor.Of(system).Start(Settings, negotiator, new CompressionMetrics(node));
-        ShutdownTasks.Register(system, _guardian);
+        ShutdownTasks.Register(system, _guardian, Settings);
         Site = SiteStartup.Start(system, FindClient);
         LeaseGroup.StartKeeper(system);
-        ArchiveScheduler.Start(system, ArchiveSubject.OfCluster(this), Settings.Backup.ToSchedule(), node);
+        ArchiveScheduler.Start(system, _guardian, ArchiveSubject.OfCluster(this), Settings.Backup.ToSchedule(), node);
         BackupScheduler.StartForCluster(system, Settings.Backup, node, Backup);
     }
 
@@ -216,6 +218,15 @@ public sealed class Smr : IExtension
 
     /// <summary>Returns true if a replica of the group was started here, and not only a proxy.</summary>
     internal bool HasReplica(string group) => _running.TryGetValue(group, out var running) && running.Value.Description.HasReplica;
+
+    /// <summary>Describes the quarantine that cuts this node's proxy off from a member of a group; null if there is none.</summary>
+    internal string? QuarantineOf(string group) => QuarantinedProxies.Of(_system).ReasonOf(group);
+
+    /// <inheritdoc cref="LocalReplica.Wait" />
+    internal string? WaitOf(string group) => LocalReplicas.Of(_system).WaitOf(group);
+
+    /// <summary>Returns true for the status of a node beyond <c>bootstrap-expect</c>, which only forwards requests.</summary>
+    internal static bool IsSpare(GroupStatus status) => status.Fault == ReplicaHealth.SpareNotice;
 
     /// <summary>The node's <see cref="SmrGuardian"/>.</summary>
     internal IActorRef Guardian => _guardian;

@@ -8,27 +8,10 @@ using Akka.Smr.Storage.Sqlite;
 namespace Akka.Smr.Node;
 
 /// <summary>To the guardian: a group has started on this node.</summary>
-internal sealed record GroupStarted(GroupSettings Settings, IActorRef? Replica, IActorRef Proxy) : ILocalMessage
+internal sealed record GroupStarted(GroupSettings Settings, IActorRef? Replica, IActorRef Proxy) : ILocalMessage, IDeadLetterSuppression
 {
     /// <summary>The actor that executes the group's effects; null if there is none.</summary>
     public IActorRef? EffectExecutor { get; init; }
-}
-
-/// <summary>
-/// To the guardian: the node is leaving, so its proxies must reject new requests and its replicas must transfer leadership. The reply is
-/// <see cref="Done"/>, within the configured timeout.
-/// </summary>
-internal sealed record TransferLeaderships : ILocalMessage
-{
-    public static TransferLeaderships Instance { get; } = new();
-}
-
-/// <summary>
-/// To the guardian: the actor system is terminating, so stop the groups' actors. The reply is <see cref="Done"/>, once all have stopped.
-/// </summary>
-internal sealed record StopGroups : ILocalMessage
-{
-    public static StopGroups Instance { get; } = new();
 }
 
 /// <summary>Tracks the groups of its node and shuts them down when the node leaves.</summary>
@@ -44,14 +27,13 @@ internal sealed class SmrGuardian(SmrSettings settings) : TimerActor
     private readonly HashSet<(string Journal, string SnapshotStore)> _checkedStorage = [];
     private readonly DatabaseWarnings _databases = new((ExtendedActorSystem)Context.System, Context.GetLogger());
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly SortedDictionary<string, GroupStarted> _groups = new(StringComparer.Ordinal);
-    private readonly HashSet<IActorRef> _handingOver = [];
-    private readonly HashSet<IActorRef> _stopping = [];
-    private readonly List<IActorRef> _waiting = [];
     private readonly bool _isInCluster = BootstrapValidator.IsInCluster((ExtendedActorSystem)Context.System);
-    private (string Group, IActorRef Actor)? _joinFallback;
+    private IActorRef? _clusterObserver;
+    private IActorRef? _joinFallback;
     private IActorRef _healthSurvey = ActorRefs.Nobody;
-    private bool _isLeaving;
+    private bool _hasCheckedDowning;
+
+    private NodeShutdown Shutdown => field ??= new(Context, Timers, settings);
 
     public static Props Props(SmrSettings settings) => Actor.Props.Create(() => new SmrGuardian(settings));
 
@@ -84,37 +66,13 @@ internal sealed class SmrGuardian(SmrSettings settings) : TimerActor
                 Context.ActorOnSameDispatcher(InventorySurvey.Props(survey));
                 break;
             case GetInventory request:
-                Sender.Tell(ClusterInventory.Describe(Smr.Get(Context.System), request));
+                Sender.Tell(ClusterInventory.Describe(Smr.Get(Context.System), request) with { IsStopping = Shutdown.IsStopping });
                 break;
             case Signal.StartOverdue:
                 foreach (var section in _notStarted.Values)
                     _log.Warning("{0}", SettingsWarnings.NeverStarted(section, StartExpectedWithin));
                 break;
-            case TransferLeaderships:
-                _waiting.Add(Sender);
-                BeginHandOver();
-                break;
-            case ReadyToLeave:
-                _handingOver.Remove(Sender);
-                AnswerOnceDone(_handingOver);
-                break;
-            case Signal.HandOverTimedOut:
-                EndHandOver();
-                break;
-            case TakeFinalSnapshots when settings.StopSnapshotTimeout == TimeSpan.Zero || _groups.Count == 0:
-                Sender.Tell(Done.Instance);
-                break;
-            case TakeFinalSnapshots:
-                var replicas = _groups.Values.Select(group => group.Replica).OfType<IActorRef>().ToArray();
-                Context.ActorOnSameDispatcher(FinalSnapshots.Props(replicas, settings.StopSnapshotTimeout, Sender));
-                break;
-            case StopGroups:
-                _waiting.Add(Sender);
-                Stop();
-                break;
-            case Terminated stopped:
-                _stopping.Remove(stopped.ActorRef);
-                AnswerOnceDone(_stopping);
+            case var _ when Shutdown.Receive(message):
                 break;
             default:
                 Unhandled(message);
@@ -124,15 +82,9 @@ internal sealed class SmrGuardian(SmrSettings settings) : TimerActor
 
     private void Add(GroupStarted started)
     {
-        _groups[started.Settings.Name] = started;
+        Shutdown.Add(started);
         if (_notStarted.Remove(started.Settings.Name) && _notStarted.Count == 0)
             Timers.Cancel(Signal.StartOverdue);
-        if (_isLeaving)
-        {
-            started.Proxy.Tell(PrepareToLeave.Instance);
-            started.Replica?.Tell(PrepareToLeave.Instance);
-        }
-
         if (started.Replica is not null)
         {
             _databases.CheckAtStart(started.Settings);
@@ -142,91 +94,20 @@ internal sealed class SmrGuardian(SmrSettings settings) : TimerActor
 
         if (!_isInCluster)
             return;
+        _clusterObserver ??= Context.ActorOnSameDispatcher(ClusterObserver.Props());
+        if (!started.Settings.IsShard)
+            _clusterObserver.Tell(started);
         if (started.Settings.BootstrapExpect > 0)
             Context.ActorOnSameDispatcher(ClusterWatch.Props(started));
-        if (started.Replica is not null && settings.FormClusterAfter > TimeSpan.Zero)
-            FormClusterBy(started.Settings.Name, started.Replica);
-    }
-
-    // One group decides which node forms the cluster. It is the one whose name sorts first, so that nodes with the same groups agree.
-    private void FormClusterBy(string group, IActorRef replica)
-    {
-        if (_joinFallback is { } fallback)
-        {
-            if (string.CompareOrdinal(fallback.Group, group) <= 0)
-                return;
-            Context.Stop(fallback.Actor);
-        }
-
-        _joinFallback = (group, Context.ActorOnSameDispatcher(ClusterJoinFallback.Props(group, replica, settings.FormClusterAfter)));
-    }
-
-    private void BeginHandOver()
-    {
-        _isLeaving = true;
-        foreach (var group in _groups.Values)
-        {
-            // Proxies first, so that no new requests arrive while leadership is transferred.
-            HandOverBy(group.Proxy);
-            if (group.Replica is { } replica)
-                HandOverBy(replica);
-        }
-
-        Timers.StartSingleTimer(Signal.HandOverTimedOut, settings.HandOverTimeout);
-        AnswerOnceDone(_handingOver);
-    }
-
-    private void HandOverBy(IActorRef actor)
-    {
-        if (_handingOver.Add(actor))
-            actor.Tell(PrepareToLeave.Instance);
-    }
-
-    private void EndHandOver()
-    {
-        if (_handingOver.Count == 0)
+        if (started.Replica is null)
             return;
-        _log.Warning(
-            "{0} replicas and proxies have not handed over leadership or completed their pending requests within {1} ms. "
-            + "The node leaves anyway.", _handingOver.Count, settings.HandOverTimeout.TotalMilliseconds);
-        _handingOver.Clear();
-        AnswerOnceDone(_handingOver);
-    }
-
-    private void Stop()
-    {
-        // Proxies first, so that they can complete pending requests while the replica still runs.
-        foreach (var group in _groups.Values)
-        {
-            StopOne(group.Proxy);
-            if (group.Replica is { } replica)
-                StopOne(replica);
-
-            // Do not wait for running effects. The next leader retries them.
-            if (group.EffectExecutor is { } effectExecutor)
-                Context.System.Stop(effectExecutor);
-        }
-
-        _groups.Clear();
-        AnswerOnceDone(_stopping);
-    }
-
-    private void StopOne(IActorRef actor)
-    {
-        if (!_stopping.Add(actor))
+        if (!_hasCheckedDowning && DowningCheck.Warning(Context.System.Settings.Config) is { } warning)
+            _log.Warning("{0}", warning);
+        _hasCheckedDowning = true;
+        if (settings.FormClusterAfter == TimeSpan.Zero)
             return;
-        Context.Watch(actor);
-        Context.System.Stop(actor);
-    }
-
-    private void AnswerOnceDone(HashSet<IActorRef> awaited)
-    {
-        if (awaited.Count > 0)
-            return;
-        foreach (var requester in _waiting)
-            requester.Tell(Done.Instance);
-        _waiting.Clear();
-        Timers.Cancel(Signal.HandOverTimedOut);
+        _joinFallback ??= Context.ActorOnSameDispatcher(ClusterJoinFallback.Props(settings));
+        _joinFallback.Tell(started);
     }
 
     /// <summary>A group's files exist by now and can be checked.</summary>
@@ -235,6 +116,5 @@ internal sealed class SmrGuardian(SmrSettings settings) : TimerActor
     private enum Signal
     {
         StartOverdue,
-        HandOverTimedOut,
     }
 }

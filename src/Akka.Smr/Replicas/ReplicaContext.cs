@@ -54,6 +54,12 @@ internal sealed class ReplicaContext
 
     public LocalReplicas LocalReplicas { get; }
 
+    /// <summary>With <c>bootstrap-expect</c>, the nodes with the group's role that are up in the cluster.</summary>
+    public IReadOnlyList<Address> UpNodes { get; set; } = [];
+
+    /// <summary>With <c>bootstrap-expect</c>, all nodes that are up in the cluster.</summary>
+    public IReadOnlyList<Address> AllUpNodes { get; set; } = [];
+
     /// <summary>The view of the site as of the last message about it. It does not change while a message is handled.</summary>
     public SiteView Site { get; private set; }
 
@@ -212,11 +218,12 @@ internal sealed class ReplicaContext
 
     /// <summary>Publishes this replica's <see cref="LocalReplica"/>.</summary>
     public void ReportToNode(
-        PartState state, IReadOnlyList<string> members, bool isAdmitted = false, int commitQuorum = 0, bool isWitness = false)
+        PartState state, IReadOnlyList<string> members, bool isAdmitted = false, int commitQuorum = 0, bool isWitness = false,
+        string? wait = null)
     {
         var report = new LocalReplica(
             RestoreTarget.Of(Settings), state, members, isAdmitted, () => Metrics.HasLeader || Settings.ExternalOrder is not null);
-        LocalReplicas.Set(Settings.Name, report with { CommitQuorum = commitQuorum, IsWitness = isWitness });
+        LocalReplicas.Set(Settings.Name, report with { CommitQuorum = commitQuorum, IsWitness = isWitness, Wait = wait });
     }
 
     /// <summary>Publishes the replica's report to its site, or withdraws it with null.</summary>

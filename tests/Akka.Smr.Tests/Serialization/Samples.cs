@@ -377,6 +377,12 @@ internal static class Samples
             Parts = [new PartReport("bank", IsRegion: true, PartState.Outside, [], HasLeader: false) { MemberRole = "data" }],
             Roles = ["data"],
         },
+        new NodeInventory(4, [], []) { IsStopping = true },
+        new NodeInventory(5, [], ["bank"])
+        {
+            Parts = [new PartReport("bank", IsRegion: true, PartState.Proxy, [], HasLeader: false) { HasExisted = true }],
+            Departed = ["there"],
+        },
         .. SiteSamples.Of(Snapshot, Entries),
         new SnapshotList([]),
         new SnapshotList([default, new KnownSnapshot(new SnapshotName(Bob.Storage, LogIndex.Zero), -1)]),

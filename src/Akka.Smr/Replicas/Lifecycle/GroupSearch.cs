@@ -1,4 +1,7 @@
+using Akka.Actor;
 using Akka.Event;
+using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft.Membership;
@@ -25,6 +28,11 @@ internal sealed class GroupSearch(
 {
     private static readonly TimeSpan WarnAfter = TimeSpan.FromMinutes(1);
 
+    // A new node learns from the cluster that its group exists, a moment before a member answers it.
+    private static readonly TimeSpan FindWithin = TimeSpan.FromSeconds(10);
+
+    private readonly ClusterObservations _cluster = ClusterObservations.Of(host.Context.System);
+    private readonly RestoreTarget _part = RestoreTarget.Of(host.Settings);
     private readonly HelloSender _hellos = new(host);
     private readonly NewGroupProbe _probe = new(host);
     private readonly string? _earlierUse = StartupRules.DescribeEarlierUse(storage.Facts);
@@ -40,14 +48,27 @@ internal sealed class GroupSearch(
     private TimeSpan? _warnAt = host.Settings.IsShard ? null : host.Clock + WarnAfter;
     private StartupVerdict _verdict = new(StartupStep.Join);
     private bool _hasSeenGroup;
+    private TimeSpan? _refuseAt;
 
     private bool Joins => host.Settings.Bootstrap == BootstrapMode.Join;
+
+    /// <summary>
+    /// True if older nodes fill <c>bootstrap-expect</c>, or may do so once they are up. The storage must be unused, or be a database that
+    /// several other members share.
+    /// </summary>
+    private bool IsSpare => host.Settings.BootstrapExpect > 0 && _bootstrap.Peers.Count() == _bootstrap.Expected.Count
+        && (_earlierUse is null || (storage.Facts.Owners is { Count: > 1 } owners && !owners.Contains(host.Settings.NodeName)));
+
+    private IEnumerable<Address> UnconfirmedNodes =>
+        host.AllUpNodes.Where(node => node.ToString() != host.Address && !_cluster.HasDenied(_part, node));
+
+    // A region's coordinator group is bootstrapped empty, and then takes its plan from the backup.
+    private bool RestoresRegion => _part.IsRegion && RestoreAudit.Of(host.Context.System).FileOf(_part).Length > 0;
 
     /// <summary>Starts the search, with the expected members if cluster membership has determined them.</summary>
     public void Start(IReadOnlyList<MemberAddress>? expected)
     {
         Expect(expected ?? []);
-        Decide();
         if (_verdict.Step == StartupStep.WaitForSite)
             host.ReportWaiting();
         RunRound();
@@ -57,7 +78,7 @@ internal sealed class GroupSearch(
     public void Expect(IReadOnlyList<MemberAddress> members)
     {
         _bootstrap.Expect(members);
-        Report();
+        Decide();
     }
 
     /// <summary>Handles a message of the search. Returns false for any other message.</summary>
@@ -114,16 +135,21 @@ internal sealed class GroupSearch(
         _verdict = StartupRules.Decide(storage.Facts with
         {
             HasSeenGroup = _hasSeenGroup,
-            IsRestoreExpected = _bootstrap.IsRestoreExpected,
+            IsRestoreExpected = _bootstrap.IsRestoreExpected || RestoresRegion,
+            HasExistedInCluster = !host.Settings.IsShard && _cluster.HasExisted(_part),
+            LacksDenials = UnconfirmedNodes.Any(),
             HasAdmittedMember = needsEvidence && host.LocalReplicas.HasAdmittedMember,
             IsConfirmedNew = needsEvidence && _probe.IsConfirmed(_bootstrap),
         });
         _bootstrap.IsAllowed = _verdict.Step == StartupStep.Bootstrap;
+        _refuseAt = _verdict.Step == StartupStep.WaitForMembers ? _refuseAt ?? host.Clock + FindWithin : null;
+        Report();
     }
 
     private void Report() => host.ReportToNode(
-        _earlierUse is null && !_hasSeenGroup ? PartState.Empty : PartState.Outside,
-        [.. _bootstrap.Expected.Select(static member => member.Address)]);
+        _earlierUse is null && !_hasSeenGroup && _refuseAt is null ? PartState.Empty : PartState.Outside,
+        [.. _bootstrap.Expected.Select(static member => member.Address)],
+        wait: host.Clock >= _refuseAt ? _verdict.Reason : DescribeWait());
 
     private void RunRound()
     {
@@ -182,6 +208,12 @@ internal sealed class GroupSearch(
     /// <summary>Starts with empty storage in an existing group, and waits to be contacted by the leader.</summary>
     private void CompleteAsOutsider(GroupId group)
     {
+        if (IsSpare)
+        {
+            Complete(blank with { Group = group, IsSpare = true });
+            return;
+        }
+
         // A member that is configured to join may share a database with the other members.
         var earlierUse = Joins ? null : _earlierUse;
         host.Log.Write(
@@ -208,7 +240,7 @@ internal sealed class GroupSearch(
         {
             host.Health.Report(ReplicaFault.NotAMember, obstacle, isRunning: true);
         }
-        else if (_earlierUse is not null)
+        else if (_earlierUse is not null && !IsSpare)
         {
             host.Health.Report(
                 ReplicaFault.NotAMember,
@@ -216,25 +248,36 @@ internal sealed class GroupSearch(
                 + $"{_earlierUse} The old data may be the group's last copy. To discard it, delete this group's records, snapshots and "
                 + "table files.");
         }
-        else if (host.Clock >= _warnAt)
+        else if (host.Clock >= _refuseAt)
+        {
+            host.Health.Report(ReplicaFault.NotAMember, _verdict.Reason!);
+        }
+        else if (host.Clock >= _warnAt && DescribeWait() is { } wait)
         {
             _warnAt = null;
-            WarnOfWait();
+            host.Log.Warning("Group {0} is not bootstrapped yet. {1} That is normal during a rolling update.", host.Settings.Name, wait);
         }
     }
 
-    private void WarnOfWait()
+    /// <summary>Names the awaited nodes and the setting; null if the search waits for something else.</summary>
+    private string? DescribeWait()
     {
-        var awaited = _bootstrap.Awaited.Select(static member => member.Name)
+        var settings = host.Settings;
+        if (settings.IsShard || _verdict.Step is StartupStep.Follow or StartupStep.WaitForSite or StartupStep.WaitForMembers)
+            return null;
+        if (_earlierUse is not null && !IsSpare)
+            return _earlierUse;
+        if (host.UpNodes.Count < settings.BootstrapExpect)
+            return BootstrapWait.ForMoreNodes(settings, host.UpNodes);
+        if (_verdict.Step == StartupStep.WaitForCluster)
+            return BootstrapWait.ForDenials(settings, UnconfirmedNodes);
+
+        // A node that is to be added to a group waits for an operator.
+        if (Joins && !host.LocalReplicas.HasAdmittedMember)
+            return null;
+        var awaited = _bootstrap.Awaited.Intersect(_bootstrap.Peers).Select(static member => member.Name)
             .Concat(_verdict.Step == StartupStep.ProbeMembers ? _probe.Unconfirmed(_bootstrap) : []).ToList();
-        if (awaited.Count == 0 || !host.LocalReplicas.HasAdmittedMember)
-            return;
-        host.Log.Warning(
-            "Group {0} is not bootstrapped yet, and waits for {1}. That is normal during a rolling update. Otherwise start the group on "
-            + "those nodes, or remove those that have left from its members. A node with bootstrap = join takes part only if it is a "
-            + "member of another group, and all members of its groups confirm that this one is new. Remove any restore-from that is left "
-            + "from an earlier restore.",
-            host.Settings.Name, string.Join(", ", awaited));
+        return awaited.Count == 0 ? null : BootstrapWait.ForMembers(settings, awaited, Joins || _bootstrap.HasAbstainingPeer);
     }
 
     private enum Signal
