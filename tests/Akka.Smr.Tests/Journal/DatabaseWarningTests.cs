@@ -112,7 +112,7 @@ public sealed class DatabaseWarningTests() : ActorSystemTest(SqlPersistence.Defa
           journal { plugin = akka.persistence.journal.sql, sql { provider-name = "SQLite.MS", connection-string = "{{connection}}" } }
           snapshot-store.plugin = akka.persistence.snapshot-store.inmem
         }
-        akka.smr.group.allow-volatile-journal = on
+        akka.smr.group { allow-volatile-journal = on, request-timeout = 60 s }
         {{more}}
         """).WithFallback(SqlPersistence.DefaultConfiguration);
 
