@@ -1,9 +1,9 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
 using Xunit;
-using static Akka.Smr.TestKit.Tests.Recovery.RecoveryWorld;
+using static Akka.Smr.TestKit.Scenarios.Recovery.RecoveryWorld;
 
-namespace Akka.Smr.TestKit.Tests.Recovery;
+namespace Akka.Smr.TestKit.Scenarios.Recovery;
 
 /// <summary>Journals and snapshot stores that go back to an earlier state together, while their nodes keep running.</summary>
 public sealed class DatabaseFailoverTests

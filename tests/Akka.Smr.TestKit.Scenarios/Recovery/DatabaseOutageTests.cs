@@ -1,9 +1,9 @@
 using Akka.Actor;
 using Akka.Smr.Observability;
 using Xunit;
-using static Akka.Smr.TestKit.Tests.Recovery.RecoveryWorld;
+using static Akka.Smr.TestKit.Scenarios.Recovery.RecoveryWorld;
 
-namespace Akka.Smr.TestKit.Tests.Recovery;
+namespace Akka.Smr.TestKit.Scenarios.Recovery;
 
 /// <summary>All members' journals and snapshot stores fail for a while, as a shared database does during maintenance.</summary>
 public sealed class DatabaseOutageTests
