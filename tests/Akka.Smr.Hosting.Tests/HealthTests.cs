@@ -11,6 +11,8 @@ namespace Akka.Smr.Hosting.Tests;
 [Trait("Category", "Slow")]
 public sealed class HealthTests
 {
+    private const string Busy = "The replica of accounts is busy.";
+
     [Fact]
     [Hazard(78)]
     public async Task A_member_that_recovers_slowly_is_alive_and_not_ready()
@@ -21,7 +23,8 @@ public sealed class HealthTests
             .WithReplicatedActor<Account>("accounts", options =>
                 (options.Members, options.InMemory, options.JournalPluginId) = (hosts.Members, true, "akka.persistence.journal.gated")));
 
-        var alive = await host.Health("live");
+        // In a cold process, the first status can take longer than the check waits.
+        var alive = await Polling.Until("the replica answers", () => host.Health("live"), static seen => seen.Description != Busy);
         Assert.Equal((HealthStatus.Healthy, "n1 is Recovering."), (alive.Status, alive.Description));
         Assert.Equal(alive.Description, (await host.Health("liveness")).Description);
         var ready = await host.Health("ready");
