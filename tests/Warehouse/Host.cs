@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Akka;
 using Akka.Actor;
 using Akka.Actor.Setup;
-using Akka.Configuration;
 using Akka.Persistence.Log;
 using Akka.Serialization;
 using Akka.Smr;
@@ -22,8 +21,16 @@ internal class Host
 
     private static readonly Dictionary<string, int> Ports = new()
     {
-        ["n1"] = 26451, ["n2"] = 26452, ["n3"] = 26453, ["survivor"] = 26454, ["replaced"] = 26455, ["left-out"] = 26456,
-        ["held"] = 26460, ["from-backup"] = 26464, ["from-archive"] = 26464, ["abroad"] = 26466,
+        ["n1"] = 26451,
+        ["n2"] = 26452,
+        ["n3"] = 26453,
+        ["survivor"] = 26454,
+        ["replaced"] = 26455,
+        ["left-out"] = 26456,
+        ["held"] = 26460,
+        ["from-backup"] = 26464,
+        ["from-archive"] = 26464,
+        ["abroad"] = 26466,
     };
 
     private readonly Dictionary<string, IActorRef> _regions = [];

@@ -1,5 +1,4 @@
 using Akka.Smr.Raft;
-using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Raft.Storage;
