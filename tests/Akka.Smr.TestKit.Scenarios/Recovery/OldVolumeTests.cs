@@ -44,6 +44,16 @@ public sealed class OldVolumeTests
 
         group.Wipe("n1");
         group.Start("n1");
+
+        // Akka.Remote can tell a node that returns at once that it is quarantined. The documented remedy is another restart.
+        group.World.RunFor(Settling);
+        if (group.Await(group["n1"].Status()).FaultKind == ReplicaFault.Quarantined)
+        {
+            group.Crash("n1");
+            group.World.RunFor(Settling);
+            group.Start("n1");
+        }
+
         group.Until(() => group["n2"].AddMember("n1", SimulatedGroup.AddressOf("n1")), static added => added.IsDone);
 
         group.AwaitStatus("n1", static status => status.IsHealthy);

@@ -103,8 +103,9 @@ public sealed class OverlappingCallTests
         Assert.Equal([1, 2], sites.Read("w1"));
     });
 
+    /// <summary>The seed decides what w1 handles first. If the promotion's record reaches the reversal, that call stops too.</summary>
     [Fact]
-    public void Promotion_stops_if_a_reversal_has_reserved_a_later_term() => Run(1, sites =>
+    public void Promotion_stops_if_a_reversal_has_reserved_a_later_term() => Run(3, sites =>
     {
         InterruptSwitchOvers(sites, "w1");
         sites.Link.Delay(Latency.Of(TimeSpan.FromMilliseconds(100)));
