@@ -30,7 +30,7 @@ internal sealed class TcpRelay : IDisposable
 
     public void Heal() => _isForwarding.SetResult();
 
-    /// <summary>Stops forwarding the present connections for good, including their end.</summary>
+    /// <summary>Stops forwarding the present connections permanently, including their end.</summary>
     public void SilenceOpenConnections() => _silenced = Accepted;
 
     public void Dispose()
