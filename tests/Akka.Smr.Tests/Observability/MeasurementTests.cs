@@ -150,6 +150,8 @@ public class MeasurementTests() : ActorSystemTest("""
         var client = Serve(group);
         var state = $"shop={new string('a', length)}";
 
+        // Until the proxy has started, Akka.NET buffers its messages outside the mailbox that records the sender's span.
+        Assert.True((await client.Query<int>(new Get())).IsDone);
         using (var caller = new Activity("caller") { TraceStateString = state })
         {
             caller.Start();
