@@ -25,6 +25,13 @@ public sealed class ReplicatedActorOptions : ReplicatedActorProxyOptions
     public string? NodeName { get; set; }
 
     /// <summary>
+    /// Lets nodes without lasting names or disks come and go. <see cref="ReplicatedActorProxyOptions.BootstrapExpect"/> is then the number
+    /// of members. It needs a journal on PostgreSQL, or <see cref="DataFolder"/> and
+    /// <see cref="ReplicatedActorProxyOptions.BackupDirectory"/>.
+    /// </summary>
+    public bool? FollowCluster { get; set; }
+
+    /// <summary>
     /// Determines what a node with empty storage does: bootstrap the group with the other members, or wait to be added by
     /// <c>SmrClient.AddMember</c>.
     /// </summary>
@@ -104,6 +111,7 @@ public sealed class ReplicatedActorOptions : ReplicatedActorProxyOptions
     private protected override void WriteTo(HoconSection section)
     {
         base.WriteTo(section);
+        section.Add("follow-cluster", FollowCluster);
         section.Add("bootstrap", Bootstrap);
         section.Add("restore-from", RestoreFrom);
         section.Add("restore-at", RestoreAtTime);

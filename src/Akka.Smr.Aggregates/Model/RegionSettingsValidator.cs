@@ -57,6 +57,11 @@ internal static class RegionSettingsValidator
             settings.ExpectNodes,
             "members is also set; set only one of the two");
         errors.Require(
+            !settings.Group.FollowCluster || settings.Members.Count == 0,
+            "group.follow-cluster",
+            "on",
+            "it needs a size instead of a member list: remove members, and set expect-nodes to the number of nodes");
+        errors.Require(
             settings.ExpectNodes == 0 || isInCluster,
             "expect-nodes",
             settings.ExpectNodes,

@@ -41,6 +41,18 @@ public sealed record GroupSettings
     public string Role { get; init; } = "";
 
     /// <summary>
+    /// If true, the nodes need no lasting names or disks, and <see cref="BootstrapExpect"/> is the number of members. Nodes claim the
+    /// members in a shared PostgreSQL database, or the members move between the nodes' folders.
+    /// </summary>
+    public bool FollowCluster { get; init; }
+
+    /// <summary>With <see cref="FollowCluster"/>, the time for which a new node must be up in the cluster before it is ready.</summary>
+    public TimeSpan ReadyAfter { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>The mechanism of <see cref="FollowCluster"/>. It is filled in when the group starts.</summary>
+    internal FollowMode FollowMode { get; init; }
+
+    /// <summary>
     /// The assembly-qualified class name of the state machine, for a group that is started by configuration alone; otherwise empty.
     /// </summary>
     public string StateMachine { get; init; } = "";

@@ -36,6 +36,7 @@ internal static class ActorSystemValidator
         {
             CheckScheduler(system, settings, errors);
             BootstrapValidator.Check(system, settings, errors);
+            FollowValidator.Check(system, settings, errors);
         }
         else
         {

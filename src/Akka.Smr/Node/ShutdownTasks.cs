@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Model;
 using Akka.Smr.Model.Settings;
 
 namespace Akka.Smr.Node;
@@ -17,6 +18,8 @@ internal static class ShutdownTasks
         var isInCluster = BootstrapValidator.IsInCluster(system);
         if (isInCluster)
         {
+            CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "smr-depart", () => Depart(system));
+
             // The wait must end before its phase does.
             var limit = 0.8 * TimeoutOf(system, CoordinatedShutdown.PhaseClusterShutdown);
             AskIn(CoordinatedShutdown.PhaseClusterExiting, "smr-await-singletons", system, guardian, AwaitClusterActors.Instance);
@@ -51,6 +54,14 @@ internal static class ShutdownTasks
     /// </summary>
     public static void AskIn(string phase, string task, ActorSystem system, IActorRef actor, object request) =>
         CoordinatedShutdown.Get(system).AddTask(phase, task, () => actor.Ask<Done>(request, Timeout.InfiniteTimeSpan));
+
+    /// <summary>A node that was downed may return with its storage, so it announces no departure.</summary>
+    private static Task<Done> Depart(ExtendedActorSystem system)
+    {
+        var isDowned = CoordinatedShutdown.Get(system).ShutdownReason is CoordinatedShutdown.ClusterDowningReason;
+        FollowReports.Of(system).IsLeaving = !isDowned;
+        return Task.FromResult(Done.Instance);
+    }
 
     private static TimeSpan TimeoutOf(ActorSystem system, string phase) => CoordinatedShutdown.Get(system).Timeout(phase);
 }

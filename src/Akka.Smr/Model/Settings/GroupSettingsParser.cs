@@ -34,6 +34,8 @@ internal static class GroupSettingsParser
         Bootstrap = reader.Choice<BootstrapMode>("bootstrap"),
         BootstrapExpect = reader.Count("bootstrap-expect"),
         Role = reader.Text("role"),
+        FollowCluster = reader.Switch("follow-cluster"),
+        ReadyAfter = reader.Time("ready-after"),
         StateMachine = reader.Text("state-machine"),
         RestoreFrom = reader.FilePath("restore-from"),
         HasParsedRestoreFrom = reader.FilePath("restore-from").Length > 0,

@@ -52,6 +52,7 @@ internal static class GroupSettingsValidator
         CheckSessions(settings.Sessions, errors);
         CheckEffects(settings.Effects, errors);
         CheckFeed(settings.Feed, errors);
+        errors.Between("ready-after", settings.ReadyAfter, TimeSpan.Zero, TimeSpan.FromMinutes(10));
         errors.BackupLocation("restore-from", settings.RestoreFrom);
         CheckBackup(settings.Backup, errors);
         errors.Between("tables.overlay-bytes", settings.Tables.OverlayBytes, 1 << 10, 4L << 30);

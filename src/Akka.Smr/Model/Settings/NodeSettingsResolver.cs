@@ -30,6 +30,7 @@ internal static class NodeSettingsResolver
         {
             Members = members,
             NodeName = nodeName,
+            FollowMode = FollowModes.Of(system.Settings.Config, requested),
             Zone = requested.Zone.Length > 0 ? requested.Zone : NodeZone.Of(system),
             MaxCommandBytes = maxCommandBytes,
             ExemptMessages = requested.ExemptMessages is { } exempt ? exempt with { MaxBytes = LargestCommand(system, requested) } : null,

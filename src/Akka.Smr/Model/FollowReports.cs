@@ -1,0 +1,30 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+
+namespace Akka.Smr.Model;
+
+/// <summary>Holds this node's <see cref="FollowStatus"/> of each group and region that follows the cluster. Thread-safe.</summary>
+internal sealed class FollowReports : IExtension
+{
+    private readonly ConcurrentDictionary<string, FollowStatus> _reports = new(StringComparer.Ordinal);
+    private volatile bool _isLeaving;
+
+    /// <summary>True from the first phase of an orderly shutdown. A node that was downed does not leave in order.</summary>
+    public bool IsLeaving
+    {
+        get => _isLeaving;
+        set => _isLeaving = value;
+    }
+
+    public static FollowReports Of(ActorSystem system) => system.WithExtension<FollowReports, Provider>();
+
+    /// <summary>Returns the status of a group outside regions, or of a region; null if it does not follow the cluster.</summary>
+    public FollowStatus? Find(string owner) => _reports.TryGetValue(owner, out var status) ? status with { IsLeaving = IsLeaving } : null;
+
+    public void Report(string owner, FollowStatus status) => _reports[owner] = status;
+
+    private sealed class Provider : ExtensionIdProvider<FollowReports>
+    {
+        public override FollowReports CreateExtension(ExtendedActorSystem system) => new();
+    }
+}

@@ -1,0 +1,44 @@
+using Akka.Actor;
+
+namespace Akka.Smr.Model.Settings;
+
+/// <summary>Refuses the combinations with <c>follow-cluster</c> that cannot be made safe, and names the alternative.</summary>
+internal static class FollowValidator
+{
+    private const string Key = "follow-cluster";
+
+    /// <summary>Validates the completed settings of a node that may run replicas.</summary>
+    public static void Check(ExtendedActorSystem system, GroupSettings settings, ValidationErrors errors)
+    {
+        if (!settings.FollowCluster)
+            return;
+        var config = system.Settings.Config;
+        errors.Require(
+            settings.FollowMode != FollowMode.None, Key, "on",
+            $"the journal {FollowModes.JournalOf(config, settings)} does not support it: use Akka.Persistence.Sql on PostgreSQL, or the "
+            + "embedded journal, or turn it off and give the nodes lasting names and storage");
+
+        // A region lists the members of its groups itself, and checks its own size.
+        if (settings.Region.Length == 0)
+        {
+            errors.Require(
+                settings.Members.Count == 0 && settings.BootstrapExpect > 0, Key, "on",
+                "it needs a size instead of a member list: remove members, and set bootstrap-expect to the number of members");
+        }
+
+        errors.Require(
+            settings.CommitQuorum == 0, "commit-quorum", settings.CommitQuorum,
+            $"with {Key}, nodes are replaced by majorities: set it to 0, or turn {Key} off");
+        errors.Require(
+            settings.ExternalOrder is null, Key, "on", "validators have fixed names and keys: turn it off for this group");
+        errors.Require(
+            config.GetString("akka.smr.site.name", "") is null or "", Key, "on",
+            "sites list their nodes by name and address: turn it off, or remove akka.smr.site and use backups instead of a standby");
+        if (settings.FollowMode == FollowMode.Slots)
+        {
+            errors.Require(
+                settings.Lease is null, "lease.duration", settings.Lease?.Duration,
+                "a node whose slot was taken over could answer from its lease: set it to 0 s, or use the embedded journal");
+        }
+    }
+}
