@@ -4,6 +4,7 @@ using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
+using Akka.Smr.Model.Health;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 
@@ -97,7 +98,7 @@ internal sealed class ReplicaMoveExecutor(RegionGroups groups) : TimerActor
     /// <summary>Queries all members, because this node's replica may be the one that is waiting to be added.</summary>
     private void FindLeader()
     {
-        _survey = MemberStatusSurvey.Start(_group, _members, Self);
+        _survey = MemberSurveys.Start(_group, _members, Self);
         if (_addition is null)
             Timers.StartSingleTimer(Signal.LeaverSilent, LeaverTimeout);
     }

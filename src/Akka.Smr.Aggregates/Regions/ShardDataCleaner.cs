@@ -5,6 +5,7 @@ using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
 using Akka.Smr.Extensibility;
+using Akka.Smr.Model.Health;
 
 namespace Akka.Smr.Aggregates.Regions;
 
@@ -39,7 +40,7 @@ internal sealed class ShardDataCleaner(RegionGroups groups, RegionPlan plan, int
         if (isStandby)
             Erase();
         else if (members.Count > 0)
-            _survey = MemberStatusSurvey.Start(groups.Proxy(shard, members), members, Self);
+            _survey = MemberSurveys.Start(groups.Proxy(shard, members), members, Self);
         else
             Finish(isClean: false);
     }

@@ -1,4 +1,4 @@
-using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Model.Health;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;

@@ -1,11 +1,9 @@
-using Akka.Actor;
-using Akka.Smr.Aggregates.Routing;
-using Akka.Smr.Clients;
-using Akka.Smr.Model.Health;
+using Akka.Smr.Runtime;
 
-namespace Akka.Smr.Aggregates.Regions;
+namespace Akka.Smr.Model.Health;
 
 /// <summary>Collects the status of all members of a group, which are queried concurrently.</summary>
+[ExtensionApi]
 internal sealed class MemberStatusSurvey(int memberCount)
 {
     private readonly List<GroupStatus> _statuses = [];
@@ -16,18 +14,6 @@ internal sealed class MemberStatusSurvey(int memberCount)
 
     /// <summary>The leader's status; null until a leader has replied.</summary>
     public GroupStatus? Leader => _statuses.Where(RoleNames.IsLeader).MaxBy(static status => status.Term);
-
-    /// <summary>
-    /// Queries every member, because some may be down. The requester receives one <see cref="RequestCompleted"/> about this survey per
-    /// member.
-    /// </summary>
-    public static MemberStatusSurvey Start(IActorRef group, IReadOnlyList<string> members, IActorRef replyTo)
-    {
-        var survey = new MemberStatusSurvey(members.Count);
-        foreach (var address in members)
-            group.RequestStatus(address, new ActorCompletion(replyTo, survey));
-        return survey;
-    }
 
     /// <summary>Records a reply; null for a member that did not reply.</summary>
     public void Add(GroupStatus? status)
