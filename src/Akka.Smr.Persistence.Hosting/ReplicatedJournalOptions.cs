@@ -24,6 +24,12 @@ public sealed class ReplicatedJournalOptions
     /// <inheritdoc cref="ReplicatedActorOptions.NodeName"/>
     public string? NodeName { get; set; }
 
+    /// <summary>
+    /// Lets nodes without lasting names or disks come and go. It needs <see cref="BootstrapExpect"/>, <see cref="DataFolder"/> and
+    /// <see cref="BackupDirectory"/>.
+    /// </summary>
+    public bool? FollowCluster { get; set; }
+
     /// <inheritdoc cref="ReplicatedActorOptions.LeaderZone"/>
     public string? LeaderZone { get; set; }
 
@@ -112,6 +118,7 @@ public sealed class ReplicatedJournalOptions
         Members = Members,
         DataFolder = DataFolder,
         NodeName = NodeName,
+        FollowCluster = FollowCluster,
         LeaderZone = LeaderZone,
         FollowerReplies = FollowerReplies,
         CommitQuorum = CommitQuorum,

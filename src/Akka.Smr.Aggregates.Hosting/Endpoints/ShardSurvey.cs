@@ -39,20 +39,23 @@ internal sealed class ShardSurvey(string name, RegionInspector inspector, Region
         var used = plan.Groups.Zip(judged).Where(static pair => !pair.First.IsUnused).Select(static pair => pair.Second.Level);
         var loss = BootstrapRecords.LossIn(plan, name);
         var health = GroupVerdict.NameOf(plan.IsFounded && loss is null ? used.DefaultIfEmpty().Max() : HealthLevel.Unavailable);
+        var answers = replicas.ConvertAll(static group => group.Select(static one => one.Poller.Answer).OfType<GroupStatus>().ToList());
         return new ShardsView(name, health, PlanView.Of(plan), [.. plan.Nodes.Select(node => Describe(node, shards))], shards)
         {
             Detail = RestoreSource.ObstacleIn(plan) is { } obstacle ? $"It cannot start, because {obstacle}" : loss,
             Site = site,
-            Upgrade = UpgradeView.Of(
-                [.. replicas.Select(static group => group.Select(static replica => replica.Poller.Answer).OfType<GroupStatus>().ToList())]),
+            Upgrade = UpgradeView.Of([.. answers]),
+            Following = FollowView.Of([.. answers.SelectMany(static group => group)]),
         };
     }
 
     /// <summary>
-    /// Returns the number of members that a group has once it is repaired. A coordinator group of five may stay at three.
+    /// Returns the number of members that a group has once it is repaired. A region that follows the cluster loses nodes without an
+    /// operator's decision, so it needs its size.
     /// </summary>
-    private static int TargetSize(RegionPlan plan, RegionGroup group) =>
-        Math.Min(group.Number == 0 ? Math.Min(plan.Replicas, 3) : plan.Replicas, plan.Nodes.Count(static node => !node.IsLeaving));
+    private static int TargetSize(RegionPlan plan, RegionGroup group, List<GroupStatus> statuses) => Math.Min(
+        plan.TargetSizeOf(group),
+        statuses.Max(static status => status.Following?.Size) ?? plan.Nodes.Count(static node => !node.IsLeaving));
 
     private static NodeView Describe(RegionNode node, ShardView[] shards)
     {
@@ -75,7 +78,7 @@ internal sealed class ShardSurvey(string name, RegionInspector inspector, Region
         var verdict = HealthRules.Judge(new GroupObservation(replicas.ConvertAll(static replica => replica.Member), statuses)
         {
             Site = site?.Kind ?? SiteRole.None,
-            Placement = new ShardPlacement(TargetSize(plan, group), group.Joining, group.Leaving),
+            Placement = new ShardPlacement(TargetSize(plan, group, statuses), group.Joining, group.Leaving),
         });
         var view = new ShardView(
             group.Number,
@@ -119,6 +122,9 @@ internal sealed record ShardsView(string Region, string Health, PlanView Plan, N
 {
     /// <summary>The versions and feature levels of the members that answer.</summary>
     public UpgradeView? Upgrade { get; init; }
+
+    /// <summary>The slots, spares and moves; null unless the region follows the cluster.</summary>
+    public FollowView? Following { get; init; }
 
     /// <summary>The reason why a restore of the region cannot start; null if there is none.</summary>
     public string? Detail { get; init; }

@@ -19,7 +19,7 @@ internal sealed class RegionReadinessCheck(string region) : IAkkaHealthCheck
 {
     /// <summary>Creates the check's registration.</summary>
     public static AkkaHealthCheckRegistration For(string region) => new(
-        $"akka.smr.regions.{region}.ready", new RolloutExemption(new RegionReadinessCheck(region), _ => region, isRegion: true),
+        $"akka.smr.regions.{region}.ready", FirstReadinessCheck.Around(new RegionReadinessCheck(region), _ => region, isRegion: true),
         HealthStatus.Unhealthy, ["akka", "smr", "ready"]);
 
     /// <inheritdoc />

@@ -110,6 +110,9 @@ public sealed record RegionPlan : IRegionMessage
     /// <summary>Returns the group with this number, or null.</summary>
     internal RegionGroup? Find(int number) => Groups.FirstOrDefault(group => group.Number == number);
 
+    /// <summary>Returns the number of members that a group has with enough nodes. A coordinator group of five may stay at three.</summary>
+    internal int TargetSizeOf(RegionGroup group) => group.Number == 0 ? Math.Min(Replicas, 3) : Replicas;
+
     /// <summary>The slices of a shard, in order.</summary>
     internal IReadOnlyList<int> SlicesOf(int shard) => [.. Enumerable.Range(0, Slices.Count).Where(slice => Slices[slice] == shard)];
 

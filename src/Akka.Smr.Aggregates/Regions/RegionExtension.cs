@@ -139,7 +139,10 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
             groups.Node.JoinSite(new RegionParticipant(smr.Client(groups.NameOf(0)), groups));
         if (actors is not null)
             history?.StartArchiver();
-        return new Running(region, requested, groups, isProxy, metrics);
+        var running = new Running(region, requested, groups, isProxy, metrics);
+        if (actors is not null && settings.Group.FollowCluster)
+            groups.Node.GateReadiness(groups.ForCoordinator(), settings.ExpectNodes, running.FirstReadiness.ListVoters);
+        return running;
     }
 
     public sealed record Running(IActorRef Region, RegionSettings Requested, RegionGroups Groups, bool IsProxy, RegionMetrics Metrics)

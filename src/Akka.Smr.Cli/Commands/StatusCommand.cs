@@ -29,10 +29,20 @@ internal static class StatusCommand
                     new { Groups = ViewsOf(views, false), Regions = ViewsOf(views, true) }, () => PrintAll(call.Printer, views));
             if (call.Printer.IsJson)
                 return;
+            foreach (var note in views.SelectMany(report => FollowNotes(report.View, isBrief: given is null)))
+                call.Printer.Line(note);
             foreach (var note in UpgradeNotes.Of(Array.ConvertAll(views, static report => report.View)))
                 call.Printer.Line(note);
             Array.ForEach(views, report => Origins.Print(call.Printer, report.Target, report.View));
         });
+    }
+
+    /// <summary>Describes the slots, spares and moves of a group or region: briefly in one line after its name, or else in full.</summary>
+    internal static IEnumerable<string> FollowNotes(JsonNode view, bool isBrief)
+    {
+        var notes = view["following"].Texts("notes");
+        var brief = notes.Take(1).Concat(notes.Skip(1 + view["following"].Items("slots").Count));
+        return isBrief && notes.Count > 0 ? [$"{view.Text("region") ?? view.Text("group")}: {string.Join(' ', brief)}"] : notes;
     }
 
     private static bool AreHealthy(Report[] reports) => Array.TrueForAll(reports, static report => report.Health == GroupHealth.Healthy);

@@ -53,6 +53,9 @@ internal sealed record StatusView(
     /// <summary>The member's version and feature levels; null if it reports none.</summary>
     public ReleaseView? Release { get; init; }
 
+    /// <summary>See <see cref="GroupStatus.Following"/>.</summary>
+    public FollowView? Following { get; init; }
+
     public static StatusView Of(GroupStatus status) => new(
         status.Node,
         status.Role,
@@ -79,6 +82,7 @@ internal sealed record StatusView(
         Release = ReleaseView.Of(status),
         Origin = OriginView.Of(status),
         Storage = StorageView.Of(status.Storage),
+        Following = FollowView.Of([status]),
     };
 }
 
@@ -184,6 +188,9 @@ internal sealed record GroupView(
 
     /// <summary>The role of this node's site; null if no site follows the group. At a standby, its replicas are the members.</summary>
     public SiteSummary? Site { get; init; }
+
+    /// <summary>The slots, spares and moves; null unless the group follows the cluster.</summary>
+    public FollowView? Following { get; init; }
 }
 
 /// <summary>A member of a group, with its reported status.</summary>

@@ -36,6 +36,7 @@ internal sealed class LivenessCheck(Func<ActorSystem, string> groupOf) : IAkkaHe
             null => HealthCheckResult.Healthy($"The replica of {group} is busy."),
             { FaultKind: ReplicaFault.Quarantined } => new HealthCheckResult(context.Registration.FailureStatus, status.Fault),
             _ when Smr.IsSpare(status) => HealthCheckResult.Healthy(status.Fault),
+            { FaultKind: ReplicaFault.NotAMember, Following.IsLeaving: true } => HealthCheckResult.Healthy($"{status.Node} has left."),
             { Fault: { } fault } => HealthCheckResult.Degraded($"{status.Role}: {fault}"),
             _ when status.Warning() is { } warning => HealthCheckResult.Degraded($"{status.Role}: {warning}"),
             _ => HealthCheckResult.Healthy($"{status.Node} is {status.Role}."),

@@ -18,8 +18,8 @@ internal sealed class ReadinessCheck(Func<ActorSystem, string> groupOf) : IAkkaH
 
     /// <summary>Creates the check's registration.</summary>
     public static AkkaHealthCheckRegistration For(string name, Func<ActorSystem, string> groupOf) => new(
-        $"akka.smr.{name}.ready", new RolloutExemption(new ReadinessCheck(groupOf), groupOf, isRegion: false), HealthStatus.Unhealthy,
-        ["akka", "smr", "ready"]);
+        $"akka.smr.{name}.ready", FirstReadinessCheck.Around(new ReadinessCheck(groupOf), groupOf, isRegion: false),
+        HealthStatus.Unhealthy, ["akka", "smr", "ready"]);
 
     /// <inheritdoc />
     public async Task<HealthCheckResult> CheckHealthAsync(AkkaHealthCheckContext context, CancellationToken cancellationToken = default)

@@ -28,6 +28,8 @@ internal sealed class ReadinessProbe(ActorSystem system, CancellationToken cance
         var status = await Ask(group, system.OwnAddress()).ConfigureAwait(false);
         if (status is null)
             return new Readiness(group, $"The replica of {group} is busy.");
+        if (status.IsSpareOrJoining() && await HasLeaderElsewhere(group).ConfigureAwait(false))
+            return new Readiness(group, null);
         if (status.Fault is { } fault)
             return new Readiness(group, $"{status.Node} is {status.Role} in {group}: {fault}");
         if (status.IsStandby())
@@ -65,6 +67,20 @@ internal sealed class ReadinessProbe(ActorSystem system, CancellationToken cance
         // Any other lag is measured directly, so that a node under load stays in service.
         problem ??= verdict.ProblemOf(status.Node) is { Kind: ProblemKind.CutOff } cutOff ? cutOff.Text : null;
         return new Readiness(group, problem, verdict);
+    }
+
+    /// <summary>A spare forwards requests like a proxy, also while it becomes a member.</summary>
+    private async Task<bool> HasLeaderElsewhere(string group)
+    {
+        try
+        {
+            return await Smr.Get(system).Rollout.FindMemberNode(group, cancellationToken).ConfigureAwait(false) is { HasLeader: true };
+        }
+        catch (SmrRejectedException)
+        {
+            // The node is stopping.
+            return false;
+        }
     }
 
     private async Task<GroupStatus> AskAgain(GroupStatus earlier, GroupStatus own) =>

@@ -103,6 +103,10 @@ internal sealed class RegionApi(Smr smr, string region)
             : null;
     }
 
+    /// <inheritdoc cref="Rollout.AddGate" />
+    public void GateReadiness(GroupSettings coordinator, int size, Func<PlannedVoters?> plan) =>
+        smr.Rollout.AddGate(new RestoreTarget(region, IsRegion: true), coordinator, size, plan);
+
     /// <summary>Returns the addresses of the nodes that are up in the cluster and have a role; an empty role stands for any.</summary>
     public IEnumerable<string> UpNodesWith(string role) => Cluster.Cluster.Get(smr.System).State.Members
         .Where(member => member.Status == Cluster.MemberStatus.Up && (role.Length == 0 || member.HasRole(role)))

@@ -29,6 +29,9 @@ public sealed record FollowStatus(FollowMode Mode, int Size)
 
     /// <summary>The change of members that is in progress, as a sentence; null for none.</summary>
     public string? Move { get; init; }
+
+    /// <summary>True if <see cref="Size"/> counts the nodes of a region, and not the voters of one group.</summary>
+    internal bool IsOfRegion { get; init; }
 }
 
 /// <summary>A member whose data is in a shared database, and the node that runs it.</summary>

@@ -258,6 +258,12 @@ public sealed record GroupStatus
 
     /// <summary>The condition of its stored data and its disk; null for a version before 1.2.0.</summary>
     public SmrStorageStatus? Storage { get; init; }
+
+    /// <summary>
+    /// The slots, spares and moves of the group or its region, as the replica's node sees them; null without
+    /// <see cref="GroupSettings.FollowCluster"/>.
+    /// </summary>
+    public FollowStatus? Following { get; init; }
 }
 
 /// <summary>A member in a group's current configuration.</summary>

@@ -143,6 +143,7 @@ internal static class ClusterInventory
             IsWitness = replicas is [{ IsWitness: true }],
             MemberRole = seeksMembers && !awaitsRestore ? root.ClusterRole : null,
             HasExisted = ClusterObservations.Of(smr.System).HasExisted(part),
+            Follows = smr.Rollout.HasGate(part),
         };
     }
 

@@ -8,7 +8,7 @@ namespace Akka.Smr.Node;
 
 /// <summary>
 /// Applies the <see cref="RolloutRules"/> for readiness checks and the cluster's backups, so that neither waits for a group or region that
-/// itself waits for a rolling update. Thread-safe.
+/// itself waits for a rolling update. It also holds the <see cref="ReadinessGate"/> of each that follows the cluster. Thread-safe.
 /// </summary>
 [ExtensionApi]
 internal sealed class Rollout(Smr smr)
@@ -21,6 +21,8 @@ internal sealed class Rollout(Smr smr)
 
     // The groups for which this node has served as a proxy. A member that goes down later does not make it unready.
     private readonly ConcurrentDictionary<RestoreTarget, bool> _forwarded = new();
+
+    private readonly ConcurrentDictionary<RestoreTarget, ReadinessGate> _gates = new();
 
     // The readiness checks of all groups share the survey that is in progress.
     private volatile Task<Dictionary<string, NodeInventory>>? _shared;
@@ -70,18 +72,49 @@ internal sealed class Rollout(Smr smr)
         return nodes;
     }
 
+    /// <summary>Withholds this node's first readiness for a group or region that follows the cluster.</summary>
+    public void AddGate(RestoreTarget part, GroupSettings settings, int size, Func<PlannedVoters?>? plan = null) =>
+        _gates.GetOrAdd(part, _ => new ReadinessGate(smr, part, settings, size, plan));
+
+    public bool HasGate(RestoreTarget part) => _gates.ContainsKey(part);
+
+    /// <summary>Returns the verdict on this node's first readiness. A node that can run no replica of the group or region passes.</summary>
+    public Task<ReadinessVerdict> CheckGate(string name, bool isRegion, CancellationToken cancellationToken) =>
+        _gates.GetValueOrDefault(new RestoreTarget(name, isRegion))?.Check(cancellationToken) ?? Task.FromResult(ReadinessVerdict.Passed);
+
+    /// <inheritdoc cref="Smr.FindRolloutObstacle" />
+    public async Task<string?> FindObstacle(CancellationToken cancellationToken)
+    {
+        var gates = _gates.OrderBy(static gate => gate.Key.Name, StringComparer.Ordinal).ThenBy(static gate => gate.Key.IsRegion);
+        var verdicts = await Task.WhenAll(gates.Select(gate => gate.Value.Check(cancellationToken))).ConfigureAwait(false);
+        return Array.Find(verdicts, static verdict => verdict.Step == ReadinessStep.Wait)?.Reason;
+    }
+
+    /// <summary>
+    /// Finds another node that runs a member of a group, or of its region, and prefers one that knows a leader. A spare's own replica
+    /// knows no members. Returns null if no such node answers.
+    /// </summary>
+    public async Task<(string Address, bool HasLeader)?> FindMemberNode(string group, CancellationToken cancellationToken)
+    {
+        var part = smr.Names.RegionOf(group) is { } region ? new RestoreTarget(region, IsRegion: true) : new(group, IsRegion: false);
+        var members = (await SharedSurvey(cancellationToken).ConfigureAwait(false))
+            .Where(node => node.Key != OwnAddress && node.Value.Find(part) is { State: PartState.Data })
+            .Select(node => (Address: node.Key, node.Value.Find(part)!.HasLeader))
+            .OrderByDescending(static node => node.HasLeader).ThenBy(static node => node.Address, StringComparer.Ordinal).ToList();
+        return members.Count > 0 ? members[0] : null;
+    }
+
     /// <summary>Returns the reason why this node is ready although a group or region fails its check; null if it is not ready.</summary>
     public async Task<string?> FindExemption(string name, bool isRegion, CancellationToken cancellationToken)
     {
-        var survey = _shared is { IsCompleted: false } running ? running : _shared = SurveyForReadiness();
-        var nodes = await survey.WaitAsync(cancellationToken).ConfigureAwait(false);
+        var nodes = await SharedSurvey(cancellationToken).ConfigureAwait(false);
         var (part, own) = (new RestoreTarget(name, isRegion), nodes[OwnAddress]);
         var rules = new RolloutRules(nodes) { WithoutPlugin = _withoutPlugin.Addresses, PlannedMembersOf = PlannedMembersOf };
 
         // No member waits for a client, and a client of only this group has nothing else to serve.
         if (own.StateOf(part) is PartState.Absent or PartState.Unknown || own.Parts is [{ State: PartState.Proxy }])
             return null;
-        var isProxy = rules.ServesAsProxy(part, OwnAddress, _forwarded.ContainsKey(part));
+        var isProxy = !HasGate(part) && rules.ServesAsProxy(part, OwnAddress, _forwarded.ContainsKey(part));
         if (isProxy)
             _forwarded[part] = true;
         return rules.StageOf(part) switch
@@ -95,6 +128,9 @@ internal sealed class Rollout(Smr smr)
             _ => null,
         };
     }
+
+    private Task<Dictionary<string, NodeInventory>> SharedSurvey(CancellationToken cancellationToken) =>
+        (_shared is { IsCompleted: false } running ? running : _shared = SurveyForReadiness()).WaitAsync(cancellationToken);
 
     private async Task<Dictionary<string, NodeInventory>> SurveyForReadiness()
     {

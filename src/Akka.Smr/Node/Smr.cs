@@ -9,6 +9,7 @@ using Akka.Smr.Model.Settings;
 using Akka.Smr.Node;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Compressing;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Replicas;
@@ -160,6 +161,14 @@ public sealed class Smr : IExtension
     public Task<GroupStatus> Status(string group) => Client(group).Status();
 
     /// <summary>
+    /// Returns the reason why a rollout must not stop another node yet, for a readiness check of your own. It covers the groups and regions
+    /// with <see cref="GroupSettings.FollowCluster"/> that this node may host. Once each has all its voters, the result is null for good.
+    /// It is also null while they wait for further nodes to start. The health checks of Akka.Smr.Hosting include it.
+    /// </summary>
+    /// <param name="cancellationToken">Cancels the wait with an <see cref="OperationCanceledException"/>.</param>
+    public Task<string?> FindRolloutObstacle(CancellationToken cancellationToken = default) => Rollout.FindObstacle(cancellationToken);
+
+    /// <summary>
     /// Writes one backup of all groups and regions that were started on this node, as replicas or as proxies, while they keep running. That
     /// includes journals and the coordination store. The backup is one consistent cut: it has every command that was acknowledged before
     /// the call, and if it has a command, it has all that were acknowledged before that one was sent. New commands wait briefly while the
@@ -278,6 +287,8 @@ public sealed class Smr : IExtension
             running.Value.ThrowIfConflicting(settings, stateMachine);
             if (running == mine && _running.Count > 1)
                 MessageBatcher.Of(_system).Enable(_batchActor);
+            if (stateMachine is not null && settings is { FollowCluster: true, Region: "" })
+                Rollout.AddGate(RestoreTarget.Of(settings), settings, settings.BootstrapExpect);
             return running.Value;
         }
         catch when (!running.IsValueCreated)

@@ -65,6 +65,9 @@ internal sealed class SmrGuardian(SmrSettings settings) : TimerActor
             case SurveyInventories survey:
                 Context.ActorOnSameDispatcher(InventorySurvey.Props(survey));
                 break;
+            case SurveyReplicas survey:
+                Context.ActorOnSameDispatcher(ReplicaSurvey.Props(survey));
+                break;
             case GetInventory request:
                 Sender.Tell(ClusterInventory.Describe(Smr.Get(Context.System), request) with { IsStopping = Shutdown.IsStopping });
                 break;

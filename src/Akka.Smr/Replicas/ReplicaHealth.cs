@@ -1,4 +1,5 @@
 using Akka.Event;
+using Akka.Smr.Model;
 using Akka.Smr.Observability;
 using Akka.Smr.Runtime;
 
@@ -56,6 +57,12 @@ internal sealed class ReplicaHealth(ReplicaContext host)
 
     /// <summary>See <see cref="GroupStatus.PackageWarning"/>. Thread-safe.</summary>
     public string? PackageWarning => _packages.About(host.Settings.Name);
+
+    /// <summary>See <see cref="GroupStatus.Following"/>.</summary>
+    public FollowStatus? Following =>
+        host.Settings.FollowCluster && FollowReports.Of(host.Context.System).Find(host.Settings.Owner) is { } own
+            ? own with { IsOfRegion = host.Settings.Region.Length > 0 }
+            : null;
 
     public ExternalHealth? Validators => host.Settings.ExternalOrder?.Health();
 

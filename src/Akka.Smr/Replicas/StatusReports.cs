@@ -92,6 +92,7 @@ internal static class StatusReports
             HeldFeatureLevel = health.HeldFeatureLevel,
             MissingEvents = health.MissingEvents,
             Storage = health.Storage.Describe(),
+            Following = health.Following,
         });
 
     /// <summary>Returns the size of a quorum, during a change that of the old voters; zero if the group uses majorities.</summary>

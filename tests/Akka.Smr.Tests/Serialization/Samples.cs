@@ -217,6 +217,14 @@ internal static class Samples
         new StatusReport(new GroupStatus { Group = "", Node = "", Role = "", Members = [], PackageWarning = "stopped" }),
         new StatusReport(new GroupStatus
         {
+            Group = "", Node = "", Role = "", Members = [],
+            Following = new FollowStatus(FollowMode.Slots, 2)
+            {
+                IsLeaving = true, IsOfRegion = true, Slots = [new(1, "n1", "here"), new(2, null, null)], Spares = ["there"], Move = "n2",
+            },
+        }),
+        new StatusReport(new GroupStatus
+        {
             Group = "", Node = "", Role = "", Members = [], FaultKind = ReplicaFault.UnsupportedUpgrade,
             Version = "1.4.0", FeatureLevel = 8, SupportedFeatureLevel = 9, HeldFeatureLevel = 7, VersionWarning = "n2",
         }),
@@ -382,6 +390,10 @@ internal static class Samples
         {
             Parts = [new PartReport("bank", IsRegion: true, PartState.Proxy, [], HasLeader: false) { HasExisted = true }],
             Departed = ["there"],
+        },
+        new NodeInventory(6, [], ["bank"])
+        {
+            Parts = [new PartReport("bank", IsRegion: true, PartState.Proxy, [], HasLeader: false) { Follows = true }],
         },
         .. SiteSamples.Of(Snapshot, Entries),
         new SnapshotList([]),

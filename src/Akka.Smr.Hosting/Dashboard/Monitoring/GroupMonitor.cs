@@ -7,7 +7,7 @@ namespace Akka.Smr.Hosting.Dashboard.Monitoring;
 /// <summary>Combines the status reports of a group's members into one view.</summary>
 internal sealed class GroupMonitor(StartedGroup group, SmrClient client, GroupStatistics traffic, EventLog events, TimeProvider time)
 {
-    private readonly StatusPoller _local = new(() => client.Status(), time);
+    private readonly StatusPoller _local = new(() => StatusOfAnyMember(client), time);
     private readonly ConcurrentDictionary<string, StatusPoller> _members = new(StringComparer.Ordinal);
 
     // The member list comes from the most up-to-date report. A node that was removed long ago would list members that are gone.
@@ -18,14 +18,18 @@ internal sealed class GroupMonitor(StartedGroup group, SmrClient client, GroupSt
     /// <summary>Returns the nodes that follow the group at a standby site; null if they are the listed members.</summary>
     public Func<IReadOnlyList<MemberAddress>?> FindCopies { get; init; } = static () => null;
 
+    // A node takes the name of the member whose slot it claims.
+    private string Node => Smr.Get(client.System).Groups.FirstOrDefault(one => one.Name == group.Name)?.Node ?? group.Node;
+
     /// <summary>Summarizes the group from this node's status, without polling the other members.</summary>
     public async Task<GroupSummary> Summarize()
     {
         await _local.Poll().ConfigureAwait(false);
         var status = _local.Answer;
         var isHealthy = status is { IsHealthy: true } && (status.Leader is not null || status.IsStandby());
-        var region = Smr.Get(client.System).Names.RegionOf(group.Name);
-        return new GroupSummary(group.Name, group.HasReplica ? status?.Role : null, status?.Leader, isHealthy, region);
+        var smr = Smr.Get(client.System);
+        var isOwn = smr.HasReplica(group.Name) && (status?.Following is null || status.Node == Node);
+        return new GroupSummary(group.Name, isOwn ? status?.Role : null, status?.Leader, isHealthy, smr.Names.RegionOf(group.Name));
     }
 
     /// <summary>Polls all members. A member that does not respond is shown with its last status.</summary>
@@ -35,6 +39,17 @@ internal sealed class GroupMonitor(StartedGroup group, SmrClient client, GroupSt
         return site is { HasNoMembers: true }
             ? await PollCopies(FindCopies() ?? client.ListedMembers, site).ConfigureAwait(false)
             : await PollMembers(site).ConfigureAwait(false);
+    }
+
+    /// <summary>A spare's own replica knows nothing of the group, so it reports a member's status, as a proxy does.</summary>
+    private static async Task<GroupStatus> StatusOfAnyMember(SmrClient client)
+    {
+        var own = await client.Status().ConfigureAwait(false);
+        if (own is not { Leader: null, Following.IsOfRegion: false } || !own.IsSpareOrJoining())
+            return own;
+        return await Smr.Get(client.System).Rollout.FindMemberNode(client.Group, CancellationToken.None).ConfigureAwait(false) is { } node
+            ? await client.StatusOf(new GroupMember("", node.Address, MemberKinds.Voter)).ConfigureAwait(false)
+            : own;
     }
 
     private static List<GroupMember> MembersAt(IEnumerable<MemberAddress> nodes, string kind) =>
@@ -93,7 +108,7 @@ internal sealed class GroupMonitor(StartedGroup group, SmrClient client, GroupSt
         var verdict = HealthRules.Judge(seen with { Site = site?.Kind ?? SiteRole.None });
         var commit = reported.Select(static status => status.CommitIndex).DefaultIfEmpty().Max();
         return new GroupView(
-            group.Name, group.Node, verdict.Leader, reported.Select(static status => status.Term).DefaultIfEmpty().Max(), commit,
+            group.Name, Node, verdict.Leader, reported.Select(static status => status.Term).DefaultIfEmpty().Max(), commit,
             verdict.MayFail, ReportsOf(seen.Members), LeaseView.Of(known?.Lease), SessionsView.Of(known?.Sessions), traffic.Read(),
             events.Of(group.Name))
         {
@@ -109,6 +124,7 @@ internal sealed class GroupMonitor(StartedGroup group, SmrClient client, GroupSt
             Listed = ReportsOf(seen.Listed),
             Detail = seen.Members.Count == 0 && verdict.Problems.Any(static problem => problem.Member is not null) ? verdict.Advice : null,
             Site = site,
+            Following = FollowView.Of(seen.Statuses),
         };
 
         MemberReport[] ReportsOf(IReadOnlyList<GroupMember> members) =>

@@ -10,6 +10,9 @@ const textOf = problems => problems.map(problem => problem.text).join(" ");
 /** Behind a load balancer, the response may come from a node of 1.2.0, which reports no versions. */
 const upgradeOf = view => view.upgrade?.notes.join(" ") || "The versions and the feature level are unknown.";
 
+/** Describes the slots, spares and moves of a group or region; empty unless it follows the cluster. */
+const followingOf = view => view.following?.notes.join(" ") ?? "";
+
 /** Returns a group's headline, the line below it, and their mood. */
 function summarize(view) {
   const mood = { healthy: "", degraded: "warn", unavailable: "bad" }[view.health];
@@ -60,6 +63,8 @@ function showRest(view) {
 
   const { lease, sessions } = view;
   setText(byId("upgrade"), upgradeOf(view));
+  setText(byId("following"), followingOf(view));
+  byId("following").parentElement.hidden = !view.following;
   setText(byId("quorums"), view.commit_quorum
     ? `A write needs ${count(view.commit_quorum, "voter")}, and an election ${view.election_quorum}.`
     : "Writes and elections need a majority.");

@@ -174,7 +174,7 @@ function regionSection({ region: name }) {
   const suspended = element("span", { className: "pill" }, "Timers and effects are suspended");
   const recovering = element("span", { className: "pill" }, "A recovery has not finished");
   const figures = ["Shards", "Aggregates", "Size", "Commands per second"].map(label => [label, element("dd")]);
-  const map = shardMap(), upgrade = element("p", { className: "upgrade" });
+  const map = shardMap(), upgrade = element("p", { className: "upgrade" }), following = element("p", { className: "following" });
   const problems = shardList("Needs attention", "Nothing."), changes = shardList("In progress", "No moves, splits or merges.");
   const busiest = shardList("Busiest shards", "No commands were measured.");
   const node = element("section", { className: "region", ariaLabel: `Region ${name}` },
@@ -183,7 +183,7 @@ function regionSection({ region: name }) {
       button("Transactions", "", () => showTransactions(name)), button("Back up", "", () => confirmBackup(name, `regions/${name}/backup`))),
     element("div", { className: "card flush" },
       element("dl", {}, ...figures.map(([label, value]) => element("div", {}, element("dt", {}, label), value))),
-      element("div", { className: "lists" }, problems.node, changes.node, busiest.node), map.node, upgrade));
+      element("div", { className: "lists" }, problems.node, changes.node, busiest.node), map.node, following, upgrade));
   return {
     node,
     update(region) {
@@ -199,6 +199,8 @@ function regionSection({ region: name }) {
       frozen.hidden = !region.shards.some(handlerWarningOf);
       map.update(region);
       setText(upgrade, upgradeOf(region));
+      setText(following, followingOf(region));
+      following.hidden = !region.following;
       problems.update(region.failure ? [{ shards: [], text: region.failure, mood: "unavailable" }] : problemsOf(region));
       changes.update(changesOf(region));
       busiest.update(measured.filter(shard => shard.load.commands).sort((one, other) => other.load.commands - one.load.commands).slice(0, 3)

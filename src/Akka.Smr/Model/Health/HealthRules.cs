@@ -92,6 +92,8 @@ internal static class HealthRules
         if (seen.Placement is { } placement && problems.Count == 0
             && members.Count(member => member.Votes() && rules.IsComplete(member)) < placement.TargetSize)
             problems.Add(new HealthProblem(null, ProblemKind.TooFewReplicas, "has too few replicas"));
+        else if (FindMissingCopies(seen, rules, hasOtherProblems: problems.Count > 0) is { } missing)
+            problems.Add(missing);
         var mayFail = IsToleranceKnown(seen, members) ? Math.Max(0, members.ElectionMargin(seen.Newest, rules.IsReliable)) : 0;
         var rest = problems.Count > 0 ? TextOf(problems) : members.Count > 1 ? "All members are up to date." : "";
         var advice = mayFail switch
@@ -104,6 +106,17 @@ internal static class HealthRules
             _ => $"{(mayFail == 1 ? "One more member" : $"{mayFail} more members")} may fail without stopping writes.",
         };
         return new GroupVerdict(LevelOf(problems), mayFail, leader, $"{leader} leads. {rest}".Trim(), advice, problems);
+    }
+
+    /// <summary>A group that follows the cluster shrinks when its nodes leave, and its remaining members may all be well.</summary>
+    private static HealthProblem? FindMissingCopies(GroupObservation seen, MemberProblems rules, bool hasOtherProblems)
+    {
+        if (seen.Leader?.Following is not { IsOfRegion: false, Size: var size } following)
+            return null;
+        var copies = rules.Members.Count(member => member.Votes() && (hasOtherProblems || rules.IsComplete(member)));
+        var remedy = following.Move
+            ?? (following.Spares.Count > 0 ? "A spare is about to take a copy." : "Start another node, which takes a copy.");
+        return copies < size ? new HealthProblem(null, ProblemKind.TooFewReplicas, $"is down to {copies} of {size} copies", remedy) : null;
     }
 
     /// <summary>Returns false if even one failure might stop writes, however many voters are reliable.</summary>

@@ -83,7 +83,14 @@ internal sealed class MemberProblems
     private HealthProblem? Of(GroupMember member) => _seen.StatusOf(member) is { } status
         ? OfReplica(status) ?? OfRepair(status) ?? OfReplication(member, status) ?? OfStateMachine(status) ?? OfLinks(member)
             ?? OfChange(member) ?? InService(status) ?? OfPlatform(member, status) ?? OfCulture(member, status)
-        : Silent(member);
+        : OfVacancy(member) ?? Silent(member);
+
+    private HealthProblem? OfVacancy(GroupMember member) =>
+        _newest?.Following?.Slots.FirstOrDefault(slot => slot.Member == member.Name) is { Holder: null } vacant
+            ? new HealthProblem(
+                member.Name, ProblemKind.Silent, "has no node",
+                $"Slot {vacant.Number} is vacant, and the member's data stays in the database. Start another node, which claims it.")
+            : null;
 
     private bool Works(GroupMember member) => Stores(member) && _seen.StatusOf(member) is { } status
         && (status.IsHealthy ? OfReplica(status) is null : status.AppliesEntries());
@@ -163,9 +170,13 @@ internal sealed class MemberProblems
         return kind == member.Kind ? null : new HealthProblem(member.Name, ProblemKind.Changing, $"becomes {kind}");
     }
 
-    /// <summary>A replica that moves is absent or incomplete for a while. The shard's size shows whether the others suffice.</summary>
-    private bool IsPartOfMove(HealthProblem problem) =>
-        _seen.Placement is { } placement && (problem.Member == placement.Joining || problem.Member == placement.Leaving)
+    /// <summary>A replica that moves is absent or incomplete for a while. The group's size shows whether the others suffice.</summary>
+    private bool IsPartOfMove(HealthProblem problem) => IsMoving(problem.Member)
         && problem is { Kind: not (ProblemKind.Fault or ProblemKind.Warning or ProblemKind.Storage) }
             or { State: nameof(ReplicaFault.NotAMember) };
+
+    private bool IsMoving(string? name) => _seen.Placement is { } placement
+        ? name == placement.Joining || name == placement.Leaving
+        : _leader?.Following is { Mode: FollowMode.Moves, IsOfRegion: false } && Members.Any(member => member.Name == name
+            && (member.IsLearner() || _seen.StatusOf(member) is { Following.IsLeaving: true } || OfChange(member) is not null));
 }

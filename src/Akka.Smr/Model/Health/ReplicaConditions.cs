@@ -23,6 +23,14 @@ internal static class ReplicaConditions
         ?? status.VersionWarning ?? status.CopyWarning ?? status.UpgradeWarning ?? status.ScheduledWorkFault ?? status.SerializationLoss
         ?? status.RestoreWarning ?? status.ArchiveWarning ?? status.BackupWarning ?? status.PackageWarning;
 
+    /// <summary>Returns true if the node follows the cluster, and its replica is no voter, or is starting, without a fault.</summary>
+    public static bool IsSpareOrJoining(this GroupStatus status) => status switch
+    {
+        { Following: null } => false,
+        { FaultKind: ReplicaFault.NotAMember } or { Fault: null, Role: RoleNames.Recovering or RoleNames.Founding } => true,
+        _ => status.Fault is null && !status.Members.Any(member => member.Name == status.Node && member.Votes()),
+    };
+
     /// <summary>Returns true if the replica counts towards a commit. A follower does so even if its state machine has stopped.</summary>
     public static bool Replicates(this GroupStatus status) =>
         status.AppliesEntries() || status is { Role: RoleNames.Follower, FaultKind: ReplicaFault.Diverged or ReplicaFault.HandlerStuck };

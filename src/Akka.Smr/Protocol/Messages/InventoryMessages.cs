@@ -106,6 +106,10 @@ internal sealed record PartReport(
     /// <summary>True if this node, or one that it has asked, has seen it running in their Akka.Cluster.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasExisted { get; init; }
+
+    /// <summary>True if the node has <c>follow-cluster</c> and may run replicas, even if it is a spare now.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Follows { get; init; }
 }
 
 /// <summary>A group in a <see cref="NodeInventory"/>.</summary>

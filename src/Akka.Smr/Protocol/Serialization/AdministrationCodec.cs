@@ -75,6 +75,7 @@ internal static class AdministrationCodec
             IsAsleep = status.IsAsleep,
             ReplicatesDecisions = status.ReplicatesDecisions,
             Storage = StorageStatusCodec.Write(status.Storage),
+            Following = FollowStatusCodec.Write(status.Following),
         };
         if (status.Leader is { } leader)
             message.Leader = leader;
@@ -156,6 +157,7 @@ internal static class AdministrationCodec
             IsAsleep = message.IsAsleep,
             ReplicatesDecisions = message.ReplicatesDecisions,
             Storage = StorageStatusCodec.Read(message.Storage),
+            Following = FollowStatusCodec.Read(message.Following),
             HandlerChangeWarning = message.HasHandlerChangeWarning ? message.HandlerChangeWarning : null,
             ScheduledWorkFault = message.HasScheduledWorkFault ? message.ScheduledWorkFault : null,
             UpgradeWarning = message.HasUpgradeWarning ? message.UpgradeWarning : null,

@@ -115,7 +115,8 @@ internal static class StartupRules
             StartupStep.WaitForMembers,
             $"The {RestoreTarget.Of(facts.Settings)} has existed in this Akka cluster, and this node finds no member with its data. It is "
             + "not bootstrapped again, because it would be empty. Start its members with their storage, or restore a backup with "
-            + "restore-from. To start it empty, first stop all nodes that run it or its proxy."),
+            + "restore-from. To start it empty, first stop all nodes that run it or its proxy."
+            + (facts.Settings.FollowCluster ? "" : " If rollouts replace your nodes and their storage, set follow-cluster = on.")),
         { LacksDenials: true } => new(StartupStep.WaitForCluster),
         _ => new(StartupStep.Bootstrap),
     };

@@ -1,0 +1,118 @@
+using Akka.Smr.Node;
+using Xunit;
+
+namespace Akka.Smr.Tests.Replicas;
+
+/// <summary>Tests when a new node of a group that follows the cluster first becomes ready; see <see cref="FollowingGroups"/>.</summary>
+public sealed class ReadinessRulesTests
+{
+    private static readonly TimeSpan ReadyAfter = TimeSpan.FromSeconds(10);
+
+    [Fact]
+    public void Node_waits_until_it_has_been_up_for_ready_after()
+    {
+        var facts = Facts("ok ok ok", hosts: 4);
+
+        Assert.StartsWith("Wait This node is not up", Decide(facts with { UpFor = null }));
+        Assert.EndsWith("ready-after, 10 s.", Decide(facts with { UpFor = ReadyAfter - TimeSpan.FromTicks(1) }));
+        Assert.Equal("Passed ", Decide(facts));
+    }
+
+    [Theory]
+    [InlineData("ok ok leaving", 4, "Wait n3 is leaving")]
+    [InlineData("ok ok leaving ok", 4, "Wait n3 is leaving")]
+    [InlineData("ok ok down", 3, "Wait g has 2 of 3 voters that are live and current. n3 does not answer.")]
+    [InlineData("ok ok learner", 3, "Wait g has 2 of 3")]
+    [InlineData("ok ok lagging", 4, "Wait g has 2 of 3 voters that are live and current. n3 is catching up.")]
+    [InlineData("ok ok replaying", 4, "Wait g has 2 of 3")]
+    [InlineData("ok ok fetching", 4, "Wait g has 2 of 3")]
+    [InlineData("ok ok failed", 4, "Wait g has 2 of 3")]
+    [InlineData("ok ok down ok", 3, "Passed")]
+    [InlineData("ok ok ok learner", 4, "Passed")]
+    [InlineData("ok", 2, "Wait g has 1 of 2")]
+    [InlineData("ok ok", 2, "Passed")]
+    [InlineData("ok ok down", 2, "Passed")]
+    [InlineData("ok plain plain", 4, "Passed")]
+    [InlineData("ok plain", 4, "Passed")]
+    [InlineData("ok plain down", 4, "Wait g has 2 of 3")]
+    [InlineData("ok smaller", 4, "Passed")]
+    public void Node_waits_for_all_the_voters_that_the_running_nodes_can_supply(string group, int hosts, string expected) =>
+        Assert.StartsWith(expected, Decide(Facts(group, hosts)));
+
+    [Theory]
+    [InlineData("ok ok failed", "new", "Passed")]
+    [InlineData("ok ok down", "n2", "Passed")]
+    [InlineData("ok ok down", "new", "Wait")]
+    [InlineData("ok ok", "new", "Wait")]
+    [InlineData("ok ok down learner", "n2", "Wait")]
+    [InlineData("ok ok lagging", "n2", "Wait")]
+    [InlineData("ok ok leaving", "n2", "Wait")]
+    public void Long_wait_ends_only_if_nothing_is_copied_and_the_node_cannot_help(string group, string node, string expected)
+    {
+        var facts = Facts(group, hosts: 4) with { Address = node };
+
+        Assert.StartsWith("Wait", Decide(facts));
+        Assert.StartsWith(expected, Decide(facts with { UpFor = ReadyAfter + ReadinessRules.MaxIdleWait }));
+    }
+
+    [Theory]
+    [InlineData("", 1, "new", "Excused g has no leader. It waits for further nodes: 1 of 3 are up")]
+    [InlineData("", 3, "new", "Wait g has no leader.")]
+    [InlineData("", 3, "new added", "Excused g is new")]
+    [InlineData("", 3, "new excused", "Excused")]
+    [InlineData("failed", 1, "new excused", "Wait g has no leader. n1 reports: Bug")]
+    [InlineData("alone down down", 1, "storage", "Excused")]
+    [InlineData("alone down down", 3, "storage", "Wait")]
+    [InlineData("alone down down", 2, "added", "Wait")]
+    [InlineData("ok ok leaving", 3, "excused", "Passed")]
+    [InlineData("ok ok ok", 3, "planless", "Wait This node has no plan")]
+    public void Node_is_excused_only_if_the_group_needs_a_node_that_has_not_started(string group, int hosts, string flags, string expected)
+    {
+        var set = flags.Split(' ');
+        var facts = Facts(group, hosts) with
+        {
+            IsNew = set.Contains("new"),
+            HasNodesWithoutIt = set.Contains("added"),
+            WasExcused = set.Contains("excused"),
+            HasStorage = set.Contains("storage"),
+            AwaitsPlan = set.Contains("planless"),
+        };
+
+        Assert.StartsWith(expected, Decide(facts));
+    }
+
+    [Theory]
+    [InlineData(4, true, "Passed")]
+    [InlineData(4, false, "Wait")]
+    [InlineData(5, true, "Wait")]
+    public void Shard_may_lack_a_replica_that_stays_with_an_absent_node(int hosts, bool hasStorage, string expected)
+    {
+        var statuses = FollowingGroups.Statuses("ok ok vacant").ConvertAll(static one => one with { Following = new(FollowMode.Slots, 5) });
+        SurveyedGroup[] groups = [new("r.1", 3, statuses)];
+
+        Assert.StartsWith(expected, Decide(Facts("", hosts) with { Size = 5, HasStorage = hasStorage, Groups = groups }));
+    }
+
+    [Fact]
+    public void Every_shard_needs_its_voters()
+    {
+        SurveyedGroup[] groups =
+            [new("r.0", 3, FollowingGroups.Statuses("ok ok ok")), new("r.1", 3, FollowingGroups.Statuses("ok ok down"))];
+
+        Assert.StartsWith("Wait r.1 has 2 of 3", Decide(Facts("", hosts: 4) with { Groups = groups }));
+    }
+
+    private static ReadinessFacts Facts(string group, int hosts) => new("g", 3, "new")
+    {
+        ReadyAfter = ReadyAfter,
+        UpFor = ReadyAfter,
+        Hosts = hosts,
+        Groups = [new SurveyedGroup("g", 3, FollowingGroups.Statuses(group))],
+    };
+
+    private static string Decide(ReadinessFacts facts)
+    {
+        var verdict = ReadinessRules.Decide(facts);
+        return $"{verdict.Step} {verdict.Reason}";
+    }
+}
