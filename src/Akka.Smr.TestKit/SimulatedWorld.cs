@@ -3,6 +3,7 @@ using System.Runtime.ExceptionServices;
 using System.Text;
 using Akka.Configuration;
 using Akka.Smr.TestKit.Loop;
+using Akka.Smr.TestKit.Storage;
 
 namespace Akka.Smr.TestKit;
 
@@ -121,6 +122,7 @@ public sealed class SimulatedWorld
         {
             Given = config ?? Config.Empty,
         };
+        Database.Connect(node.Disk, node.Given);
         _nodes.Add(node);
         Network.Add(node, _nodes);
         return node;
@@ -171,6 +173,8 @@ public sealed class SimulatedWorld
         RunUntil(() => task.IsCompleted, within);
         task.GetAwaiter().GetResult();
     }
+
+    internal SharedDatabase Database { get; } = new();
 
     /// <summary>Adds one to a count in <see cref="Faults"/>.</summary>
     internal void CountFault(string kind) => _loop.CountFault(kind);

@@ -16,7 +16,8 @@ internal sealed class DiskFile(SimulatedDisk disk, EventLoop loop, string name, 
 
     public string Name => name;
 
-    public DiskRows Rows { get; } = new();
+    /// <summary>The stored rows. Files of several nodes have the same if they stand for connections to one database.</summary>
+    public DiskRows Rows { get; set; } = new();
 
     public int Pending => _waiting.Count + _inFlight.Count;
 
