@@ -15,7 +15,7 @@ internal sealed class RegionInspector(Smr smr, string region)
     private readonly RegionGroups _groups = RegionExtension.Of(smr.System).GroupsOf(region);
 
     /// <summary>This node's name in the region.</summary>
-    public string Node => _groups.Settings.NodeName;
+    public string Node => RegionExtension.Find(smr.System, region)!.Node;
 
     /// <summary>Returns the names of the regions that were started on a node, sorted.</summary>
     public static IReadOnlyList<string> NamesOn(Smr smr) => RegionExtension.Of(smr.System).Names;

@@ -89,12 +89,13 @@ internal sealed class JournalHistoryPlugin : HistoryPlugin
     private async Task<bool> Leads(RegionArchive archive)
     {
         var coordinator = archive.Coordinator;
-        if (!archive.Site.TakesCommands || !archive.Smr.Groups.Any(group => group.Name == coordinator.Group && group.HasReplica))
+        var replica = archive.Smr.Groups.FirstOrDefault(group => group.Name == coordinator.Group && group.HasReplica);
+        if (!archive.Site.TakesCommands || replica is null)
             return false;
         try
         {
             using var timeout = archive.Clock.Timeout(2 * _settings.Group.RequestTimeout);
-            return (await coordinator.Status(timeout.Token).ConfigureAwait(false)).Leader == _settings.NodeName;
+            return (await coordinator.Status(timeout.Token).ConfigureAwait(false)).Leader == replica.Node;
         }
         catch (Exception failure) when (failure is AkkaException or OperationCanceledException)
         {

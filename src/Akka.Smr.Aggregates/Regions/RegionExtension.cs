@@ -86,7 +86,7 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
 
     /// <summary>Returns this node's view of a region; null if the region has not started here.</summary>
     public static RegionMetrics? Find(ActorSystem system, string region) =>
-        system.TryGetExtension<RegionExtension>(out var regions) ? regions.Find(region)?.Metrics : null;
+        system.TryGetExtension<RegionExtension>(out var regions) ? regions.Find(region)?.Metrics.OfNode : null;
 
     /// <summary>The driver drains in the last phase in which the proxies take requests. The phase's timeout limits the wait.</summary>
     private IActorRef StartTransactionDriver(Props props)
@@ -123,13 +123,16 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
 
         // The nodes that bootstrap the coordinator group run a replica of it from the start. If the cluster selects those nodes, every node
         // starts one as a candidate.
-        var isCoordinator = actors is not null
+        var claimsSlot = actors is not null && settings.Group.FollowMode == FollowMode.Slots;
+        var isCoordinator = actors is not null && !claimsSlot
             && (settings.Members.Count == 0 || settings.CoordinatorMembers.Any(member => member.Name == settings.NodeName));
         var coordinator = isCoordinator
             ? smr.Start(groups.ForCoordinator(), groups.CoordinatorProps(), ReplicaMoveExecutor.Props(groups))
             : smr.StartProxy(groups.ForCoordinator());
-        var replicas = actors is null ? null : new LocalReplicaManager(smr, settings, groups, actors);
+        var replicas = actors is null || claimsSlot ? null : new LocalReplicaManager(smr, settings, groups, actors);
         var metrics = new RegionMetrics(settings.Name, settings.NodeName) { HostsReplicas = replicas is not null };
+        if (claimsSlot)
+            RegionSlotHolder.Claim(smr, settings, actors!, metrics);
         var log = RegionLog.Start(system, settings);
         var props = RegionActor.Props(settings, new EntityMessageExtractor(extractor), groups, coordinator, replicas, metrics, log);
         var region = system.SystemActorOf(props.OnDispatcherOf(settings.Group).WithSenderSpans(), $"smr-region-{settings.Name}");

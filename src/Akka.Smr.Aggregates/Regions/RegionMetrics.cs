@@ -46,6 +46,12 @@ internal sealed class RegionMetrics(string region, string node)
     /// <summary>False on a node that has only a proxy of the region.</summary>
     public bool HostsReplicas { get; init; }
 
+    /// <summary>On a proxy whose node holds a slot, the metrics of the <see cref="RegionSlotHolder"/>; otherwise null.</summary>
+    public RegionMetrics? OfSlot { get; set; }
+
+    /// <summary>This node's view of the region: that of its slot, once that has a plan.</summary>
+    public RegionMetrics OfNode => OfSlot is { Plan.IsFounded: true } slot ? slot : this;
+
     /// <inheritdoc cref="ShardNameGuard.Conflict" />
     public string? NameConflict { get; set; }
 

@@ -45,6 +45,10 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
     /// <summary>The placement that applies while this site is the standby; null if no other site follows the region.</summary>
     public StandbyPlacement? Standby => field ??= Node.HasStandby ? new StandbyPlacement(settings, Node.SiteSettings, _address) : null;
 
+    /// <summary>Gives the node the name and the fence of a slot. No replica may run.</summary>
+    public void UseSlot(string member, IActorRef fence) =>
+        settings = settings with { Group = settings.Group with { NodeName = member, Fence = fence } };
+
     /// <summary>Returns the name of a group.</summary>
     public string NameOf(int number) => NameOf(settings.Name, number);
 

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Node;
+using Akka.Smr.Node.Slots;
 using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
@@ -76,6 +77,20 @@ internal sealed class RegionApi(Smr smr, string region)
 
     /// <summary>Stops this node's replica of a group and keeps the proxy; see <see cref="RunningGroup.StopReplica"/>.</summary>
     public void StopReplica(string group, IReadOnlyList<string> addresses) => smr.Running(group).StopReplica(addresses);
+
+    /// <summary>Stops this node's replica of a group, if it has one, because the node may have lost its slot.</summary>
+    public void SuspendReplica(string group, IReadOnlyList<string> addresses)
+    {
+        if (smr.HasReplica(group))
+            smr.Running(group).StopReplica(addresses, isSuspension: true);
+    }
+
+    /// <inheritdoc cref="RunningGroup.ClaimSlot" />
+    public void ClaimSlot(GroupSettings coordinator, int size, Func<string, IActorRef, Props> createHolder) =>
+        smr.Running(coordinator.Name).ClaimSlot(coordinator, size, createHolder);
+
+    /// <inheritdoc cref="RunningGroup.UpdateSlots" />
+    public void UpdateSlots(string coordinator, SlotMembers slots) => smr.Running(coordinator).UpdateSlots(slots);
 
     /// <summary>Sends the current member addresses to this node's replica of a group.</summary>
     public void UpdateMembers(GroupSettings settings) => smr.Running(settings.Name).UpdateMembers(settings.Members);

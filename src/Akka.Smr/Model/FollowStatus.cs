@@ -27,7 +27,7 @@ public sealed record FollowStatus(FollowMode Mode, int Size)
     /// <summary>The addresses of the nodes that are up and could run replicas, but run none.</summary>
     public IReadOnlyList<string> Spares { get; init; } = [];
 
-    /// <summary>The change of members that is in progress, as a sentence; null for none.</summary>
+    /// <summary>The change that is in progress, or what prevents a necessary one, as a sentence; null for none.</summary>
     public string? Move { get; init; }
 
     /// <summary>True if <see cref="Size"/> counts the nodes of a region, and not the voters of one group.</summary>

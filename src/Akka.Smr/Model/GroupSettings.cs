@@ -52,6 +52,9 @@ public sealed record GroupSettings
     /// <summary>The mechanism of <see cref="FollowCluster"/>. It is filled in when the group starts.</summary>
     internal FollowMode FollowMode { get; init; }
 
+    /// <summary>The <c>SlotFence</c> of the claim under which this node runs the member; null without slots.</summary>
+    internal Actor.IActorRef? Fence { get; init; }
+
     /// <summary>
     /// The assembly-qualified class name of the state machine, for a group that is started by configuration alone; otherwise empty.
     /// </summary>

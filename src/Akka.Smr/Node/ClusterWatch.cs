@@ -58,7 +58,9 @@ internal sealed class ClusterWatch(GroupStarted group) : UntypedActor
         // Send all nodes, because after restarts the oldest ones need not be those that bootstrapped the group.
         group.Proxy.Tell(new NodesKnown([.. members.Select(member => member.Address.ToString())]));
         var expect = group.Settings.BootstrapExpect;
-        if (members.Count < expect)
+
+        // The holders of the slots bootstrap a group that has them.
+        if (members.Count < expect || group.Settings.FollowMode == FollowMode.Slots)
             return;
 
         List<MemberAddress> oldest =

@@ -37,6 +37,9 @@ internal sealed record AwaitStoppingNodes(TimeSpan Limit) : ILocalMessage;
 /// <summary>To the guardian: on <see cref="StopGroups"/>, first send this request and wait for <see cref="Done"/>.</summary>
 internal sealed record RunBeforeStop(IActorRef Actor, object Request) : ILocalMessage;
 
+/// <summary>To the guardian: on <see cref="StopGroups"/>, send this request last, and wait for <see cref="Done"/>.</summary>
+internal sealed record RunAfterStop(IActorRef Actor, object Request) : ILocalMessage;
+
 /// <summary>
 /// To the guardian: the actor system is terminating, so stop the groups' actors. The reply is <see cref="Done"/>, once all have stopped.
 /// </summary>
@@ -53,6 +56,7 @@ internal sealed class NodeShutdown(IUntypedActorContext context, ActorTimers tim
     private readonly HashSet<IActorRef> _handingOver = [];
     private readonly List<IActorRef> _handOverRequesters = [];
     private readonly List<RunBeforeStop> _finalSteps = [];
+    private readonly List<RunAfterStop> _stepsAfterStop = [];
     private readonly HashSet<IActorRef> _stopping = [];
     private IReadOnlyList<Address> _otherNodes = [];
     private IActorRef? _stopRequester;
@@ -109,6 +113,9 @@ internal sealed class NodeShutdown(IUntypedActorContext context, ActorTimers tim
                 return true;
             case RunBeforeStop step:
                 _finalSteps.Add(step);
+                return true;
+            case RunAfterStop step:
+                _stepsAfterStop.Add(step);
                 return true;
             case StopGroups:
                 _stopRequester = context.Sender;
@@ -216,7 +223,12 @@ internal sealed class NodeShutdown(IUntypedActorContext context, ActorTimers tim
 
     private void ConfirmIfStopped()
     {
-        if (_stopping.Count == 0)
+        if (_stopping.Count > 0)
+            return;
+        _runningSteps = _stepsAfterStop.Count;
+        _stepsAfterStop.ForEach(one => one.Actor.Tell(one.Request, context.Self));
+        _stepsAfterStop.Clear();
+        if (_runningSteps == 0)
             _stopRequester?.Tell(Done.Instance);
     }
 

@@ -2,11 +2,13 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Clients;
 using Akka.Smr.Model.Settings;
+using Akka.Smr.Node.Slots;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Replicas;
 using Akka.Smr.Replicas.Effects;
 using Akka.Smr.Replicas.Lifecycle;
+using Akka.Smr.Replicas.Membership;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Journal;
@@ -21,6 +23,7 @@ internal sealed class RunningGroup
     private readonly IActorRef _guardian;
     private GroupSettings _requestedSettings;
     private IActorRef? _replica;
+    private bool _claimsSlot;
 
     private RunningGroup(
         GroupSettings requested, GroupSettings resolved, StartedGroup description, IActorRef proxy, ExtendedActorSystem system,
@@ -56,12 +59,26 @@ internal sealed class RunningGroup
         if (settings.Region.Length == 0)
             RestoreAudit.Of(system).OnStarted(RestoreTarget.Of(settings), settings.RestoreFrom, settings.RestoreAtTime);
         IActorRef? effectExecutor = null;
-        var replica = stateMachine is null ? null : CreateReplica(system, ref settings, stateMachine, effects, out effectExecutor);
+
+        // With slots, the node runs a replica only while it holds one.
+        var claimsSlot = stateMachine is not null && settings.FollowMode == FollowMode.Slots;
+        var replica = stateMachine is null || claimsSlot
+            ? null
+            : CreateReplica(system, ref settings, stateMachine, effects, out effectExecutor);
+        if (claimsSlot)
+            CheckSlotStorage(system, settings, stateMachine!);
         var proxy = system.SystemActorOf(
             GroupProxy.Props(settings, replica).OnDispatcherOf(settings).WithMailbox(TracedMailbox.Id), GroupPaths.Proxy(settings.Name));
         guardian.Tell(new GroupStarted(settings, replica, proxy) { EffectExecutor = effectExecutor });
         var description = new StartedGroup(settings.Name, settings.NodeName, replica is not null);
         var group = new RunningGroup(requested, settings, description, proxy, system, guardian) { _replica = replica };
+        if (claimsSlot)
+        {
+            group._claimsSlot = true;
+            SlotKeeper.Start(system, settings, settings.BootstrapExpect, proxy, guardian, (member, fence) => Props.Create<GroupSlotHolder>(
+                new GroupSlotHolder.Replica(group, requested with { NodeName = member, Fence = fence }, stateMachine!, effects)));
+        }
+
         ArchiveScheduler.Start(system, guardian, ArchiveSubject.OfGroup(group.Client), settings.Backup, settings.NodeName);
         BackupScheduler.Start(system, $"smr-backups-{settings.Name}", settings, group.Client.Backup);
         return group;
@@ -87,17 +104,33 @@ internal sealed class RunningGroup
             _replica.Tell(new ReactivateReplica(PluginInstances.DeclareAndValidate(_system, settings)), ActorRefs.NoSender);
         }
 
-        (_requestedSettings, Description) = (requested, Description with { HasReplica = true });
+        if (!_claimsSlot)
+            _requestedSettings = requested;
+        Description = new StartedGroup(settings.Name, settings.NodeName, true);
         Proxy.Tell(new ReplicaMoved(_replica, [.. settings.Members.Select(static member => member.Address)]), ActorRefs.NoSender);
     }
 
     /// <summary>Stops this node's replica, which is no longer a member, and keeps the proxy. The stored data remains.</summary>
     /// <param name="addresses">The addresses of the group's members.</param>
-    public void StopReplica(IReadOnlyList<string> addresses)
+    /// <param name="isSuspension">See <see cref="DeactivateReplica.IsSuspension"/>.</param>
+    public void StopReplica(IReadOnlyList<string> addresses, bool isSuspension = false)
     {
         Description = Description with { HasReplica = false };
         Proxy.Tell(new ReplicaMoved(null, addresses), ActorRefs.NoSender);
-        _replica?.Tell(DeactivateReplica.Instance, ActorRefs.NoSender);
+        _replica?.Tell(DeactivateReplica.Instance with { IsSuspension = isSuspension }, ActorRefs.NoSender);
+    }
+
+    /// <summary>Lets this node claim a slot of the region whose coordinator group this is. Throws if the settings are invalid.</summary>
+    public void ClaimSlot(GroupSettings requested, int size, Func<string, IActorRef, Props> createHolder) =>
+        SlotKeeper.Start(_system, Validated(_system, requested, hostsReplica: true), size, Proxy, _guardian, createHolder);
+
+    /// <summary>Tells this node's replica and proxy where the holders of the slots are.</summary>
+    public void UpdateSlots(SlotMembers slots)
+    {
+        UpdateMembers(slots.Members);
+        if (slots.Founders.Count > 0)
+            _replica?.Tell(new ExpectedMembersKnown(slots.Founders), ActorRefs.NoSender);
+        Proxy.UpdateMembers(slots.Addresses);
     }
 
     /// <summary>Sends the current member addresses to this node's replica.</summary>
@@ -118,7 +151,7 @@ internal sealed class RunningGroup
     {
         if (stateMachine is null)
             return;
-        if (!Description.HasReplica)
+        if (!Description.HasReplica && !_claimsSlot)
             throw new InvalidOperationException(
                 $"The group \"{settings.Name}\" runs on this node as a proxy, and a replica cannot be added later. "
                 + $"Call Start before StartProxy.");
@@ -134,6 +167,15 @@ internal sealed class RunningGroup
         GroupSettingsValidator.Check(settings);
         ActorSystemValidator.Check(system, settings, hostsReplica);
         return settings;
+    }
+
+    /// <summary>Throws now for what would keep a replica from starting later.</summary>
+    private static void CheckSlotStorage(ExtendedActorSystem system, GroupSettings settings, Props stateMachine)
+    {
+        PluginInstances.DeclareAndValidate(system, settings);
+        if (stateMachine.Type.IsAssignableTo(typeof(TableStateMachine)))
+            TableStorages.For(system, settings);
+        ConfiguredActorTypes.Effects(settings);
     }
 
     private static IActorRef CreateReplica(

@@ -121,7 +121,10 @@ internal sealed class MovedPeers(ReplicaContext host)
         }
 
         _claims.RemoveAll(one => one.Member == member);
-        Remember(member, current, host.Peers.ProcessOf(member));
+
+        // A process that has lost a slot may claim it again, and then reads what its successor has stored.
+        if (host.Settings.Fence is null)
+            Remember(member, current, host.Peers.ProcessOf(member));
         host.Copies.Forget(address);
         return true;
     }

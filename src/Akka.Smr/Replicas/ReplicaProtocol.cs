@@ -8,6 +8,9 @@ namespace Akka.Smr.Replicas;
 internal sealed record DeactivateReplica : ILocalMessage
 {
     public static DeactivateReplica Instance { get; } = new();
+
+    /// <summary>True if it is still a member, but its node is not sure to hold its slot.</summary>
+    public bool IsSuspension { get; init; }
 }
 
 /// <summary>To a deactivated replica: it is to become a member again.</summary>

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Storage.Snapshots;
+using Akka.Smr.Tests.Support;
 using Xunit;
 
 namespace Akka.Smr.Tests.Snapshots;
@@ -98,6 +99,41 @@ public sealed class SnapshotDeleterTests : SnapshotTest
         store.Tell(new DeleteSnapshotsBelow(kept));
         Assert.Equal(Meta(9).Id, Replica.ExpectMsg<SnapshotNotStored>().Id);
         AwaitAssert(() => Assert.Empty(Script.RowsOf("-snap-a1-9")));
+    }
+
+    [Fact]
+    public void Snapshot_that_the_journal_names_is_kept_if_a_late_list_has_another_attempt_of_it()
+    {
+        var store = Store();
+        var named = SaveSnapshotBytes(store, Meta(10), Bytes(500));
+        StopAndWait(store);
+        var list = Script.RowsOf("-snaps")[^1];
+        var attempt = list.Metadata.SequenceNr + 1000;
+        Script.Replace(list, new SnapshotList([new(SnapshotName.Of(named), attempt), new(SnapshotName.Of(Meta(11)), attempt)]));
+
+        store = Sys.ActorOf(ForwardingParent.Props(SnapshotsActor.Props(Settings, Group, Member(1), named), Replica.Ref));
+
+        AwaitAssert(() => Assert.DoesNotContain(SnapshotName.Of(Meta(11)), Listed()));
+        Assert.Equal(Bytes(500), Read(store, named));
+    }
+
+    [Fact]
+    public void Member_of_a_slot_changes_no_snapshot_before_its_first_record()
+    {
+        var first = Store();
+        var named = SaveSnapshotBytes(first, Meta(10), Bytes(500));
+        StopAndWait(first);
+        var before = Script.Calls.Count;
+        var props = SnapshotsActor.Props(Settings, Group, Member(1), named, awaitsRecord: true);
+        var store = Sys.ActorOf(ForwardingParent.Props(props, Replica.Ref));
+
+        store.Tell(new BeginSnapshot(Meta(11)), Machine.Ref);
+        Machine.Send(store, new AppendSnapshot(Meta(11).Id, Bytes(PieceBytes), IsLast: true));
+
+        Assert.Equal(Bytes(500), Read(store, named));
+        Assert.All(Script.Calls.Skip(before), static call => Assert.Equal(StoreOperation.Load, call.Operation));
+        store.Tell(new FirstRecordWritten());
+        Assert.Equal(Meta(11).Id, Replica.ExpectMsg<SnapshotStored>().Snapshot.Id);
     }
 
     private IEnumerable<SnapshotName> Listed() =>

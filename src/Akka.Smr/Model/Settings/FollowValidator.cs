@@ -39,6 +39,9 @@ internal static class FollowValidator
             errors.Require(
                 settings.Lease is null, "lease.duration", settings.Lease?.Duration,
                 "a node whose slot was taken over could answer from its lease: set it to 0 s, or use the embedded journal");
+            errors.Require(
+                settings.Tables.Folder.Length == 0, "tables.folder", settings.Tables.Folder,
+                "a node that takes over a slot would lack these files: remove the key, or use the embedded journal");
         }
     }
 }

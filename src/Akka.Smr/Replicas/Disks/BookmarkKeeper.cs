@@ -49,5 +49,5 @@ internal sealed class BookmarkKeeper(IReplicaIncarnation incarnation)
     }
 
     private void Send(object request) =>
-        DurablePlugins.Of(_host.Context.System).SnapshotStore(_host.Settings.SnapshotPluginId).Tell(request, ActorRefs.Nobody);
+        DurablePlugins.Of(_host.Context.System).SnapshotStore(_host.Settings).Tell(request, ActorRefs.Nobody);
 }

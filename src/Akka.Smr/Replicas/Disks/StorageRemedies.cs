@@ -110,7 +110,7 @@ internal sealed class StorageRemedies(
                 writer.Rewrite();
                 break;
             case { Part: StorageParts.Records } when incarnation.Core.Configuration is not null:
-                DurablePlugins.Of(_host.Context.System).SnapshotStore(_host.Settings.SnapshotPluginId)
+                DurablePlugins.Of(_host.Context.System).SnapshotStore(_host.Settings)
                     .Tell(StorageOwnerRegistry.RegistrationRequest(_host.Settings, _host.Context.System), ActorRefs.Nobody);
                 break;
             case { Part: StorageParts.SnapshotList }:

@@ -52,6 +52,17 @@ internal sealed class JournalWriter(
         routes.From<JournalCorrupt>(journal, corrupt => incarnation.End(ReplicaFault.StorageDamaged, corrupt.Detail));
     }
 
+    public void AfterNextWrite(Action then)
+    {
+        Written += Once;
+
+        void Once(TimeSpan _)
+        {
+            Written -= Once;
+            then();
+        }
+    }
+
     public void Write(StorageRecord record)
     {
         _snapshot = record.Snapshot;

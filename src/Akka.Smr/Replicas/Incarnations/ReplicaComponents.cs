@@ -35,8 +35,9 @@ internal sealed class ReplicaComponents
     {
         var (host, actor) = (incarnation.Host, incarnation.Host.Context);
         Journal = startup.Journal;
-        var store = actor.Watch(
-            actor.ActorOnSameDispatcher(SnapshotsActor.Props(host.Settings, startup.Group, startup.Self), $"{ChildNames.Store}-{number}"));
+        var awaitsRecord = host.Settings.Fence is not null;
+        var storeProps = SnapshotsActor.Props(host.Settings, startup.Group, startup.Self, startup.State.Snapshot, awaitsRecord);
+        var store = actor.Watch(actor.ActorOnSameDispatcher(storeProps, $"{ChildNames.Store}-{number}"));
         if (!incarnation.IsWitness)
         {
             Machine = actor.Watch(actor.ActorOf(stateMachine.OnStateMachineDispatcher(), $"{ChildNames.Machine}-{number}"));
@@ -55,6 +56,8 @@ internal sealed class ReplicaComponents
         var recorder = startup.StartWriting(host.Me);
         Snapshots = new ReplicaSnapshots(incarnation, startup.State.Snapshot, store, Machine, recorder, Membership, Requests.Queries);
         Writer = new JournalWriter(incarnation, Journal, recorder, Snapshots, startup.Owners);
+        if (awaitsRecord)
+            Writer.AfterNextWrite(() => store.Tell(new FirstRecordWritten(), host.Me));
         AdminRequests = new AdminRequests(incarnation);
         MemberChanges = new MemberChanges(incarnation, AdminRequests, Membership, () => Feed!.IsCounting);
         Quiescence = new QuiescenceHandler(incarnation);

@@ -59,7 +59,8 @@ internal sealed class ReplicaActor : UntypedActor
     }
 
     protected override bool AroundReceive(Receive receive, object message) =>
-        !Host.Timers.Admit(ref message) || _replica.CopyCheck.TryHandle(message) || base.AroundReceive(receive, message);
+        !Host.Timers.Admit(ref message) || !SlotGate.Admit(Host, ref message) || _replica.CopyCheck.TryHandle(message)
+        || base.AroundReceive(receive, message);
 
     protected override void OnReceive(object message)
     {

@@ -65,7 +65,7 @@ internal sealed class ReplicaLifecycle
     {
         routes.On<ExpectedMembersKnown>(known => Expect(known.Members));
         routes.On<Signal>(_ => EndDelay(), when: _ => Phase is ReplicaPhase.BackingOff);
-        routes.On<DeactivateReplica>(_ => Deactivate());
+        routes.On<DeactivateReplica>(request => Deactivate(request.IsSuspension));
         routes.On<ReactivateReplica>(request => Reactivate(request.Settings));
         Children.Register(routes);
         Recovery.Register(routes);
@@ -290,9 +290,11 @@ internal sealed class ReplicaLifecycle
     /// Keeps the actor of a member that has moved away, and refuses all requests. It cannot be stopped and recreated, because Akka.Remote
     /// keeps delivering to a stopped actor after another actor has taken its path.
     /// </summary>
-    private void Deactivate()
+    private void Deactivate(bool isSuspension)
     {
         Release();
+        if (!isSuspension)
+            Host.Acknowledged = default;
         IsDeactivated = true;
         Host.ReportToSite(null);
         Host.LocalReplicas.Remove(Host.Settings.Name);
@@ -305,7 +307,18 @@ internal sealed class ReplicaLifecycle
     {
         Release();
         Host.Metrics.Dispose();
+        var former = Host;
         UseHost(new ReplicaContext(Host.Context, settings, Host.EffectExecutor));
+        if (settings.Fence is not null)
+        {
+            // An outage of the database may have been a failover that has lost records.
+            if (settings.Fence.Equals(former.Settings.Fence))
+                Host.Acknowledged = former.Acknowledged;
+            Host.UpNodes = former.UpNodes;
+            Host.AllUpNodes = former.AllUpNodes;
+            DuplicateGroups.OnNodesKnown(new ClusterNodesKnown(former.UpNodes), configuration: null);
+        }
+
         (_expected, IsDeactivated) = (null, false);
         Recovery.ForgetChange();
         EndDelay();

@@ -126,7 +126,8 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
         var events = new SnapshotIds(settings, self.Storage).Events;
         _client = new SnapshotStoreClient(Context, settings);
         _chunks = new ChunkStore(_client, events, reason => Fail($"Published events could not be stored: {reason}"));
-        _store = Context.Watch(Context.ActorOnSameDispatcher(SnapshotsActor.Props(settings, order.Group, self), ChildNames.Store));
+        var store = SnapshotsActor.Props(settings, order.Group, self, order.Survivor?.State.Snapshot);
+        _store = Context.Watch(Context.ActorOnSameDispatcher(store, ChildNames.Store));
         _machine = Context.Watch(Context.ActorOf(stateMachine.OnStateMachineDispatcher(), ChildNames.Machine));
         _machine.Tell(new StartMachine(settings) { Group = source.Group, AwaitsStoredEvents = true, MovesKeys = true });
 

@@ -297,7 +297,18 @@ internal sealed class QueryHandler
         reads.Clear();
         if (mode == ReadMode.ReadIndex)
             _staleness.OnRequested(waiters[0], _host.Now);
-        _incarnation.Step(Input.ReadRequested(waiters, mode));
+
+        // A leader counts itself when it confirms a read. A follower that is elected later passes a check with its vote.
+        if (_host.Settings.Fence is { } fence && _incarnation.Role != RoleKind.Follower)
+            RequestAfterCheck(fence, waiters, mode);
+        else
+            _incarnation.Step(Input.ReadRequested(waiters, mode));
+    }
+
+    private void RequestAfterCheck(IActorRef fence, long[] waiters, ReadMode mode)
+    {
+        var request = new ReplicaTimer(_incarnation, () => _incarnation.Step(Input.ReadRequested(waiters, mode)));
+        fence.Tell(new Storage.Slots.AfterCheck(_host.Me, request, _host.Me), _host.Me);
     }
 
     /// <summary>

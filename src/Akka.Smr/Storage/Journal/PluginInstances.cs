@@ -81,6 +81,10 @@ internal static class PluginInstances
         return own;
     }
 
+    /// <summary>Returns a plugin's section under another id.</summary>
+    public static Config CopyOf(Config config, string plugin, string id) =>
+        id.Split('.').Reverse().Aggregate(config.GetValue(plugin), static (value, key) => value.AtKey(key).Root).ToConfig();
+
     /// <summary>
     /// Moves the embedded journal's actor to the replicas' threads, which saves a thread wake-up; it only forwards records to its writer
     /// thread. A dispatcher that the user has chosen is kept.
@@ -114,11 +118,10 @@ internal static class PluginInstances
     private static (string Id, Config Section) InstanceOf(Config config, string named, string defaultKey, string own)
     {
         var plugin = named.Length > 0 ? named : config.GetString(defaultKey);
-        var section = config.GetValue(plugin);
-        var name = section.GetChildObject("class").GetString();
+        var name = config.GetValue(plugin).GetChildObject("class").GetString();
         var type = Type.GetType(name) ?? throw new ConfigurationException($"{plugin}.class = \"{name}\": there is no such type.");
         var id = IsTiedToItsId(type) ? plugin : own;
-        return (id, id.Split('.').Reverse().Aggregate(section, static (value, key) => value.AtKey(key).Root).ToConfig());
+        return (id, CopyOf(config, plugin, id));
     }
 
     /// <summary>

@@ -8,6 +8,7 @@ using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Storage;
 using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Cleanup;
+using Akka.Smr.Storage.Slots;
 using Akka.Smr.Storage.Sqlite;
 
 namespace Akka.Smr.Storage.Journal;
@@ -60,9 +61,13 @@ internal sealed class RecordsActor : UntypedPersistentActor
         JournalPluginId = settings.JournalPluginId;
         SnapshotPluginId = settings.SnapshotPluginId;
         var plugins = DurablePlugins.Of(Context.System);
-        var (store, journal) = (plugins.SnapshotStore(SnapshotPluginId), plugins.Journal(JournalPluginId));
+        var store = plugins.SnapshotStore(settings);
+        var journal = plugins.Journal(settings);
         _sqlite = journal as FlushingPlugin;
-        var sharedMarks = SharedHighWaterMarkStores.For(Context.System, settings, store, Context.Dispatcher.Id);
+
+        // The shared marks outlive a claim, and need no fence: they name only records that have passed it.
+        var unfenced = plugins.SnapshotStore(SnapshotPluginId);
+        var sharedMarks = SharedHighWaterMarkStores.For(Context.System, settings, unfenced, Context.Dispatcher.Id);
         _mark = new HighWaterMarkWriter(
             JournalIds.Mark(settings, self.Storage), self.Storage, Self, _timers, store, sharedMarks, settings.JournalWriteTimeout);
         _reader = new RecordReader(PersistenceId, settings, Context, _timers, journal, OnRecordRead, OnReadCompleted);
@@ -109,7 +114,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
             case FolderFlushed { Failure: { } cause }:
                 ReportAndStop(RecordSequence.WriteFailure(_records!.Writing?.Record.Number, cause));
                 break;
-            case FolderFlushed:
+            case FolderFlushed or ClaimChecked:
                 Acknowledge();
                 break;
             case TrimJournal trim:
@@ -301,7 +306,9 @@ internal sealed class RecordsActor : UntypedPersistentActor
 
     private void Written(byte[] bytes)
     {
-        if (_sqlite is null)
+        if (_settings.Fence is { } fence)
+            fence.Tell(new AfterCheck(Self, new ClaimChecked(), Self));
+        else if (_sqlite is null)
             Acknowledge();
         else
             _sqlite.RequestFlush(Self);

@@ -34,6 +34,7 @@ internal sealed class StorageIdActor : UntypedPersistentActor
     private readonly RecordReader _reader;
     private readonly AcknowledgedRecord _acknowledged;
     private Identity? _self;
+    private object? _event;
     private string? _owner;
     private StorageReplacement? _replacement;
     private int _blankRecords;
@@ -47,7 +48,7 @@ internal sealed class StorageIdActor : UntypedPersistentActor
         _member = MemberNames.IdOf(settings.NodeName);
         JournalPluginId = settings.JournalPluginId;
         SnapshotPluginId = settings.SnapshotPluginId;
-        var journal = DurablePlugins.Of(Context.System).Journal(JournalPluginId);
+        var journal = DurablePlugins.Of(Context.System).Journal(settings);
         _reader = new RecordReader(
             PersistenceId, settings, Context, _timers, journal, read => OnStoredIdentity(read.Payload), ReportResult);
     }
@@ -95,6 +96,10 @@ internal sealed class StorageIdActor : UntypedPersistentActor
                 var records = JournalIds.Records(_settings, _self!.Value.Storage);
                 Journal.Tell(new ReplayMessages(1, MaxBlankRecords, long.MaxValue, records, Self), Self);
                 break;
+            case RecoveryCompleted when _self is not null && _settings is { Fence: not null, Region.Length: > 0 }:
+                var note = new LoadSnapshot(JournalIds.Erasing(_settings), SnapshotSelectionCriteria.Latest, long.MaxValue);
+                DurablePlugins.Of(Context.System).SnapshotStore(_settings).Tell(note, Self);
+                break;
             case RecoveryCompleted when _self is not null:
                 ReportResult(null);
                 break;
@@ -113,6 +118,8 @@ internal sealed class StorageIdActor : UntypedPersistentActor
         {
             if (HasOtherOwner)
                 OnRecordsOfOtherOwner(message);
+            else if (message is ISnapshotResponse)
+                OnErasureNote(message);
             else if (_timers.Admit(ref message) && !_reader.TryHandle(message))
                 Unhandled(message);
         }
@@ -147,6 +154,20 @@ internal sealed class StorageIdActor : UntypedPersistentActor
             Context.Parent.Tell(new JournalFailed(DescribeOtherOwner(_settings, _owner!)));
     }
 
+    /// <summary>
+    /// A former holder of the slot may have begun to erase this storage, and its deletion of the storage id may still land. That deletion
+    /// does not reach a new copy of the event.
+    /// </summary>
+    private void OnErasureNote(object reply)
+    {
+        if (reply is LoadSnapshotFailed failed)
+            Context.Parent.Tell(new JournalFailed($"The snapshot store cannot be read: {failed.Cause.Message}"));
+        else if (reply is LoadSnapshotResult { Snapshot: { } note } && note.Metadata.SequenceNr == LastSequenceNr)
+            Persist(_event!, _ => ReportResult(null));
+        else
+            ReportResult(null);
+    }
+
     /// <summary>Writes the storage id, and reads it back before anything relies on this journal.</summary>
     private void Store(Identity self)
     {
@@ -169,6 +190,7 @@ internal sealed class StorageIdActor : UntypedPersistentActor
         if (group != _settings.Name || self.Member != _member)
             throw CorruptJournalException.OfOtherWriter(
                 $"The storage belongs to member {self.Member} of group {group}, and this is member {_member} of group {_settings.Name}.");
+        _event = stored;
         _replacement = identity.ReadReplacement();
         if (_self is { } earlier && earlier != self && _replacement?.Replaced.Contains(earlier.Storage) != true)
             throw CorruptJournalException.OfOtherWriter(

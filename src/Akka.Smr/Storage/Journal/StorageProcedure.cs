@@ -15,9 +15,10 @@ namespace Akka.Smr.Storage.Journal;
 /// </summary>
 internal abstract class StorageProcedure(GroupSettings settings, int loadAttempts = 3) : TimerActor
 {
-    private readonly IActorRef _journal = DurablePlugins.Of(Context.System).Journal(settings.JournalPluginId);
+    private readonly IActorRef _journal = DurablePlugins.Of(Context.System).Journal(settings);
     private IEnumerator<Action>? _steps;
     private EmbeddedFolder? _folder;
+    private bool _mayAppendFail;
 
     protected GroupSettings Settings => settings;
 
@@ -34,6 +35,9 @@ internal abstract class StorageProcedure(GroupSettings settings, int loadAttempt
 
     /// <summary>The corruption that has ended the last replay, or null.</summary>
     protected JournalCorrupt? Corruption { get; private set; }
+
+    /// <summary>The failure of the last <see cref="TryAppend"/>, or null.</summary>
+    protected string? AppendFailure { get; private set; }
 
     private EmbeddedFolder Folder => _folder ??= EmbeddedFolder.TryOpen((ExtendedActorSystem)Context.System, settings.JournalPluginId)
         ?? throw new IOException("the journal has lost unknown events, and cannot continue after them");
@@ -87,6 +91,12 @@ internal abstract class StorageProcedure(GroupSettings settings, int loadAttempt
                 Next();
                 break;
             case WriteMessagesSuccessful:
+            case WriteMessagesFailed when _mayAppendFail:
+                break;
+            case WriteMessageFailure or WriteMessageRejected when _mayAppendFail:
+                var cause = (message as WriteMessageFailure)?.Cause ?? ((WriteMessageRejected)message).Cause;
+                AppendFailure = cause.GetBaseException().Message;
+                Next();
                 break;
             default:
                 if (FailureIn(message) is { } failure)
@@ -118,6 +128,14 @@ internal abstract class StorageProcedure(GroupSettings settings, int loadAttempt
 
     protected Action Append(string id, long sequenceNr, byte[] bytes) => Request(
         _journal, new WriteMessages([new AtomicWrite(new Persistent(bytes, sequenceNr, id, writerGuid: $"repair-{sequenceNr}"))], Self, 0));
+
+    /// <summary>Like <see cref="Append"/>, but a failure does not end the sequence.</summary>
+    protected Action TryAppend(string id, long sequenceNr, byte[] bytes) => () =>
+    {
+        AppendFailure = null;
+        _mayAppendFail = true;
+        Append(id, sequenceNr, bytes)();
+    };
 
     protected Action DeleteEvents(string id, long upTo) => Request(_journal, new DeleteMessagesTo(id, upTo, Self));
 
@@ -157,6 +175,7 @@ internal abstract class StorageProcedure(GroupSettings settings, int loadAttempt
     protected void Next()
     {
         Timers.CancelAll();
+        _mayAppendFail = false;
         try
         {
             if ((_steps ??= Steps().GetEnumerator()).MoveNext())

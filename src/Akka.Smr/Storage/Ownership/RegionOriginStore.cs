@@ -32,7 +32,7 @@ internal sealed class RegionOriginStore : TimerActor
     public RegionOriginStore(GroupSettings settings)
     {
         _settings = settings;
-        _store = DurablePlugins.Of(Context.System).SnapshotStore(settings.SnapshotPluginId);
+        _store = DurablePlugins.Of(Context.System).SnapshotStore(settings);
         _id = $"smr:{settings.Name}:=origin";
         _number = MemberNames.IdOf(settings.NodeName).Value;
     }

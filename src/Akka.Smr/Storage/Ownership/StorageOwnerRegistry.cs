@@ -28,7 +28,7 @@ internal sealed class StorageOwnerRegistry : UntypedActor
     public StorageOwnerRegistry(GroupSettings settings)
     {
         _settings = settings;
-        _store = DurablePlugins.Of(Context.System).SnapshotStore(settings.SnapshotPluginId);
+        _store = DurablePlugins.Of(Context.System).SnapshotStore(settings);
         _id = JournalIds.Owners(settings);
     }
 

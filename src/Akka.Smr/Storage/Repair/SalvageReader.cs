@@ -75,7 +75,7 @@ internal sealed class SalvageReader(GroupSettings settings) : StorageProcedure(s
     {
         if (!_found.IsEndIntact)
             yield break;
-        var (id, store) = (JournalIds.Mark(Settings, storage), DurablePlugins.Of(Context.System).SnapshotStore(Settings.SnapshotPluginId));
+        var (id, store) = (JournalIds.Mark(Settings, storage), DurablePlugins.Of(Context.System).SnapshotStore(Settings));
         if (SharedHighWaterMarkStores.For(Context.System, Settings, store, Context.Dispatcher.Id) is { } shared)
             yield return Request(shared, new GetSharedMark(id));
         yield return LoadHighest(id);

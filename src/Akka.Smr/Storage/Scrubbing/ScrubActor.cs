@@ -28,7 +28,7 @@ internal sealed class ScrubActor(GroupSettings settings, ScrubPlan plan) : Timer
     private readonly NodeDisks _disks = NodeDisks.Of(Context.System);
     private readonly SnapshotStoreClient _store = new(Context, settings, loadAttempts: 1);
     private readonly JournalReads _journal =
-        new(DurablePlugins.Of(Context.System).Journal(settings.JournalPluginId), Context.Parent, Context.Self);
+        new(DurablePlugins.Of(Context.System).Journal(settings), Context.Parent, Context.Self);
 
     private readonly List<EmbeddedFolder> _folders = [];
     private readonly List<StorageDefect> _defects = [];

@@ -23,6 +23,17 @@ internal sealed class SnapshotCatalog(SnapshotStoreClient store, string persiste
     /// <summary>Replaces the result of a load that has found a corrupt list, or none. Without it, a corrupt list stays unusable.</summary>
     public Action<StoreOutcome, Action<StoreOutcome>>? Rebuild { get; init; }
 
+    /// <summary>While this is true, all requests wait. Every change of a stored snapshot begins with one.</summary>
+    public bool IsPaused
+    {
+        get;
+        set
+        {
+            field = value;
+            Next();
+        }
+    }
+
     /// <summary>Stores the list again, unchanged.</summary>
     public void Rewrite() => Enqueue(new Change(default, false, static (_, _, _) => { }, IsRewrite: true));
 
@@ -49,7 +60,7 @@ internal sealed class SnapshotCatalog(SnapshotStoreClient store, string persiste
 
     private void Next()
     {
-        while (!_isBusy && _changes.TryPeek(out var change))
+        while (!_isBusy && !IsPaused && _changes.TryPeek(out var change))
         {
             if (_known is null)
                 Read();

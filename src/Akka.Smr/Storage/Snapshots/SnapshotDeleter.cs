@@ -22,6 +22,9 @@ internal sealed class SnapshotDeleter(SnapshotStoreClient store, SnapshotCatalog
     /// <summary>The snapshot to keep; null until the replica has named one.</summary>
     public SnapshotMeta? Keep { get; set; }
 
+    /// <summary>The snapshot that the journal named when the incarnation started; null for none.</summary>
+    public SnapshotName? Recovered { get; init; }
+
     /// <summary>Older snapshots that are also kept.</summary>
     public IReadOnlyList<SnapshotName> Spared { get; set; } = [];
 
@@ -72,7 +75,8 @@ internal sealed class SnapshotDeleter(SnapshotStoreClient store, SnapshotCatalog
         var manifest = SnapshotNumbers.Manifest(known.Attempt);
         store.LoadHighest(ids.Of(known.Name), manifest, outcome =>
         {
-            if (outcome.Failure is null && outcome.Number != manifest)
+            // A list that was written late may name another attempt of a complete snapshot. Its deletion would cover that one too.
+            if (outcome.Failure is null && outcome.Number != manifest && known.Name != Recovered)
                 Delete(known);
         });
     }

@@ -132,3 +132,9 @@ internal sealed record ReportVerification : ILocalMessage;
 
 /// <summary>To the replica: the state machine has been sent a whole snapshot, and no piece of it was corrupt.</summary>
 internal sealed record SnapshotVerified : ILocalMessage;
+
+/// <summary>
+/// To the snapshots actor of a slot's member: the incarnation has written a record. Until then, a late record of a former holder could
+/// still take that number, and name a snapshot that this incarnation would replace.
+/// </summary>
+internal sealed record FirstRecordWritten : ILocalMessage;

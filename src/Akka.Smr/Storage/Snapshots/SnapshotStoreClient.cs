@@ -32,7 +32,7 @@ internal sealed class SnapshotStoreClient
         (_context, _pluginId) = (context, settings.SnapshotPluginId);
         var plugins = DurablePlugins.Of(context.System);
         _callTo = pluginId => Props.Create<SnapshotStoreCall>(
-            plugins.SnapshotStore(pluginId), settings.JournalWriteTimeout, settings.JournalRestartInterval, loadAttempts);
+            plugins.SnapshotStore(pluginId, settings.Fence), settings.JournalWriteTimeout, settings.JournalRestartInterval, loadAttempts);
         _call = _callTo(_pluginId);
     }
 

@@ -49,13 +49,16 @@ internal sealed class SnapshotsActor : TimerActor
     private TransferId? _damaged;
 
     /// <summary>Creates the actor. Throws when the snapshot store can't be started.</summary>
-    public SnapshotsActor(GroupSettings settings, GroupId group, Identity self)
+    public SnapshotsActor(GroupSettings settings, GroupId group, Identity self, SnapshotMeta? recovered, bool awaitsRecord)
     {
         (_settings, _group, _self) = (settings, group, self);
         _ids = new SnapshotIds(settings, self.Storage);
         _store = new SnapshotStoreClient(Context, settings);
-        _catalog = new SnapshotCatalog(_store, _ids.List) { Rebuild = settings.Repair ? RebuildList : null };
-        _deleter = new SnapshotDeleter(_store, _catalog, _ids, IsInUse);
+        _catalog = new SnapshotCatalog(_store, _ids.List) { Rebuild = settings.Repair ? RebuildList : null, IsPaused = awaitsRecord };
+        _deleter = new SnapshotDeleter(_store, _catalog, _ids, IsInUse)
+        {
+            Recovered = recovered is null ? null : SnapshotName.Of(recovered),
+        };
         _loader = new SnapshotLoader(_store, _ids, settings.SnapshotChunkBytes, _deleter.Sweep);
         _pinnedLoader = new SnapshotLoader(_store, _ids, settings.SnapshotChunkBytes, static () => { });
         _newWriter = name => new SnapshotWriter(_store, _catalog, _deleter, _ids, name);
@@ -67,8 +70,14 @@ internal sealed class SnapshotsActor : TimerActor
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
     /// <summary>Creates the props of a replica's snapshots actor. The replica must be its parent.</summary>
-    public static Props Props(GroupSettings settings, GroupId group, Identity self) =>
-        Actor.Props.Create(() => new SnapshotsActor(settings, group, self));
+    /// <param name="settings">The group's settings.</param>
+    /// <param name="group">The group's id.</param>
+    /// <param name="self">The member.</param>
+    /// <param name="recovered">The snapshot that the journal names.</param>
+    /// <param name="awaitsRecord">True to change no snapshot before <see cref="FirstRecordWritten"/>.</param>
+    public static Props Props(
+        GroupSettings settings, GroupId group, Identity self, SnapshotMeta? recovered = null, bool awaitsRecord = false) =>
+        Actor.Props.Create(() => new SnapshotsActor(settings, group, self, recovered, awaitsRecord));
 
     protected override void PreStart() => _deleter.Sweep();
 
@@ -113,6 +122,9 @@ internal sealed class SnapshotsActor : TimerActor
                 break;
             case AllowSnapshotReplacement corrupt:
                 _damaged = corrupt.Transfer;
+                break;
+            case FirstRecordWritten:
+                _catalog.IsPaused = false;
                 break;
             case RewriteSnapshotList:
                 _catalog.Rewrite();

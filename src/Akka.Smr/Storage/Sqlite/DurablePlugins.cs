@@ -1,10 +1,14 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Shared;
+using Akka.Smr.Storage.Slots;
 
 namespace Akka.Smr.Storage.Sqlite;
 
-/// <summary>Provides a group's journal and snapshot store. Those on SQLite are wrapped in a <see cref="FlushingPlugin"/>.</summary>
+/// <summary>
+/// Provides a group's journal and snapshot store. Those on SQLite are wrapped in a <see cref="FlushingPlugin"/>, and those of a slot's
+/// member in a <see cref="FencedPlugin"/>.
+/// </summary>
 internal sealed class DurablePlugins(ExtendedActorSystem system) : IExtension
 {
     private readonly ConcurrentDictionary<string, SqliteDatabase?> _databases = new(StringComparer.Ordinal);
@@ -14,13 +18,19 @@ internal sealed class DurablePlugins(ExtendedActorSystem system) : IExtension
 
     public static DurablePlugins Of(ActorSystem system) => system.WithExtension<DurablePlugins, Provider>();
 
-    public IActorRef Journal(string id) => Wrap(Persistence.Persistence.Instance.Apply(system).JournalFor(id), id, "journal");
+    public IActorRef Journal(GroupSettings settings) => Wrap(
+        Persistence.Persistence.Instance.Apply(system).JournalFor(settings.JournalPluginId), settings.JournalPluginId, "journal",
+        settings.Fence);
 
-    public IActorRef SnapshotStore(string id) =>
-        Wrap(Persistence.Persistence.Instance.Apply(system).SnapshotStoreFor(id), id, "snapshot-store");
+    public IActorRef SnapshotStore(GroupSettings settings) => SnapshotStore(settings.SnapshotPluginId, settings.Fence);
 
-    private IActorRef Wrap(IActorRef plugin, string id, string kind)
+    public IActorRef SnapshotStore(string id, IActorRef? fence = null) =>
+        Wrap(Persistence.Persistence.Instance.Apply(system).SnapshotStoreFor(id), id, "snapshot-store", fence);
+
+    private IActorRef Wrap(IActorRef plugin, string id, string kind, IActorRef? fence)
     {
+        if (fence is not null)
+            return new FencedPlugin(plugin, fence, system.Provider);
         var config = system.Settings.Config;
         var section = id.Length > 0 ? id : config.GetString($"akka.persistence.{kind}.plugin");
         return _databases.GetOrAdd(section, key => SqliteDatabase.Of(config, key)) is { } database

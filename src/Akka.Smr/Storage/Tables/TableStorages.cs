@@ -21,6 +21,13 @@ internal static class TableStorages
     /// <summary>Returns the storage. Throws <see cref="ConfigurationException"/> if there is no folder or no engine.</summary>
     public static ITableStorage For(ActorSystem system, GroupSettings settings)
     {
+        if (settings.FollowMode == FollowMode.Slots)
+        {
+            throw new ConfigurationException(
+                $"'{settings.Owner}' keeps its state in files on each node's disk, which a node that takes over a slot in the database would "
+                + "lack. With follow-cluster, give it the embedded journal, as with options.DataFolder, or keep its state in memory.");
+        }
+
         if (system.Settings.Setup.Get<TableStorageSetup>() is { HasValue: true } setup)
             return setup.Value.Storage;
         var config = system.Settings.Config;
@@ -54,7 +61,7 @@ internal static class TableStorages
 
     /// <summary>Returns the storage, or null if the group cannot have tables on this node.</summary>
     public static ITableStorage? Find(ActorSystem system, GroupSettings settings) =>
-        ConfigCache.Get(system, (Engine, settings.JournalPluginId, settings.Tables.Folder), _ =>
+        ConfigCache.Get(system, (Engine, settings.JournalPluginId, settings.Tables.Folder, settings.FollowMode), _ =>
         {
             try
             {
@@ -68,7 +75,7 @@ internal static class TableStorages
 
     /// <summary>Returns true if the group can have tables on this node, and they are on a real or simulated disk.</summary>
     public static bool SavesMemory(ActorSystem system, GroupSettings settings) =>
-        system.Settings.Setup.Get<TableStorageSetup>().HasValue
+        (system.Settings.Setup.Get<TableStorageSetup>().HasValue && settings.FollowMode != FollowMode.Slots)
         || Find(system, settings) is { IsAvailable: true } and not MemoryTableStorage;
 
     private sealed class MemoryProvider : ExtensionIdProvider<MemoryTableStorage>

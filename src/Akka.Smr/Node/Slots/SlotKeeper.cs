@@ -1,0 +1,276 @@
+using Akka.Actor;
+using Akka.Cluster;
+using Akka.Event;
+using Akka.Smr.Model;
+using Akka.Smr.Model.Settings;
+using Akka.Smr.Runtime;
+using Akka.Smr.Storage.Journal;
+using Akka.Smr.Storage.Slots;
+using Akka.Smr.Storage.Snapshots;
+
+namespace Akka.Smr.Node.Slots;
+
+/// <summary>
+/// Claims a slot of one group or region for this node, and keeps it. It reads the slots regularly, executes the choices of
+/// <see cref="SlotRules"/>, and reports what it sees. A node without a slot is a spare.
+/// </summary>
+internal sealed class SlotKeeper : TimerActor
+{
+    // The survey intervals for up to this many slots. They grow with the number, so that the load on the database does so only linearly.
+    private const int SlotsPerInterval = 5;
+
+    private static readonly TimeSpan SpareInterval = TimeSpan.FromMilliseconds(500);
+
+    private readonly ILoggingAdapter _log = Context.GetLogger();
+    private readonly Cluster.Cluster _cluster = Cluster.Cluster.Get(Context.System);
+    private readonly SlotExpiry _expiry = new();
+    private readonly Queue<GroupSettings> _uncheckedTables;
+    private readonly GroupSettings _settings;
+    private readonly Func<string, IActorRef, Props> _createHolder;
+    private readonly SnapshotStoreClient _store;
+    private readonly RandomSource _random;
+    private readonly SlotReporter _reporter;
+    private readonly string _subject;
+    private Claimant _node;
+    private IReadOnlyList<SlotView> _slots;
+    private SlotTenure? _tenure;
+    private SlotChoice _attempt;
+    private bool _isSurveying;
+    private bool _hasEnded;
+    private string? _problem;
+
+    public SlotKeeper(GroupSettings records, GroupSettings slots, int size, IActorRef proxy, Func<string, IActorRef, Props> createHolder)
+    {
+        _settings = slots;
+        _reporter = new SlotReporter(Context.System, slots, proxy);
+        _createHolder = createHolder;
+        _uncheckedTables = new([slots, records]);
+        _subject = $"{(slots.Region.Length > 0 ? "Region" : "Group")} {slots.Owner}";
+        _slots = [.. Enumerable.Range(1, size).Select(static slot => new SlotView(slot, null))];
+        _store = new SnapshotStoreClient(Context, slots);
+        _random = RandomSource.For(Context.System, $"slots-{slots.Name}");
+        _node = new Claimant(slots.Owner, _cluster.SelfAddress.ToString(), _random.NextLong(), slots.NodeName)
+        {
+            IsNamed = slots.NodeName != MemberList.NameOf(_cluster.SelfAddress),
+        };
+    }
+
+    /// <summary>
+    /// True if this node may take a slot. A node without a name must be in the cluster, so that no stray process with the connection string
+    /// takes one.
+    /// </summary>
+    private bool MayClaim
+    {
+        get
+        {
+            var isAdmitted = _node.IsNamed || _cluster.SelfMember.Status is MemberStatus.Up or MemberStatus.WeaklyUp;
+            var hasRole = _settings.Role.Length == 0 || _cluster.SelfRoles.Contains(_settings.Role);
+            return isAdmitted && hasRole && CoordinatedShutdown.Get(Context.System).ShutdownReason is null;
+        }
+    }
+
+    /// <summary>Validates the storage, and starts the keeper. Throws if the storage is unsuitable.</summary>
+    /// <param name="system">The node.</param>
+    /// <param name="settings">The completed settings of the group, or of a region's coordinator group.</param>
+    /// <param name="size">The number of slots.</param>
+    /// <param name="proxy">That group's proxy.</param>
+    /// <param name="guardian">The node's guardian.</param>
+    /// <param name="createHolder">See <see cref="SlotTenure.Holder"/>.</param>
+    public static void Start(
+        ExtendedActorSystem system, GroupSettings settings, int size, IActorRef proxy, IActorRef guardian,
+        Func<string, IActorRef, Props> createHolder)
+    {
+        var records = PluginInstances.DeclareAndValidate(system, settings);
+        var slots = SlotJournal.Declare(system, records);
+        FollowReports.Of(system).Report(settings.Owner, new FollowStatus(FollowMode.Slots, size));
+        var props = Props.Create(() => new SlotKeeper(records, slots, size, proxy, createHolder));
+        var keeper = system.SystemActorOf(props.OnDispatcherOf(settings), $"smr-slots-{settings.Name}");
+        guardian.Tell(new RunAfterStop(keeper, new ReleaseSlot()), ActorRefs.NoSender);
+    }
+
+    protected override void PreStart() => Survey();
+
+    protected override void OnReceive(object message)
+    {
+        switch (message)
+        {
+            case SnapshotStoreCall.Answered answer:
+                _store.OnAnswered(answer);
+                break;
+            case ReleaseSlot:
+                Release(Sender);
+                break;
+            case var _ when _hasEnded:
+                break;
+            case Signal.SurveyDue:
+                Survey();
+                break;
+            case UniqueKeyCheck.Completed table:
+                OnTableChecked(table);
+                break;
+            case SlotSurvey.Completed survey:
+                OnSurveyed(survey);
+                break;
+            case Signal.RenewalDue:
+                Renew();
+                break;
+            case ClaimChecked when Sender.Equals(_tenure?.Fence):
+                if (_tenure.OnChecked())
+                    Publish(problem: null);
+                break;
+            case ClaimLost lost when Sender.Equals(_tenure?.Fence):
+                OnLost(_tenure, lost.Highest);
+                break;
+            case ClaimChecked or ClaimLost:
+                break;
+            default:
+                Unhandled(message);
+                break;
+        }
+    }
+
+    private void Survey()
+    {
+        if (_isSurveying)
+            return;
+        _isSurveying = true;
+        Context.ActorOnSameDispatcher(
+            _uncheckedTables.TryPeek(out var table) ? UniqueKeyCheck.Props(table) : SlotSurvey.Props(_settings, _slots, _attempt));
+    }
+
+    private void OnTableChecked(UniqueKeyCheck.Completed table)
+    {
+        _isSurveying = false;
+        if (table.IsKeyMissing)
+        {
+            End($"The table of {table.Journal} has accepted two events with the same persistence id and sequence number, so two nodes "
+                + "could run one member. Delete the rows of smr:=unique-key, add a unique key on those two columns, and restart the node.");
+        }
+        else if (table.Failure is { } failure)
+        {
+            OnUnreadable(failure);
+        }
+        else
+        {
+            _uncheckedTables.Dequeue();
+            Survey();
+        }
+    }
+
+    private void OnSurveyed(SlotSurvey.Completed survey)
+    {
+        var attempt = _attempt;
+        _isSurveying = false;
+        _attempt = default;
+        if (survey.Failure is { } failure)
+        {
+            OnUnreadable(failure);
+            return;
+        }
+
+        var now = Context.System.Scheduler.MonotonicClock;
+        _slots = [.. survey.Slots.Select(slot => _expiry.Observe(slot, now))];
+        var choice = _tenure is null && MayClaim ? SlotRules.Choose(_node, _slots, survey.Owners, _random.Next(_slots.Count)) : default;
+        var hasWriteFailed = attempt.Claim is { } claim && (_slots[attempt.Slot - 1].Claim?.Number ?? 0) < claim.Number;
+        if (choice.IsStored)
+            Hold(choice);
+        else if (!hasWriteFailed)
+            _attempt = choice;
+        Publish(hasWriteFailed ? $"This node cannot write its claim of a slot: {survey.WriteFailure}" : choice.Obstacle);
+        if (_attempt.Claim is null)
+            SurveyLater();
+        else
+            Survey();
+    }
+
+    private void OnUnreadable(string failure)
+    {
+        _expiry.Reset();
+        Publish(
+            $"This node cannot use the slots in the database: {failure.TrimEnd('.')}. If {_settings.JournalPluginId} has "
+            + $"auto-initialize = off, create the table {SlotJournal.Table} like the journal's.");
+        SurveyLater();
+    }
+
+    private void SurveyLater()
+    {
+        // The other members may be about to claim their slots, or to return.
+        var isSettled = _tenure is not null && _slots.All(static slot => slot is { Claim: not null, IsVacant: false });
+        var scale = ((_slots.Count - 1) / SlotsPerInterval) + 1;
+        var interval = scale * (isSettled ? SlotExpiry.RenewalInterval : SpareInterval);
+        Timers.StartSingleTimer(Signal.SurveyDue, interval < SlotExpiry.Timeout ? interval : SlotExpiry.Timeout);
+    }
+
+    private void Hold(SlotChoice choice)
+    {
+        _tenure = new SlotTenure(Context, _settings, _store, choice, _createHolder);
+        _log.Info("{0}: this node has claimed slot {1}, and runs the member {2}.", _subject, choice.Slot, _tenure.Claim.Member);
+        Renew();
+    }
+
+    private void Renew()
+    {
+        if (_tenure is not { } tenure)
+            return;
+        if (tenure is { IsOverdue: true, Holder: not null })
+        {
+            _log.Warning(
+                "{0}: this node has not been able to read its slot for {1} s, and stops the member {2} until the database answers.",
+                _subject, SlotExpiry.SuspendAfter.TotalSeconds, tenure.Claim.Member);
+        }
+
+        tenure.Renew();
+        Timers.StartSingleTimer(Signal.RenewalDue, SlotExpiry.RenewalInterval);
+    }
+
+    private void OnLost(SlotTenure tenure, long highest)
+    {
+        tenure.StopHolder();
+        _tenure = null;
+        if (highest < tenure.Claim.Number)
+        {
+            End($"The database has lost this node's claim of slot {tenure.Slot}. {AcknowledgedRecord.Explanation}");
+            return;
+        }
+
+        _node = _node with { HasLostSlot = true };
+        _log.Warning(
+            "{0}: another node has taken over slot {1} and the member {2}, because it saw no renewal for {3} s. This node is a spare now.",
+            _subject, tenure.Slot, tenure.Claim.Member, SlotExpiry.Timeout.TotalSeconds);
+        Survey();
+    }
+
+    /// <summary>Takes no slot until the process is restarted.</summary>
+    private void End(string reason)
+    {
+        _hasEnded = true;
+        _problem = reason;
+        _log.Error("{0}: {1}", _subject, reason);
+        Publish(reason);
+    }
+
+    private void Release(IActorRef requester)
+    {
+        _hasEnded = true;
+        if (_tenure is null)
+            requester.Tell(Done.Instance);
+        else
+            _tenure.Release(() => requester.Tell(Done.Instance));
+    }
+
+    private void Publish(string? problem)
+    {
+        if (problem is not null && _problem is null)
+            _log.Warning("{0}: {1}", _subject, problem);
+        _problem = problem;
+        _reporter.Report(_slots, problem, _tenure?.Holder);
+    }
+
+    private sealed record ReleaseSlot : ILocalMessage;
+
+    private enum Signal
+    {
+        SurveyDue,
+        RenewalDue,
+    }
+}

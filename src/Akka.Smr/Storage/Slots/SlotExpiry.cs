@@ -1,0 +1,34 @@
+namespace Akka.Smr.Storage.Slots;
+
+/// <summary>
+/// Measures on this node's own clock how long each slot has not been renewed. It decides only when a slot is taken over: the
+/// <see cref="SlotFence"/> makes a takeover safe at any moment.
+/// </summary>
+internal sealed class SlotExpiry
+{
+    /// <summary>The time between two renewals.</summary>
+    public static readonly TimeSpan RenewalInterval = TimeSpan.FromSeconds(2);
+
+    /// <summary>A holder stops its replicas if no check has passed for this long, so that they do not disturb a successor.</summary>
+    public static readonly TimeSpan SuspendAfter = TimeSpan.FromSeconds(10);
+
+    /// <summary>The time without a renewal after which a slot is vacant.</summary>
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
+
+    private readonly Dictionary<int, (long Claim, long Renewals, TimeSpan Since)> _seen = [];
+
+    /// <summary>Returns the view with <see cref="SlotView.IsExpired"/> set.</summary>
+    public SlotView Observe(SlotView view, TimeSpan now)
+    {
+        if (view.Claim is not { } claim)
+            return view;
+        var isUnchanged = _seen.TryGetValue(view.Slot, out var seen) && seen.Claim == claim.Number && view.Renewals <= seen.Renewals;
+        if (isUnchanged)
+            return view with { IsExpired = now - seen.Since >= Timeout };
+        _seen[view.Slot] = (claim.Number, view.Renewals, now);
+        return view;
+    }
+
+    /// <summary>Starts all measurements again, because the holders may have been unable to reach the database too.</summary>
+    public void Reset() => _seen.Clear();
+}

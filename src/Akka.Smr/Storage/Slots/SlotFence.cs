@@ -1,0 +1,115 @@
+using Akka.Actor;
+using Akka.Event;
+using Akka.Persistence;
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Storage.Slots;
+
+/// <summary>To a <see cref="SlotFence"/>: deliver a message once a later read of the slot still shows the claim.</summary>
+internal sealed record AfterCheck(IActorRef Target, object Message, IActorRef? Sender) : ILocalMessage, IDeadLetterSuppression;
+
+/// <summary>The message of an <see cref="AfterCheck"/> that only waits for the check.</summary>
+internal sealed record ClaimChecked : ILocalMessage, IDeadLetterSuppression;
+
+/// <summary>From a <see cref="SlotFence"/> to its parent: the slot's highest number is no longer that of the claim.</summary>
+internal sealed record ClaimLost(long Highest) : ILocalMessage;
+
+/// <summary>
+/// Keeps a former holder of a slot from having any effect. A successor writes its claim before it reads the member's storage. So if a check
+/// that began after an event still finds this claim, every successor sees that event. The actor stops when a check finds another claim, and
+/// drops all that waits.
+/// </summary>
+/// <param name="journal">The journal of the slots.</param>
+/// <param name="id">The slot's persistence id.</param>
+/// <param name="claim">The number of this node's claim.</param>
+/// <param name="timeout">The time after which a check is repeated.</param>
+internal sealed class SlotFence(IActorRef journal, string id, long claim, TimeSpan timeout) : TimerActor
+{
+    // Every sender of a dropped message has a timeout.
+    private const int MaxWaiting = 1 << 16;
+
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
+
+    private readonly CheckQueue<AfterCheck> _waiting = new();
+    private readonly IActorRefProvider _provider = ((ExtendedActorSystem)Context.System).Provider;
+
+    // The recipient of the running check's reply. The journal's replies do not identify their request.
+    private Check? _check;
+    private TimeSpan _beganAt;
+
+    private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
+
+    public static Props Props(IActorRef journal, string id, long claim, TimeSpan timeout) =>
+        Actor.Props.Create(() => new SlotFence(journal, id, claim, timeout));
+
+    protected override void OnReceive(object message)
+    {
+        switch (message)
+        {
+            case AfterCheck item:
+                if (_waiting.Count < MaxWaiting)
+                    _waiting.Add(item);
+                BeginCheck();
+                break;
+            case Answer answer when answer.Check != _check:
+                break;
+            case Answer { Reply: RecoverySuccess read } when read.HighestSequenceNr == claim:
+                _check = null;
+                _waiting.OnPassed(static item => item.Target.Tell(item.Message, item.Sender));
+                BeginCheck();
+                break;
+            case Answer { Reply: RecoverySuccess read }:
+                Context.Parent.Tell(new ClaimLost(read.HighestSequenceNr));
+                Context.Stop(Self);
+                break;
+            case Answer:
+                _check = null;
+                Timers.StartSingleTimer(Signal.RetryDue, RetryDelay);
+                break;
+            case Signal.TimeoutDue when _check is null:
+                break;
+            case Signal.TimeoutDue when Now - _beganAt < timeout:
+                Timers.StartSingleTimer(Signal.TimeoutDue, timeout - (Now - _beganAt));
+                break;
+            case Signal.TimeoutDue or Signal.RetryDue:
+                _waiting.OnFailed();
+                BeginCheck();
+                break;
+            default:
+                Unhandled(message);
+                break;
+        }
+    }
+
+    private void BeginCheck()
+    {
+        if (!_waiting.TryBeginCheck())
+            return;
+        _check = new Check(Self, _provider);
+        _beganAt = Now;
+
+        // This reads no row, only the highest number.
+        journal.Tell(new ReplayMessages(1, 0, 0, id, _check), _check);
+
+        // One timer serves many checks.
+        if (!Timers.IsTimerActive(Signal.TimeoutDue))
+            Timers.StartSingleTimer(Signal.TimeoutDue, timeout);
+    }
+
+    private sealed record Answer(Check Check, object Reply) : ILocalMessage, IDeadLetterSuppression;
+
+    private sealed class Check(IActorRef fence, IActorRefProvider provider) : MinimalActorRef
+    {
+        public override ActorPath Path => fence.Path;
+
+        public override IActorRefProvider Provider => provider;
+
+        protected override void TellInternal(object message, IActorRef sender) => fence.Tell(new Answer(this, message), sender);
+    }
+
+    private enum Signal
+    {
+        RetryDue,
+        TimeoutDue,
+    }
+}

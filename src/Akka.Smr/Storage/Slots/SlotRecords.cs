@@ -1,0 +1,44 @@
+using System.Globalization;
+using System.Runtime.Serialization;
+using System.Text;
+using Akka.Smr.Protocol.Records;
+
+namespace Akka.Smr.Storage.Slots;
+
+/// <summary>The stored forms of claims and renewals: lines of text, of which the first names the format.</summary>
+internal static class SlotRecords
+{
+    private const string ClaimFormat = "claim 1";
+    private const string RenewalFormat = "renewal 1";
+    private const string Released = "released";
+
+    /// <summary>The persistence id of a slot's claims in the journal, and of their renewals in the snapshot store.</summary>
+    public static string IdOf(GroupSettings settings, int slot) =>
+        string.Create(CultureInfo.InvariantCulture, $"smr:=slot:{settings.Name}:{slot}");
+
+    public static SnapshotPiece Of(SlotClaim claim) => Join(ClaimFormat, claim.Member, claim.Address, Show(claim.Process));
+
+    public static SnapshotPiece Renewal(long count) => Join(RenewalFormat, Show(count));
+
+    public static SnapshotPiece Release() => Join(RenewalFormat, Released);
+
+    /// <summary>Throws <see cref="SerializationException"/> if the record has another format.</summary>
+    public static SlotClaim ReadClaim(long number, object? stored) =>
+        Split(stored) is [ClaimFormat, var member, var address, var process, ..] && Parse(process) is { } id
+            ? new SlotClaim(number, member, address, id)
+            : throw new SerializationException($"claim {number} of a slot has an unknown format");
+
+    /// <summary>Adds a renewal to a view. One that is missing or unreadable counts as none, which only lets the slot expire.</summary>
+    public static SlotView WithRenewal(SlotView view, object? stored) => Split(stored) is [RenewalFormat, var value, ..]
+        ? view with { Renewals = Parse(value) ?? 0, IsReleased = value == Released }
+        : view;
+
+    private static string Show(long number) => number.ToString(CultureInfo.InvariantCulture);
+
+    private static long? Parse(string text) => long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
+
+    private static SnapshotPiece Join(params string[] lines) => new(Encoding.UTF8.GetBytes(string.Join('\n', lines)));
+
+    private static string[] Split(object? stored) =>
+        stored is SnapshotPiece piece ? Encoding.UTF8.GetString(piece.Bytes.Span).Split('\n') : [];
+}

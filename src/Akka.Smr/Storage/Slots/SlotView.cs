@@ -1,0 +1,26 @@
+namespace Akka.Smr.Storage.Slots;
+
+/// <summary>One row of a slot's journal stream. The row with the highest number names the slot's holder.</summary>
+/// <param name="Number">The row's sequence number. The journal's unique key lets only one process write it.</param>
+/// <param name="Member">The member whose storage the slot guards. All claims of a slot have the same.</param>
+/// <param name="Address">The address of the claimant's node.</param>
+/// <param name="Process">A random number that identifies the claimant.</param>
+internal sealed record SlotClaim(long Number, string Member, string Address, long Process);
+
+/// <summary>What a node has read of one slot.</summary>
+/// <param name="Slot">The slot's number, from 1.</param>
+/// <param name="Claim">The latest claim; null if the slot is unused.</param>
+internal sealed record SlotView(int Slot, SlotClaim? Claim)
+{
+    /// <summary>The counter that the holder raises while it runs; zero if none is stored.</summary>
+    public long Renewals { get; init; }
+
+    /// <summary>True if the holder has given up the slot.</summary>
+    public bool IsReleased { get; init; }
+
+    /// <summary>True if this node has seen no renewal for <see cref="SlotExpiry.Timeout"/>.</summary>
+    public bool IsExpired { get; init; }
+
+    /// <summary>True if the slot has a member that no node is known to run.</summary>
+    public bool IsVacant => Claim is not null && (IsReleased || IsExpired);
+}

@@ -1,0 +1,51 @@
+using Akka.Actor;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Runtime;
+using Akka.Smr.Storage.Journal;
+
+namespace Akka.Smr.Storage.Slots;
+
+/// <summary>
+/// Checks that a journal's table refuses a second event with the same persistence id and sequence number. Claims rely on that, and so do
+/// the records of a member whose former holder writes late. A failed write leaves a gap in the table's ordering, so a second event records
+/// that the table has passed, and the check is not repeated.
+/// </summary>
+internal sealed class UniqueKeyCheck(GroupSettings settings) : StorageProcedure(settings)
+{
+    private const string Id = "smr:=unique-key";
+    private const long Passed = 2;
+
+    private bool _isMissing;
+
+    public static Props Props(GroupSettings settings) => Actor.Props.Create(() => new UniqueKeyCheck(settings));
+
+    protected override ILocalMessage ResultOf(string? failure) => new Completed(Settings.JournalPluginId, _isMissing, failure);
+
+    protected override IEnumerable<Action> Steps()
+    {
+        var bytes = StorageEnvelope.Write(new SnapshotPiece(new byte[1]));
+        yield return ReadHighest(Id);
+        if (Highest == 0)
+        {
+            yield return TryAppend(Id, 1, bytes);
+            yield return ReadHighest(Id);
+        }
+
+        if (Highest == 1)
+        {
+            yield return TryAppend(Id, 1, bytes);
+            _isMissing = AppendFailure is null;
+            if (_isMissing)
+                yield break;
+            yield return TryAppend(Id, Passed, bytes);
+            yield return ReadHighest(Id);
+        }
+
+        if (Highest < Passed)
+            throw new IOException(AppendFailure ?? "it does not return an event that it has acknowledged");
+    }
+
+    /// <summary>The result for one journal.</summary>
+    internal sealed record Completed(string Journal, bool IsKeyMissing, string? Failure) : ILocalMessage;
+}

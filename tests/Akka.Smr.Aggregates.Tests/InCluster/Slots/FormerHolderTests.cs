@@ -1,0 +1,120 @@
+using Akka.Smr.TestKit;
+using Xunit;
+using static Akka.Smr.Aggregates.Tests.InCluster.Slots.SlotWorld;
+
+namespace Akka.Smr.Aggregates.Tests.InCluster.Slots;
+
+/// <summary>Tests that a node whose slot was taken over has no effect, although it runs and does not know.</summary>
+[Trait("Category", "Slow")]
+[Trait("Clock", "Virtual")]
+public sealed class FormerHolderTests
+{
+    private static readonly TimeSpan Moment = TimeSpan.FromSeconds(1);
+
+    public static TheoryData<ulong> Seeds => [.. Soak.Range(2, 100)];
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Sole_member_with_a_stopped_clock_answers_nothing_from_its_own_state(bool reads) => SimulatedWorld.Run(1, world =>
+    {
+        var cluster = new SlotWorld(world, size: 1, hasRegion: false).Add("old").AwaitMembers("old").Write("old").Add("new");
+        world.RunFor(Moment);
+        world["old"].Clock.Drift(Stopped);
+        world.Network.All.Partition();
+        cluster.AwaitMembers("new");
+
+        // The successor trims the journal, so that the unique key does not refuse the former holder's next record.
+        for (var count = 0; count < 30; count++)
+            cluster.Write("new");
+        Task request = reads ? cluster.Read("old") : cluster["old"].Client(Group).Execute<int>(new Append(-1));
+        world.RunFor(Moment);
+
+        Assert.False(request.IsCompleted);
+        Assert.Null(cluster.MemberOn("old"));
+        world["old"].Kill();
+        world["new"].Kill();
+        cluster.Add("third").AwaitMembers("third").AssertHasAllWrites("third");
+    });
+
+    [Fact]
+    public void Former_holder_does_not_confirm_a_deposed_leader_for_a_read() => SimulatedWorld.Run(2, world =>
+    {
+        var cluster = new SlotWorld(world, hasRegion: false).Add("a1", "a2", "a3").AwaitMembers("a1", "a2", "a3").Write("a1").Add("new");
+        cluster.Await(cluster["a1"].Client(Group).TransferLeadership(cluster.MemberOn("a1")!));
+        world.RunFor(Moment);
+        world["a2"].Clock.Drift(Stopped);
+        world.Network.Across(["a1", "a2"], ["a3", "new"]).Partition();
+
+        // The stopped clock also keeps the leader from stepping down, and from sending heartbeats except for reads.
+        world.RunUntil(() => cluster.StatusOf("new").Slots.Any(static slot => slot.Holder == SimulatedGroup.AddressOf("new")), Long);
+        world["a1"].Clock.Drift(Stopped);
+        cluster.AwaitMembers("new").Write("a3");
+        var read = cluster.Read("a1");
+        world.RunFor(Moment);
+
+        Assert.False(read.IsCompleted);
+        Assert.Null(cluster.MemberOn("a2"));
+    });
+
+    [Fact]
+    public void Node_that_has_lost_its_slot_is_a_spare_and_can_claim_it_again() => SimulatedWorld.Run(3, world =>
+    {
+        var cluster = new SlotWorld(world).Add("a1", "a2", "a3").AwaitMembers("a1", "a2", "a3").Write("a1").Add("new");
+        var member = cluster.MemberOn("a1");
+
+        world["a1"].Disk.Stall();
+        cluster.AwaitMembers("new").Write("a1");
+        world["a1"].Disk.Resume();
+        world.RunFor(5 * Moment);
+        Assert.Equal([SimulatedGroup.AddressOf("a1")], cluster.Write("a1").StatusOf("a1").Spares);
+        world.RunUntil(world["new"].Leave(), Long);
+
+        Assert.Equal(member, cluster.AwaitMembers("a1").Write("a1").MemberOn("a1"));
+        world["a2"].Kill();
+        world.RunFor(5 * Moment);
+        cluster.Write("a1").AssertHasAllWrites("a3");
+    });
+
+    /// <summary>The writes are those of records, marks, snapshots and event chunks, and the store's deletions after failed saves.</summary>
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public void Late_writes_and_skewed_clocks_lose_nothing(ulong seed) => SimulatedWorld.Run(seed, world =>
+    {
+        var random = world.RandomOf("late writes");
+        var cluster = new SlotWorld(world, size: 1, hasRegion: false).Add("n0").AwaitMembers("n0");
+        List<int> acknowledged = [];
+        var number = 0;
+        for (var turn = 1; turn <= 3; turn++)
+        {
+            var former = world[$"n{turn - 1}"];
+            var successor = cluster.Define($"n{turn}");
+            successor.Clock.Skew(TimeSpan.FromMinutes(random.Next(121) - 60));
+            cluster.Start(successor.Name);
+            world.RunFor(5 * Moment);
+            Send(former.Name, 40, () => world.After(TimeSpan.FromMicroseconds(random.Next(20_000)), "stall", former.Disk.Stall));
+            cluster.AwaitMembers(successor.Name);
+            Send(successor.Name, 40, () => world.After(TimeSpan.FromMicroseconds(random.Next(20_000)), "land", former.Disk.Resume));
+            world.RunUntil(former.Leave(), Long);
+        }
+
+        world["n3"].Kill();
+        var stored = cluster.Await(cluster.Add("last").AwaitMembers("last").Read("last")).Value!;
+        Assert.Empty(acknowledged.Except(stored));
+        Assert.Equal(stored.Distinct(), stored);
+        Assert.Equal(0, cluster.ReplicaOn("last").MissingEvents);
+
+        void Send(string node, int count, Action midway)
+        {
+            List<(int Number, Task<SmrResult<int>> Result)> calls = [];
+            midway();
+            for (var sent = 0; sent < count; sent++)
+            {
+                calls.Add((++number, cluster[node].Client(Group).Execute<int>(new Append(number))));
+                world.RunFor(TimeSpan.FromMicroseconds(500));
+            }
+
+            acknowledged.AddRange(calls.Where(call => cluster.Await(call.Result).IsDone).Select(static call => call.Number));
+        }
+    });
+}

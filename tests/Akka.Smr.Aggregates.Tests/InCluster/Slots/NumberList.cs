@@ -1,0 +1,25 @@
+using System.Collections.Immutable;
+using Akka.Smr.StateMachines;
+
+namespace Akka.Smr.Aggregates.Tests.InCluster.Slots;
+
+/// <summary>Records a number, and publishes it with enough padding to fill chunks of the feed.</summary>
+internal sealed record Append(int Number);
+
+internal sealed record GetNumbers;
+
+/// <summary>Records the numbers that it receives, and replies with their count.</summary>
+internal sealed class NumberList : StateMachineActor<ImmutableList<int>>
+{
+    public NumberList()
+        : base([])
+    {
+        Command<Append>((numbers, append) =>
+        {
+            Publish($"{append.Number} {new string('.', 9000)}");
+            return (numbers.Add(append.Number), numbers.Count + 1);
+        });
+        Query<GetNumbers>(static (numbers, _) => numbers.ToArray());
+        Snapshot<int>(static numbers => numbers, [], static (numbers, number) => numbers.Add(number));
+    }
+}

@@ -1,0 +1,86 @@
+using Akka.Smr.TestKit;
+using Akka.Smr.TestKit.Scenarios.Recovery;
+using Akka.Smr.TestKit.Storage;
+using Xunit;
+using static Akka.Smr.Aggregates.Tests.InCluster.Slots.SlotWorld;
+
+namespace Akka.Smr.Aggregates.Tests.InCluster.Slots;
+
+/// <summary>Tests outages, failovers and copies of a database with slots.</summary>
+[Trait("Category", "Slow")]
+[Trait("Clock", "Virtual")]
+public sealed class SlotDatabaseTests
+{
+    private static readonly string[] Holders = ["a1", "a2", "a3"];
+    private static readonly TimeSpan Outage = TimeSpan.FromSeconds(25);
+    private static readonly TimeSpan Settling = TimeSpan.FromSeconds(5);
+
+    [Fact]
+    public void Holders_keep_their_slots_through_an_outage_and_serve_within_five_seconds() => SimulatedWorld.Run(1, world =>
+    {
+        var cluster = new SlotWorld(world).Add(Holders).AwaitMembers(Holders).Write("a1").Add("spare");
+
+        Interrupt(world, static () => { });
+        world.RunFor(TimeSpan.FromSeconds(1));
+
+        cluster.Write("spare").AssertHasAllWrites("a2");
+        Assert.Null(cluster.AwaitMembers(Holders).MemberOn("spare"));
+    });
+
+    [Theory]
+    [InlineData(false, "or more are missing")]
+    [InlineData(true, "has lost this node's claim")]
+    public void Failover_to_a_lagging_standby_stops_the_members(bool losesClaims, string loss) => SimulatedWorld.Run(2, world =>
+    {
+        var cluster = new SlotWorld(world, size: 1, hasRegion: false).Add("a1").AwaitMembers("a1").Write("a1");
+        world.RunFor(Settling);
+        var standby = new DiskImage(world["a1"]);
+        cluster.Write("a1");
+        world.RunFor(Settling);
+
+        Interrupt(world, losesClaims ? world["a1"].Disk.Wipe : standby.Restore);
+        world.RunFor(Settling);
+
+        Assert.False(cluster.Await(cluster.Read("a1")).IsDone);
+        Assert.Contains(loss, losesClaims ? cluster.StatusOf("a1").Move : cluster.ReplicaOn("a1").Fault, StringComparison.Ordinal);
+    });
+
+    [Fact]
+    public void Cluster_on_a_copy_of_the_database_does_not_reach_its_source() => SimulatedWorld.Run(3, world =>
+    {
+        var source = new SlotWorld(world, hasRegion: false).Add(Holders).AwaitMembers(Holders).Write("a1");
+        var clone = new SlotWorld(world, hasRegion: false);
+        var disk = clone.Define("copy").Disk;
+        disk.Journal.Rows = Copy(world.Database.Journal);
+        disk.Snapshots.Rows = Copy(world.Database.Snapshots);
+
+        clone.Start("copy");
+
+        for (var attempt = 0; attempt < 7; attempt++)
+            Assert.False(clone.Await(clone["copy"].Client(Group).Execute<int>(new Append(-1))).IsDone);
+        Assert.Equal(ReplicaFault.CopiedStorage, clone.ReplicaOn("copy").FaultKind);
+        source.Write("a2").AssertHasAllWrites("a3");
+    });
+
+    private static void Interrupt(SimulatedWorld world, Action meanwhile)
+    {
+        foreach (var node in world.Nodes)
+            node.Disk.Stall();
+        world.RunFor(Outage);
+        meanwhile();
+        foreach (var node in world.Nodes)
+            node.Disk.Resume();
+    }
+
+    private static DiskRows Copy(DiskRows rows)
+    {
+        var copy = new DiskRows();
+        foreach (var key in rows.Keys)
+        {
+            foreach (var (number, row) in rows.Of(key))
+                copy.Set(key, number, row);
+        }
+
+        return copy;
+    }
+}

@@ -1,0 +1,122 @@
+using Akka.Configuration;
+using Akka.Smr.Aggregates.Tests.Regions;
+using Akka.Smr.TestKit;
+using Xunit;
+using static Akka.Smr.Aggregates.Tests.InCluster.Slots.SlotWorld;
+
+namespace Akka.Smr.Aggregates.Tests.InCluster.Slots;
+
+/// <summary>Tests deployments whose nodes claim slots in a shared database.</summary>
+[Trait("Category", "Slow")]
+[Trait("Clock", "Virtual")]
+public sealed class SlotRolloutTests
+{
+    private static readonly TimeSpan BetweenCalls = TimeSpan.FromMilliseconds(500);
+
+    [Fact]
+    public void No_call_fails_in_a_surge_rollout_and_only_claims_accumulate() => SimulatedWorld.Run(1, world =>
+    {
+        var cluster = new SlotWorld(world).Add("a1", "a2", "a3").AwaitMembers("a1", "a2", "a3").Write("a1");
+        var streams = world["a1"].Disk.PersistenceIds;
+
+        for (var next = 1; next <= 3; next++)
+        {
+            cluster.Add($"b{next}");
+            world.RunFor(TimeSpan.FromSeconds(3));
+            Assert.Equal([SimulatedGroup.AddressOf($"b{next}")], cluster.StatusOf($"b{next}").Spares);
+            var left = world[$"a{next}"].Leave();
+            for (var afterwards = 0; afterwards < 12; afterwards += left.IsCompleted ? 1 : 0)
+            {
+                cluster.Write($"b{next}");
+                world.RunFor(BetweenCalls);
+            }
+
+            // The slot was released, so its successor has not waited for it to expire.
+            Assert.NotNull(cluster.MemberOn($"b{next}"));
+            cluster.AwaitMembers($"b{next}");
+        }
+
+        cluster.AssertHasAllWrites("b1");
+        Assert.Equal(streams, world["b1"].Disk.PersistenceIds);
+        Assert.Equal(["orders-1", "orders-2", "orders-3"], cluster.StatusOf("b1", Region).Slots.Select(static slot => slot.Member));
+    });
+
+    [Fact]
+    public void New_nodes_continue_after_all_were_killed() => SimulatedWorld.Run(2, world =>
+    {
+        var cluster = new SlotWorld(world).Add("a1", "a2", "a3").AwaitMembers("a1", "a2", "a3").Write("a1").Write("a2");
+        foreach (var node in world.Nodes)
+            node.Kill();
+
+        cluster.Add("b1", "b2").AwaitMembers("b1", "b2").Write("b1");
+
+        cluster.AssertHasAllWrites("b2");
+        Assert.Single(cluster.StatusOf("b1").Slots, static slot => slot.Holder is null);
+    });
+
+    [Fact]
+    public void Successor_with_the_name_of_a_running_member_waits_for_its_slot() => SimulatedWorld.Run(3, world =>
+    {
+        var cluster = new SlotWorld(world, size: 1, hasRegion: false);
+        cluster.Define("old", "akka.smr.node-name = n1");
+        cluster.Define("new", "akka.smr.node-name = n1");
+        cluster.Start("old");
+        cluster.AwaitMembers("old").Write("old").Start("new");
+        world.RunFor(TimeSpan.FromSeconds(20));
+        Assert.Null(cluster.Write("new").MemberOn("new"));
+
+        world.RunUntil(world["old"].Leave(), Long);
+
+        Assert.Equal("n1", cluster.AwaitMembers("new").Write("new").MemberOn("new"));
+        cluster.AssertHasAllWrites("new");
+    });
+
+    [Fact]
+    public void Existing_members_opt_in_and_out_by_rolling_updates() => SimulatedWorld.Run(4, world =>
+    {
+        string[] nodes = ["n1", "n2", "n3"];
+        var cluster = new SlotWorld(world);
+        foreach (var node in nodes)
+        {
+            cluster.Define(node, $"akka.smr {{ node-name = {node}, group.follow-cluster = off }}");
+            cluster.Start(node);
+        }
+
+        cluster.AwaitMembers(nodes).Write("n1").Add("spare");
+        world.RunFor(TimeSpan.FromSeconds(20));
+        Assert.Null(cluster.MemberOn("spare"));
+        Assert.Contains("The unused slots are kept for", cluster.StatusOf("spare").Move, StringComparison.Ordinal);
+        Roll("on");
+        Assert.Equal(nodes, cluster.StatusOf("n3", Region).Slots.Select(static slot => slot.Member));
+        world.RunUntil(world["spare"].Leave(), Long);
+        Roll("off");
+
+        cluster.AssertHasAllWrites("n1");
+
+        void Roll(string setting)
+        {
+            foreach (var node in nodes)
+            {
+                world.RunUntil(world[node].Leave(), Long);
+                world.RunFor(TimeSpan.FromSeconds(2));
+                world[node].Reconfigure(ConfigurationFactory.ParseString($"akka.smr.group.follow-cluster = {setting}"));
+                cluster.Start(node);
+                cluster.AwaitMembers(node).Write(node);
+            }
+        }
+    });
+
+    [Theory]
+    [InlineData("akka.smr.regions.orders.state = disk", "give it the embedded journal")]
+    [InlineData("akka.smr.group.tables.folder = data", "would lack these files")]
+    [InlineData("akka.smr.group.lease.duration = 2 s", "could answer from its lease")]
+    public void Setting_that_a_takeover_would_make_unsafe_is_refused_at_the_start(string setting, string error) =>
+        SimulatedWorld.Run(5, world =>
+        {
+            var smr = Smr.Get(new SlotWorld(world).Define("n1", setting).Start());
+
+            var refusal = Assert.Throws<ConfigurationException>(() => smr.StartAggregates(Region, Actor.Props.Create<Ledger>()));
+
+            Assert.Contains(error, refusal.Message, StringComparison.Ordinal);
+        });
+}

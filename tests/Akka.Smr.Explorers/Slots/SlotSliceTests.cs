@@ -1,0 +1,22 @@
+using Xunit;
+
+namespace Akka.Smr.Explorers.Slots;
+
+/// <summary>Bounded model checking of the claims and the fence of slots.</summary>
+public sealed class SlotSliceTests
+{
+    private static readonly StateCounts Counts = new("tests/Akka.Smr.Explorers/Slots");
+
+    [Fact]
+    public void Claims_of_nodes_without_names() =>
+        Counts.RequireAtLeast(nameof(Claims_of_nodes_without_names), new ClaimModel(default, []).Explore());
+
+    [Fact]
+    public void Claims_of_two_nodes_with_one_name() => Counts.RequireAtLeast(
+        nameof(Claims_of_two_nodes_with_one_name), new ClaimModel(new Three<string?>("g-2", "g-2", null), ["g-2", "g-1"]).Explore());
+
+    [Fact]
+    public void Fence_of_three_holders() => Counts.RequireAtLeast(
+        nameof(Fence_of_three_holders),
+        FenceModel.Explore(new(new(Writes: 2, Reads: true), new(Writes: 3, Reads: true), new(Writes: 2, Reads: false))));
+}
