@@ -112,6 +112,13 @@ internal sealed class ReplicaSnapshots(
         }
     }
 
+    /// <summary>Ends a transfer to the former address of a peer.</summary>
+    public void OnPeerMoved(Identity peer, Address address)
+    {
+        if (incarnation.Role == RoleKind.Leader)
+            store.Tell(new PeerMoved(peer, address), _host.Me);
+    }
+
     /// <summary>Deletes the snapshots that a newer one has made unnecessary. A repair keeps all until it ends.</summary>
     public void DeleteOlder()
     {

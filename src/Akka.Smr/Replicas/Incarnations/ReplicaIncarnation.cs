@@ -177,7 +177,11 @@ internal sealed class ReplicaIncarnation : IReplicaIncarnation
             return true;
         var isAdmitted = Host.MovedPeers.Admit(member, member == Core.Leader);
         if (isAdmitted && Host.Peers.RecordObservedAddress(member, Host.Sender))
+        {
             _components.MemberChanges.CorrectAddressesLater();
+            _components.Snapshots.OnPeerMoved(member, Host.Sender.Path.Address);
+        }
+
         return isAdmitted;
     }
 

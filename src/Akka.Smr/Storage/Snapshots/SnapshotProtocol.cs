@@ -138,3 +138,6 @@ internal sealed record SnapshotVerified : ILocalMessage;
 /// still take that number, and name a snapshot that this incarnation would replace.
 /// </summary>
 internal sealed record FirstRecordWritten : ILocalMessage;
+
+/// <summary>From the replica to <see cref="SnapshotsActor"/>: a peer is now at this address.</summary>
+internal sealed record PeerMoved(Identity Peer, Address Address) : ILocalMessage;

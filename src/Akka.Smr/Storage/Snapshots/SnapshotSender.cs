@@ -105,6 +105,13 @@ internal sealed class SnapshotSender
         Pump();
     }
 
+    /// <summary>Fails the transfer if it goes to another address, so that the next one need not wait for the timeout.</summary>
+    public void OnPeerAt(Address address)
+    {
+        if (!_request.Peer.Path.Address.Equals(address))
+            End(new SnapshotReadFailure($"the peer has moved to {address}", false));
+    }
+
     /// <summary>Stops sending, without calling back.</summary>
     public void Stop() => _hasEnded = true;
 

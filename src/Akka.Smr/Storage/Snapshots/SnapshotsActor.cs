@@ -108,6 +108,9 @@ internal sealed class SnapshotsActor : TimerActor
                 break;
             case AbandonSnapshot:
                 break;
+            case PeerMoved moved:
+                _senders.Find(sender => sender.To == moved.Peer)?.OnPeerAt(moved.Address);
+                break;
             case SendSnapshotTo request:
                 OnSend(request);
                 break;
