@@ -169,6 +169,26 @@ public sealed record RegionNode(string Name, string Address, string Zone)
     [JsonInclude]
     [OmittedWhileEmpty]
     internal long? UnconfirmedSince { get; init; }
+
+    /// <summary>True if the node has announced its shutdown. Unlike <see cref="IsLeaving"/>, its next process clears it.</summary>
+    [JsonInclude]
+    [OmittedWhileEmpty]
+    internal bool IsDeparting { get; init; }
+
+    /// <summary>True if a departing node may be removed without a replacement. That waits until others could have departed too.</summary>
+    [JsonInclude]
+    [OmittedWhileEmpty]
+    internal bool IsRemovable { get; init; }
+
+    /// <summary>True if a departing node can no longer wait for the copies of its replicas.</summary>
+    [JsonInclude]
+    [OmittedWhileEmpty]
+    internal bool IsOutOfTime { get; init; }
+
+    /// <summary>True if the node is away, and Akka.Cluster has removed it. Its next heartbeat clears it.</summary>
+    [JsonInclude]
+    [OmittedWhileEmpty]
+    internal bool IsLost { get; init; }
 }
 
 /// <summary>One group of a region.</summary>
@@ -208,11 +228,22 @@ public sealed record RegionGroup(int Number, IReadOnlyList<string> Members)
     [OmittedWhileEmpty]
     internal IReadOnlyList<string> MembersSinceRecovery { get; init; } = [];
 
+    /// <summary>True if the removal of <see cref="Leaving"/> has started without waiting for <see cref="Joining"/>.</summary>
+    [JsonInclude]
+    [OmittedWhileEmpty]
+    internal bool IsLeavingEarly { get; init; }
+
     internal bool IsMoving => Joining is not null || Leaving is not null;
+
+    /// <summary>The node whose removal is in progress; null for none.</summary>
+    internal string? Removing => Joining is null || IsLeavingEarly ? Leaving : null;
+
+    /// <summary>Returns true if a node must run its replica. A node whose addition was cancelled may be a voter already.</summary>
+    internal bool RunsOn(string node) => Needs(node) || Leaving == node;
 
     /// <summary>Returns true if a node has a replica of the group or is joining it.</summary>
     internal bool Needs(string node) => Joining == node || Members.Contains(node);
 
     /// <summary>Returns true if a node may once have had a replica of the group and no longer has any role in it.</summary>
-    internal bool HasLeft(string node) => HasMoved && !Needs(node) && Leaving != node;
+    internal bool HasLeft(string node) => HasMoved && !RunsOn(node);
 }

@@ -4,8 +4,11 @@ using Akka.Smr.StateMachines;
 namespace Akka.Smr.Aggregates.Placement;
 
 /// <summary>Starts the replica moves and handovers of a plan as effects of the coordinator, and records their results.</summary>
-internal sealed class MoveScheduler(StateMachineApi api, ReplicatedEffects effects, ApplyContext apply)
+internal sealed class MoveScheduler(
+    StateMachineApi api, ReplicatedEffects effects, ApplyContext apply, Akka.Serialization.Serialization serialization)
 {
+    private readonly MoveEffects _steps = new(api, effects, serialization);
+
     /// <summary>The numbering of new shards, as of the running command.</summary>
     public ShardNumbers Numbers => new(api.CommandHas(Feature.ShardNumbersByClock));
 
@@ -16,11 +19,19 @@ internal sealed class MoveScheduler(StateMachineApi api, ReplicatedEffects effec
             return state;
         var now = apply.ClusterTime;
         state = SplitMerge(state).RemoveUnusedShards();
+        while (state.Plan.IsFounded && DepartureRules.Next(state.Plan, Liveness) is { } changed)
+        {
+            if (changed.Joining != state.Plan.Find(changed.Number)!.Joining)
+                _steps.StartAddition(state.Plan, changed);
+            _steps.StartRemoval(state.Plan, changed);
+            state = state with { Plan = state.Plan.With(changed) };
+        }
+
         while (state is { Parameters: { } parameters, Plan: { IsFounded: true, IsHeld: false } plan }
             && plan.Groups.Count(
                 group => group.IsMoving && (apply.Version == 1 || Rebalancer.HasLiveMajority(plan, group, Liveness))) < parameters.Moves)
         {
-            if (Rebalancer.Of(plan, Liveness) is { } move)
+            if (Rebalancer.Of(plan, Liveness, parameters.Follow?.Coordinators ?? 0, mayBalance: state.BalanceAt is null) is { } move)
                 state = StartMove(state, move);
             else if (apply.Version > 1 && Rebalancer.FindSurplusMember(plan, Liveness) is var (group, member))
                 state = StartRemoval(state, group, member);
@@ -37,24 +48,51 @@ internal sealed class MoveScheduler(StateMachineApi api, ReplicatedEffects effec
         NodeLiveness Liveness(RegionNode node) => state.LivenessOf(node, now);
     }
 
+    /// <summary>
+    /// Cancels the steps that cannot finish, and starts those again that have the former address of a node. It must precede every other
+    /// change of the effects in its command.
+    /// </summary>
+    /// <param name="state">The state after a heartbeat.</param>
+    /// <param name="moved">The node whose address that heartbeat has changed; null for none.</param>
+    public PlanState Revise(PlanState state, string? moved)
+    {
+        if (state.Plan.IsRecovering)
+            return state;
+        var plan = state.Plan;
+        foreach (var group in state.Plan.Groups.Where(static group => group.IsMoving))
+        {
+            var cancelled = state.Parameters?.Follow is { } follow
+                ? DepartureRules.Cancel(plan, node => state.LivenessOf(node, apply.ClusterTime), group, follow.Coordinators)
+                : null;
+            if (cancelled is not null)
+                plan = plan.With(cancelled);
+            else if (moved is null || !group.RunsOn(moved))
+                continue;
+            _steps.Stop(group.Number);
+            _steps.Start(plan, cancelled ?? group);
+        }
+
+        return state with { Plan = plan };
+    }
+
     public PlanState StartMove(PlanState state, Move move)
     {
-        var group = state.Plan.Find(move.Group)!;
-        var target = state.Plan.Find(move.To)!;
-        effects.Run(new AddReplica(move.Group, target.Name, target.Address, state.Plan.AddressesOf(group)));
-        return state with { Plan = state.Plan.With(group with { Joining = move.To, Leaving = move.From }) };
+        var group = state.Plan.Find(move.Group)! with { Joining = move.To, Leaving = move.From };
+        _steps.StartAddition(state.Plan, group);
+        return state with { Plan = state.Plan.With(group) };
     }
 
     public PlanState OnReplicaAdded(PlanState state, ReplicaAdded done)
     {
         if (state.Plan.Find(done.Group) is not { } group || group.Joining != done.Node)
             return state;
-        group = group with { Members = [.. group.Members, done.Node], Joining = null, HasMoved = true };
+        var isRemoving = group.IsLeavingEarly;
+        group = group with { Members = [.. group.Members, done.Node], Joining = null, IsLeavingEarly = false, HasMoved = true };
         if (group.MembersSinceRecovery.Count > 0)
             group = group with { MembersSinceRecovery = [.. group.MembersSinceRecovery.Union([done.Node])] };
         state = state with { Plan = state.Plan.With(group) };
-        if (group.Leaving is { } leaver)
-            effects.Run(new RemoveReplica(group.Number, leaver, state.Plan.AddressesOf(group)));
+        if (!isRemoving)
+            _steps.StartRemoval(state.Plan, group);
         return Advance(state);
     }
 
@@ -62,7 +100,13 @@ internal sealed class MoveScheduler(StateMachineApi api, ReplicatedEffects effec
     {
         if (state.Plan.Find(done.Group) is not { } group || group.Leaving != done.Node)
             return state;
-        group = group with { Members = [.. group.Members.Where(member => member != done.Node)], Leaving = null, HasMoved = true };
+        group = group with
+        {
+            Members = [.. group.Members.Where(member => member != done.Node)],
+            Leaving = null,
+            IsLeavingEarly = false,
+            HasMoved = true,
+        };
         return Advance((state with { Plan = state.Plan.With(group) }).RemoveGoneNodes(apply.ClusterTime));
     }
 
@@ -74,9 +118,14 @@ internal sealed class MoveScheduler(StateMachineApi api, ReplicatedEffects effec
         return StartRemoval(state, group, lost.Node);
     }
 
+    public PlanState OnUnplannedMember(PlanState state, UnplannedMember found) =>
+        !state.Plan.IsRecovering && state.Plan.Find(found.Group) is { IsMoving: false } group && !group.Members.Contains(found.Node)
+            ? StartRemoval(state, group, found.Node)
+            : state;
+
     /// <summary>
     /// Handles an abandoned effect, whose outcome is unknown. A node that could not be added is removed, so that no group has a member that
-    /// the plan does not list. A failed removal is retried.
+    /// the plan does not list. A failed removal is retried, and so is an addition during an early removal.
     /// </summary>
     public PlanState OnEffectGivenUp(PlanState state, object call)
     {
@@ -88,7 +137,13 @@ internal sealed class MoveScheduler(StateMachineApi api, ReplicatedEffects effec
         };
         if (state.Plan.Find(number) is not { } group || (call is AddReplica ? group.Joining : group.Leaving) != node)
             return state;
-        return StartRemoval(state, group with { Joining = null }, node);
+        if (!group.IsLeavingEarly)
+            return StartRemoval(state, group with { Joining = null }, node);
+        if (call is AddReplica)
+            _steps.StartAddition(state.Plan, group);
+        else
+            _steps.StartRemoval(state.Plan, group);
+        return state;
     }
 
     public SplitMergePolicy SplitMerge(PlanState state) => new(state, apply.ClusterTime, Numbers);
@@ -122,17 +177,13 @@ internal sealed class MoveScheduler(StateMachineApi api, ReplicatedEffects effec
     public void ResumeMoves(RegionPlan plan)
     {
         foreach (var group in plan.Groups)
-        {
-            if (group.Joining is { } joining && plan.Find(joining) is { } target)
-                effects.Run(new AddReplica(group.Number, target.Name, target.Address, plan.AddressesOf(group)));
-            else if (group.Leaving is { } leaving)
-                effects.Run(new RemoveReplica(group.Number, leaving, plan.AddressesOf(group)));
-        }
+            _steps.Start(plan, group);
     }
 
     private PlanState StartRemoval(PlanState state, RegionGroup group, string member)
     {
-        effects.Run(new RemoveReplica(group.Number, member, state.Plan.AddressesOf(group)));
-        return state with { Plan = state.Plan.With(group with { Leaving = member }) };
+        group = group with { Leaving = member };
+        _steps.StartRemoval(state.Plan, group);
+        return state with { Plan = state.Plan.With(group) };
     }
 }

@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.StateMachines;
@@ -23,7 +24,7 @@ internal sealed class PlacementCoordinator : StateMachineActor<PlanState>
         : base(new PlanState(new RegionPlan(), null))
     {
         _api = new StateMachineApi(this);
-        _moves = new MoveScheduler(_api, Effects, Apply);
+        _moves = new MoveScheduler(_api, Effects, Apply, ((IInternalActor)this).ActorContext.System.Serialization);
         Command<NodeHeartbeat>((state, node) => OnHeartbeat(state, node));
         Query<GetPlan>((state, query) =>
             UpdateSince(state, query.Known) with { IsFromMovedNode = hasMoved(state.Plan), LastShard = LastShardOf(state) });
@@ -38,6 +39,7 @@ internal sealed class PlacementCoordinator : StateMachineActor<PlanState>
                     ? _moves.RetryHandover(state, effect.Handover.Number)
                     : _moves.OnEffectGivenUp(state, failed.Message)));
         Command<ReplicaLost>((state, lost) => WithoutReply(state.Plan.IsRecovering ? state : _moves.OnReplicaLost(state, lost)));
+        Command<UnplannedMember>((state, found) => WithoutReply(_moves.OnUnplannedMember(state, found)));
         Command<PauseMoves>((state, command) => AdvanceAndReply(state.WithNextPlan(state.Plan with { IsHeld = command.IsHeld })));
         Command<EnableDecisions>(SwitchToDecisions);
         Command<RecordBootstraps>((state, command) =>
@@ -106,6 +108,7 @@ internal sealed class PlacementCoordinator : StateMachineActor<PlanState>
     /// <summary>Returns true if a node has the current plan, and nothing waits for the entries of heartbeats.</summary>
     private bool IsSettled(PlanState state, long known) =>
         state.Plan is { IsFounded: true, IsMoving: false, IsRecovering: false } plan && plan.Version == known
+        && state.BalanceAt is null
         && plan.Nodes.All(node => node.UnconfirmedSince is null
             && state.LivenessOf(node, Apply.ClusterTime) is NodeLiveness.Available or NodeLiveness.Leaving)
         && !_moves.SplitMerge(state).AwaitsMerge;
@@ -139,7 +142,12 @@ internal sealed class PlacementCoordinator : StateMachineActor<PlanState>
 
         var isVote = node.WantsPause && _api.CommandHas(Feature.PausedHeartbeats) && IsSettled(state, node.Known);
         state = isVote ? state.WithPauseVote(node.Name) : state.WithoutPause(Apply.ClusterTime);
-        var next = _moves.Advance(Register(state, node).RemoveGoneNodes(Apply.ClusterTime));
+        var mayRevise = _api.CommandHas(Feature.DepartingNodes);
+        var hasMoved = state.Plan.Find(node.Name) is { } known && known.Address != node.Address;
+        state = Register(state, mayRevise ? node : node.WithoutFollowing());
+        if (mayRevise)
+            state = _moves.Revise(state, hasMoved ? node.Name : null);
+        var next = _moves.Advance(state.RemoveGoneNodes(Apply.ClusterTime));
         return (next, UpdateSince(next, node.Known));
     }
 

@@ -85,6 +85,7 @@ internal sealed class PlanRecovery(StateMachineApi api, ApplyContext apply, Move
             MembersSinceRecovery = [.. placement.Members.Select(static node => node.Name)],
             Joining = null,
             Leaving = null,
+            IsLeavingEarly = false,
             HasMoved = true,
         };
         return plan with

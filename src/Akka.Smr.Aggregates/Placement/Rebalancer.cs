@@ -32,11 +32,21 @@ internal sealed class Rebalancer
     /// <summary>Returns the next move; null if none is needed or possible.</summary>
     /// <param name="plan">A plan with shards. Groups with a move in progress are skipped.</param>
     /// <param name="liveness">Returns the liveness of a node.</param>
-    public static Move? Of(RegionPlan plan, Func<RegionNode, NodeLiveness> liveness)
+    /// <param name="coordinators">The number of members to which group 0 grows, if the shards have fewer.</param>
+    /// <param name="mayBalance">False if only missing replicas are to be restored.</param>
+    public static Move? Of(RegionPlan plan, Func<RegionNode, NodeLiveness> liveness, int coordinators = 0, bool mayBalance = true)
     {
         var next = new Rebalancer(plan, liveness);
-        return next.Replace() ?? next.Grow() ?? next.SeparateZones() ?? next.BalanceLoad();
+        return next.Replace() ?? next.Grow(coordinators) ?? (mayBalance ? next.SeparateZones() ?? next.BalanceLoad() : null);
     }
+
+    /// <summary>Returns a function that finds the move which replaces a member of a group; null if none is possible.</summary>
+    public static Func<RegionGroup, string, Move?> Replacements(RegionPlan plan, Func<RegionNode, NodeLiveness> liveness) =>
+        new Rebalancer(plan, liveness).TryReplace;
+
+    /// <summary>Returns the number of members to which a group grows.</summary>
+    public static int SizeOf(RegionPlan plan, RegionGroup group, int coordinators) =>
+        group.Number == 0 ? Math.Max(plan.Replicas, coordinators) : plan.Replicas;
 
     /// <summary>
     /// Finds a dismissed member of a group that has more members than it needs, such as group 0 when five nodes bootstrapped it. Returns
@@ -81,9 +91,9 @@ internal sealed class Rebalancer
     private Move? TryReplace(RegionGroup group, string member) =>
         ChooseTarget(group, without: member) is { } target && IsSafe(group, member) ? new Move(group.Number, target.Name, member) : null;
 
-    private Move? Grow() => (
+    private Move? Grow(int coordinators) => (
         from @group in _plan.Groups
-        where !@group.IsMoving && @group.Members.Count < _plan.Replicas && IsSafe(@group, removed: null)
+        where !@group.IsMoving && @group.Members.Count < SizeOf(_plan, @group, coordinators) && IsSafe(@group, removed: null)
         let target = ChooseTarget(@group, without: null)
         where target is not null
         select new Move(@group.Number, target.Name, null)).FirstOrDefault();
@@ -141,5 +151,5 @@ internal sealed class Rebalancer
 
     private NodeLiveness LivenessOf(string member) => _liveness.GetValueOrDefault(member, NodeLiveness.Gone);
 
-    private static bool IsLive(NodeLiveness liveness) => liveness is NodeLiveness.Available or NodeLiveness.Leaving;
+    public static bool IsLive(NodeLiveness liveness) => liveness is NodeLiveness.Available or NodeLiveness.Leaving;
 }

@@ -1,4 +1,5 @@
 using Akka.Smr.Aggregates.Model;
+using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Plans;
 
@@ -26,6 +27,12 @@ internal sealed record ReplicaRemoved(int Group, string Node) : IRegionMessage;
 /// be added.
 /// </summary>
 internal sealed record ReplicaLost(int Group, string Node) : IRegionMessage;
+
+/// <summary>A leader's report of a member that its plan does not list, because a cancelled addition has taken effect late.</summary>
+internal sealed record UnplannedMember(int Group, string Node) : IRegionMessage, IVersionedCommand
+{
+    Feature? IVersionedCommand.RequiredFeature => Feature.DepartingNodes;
+}
 
 /// <summary>An operator's command to pause or resume automatic moves. The reply is the plan.</summary>
 internal sealed record PauseMoves(bool IsHeld) : IRegionMessage;

@@ -33,7 +33,36 @@ internal sealed record NodeHeartbeat(string Name, string Address, string Zone,
     /// <summary>True if the node agrees to pause the heartbeats; see <see cref="PlanState.IsPaused"/>.</summary>
     [OmittedWhileEmpty]
     public bool WantsPause { get; init; }
+
+    /// <inheritdoc cref="RegionNode.IsDeparting" />
+    [OmittedWhileEmpty]
+    public bool IsDeparting { get; init; }
+
+    /// <inheritdoc cref="RegionNode.IsRemovable" />
+    [OmittedWhileEmpty]
+    public bool IsRemovable { get; init; }
+
+    /// <inheritdoc cref="RegionNode.IsOutOfTime" />
+    [OmittedWhileEmpty]
+    public bool IsOutOfTime { get; init; }
+
+    /// <summary>The nodes of the sender's plan that are not members of its Akka.Cluster.</summary>
+    [OmittedWhileEmpty]
+    public IReadOnlyList<string> OutsideCluster { get; init; } = [];
+
+    /// <summary>Returns the heartbeat as a coordinator without <see cref="Feature.DepartingNodes"/> reads it.</summary>
+    public NodeHeartbeat WithoutFollowing() => this with
+    {
+        Parameters = Parameters with { Follow = null },
+        IsDeparting = false,
+        IsRemovable = false,
+        IsOutOfTime = false,
+        OutsideCluster = [],
+    };
 }
+
+/// <summary>To the other nodes of the plan: the sender's departure has changed the plan, so they must poll it at once.</summary>
+internal sealed record PlanChanged : IRegionMessage;
 
 /// <summary>To the next node of the plan, while heartbeats are paused: the sender has just reached the coordinator group.</summary>
 internal sealed record NodeAlive(string Name) : IRegionMessage;
@@ -58,7 +87,16 @@ internal sealed record RegionParameters(int Nodes, int Shards, int Replicas)
 
     /// <summary>The time without a heartbeat after which a node is replaced.</summary>
     public TimeSpan GoneAfter { get; init; }
+
+    /// <summary>Null unless the node's replicas move with the cluster's nodes.</summary>
+    [OmittedWhileEmpty]
+    public FollowParameters? Follow { get; init; }
 }
+
+/// <summary>The parameters of a region whose replicas move with the cluster's nodes.</summary>
+/// <param name="Coordinators">The number of members to which group 0 grows, if the shards have fewer.</param>
+/// <param name="BalanceAfter">The time after the arrival or departure of a node for which no replica moves only for balance.</param>
+internal sealed record FollowParameters(int Coordinators, TimeSpan BalanceAfter);
 
 /// <summary>Switches the region to decisions. The reply is the plan.</summary>
 /// <param name="OnlyIfNew">True if a region that already has shards stays as it is.</param>

@@ -34,6 +34,13 @@ internal sealed record PlanState(RegionPlan Plan, [property: JsonPropertyName("T
     [OmittedWhileEmpty]
     public bool IsPaused { get; init; }
 
+    /// <summary>
+    /// The cluster time until which no replica moves only for balance; null for none. A rollout's new node is meant for the replicas of the
+    /// node that departs next.
+    /// </summary>
+    [OmittedWhileEmpty]
+    public TimeSpan? BalanceAt { get; init; }
+
     public PlanState WithPauseVote(string node)
     {
         List<string> votes = [.. PauseVotes.Union([node])];
@@ -55,10 +62,15 @@ internal sealed record PlanState(RegionPlan Plan, [property: JsonPropertyName("T
     public PlanState WithHeartbeat(NodeHeartbeat node, TimeSpan now)
     {
         var known = Plan.Find(node.Name);
+        if (known is null && node.IsDeparting)
+            return this;
         var hasMoved = Plan.RecordsBootstraps && known is not null && known.Address != node.Address;
         var updated = new RegionNode(node.Name, node.Address, node.Zone)
         {
             IsLeaving = known?.IsLeaving ?? false,
+            IsDeparting = node.IsDeparting,
+            IsRemovable = node.IsRemovable,
+            IsOutOfTime = node.IsOutOfTime,
             HeardAt = now,
             ArrivedAt = hasMoved || (known is null && Plan.HasMovedNodes) ? Plan.Version + 1 : known?.ArrivedAt,
         };
@@ -76,7 +88,11 @@ internal sealed record PlanState(RegionPlan Plan, [property: JsonPropertyName("T
         };
         if (!plan.IsFounded)
             plan = TryBootstrap(plan, node);
-        return (this with { Plan = plan, Parameters = node.Parameters }).WithholdAddresses(now);
+        var balanceAt = Plan.IsFounded && (known is null || node.IsDeparting) && node.Parameters.Follow is { } follow
+            ? now + follow.BalanceAfter
+            : BalanceAt > now ? BalanceAt : null;
+        return (this with { Plan = plan, Parameters = node.Parameters, BalanceAt = balanceAt })
+            .WithholdAddresses(now).WithLostNodes(node.OutsideCluster, now);
     }
 
     /// <summary>Derives a node's liveness from the time since its last heartbeat.</summary>
@@ -84,17 +100,35 @@ internal sealed record PlanState(RegionPlan Plan, [property: JsonPropertyName("T
     {
         var silence = now - node.HeardAt;
         var isLive = IsPaused || Parameters is null || silence < Parameters.AwayAfter;
-        if (node.IsLeaving)
+        if (node.IsLeaving || node.IsDeparting)
             return isLive ? NodeLiveness.Leaving : NodeLiveness.Gone;
-        return isLive ? NodeLiveness.Available : silence < Parameters!.GoneAfter ? NodeLiveness.Away : NodeLiveness.Gone;
+        return isLive ? NodeLiveness.Available : silence < Parameters!.GoneAfter && !node.IsLost ? NodeLiveness.Away : NodeLiveness.Gone;
     }
 
-    /// <summary>Removes the nodes that are gone and have no replicas left. A node that returns registers as a new one.</summary>
+    /// <summary>Removes the nodes that are gone or departing, and have no replicas left. A node that returns registers as a new one.</summary>
     public PlanState RemoveGoneNodes(TimeSpan now)
     {
-        var left = Plan.Nodes.Where(node => LivenessOf(node, now) != NodeLiveness.Gone
-            || Plan.Groups.Any(group => group.Needs(node.Name) || group.Leaving == node.Name)).ToList();
-        return left.Count == Plan.Nodes.Count ? this : this with { Plan = Plan with { Version = Plan.Version + 1, Nodes = left } };
+        var removed = Plan.Nodes.Where(node => (node.IsDeparting || LivenessOf(node, now) == NodeLiveness.Gone)
+            && !Plan.Groups.Any(group => group.RunsOn(node.Name))).ToList();
+        if (removed.Count == 0)
+            return this;
+
+        // The names of nodes that follow the cluster are not used again, so they would accumulate.
+        var forgotten = removed.Where(static node => node.IsDeparting || node.IsLost).Select(static node => node.Name).ToList();
+        var groups = Plan.Groups.Select(group => group.MembersSinceRecovery.Any(forgotten.Contains)
+            ? group with { MembersSinceRecovery = [.. group.MembersSinceRecovery.Except(forgotten)] }
+            : group);
+        return WithNextPlan(Plan with { Nodes = [.. Plan.Nodes.Except(removed)], Groups = [.. groups] });
+    }
+
+    /// <summary>Sets <see cref="RegionNode.IsLost"/>. Akka.Cluster's view alone changes nothing: the node must also be silent.</summary>
+    private PlanState WithLostNodes(IReadOnlyList<string> outsideCluster, TimeSpan now)
+    {
+        return Plan.Nodes.Any(IsDue)
+            ? WithNextPlan(Plan with { Nodes = [.. Plan.Nodes.Select(node => IsDue(node) ? node with { IsLost = true } : node)] })
+            : this;
+
+        bool IsDue(RegionNode node) => outsideCluster.Contains(node.Name) && LivenessOf(node, now) == NodeLiveness.Away;
     }
 
     /// <summary>Sets <see cref="RegionNode.IsAddressWithheld"/>. The node's next heartbeat clears it.</summary>

@@ -64,9 +64,9 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
         foreach (var group in plan.Groups)
         {
             var hasReplica = smr.HasReplica(groups.NameOf(group.Number));
-            if (group.Needs(settings.NodeName) && !hasReplica && group.Number != _orphans.Current)
+            if (group.RunsOn(settings.NodeName) && !hasReplica && group.Number != _orphans.Current)
                 TryStartReplica(group.Number, groups.ForReplica(group, plan), plan);
-            else if (hasReplica && !group.Needs(settings.NodeName) && plan.IsFounded && (group.Number > 0 || _isRegistered))
+            else if (hasReplica && !group.RunsOn(settings.NodeName) && plan.IsFounded && (group.Number > 0 || _isRegistered))
                 StopReplica(group.Number, plan.AddressesOf(group));
             else if (hasReplica && group.Number > 0 && !plan.AddressesOf(group).SequenceEqual(before.AddressesOf(group.Number)))
                 UpdateMembers(group.Number, groups.ForReplica(group, plan));

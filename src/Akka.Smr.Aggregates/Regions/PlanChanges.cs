@@ -44,6 +44,10 @@ internal sealed class PlanChanges
                 yield return $"node {node.Name} has joined at {node.Address}.";
             else if (known.IsLeaving != node.IsLeaving)
                 yield return node.IsLeaving ? $"node {node.Name} is being drained." : $"node {node.Name} is no longer being drained.";
+            else if (node.IsDeparting && !known.IsDeparting)
+                yield return $"node {node.Name} is shutting down, and hands over its replicas.";
+            else if (node.IsLost && !known.IsLost)
+                yield return $"node {node.Name} is lost: it is silent, and the cluster has removed it.";
         }
 
         foreach (var node in before.Nodes.Where(node => next.Find(node.Name) is null))

@@ -28,7 +28,11 @@ internal sealed class PlanWatch
     private readonly bool _hasAggregates;
     private readonly bool _mayBeCoordinator;
     private readonly RegionOrigin? _origin;
+    private readonly ClusterFollower? _cluster;
     private bool _isRefreshing;
+
+    // True if the reply to the poll in flight may be outdated already.
+    private bool _mustPollAgain;
     private string? _readError;
 
     // False at the start and after a failed heartbeat. Another node may have this name by then, so the plan is read before a heartbeat.
@@ -50,6 +54,7 @@ internal sealed class PlanWatch
         _origin?.Start(context);
         Pause = new HeartbeatPause(context, settings.NodeName);
         _log = context.System.Log;
+        _cluster = ClusterFollower.Start(context, groups, _hasAggregates);
         _restore = new RestoreSource(settings, Smr.Get(context.System));
         _hasRequestedDecisions = settings.BootstrapsWithCommands;
         _address = ((ExtendedActorSystem)context.System).Provider.DefaultAddress.ToString();
@@ -103,9 +108,15 @@ internal sealed class PlanWatch
             SendHeartbeat(plan, isCoordinator: false);
     }
 
-    /// <summary>Returns true if the message belongs to the stored origin or to the <see cref="CopyCheck"/>.</summary>
+    /// <summary>Returns true if the message belongs to the stored origin, the cluster or the <see cref="CopyCheck"/>.</summary>
     public bool TryHandle(object message, IActorRef sender, RegionPlan plan)
     {
+        if (ClusterFollower.IsReasonToPoll(message))
+        {
+            PollAtOnce();
+            return true;
+        }
+
         var wasAwaited = _origin is { IsAwaited: true };
         if (_origin?.TryHandle(message) != true)
             return CopyCheck.TryHandle(message, sender);
@@ -147,6 +158,7 @@ internal sealed class PlanWatch
         var hasResumed = completed.About is NodeHeartbeat && Pause.OnReply(completed.Result.Value as PlanUpdate, plan);
         if (newer is not null)
             Pause.End();
+        _cluster?.OnReply(completed, newer ?? plan);
         if (completed.About is SmrQuery)
             _isRefreshing = false;
         else if (completed.About is Request.OwnStatus)
@@ -278,7 +290,8 @@ internal sealed class PlanWatch
             IsOriginFromStorage = _origin?.Value is not null && !_isOriginConfirmed,
             WantsPause = Pause.IsWanted,
         };
-        var (request, kind) = Pause.IsActive
+        heartbeat = _cluster?.Complete(heartbeat, plan) ?? heartbeat;
+        var (request, kind) = Pause.IsActive && !heartbeat.IsDeparting
             ? (new SmrQuery(new GetPlan(plan.Version), ReadConsistency.Linearizable), MessageKind.Query)
             : ((object)heartbeat, MessageKind.Command);
         PlanRequest.Send(_coordinator, request, kind, new ActorCompletion(_region, heartbeat));
@@ -295,8 +308,20 @@ internal sealed class PlanWatch
     {
         var again = PollDue.Instance;
         isUrgent |= ArrivedAt is null || plan.Nodes.Any(node => !node.IsAddressWithheld && node.UnconfirmedSince <= ArrivedAt);
+        isUrgent |= plan.Nodes.Any(static node => node.IsDeparting);
         var delay = plan.IsFounded && !plan.IsMoving && SendsHeartbeats && !isUrgent ? _settings.BeaconInterval : FastPollInterval;
+        if (_mustPollAgain)
+            delay = TimeSpan.Zero;
+        _mustPollAgain = false;
         _timers.StartSingleTimer(again, again, delay < _settings.BeaconInterval ? delay : _settings.BeaconInterval);
+    }
+
+    private void PollAtOnce()
+    {
+        if (_timers.IsTimerActive(PollDue.Instance))
+            _timers.StartSingleTimer(PollDue.Instance, PollDue.Instance, TimeSpan.Zero);
+        else
+            _mustPollAgain = true;
     }
 
     /// <summary>Triggers the next poll.</summary>

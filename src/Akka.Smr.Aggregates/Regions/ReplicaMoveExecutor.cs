@@ -28,6 +28,9 @@ internal sealed class ReplicaMoveExecutor(RegionGroups groups) : TimerActor
     private AddReplica? _addition;
     private string _node = "";
 
+    // The leader may still have the request of a cancelled addition, which a removal withdraws.
+    private bool _mustWithdraw = groups.Settings.Group.FollowMode == FollowMode.Moves;
+
     // Null once its result has been acted on.
     private MemberStatusSurvey? _survey;
 
@@ -52,7 +55,7 @@ internal sealed class ReplicaMoveExecutor(RegionGroups groups) : TimerActor
             case RequestCompleted { About: Request.ChangeMembers, Result.IsDone: true }:
                 _replyTo.Tell(_reply);
                 break;
-            case RequestCompleted { About: Request.MoveLeadership, Result.IsDone: true }:
+            case RequestCompleted { About: Request.MoveLeadership, Result.IsDone: true } or RequestCompleted { About: Request.Withdraw }:
                 FindLeader();
                 break;
             case RequestCompleted completed:
@@ -145,8 +148,12 @@ internal sealed class ReplicaMoveExecutor(RegionGroups groups) : TimerActor
         // A leader that has just moved still has its former address in its configuration.
         var configured = status.Members.FirstOrDefault(member => member.Name == status.Node)?.Address;
         var leader = configured is null ? null : groups.Addresses.Update(status.Node, configured);
-        var isDone = _addition is null ? status.Members.All(member => member.Name != _node) : isVoter;
-        if (isDone && status.IntendedMembers.Count == 0)
+        var isDone = _addition is null
+            ? status.Members.Concat(status.IntendedMembers).All(member => member.Name != _node)
+            : isVoter && status.IntendedMembers.Count == 0;
+        if (isDone && _addition is null && _mustWithdraw)
+            Withdraw(leader);
+        else if (isDone)
             _replyTo.Tell(_reply);
         else if (_addition is { } add)
             _group.AddMember(add.Node, add.Address, leader, new ActorCompletion(Self, Request.ChangeMembers));
@@ -156,12 +163,19 @@ internal sealed class ReplicaMoveExecutor(RegionGroups groups) : TimerActor
             _group.RemoveMember(_node, leader, new ActorCompletion(Self, Request.ChangeMembers));
     }
 
+    private void Withdraw(string? leader)
+    {
+        _mustWithdraw = false;
+        _group.RemoveMember(_node, leader, new ActorCompletion(Self, Request.Withdraw));
+    }
+
     private void Fail(string reason) => _replyTo.Tell(new Status.Failure(new InvalidOperationException(reason)));
 
     private enum Request
     {
         ChangeMembers,
         MoveLeadership,
+        Withdraw,
     }
 
     private enum Signal

@@ -28,7 +28,7 @@ internal sealed class ReplicaReconciler(
         _nextRoundAt = now + settings.AwayAfter;
         foreach (var group in plan.Groups.Where(group => !group.IsMoving && group.Members.Contains(settings.NodeName)))
         {
-            var check = new ReplicaCheck(group.Number, PreferredLeaderOf(group, plan));
+            var check = new ReplicaCheck(group.Number, PreferredLeaderOf(group, plan)) { Members = group.Members };
             ProxyOf(check).RequestStatus(address, new ActorCompletion(region, check));
         }
 
@@ -49,6 +49,10 @@ internal sealed class ReplicaReconciler(
                 SendToCoordinator(new ReplicaLost(check.Group, settings.NodeName), check);
             return true;
         }
+
+        if (status.IsLeader() && settings.Group.FollowMode == FollowMode.Moves
+            && status.Members.FirstOrDefault(member => !check.Members.Contains(member.Name)) is { } unplanned)
+            SendToCoordinator(new UnplannedMember(check.Group, unplanned.Name), check);
 
         // The replica refuses the transfer while its target is down or still replaying. The next round repeats it.
         _unrecognized.Remove(check.Group);
@@ -72,5 +76,9 @@ internal sealed class ReplicaReconciler(
     private IActorRef ProxyOf(ReplicaCheck check) => groups.Proxy(check.Group, [address]);
 
     /// <summary>Identifies a request to a group's local replica.</summary>
-    private sealed record ReplicaCheck(int Group, string PreferredLeader);
+    private sealed record ReplicaCheck(int Group, string PreferredLeader)
+    {
+        /// <summary>The members in the plan.</summary>
+        public IReadOnlyList<string> Members { get; init; } = [];
+    }
 }

@@ -47,13 +47,19 @@ internal sealed class PlannedAddresses
         select _plan.AddressesOf(planned).Where(address => address != joining && MayUse(address)).ToList();
 
     /// <summary>Returns a node's usable address, given a stored one; null if it has none.</summary>
-    public string? Update(string node, string stored) =>
-        MayUse(stored) ? stored : _plan.Find(node)?.Address is { } planned && MayUse(planned) ? planned : null;
+    /// <remarks>An outdated member list keeps the former address of a moved node usable, so its address in the plan comes first.</remarks>
+    public string? Update(string node, string stored) => MovedAddressOf(node)
+        ?? (MayUse(stored) ? stored : _plan.Find(node)?.Address is { } planned && MayUse(planned) ? planned : null);
 
     /// <summary>Returns a group's usable addresses, given stored ones, which may be from before a move.</summary>
     public IReadOnlyList<string> Update(int group, IReadOnlyList<string> stored) =>
-        stored.Count > 0 && stored.All(MayUse) ? stored : [.. stored.Union(_plan.AddressesOf(group)).Where(MayUse)];
+        stored.Count > 0 && stored.All(MayUse)
+            ? [.. stored.Union((_plan.Find(group)?.Members ?? []).Select(MovedAddressOf).OfType<string>())]
+            : [.. stored.Union(_plan.AddressesOf(group)).Where(MayUse)];
 
     /// <summary>Returns false if an address may belong to the source of a clone.</summary>
     public bool MayUse(string address) => _usable?.Contains(address) != false;
+
+    private string? MovedAddressOf(string node) =>
+        _plan.Find(node) is { ArrivedAt: not null, Address: var address } && MayUse(address) ? address : null;
 }

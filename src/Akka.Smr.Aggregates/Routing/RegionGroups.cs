@@ -225,7 +225,7 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
             Name = NameOf(0),
             Region = settings.Name,
             Raft = settings.Group.Raft with { SleepAfter = TimeSpan.Zero },
-            Effects = MoveOptions,
+            Effects = settings.Group.FollowMode == FollowMode.Moves ? DepartureOptions : MoveOptions,
             ExemptMessages = PlanSerializer.SliceLists,
             StateMachineVersionLimit = 0
         };
@@ -245,4 +245,8 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
             RetryInterval = TimeSpan.FromSeconds(1),
             MaxRetryInterval = TimeSpan.FromSeconds(30)
         };
+
+    /// <summary>A departing node has no time for long pauses between attempts.</summary>
+    private static EffectOptions DepartureOptions =>
+        MoveOptions with { MaxAttempts = 100, RetryInterval = TimeSpan.FromMilliseconds(200), MaxRetryInterval = TimeSpan.FromSeconds(1) };
 }

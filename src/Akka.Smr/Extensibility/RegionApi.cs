@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Smr.Model;
 using Akka.Smr.Node;
 using Akka.Smr.Node.Slots;
 using Akka.Smr.Protocol;
@@ -19,6 +20,7 @@ namespace Akka.Smr.Extensibility;
 internal sealed class RegionApi(Smr smr, string region)
 {
     private readonly SiteContext _sites = SiteContext.Of(smr.System);
+    private TimeSpan? _departedAt;
 
     /// <summary>The names of the region's groups that were started on this node, sorted.</summary>
     public IEnumerable<string> StartedGroups =>
@@ -126,6 +128,23 @@ internal sealed class RegionApi(Smr smr, string region)
     public IEnumerable<string> UpNodesWith(string role) => Cluster.Cluster.Get(smr.System).State.Members
         .Where(member => member.Status == Cluster.MemberStatus.Up && (role.Length == 0 || member.HasRole(role)))
         .Select(static member => member.Address.ToString());
+
+    /// <inheritdoc cref="FollowReports.IsLeaving" />
+    public bool IsDeparting => FollowReports.Of(smr.System).IsLeaving;
+
+    /// <summary>True if this node has been leaving for so long that the rest of a cluster that stops as a whole would have begun.</summary>
+    public bool IsRemovable => IsDeparting && Clock - (_departedAt ??= Clock) >= TimeSpan.FromSeconds(1);
+
+    private TimeSpan Clock => smr.System.Scheduler.MonotonicClock;
+
+    /// <inheritdoc cref="Departure.IsUrgent" />
+    public bool IsOutOfTime => Departure.Of(smr.System).IsUrgent;
+
+    /// <inheritdoc cref="FollowReports.Report" />
+    public void ReportFollowing(FollowStatus status) => FollowReports.Of(smr.System).Report(region, status);
+
+    /// <summary>Makes the shutdown wait for the region; see <see cref="Departure.Register"/>.</summary>
+    public void DelayShutdown(Func<bool> needsNode) => Departure.Of(smr.System).Register($"region \"{region}\"", needsNode);
 
     /// <inheritdoc cref="LocalReplica.Wait" />
     public string? WaitOf(string group) => smr.WaitOf(group);

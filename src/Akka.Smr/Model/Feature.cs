@@ -86,4 +86,7 @@ internal sealed record Feature(string Name, int Level)
     /// <summary>Values in JSON that version 1.2.0 cannot restore, and the identity of singletons and enumeration classes.</summary>
     public static Feature CommonTypes { get; } = new(
         "Storing an enumeration class, a value object with a converter, an F# Map, a nested protobuf message or an ActivityContext", 8);
+
+    /// <summary>A region's plan records the nodes that depart or are lost, and a replica move follows a node to its new address.</summary>
+    public static Feature DepartingNodes { get; } = new("Moving the replicas of a departing node", 9);
 }

@@ -84,6 +84,28 @@ public sealed class StoredPlanRules
             new NodeHeartbeat("n1", "a", "z", Parameters, 6) { Origin = "" }),
         ("carry-1", $$"""{"What":{{HandoverJson}},"FromAt":[],"ToAt":[],"NeedsRecord":true}""",
             new RunHandover(Handover, [], []) { NeedsRecord = true }),
+        ("enlist-1",
+            $$"""{"Name":"n1","Address":"a","Zone":"z","Terms":{{ParametersJson[..^1]}},"Follow":"""
+            + """{"Coordinators":3,"BalanceAfter":"00:00:00"}},"Known":6,"IsKeeper":false,"IsDeparting":true,"IsRemovable":true,"""
+            + """ "IsOutOfTime":true,"OutsideCluster":["n2"]}""".TrimStart(),
+            new NodeHeartbeat("n1", "a", "z", Parameters with { Follow = new FollowParameters(3, TimeSpan.Zero) }, 6)
+            {
+                IsDeparting = true, IsRemovable = true, IsOutOfTime = true, OutsideCluster = ["n2"],
+            }),
+        ("state-1",
+            """{"Plan":{"Version":0,"Replicas":0,"IsHeld":false,"Nodes":[{"Name":"n1","Address":"a","Zone":"","IsLeaving":false,"""
+            + """ "HeardAt":"00:00:00","IsDeparting":true,"IsOutOfTime":true,"IsLost":true}],"Groups":[{"Number":3,""".TrimStart()
+            + """ "Members":[],"Joining":null,"Leaving":null,"HasMoved":false,"IsLeavingEarly":true}],"Slices":[]},""".TrimStart()
+            + """ "Terms":null,"BalanceAt":"00:00:01"}""".TrimStart(),
+            new PlanState(
+                new RegionPlan
+                {
+                    Nodes = [new RegionNode("n1", "a", "") { IsDeparting = true, IsOutOfTime = true, IsLost = true }],
+                    Groups = [new RegionGroup(3, []) { IsLeavingEarly = true }],
+                },
+                null) { BalanceAt = TimeSpan.FromSeconds(1) }),
+        ("plan-changed-1", "{}", new PlanChanged()),
+        ("unplanned-1", """{"Group":3,"Node":"n4"}""", new UnplannedMember(3, "n4")),
         ("alive-1", """{"Name":"n1"}""", new NodeAlive("n1")),
         ("news-1", """{"Plan":null,"IsPaused":true}""", new PlanUpdate(null) { IsPaused = true }),
         ("news-1", """{"Plan":null,"LastShard":103}""", new PlanUpdate(null) { LastShard = 103 }),

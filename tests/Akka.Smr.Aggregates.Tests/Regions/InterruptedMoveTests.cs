@@ -1,3 +1,4 @@
+using Akka.Configuration;
 using Akka.Smr.TestKit;
 using Xunit;
 
@@ -25,6 +26,40 @@ public sealed class InterruptedMoveTests
 
         move.Region.Until(plan => plan.Find(1) is { IsMoving: false } shard && shard.Members.Contains(move.Target), Soon);
         Assert.True(move.Region.StatusOf(1, move.Target).IsHealthy);
+    });
+
+    /// <summary>The other nodes' member lists keep the former address. The leader is sending its snapshot there.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Move_completes_soon_after_its_target_has_changed_its_address(bool isCatchingUp) => SimulatedWorld.Run(1, world =>
+    {
+        var region = new SimulatedRegion(
+            world, 4, "shards = 1, replace-after = 1 h, group { raft.trailing-entries = 0, snapshot-chunk-bytes = 1 KiB }").StartAll();
+        region.RunAdmin(static admin => admin.PauseRebalancing());
+        var members = region.Until(static plan => !plan.IsMoving, Soon).Find(1)!.Members;
+        if (members.Contains("n3"))
+            region.RunAdmin(admin => admin.Move(1, "n3", region.Nodes.Except(members).Single()));
+        region.Until(static plan => plan.Find(1) is { IsMoving: false } shard && !shard.Members.Contains("n3"), Soon);
+        for (var number = 0; number < 40; number++)
+            region.Ask<int>($"{number}{new string('x', 200)}", new Add(1));
+        foreach (var node in region.Nodes.Except(["n3"]))
+            world.RunUntil(Smr.Get(world[node].System).Client("orders.1").TakeSnapshot(), Soon);
+        world.Network.Around("n3").Delay(Latency.Of(TimeSpan.FromMilliseconds(100)));
+        region.RunAdmin(static admin => admin.Move(1, "n4", "n3"));
+        while (isCatchingUp && !(region.HasReplica(1, "n3") && region.StatusOf(1, "n3").Leader is not null))
+            world.RunFor(TimeSpan.FromMilliseconds(50));
+
+        region.Kill("n3");
+        world["n3"].Reconfigure(ConfigurationFactory.ParseString("""
+            akka.remote.dot-netty.tcp.port = 2553
+            akka.smr.regions.orders.members = ["n1=akka.tcp://sim@n1:2552", "n2=akka.tcp://sim@n2:2552", "n3=akka.tcp://sim@n3:2553"]
+            """));
+        world.Network.Around("n3").Delay(Latency.Of(TimeSpan.FromMilliseconds(1)));
+        world.RunFor(TimeSpan.FromSeconds(isCatchingUp ? 0 : 10));
+        region.Start("n3");
+
+        region.Until(static plan => plan.Find(1) is { IsMoving: false } shard && shard.Members.Contains("n3"), TimeSpan.FromSeconds(12));
     });
 
     [Fact]

@@ -37,6 +37,7 @@ public sealed class PlannedAddressesTests
 
     [Theory]
     [InlineData("n1", "former", "moved")]
+    [InlineData("n1", "withheld", "moved")]
     [InlineData("n3", "silent", null)]
     [InlineData("n4", "withheld", "withheld")]
     [InlineData("n5", "former", null)]

@@ -102,6 +102,9 @@ internal sealed class MemberChanges(
 
     private void Start(ChangeMembership change)
     {
+        if (_adding.TryGetValue(change.Name, out var earlier) && earlier.Change.Address != change.Address
+            && change.Step is MembershipStep.Add or MembershipStep.Remove && _adding.Remove(change.Name))
+            Refuse(earlier.ReplyTo, $"A later request has replaced the addition of {change.Name} at {earlier.Address}.");
         if (change.Step is MembershipStep.Promote or MembershipStep.Remove or MembershipStep.ChangePriority)
         {
             RequestChange(change, null, _host.Sender);
@@ -321,6 +324,8 @@ internal sealed class MemberChanges(
             members.Add(existing! with { Priority = (byte)change.Priority });
         else if (introduced is not null)
             members.Add(introduced with { Role = role, Priority = Math.Max(introduced.Priority, existing?.Priority ?? 0) });
+        if (_host.Settings is { FollowMode: FollowMode.Moves, Region.Length: > 0 })
+            members = WaitingMembers.Bypass(members, change, configuration);
         RequestChange(intended with { Members = members }, requester, change.Force);
     }
 
