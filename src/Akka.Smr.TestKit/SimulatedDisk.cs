@@ -68,6 +68,9 @@ public sealed class SimulatedDisk
     /// <summary>The table files. Each of their transactions is one event of the loop, and is durable at once.</summary>
     internal MemoryTableStorage Tables { get; }
 
+    /// <summary>The files with the node's member names. They are durable at once.</summary>
+    internal Dictionary<string, string> MemberNames { get; } = new(StringComparer.Ordinal);
+
     /// <summary>The space that the node measures; null if it is unknown. It does not affect writes.</summary>
     internal DiskSpace? Space { get; set; }
 
@@ -209,6 +212,7 @@ public sealed class SimulatedDisk
         Journal.Wipe();
         Snapshots.Wipe();
         Tables.Clear();
+        MemberNames.Clear();
         IsDamaged = false;
         _loop.CountFault("disk wiped");
         Record("wipe");

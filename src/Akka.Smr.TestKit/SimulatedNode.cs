@@ -6,6 +6,7 @@ using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines.Speculation;
 using Akka.Smr.Storage.Disks;
 using Akka.Smr.Storage.Heaps;
+using Akka.Smr.Storage.Ownership;
 using Akka.Smr.Storage.Tables;
 using Akka.Smr.TestKit.Loop;
 using Akka.Smr.TestKit.Network;
@@ -82,7 +83,8 @@ public sealed class SimulatedNode
         AkkaRandomSeeder.Seed(new SeededRandom(_loop.Seed, $"node {Name} {_starts}").NextUInt64());
         var config = new MergedConfig(_releaseConfig ?? _config);
         var setup = _setup.And(BootstrapSetup.Create().WithConfig(config)).And(new TableStorageSetup(Disk.Tables))
-            .And(new ComputeClockSetup(new ComputeClock())).And(new DiskSpaceSetup(() => Disk.Space)).And(new NodeHeap(Heap));
+            .And(new ComputeClockSetup(new ComputeClock())).And(new DiskSpaceSetup(() => Disk.Space)).And(new NodeHeap(Heap))
+            .And(new MemberNameSetup(Disk.MemberNames, () => Disk.Snapshots.Rows.Keys.Where(id => Disk.Snapshots.Rows.Of(id).Count > 0)));
         System = _process.Start(() => ActorSystem.Create(_systemName, setup));
         return System;
     }

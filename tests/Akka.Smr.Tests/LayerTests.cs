@@ -27,8 +27,8 @@ public sealed class LayerTests
     private static readonly string[] ReplicaFolders =
     [
         Layering.Root, "Copies", "Recovery", "Membership", "Zones", "Upgrades", "Requests", "Effects", "Durability", "Feeds", "Tables",
-        "Erasure", "Receipts", "Leadership", "Disks", "Monitoring", "HistoricalQueries", "Backups", "Standby", "Repair", "Incarnations",
-        "Lifecycle",
+        "Erasure", "Receipts", "Leadership", "Moves", "Disks", "Monitoring", "HistoricalQueries", "Backups", "Standby", "Repair",
+        "Incarnations", "Lifecycle",
     ];
 
     private static readonly string[] StateMachineFolders =

@@ -123,6 +123,12 @@ internal sealed class GroupProxy : TimerActor
                 _proxy.Description.Refresh(_proxy.Now);
                 ProcessDueWork();
                 break;
+            case LocalMembership local:
+                if (!Routing.OnLocalMembership(Sender, local.IsInUse))
+                    break;
+                _proxy.Description.Refresh(_proxy.Now);
+                ProcessDueWork();
+                break;
             case ClientRequest request:
                 Accept(request.Message, request.Intent, request.Caller);
                 break;

@@ -47,6 +47,19 @@ internal sealed class LeaderFinder
             Target = leader ?? Target ?? (_candidates.Count > 0 ? _candidates[0] : null);
     }
 
+    /// <summary>
+    /// Replaces the static list with the nodes that are up in the cluster. A few other candidates stay at the end, because leaving nodes
+    /// still serve. A leader among those must be confirmed again.
+    /// </summary>
+    public void Follow(IReadOnlyList<string> nodes)
+    {
+        var up = _candidates.Intersect(nodes).Concat(nodes);
+        var others = _candidates.Except(nodes).Take(Raft.Membership.Configuration.MaxVoters);
+        _listed = nodes;
+        IsConfirmed &= nodes.Contains(Target);
+        UpdateMembers(up.Concat(others), leader: null);
+    }
+
     /// <summary>Replaces <see cref="Excluded"/>. An excluded address of the static list is dropped permanently.</summary>
     public void Exclude(IReadOnlyList<string> addresses)
     {

@@ -24,6 +24,9 @@ internal sealed class ProxyRouting
 
     // The nodes of the cluster, held back until the local replica has reported whether it is a member.
     private IReadOnlyList<string>? _clusterNodes;
+
+    // The nodes of the cluster, if the members of a group outside regions follow it.
+    private IReadOnlyList<string> _followedNodes = [];
     private long _leaderTerm;
     private TimeSpan _pollMembersAt;
     private TimeSpan _pollFastUntil;
@@ -157,6 +160,17 @@ internal sealed class ProxyRouting
     /// <returns>Whether candidates were added, which should be asked for a description at once.</returns>
     public bool OnNodesKnown(NodesKnown known)
     {
+        // All members that an idle proxy knows may be replaced before its next request.
+        if (_settings is { FollowCluster: true, FollowMode: not FollowMode.Slots, Region.Length: 0 })
+        {
+            _followedNodes = known.Addresses;
+            if (_localReplica is null)
+            {
+                Finder.Follow(_followedNodes);
+                return true;
+            }
+        }
+
         if (Finder.IsConfirmed)
             return false;
         _clusterNodes = known.Addresses;
@@ -197,6 +211,19 @@ internal sealed class ProxyRouting
         if (leader is not null)
             Finder.OnLeaderHint(leader);
         SubscribeToLeaders();
+    }
+
+    /// <summary>Handles <see cref="LocalMembership"/>. Returns false if it changes nothing.</summary>
+    public bool OnLocalMembership(IActorRef replica, bool isInUse)
+    {
+        if (isInUse == (_localReplica is not null))
+            return false;
+        List<string> others = [.. Finder.Candidates.Where(address => address != LocalAddress)];
+        OnReplicaMoved(new ReplicaMoved(isInUse ? replica : null, []));
+        Finder.UpdateMembers(others, leader: null);
+        if (!isInUse)
+            Finder.Follow(_followedNodes);
+        return true;
     }
 
     /// <summary>Handles <see cref="AddressesExcluded"/>.</summary>

@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Runtime;
+using Akka.Smr.Storage.Ownership;
 using Akka.Smr.Storage.Tables;
 
 namespace Akka.Smr.Extensibility;
@@ -54,6 +55,7 @@ internal static class RegionSections
     public static GroupSettings Complete(ExtendedActorSystem system, GroupSettings groups, string zoneRole, out string zone)
     {
         zone = groups.Zone.Length > 0 ? groups.Zone : NodeZone.Of(system, zoneRole == NodeZone.DefaultRolePrefix ? null : zoneRole);
+        groups = MemberNameStore.Complete(system, groups, isRegion: true);
         return NodeSettingsResolver.Complete(system, groups with { Zone = zone }, hostsReplica: true);
     }
 

@@ -20,4 +20,10 @@ public sealed record BackupSettings
 
     /// <summary>A replica releases the data of a backup when the caller has been silent for this long.</summary>
     public TimeSpan PinTimeout { get; init; } = TimeSpan.FromMinutes(1);
+
+    /// <summary>
+    /// With <see cref="FollowMode.Moves"/>, the directory of the founding markers: <see cref="Directory"/>, or else that of the cluster's
+    /// backups. It is filled in when the group or region starts.
+    /// </summary>
+    internal string MarkerDirectory { get; init; } = "";
 }

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Event;
-using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Model;
 
@@ -10,7 +9,6 @@ namespace Akka.Smr.Model;
 /// CoordinatedShutdown fixes its timeouts before this plugin is loaded, so the wait spans three consecutive phases. With Akka.NET's
 /// defaults, that is 19 s. An application that needs more raises the timeout of the last one.
 /// </remarks>
-[ExtensionApi]
 internal sealed class Departure : IExtension
 {
     private const string LastPhase = CoordinatedShutdown.PhaseClusterShardingShutdownRegion;
@@ -18,6 +16,8 @@ internal sealed class Departure : IExtension
     // Each wait must end before its phase does.
     private const double ShareOfPhase = 0.95;
 
+    // The nodes of a cluster that stops as a whole begin within this time, and so remove none of each other.
+    private static readonly TimeSpan AnnouncedPeriod = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MaxEarlyPhase = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan UrgentPeriod = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(50);
@@ -26,6 +26,7 @@ internal sealed class Departure : IExtension
 
     private readonly ConcurrentDictionary<string, Func<bool>> _owners = new(StringComparer.Ordinal);
     private readonly ActorSystem _system;
+    private long _waitingAtTicks = long.MaxValue;
     private long _urgentAtTicks = long.MaxValue;
     private int _hasTasks;
 
@@ -33,6 +34,12 @@ internal sealed class Departure : IExtension
 
     /// <summary>True if this node is leaving, and waits at most five more seconds. That is too short for a copy.</summary>
     public bool IsUrgent => Clock.Ticks >= Interlocked.Read(ref _urgentAtTicks);
+
+    /// <summary>The progress of the shutdown, which other nodes act on.</summary>
+    public DepartureStage Stage => !FollowReports.Of(_system).IsLeaving ? DepartureStage.Staying
+        : IsUrgent ? DepartureStage.Urgent
+        : Clock.Ticks >= Interlocked.Read(ref _waitingAtTicks) ? DepartureStage.Waiting
+        : DepartureStage.Announced;
 
     private TimeSpan Clock => _system.Scheduler.MonotonicClock;
 
@@ -63,6 +70,7 @@ internal sealed class Departure : IExtension
     {
         if (!FollowReports.Of(_system).IsLeaving)
             return Task.FromResult(Done.Instance);
+        Interlocked.CompareExchange(ref _waitingAtTicks, (Clock + AnnouncedPeriod).Ticks, long.MaxValue);
         var remaining = Phases.SkipWhile(earlier => earlier != phase).Sum(later => LimitOf(later).Ticks);
         Interlocked.Exchange(ref _urgentAtTicks, (Clock - UrgentPeriod).Ticks + remaining);
         var done = new TaskCompletionSource<Done>();

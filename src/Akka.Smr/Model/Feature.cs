@@ -87,6 +87,9 @@ internal sealed record Feature(string Name, int Level)
     public static Feature CommonTypes { get; } = new(
         "Storing an enumeration class, a value object with a converter, an F# Map, a nested protobuf message or an ActivityContext", 8);
 
+    /// <summary>Members move between folders, under names that the previous release does not find there.</summary>
+    public static Feature MovingMembers { get; } = new("Moving members with follow-cluster", 9);
+
     /// <summary>A region's plan records the nodes that depart or are lost, and a replica move follows a node to its new address.</summary>
     public static Feature DepartingNodes { get; } = new("Moving the replicas of a departing node", 9);
 }

@@ -253,6 +253,9 @@ public sealed record GroupStatus
     /// <summary>True on a node of the primary site that acknowledges nothing, because it does not hold the site's lease.</summary>
     internal bool LacksSiteLease { get; init; }
 
+    /// <summary>Null unless the replica runs, and its group moves its members between folders.</summary>
+    internal Model.MoveReport? Moves { get; init; }
+
     /// <summary>The cause of <see cref="Fault"/>, where <see cref="FaultKind"/> is not precise enough.</summary>
     internal ReasonCode FaultCode { get; init; }
 

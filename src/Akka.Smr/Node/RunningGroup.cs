@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Clients;
+using Akka.Smr.Model;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Node.Slots;
 using Akka.Smr.Protocol.Backups;
@@ -12,6 +13,7 @@ using Akka.Smr.Replicas.Membership;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Journal;
+using Akka.Smr.Storage.Ownership;
 using Akka.Smr.Storage.Tables;
 
 namespace Akka.Smr.Node;
@@ -163,7 +165,8 @@ internal sealed class RunningGroup
 
     private static GroupSettings Validated(ExtendedActorSystem system, GroupSettings requested, bool hostsReplica)
     {
-        var settings = NodeSettingsResolver.Complete(system, requested, hostsReplica);
+        var named = hostsReplica ? MemberNameStore.Complete(system, requested, isRegion: false) : requested;
+        var settings = NodeSettingsResolver.Complete(system, named, hostsReplica);
         GroupSettingsValidator.Check(settings);
         ActorSystemValidator.Check(system, settings, hostsReplica);
         return settings;
@@ -182,6 +185,8 @@ internal sealed class RunningGroup
         ExtendedActorSystem system, ref GroupSettings settings, Props stateMachine, Props? effects, out IActorRef? effectExecutor)
     {
         JitWarmup.Start(system);
+        if (settings is { FollowMode: FollowMode.Moves, Region.Length: 0 })
+            FollowReports.Of(system).Report(settings.Name, new FollowStatus(FollowMode.Moves, settings.BootstrapExpect));
         settings = PluginInstances.DeclareAndValidate(system, settings);
         if (stateMachine.Type.IsAssignableTo(typeof(TableStateMachine)) && TableStorages.For(system, settings).ErasureWarning is { } why)
             system.Log.Warning("Group {0}: {1}", settings.Name, why);

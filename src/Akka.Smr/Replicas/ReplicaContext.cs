@@ -162,6 +162,12 @@ internal sealed class ReplicaContext
     /// <summary>The nodes that a repair asks besides the known members, because it may have lost the configuration.</summary>
     public SortedSet<string> RepairContacts { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>True for a group outside regions whose members move between folders.</summary>
+    public bool MovesMembers => Settings is { FollowMode: FollowMode.Moves, Region.Length: 0 };
+
+    /// <summary>True if such a group may add this replica. Its state is empty or outdated.</summary>
+    public bool IsSpare => MovesMembers && Health.Fault == ReplicaFault.NotAMember;
+
     /// <summary>True once the node has begun to shut down.</summary>
     public bool IsLeaving { get; set; }
 

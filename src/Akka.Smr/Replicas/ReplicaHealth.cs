@@ -11,7 +11,7 @@ internal sealed class ReplicaHealth(ReplicaContext host)
     private const int MaxDiskFaults = 16;
 
     /// <summary>The <see cref="Detail"/> of a node beyond <c>bootstrap-expect</c>, for which it is normal not to be a member.</summary>
-    public const string SpareNotice = "Older nodes of the cluster are the members of this group. This node forwards requests to them.";
+    public const string SpareNotice = "Other nodes of the cluster are the members of this group. This node forwards requests to them.";
 
     private readonly PartialTransactionReports _losses = PartialTransactionReports.Of(host.Context.System);
     private readonly PackageWarnings _packages = PackageWarnings.Of(host.Context.System);

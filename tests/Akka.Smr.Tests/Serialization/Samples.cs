@@ -386,6 +386,7 @@ internal static class Samples
             Roles = ["data"],
         },
         new NodeInventory(4, [], []) { IsStopping = true },
+        new StatusReport(new GroupStatus { Group = "", Node = "", Role = "", Members = [], Moves = new(3, Model.DepartureStage.Urgent) }),
         new NodeInventory(5, [], ["bank"])
         {
             Parts = [new PartReport("bank", IsRegion: true, PartState.Proxy, [], HasLeader: false) { HasExisted = true }],

@@ -1,9 +1,6 @@
-using Akka.Smr.Runtime;
-
 namespace Akka.Smr.Model.Health;
 
 /// <summary>Collects the status of all members of a group, which are queried concurrently.</summary>
-[ExtensionApi]
 internal sealed class MemberStatusSurvey(int memberCount)
 {
     private readonly List<GroupStatus> _statuses = [];

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Configuration;
 
 namespace Akka.Smr.Model.Settings;
 
@@ -34,6 +35,8 @@ internal static class FollowValidator
         errors.Require(
             config.GetString("akka.smr.site.name", "") is null or "", Key, "on",
             "sites list their nodes by name and address: turn it off, or remove akka.smr.site and use backups instead of a standby");
+        if (settings.FollowMode == FollowMode.Moves)
+            CheckFolders(config, settings, errors);
         if (settings.FollowMode == FollowMode.Slots)
         {
             errors.Require(
@@ -43,5 +46,29 @@ internal static class FollowValidator
                 settings.Tables.Folder.Length == 0, "tables.folder", settings.Tables.Folder,
                 "a node that takes over a slot would lack these files: remove the key, or use the embedded journal");
         }
+    }
+
+    /// <summary>Returns true if a group's snapshot store is in a folder of this node, or on its simulated disk.</summary>
+    public static bool HasOwnSnapshotStore(Config config, GroupSettings settings)
+    {
+        var store = settings.SnapshotPluginId.Length > 0
+            ? settings.SnapshotPluginId
+            : config.GetString("akka.persistence.snapshot-store.plugin", "akka.persistence.no-snapshot-store");
+        var type = config.GetString($"{store}.class", "") ?? "";
+        return type.StartsWith("Akka.Persistence.Log.", StringComparison.Ordinal)
+            || type.StartsWith("Akka.Smr.TestKit.", StringComparison.Ordinal);
+    }
+
+    private static void CheckFolders(Config config, GroupSettings settings, ValidationErrors errors)
+    {
+        var section = settings.Region.Length > 0 ? $"akka.smr.regions.{settings.Region}.group" : $"akka.smr.groups.{settings.Name}";
+        errors.Require(
+            settings.Backup.MarkerDirectory.Length > 0, Key, "on",
+            $"empty folders cannot tell a first start from a total loss: set {section}.backup.directory (BackupDirectory in Akka.Hosting) "
+            + "or akka.smr.backup.directory to a directory or URL that all nodes share, and that outlives them");
+        errors.Require(
+            HasOwnSnapshotStore(config, settings), Key, "on",
+            $"a member's snapshots must move with its journal: set {section}.snapshot-plugin-id = "
+            + "\"akka.persistence.snapshot-store.files\"");
     }
 }

@@ -31,6 +31,7 @@ internal static class NodeSettingsResolver
             Members = members,
             NodeName = nodeName,
             FollowMode = FollowModes.Of(system.Settings.Config, requested),
+            Backup = requested.FollowCluster ? WithMarkerDirectory(system, requested.Backup) : requested.Backup,
             Zone = requested.Zone.Length > 0 ? requested.Zone : NodeZone.Of(system),
             MaxCommandBytes = maxCommandBytes,
             ExemptMessages = requested.ExemptMessages is { } exempt ? exempt with { MaxBytes = LargestCommand(system, requested) } : null,
@@ -40,6 +41,14 @@ internal static class NodeSettingsResolver
         // In a list of bare addresses, each node supplies its own name.
         bool IsOwnNameless(MemberAddress entry) => entry.Address == own.ToString() && MemberList.IsNameless(entry);
     }
+
+    // The groups of a region have no schedule of their own, and keep the directory that the region has found.
+    private static BackupSettings WithMarkerDirectory(ActorSystem system, BackupSettings backup) => backup with
+    {
+        MarkerDirectory = backup.MarkerDirectory.Length > 0 ? backup.MarkerDirectory
+            : backup.Directory.Length > 0 ? backup.Directory
+            : ValueText.Trim(system.Settings.Config.GetString("akka.smr.backup.directory", "") ?? ""),
+    };
 
     private static int LargestCommand(ExtendedActorSystem system, GroupSettings settings) =>
         FrameBudget.Of(system) is { } frame ? frame.LargestCommand(settings.Sessions) : LocalCommandBytes;

@@ -54,6 +54,8 @@ internal static class AdministrationCodec
             RestoredFrom = status.RestoredFrom ?? "",
             RestoreWarning = status.RestoreWarning ?? "",
             LacksSiteLease = status.LacksSiteLease,
+            MovingSize = (uint)(status.Moves?.Size ?? 0),
+            Departure = (uint)(status.Moves?.Departure ?? 0),
             ArchiveWarning = status.ArchiveWarning ?? "",
             BackupWarning = status.BackupWarning ?? "",
             RestoreProgress = status.RestoreProgress ?? "",
@@ -168,6 +170,9 @@ internal static class AdministrationCodec
             RestoredFrom = message.RestoredFrom.Length > 0 ? message.RestoredFrom : null,
             RestoreWarning = message.RestoreWarning.Length > 0 ? message.RestoreWarning : null,
             LacksSiteLease = message.LacksSiteLease,
+            Moves = message.MovingSize == 0 ? null : new Model.MoveReport(
+                Small(message.MovingSize, Raft.Membership.Configuration.MaxVoters),
+                (Model.DepartureStage)Math.Min(message.Departure, (uint)Model.DepartureStage.Urgent)),
             ArchiveWarning = message.ArchiveWarning.Length > 0 ? message.ArchiveWarning : null,
             BackupWarning = message.BackupWarning.Length > 0 ? message.BackupWarning : null,
             RestoreProgress = message.RestoreProgress.Length > 0 ? message.RestoreProgress : null,

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Raft;
 using Akka.Smr.Replicas.Backups;
 using Akka.Smr.Replicas.Disks;
@@ -10,6 +11,7 @@ using Akka.Smr.Replicas.HistoricalQueries;
 using Akka.Smr.Replicas.Leadership;
 using Akka.Smr.Replicas.Membership;
 using Akka.Smr.Replicas.Monitoring;
+using Akka.Smr.Replicas.Moves;
 using Akka.Smr.Replicas.Receipts;
 using Akka.Smr.Replicas.Repair;
 using Akka.Smr.Replicas.Requests;
@@ -117,6 +119,10 @@ internal sealed class ReplicaComponents
         ];
         if (External is not null)
             All = [.. All, External];
+        if (host.MovesMembers)
+            All = [.. All, new MemberMover(incarnation, MemberChanges, Membership, successors, Requests.Levels)];
+        if (FoundingMarker.IsNeededBy(host.Settings))
+            All = [.. All, new MarkerKeeper(incarnation)];
         Routes = new ComponentRoutes(incarnation);
         foreach (var component in All)
             component.Register(Routes);

@@ -71,7 +71,8 @@ internal sealed class SuccessorSurvey(IReplicaIncarnation incarnation) : Replica
         var (own, other) = (_host.Health.Storage.Impairment, status.Storage?.Impairment ?? 0);
         var lags = status.IsReplaying
             || LogLag.Exceeds(incarnation, new LogIndex(Math.Max(0, status.AppliedIndex)), _host.Settings.Raft.ElectionTimeoutMin);
-        var isFit = status.IsHealthy && !lags && status.Term == incarnation.Core.Term.Value;
+        var isLeaving = status.Moves is { Departure: not Model.DepartureStage.Staying };
+        var isFit = status.IsHealthy && !lags && status.Term == incarnation.Core.Term.Value && !isLeaving;
         foreach (var search in _searches.ToArray())
         {
             if (lags && status.FaultKind is ReplicaFault.None or ReplicaFault.HandlerStuck)

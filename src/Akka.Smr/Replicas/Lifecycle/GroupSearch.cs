@@ -35,6 +35,7 @@ internal sealed class GroupSearch(
     private readonly RestoreTarget _part = RestoreTarget.Of(host.Settings);
     private readonly HelloSender _hellos = new(host);
     private readonly NewGroupProbe _probe = new(host);
+    private readonly FoundingGate _gate = new(host, blank.Self);
     private readonly string? _earlierUse = StartupRules.DescribeEarlierUse(storage.Facts);
 
     private readonly BootstrapProtocol _bootstrap = new(host.Settings, host.MemberEntryOf(blank.Self), isAllowed: false)
@@ -187,6 +188,8 @@ internal sealed class GroupSearch(
             return;
         var before = _bootstrap.BlockingReason;
         var founded = _bootstrap.TryBootstrap(host.Random.NextGuid);
+        if (founded is not null && !_gate.TryClaim())
+            return;
         if (founded is not null && host.Settings.RestoreFrom.Length > 0)
             Restore(new FoundingOrder(founded.Group, founded.Configuration, host.Settings.RestoreRevision));
         else if (founded is not null)
@@ -208,7 +211,7 @@ internal sealed class GroupSearch(
     /// <summary>Starts with empty storage in an existing group, and waits to be contacted by the leader.</summary>
     private void CompleteAsOutsider(GroupId group)
     {
-        if (IsSpare)
+        if (IsSpare || host.MovesMembers)
         {
             Complete(blank with { Group = group, IsSpare = true });
             return;
@@ -247,6 +250,10 @@ internal sealed class GroupSearch(
                 "Cannot bootstrap a new group in storage that was already used by this group. "
                 + $"{_earlierUse} The old data may be the group's last copy. To discard it, delete this group's records, snapshots and "
                 + "table files.");
+        }
+        else if (_bootstrap.BlockingReason is null && _gate.FindObstacle() is { } refusal)
+        {
+            host.Health.Report(ReplicaFault.NotAMember, refusal);
         }
         else if (host.Clock >= _refuseAt)
         {

@@ -29,13 +29,16 @@ internal sealed class MemberChanges(
     /// <summary>True if the change in progress is the leader's own, which finishes soon.</summary>
     public bool IsCorrecting => adminRequests.IsAwaited(_correction);
 
+    /// <summary>Returns the reason to refuse an operator's change, or null.</summary>
+    public Func<ChangeMembership, string?>? FindObjection { get; set; }
+
     private ReplicaTimer AddressTimer => field ??= new(incarnation, CorrectAddresses);
 
     private ReplicaTimer SessionsTimer => field ??= new(incarnation, AgreeOnSessions);
 
     public override void Register(ComponentRoutes routes)
     {
-        routes.OnLeader<ChangeMembership>(Start);
+        routes.OnLeader<ChangeMembership>(OnRequest);
         routes.OnLeader<ChangeLease>(Start);
         routes.OnLeader<ChangeSessions>(Start);
         routes.OnLeader<ChangeCommitQuorum>(Start);
@@ -100,21 +103,22 @@ internal sealed class MemberChanges(
             AddressTimer.Start(10 * _host.Settings.Raft.HeartbeatInterval);
     }
 
-    private void Start(ChangeMembership change)
+    /// <summary>On the leader, starts a change. The requester gets one <see cref="AdministrationDone"/>.</summary>
+    public void Start(ChangeMembership change, IActorRef requester)
     {
         if (_adding.TryGetValue(change.Name, out var earlier) && earlier.Change.Address != change.Address
             && change.Step is MembershipStep.Add or MembershipStep.Remove && _adding.Remove(change.Name))
             Refuse(earlier.ReplyTo, $"A later request has replaced the addition of {change.Name} at {earlier.Address}.");
         if (change.Step is MembershipStep.Promote or MembershipStep.Remove or MembershipStep.ChangePriority)
         {
-            RequestChange(change, null, _host.Sender);
+            RequestChange(change, null, requester);
             return;
         }
 
         // A member is identified by its name and its storage id, and only the new member can report its storage id.
         if (!Address.TryParse(change.Address, out var address) || change.Name.Length == 0)
         {
-            Refuse(_host.Sender, "A member to be added needs a name and the address of its node, as in akka.tcp://store@10.0.0.4:4051.");
+            Refuse(requester, "A member to be added needs a name and the address of its node, as in akka.tcp://store@10.0.0.4:4051.");
             return;
         }
 
@@ -122,18 +126,26 @@ internal sealed class MemberChanges(
         {
             var name = MemberNames.NameOf(silent);
             Refuse(
-                _host.Sender,
+                requester,
                 $"Cannot add {change.Name}: this group has moved, and has not heard from {name} at {MemberNames.AddressOf(silent)}, which "
                 + $"its member list lacks. If this group is a clone, {name} would take the new member for one of its own group. Remove "
                 + $"{name} or start it, and then try again.");
             return;
         }
 
-        var adding = new PendingAddition(change, address, _host.Sender, _host.Clock + (_host.Settings.RequestTimeout / 2));
+        var adding = new PendingAddition(change, address, requester, _host.Clock + (_host.Settings.RequestTimeout / 2));
         if (_adding.TryAdd(change.Name, adding))
             RequestIdentity(adding);
         else
-            Refuse(_host.Sender, $"{change.Name} is being added already. Wait until it is a member.");
+            Refuse(requester, $"{change.Name} is being added already. Wait until it is a member.");
+    }
+
+    private void OnRequest(ChangeMembership change)
+    {
+        if (FindObjection?.Invoke(change) is { } objection)
+            Refuse(_host.Sender, objection);
+        else
+            Start(change, _host.Sender);
     }
 
     private void Start(ChangeLease change)

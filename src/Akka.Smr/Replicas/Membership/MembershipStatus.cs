@@ -37,6 +37,9 @@ internal sealed class MembershipStatus(
     private LogIndex _removedAt;
     private bool _needsCheck;
 
+    /// <summary>Raised while the core's effects are executed.</summary>
+    public event Action? ConfigurationChanged;
+
     /// <summary>The log index of the active configuration.</summary>
     public LogIndex ConfiguredAt { get; private set; }
 
@@ -67,6 +70,7 @@ internal sealed class MembershipStatus(
         ReportToNode(configuration);
         ScheduleLeaderContactCheck();
         _host.Publish(new SmrMembershipChanged(_host.Settings.Name, StatusReports.Of(configuration)));
+        ConfigurationChanged?.Invoke();
     }
 
     /// <summary>
@@ -250,7 +254,7 @@ internal sealed class MembershipStatus(
     private void Report(string detail)
     {
         if (_host.Site.TakesCommands && _host.Settings.ExternalOrder is null)
-            _host.Health.Report(ReplicaFault.NotAMember, detail, isRunning: true);
+            _host.Health.Report(ReplicaFault.NotAMember, _host.MovesMembers ? ReplicaHealth.SpareNotice : detail, isRunning: true);
     }
 
     /// <summary>

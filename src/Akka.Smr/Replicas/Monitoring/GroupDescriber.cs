@@ -31,13 +31,13 @@ internal sealed class GroupDescriber(
     private GroupDescription Describe()
     {
         // Use the observed addresses, which may not be in the configuration yet.
-        var members = incarnation.Core.Configuration is { } configuration ? configuration.Members.ToArray() : [];
+        var members = incarnation.Core.Configuration is { } configuration && !_host.IsSpare ? configuration.Members.ToArray() : [];
         var addresses = incarnation.IsCopy
             ? [.. _host.SiteMembers.Select(static member => member.Address)]
             : members.Select(member => member.Identity == incarnation.Self ? _host.Address : _host.Peers.AddressForProxies(member.Identity))
                 .OfType<string>().ToList();
         return new GroupDescription(
-            _host.Settings.Name, versions.IsCatchingUp ? [] : Handled, addresses, incarnation.Leader?.Leader,
+            _host.Settings.Name, versions.IsCatchingUp ? [] : Handled, addresses, _host.IsSpare ? null : incarnation.Leader?.Leader,
             _host.Settings.MaxCommandBytes)
         {
             MayLag = versions.MayLag,

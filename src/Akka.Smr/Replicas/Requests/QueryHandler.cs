@@ -82,7 +82,7 @@ internal sealed class QueryHandler
 
     public void OnBatch(QueryBatch batch)
     {
-        if (_incarnation.IsWitness || (_dispatchedIndex == LogIndex.Zero && IsOutsideOfSiteGroup))
+        if (_incarnation.IsWitness || _host.IsSpare || (_dispatchedIndex == LogIndex.Zero && IsOutsideOfSiteGroup))
         {
             // A witness has no state to query. A new standby, or one that has missed its site's promotion, has only the initial state.
             foreach (var request in batch.Requests)
