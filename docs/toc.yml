@@ -60,6 +60,7 @@
     - href: operations/server.md
     - href: operations/moving-from-etcd.md
     - href: operations/deployment.md
+    - href: operations/follow-cluster.md
     - href: operations/production-checklist.md
     - href: operations/platforms.md
     - href: operations/adding-and-removing-groups.md

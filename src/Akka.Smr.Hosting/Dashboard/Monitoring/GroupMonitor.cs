@@ -41,7 +41,7 @@ internal sealed class GroupMonitor(StartedGroup group, SmrClient client, GroupSt
             : await PollMembers(site).ConfigureAwait(false);
     }
 
-    /// <summary>A spare's own replica knows nothing of the group, so it reports a member's status, as a proxy does.</summary>
+    /// <summary>A replica that is about to become a member knows nothing of the group yet, so another member answers for it.</summary>
     private static async Task<GroupStatus> StatusOfAnyMember(SmrClient client)
     {
         var own = await client.Status().ConfigureAwait(false);
