@@ -44,7 +44,8 @@ internal sealed class ClaimModel(Three<string?> names, IReadOnlyList<string> own
 
     private IEnumerable<SlotChoice> Choices(Node node, int index)
     {
-        var claimant = new Claimant("g", $"address-{index}", index + 1, names[index] ?? $"host-{index}") { IsNamed = names[index] is not null };
+        var name = names[index];
+        var claimant = new Claimant("g", $"address-{index}", index + 1, name ?? $"host-{index}") { IsNamed = name is not null };
         return
             from expired in Enumerable.Range(0, 1 << Size)
             from choice in Enumerable.Range(0, Size)

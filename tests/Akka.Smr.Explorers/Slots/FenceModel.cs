@@ -64,11 +64,12 @@ internal static class FenceModel
     private static State Pass(State state, int index, CheckQueue<char> queue)
     {
         var own = state.Processes[index];
+        var successors = state.Processes.ToArray()[(index + 1)..];
         queue.OnPassed(item =>
         {
             if (item == Read && own.Known < own.MustSee)
                 throw new SafetyViolationException("Linearizable", $"Process {index} confirms a stale read: {state}");
-            if (item == Write && state.Processes.ToArray()[(index + 1)..].Any(next => next.Stage > Stage.Claimed && next.Loaded <= own.Known))
+            if (item == Write && successors.Any(next => next.Stage > Stage.Claimed && next.Loaded <= own.Known))
                 throw new SafetyViolationException("OneHolder", $"A successor lacks what process {index} acknowledges: {state}");
             if (item != Read)
                 own = own with { Stage = Stage.Running, Known = own.Known + (item == Write ? 1 : 0) };

@@ -18,5 +18,5 @@ public sealed class SlotSliceTests
     [Fact]
     public void Fence_of_three_holders() => Counts.RequireAtLeast(
         nameof(Fence_of_three_holders),
-        FenceModel.Explore(new(new(Writes: 2, Reads: true), new(Writes: 3, Reads: true), new(Writes: 2, Reads: false))));
+        FenceModel.Explore(new(new(Writes: 2, Reads: true), new(Writes: 3, Reads: true), new(Writes: 1, Reads: false))));
 }

@@ -40,7 +40,7 @@ internal sealed class SlotTenure
         Slot = choice.Slot;
         Claim = choice.Claim!;
         var journal = DurablePlugins.Of(context.System).Journal(settings);
-        Fence = context.ActorOnSameDispatcher(SlotFence.Props(journal, _id, Claim.Number, SlotExpiry.RenewalInterval));
+        Fence = context.ActorOnSameDispatcher(SlotFence.Props(journal, _id, Claim.Number));
         if (Claim.Number > 1)
             store.DeleteUpTo(_id, Claim.Number - 1, static _ => { });
     }

@@ -22,13 +22,15 @@ internal sealed record ClaimLost(long Highest) : ILocalMessage;
 /// <param name="journal">The journal of the slots.</param>
 /// <param name="id">The slot's persistence id.</param>
 /// <param name="claim">The number of this node's claim.</param>
-/// <param name="timeout">The time after which a check is repeated.</param>
-internal sealed class SlotFence(IActorRef journal, string id, long claim, TimeSpan timeout) : TimerActor
+internal sealed class SlotFence(IActorRef journal, string id, long claim) : TimerActor
 {
     // Every sender of a dropped message has a timeout.
     private const int MaxWaiting = 1 << 16;
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
+
+    // A journal that restarts loses its requests. Otherwise its circuit breaker fails a check sooner.
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     private readonly CheckQueue<AfterCheck> _waiting = new();
     private readonly IActorRefProvider _provider = ((ExtendedActorSystem)Context.System).Provider;
@@ -39,8 +41,7 @@ internal sealed class SlotFence(IActorRef journal, string id, long claim, TimeSp
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
-    public static Props Props(IActorRef journal, string id, long claim, TimeSpan timeout) =>
-        Actor.Props.Create(() => new SlotFence(journal, id, claim, timeout));
+    public static Props Props(IActorRef journal, string id, long claim) => Actor.Props.Create(() => new SlotFence(journal, id, claim));
 
     protected override void OnReceive(object message)
     {
@@ -68,8 +69,8 @@ internal sealed class SlotFence(IActorRef journal, string id, long claim, TimeSp
                 break;
             case Signal.TimeoutDue when _check is null:
                 break;
-            case Signal.TimeoutDue when Now - _beganAt < timeout:
-                Timers.StartSingleTimer(Signal.TimeoutDue, timeout - (Now - _beganAt));
+            case Signal.TimeoutDue when Now - _beganAt < Timeout:
+                Timers.StartSingleTimer(Signal.TimeoutDue, Timeout - (Now - _beganAt));
                 break;
             case Signal.TimeoutDue or Signal.RetryDue:
                 _waiting.OnFailed();
@@ -93,7 +94,7 @@ internal sealed class SlotFence(IActorRef journal, string id, long claim, TimeSp
 
         // One timer serves many checks.
         if (!Timers.IsTimerActive(Signal.TimeoutDue))
-            Timers.StartSingleTimer(Signal.TimeoutDue, timeout);
+            Timers.StartSingleTimer(Signal.TimeoutDue, Timeout);
     }
 
     private sealed record Answer(Check Check, object Reply) : ILocalMessage, IDeadLetterSuppression;

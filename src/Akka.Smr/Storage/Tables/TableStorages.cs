@@ -24,8 +24,8 @@ internal static class TableStorages
         if (settings.FollowMode == FollowMode.Slots)
         {
             throw new ConfigurationException(
-                $"'{settings.Owner}' keeps its state in files on each node's disk, which a node that takes over a slot in the database would "
-                + "lack. With follow-cluster, give it the embedded journal, as with options.DataFolder, or keep its state in memory.");
+                $"'{settings.Owner}' keeps its state in files on each node's disk, which a node that takes over its slot would lack. "
+                + "With follow-cluster, give it the embedded journal, as with options.DataFolder, or keep its state in memory.");
         }
 
         if (system.Settings.Setup.Get<TableStorageSetup>() is { HasValue: true } setup)

@@ -79,7 +79,8 @@ internal sealed class SlotWorld(SimulatedWorld world, int size = 3, bool hasRegi
     public FollowStatus StatusOf(string node, string owner = Group) => FollowReports.Of(world[node].System).Find(owner)!;
 
     /// <summary>Returns the name of the group's member that a node runs; null for none.</summary>
-    public string? MemberOn(string node) => this[node].Groups.FirstOrDefault(static group => group is { Name: Group, HasReplica: true })?.Node;
+    public string? MemberOn(string node) =>
+        this[node].Groups.FirstOrDefault(static group => group is { Name: Group, HasReplica: true })?.Node;
 
     public T Await<T>(Task<T> task) => world.RunUntil(task, Long);
 
@@ -117,8 +118,10 @@ internal sealed class SlotWorld(SimulatedWorld world, int size = 3, bool hasRegi
     public void AssertHasAllWrites(string node)
     {
         Assert.Equal(Written, Await(Read(node)).Value);
-        if (hasRegion)
-            Assert.Equal(Written, Await(this[node].Transaction().Query(Region, "ann", new GetHistory()).Commit()).Reply<History>(0).Numbers);
+        if (!hasRegion)
+            return;
+        var history = Await(this[node].Transaction().Query(Region, "ann", new GetHistory()).Commit()).Reply<History>(0);
+        Assert.Equal(Written, history.Numbers);
     }
 
     /// <summary>Returns the status of a node's own replica.</summary>
