@@ -30,7 +30,7 @@ var verbs = new SortedDictionary<string, Func<string[], Task>>(StringComparer.Or
     ["ledger"] = LedgerBenchmark.Run,
     ["local"] = LocalBenchmark.Run,
     ["micro"] = MicroBenchmarks.Run,
-    ["persistence"] = PersistenceBenchmark.Run,
+    ["persistence"] = words => words.Contains("--postgres") ? SlotsBenchmark.Run(words) : PersistenceBenchmark.Run(words),
     ["remote"] = RemoteBenchmark.Run,
     ["repair"] = RepairBenchmark.Run,
     ["restore"] = RestoreBenchmark.Run,
