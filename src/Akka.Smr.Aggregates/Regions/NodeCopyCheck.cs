@@ -43,6 +43,8 @@ internal sealed class NodeCopyCheck(ExtendedActorSystem system, IActorRef region
             _probe.Forget();
         if (groups.FormerAddressIn(plan) is not { } other || other.Equals(_probe.Other))
             return true;
+        if (_settings.Group.FencedNodes.Contains(other.ToString()))
+            return true;
         string[] asked =
         [
             .. plan.Groups.Where(group => group.Members.Contains(_settings.NodeName)).Take(AskedReplicas)

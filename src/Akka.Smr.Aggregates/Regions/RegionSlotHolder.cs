@@ -9,7 +9,7 @@ namespace Akka.Smr.Aggregates.Regions;
 /// Makes this node one of a region's nodes for as long as it lives, under the name of a slot. The region's own actor stays a proxy, so that
 /// no request is lost when the node gains or loses a slot. A second <see cref="RegionActor"/>, which gets no requests, runs the replicas.
 /// </summary>
-internal sealed class RegionSlotHolder(RegionSlotHolder.Region region, string member, IActorRef fence) : UntypedActor
+internal sealed class RegionSlotHolder(RegionSlotHolder.Region region, SlotGrant grant) : UntypedActor
 {
     private RegionGroups Groups => region.Groups;
 
@@ -18,17 +18,17 @@ internal sealed class RegionSlotHolder(RegionSlotHolder.Region region, string me
     {
         var region = new Region(new RegionGroups(smr, settings), actors, proxyMetrics);
         region.Groups.Node.ClaimSlot(
-            region.Groups.ForCoordinator(), settings.ExpectNodes, (member, fence) => Props.Create<RegionSlotHolder>(region, member, fence));
+            region.Groups.ForCoordinator(), settings.ExpectNodes, grant => Props.Create<RegionSlotHolder>(region, grant));
     }
 
     protected override void PreStart()
     {
         var smr = Smr.Get(Context.System);
-        Groups.UseSlot(member, fence);
+        Groups.UseSlot(grant);
         Groups.Node.StartReplica(Groups.ForCoordinator(), Groups.CoordinatorProps(), ReplicaMoveExecutor.Props(Groups));
         var settings = Groups.Settings;
         var replicas = new LocalReplicaManager(smr, settings, Groups, region.Actors);
-        var metrics = new RegionMetrics(settings.Name, member) { HostsReplicas = true };
+        var metrics = new RegionMetrics(settings.Name, grant.Member) { HostsReplicas = true };
         var coordinator = smr.Client(Groups.NameOf(0)).Proxy;
 
         // The nodes address each other by the path of this actor. The proxy logs the changes of the plan.

@@ -4,6 +4,7 @@ using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Clients;
 using Akka.Smr.Extensibility;
+using Akka.Smr.Node.Slots;
 using Akka.Smr.Protocol.Sites;
 
 namespace Akka.Smr.Aggregates.Routing;
@@ -46,8 +47,7 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
     public StandbyPlacement? Standby => field ??= Node.HasStandby ? new StandbyPlacement(settings, Node.SiteSettings, _address) : null;
 
     /// <summary>Gives the node the name and the fence of a slot. No replica may run.</summary>
-    public void UseSlot(string member, IActorRef fence) =>
-        settings = settings with { Group = settings.Group with { NodeName = member, Fence = fence } };
+    public void UseSlot(SlotGrant grant) => settings = settings with { Group = grant.ApplyTo(settings.Group) };
 
     /// <summary>Returns the name of a group.</summary>
     public string NameOf(int number) => NameOf(settings.Name, number);

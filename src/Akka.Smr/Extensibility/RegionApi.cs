@@ -88,7 +88,7 @@ internal sealed class RegionApi(Smr smr, string region)
     }
 
     /// <inheritdoc cref="RunningGroup.ClaimSlot" />
-    public void ClaimSlot(GroupSettings coordinator, int size, Func<string, IActorRef, Props> createHolder) =>
+    public void ClaimSlot(GroupSettings coordinator, int size, Func<SlotGrant, Props> createHolder) =>
         smr.Running(coordinator.Name).ClaimSlot(coordinator, size, createHolder);
 
     /// <inheritdoc cref="RunningGroup.UpdateSlots" />

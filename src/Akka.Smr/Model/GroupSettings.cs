@@ -55,6 +55,9 @@ public sealed record GroupSettings
     /// <summary>The <c>SlotFence</c> of the claim under which this node runs the member; null without slots.</summary>
     internal Actor.IActorRef? Fence { get; init; }
 
+    /// <summary>The addresses of the nodes that were seen to hold slots in this very database. It is no copy of theirs.</summary>
+    internal IReadOnlyList<string> FencedNodes { get; init; } = [];
+
     /// <summary>
     /// The assembly-qualified class name of the state machine, for a group that is started by configuration alone; otherwise empty.
     /// </summary>

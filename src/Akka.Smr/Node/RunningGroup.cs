@@ -77,8 +77,8 @@ internal sealed class RunningGroup
         if (claimsSlot)
         {
             group._claimsSlot = true;
-            SlotKeeper.Start(system, settings, settings.BootstrapExpect, proxy, guardian, (member, fence) => Props.Create<GroupSlotHolder>(
-                new GroupSlotHolder.Replica(group, requested with { NodeName = member, Fence = fence }, stateMachine!, effects)));
+            SlotKeeper.Start(system, settings, settings.BootstrapExpect, proxy, guardian, grant => Props.Create<GroupSlotHolder>(
+                new GroupSlotHolder.Replica(group, grant.ApplyTo(requested), stateMachine!, effects)));
         }
 
         ArchiveScheduler.Start(system, guardian, ArchiveSubject.OfGroup(group.Client), settings.Backup, settings.NodeName);
@@ -123,7 +123,7 @@ internal sealed class RunningGroup
     }
 
     /// <summary>Lets this node claim a slot of the region whose coordinator group this is. Throws if the settings are invalid.</summary>
-    public void ClaimSlot(GroupSettings requested, int size, Func<string, IActorRef, Props> createHolder) =>
+    public void ClaimSlot(GroupSettings requested, int size, Func<SlotGrant, Props> createHolder) =>
         SlotKeeper.Start(_system, Validated(_system, requested, hostsReplica: true), size, Proxy, _guardian, createHolder);
 
     /// <summary>Tells this node's replica and proxy where the holders of the slots are.</summary>

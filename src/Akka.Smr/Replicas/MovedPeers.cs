@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Model;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
@@ -34,7 +35,7 @@ internal sealed class MovedPeers(ReplicaContext host)
         var current = host.IsRefilling ? host.Peers.NodeOf(member) : host.Peers.CurrentAddressOf(member);
         var address = host.Sender.Path.Address;
         if (address.Host is not null && current is not null && !current.Equals(address)
-            && !(isLeader && address.Equals(host.Peers.ObservedAddressOf(member))))
+            && !(isLeader && address.Equals(host.Peers.ObservedAddressOf(member))) && !HoldsSlot(member, address))
             return AdmitFromNewAddress(member, address, current);
         foreach (var claim in _claims)
         {
@@ -88,6 +89,11 @@ internal sealed class MovedPeers(ReplicaContext host)
 
         ScheduleProbe();
     }
+
+    /// <summary>Returns true if this node's own database names that address as the member's. A former holder is fenced.</summary>
+    private bool HoldsSlot(Identity member, Address address) => host.Settings.Fence is not null
+        && FollowReports.Of(host.Context.System).Find(host.Settings.Owner)!.Slots
+            .Any(slot => slot.Member == host.Peers.NameOf(member.Member) && slot.Holder == address.ToString());
 
     private bool AdmitFromNewAddress(Identity member, Address address, Address current)
     {

@@ -62,6 +62,17 @@ public sealed class SlotRulesTests
         Assert.False(expiry.Observe(renewed, 4 * SlotExpiry.Timeout).IsExpired);
     }
 
+    [Fact]
+    public void Holder_is_known_to_use_this_database_only_once_it_was_seen_to_write()
+    {
+        var expiry = new SlotExpiry();
+        SlotView[] views = [Held(1), Held(2), Held(3), Held(1), Held(2) with { Renewals = 1 }, Held(3) with { IsReleased = true }];
+        foreach (var view in views)
+            expiry.Observe(view, TimeSpan.Zero);
+
+        Assert.Equal(["there-2", "there-3"], expiry.SeenWriters);
+    }
+
     private static SlotChoice Choose(Claimant node, params SlotView[] slots) => SlotRules.Choose(node, slots, [], 0);
 
     private static SlotView Held(int slot) => new(slot, new SlotClaim(5, $"n{slot}", $"there-{slot}", slot));

@@ -26,7 +26,7 @@ internal sealed class SlotKeeper : TimerActor
     private readonly SlotExpiry _expiry = new();
     private readonly Queue<GroupSettings> _uncheckedTables;
     private readonly GroupSettings _settings;
-    private readonly Func<string, IActorRef, Props> _createHolder;
+    private readonly Func<SlotGrant, Props> _createHolder;
     private readonly SnapshotStoreClient _store;
     private readonly RandomSource _random;
     private readonly SlotReporter _reporter;
@@ -39,7 +39,7 @@ internal sealed class SlotKeeper : TimerActor
     private bool _hasEnded;
     private string? _problem;
 
-    public SlotKeeper(GroupSettings records, GroupSettings slots, int size, IActorRef proxy, Func<string, IActorRef, Props> createHolder)
+    public SlotKeeper(GroupSettings records, GroupSettings slots, int size, IActorRef proxy, Func<SlotGrant, Props> createHolder)
     {
         _settings = slots;
         _reporter = new SlotReporter(Context.System, slots, proxy);
@@ -78,7 +78,7 @@ internal sealed class SlotKeeper : TimerActor
     /// <param name="createHolder">See <see cref="SlotTenure.Holder"/>.</param>
     public static void Start(
         ExtendedActorSystem system, GroupSettings settings, int size, IActorRef proxy, IActorRef guardian,
-        Func<string, IActorRef, Props> createHolder)
+        Func<SlotGrant, Props> createHolder)
     {
         var records = PluginInstances.DeclareAndValidate(system, settings);
         var slots = SlotJournal.Declare(system, records);
@@ -115,7 +115,7 @@ internal sealed class SlotKeeper : TimerActor
                 Renew();
                 break;
             case ClaimChecked when Sender.Equals(_tenure?.Fence):
-                if (_tenure.OnChecked())
+                if (_tenure.OnChecked(_expiry.SeenWriters))
                     Publish(problem: null);
                 break;
             case ClaimLost lost when Sender.Equals(_tenure?.Fence):

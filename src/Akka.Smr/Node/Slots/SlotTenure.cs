@@ -15,7 +15,7 @@ internal sealed class SlotTenure
 
     private readonly IActorContext _context;
     private readonly SnapshotStoreClient _store;
-    private readonly Func<string, IActorRef, Props> _createHolder;
+    private readonly Func<SlotGrant, Props> _createHolder;
     private readonly string _id;
     private TimeSpan _checkedAt;
     private long _renewals;
@@ -27,10 +27,9 @@ internal sealed class SlotTenure
     /// <param name="settings">The group, with the id of the <see cref="SlotJournal"/>.</param>
     /// <param name="store">The keeper's client of the snapshot store.</param>
     /// <param name="choice">The stored claim.</param>
-    /// <param name="createHolder">Creates the <see cref="Holder"/> from the member's name and the fence.</param>
+    /// <param name="createHolder">Creates the <see cref="Holder"/>.</param>
     public SlotTenure(
-        IActorContext context, GroupSettings settings, SnapshotStoreClient store, SlotChoice choice,
-        Func<string, IActorRef, Props> createHolder)
+        IActorContext context, GroupSettings settings, SnapshotStoreClient store, SlotChoice choice, Func<SlotGrant, Props> createHolder)
     {
         _context = context;
         _store = store;
@@ -74,7 +73,8 @@ internal sealed class SlotTenure
     }
 
     /// <summary>Handles <see cref="ClaimChecked"/>. Returns true if that has started the holder.</summary>
-    public bool OnChecked()
+    /// <param name="fencedNodes">See <see cref="GroupSettings.FencedNodes"/>.</param>
+    public bool OnChecked(IEnumerable<string> fencedNodes)
     {
         _isChecking = false;
         _checkedAt = Now;
@@ -89,7 +89,7 @@ internal sealed class SlotTenure
         // An earlier holder must have stopped its replicas.
         if (Holder is not null || !_context.Child(HolderName).IsNobody())
             return false;
-        Holder = _context.ActorOnSameDispatcher(_createHolder(Claim.Member, Fence), HolderName);
+        Holder = _context.ActorOnSameDispatcher(_createHolder(new SlotGrant(Claim.Member, Fence, [.. fencedNodes])), HolderName);
         return true;
     }
 

@@ -46,7 +46,10 @@ internal sealed class CopyCheck(ReplicaContext host, Func<SurvivorReport> descri
     {
         (_self, _group, _stored) = (host.MemberEntryOf(startup.Self), startup.Group, StoredAddresses.Of(startup));
         var isRemote = StoredAddresses.AddressOf(_self) is not null;
-        var hasMoved = isRemote && _stored.Own is { } stored && stored.ToString() != host.Address;
+
+        // The takeover of a slot from a node that has used the same database is a plain restart.
+        var hasMoved = isRemote && _stored.Own?.ToString() is { } stored && stored != host.Address
+            && !host.Settings.FencedNodes.Contains(stored);
 
         // A former member may not remember its own address. It would still lead proxies to the members.
         var mayHaveMoved = hasMoved || (isRemote && _stored.Own is null && !host.Site.HasCopies);

@@ -15,17 +15,26 @@ internal sealed class SlotExpiry
     /// <summary>The time without a renewal after which a slot is vacant.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
 
-    private readonly Dictionary<int, (long Claim, long Renewals, TimeSpan Since)> _seen = [];
+    private readonly Dictionary<int, (long Claim, long Renewals, bool IsReleased, TimeSpan Since)> _seen = [];
+
+    // The latest holder of each slot that was seen to write, and the one before it.
+    private readonly SortedDictionary<int, (string Latest, string? Former)> _writers = [];
+
+    /// <summary>The addresses of recent holders that have written to a slot while this node watched it.</summary>
+    public IEnumerable<string> SeenWriters => _writers.Values.SelectMany(static one => new[] { one.Latest, one.Former }).OfType<string>();
 
     /// <summary>Returns the view with <see cref="SlotView.IsExpired"/> set.</summary>
     public SlotView Observe(SlotView view, TimeSpan now)
     {
         if (view.Claim is not { } claim)
             return view;
-        var isUnchanged = _seen.TryGetValue(view.Slot, out var seen) && seen.Claim == claim.Number && view.Renewals <= seen.Renewals;
-        if (isUnchanged)
+        var isKnown = _seen.TryGetValue(view.Slot, out var seen);
+        var isRenewed = view.Renewals > seen.Renewals || (view.IsReleased && !seen.IsReleased);
+        if (isKnown && seen.Claim == claim.Number && !isRenewed)
             return view with { IsExpired = now - seen.Since >= Timeout };
-        _seen[view.Slot] = (claim.Number, view.Renewals, now);
+        _seen[view.Slot] = (claim.Number, view.Renewals, view.IsReleased, now);
+        if (isKnown && _writers.GetValueOrDefault(view.Slot).Latest is var latest && latest != claim.Address)
+            _writers[view.Slot] = (claim.Address, latest);
         return view;
     }
 

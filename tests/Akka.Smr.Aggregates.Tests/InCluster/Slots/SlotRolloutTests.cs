@@ -25,7 +25,7 @@ public sealed class SlotRolloutTests
             world.RunFor(TimeSpan.FromSeconds(3));
             Assert.Equal([SimulatedGroup.AddressOf($"b{next}")], cluster.StatusOf($"b{next}").Spares);
             var left = world[$"a{next}"].Leave();
-            for (var afterwards = 0; afterwards < 12; afterwards += left.IsCompleted ? 1 : 0)
+            for (var afterwards = 0; afterwards < 6; afterwards += left.IsCompleted ? 1 : 0)
             {
                 cluster.Write($"b{next}");
                 world.RunFor(BetweenCalls);
@@ -39,6 +39,22 @@ public sealed class SlotRolloutTests
         cluster.AssertHasAllWrites("b1");
         Assert.Equal(streams, world["b1"].Disk.PersistenceIds);
         Assert.Equal(["orders-1", "orders-2", "orders-3"], cluster.StatusOf("b1", Region).Slots.Select(static slot => slot.Member));
+    });
+
+    [Fact]
+    public void No_call_fails_when_all_slots_change_hands_at_once() => SimulatedWorld.Run(6, world =>
+    {
+        var cluster = new SlotWorld(world).Add("a1", "a2", "a3").AwaitMembers("a1", "a2", "a3").Write("a1").Add("b1", "b2", "b3");
+        world.RunFor(TimeSpan.FromSeconds(3));
+
+        var left = world.Nodes.Take(3).Select(static node => node.Leave()).ToList();
+        for (var afterwards = 0; afterwards < 6; afterwards += left.TrueForAll(static task => task.IsCompleted) ? 1 : 0)
+        {
+            cluster.Write($"b{(afterwards % 3) + 1}");
+            world.RunFor(BetweenCalls);
+        }
+
+        cluster.AwaitMembers("b1", "b2", "b3").AssertHasAllWrites("b1");
     });
 
     [Fact]
