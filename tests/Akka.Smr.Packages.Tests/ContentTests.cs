@@ -73,10 +73,37 @@ public sealed class ContentTests(Feed feed)
             if (NamesOfLibraries.Contains(name))
                 Assert.Equal($"[{feed.Version}]", version);
             else if (name.Split('.')[0] == "Akka")
-                Assert.Matches(@"^\[1\.5\.\d+, 1\.6\.0\)$", version);
+                Assert.Matches(@"^\[1\.5\.\d+, 1\.6\.0-0\)$", version);
             else
                 Assert.DoesNotContain('[', version);
         }
+    }
+
+    /// <summary>
+    /// An application gets at least these versions, also where its other packages need lower ones. After a deliberate change, run with
+    /// SMR_REWRITE=1 and review the diff.
+    /// </summary>
+    [Fact]
+    public void Packages_have_exactly_the_approved_dependencies()
+    {
+        string[] actual =
+        [
+            .. from package in NamesOfLibraries.Append("Akka.Smr.Aspire").Order(StringComparer.Ordinal)
+               from dependency in DependenciesOf(package).OrderBy(static one => one.Key, StringComparer.Ordinal)
+               select $"{package}: {dependency.Key} {VersionOf(dependency.Key, dependency.Value)}".TrimEnd(),
+        ];
+
+        var file = Path.Combine(Feed.Root, "tests", "Akka.Smr.Packages.Tests", "Dependencies.txt");
+        if (Environment.GetEnvironmentVariable("SMR_REWRITE") == "1")
+            File.WriteAllLines(file, actual);
+        Assert.Equal(File.ReadAllLines(file), actual);
+
+        // The packed version of LightningDB depends on the feed, so the list has the one that the build asks for.
+        static string VersionOf(string name, XElement dependency) =>
+            NamesOfLibraries.Contains(name) ? ""
+            : name != "LightningDB" ? dependency.Attribute("version")!.Value
+            : XDocument.Load(Path.Combine(Feed.Root, "Directory.Packages.props")).Descendants("PackageVersion")
+                .Single(package => package.Attribute("Include")!.Value == name).Attribute("Version")!.Value;
     }
 
     [Theory]
