@@ -52,6 +52,28 @@ public sealed class RegisteredTypesTests
             Assert.All(groups, group => Assert.All(region.Nodes, node => Assert.Null(region.StatusOf(group, node).Fault)));
         });
 
+    /// <summary>Version 1.3.0 has logged such a command as failed, so it must not succeed when the log is replayed.</summary>
+    [Theory]
+    [InlineData(7)]
+    [InlineData(7L)]
+    [InlineData("seven")]
+    public async Task Primitive_reply_to_a_command_of_the_application_is_refused_without_remoting(object reply)
+    {
+        var system = ActorSystem.Create("strict", Strict);
+        try
+        {
+            var serialization = system.Serialization;
+            var ofErasure = RulesFor.Message() with { Command = new EraseAggregate() };
+
+            Assert.Throws<SerializationException>(() => UserPayload.Encode(serialization, reply, ofErasure with { Command = new Add(1) }));
+            Assert.Equal(reply, UserPayload.Decode(serialization, UserPayload.Encode(serialization, reply, ofErasure)));
+        }
+        finally
+        {
+            await system.Terminate();
+        }
+    }
+
     [Fact]
     public async Task Values_of_the_application_are_still_refused_but_those_that_remoting_binds_are_not()
     {

@@ -25,15 +25,16 @@ internal static class PayloadSerializers
         }
     }
 
-    private static bool NeedsNoBinding(object value) => value switch
+    // The primitive results of the application's own commands must keep failing, because a log may have recorded that outcome.
+    private static bool NeedsNoBinding(object value) => (value, PayloadSession.Rules.Command) switch
     {
         // Akka.Remote binds these, and a node without remoting must run the same groups.
-        int or long or string => true,
-
-        // The application's own commands must keep failing, because a log may have recorded that outcome.
-        bool => AssemblyOf(PayloadSession.Rules.Command) == Aggregates,
-        _ => AssemblyOf(value) is "Akka.Smr" or Aggregates,
+        (int or long or string, var command) => command is null || IsOfPackage(command),
+        (bool, var command) => AssemblyOf(command) == Aggregates,
+        _ => IsOfPackage(value),
     };
+
+    private static bool IsOfPackage(object value) => AssemblyOf(value) is "Akka.Smr" or Aggregates;
 
     private static string? AssemblyOf(object? value) => value?.GetType().Assembly.GetName().Name;
 }
