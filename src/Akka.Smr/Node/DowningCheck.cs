@@ -7,7 +7,7 @@ internal static class DowningCheck
 {
     private const string Resolver = "akka.cluster.split-brain-resolver";
 
-    /// <summary>Returns the warning for a cluster node that hosts a replica; null if its settings are safe.</summary>
+    /// <summary>Returns the warning for a node with a replica, in a cluster that also has other nodes; null if its settings are safe.</summary>
     public static string? Warning(Config config)
     {
         var provider = config.GetString("akka.cluster.downing-provider-class") ?? "";
@@ -22,8 +22,8 @@ internal static class DowningCheck
             return null;
         var counting = strategy is "keep-majority" or "static-quorum" or "keep-oldest" ? strategy : "keep-majority";
         return $"{Resolver}.active-strategy = {strategy} does not consider which nodes are members of a group. If enough other nodes "
-            + "fail, it terminates all members, although they are healthy. Unless every node of the cluster is a member, give the members "
-            + $"a role of their own, and use {counting} with {Resolver}.{counting}.role set to it on all nodes. Alternatively, use "
+            + "fail, it terminates all members, although they are healthy. Give the members a role of their own, and use "
+            + $"{counting} with {Resolver}.{counting}.role set to it on all nodes. Alternatively, use "
             + "lease-majority with the leases of Akka.Smr.Coordination.";
     }
 }

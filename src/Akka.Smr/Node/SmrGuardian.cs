@@ -105,7 +105,7 @@ internal sealed class SmrGuardian(SmrSettings settings) : TimerActor
         if (started.Replica is null)
             return;
         if (!_hasCheckedDowning && DowningCheck.Warning(Context.System.Settings.Config) is { } warning)
-            _log.Warning("{0}", warning);
+            Context.ActorOnSameDispatcher(DowningWatch.Props(warning));
         _hasCheckedDowning = true;
         if (settings.FormClusterAfter == TimeSpan.Zero)
             return;

@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Smr.Aggregates.Tests.Observability;
 using Akka.Smr.TestKit;
 using Xunit;
@@ -68,16 +69,26 @@ public sealed class WaitTests
         Assert.Empty(log.Of("n2", "WarningLevel|ErrorLevel"));
     });
 
-    [Fact]
-    public void Member_warns_once_of_the_default_split_brain_resolver() => Run((world, _) =>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Member_warns_once_of_the_default_resolver_when_a_node_without_a_replica_is_up(bool hasPlugin) => Run((world, _) =>
     {
-        var cluster = new ClusterWorld(world, size: 1);
+        var cluster = new ClusterWorld(world, size: 2);
         cluster.AddPlain("n1", "akka.cluster.downing-provider-class = \"Akka.Cluster.SBR.SplitBrainResolverProvider, Akka.Cluster\"");
         cluster.StartGroups("n1");
-        world.RunFor(TimeSpan.FromSeconds(1));
+        cluster.Add("n2");
+        world.RunFor(UntilWarning);
+        Assert.DoesNotContain(world.Trace.Lines, IsWarning);
 
-        Assert.Single(world.Trace.Lines, static line => line.Contains("WarningLevel", StringComparison.Ordinal)
-            && line.Contains("keep-majority.role", StringComparison.Ordinal));
+        cluster.AddPlain("web");
+        if (hasPlugin)
+            cluster["web"].Start(Group, Props.Create<GroupLogTests.Sum>());
+        world.RunFor(UntilWarning);
+
+        Assert.Matches("WarningLevel .*sim@web:2552 has no replica", Assert.Single(world.Trace.Lines, IsWarning));
+
+        static bool IsWarning(string line) => line.Contains("keep-majority.role", StringComparison.Ordinal);
     });
 
     private static void Run(Action<SimulatedWorld, NodeLogs> test) =>
