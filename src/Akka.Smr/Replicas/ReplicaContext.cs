@@ -183,6 +183,9 @@ internal sealed class ReplicaContext
     /// <summary>The number of incarnations that have failed since entries were last applied.</summary>
     public int FaultsInARow { get; set; }
 
+    /// <summary>The duration of the last complete read of the journal, or else of the first one that has failed.</summary>
+    public TimeSpan? JournalReadTime { get; set; }
+
     public IActorRef Sender => Context.Sender;
 
     public TimeSpan Clock => _scheduler.MonotonicClock;

@@ -20,6 +20,7 @@ namespace Akka.Smr.Replicas.Lifecycle;
 internal sealed class ReplicaLifecycle
 {
     private const int MaxFaultsInARow = 6;
+    private const int ReadTimesPerRetry = 4;
 
     private readonly Props _stateMachine;
     private long _incarnationNumber;
@@ -99,6 +100,7 @@ internal sealed class ReplicaLifecycle
         var (core, isWriting, isRepairable) = (Incarnation?.Core, Incarnation is { IsWriting: true }, Host.IsRepairable);
         var repairs = Host.Settings.Repair && fault == ReplicaFault.StorageDamaged && (isRepairable || core is { HasLostEntries: true });
         var isOutage = Phase is ReplicaPhase.Starting { Startup.IsStorageUnavailable: true };
+        var isJournalFault = fault == ReplicaFault.DiskFault && (isWriting || Phase is ReplicaPhase.Starting);
         Host.IsRepairable = false;
         Host.Health.Report(fault, repairs ? CorruptReplica.Describe(detail) : detail);
         Release();
@@ -109,7 +111,7 @@ internal sealed class ReplicaLifecycle
         if (repairs)
             Phase = new ReplicaPhase.Corrupt(new CorruptReplica(Host, detail, core, isWriting, StartRepair));
         else if (restarts && !isPermanent)
-            BackOff(isOutage ? Host.Settings.JournalRestartInterval : NextRestartDelay());
+            BackOff(isOutage ? Host.Settings.JournalRestartInterval : isJournalFault ? NextJournalRetryDelay() : NextRestartDelay());
     }
 
     /// <summary>Ends the current phase without a fault, and reads the storage again after a delay.</summary>
@@ -275,6 +277,16 @@ internal sealed class ReplicaLifecycle
     {
         Host.FaultsInARow = Math.Min(Host.FaultsInARow + 1, MaxFaultsInARow);
         return Backoff.Doubled(Host.Settings.JournalRestartInterval, Host.FaultsInARow - 1);
+    }
+
+    /// <summary>
+    /// Returns the backoff, limited to what the cost of an attempt justifies. So the replica returns promptly when a database accepts
+    /// writes again, but does not constantly read a large journal on a full disk.
+    /// </summary>
+    private TimeSpan NextJournalRetryDelay()
+    {
+        var limit = Math.Max(2 * Host.Settings.JournalRestartInterval.Ticks, ReadTimesPerRetry * (Host.JournalReadTime?.Ticks ?? 0));
+        return TimeSpan.FromTicks(Math.Min(NextRestartDelay().Ticks, limit));
     }
 
     /// <summary>Stops, and reports nothing of the log. Its addresses would lead this node's tools and recoveries to the original.</summary>

@@ -23,6 +23,7 @@ internal sealed class ReplicaStartup
     private readonly RestoreCheck _restoreCheck;
     private readonly Action<StartupResult> _onStarted;
     private readonly Action<ReplicaFault, string> _fail;
+    private readonly TimeSpan _startedAt;
     private IReadOnlyList<MemberAddress>? _expected;
     private StorageInspection? _inspection;
     private GroupSearch? _search;
@@ -44,6 +45,7 @@ internal sealed class ReplicaStartup
         _expected = expected;
         _onStarted = onStarted;
         _fail = fail;
+        _startedAt = host.Clock;
         _journal = host.Context.Watch(
             host.Context.ActorOnSameDispatcher(JournalActor.Props(host.Settings, host.Acknowledged), $"{ChildNames.Journal}-{number}"));
         _owners = new StorageOwners(host, number);
@@ -72,6 +74,8 @@ internal sealed class ReplicaStartup
                 return true;
             case JournalFailed failed when _host.Sender.Equals(_journal):
                 IsStorageUnavailable = failed.IsUnavailable;
+                if (!failed.IsUnavailable)
+                    _host.JournalReadTime ??= _host.Clock - _startedAt;
                 _fail(failed.Fault, failed.Detail);
                 return true;
             case JournalRecovered found when _host.Sender.Equals(_journal):
@@ -91,6 +95,7 @@ internal sealed class ReplicaStartup
 
     private void OnRecovered(JournalRecovered found)
     {
+        _host.JournalReadTime = _host.Clock - _startedAt;
         Self = new Identity(_host.Member, found.Storage);
         _host.Acknowledged = new AcknowledgedRecord(found.Storage, found.State?.LastRecord ?? 0);
         if (_host.IsFollowed || (found.State is not null && _host.SiteSettings.IsEnabled))
