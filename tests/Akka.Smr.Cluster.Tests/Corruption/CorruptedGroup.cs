@@ -31,12 +31,11 @@ internal sealed class CorruptedGroup : IAsyncDisposable
         _group.StartNode(_group["n3"]);
     }
 
-    public static string? Postgres { get; } = Environment.GetEnvironmentVariable("AKKA_TESTS_POSTGRESQL");
-
     public StoreNode Victim => _group["n1"];
 
-    private string Place =>
-        _storage == "postgres" ? new NpgsqlConnectionStringBuilder(Postgres) { Database = _database }.ConnectionString : Victim.Folder;
+    private string Place => _storage == "postgres"
+        ? new NpgsqlConnectionStringBuilder(PostgreSqlServer.ConnectionString) { Database = _database }.ConnectionString
+        : Victim.Folder;
 
     /// <summary>Injects one fault, checks the history and the repaired member, and describes the outcome.</summary>
     public async Task<string> Run(Target target, Damage damage, bool kills)
@@ -121,7 +120,7 @@ internal sealed class CorruptedGroup : IAsyncDisposable
     {
         if (_storage != "postgres")
             return;
-        using var connection = new NpgsqlConnection(Postgres);
+        using var connection = new NpgsqlConnection(PostgreSqlServer.ConnectionString);
         Target.Execute(connection, statement);
     }
 }

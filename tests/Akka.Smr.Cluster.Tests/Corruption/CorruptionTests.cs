@@ -14,7 +14,7 @@ public sealed class CorruptionTests(ITestOutputHelper output)
     public async Task Member_with_corrupt_storage_repairs_itself_and_the_history_is_linearizable()
     {
         List<string> failures = [];
-        foreach (var storage in Target.ByStorage.Keys.Where(static name => name != "postgres" || CorruptedGroup.Postgres is not null))
+        foreach (var storage in Target.ByStorage.Keys.Where(static name => name != "postgres" || PostgreSqlServer.IsAvailable))
         {
             var cells = new Queue<Cell>(
                 from target in Target.ByStorage[storage]

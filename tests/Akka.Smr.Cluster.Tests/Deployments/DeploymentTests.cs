@@ -12,7 +12,6 @@ namespace Akka.Smr.Cluster.Tests.Deployments;
 public sealed class DeploymentTests
 {
     /// <summary>The connection string of a PostgreSQL server, if one is available for tests.</summary>
-    private static readonly string? Postgres = Environment.GetEnvironmentVariable("AKKA_TESTS_POSTGRESQL");
 
     public static TheoryData<string> Combinations =>
     [
@@ -22,7 +21,7 @@ public sealed class DeploymentTests
         "sqlite one-machine",
         "hyperion sqlite three-nodes",
         "group-in-hocon fast-failover sqlite three-nodes",
-        .. Postgres is null ? Array.Empty<string>() : ["postgres three-nodes"],
+        .. PostgreSqlServer.IsAvailable ? ["postgres three-nodes"] : Array.Empty<string>(),
     ];
 
     [Theory]
@@ -71,7 +70,7 @@ public sealed class DeploymentTests
 
     private static string ExtraConfigOf(string files) =>
         files.Contains("postgres", StringComparison.Ordinal)
-            ? $"akka.persistence {{ journal.sql.connection-string = \"{Postgres}\", snapshot-store.sql.connection-string = "
-                + $"\"{Postgres}\" }}"
+            ? $"akka.persistence {{ journal.sql.connection-string = \"{PostgreSqlServer.ConnectionString}\", "
+                + $"snapshot-store.sql.connection-string = \"{PostgreSqlServer.ConnectionString}\" }}"
             : "";
 }

@@ -19,7 +19,6 @@ internal sealed class TwoJournals : IAsyncDisposable
     public const string Replicated = "smr";
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
-    private static readonly string? Postgres = Environment.GetEnvironmentVariable("AKKA_TESTS_POSTGRESQL");
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("smr-transfer-");
     private readonly string _database = $"transfer_{Guid.NewGuid():N}";
@@ -34,7 +33,7 @@ internal sealed class TwoJournals : IAsyncDisposable
         if (isPostgres)
             OnServer($"CREATE DATABASE {_database}");
         var folder = _folder.FullName.Replace('\\', '/');
-        var address = isPostgres ? $"{Postgres};Database={_database}" : $"Data Source={folder}/sql.db;Pooling=False";
+        var address = isPostgres ? $"{PostgreSqlServer.ConnectionString};Database={_database}" : $"Data Source={folder}/sql.db;Pooling=False";
         Connection = isPostgres ? new NpgsqlConnection(address) : new SqliteConnection(address);
         var common = $"""
             connection-string = "{address}"
@@ -72,7 +71,7 @@ internal sealed class TwoJournals : IAsyncDisposable
 
     /// <summary>The default tables, and those of the older plugins, with tags in a column and highest numbers in a table.</summary>
     public static TheoryData<string> Stores =>
-        ["sqlite", "sqlite-legacy", .. Postgres is null ? Array.Empty<string>() : ["postgresql", "postgresql-legacy"]];
+        ["sqlite", "sqlite-legacy", .. PostgreSqlServer.IsAvailable ? ["postgresql", "postgresql-legacy"] : Array.Empty<string>()];
 
     public ActorSystem System { get; }
 
@@ -140,7 +139,7 @@ internal sealed class TwoJournals : IAsyncDisposable
 
     private static void OnServer(string sql)
     {
-        using var server = new NpgsqlConnection(Postgres);
+        using var server = new NpgsqlConnection(PostgreSqlServer.ConnectionString);
         server.Open();
         using var command = new NpgsqlCommand(sql, server);
         command.ExecuteNonQuery();

@@ -7,7 +7,7 @@ public sealed class PostgreSqlFactAttribute : FactAttribute
 {
     public PostgreSqlFactAttribute()
     {
-        if (Environment.GetEnvironmentVariable("AKKA_TESTS_POSTGRESQL") is null)
-            Skip = "Set AKKA_TESTS_POSTGRESQL to the connection string of a PostgreSQL server, as .ci/run does.";
+        if (!PostgreSqlServer.IsAvailable)
+            Skip = $"Set {PostgreSqlServer.Variable} to the connection string of a PostgreSQL server, as .ci/run does.";
     }
 }

@@ -20,16 +20,13 @@ public sealed class EraserTests : IDisposable
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
-    /// <summary>The connection string of a PostgreSQL test server, if one is available.</summary>
-    private static readonly string? Postgres = Environment.GetEnvironmentVariable("AKKA_TESTS_POSTGRESQL");
-
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("smr-eraser-");
 
     // The server's tables may contain data from other test runs.
     private readonly string _node = $"n{Guid.NewGuid():N}";
 
     public static TheoryData<string> Stores =>
-        ["segments", "log", "sqlite", .. Postgres is null ? Array.Empty<string>() : ["postgres"]];
+        ["segments", "log", "sqlite", .. PostgreSqlServer.IsAvailable ? ["postgres"] : Array.Empty<string>()];
 
     public void Dispose() => _folder.Delete(recursive: true);
 
@@ -142,7 +139,8 @@ public sealed class EraserTests : IDisposable
     private IEnumerable<byte[]> Files(string pattern) =>
         _folder.EnumerateFiles(pattern, SearchOption.AllDirectories).Select(ReadUnlessDeleted);
 
-    private string Connection(string store, string file) => store == "postgres" ? Postgres! : $"Data Source={_folder.FullName}/{file}";
+    private string Connection(string store, string file) =>
+        store == "postgres" ? PostgreSqlServer.ConnectionString! : $"Data Source={_folder.FullName}/{file}";
 
     private IEnumerable<byte[]> Rows(string store, string file, string query)
     {

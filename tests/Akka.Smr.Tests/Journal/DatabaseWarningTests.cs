@@ -17,9 +17,7 @@ public sealed class DatabaseWarningTests() : ActorSystemTest(SqlPersistence.Defa
     private const string ReadJournal = "akka.persistence.query.journal.sql";
     private const string Own = "akka.persistence.smr.accounts.journal";
 
-    private static readonly string? Postgres = Environment.GetEnvironmentVariable("AKKA_TESTS_POSTGRESQL");
-
-    public static TheoryData<string, bool> CommitModes => Postgres is null ? new() { { "", false } } : new()
+    public static TheoryData<string, bool> CommitModes => !PostgreSqlServer.IsAvailable ? new() { { "", false } } : new()
     {
         { "", false },
         { "off", true },
@@ -89,7 +87,7 @@ public sealed class DatabaseWarningTests() : ActorSystemTest(SqlPersistence.Defa
     [MemberData(nameof(CommitModes))]
     public async Task Node_warns_if_PostgreSQL_does_not_flush_its_commits(string mode, bool warns)
     {
-        var connection = mode.Length > 0 ? $"{Postgres};Options='-c synchronous_commit={mode}'" : "Unknown Key=1";
+        var connection = mode.Length > 0 ? $"{PostgreSqlServer.ConnectionString};Options='-c synchronous_commit={mode}'" : "Unknown Key=1";
         var plugin = $"pg {{ provider-name = PostgreSQL.15, connection-string = \"{connection}\" }}";
         Sys.Settings.InjectTopLevelFallback(plugin);
         var lines = Subscribe(Sys);
