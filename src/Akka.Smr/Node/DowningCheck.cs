@@ -7,7 +7,7 @@ internal static class DowningCheck
 {
     private const string Resolver = "akka.cluster.split-brain-resolver";
 
-    /// <summary>Returns the warning for a node with a replica, in a cluster that also has other nodes; null if its settings are safe.</summary>
+    /// <summary>Returns the warning for a member in a cluster that has nodes without replicas; null if its settings are safe.</summary>
     public static string? Warning(Config config)
     {
         var provider = config.GetString("akka.cluster.downing-provider-class") ?? "";

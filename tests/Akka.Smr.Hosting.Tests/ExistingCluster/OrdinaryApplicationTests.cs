@@ -91,7 +91,7 @@ public sealed class OrdinaryApplicationTests(ITestOutputHelper output) : IAsyncL
         await InBoth(static async shop =>
         {
             shop.Network.CutOff(CutOff);
-            await Polling.Until("the resolver has downed two nodes", () => CutOff.All(node => shop[node].System.WhenTerminated.IsCompleted));
+            await Polling.Until("two nodes have been downed", () => CutOff.All(node => shop[node].System.WhenTerminated.IsCompleted));
             await shop.Start(CutOff);
             await shop.UntilAllRun();
         });

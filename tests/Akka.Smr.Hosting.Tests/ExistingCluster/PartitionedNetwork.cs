@@ -73,7 +73,8 @@ internal sealed class PartitionedNetwork : IDisposable
             }
         }
 
-        Task UntilConnected() => _cut is var cut && cut.Separates(source, target) ? cut.Healed.Task.WaitAsync(disposed) : Task.CompletedTask;
+        Task UntilConnected() =>
+            _cut is var cut && cut.Separates(source, target) ? cut.Healed.Task.WaitAsync(disposed) : Task.CompletedTask;
     }
 
     /// <summary>Reads a frame of Akka.Remote, including its length.</summary>

@@ -74,7 +74,8 @@ internal sealed class Shop(bool hasGroups) : IAsyncDisposable
     }
 
     /// <summary>Adds an item, and returns all items of the cart.</summary>
-    public Task<string> Add(string cart, string item) => Insist<string>(FrontEnd.Get<Cart>(), new ShardingEnvelope(cart, new AddItem(item)));
+    public Task<string> Add(string cart, string item) =>
+        Insist<string>(FrontEnd.Get<Cart>(), new ShardingEnvelope(cart, new AddItem(item)));
 
     public Task<string> AskSingleton(string message) => Insist<string>(FrontEnd.Get<Billing>(), message);
 

@@ -33,7 +33,9 @@ internal sealed class TwoJournals : IAsyncDisposable
         if (isPostgres)
             OnServer($"CREATE DATABASE {_database}");
         var folder = _folder.FullName.Replace('\\', '/');
-        var address = isPostgres ? $"{PostgreSqlServer.ConnectionString};Database={_database}" : $"Data Source={folder}/sql.db;Pooling=False";
+        var address = isPostgres
+            ? $"{PostgreSqlServer.ConnectionString};Database={_database}"
+            : $"Data Source={folder}/sql.db;Pooling=False";
         Connection = isPostgres ? new NpgsqlConnection(address) : new SqliteConnection(address);
         var common = $"""
             connection-string = "{address}"
