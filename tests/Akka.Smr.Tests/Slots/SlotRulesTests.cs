@@ -73,6 +73,18 @@ public sealed class SlotRulesTests
         Assert.Equal(["there-2", "there-3"], expiry.SeenWriters);
     }
 
+    [Fact]
+    public void Idle_spares_read_the_slots_only_a_few_times_a_second_in_all() => Assert.InRange(
+        Enumerable.Range(0, 100).Sum(static newer => 1 / SpareRules.SurveyInterval(slots: 3, newer, isSettled: true).TotalSeconds), 1, 6);
+
+    [Theory]
+    [InlineData(1, 0, 0, false)]
+    [InlineData(1, 1, 0, true)]
+    [InlineData(2, 1, 0, false)]
+    [InlineData(1, 1, 3, false)]
+    public void Vacant_slot_is_left_to_newer_spares_for_a_moment(int vacant, int newer, int seconds, bool isLeft) =>
+        Assert.Equal(isLeft, SpareRules.LeavesToNewer(vacant, newer, TimeSpan.FromSeconds(seconds)));
+
     private static SlotChoice Choose(Claimant node, params SlotView[] slots) => SlotRules.Choose(node, slots, [], 0);
 
     private static SlotView Held(int slot) => new(slot, new SlotClaim(5, $"n{slot}", $"there-{slot}", slot));

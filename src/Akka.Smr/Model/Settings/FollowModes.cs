@@ -19,13 +19,18 @@ internal static class FollowModes
             return config.GetBoolean($"{journal}.{SharedKey}") ? FollowMode.Slots : FollowMode.Moves;
         if (Is("Akka.Persistence.Log."))
             return FollowMode.Moves;
-
-        // An application that sets the connection in code names no provider.
-        var provider = config.GetString($"{journal}.provider-name", "") ?? "";
-        var mayBePostgreSql = provider.Length == 0 || provider.Contains("PostgreSQL", StringComparison.OrdinalIgnoreCase);
-        return Is("Akka.Persistence.Sql.") && mayBePostgreSql ? FollowMode.Slots : FollowMode.None;
+        return MayUsePostgreSql(config, journal) ? FollowMode.Slots : FollowMode.None;
 
         bool Is(string package) => type.StartsWith(package, StringComparison.Ordinal);
+    }
+
+    /// <summary>Returns true for a plugin of Akka.Persistence.Sql that names no other database.</summary>
+    public static bool MayUsePostgreSql(Config config, string plugin)
+    {
+        // An application that sets the connection in code names no provider.
+        var provider = config.GetString($"{plugin}.provider-name", "") ?? "";
+        return config.GetString($"{plugin}.class", "")?.StartsWith("Akka.Persistence.Sql.", StringComparison.Ordinal) == true
+            && (provider.Length == 0 || provider.Contains("PostgreSQL", StringComparison.OrdinalIgnoreCase));
     }
 
     /// <summary>Returns the id of the journal plugin that a group names, or else of the default one.</summary>

@@ -38,25 +38,35 @@ internal static class FollowValidator
         if (settings.FollowMode == FollowMode.Moves)
             CheckFolders(config, settings, errors);
         if (settings.FollowMode == FollowMode.Slots)
-        {
-            errors.Require(
-                settings.Lease is null, "lease.duration", settings.Lease?.Duration,
-                "a node whose slot was taken over could answer from its lease: set it to 0 s, or use the embedded journal");
-            errors.Require(
-                settings.Tables.Folder.Length == 0, "tables.folder", settings.Tables.Folder,
-                "a node that takes over a slot would lack these files: remove the key, or use the embedded journal");
-        }
+            CheckSlots(config, settings, errors);
     }
 
     /// <summary>Returns true if a group's snapshot store is in a folder of this node, or on its simulated disk.</summary>
     public static bool HasOwnSnapshotStore(Config config, GroupSettings settings)
     {
-        var store = settings.SnapshotPluginId.Length > 0
-            ? settings.SnapshotPluginId
-            : config.GetString("akka.persistence.snapshot-store.plugin", "akka.persistence.no-snapshot-store");
-        var type = config.GetString($"{store}.class", "") ?? "";
+        var type = config.GetString($"{StoreOf(config, settings)}.class", "") ?? "";
         return type.StartsWith("Akka.Persistence.Log.", StringComparison.Ordinal)
             || type.StartsWith("Akka.Smr.TestKit.", StringComparison.Ordinal);
+    }
+
+    private static string StoreOf(Config config, GroupSettings settings) => settings.SnapshotPluginId.Length > 0
+        ? settings.SnapshotPluginId
+        : config.GetString("akka.persistence.snapshot-store.plugin", "akka.persistence.no-snapshot-store");
+
+    private static void CheckSlots(Config config, GroupSettings settings, ValidationErrors errors)
+    {
+        var store = StoreOf(config, settings);
+        var isSimulated = config.GetString($"{store}.class", "")?.StartsWith("Akka.Smr.TestKit.", StringComparison.Ordinal) == true;
+        errors.Require(
+            isSimulated || FollowModes.MayUsePostgreSql(config, store), "snapshot-plugin-id", store,
+            "a node that takes over a slot needs the member's snapshots: use the snapshot store of Akka.Persistence.Sql, in the journal's "
+            + "database");
+        errors.Require(
+            settings.Lease is null, "lease.duration", settings.Lease?.Duration,
+            "a node whose slot was taken over could answer from its lease: set it to 0 s, or use the embedded journal");
+        errors.Require(
+            settings.Tables.Folder.Length == 0, "tables.folder", settings.Tables.Folder,
+            "a node that takes over a slot would lack these files: remove the key, or use the embedded journal");
     }
 
     private static void CheckFolders(Config config, GroupSettings settings, ValidationErrors errors)

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Cluster;
 using Akka.Event;
 using Akka.Smr.Model;
 using Akka.Smr.Model.Settings;
@@ -16,42 +15,41 @@ namespace Akka.Smr.Node.Slots;
 /// </summary>
 internal sealed class SlotKeeper : TimerActor
 {
-    // The survey intervals for up to this many slots. They grow with the number, so that the load on the database does so only linearly.
-    private const int SlotsPerInterval = 5;
-
-    private static readonly TimeSpan SpareInterval = TimeSpan.FromMilliseconds(500);
-
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly Cluster.Cluster _cluster = Cluster.Cluster.Get(Context.System);
     private readonly SlotExpiry _expiry = new();
     private readonly Queue<GroupSettings> _uncheckedTables;
     private readonly GroupSettings _settings;
     private readonly Func<SlotGrant, Props> _createHolder;
     private readonly SnapshotStoreClient _store;
     private readonly RandomSource _random;
+    private readonly SlotNodes _nodes;
     private readonly SlotReporter _reporter;
     private readonly string _subject;
     private Claimant _node;
     private IReadOnlyList<SlotView> _slots;
     private SlotTenure? _tenure;
     private SlotChoice _attempt;
+    private TimeSpan _surveyedAt;
+    private TimeSpan? _vacantSince;
     private bool _isSurveying;
     private bool _hasEnded;
     private string? _problem;
 
     public SlotKeeper(GroupSettings records, GroupSettings slots, int size, IActorRef proxy, Func<SlotGrant, Props> createHolder)
     {
+        var cluster = Cluster.Cluster.Get(Context.System);
         _settings = slots;
-        _reporter = new SlotReporter(Context.System, slots, proxy);
+        _nodes = new SlotNodes(cluster, slots.Role);
+        _reporter = new SlotReporter(Context.System, slots, _nodes, proxy);
         _createHolder = createHolder;
         _uncheckedTables = new([slots, records]);
         _subject = $"{(slots.Region.Length > 0 ? "Region" : "Group")} {slots.Owner}";
         _slots = [.. Enumerable.Range(1, size).Select(static slot => new SlotView(slot, null))];
         _store = new SnapshotStoreClient(Context, slots);
         _random = RandomSource.For(Context.System, $"slots-{slots.Name}");
-        _node = new Claimant(slots.Owner, _cluster.SelfAddress.ToString(), _random.NextLong(), slots.NodeName)
+        _node = new Claimant(slots.Owner, cluster.SelfAddress.ToString(), _random.NextLong(), slots.NodeName)
         {
-            IsNamed = slots.NodeName != MemberList.NameOf(_cluster.SelfAddress),
+            IsNamed = slots.NodeName != MemberList.NameOf(cluster.SelfAddress),
         };
     }
 
@@ -59,15 +57,10 @@ internal sealed class SlotKeeper : TimerActor
     /// True if this node may take a slot. A node without a name must be in the cluster, so that no stray process with the connection string
     /// takes one.
     /// </summary>
-    private bool MayClaim
-    {
-        get
-        {
-            var isAdmitted = _node.IsNamed || _cluster.SelfMember.Status is MemberStatus.Up or MemberStatus.WeaklyUp;
-            var hasRole = _settings.Role.Length == 0 || _cluster.SelfRoles.Contains(_settings.Role);
-            return isAdmitted && hasRole && CoordinatedShutdown.Get(Context.System).ShutdownReason is null;
-        }
-    }
+    private bool MayClaim =>
+        (_node.IsNamed || _nodes.IsUp) && _nodes.HasRole && CoordinatedShutdown.Get(Context.System).ShutdownReason is null;
+
+    private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
     /// <summary>Validates the storage, and starts the keeper. Throws if the storage is unsuitable.</summary>
     /// <param name="system">The node.</param>
@@ -103,7 +96,7 @@ internal sealed class SlotKeeper : TimerActor
             case var _ when _hasEnded:
                 break;
             case Signal.SurveyDue:
-                Survey();
+                SurveyIfDue();
                 break;
             case UniqueKeyCheck.Completed table:
                 OnTableChecked(table);
@@ -134,6 +127,7 @@ internal sealed class SlotKeeper : TimerActor
         if (_isSurveying)
             return;
         _isSurveying = true;
+        _surveyedAt = Now;
         Context.ActorOnSameDispatcher(
             _uncheckedTables.TryPeek(out var table) ? UniqueKeyCheck.Props(table) : SlotSurvey.Props(_settings, _slots, _attempt));
     }
@@ -168,13 +162,13 @@ internal sealed class SlotKeeper : TimerActor
             return;
         }
 
-        var now = Context.System.Scheduler.MonotonicClock;
-        _slots = [.. survey.Slots.Select(slot => _expiry.Observe(slot, now))];
+        _slots = [.. survey.Slots.Select(slot => _expiry.Observe(slot, Now))];
+        _vacantSince = _slots.Any(static slot => slot.IsVacant) ? _vacantSince ?? Now : null;
         var choice = _tenure is null && MayClaim ? SlotRules.Choose(_node, _slots, survey.Owners, _random.Next(_slots.Count)) : default;
         var hasWriteFailed = attempt.Claim is { } claim && (_slots[attempt.Slot - 1].Claim?.Number ?? 0) < claim.Number;
         if (choice.IsStored)
             Hold(choice);
-        else if (!hasWriteFailed)
+        else if (!hasWriteFailed && !LeavesToNewer(choice))
             _attempt = choice;
         Publish(hasWriteFailed ? $"This node cannot write its claim of a slot: {survey.WriteFailure}" : choice.Obstacle);
         if (_attempt.Claim is null)
@@ -188,17 +182,24 @@ internal sealed class SlotKeeper : TimerActor
         _expiry.Reset();
         Publish(
             $"This node cannot use the slots in the database: {failure.TrimEnd('.')}. If {_settings.JournalPluginId} has "
-            + $"auto-initialize = off, create the table {SlotJournal.Table} like the journal's.");
+            + $"auto-initialize = off, create the table {SlotJournal.Table} as docs/operations/follow-cluster.md shows.");
         SurveyLater();
     }
 
-    private void SurveyLater()
+    private bool LeavesToNewer(SlotChoice choice) =>
+        choice.Claim is { Number: > 1 } claim && claim.Member != _node.Name && _vacantSince is { } since
+        && SpareRules.LeavesToNewer(_slots.Count(static slot => slot.IsVacant), _nodes.CountNewerSpares(_slots), Now - since);
+
+    private void SurveyLater() => Timers.StartSingleTimer(Signal.SurveyDue, SpareRules.MinInterval);
+
+    /// <summary>The interval depends on the cluster, which may have changed since the last survey.</summary>
+    private void SurveyIfDue()
     {
-        // The other members may be about to claim their slots, or to return.
-        var isSettled = _tenure is not null && _slots.All(static slot => slot is { Claim: not null, IsVacant: false });
-        var scale = ((_slots.Count - 1) / SlotsPerInterval) + 1;
-        var interval = scale * (isSettled ? SlotExpiry.RenewalInterval : SpareInterval);
-        Timers.StartSingleTimer(Signal.SurveyDue, interval < SlotExpiry.Timeout ? interval : SlotExpiry.Timeout);
+        var isSettled = _problem is null && _nodes.AreSettled(_slots);
+        if (Now - _surveyedAt >= SpareRules.SurveyInterval(_slots.Count, _nodes.CountNewerSpares(_slots), isSettled))
+            Survey();
+        else
+            SurveyLater();
     }
 
     private void Hold(SlotChoice choice)

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Cluster;
 using Akka.Smr.Clients;
 using Akka.Smr.Model;
 using Akka.Smr.Storage.Slots;
@@ -7,9 +6,8 @@ using Akka.Smr.Storage.Slots;
 namespace Akka.Smr.Node.Slots;
 
 /// <summary>Passes what a <see cref="SlotKeeper"/> has read on to the node's status, and to its replica or proxy.</summary>
-internal sealed class SlotReporter(ActorSystem system, GroupSettings settings, IActorRef proxy)
+internal sealed class SlotReporter(ActorSystem system, GroupSettings settings, SlotNodes nodes, IActorRef proxy)
 {
-    private readonly Cluster.Cluster _cluster = Cluster.Cluster.Get(system);
     private IReadOnlyList<MemberAddress> _members = [];
     private IActorRef? _recipient;
 
@@ -18,15 +16,11 @@ internal sealed class SlotReporter(ActorSystem system, GroupSettings settings, I
     /// <param name="holder">See <see cref="SlotTenure.Holder"/>.</param>
     public void Report(IReadOnlyList<SlotView> slots, string? problem, IActorRef? holder)
     {
-        var nodes = _cluster.State.Members;
-        List<SlotStatus> statuses =
-            [.. slots.Select(static slot => new SlotStatus(slot.Slot, slot.Claim?.Member, slot.IsVacant ? null : slot.Claim?.Address))];
-        var spares = nodes.Where(MayHost).Select(static node => node.Address.ToString())
-            .Where(address => !statuses.Exists(slot => slot.Holder == address));
-        FollowReports.Of(system).Report(
-            settings.Owner, new FollowStatus(FollowMode.Slots, slots.Count) { Slots = statuses, Spares = [.. spares], Move = problem });
+        List<SlotStatus> statuses = [.. slots.Select(static slot => new SlotStatus(slot.Slot, slot.Claim?.Member, slot.Holder))];
+        var status = new FollowStatus(FollowMode.Slots, slots.Count) { Slots = statuses, Spares = nodes.Spares(slots), Move = problem };
+        FollowReports.Of(system).Report(settings.Owner, status);
 
-        var addresses = nodes.Select(static node => node.Address.ToString()).ToHashSet();
+        var addresses = nodes.Addresses;
         var held = statuses.FindAll(slot => slot.Holder is { } address && addresses.Contains(address));
         var members = held.ConvertAll(static slot => new MemberAddress(slot.Member!, slot.Holder!));
         if (Equals(holder, _recipient) && members.SequenceEqual(_members))
@@ -40,7 +34,4 @@ internal sealed class SlotReporter(ActorSystem system, GroupSettings settings, I
         else if (members.Count > 0)
             proxy.UpdateMembers(update.Addresses);
     }
-
-    private bool MayHost(Member node) =>
-        node.Status is MemberStatus.Up or MemberStatus.WeaklyUp && (settings.Role.Length == 0 || node.HasRole(settings.Role));
 }

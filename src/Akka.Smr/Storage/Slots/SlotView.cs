@@ -23,4 +23,7 @@ internal sealed record SlotView(int Slot, SlotClaim? Claim)
 
     /// <summary>True if the slot has a member that no node is known to run.</summary>
     public bool IsVacant => Claim is not null && (IsReleased || IsExpired);
+
+    /// <summary>The address of the node that runs the member; null for none.</summary>
+    public string? Holder => IsVacant ? null : Claim?.Address;
 }

@@ -38,6 +38,8 @@ internal sealed class UniqueKeyCheck(GroupSettings settings) : StorageProcedure(
             _isMissing = AppendFailure is null;
             if (_isMissing)
                 yield break;
+            if (!IsDuplicate(AppendFailure!))
+                throw new IOException(AppendFailure);
             yield return TryAppend(Id, Passed, bytes);
             yield return ReadHighest(Id);
         }
@@ -45,6 +47,10 @@ internal sealed class UniqueKeyCheck(GroupSettings settings) : StorageProcedure(
         if (Highest < Passed)
             throw new IOException(AppendFailure ?? "it does not return an event that it has acknowledged");
     }
+
+    /// <summary>Npgsql's messages have the SQLSTATE in every language. The second text is the simulated journal's.</summary>
+    private static bool IsDuplicate(string failure) =>
+        failure.Contains("23505", StringComparison.Ordinal) || failure.Contains("already exists", StringComparison.Ordinal);
 
     /// <summary>The result for one journal.</summary>
     internal sealed record Completed(string Journal, bool IsKeyMissing, string? Failure) : ILocalMessage;

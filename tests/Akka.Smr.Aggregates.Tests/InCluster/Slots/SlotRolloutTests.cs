@@ -58,6 +58,17 @@ public sealed class SlotRolloutTests
     });
 
     [Fact]
+    public void Newest_spare_gets_a_released_slot() => SimulatedWorld.Run(7, world =>
+    {
+        var cluster = new SlotWorld(world, size: 1, hasRegion: false).Add("a1").AwaitMembers("a1").Add("a2", "a3", "a4").Add("b1");
+        world.RunFor(TimeSpan.FromSeconds(3));
+
+        world.RunUntil(world["a1"].Leave(), Long);
+
+        cluster.AwaitMembers("b1");
+    });
+
+    [Fact]
     public void New_nodes_continue_after_all_were_killed() => SimulatedWorld.Run(2, world =>
     {
         var cluster = new SlotWorld(world).Add("a1", "a2", "a3").AwaitMembers("a1", "a2", "a3").Write("a1").Write("a2");
@@ -124,6 +135,7 @@ public sealed class SlotRolloutTests
 
     [Theory]
     [InlineData("akka.smr.regions.orders.state = disk", "give it the embedded journal")]
+    [InlineData("akka.smr.group.snapshot-plugin-id = files, files.class = Files", "needs the member's snapshots")]
     [InlineData("akka.smr.group.tables.folder = data", "would lack these files")]
     [InlineData("akka.smr.group.lease.duration = 2 s", "could answer from its lease")]
     public void Setting_that_a_takeover_would_make_unsafe_is_refused_at_the_start(string setting, string error) =>

@@ -1,0 +1,38 @@
+using Akka.Cluster;
+using Akka.Smr.Storage.Slots;
+
+namespace Akka.Smr.Node.Slots;
+
+/// <summary>Relates the slots of a group or region to the current members of the Akka cluster.</summary>
+internal sealed class SlotNodes(Cluster.Cluster cluster, string role)
+{
+    public bool IsUp => IsUpOrWeaklyUp(cluster.SelfMember);
+
+    public bool HasRole => role.Length == 0 || cluster.SelfRoles.Contains(role);
+
+    public HashSet<string> Addresses => [.. cluster.State.Members.Select(static node => node.Address.ToString())];
+
+    /// <summary>Returns the addresses of the nodes that could claim a slot and hold none, the newest first.</summary>
+    public List<string> Spares(IReadOnlyList<SlotView> slots) =>
+    [
+        .. Staying().Where(node => role.Length == 0 || node.HasRole(role)).OrderDescending(Member.AgeOrdering)
+            .Select(static node => node.Address.ToString()).Except(slots.Select(static slot => slot.Holder).OfType<string>()),
+    ];
+
+    public int CountNewerSpares(IReadOnlyList<SlotView> slots) => Math.Max(0, Spares(slots).IndexOf(cluster.SelfAddress.ToString()));
+
+    /// <summary>Returns true if nothing suggests that a slot is about to change hands.</summary>
+    public bool AreSettled(IReadOnlyList<SlotView> slots)
+    {
+        var staying = Staying().Select(static node => node.Address.ToString()).ToHashSet();
+        return slots.All(slot => slot.Holder is { } holder && staying.Contains(holder));
+    }
+
+    private static bool IsUpOrWeaklyUp(Member node) => node.Status is MemberStatus.Up or MemberStatus.WeaklyUp;
+
+    private IEnumerable<Member> Staying()
+    {
+        var state = cluster.State;
+        return state.Members.Where(node => IsUpOrWeaklyUp(node) && !state.Unreachable.Contains(node));
+    }
+}
