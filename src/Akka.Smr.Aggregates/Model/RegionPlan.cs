@@ -104,6 +104,9 @@ public sealed record RegionPlan : IRegionMessage
     /// <summary>True if a node has changed its address, so that this may be the plan of a clone.</summary>
     internal bool HasMovedNodes => Nodes.Any(static node => (node.ArrivedAt ?? node.UnconfirmedSince) is not null);
 
+    /// <summary>True if the region stops as a whole, so that no node can hand over its replicas.</summary>
+    internal bool HasOnlyDepartingNodes => Nodes.Count > 0 && Nodes.All(static node => node.IsDeparting);
+
     /// <summary>Returns the node with this name, or null.</summary>
     internal RegionNode? Find(string node) => Nodes.FirstOrDefault(known => known.Name == node);
 

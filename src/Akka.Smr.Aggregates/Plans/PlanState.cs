@@ -64,6 +64,8 @@ internal sealed record PlanState(RegionPlan Plan, [property: JsonPropertyName("T
         var known = Plan.Find(node.Name);
         if (known is null && node.IsDeparting)
             return this;
+        if (!node.IsDeparting && Plan.HasOnlyDepartingNodes)
+            return WithoutDepartures().WithHeartbeat(node, now);
         var hasMoved = Plan.RecordsBootstraps && known is not null && known.Address != node.Address;
         var updated = new RegionNode(node.Name, node.Address, node.Zone)
         {
@@ -120,6 +122,12 @@ internal sealed record PlanState(RegionPlan Plan, [property: JsonPropertyName("T
             : group);
         return WithNextPlan(Plan with { Nodes = [.. Plan.Nodes.Except(removed)], Groups = [.. groups] });
     }
+
+    /// <summary>Forgets a stop of all nodes, because they are starting again. A node that is still departing repeats that.</summary>
+    private PlanState WithoutDepartures() => WithNextPlan(Plan with
+    {
+        Nodes = [.. Plan.Nodes.Select(static node => node with { IsDeparting = false, IsRemovable = false, IsOutOfTime = false })],
+    });
 
     /// <summary>Sets <see cref="RegionNode.IsLost"/>. Akka.Cluster's view alone changes nothing: the node must also be silent.</summary>
     private PlanState WithLostNodes(IReadOnlyList<string> outsideCluster, TimeSpan now)

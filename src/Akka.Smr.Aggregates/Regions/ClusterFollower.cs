@@ -75,7 +75,7 @@ internal sealed class ClusterFollower(IActorContext region, RegionGroups groups,
                 _settings.Name, Feature.DepartingNodes.Level);
         }
 
-        if (own is not { IsDeparting: true } || current.Nodes.All(static node => node.IsDeparting))
+        if (own is not { IsDeparting: true } || current.HasOnlyDepartingNodes)
             _isReleased = true;
         else if (!_hasNotified)
             Notify(current);

@@ -20,7 +20,6 @@ namespace Akka.Smr.Extensibility;
 internal sealed class RegionApi(Smr smr, string region)
 {
     private readonly SiteContext _sites = SiteContext.Of(smr.System);
-    private TimeSpan? _departedAt;
 
     /// <summary>The names of the region's groups that were started on this node, sorted.</summary>
     public IEnumerable<string> StartedGroups =>
@@ -133,9 +132,7 @@ internal sealed class RegionApi(Smr smr, string region)
     public bool IsDeparting => FollowReports.Of(smr.System).IsLeaving;
 
     /// <summary>True if this node has been leaving for so long that the rest of a cluster that stops as a whole would have begun.</summary>
-    public bool IsRemovable => IsDeparting && Clock - (_departedAt ??= Clock) >= TimeSpan.FromSeconds(1);
-
-    private TimeSpan Clock => smr.System.Scheduler.MonotonicClock;
+    public bool IsRemovable => Departure.Of(smr.System).Stage >= DepartureStage.Waiting;
 
     /// <inheritdoc cref="Departure.IsUrgent" />
     public bool IsOutOfTime => Departure.Of(smr.System).IsUrgent;

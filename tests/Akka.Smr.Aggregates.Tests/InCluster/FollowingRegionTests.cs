@@ -123,6 +123,27 @@ public sealed class FollowingRegionTests
     });
 
     [Fact]
+    public void Region_that_stops_as_a_whole_keeps_its_members() => SimulatedWorld.Run(9, world =>
+    {
+        string[] nodes = ["n1", "n2", "n3"];
+        using var region = new FollowingRegion(world);
+        List<Task> stops = [];
+        foreach (var node in nodes)
+        {
+            stops.Add(world[node].Leave());
+            world.RunFor(TimeSpan.FromMilliseconds(200));
+        }
+
+        world.RunUntil(Task.WhenAll(stops), Long);
+        foreach (var node in nodes)
+            region.Restart(node);
+
+        region.AwaitMembers(nodes);
+        Assert.DoesNotContain(region.Plan.Groups, static group => group.HasMoved);
+        region.Verify(isOrderly: false);
+    });
+
+    [Fact]
     public void Held_feature_level_keeps_a_departure_out_of_the_plan() => SimulatedWorld.Run(7, world =>
     {
         using var region = new FollowingRegion(world, ofNodes: $"akka.smr-upgrade.hold-feature-level = {FeatureLevels.Previous}");
