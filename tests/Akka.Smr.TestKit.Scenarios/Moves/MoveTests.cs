@@ -8,7 +8,15 @@ namespace Akka.Smr.TestKit.Scenarios.Moves;
 /// <summary>Tests a group whose members move between folders while the nodes of its cluster come and go.</summary>
 public sealed class MoveTests
 {
-    private const string Small = $"{MoveWorld.Section}.raft.snapshot-after-entries = 20";
+    private const string Small = $"{MoveWorld.Section}.raft {{ snapshot-after-entries = 20, trailing-entries = 2 }}";
+
+    // A stalled disk then stands for a long copy, and not for a fault.
+    private const string Patient = $"""
+        {MoveWorld.Section}.journal-stall-timeout = 40 s
+        {MoveWorld.Section}.journal-write-timeout = 50 s
+        akka.persistence.journal.simulated.circuit-breaker.call-timeout = 1 m
+        akka.persistence.snapshot-store.simulated.circuit-breaker.call-timeout = 1 m
+        """;
 
     [Fact]
     public void Surge_rollout_replaces_every_node_and_keeps_all_commands_and_events() => MoveWorld.Run(1, moves =>
@@ -71,6 +79,31 @@ public sealed class MoveTests
         Assert.True(moves.Leave([.. moves.Staying.Except([last])]));
 
         moves.AwaitVoters(last).Add("d").AwaitVoters(last, "d").Add("e").AwaitVoters(last, "d", "e").Verify();
+    });
+
+    [Fact]
+    public void Leaving_voter_is_removed_in_time_while_its_replacement_is_still_copying() => MoveWorld.Run(12, moves =>
+    {
+        moves.Settings = Patient;
+        Founded(moves).Write("a");
+        moves.Add("d").RunFor(2);
+        moves.World["d"].Disk.Stall();
+
+        Assert.True(moves.Leave("a"));
+
+        Assert.Equal(["learner", "voter", "voter"], moves.StatusAt("b").Members.Select(static member => member.Kind).Order());
+        moves.World["d"].Disk.Resume();
+        moves.AwaitVoters("b", "c", "d").Verify();
+    });
+
+    [Fact]
+    public void Only_member_that_cannot_hand_over_in_time_warns_and_stops() => MoveWorld.Run(13, moves =>
+    {
+        moves.Settings = $"{Patient}\n{MoveWorld.Section}.bootstrap-expect = 1";
+        moves.Add("a").AwaitVoters("a").Add("b").RunFor(2);
+        moves.World["b"].Disk.Stall();
+
+        Assert.False(moves.Leave("a"));
     });
 
     [Fact]
