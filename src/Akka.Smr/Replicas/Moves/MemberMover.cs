@@ -135,7 +135,8 @@ internal sealed class MemberMover(
             node is { Role: MoveRole.Learner, IsAvailable: false } or { Role: MoveRole.Voter, Departure: DepartureStage.Urgent });
         var isChanging = configuration.IsJoint || membership.ConfiguredAt > Core.CommitIndex
             || (configuration.Intent is not null && !cannotFinish);
-        return MembershipRules.Decide(nodes, _watch!.Size, isChanging);
+        var step = MembershipRules.Decide(nodes, _watch!.Size, isChanging);
+        return step is { Kind: MoveKind.Promote } && configuration.Intent is not null ? null : step;
     }
 
     private void Execute(MoveStep step, List<WatchedNode> nodes)
