@@ -161,7 +161,7 @@ internal sealed class ProxyRouting
     public bool OnNodesKnown(NodesKnown known)
     {
         // All members that an idle proxy knows may be replaced before its next request.
-        if (_settings is { FollowCluster: true, FollowMode: not FollowMode.Slots, Region.Length: 0 })
+        if (_settings.Region.Length == 0 && FollowsNodes(known.Addresses))
         {
             _followedNodes = known.Addresses;
             if (_localReplica is null)
@@ -253,6 +253,13 @@ internal sealed class ProxyRouting
             return;
         SchedulePoll(now);
         Replicas.At(leader)?.Tell(new DescribeGroup(_settings.Name), _proxy);
+    }
+
+    /// <summary>A node that has only a proxy need not have the setting. It follows once all replicas that it knows have left.</summary>
+    private bool FollowsNodes(IReadOnlyList<string> nodes)
+    {
+        var hasLostAll = Finder.IsConfirmed && nodes.Count > 0 && !Finder.Candidates.Intersect(nodes).Any();
+        return _settings.FollowMode == FollowMode.Moves || (_localReplica is null && (hasLostAll || _followedNodes.Count > 0));
     }
 
     private bool IsNearby(string address) => _nearby.Addresses.Contains(address);

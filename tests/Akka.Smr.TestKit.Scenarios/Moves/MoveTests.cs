@@ -57,6 +57,20 @@ public sealed class MoveTests
     });
 
     [Fact]
+    public void Idle_proxy_without_the_setting_finds_the_group_after_all_its_members_are_replaced() => MoveWorld.Run(14, moves =>
+    {
+        var common = $"{MoveWorld.Section} {{ bootstrap-expect = 1, role = data }}\n";
+        moves.Settings = common + "akka.cluster.roles = [data]";
+        moves.Add("a", "b").Settings = $"{common}{MoveWorld.Section}.follow-cluster = off";
+        moves.Add(MoveWorld.Proxy).Write(MoveWorld.Proxy);
+
+        Assert.True(moves.Leave("a"));
+        moves.RunFor(5);
+
+        moves.Write(MoveWorld.Proxy);
+    });
+
+    [Fact]
     public void State_on_disk_moves_with_its_only_member() => MoveWorld.Run(
         11,
         moves =>

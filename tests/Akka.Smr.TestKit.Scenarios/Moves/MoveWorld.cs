@@ -13,6 +13,9 @@ internal sealed class MoveWorld(SimulatedWorld world, string backups)
     public const string Group = "notes";
     public const string Section = $"akka.smr.groups.{Group}";
 
+    /// <summary>The name of a node that starts only a proxy.</summary>
+    public const string Proxy = "web";
+
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(2);
 
     private readonly List<Task<SmrResult<int>>> _notes = [];
@@ -90,7 +93,8 @@ internal sealed class MoveWorld(SimulatedWorld world, string backups)
             world[node].Reconfigure(ConfigurationFactory.ParseString(settings));
         var seed = Staying.LastOrDefault(node);
         _unready.Add(node);
-        Smr.Get(world[node].Start()).Start(Group, Machine);
+        var smr = Smr.Get(world[node].Start());
+        _ = node == Proxy ? smr.StartProxy(Group) : smr.Start(Group, Machine);
         ClusterOf(node).Join(Address.Parse(SimulatedGroup.AddressOf(seed)));
         world.RunUntil(() => ClusterOf(node).SelfMember.Status == MemberStatus.Up, Long);
         _unready.Remove(node);
