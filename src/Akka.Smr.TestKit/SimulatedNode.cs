@@ -129,7 +129,9 @@ public sealed class SimulatedNode
     /// A task that completes when the process has ended. Wait for it with <see cref="SimulatedWorld.RunUntil(Task, TimeSpan)"/>.
     /// </returns>
     /// <exception cref="InvalidOperationException">The process is not running.</exception>
-    public Task Leave()
+    public Task Leave() => Leave(CoordinatedShutdown.ClrExitReason.Instance);
+
+    internal Task Leave(CoordinatedShutdown.Reason reason)
     {
         if (State != NodeState.Running)
             throw new InvalidOperationException($"{Name} is {State}.");
@@ -137,7 +139,7 @@ public sealed class SimulatedNode
         var (process, system) = (_process!, System);
         return new LoopTaskScheduler(process).Start(async () =>
         {
-            var done = await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance);
+            var done = await CoordinatedShutdown.Get(system).Run(reason);
             if (process.State != NodeState.Down)
             {
                 _loop.CountFault("left in good order");

@@ -8,9 +8,11 @@ namespace Akka.Smr.Product.Simulation;
 public sealed class PlanTests
 {
     private static readonly List<Plan> Drawn = [.. Enumerable.Range(1, 800).Select(static seed => Plan.Draw((ulong)seed))];
+    private static readonly List<Plan> InCluster =
+        [.. Enumerable.Range(1, 200).Select(static seed => ClusterPlanDrawer.Draw((ulong)seed, ["folders", "slots"]))];
 
     [Fact]
-    public void Printed_plan_parses_to_the_same_plan() => Assert.All(Drawn, static plan =>
+    public void Printed_plan_parses_to_the_same_plan() => Assert.All(Drawn.Concat(InCluster), static plan =>
     {
         var parsed = Plan.Parse(plan.ToString());
         Assert.Equal((plan.Seed, plan.Layout), (parsed.Seed, parsed.Layout));
@@ -21,6 +23,10 @@ public sealed class PlanTests
     [Fact]
     public void Eight_hundred_seeds_plan_every_pair() => Assert.Empty(Campaign.AllPairs.Except(
         from plan in Drawn from workload in plan.Workloads from action in plan.Actions select (workload, action.Name)));
+
+    [Fact]
+    public void Two_hundred_seeds_plan_every_action_of_a_cluster() => Assert.Empty(ActionCatalog.InCluster.Select(static kind => kind.Name)
+        .Except(InCluster.SelectMany(static plan => plan.Actions).Select(static action => action.Name)));
 
     [Fact]
     public void At_least_a_third_of_the_plans_have_three_runbooks_or_more() => Assert.InRange(

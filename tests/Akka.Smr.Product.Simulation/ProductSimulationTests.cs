@@ -12,6 +12,7 @@ public sealed class ProductSimulationTests(ITestOutputHelper output)
     private const int QuickSeeds = 2;
     private const int RegularSeeds = 30;
     private const int SoakSeeds = 1000;
+    private const int ClusterSeeds = 200;
 
     [Fact]
     [Trait("Category", "Quick")]
@@ -67,6 +68,17 @@ public sealed class ProductSimulationTests(ITestOutputHelper output)
         Plan.Parse("902/4//add-region:902,remove-part:902"),
         Plan.Parse("903/1+1//add-group:903,promote:903"),
     ]);
+
+    [Fact]
+    public void Members_follow_the_cluster_on_folders_and_on_slots() => AssertPass(
+    [
+        Plan.Parse("1101/3+folders/decisions/crash:1101,surge:1101"),
+        Plan.Parse("1102/3+slots/decisions/lose-database:1102,stop-first:1102"),
+    ]);
+
+    [SoakFact("It takes 20 minutes of processor time.")]
+    public void Every_seed_that_follows_the_cluster_passes_all_checks() =>
+        AssertPass(Soak.Range(0, ClusterSeeds).Select(static seed => ClusterPlanDrawer.Draw(seed, ["folders", "slots"])));
 
     [Fact]
     [Trait("Category", "Long")]

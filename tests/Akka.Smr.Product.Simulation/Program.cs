@@ -14,6 +14,7 @@ internal static class Program
         --minutes M       Starts no seed after this time
         --soak M          The same, and fails if a workload and an action have never overlapped
         --stop            Starts no seed after a failure
+        --follow A,B      Draws plans whose members follow the cluster, on "folders" and "slots" in turn, or on one of them
         --workloads A,B   Runs these workloads, or "none"
         --actions A,B     Draws only these actions, or "none"
         --plan PLAN       Repeats one plan and prints its steps and warnings; several plans are separated by spaces
@@ -57,7 +58,8 @@ internal static class Program
         var plans = options.TryGetValue("--plan", out var given)
             ? given.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(Plan.Parse)
             : Enumerable.Range(0, (int)(Number("--seeds") ?? (minutes is null ? 20 : int.MaxValue)))
-                .Select(offset => Plan.Draw((ulong)(Number("--from") ?? 1) + (ulong)offset, actions))
+                .Select(offset => (ulong)(Number("--from") ?? 1) + (ulong)offset)
+                .Select(seed => Names("--follow") is [_, ..] storages ? ClusterPlanDrawer.Draw(seed, storages) : Plan.Draw(seed, actions))
                 .Select(plan => plan with { Workloads = Names("--workloads") ?? plan.Workloads });
         campaign.Run(
             plans.TakeWhile(_ => !(clock.Elapsed.TotalMinutes > minutes || (options.ContainsKey("--stop") && campaign.Failures.Count > 0))),

@@ -1,4 +1,5 @@
 using Akka.Smr.Aggregates;
+using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Model.Health;
 using Akka.Smr.Product.Simulation.Actions;
@@ -25,7 +26,7 @@ internal sealed class HealthWatch(ProductRun run)
     /// <summary>Returns the servers of both sites that have a group's state.</summary>
     public List<Host> FullReplicasOf(SurveyedGroup group) =>
     [
-        .. run.Fleet.Primaries.Where(host => group.Seen.Members.Any(member => member.Name == host.Name))
+        .. run.Fleet.Primaries.Where(host => group.Seen.Members.Any(member => member.Address == run.Fleet.AddressOf(host)))
             .Concat(run.Fleet.Standbys.Where(host => host.Smr.HasReplica(group.Name)))
             .Where(host => group.Part.IsRegion || !run.Fleet[host].IsWitness),
     ];
@@ -105,14 +106,31 @@ internal sealed class HealthWatch(ProductRun run)
         return [.. calls.Where(static call => call.IsCompletedSuccessfully).Select(static call => call.Result)];
     }
 
+    /// <summary>Only the group knows the names of members that follow the cluster.</summary>
+    private static GroupObservation WithoutSpares(GroupObservation seen) => seen.Leader is { Members: var members }
+        ? new GroupObservation(members, [.. seen.Statuses.Where(status => members.Any(member => member.Name == status.Node))])
+        : seen;
+
+    /// <summary>Returns the nodes of a plan that follows the cluster. It must have forgotten those that have gone.</summary>
+    private static List<GroupMember> NodesOf(RegionPlan plan, List<GroupMember> servers, Part part) =>
+        plan.Nodes.FirstOrDefault(node => !servers.Exists(server => server.Address == node.Address)) is { } gone
+            ? throw new SmrRejectedException(SmrRejection.Unavailable, $"The plan of {part.Name} still lists {gone}.")
+            : [.. plan.Nodes.Select(static node => new GroupMember(node.Name, node.Address, "voter"))];
+
     private async Task<SurveyedGroup[]> Survey(Host host, Part part)
     {
         var servers = run.Fleet.Primaries.ConvertAll(server => new GroupMember(server.Name, run.Fleet.AddressOf(server), "voter"));
         if (!part.IsRegion)
-            return [new(part, part.Name, new(servers, await Ask(host.Smr.Client(part.Name), servers).ConfigureAwait(false)))];
+        {
+            var seen = new GroupObservation(servers, await Ask(host.Smr.Client(part.Name), servers).ConfigureAwait(false));
+            return [new(part, part.Name, run.Plan.Layout.IsInCluster ? WithoutSpares(seen) : seen)];
+        }
+
         var read = await host.Smr.Region(part.Name).Plan().ConfigureAwait(false);
         if (read is not { IsDone: true, Value: { IsFounded: true } plan })
             throw new SmrRejectedException(SmrRejection.Unavailable, $"{part.Name} has no plan. {read.Detail}");
+        if (run.Plan.Layout.IsInCluster)
+            servers = NodesOf(plan, servers, part);
         var shards = RegionExtension.Of(host.System).GroupsOf(part.Name);
         return await Task.WhenAll(plan.Groups.Where(static group => !group.IsUnused).Select(async group =>
         {
@@ -140,6 +158,7 @@ internal sealed class HealthWatch(ProductRun run)
         var addresses = run.Fleet.Primaries.ConvertAll(run.Fleet.AddressOf);
         var isPlaced = group.Seen.Placement is null or { Joining: null, Leaving: null } && leader.IntendedMembers.Count == 0
             && leader.Members.Count == group.Seen.Members.Count && leader.Members.All(member => addresses.Contains(member.Address));
+        isPlaced &= !run.Plan.Layout.IsInCluster || leader.Members.Count == run.Plan.Layout.East;
         return isPlaced ? null : $"{group.Name} has {string.Join(", ", leader.Members.Select(one => one.Address))}. {group.Seen.Placement}";
     }
 }

@@ -1,8 +1,10 @@
 using Akka.Actor;
 using Akka.Actor.Setup;
+using Akka.Configuration;
 using Akka.Remote;
 using Akka.Smr.Observability;
 using Akka.Smr.Product.Simulation.Runner;
+using Akka.Smr.TestKit.Storage;
 
 namespace Akka.Smr.Product.Simulation.Machines;
 
@@ -61,12 +63,14 @@ internal sealed class Fleet(ProductRun run)
         if (Lease.ThirdSite is { } third)
             Add(third, Third);
         Start(_machines);
+        run.Cluster?.Tick();
     }
 
     /// <summary>Adds a machine without starting it.</summary>
     public Host Add(string name, string site, bool isClient = false, Host? cloneOf = null)
     {
-        var host = new Host(run.World.AddNode(name), site, isClient)
+        var database = run.Plan.Layout.Follows == FollowMode.Slots ? ConfigurationFactory.ParseString(SharedDatabase.Settings) : null;
+        var host = new Host(run.World.AddNode(name, database), site, isClient)
         {
             IsClone = cloneOf is not null,
             Release = Hosts.FirstOrDefault()?.Release ?? 0,
@@ -104,6 +108,7 @@ internal sealed class Fleet(ProductRun run)
             var listener = system.ActorOf(Props.Create<FaultListener>(this, host));
             system.EventStream.Subscribe(listener, typeof(SmrReplicaFaulted));
             system.EventStream.Subscribe(listener, typeof(ThisActorSystemQuarantinedEvent));
+            run.Cluster?.Join(host);
             _ = host.Smr;
             foreach (var workload in host.Site == Third ? [] : run.Workloads.Values.ToList())
                 workload.Start(host);

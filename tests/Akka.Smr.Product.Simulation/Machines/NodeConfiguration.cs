@@ -1,5 +1,7 @@
 using Akka.Configuration;
 using Akka.Smr.Product.Simulation.Actions;
+using Akka.Smr.Product.Simulation.Checks;
+using Akka.Smr.Product.Simulation.Faults;
 using Akka.Smr.Product.Simulation.Runner;
 
 namespace Akka.Smr.Product.Simulation.Machines;
@@ -12,20 +14,49 @@ internal static class NodeConfiguration
         var own = host.Site == Fleet.Third
             ? $"akka.smr.site.lease.members = {ListOf(run.Fleet, [host])}"
             : string.Join('\n', [Groups(run, host), Site(run, host), .. run.Workloads.Values.Select(workload => workload.Settings(host))]);
-        return ConfigurationFactory.ParseString($$"""
+        var config = ConfigurationFactory.ParseString($$"""
             akka.remote.dot-netty.tcp { port = {{run.Fleet[host].Port}}, connection-timeout = 3 s }
             akka.remote.transport-failure-detector { heartbeat-interval = 4 s, acceptable-heartbeat-pause = 6 s }
             akka.remote.log-remote-lifecycle-events = off
             akka.smr-upgrade.hold-feature-level = {{(run.Fleet[host].HoldsLevel ? $"{run.Plan.Layout.HeldLevel}" : "off")}}
             akka.smr {
-              node-name = {{run.Fleet[host].Member}}
+              node-name = "{{(run.Plan.Layout.IsInCluster ? "" : run.Fleet[host].Member)}}"
               random-seed = "{{run.Plan.Seed}}"
               pulse-interval = 500 ms
               pulse-timeout = 1500 ms
               group { request-timeout = 3 s, journal-restart-interval = 250 ms, raft.heartbeat-interval = 300 ms }
             }
             {{own}}
-            """).WithFallback(SimulatedGroup.NodeSettings).WithFallback(SmrDefaults.Config);
+            {{(run.Plan.Layout.IsInCluster ? InCluster(run, host) : "")}}
+            """);
+        return config.WithFallback(SimulatedGroup.NodeSettings).WithFallback(SmrDefaults.Config);
+    }
+
+    /// <summary>Replaces the member lists with a size. Slots allow neither table files nor leases.</summary>
+    private static string InCluster(ProductRun run, Host host)
+    {
+        var hasSlots = run.Plan.Layout.Follows == FollowMode.Slots;
+        var stopsClocks = run.Plan.Actions.Any(static action => action.Name == ClusterFaults.StoppedClock);
+        return $$"""
+            akka.actor.provider = cluster
+            akka.cluster {
+              roles = [{{(host.IsClient ? "" : "data")}}]
+              gossip-interval = 500 ms
+              leader-actions-interval = 500 ms
+              failure-detector.acceptable-heartbeat-pause = 2 s
+            }
+            akka.smr.group {
+              members = []
+              bootstrap-expect = {{run.Plan.Layout.East}}
+              role = data
+              follow-cluster = on
+              ready-after = {{Orchestrator.ReadyAfterSeconds}} s
+              backup.directory = "{{(hasSlots ? "" : run.Folder.Replace('\\', '/'))}}"
+            }
+            akka.smr.region { members = [], expect-nodes = {{run.Plan.Layout.East}}, role = data }
+            {{(hasSlots || stopsClocks ? $"akka.smr.groups.{ProbeWorkload.Group}.lease.duration = 0 ms" : "")}}
+            {{string.Join('\n', run.Regions.Where(_ => hasSlots).Select(static region => $"akka.smr.regions.{region}.state = memory"))}}
+            """;
     }
 
     private static string Groups(ProductRun run, Host host)

@@ -110,11 +110,34 @@ internal static class ActionCatalog
         new("old-primary", ActionClass.Destruction, OldVolumes.RollBackPrimary) { Fits = TwoSites },
     ];
 
-    public static ActionKind Find(string name) => All.FirstOrDefault(kind => kind.Name == name)
-        ?? throw new FormatException($"There is no action '{name}'. Choose from {string.Join(", ", All.Select(kind => kind.Name))}.");
+    /// <summary>The actions that need members which follow the cluster. Only <see cref="ClusterPlanDrawer"/> chooses them.</summary>
+    public static readonly IReadOnlyList<ActionKind> InCluster =
+    [
+        Fault("down", ClusterFaults.Down) with { Fits = Follows },
+        new(ClusterFaults.StoppedClock, ActionClass.Fault, ClusterFaults.StopClock) { Fits = Follows },
+        new("surge", ActionClass.Runbook, Orchestrator.Surge, 4) { Fits = Follows },
+        new("stop-first", ActionClass.Runbook, Orchestrator.StopFirst, 3) { Fits = Follows },
+        new("blue-green", ActionClass.Runbook, Orchestrator.BlueGreen) { Fits = Follows },
+        new("scale", ActionClass.Runbook, Orchestrator.Scale, 2) { Fits = Follows },
+        new("lose-node", ActionClass.Runbook, Orchestrator.LoseNode, 2) { Fits = Follows },
+        new("restart", ActionClass.Runbook, Orchestrator.Restart) { Fits = Follows },
+        new("suspend", ActionClass.Runbook, Orchestrator.Suspend, 2) { Fits = Follows },
+        Fault("lose-database", ClusterFaults.LoseDatabase, 2) with { Fits = HasSlots },
+        new("long-outage", ActionClass.Runbook, ClusterFaults.LoseDatabaseForLong) { Fits = HasSlots },
+        new("full-stop", ActionClass.Runbook, Orchestrator.FullStop, 2) { Fits = HasSlots },
+    ];
+
+    private static IEnumerable<ActionKind> Known => All.Concat(InCluster);
+
+    public static ActionKind Find(string name) => Known.FirstOrDefault(kind => kind.Name == name)
+        ?? throw new FormatException($"There is no action '{name}'. Choose from {string.Join(", ", Known.Select(kind => kind.Name))}.");
 
     private static ActionKind Fault(string name, FaultStart start, int weight = 1) =>
         new(name, ActionClass.Fault, (run, random) => run.Faults.Inject(name, start, random), weight);
+
+    private static bool Follows(Layout layout) => layout.IsInCluster;
+
+    private static bool HasSlots(Layout layout) => layout.Follows == FollowMode.Slots;
 
     private static bool OneSite(Layout layout) => !layout.HasStandby;
 

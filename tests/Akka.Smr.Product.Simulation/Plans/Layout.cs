@@ -10,7 +10,8 @@ namespace Akka.Smr.Product.Simulation.Plans;
 /// <param name="HasZones">True if each site has three zones, and prefers one for its leaders.</param>
 internal sealed record Layout(int East, int West = 0, bool HasLease = false, bool HasWitness = false, bool HasZones = false)
 {
-    private static readonly string[] Options = ["lease", "witness", "zones", "quorum", "replies", "auto", "held", "previous"];
+    private static readonly string[] Options =
+        ["lease", "witness", "zones", "quorum", "replies", "auto", "held", "previous", "folders", "slots"];
     private static readonly Layout[] TwoSites = [new(1, 1), new(1, 1), new(1, 3), new(3, 1), new(3, 1), new(3, 1), new(3, 3), new(4, 3)];
 
     /// <summary>True if the groups outside regions have a commit quorum of two.</summary>
@@ -26,6 +27,11 @@ internal sealed record Layout(int East, int West = 0, bool HasLease = false, boo
 
     /// <summary>True if the hold is on the level of the previous release, and not on the oldest one.</summary>
     public bool HoldsPrevious { get; init; }
+
+    /// <summary>The mechanism with which the members follow an Akka.Cluster. <see cref="East"/> is then their number.</summary>
+    public FollowMode Follows { get; init; }
+
+    public bool IsInCluster => Follows != FollowMode.None;
 
     public int HeldLevel => HoldsPrevious ? FeatureLevels.Previous : FeatureLevels.Oldest;
 
@@ -52,6 +58,7 @@ internal sealed record Layout(int East, int West = 0, bool HasLease = false, boo
             HasAutoZone = has[5],
             IsHeld = has[6],
             HoldsPrevious = has[7],
+            Follows = has[8] ? FollowMode.Moves : has[9] ? FollowMode.Slots : FollowMode.None,
         };
     }
 
@@ -66,5 +73,6 @@ internal sealed record Layout(int East, int West = 0, bool HasLease = false, boo
     public override string ToString() =>
         $"{East}{(HasStandby ? $"+{West}" : "")}{(HasLease ? "+lease" : "")}{(HasWitness ? "+witness" : "")}{(HasZones ? "+zones" : "")}"
         + (HasCommitQuorum ? "+quorum" : "") + (HasFollowerReplies ? "+replies" : "") + (HasAutoZone ? "+auto" : "")
-        + (IsHeld ? "+held" : "") + (HoldsPrevious ? "+previous" : "");
+        + (IsHeld ? "+held" : "") + (HoldsPrevious ? "+previous" : "")
+        + (Follows == FollowMode.Moves ? "+folders" : "") + (Follows == FollowMode.Slots ? "+slots" : "");
 }

@@ -20,7 +20,7 @@ internal static class PlanShrinker
                     Try(failed.Plan with { Actions = [.. failed.Plan.Actions.Take(at), .. failed.Plan.Actions.Skip(at + size)] });
             }
 
-            Try(failed.Plan with { Layout = new Layout(3) });
+            Try(failed.Plan with { Layout = new Layout(3) { Follows = failed.Plan.Layout.Follows } });
             Try(failed.Plan with { Layout = failed.Plan.Layout with { HasLease = false } });
             Try(failed.Plan with { Layout = failed.Plan.Layout with { HasWitness = false } });
             Try(failed.Plan with { Layout = failed.Plan.Layout with { HasZones = false, HasAutoZone = false } });

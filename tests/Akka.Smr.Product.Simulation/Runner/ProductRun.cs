@@ -21,6 +21,7 @@ internal sealed class ProductRun : IRun
         (Plan, World, Folder, _log, _ticks) = (plan, world, folder, log, world.RandomOf("ticks"));
         Result = new RunResult(plan);
         (Fleet, Faults, Admin, Health) = (new Fleet(this), new FaultInjector(this), new Administrator(this), new HealthWatch(this));
+        Cluster = plan.Layout.IsInCluster ? new ClusterKeeper(this) : null;
         Workloads[ProbeWorkload.Group] = Probe = new ProbeWorkload(this);
         foreach (var name in plan.Workloads)
         {
@@ -48,6 +49,9 @@ internal sealed class ProductRun : IRun
     public RunResult Result { get; }
 
     public Fleet Fleet { get; }
+
+    /// <summary>Null unless the members follow an Akka.Cluster.</summary>
+    public ClusterKeeper? Cluster { get; }
 
     public FaultInjector Faults { get; }
 
