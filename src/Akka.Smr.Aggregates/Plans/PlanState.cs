@@ -107,7 +107,7 @@ internal sealed record PlanState(RegionPlan Plan, [property: JsonPropertyName("T
         return isLive ? NodeLiveness.Available : silence < Parameters!.GoneAfter && !node.IsLost ? NodeLiveness.Away : NodeLiveness.Gone;
     }
 
-    /// <summary>Removes the nodes that are gone or departing, and have no replicas left. A node that returns registers as a new one.</summary>
+    /// <summary>Removes the gone and departing nodes that have no replicas left. A node that returns registers as a new one.</summary>
     public PlanState RemoveGoneNodes(TimeSpan now)
     {
         var removed = Plan.Nodes.Where(node => (node.IsDeparting || LivenessOf(node, now) == NodeLiveness.Gone)

@@ -92,7 +92,7 @@ internal sealed class FollowingRegion : IDisposable
             Assert.True(_world.Now < end, $"The plan stays at {Describe(plan)}.");
     }
 
-    /// <summary>Checks that every acknowledged command has been applied. In an orderly rollout, no call may have failed or waited.</summary>
+    /// <summary>Checks that every acknowledged command was applied. In an orderly rollout, no call may have failed or waited.</summary>
     public void Verify(bool isOrderly)
     {
         _isWriting = false;

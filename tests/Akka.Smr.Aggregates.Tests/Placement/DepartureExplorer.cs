@@ -125,7 +125,9 @@ public sealed class DepartureExplorer
             var plan = new RegionPlan { Replicas = Size, Nodes = [.. nodes], Groups = [group] };
             var next = DepartureRules.Cancel(plan, LivenessOf, group, coordinators: 0) ?? DepartureRules.Next(plan, LivenessOf)
                 ?? (Rebalancer.Of(plan, LivenessOf) is { } move ? group with { Joining = move.To, Leaving = move.From } : null);
-            return next is null ? null : this with { Joining = next.Joining?[0], Leaving = next.Leaving?[0], IsEarly = next.IsLeavingEarly };
+            return next is null
+                ? null
+                : this with { Joining = next.Joining?[0], Leaving = next.Leaving?[0], IsEarly = next.IsLeavingEarly };
         }
 
         public World? Add() => Joining is { } node && Runs(node) && HasMajority(Members)
