@@ -26,6 +26,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
     private readonly RetainedRecords _retained = new();
     private readonly HighWaterMarkWriter _mark;
     private readonly RecordReader _reader;
+    private readonly JournalTailCheck? _tail;
     private readonly FlushingPlugin? _sqlite;
     private readonly bool _expectsMark;
     private readonly AcknowledgedRecord _acknowledged;
@@ -71,6 +72,8 @@ internal sealed class RecordsActor : UntypedPersistentActor
         _mark = new HighWaterMarkWriter(
             JournalIds.Mark(settings, self.Storage), self.Storage, Self, _timers, store, sharedMarks, settings.JournalWriteTimeout);
         _reader = new RecordReader(PersistenceId, settings, Context, _timers, journal, OnRecordRead, OnReadCompleted);
+        if (JournalTailCheck.AppliesTo(Context.System, JournalPluginId))
+            _tail = new JournalTailCheck(PersistenceId, settings, Context, _timers, journal, ReportAndStop);
     }
 
     public override string PersistenceId { get; }
@@ -101,7 +104,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
 
     protected override void OnCommand(object message)
     {
-        if (!_timers.Admit(ref message))
+        if (!_timers.Admit(ref message) || _tail?.TryHandle(message) == true)
             return;
         switch (message)
         {
@@ -301,7 +304,13 @@ internal sealed class RecordsActor : UntypedPersistentActor
     {
         if (_replay is not null)
             throw new InvalidOperationException($"Cannot write record {write.Record.Number} before the journal has been recovered.");
-        PersistAsync(_records!.Begin(write), Written);
+        var record = _records!.Begin(write);
+
+        // A pooler may also hold the write itself back during a failover.
+        if (_tail is { } tail)
+            tail.Require(LastSequenceNr, () => PersistAsync(record, bytes => tail.Require(LastSequenceNr - 1, () => Written(bytes))));
+        else
+            PersistAsync(record, Written);
     }
 
     private void Written(byte[] bytes)

@@ -45,6 +45,32 @@ public sealed class SlotDatabaseTests
         Assert.Contains(loss, losesClaims ? cluster.StatusOf("a1").Move : cluster.ReplicaOn("a1").Fault, StringComparison.Ordinal);
     });
 
+    [Theory]
+    [InlineData("on")]
+    [InlineData("off")]
+    public void Failover_that_fails_no_write_is_found_before_the_next_record(string followCluster) => SimulatedWorld.Run(4, world =>
+    {
+        var cluster = new SlotWorld(world, size: 1, hasRegion: false);
+        var node = cluster.Define("a1", $"akka.smr.group.follow-cluster = {followCluster}");
+        cluster.Start("a1");
+        cluster.AwaitMembers("a1").Write("a1");
+        world.RunFor(Settling);
+        var standby = new DiskImage(node);
+        cluster.Write("a1");
+        world.RunFor(Settling);
+
+        standby.Restore();
+
+        Assert.False(cluster.Await(cluster["a1"].Client(Group).Execute<int>(new Append(3))).IsDone);
+        Assert.Contains("or more are missing", cluster.ReplicaOn("a1").Fault, StringComparison.Ordinal);
+
+        // The journal has no gap, so a restart accepts the loss.
+        node.Kill();
+        cluster.Start("a1");
+        cluster.Written.Remove(2);
+        cluster.AwaitMembers("a1").AssertHasAllWrites("a1");
+    });
+
     [Fact]
     public void Cluster_on_a_copy_of_the_database_does_not_reach_its_source() => SimulatedWorld.Run(3, world =>
     {
