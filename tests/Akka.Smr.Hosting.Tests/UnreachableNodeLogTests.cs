@@ -39,8 +39,9 @@ public sealed class UnreachableNodeLogTests
 
         // Other warnings arrive exactly once, also after the application has set the log level, which subscribes the loggers again.
         system.Log.Warning("first of the application");
-        system.EventStream.SetLogLevel(Event.LogLevel.InfoLevel);
+        system.EventStream.SetLogLevel(Event.LogLevel.WarningLevel);
         system.Log.Warning("second of the application");
+        system.EventStream.SetLogLevel(Event.LogLevel.InfoLevel);
         system.Log.Warning("third of the application");
         system.Log.Info("the end");
         await Polling.Until("the last line", () => Count(logged.All, "the end") == 1);

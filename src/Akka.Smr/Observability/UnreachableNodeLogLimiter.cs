@@ -19,6 +19,7 @@ internal sealed partial class UnreachableNodeLogLimiter : MinimalActorRef
     private const int MaxNodes = 1024;
 
     private readonly ConcurrentDictionary<(string Node, bool IsInfo), TimeSpan> _loggedAt = new();
+    private readonly ConcurrentDictionary<Type, (LogLevel LogLevel, long Second)> _checked = new();
     private readonly ExtendedActorSystem _system;
     private readonly IActorRef[] _loggers;
     private readonly TimeSpan _interval;
@@ -57,12 +58,28 @@ internal sealed partial class UnreachableNodeLogLimiter : MinimalActorRef
         if (message is not LogEvent line || line.LogLevel() < _system.EventStream.LogLevel || IsRepeated(line))
             return;
         var level = line switch { Error => typeof(Error), Warning => typeof(Warning), _ => typeof(Info) };
+        var mayBeSubscribed = IsCheckDue(level);
         foreach (var logger in _loggers)
         {
             // A change of the log level subscribes the loggers again. Such a logger has already received this line.
-            if (!_system.EventStream.Unsubscribe(logger, level))
+            if (!mayBeSubscribed || !_system.EventStream.Unsubscribe(logger, level))
                 logger.Tell(line, sender);
         }
+    }
+
+    /// <summary>
+    /// Unsubscribing takes the event stream's lock and clears its cache, so it is tried only after a change of the log level, and once a
+    /// second in case the level was set to its former value.
+    /// </summary>
+    private bool IsCheckDue(Type level)
+    {
+        var current = (_system.EventStream.LogLevel, Second: (long)_system.Scheduler.MonotonicClock.TotalSeconds);
+        if (_checked.TryGetValue(level, out var last) && last == current)
+            return false;
+        if (last.LogLevel != current.LogLevel)
+            _checked.Clear();
+        _checked[level] = current;
+        return true;
     }
 
     private bool IsRepeated(LogEvent line)
