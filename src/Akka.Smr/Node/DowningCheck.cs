@@ -7,7 +7,11 @@ internal static class DowningCheck
 {
     private const string Resolver = "akka.cluster.split-brain-resolver";
 
-    /// <summary>Returns the warning for a member in a cluster that has nodes without replicas; null if its settings are safe.</summary>
+    /// <summary>Returns the role whose nodes the resolver counts; empty if it counts all.</summary>
+    public static string CountedRole(Config config) =>
+        config.GetString($"{Resolver}.{config.GetString($"{Resolver}.active-strategy")}.role") ?? "";
+
+    /// <summary>Returns the warning for a resolver that counts a node without a replica; null if no resolver counts nodes.</summary>
     public static string? Warning(Config config)
     {
         var provider = config.GetString("akka.cluster.downing-provider-class") ?? "";
@@ -17,13 +21,10 @@ internal static class DowningCheck
         var strategy = config.GetString($"{Resolver}.active-strategy") ?? "";
         if (strategy is "" or "off" or "lease-majority")
             return null;
-        var role = config.GetString($"{Resolver}.{strategy}.role");
-        if (config.GetStringList("akka.cluster.roles", []).Contains(role))
-            return null;
         var counting = strategy is "keep-majority" or "static-quorum" or "keep-oldest" ? strategy : "keep-majority";
         return $"{Resolver}.active-strategy = {strategy} does not consider which nodes are members of a group. If enough other nodes "
-            + "fail, it terminates all members, although they are healthy. Give the members a role of their own, and use "
-            + $"{counting} with {Resolver}.{counting}.role set to it on all nodes. Alternatively, use "
-            + "lease-majority with the leases of Akka.Smr.Coordination.";
+            + "fail, it terminates all members, although they are healthy. To prevent that, first give the members a role of their own. "
+            + $"Then use {counting} with {Resolver}.{counting}.role set to it on all nodes. The cluster then stops if most nodes of that "
+            + "role fail. Alternatively, use lease-majority with the leases of Akka.Smr.Coordination.";
     }
 }

@@ -8,8 +8,8 @@ using static Akka.Cluster.ClusterEvent;
 namespace Akka.Smr.Node;
 
 /// <summary>
-/// Logs the warning of <see cref="DowningCheck"/> when a node without a replica is up in the cluster, and then stops. Until then, the
-/// resolver counts only nodes with replicas.
+/// Logs the warning of <see cref="DowningCheck"/> when the resolver counts a node that lacks a replica of one of this node's groups
+/// or regions, and then stops.
 /// </summary>
 internal sealed class DowningWatch(string warning) : TimerActor
 {
@@ -17,6 +17,7 @@ internal sealed class DowningWatch(string warning) : TimerActor
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(20);
 
     private readonly Cluster.Cluster _cluster = Cluster.Cluster.Get(Context.System);
+    private readonly string _role = DowningCheck.CountedRole(Context.System.Settings.Config);
 
     // The other nodes that are up and are not known to have a replica, each with the time from which it is asked.
     private readonly Dictionary<Address, TimeSpan> _unchecked = [];
@@ -36,7 +37,7 @@ internal sealed class DowningWatch(string warning) : TimerActor
     {
         switch (message)
         {
-            case IMemberEvent { Member: { Status: MemberStatus.Up } member } when member.Address != _cluster.SelfAddress:
+            case IMemberEvent { Member: { Status: MemberStatus.Up } member } when IsCountedPeer(member):
                 _unchecked[member.Address] = Now + Interval;
                 ScheduleSurvey();
                 break;
@@ -54,6 +55,8 @@ internal sealed class DowningWatch(string warning) : TimerActor
                 break;
         }
     }
+
+    private bool IsCountedPeer(Member node) => node.Address != _cluster.SelfAddress && (_role.Length == 0 || node.HasRole(_role));
 
     private bool IsDue(Address node) => _unchecked.TryGetValue(node, out var dueAt) && dueAt <= Now;
 
@@ -78,27 +81,29 @@ internal sealed class DowningWatch(string warning) : TimerActor
 
     private void OnReplies(Dictionary<Address, NodeInventory?> replies)
     {
-        foreach (var node in _asked!.Where(IsDue))
+        // Any node can take the place of a member that follows the cluster.
+        var own = ClusterInventory.Describe(Smr.Get(Context.System), new GetInventory(0));
+        var parts = own.ListStarted().Where(part => own.StateOf(part) == PartState.Data && own.Find(part) is not { Follows: true })
+            .ToList();
+        foreach (var node in _asked!.Where(node => IsDue(node) && parts.Count > 0))
         {
-            var state = replies.TryGetValue(node, out var reply) ? HighestStateOf(reply) : PartState.Absent;
-            if (state == PartState.Data)
+            var hasPlugin = replies.TryGetValue(node, out var reply);
+            var states = parts.ConvertAll(part => hasPlugin ? reply?.StateOf(part) ?? PartState.Unknown : PartState.Absent);
+            var lacking = states.FindIndex(static state => state is PartState.Absent or PartState.Proxy or PartState.Outside);
+            if (lacking >= 0)
             {
-                _unchecked.Remove(node);
-            }
-            else if (state is PartState.Absent or PartState.Proxy or PartState.Outside)
-            {
-                Context.GetLogger().Warning("The node {0} has no replica. {1}", node, warning);
+                Context.GetLogger().Warning("The node {0} has no replica of {1}. {2}", node, parts[lacking].Name, warning);
                 Context.Stop(Self);
                 return;
             }
+
+            if (states.TrueForAll(static state => state == PartState.Data))
+                _unchecked.Remove(node);
         }
 
         _asked = null;
         ScheduleSurvey();
     }
-
-    private static PartState HighestStateOf(NodeInventory? node) =>
-        node is null ? PartState.Unknown : node.ListStarted().Select(node.StateOf).DefaultIfEmpty(PartState.Absent).Max();
 
     private enum Signal
     {

@@ -104,9 +104,10 @@ internal sealed class SmrGuardian(SmrSettings settings) : TimerActor
             Context.ActorOnSameDispatcher(ClusterWatch.Props(started));
         if (started.Replica is null)
             return;
-        if (!_hasCheckedDowning && DowningCheck.Warning(Context.System.Settings.Config) is { } warning)
+        var checksDowning = !_hasCheckedDowning && !started.Settings.FollowCluster;
+        if (checksDowning && DowningCheck.Warning(Context.System.Settings.Config) is { } warning)
             Context.ActorOnSameDispatcher(DowningWatch.Props(warning));
-        _hasCheckedDowning = true;
+        _hasCheckedDowning |= checksDowning;
         if (settings.FormClusterAfter == TimeSpan.Zero)
             return;
         _joinFallback ??= Context.ActorOnSameDispatcher(ClusterJoinFallback.Props(settings));

@@ -91,6 +91,27 @@ public sealed class WaitTests
         static bool IsWarning(string line) => line.Contains("keep-majority.role", StringComparison.Ordinal);
     });
 
+    [Theory]
+    [InlineData("app", 1)]
+    [InlineData("n1", 0)]
+    public void Member_warns_of_a_counted_node_that_has_only_another_groups_replica(string counted, int warnings) => Run((world, _) =>
+    {
+        var settings = $$"""
+            akka.cluster.downing-provider-class = "Akka.Cluster.SBR.SplitBrainResolverProvider, Akka.Cluster"
+            akka.cluster.split-brain-resolver.keep-majority.role = {{counted}}
+            akka.smr { groups.{{Group}} { bootstrap-expect = 1, role = n1 }, form-cluster-after = 0 }
+            """;
+        var cluster = new ClusterWorld(world, size: 2);
+        cluster.AddPlain("n1", $"{settings}\nakka.cluster.roles = [n1, app]");
+        cluster.StartGroups("n1");
+        cluster.AddPlain("n2", "akka.cluster.roles = [app]");
+        cluster["n2"].StartAggregates(Region, Props.Create<Regions.Ledger>());
+
+        world.RunFor(UntilWarning);
+
+        Assert.Equal(warnings, world.Trace.Lines.Count(static line => line.Contains($"no replica of {Group}.", StringComparison.Ordinal)));
+    });
+
     private static void Run(Action<SimulatedWorld, NodeLogs> test) =>
         SimulatedWorld.Run(1, world => test(world, new NodeLogs(world)), keepsText: true);
 }

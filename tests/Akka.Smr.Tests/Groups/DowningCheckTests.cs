@@ -19,7 +19,6 @@ public sealed class DowningCheckTests
         Assert.Contains(remedy, WarningOf(settings), StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("roles = [web, data], split-brain-resolver.keep-majority.role = data")]
     [InlineData("split-brain-resolver.active-strategy = lease-majority")]
     [InlineData("downing-provider-class = \"\"")]
     public void Safe_settings_get_no_warning(string settings) => Assert.Null(WarningOf(settings));
