@@ -99,7 +99,7 @@ public sealed class WaitTests
         var settings = $$"""
             akka.cluster.downing-provider-class = "Akka.Cluster.SBR.SplitBrainResolverProvider, Akka.Cluster"
             akka.cluster.split-brain-resolver.keep-majority.role = {{counted}}
-            akka.smr { groups.{{Group}} { bootstrap-expect = 1, role = n1 }, form-cluster-after = 0 }
+            akka.smr.groups.{{Group}} { bootstrap-expect = 1, role = n1 }
             """;
         var cluster = new ClusterWorld(world, size: 2);
         cluster.AddPlain("n1", $"{settings}\nakka.cluster.roles = [n1, app]");

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Sql;
@@ -37,13 +38,8 @@ internal sealed class JournalTailCheck
     }
 
     /// <summary>Returns true for a journal on a database server.</summary>
-    public static bool AppliesTo(ActorSystem system, string journal)
-    {
-        var config = system.Settings.Config;
-        var provider = $"{config.GetString($"{journal}.provider-name", "")} {config.GetString($"{journal}.class", "")}";
-        return config.GetBoolean($"{journal}.{FollowModes.SharedKey}")
-            || (JournalTable.Of(config, journal) is not null && !provider.Contains("SQLite", StringComparison.OrdinalIgnoreCase));
-    }
+    public static bool AppliesTo(ActorSystem system, string journal) =>
+        ConfigCache.Get(system, (typeof(JournalTailCheck), journal), config => IsOnServer(config, journal));
 
     /// <summary>Continues if the journal has this event, which is read only if the database has confirmed nothing for a while.</summary>
     public void Require(long sequenceNr, Action then)
@@ -62,6 +58,13 @@ internal sealed class JournalTailCheck
 
     /// <summary>Returns true if the message belongs to a running check.</summary>
     public bool TryHandle(object message) => _then is not null && _reader.TryHandle(message);
+
+    private static bool IsOnServer(Config config, string journal)
+    {
+        var provider = $"{config.GetString($"{journal}.provider-name", "")} {config.GetString($"{journal}.class", "")}";
+        return config.GetBoolean($"{journal}.{FollowModes.SharedKey}")
+            || (JournalTable.Of(config, journal) is not null && !provider.Contains("SQLite", StringComparison.OrdinalIgnoreCase));
+    }
 
     private void OnRead(Exception? failure)
     {

@@ -39,6 +39,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
     private RecordSequence? _records;
     private EmbeddedAppender? _appender;
     private long? _deleting;
+    private bool _hasFailed;
 
     // A write that waits for a deletion in progress; there is at most one.
     private WriteRecord? _waiting;
@@ -65,10 +66,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
         var store = plugins.SnapshotStore(settings);
         var journal = plugins.Journal(settings);
         _sqlite = journal as FlushingPlugin;
-
-        // The shared marks outlive a claim, and need no fence: they name only records that have passed it.
-        var unfenced = plugins.SnapshotStore(SnapshotPluginId);
-        var sharedMarks = SharedHighWaterMarkStores.For(Context.System, settings, unfenced, Context.Dispatcher.Id);
+        var sharedMarks = SharedHighWaterMarkStores.For(Context.System, settings, store, Context.Dispatcher.Id);
         _mark = new HighWaterMarkWriter(
             JournalIds.Mark(settings, self.Storage), self.Storage, Self, _timers, store, sharedMarks, settings.JournalWriteTimeout);
         _reader = new RecordReader(PersistenceId, settings, Context, _timers, journal, OnRecordRead, OnReadCompleted);
@@ -88,7 +86,10 @@ internal sealed class RecordsActor : UntypedPersistentActor
     protected override void PostStop()
     {
         _timers.CancelAll();
-        _mark.SaveOnStop();
+
+        // A database may have failed over. A mark of lost records would then keep a restart from accepting the loss.
+        if (_tail is null || !_hasFailed)
+            _mark.SaveOnStop();
         _appender?.Dispose();
     }
 
@@ -378,6 +379,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
 
     private void ReportAndStop(ILocalMessage failure)
     {
+        _hasFailed = true;
         Context.Parent.Tell(failure);
         Context.Stop(Self);
     }

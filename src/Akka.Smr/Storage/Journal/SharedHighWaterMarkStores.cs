@@ -13,9 +13,12 @@ internal sealed class SharedHighWaterMarkStores(ExtendedActorSystem system) : IE
     private readonly ConcurrentDictionary<string, Lazy<IActorRef>> _actors = new(StringComparer.Ordinal);
     private int _count;
 
-    /// <summary>Returns the actor for a group's storage; null if the group does not share its storage.</summary>
+    /// <summary>
+    /// Returns the actor for a group's storage; null if the group does not share its storage. It is also null on a database server, where
+    /// each mark must follow its record at once: a later save could carry it across a failover that has lost the record.
+    /// </summary>
     public static IActorRef? For(ActorSystem system, GroupSettings settings, IActorRef store, string dispatcher) =>
-        settings.StorageName.Length > 0
+        settings.StorageName.Length > 0 && !JournalTailCheck.AppliesTo(system, settings.JournalPluginId)
             ? system.WithExtension<SharedHighWaterMarkStores, Provider>().Find(settings, store, dispatcher)
             : null;
 

@@ -72,6 +72,34 @@ public sealed class SlotDatabaseTests
     });
 
     [Fact]
+    public void Restart_accepts_the_loss_of_a_region_whose_other_shard_has_written_meanwhile() => SimulatedWorld.Run(5, world =>
+    {
+        var cluster = new SlotWorld(world, size: 1).Add("a1").AwaitMembers("a1").Write("a1");
+        world.RunFor(Outage);
+        cluster.Write("a1");
+        world.RunFor(Settling);
+        var standby = new DiskImage(world["a1"]);
+        cluster.Write("a1");
+        world.RunFor(Settling);
+
+        // The failover falls between two heartbeats of the region, so that no write fails.
+        long records;
+        do
+        {
+            records = CountRecords(world["a1"].Disk);
+            world.RunFor(TimeSpan.FromSeconds(2));
+        }
+        while (CountRecords(world["a1"].Disk) != records);
+        standby.Restore();
+        foreach (var id in new[] { "bob", "cid", "dan", "eve", "ann" })
+            cluster.Await(cluster["a1"].Transaction().Execute(Region, id, new Regions.Add(0)).Commit());
+        world.RunUntil(world["a1"].Leave(), Long);
+
+        cluster.Written.Remove(3);
+        cluster.Add("a2").AwaitMembers("a2").AssertHasAllWrites("a2");
+    });
+
+    [Fact]
     public void Cluster_on_a_copy_of_the_database_does_not_reach_its_source() => SimulatedWorld.Run(3, world =>
     {
         var source = new SlotWorld(world, hasRegion: false).Add(Holders).AwaitMembers(Holders).Write("a1");
@@ -87,6 +115,8 @@ public sealed class SlotDatabaseTests
         Assert.Equal(ReplicaFault.CopiedStorage, clone.ReplicaOn("copy").FaultKind);
         source.Write("a2").AssertHasAllWrites("a3");
     });
+
+    private static long CountRecords(SimulatedDisk disk) => disk.PersistenceIds.Sum(id => disk.EventsOf(id)[^1]);
 
     private static void Interrupt(SimulatedWorld world, Action meanwhile)
     {
