@@ -1,3 +1,8 @@
+using Akka.Actor;
+using Akka.Persistence;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Storage.Sqlite;
 using Akka.Smr.TestKit;
 using Xunit;
 using static Akka.Smr.Aggregates.Tests.InCluster.Slots.SlotWorld;
@@ -74,6 +79,28 @@ public sealed class FormerHolderTests
         world["a2"].Kill();
         world.RunFor(5 * Moment);
         cluster.Write("a1").AssertHasAllWrites("a3");
+    });
+
+    [Fact]
+    public void Late_deletion_of_a_storage_id_by_an_erasure_does_not_reach_the_successor() => SimulatedWorld.Run(4, world =>
+    {
+        var cluster = new SlotWorld(world, size: 1).Add("a1").AwaitMembers("a1").Write("a1");
+        string[] members = [$"{Region}.1:{Region}-1", $"{Region}.2:{Region}-1"];
+        var note = StorageEnvelope.Write(new SnapshotPiece(new byte[sizeof(long)]));
+        foreach (var member in members)
+        {
+            var request = new SaveSnapshot(new SnapshotMetadata($"smr:=erasing:{member}", 1, DateTime.UnixEpoch), note);
+            DurablePlugins.Of(world["a1"].System).SnapshotStore("").Tell(request, ActorRefs.Nobody);
+        }
+
+        world.RunUntil(world["a1"].Leave(), Long);
+        cluster.Add("a2").AwaitMembers("a2").Write("a2");
+
+        foreach (var member in members)
+            world["a1"].Disk.Lose($"smr:{member}", 1);
+
+        world.RunUntil(world["a2"].Leave(), Long);
+        cluster.Add("a3").AwaitMembers("a3").AssertHasAllWrites("a3");
     });
 
     /// <summary>The writes are those of records, marks, snapshots and event chunks, and the store's deletions after failed saves.</summary>
