@@ -82,6 +82,7 @@ public static class AkkaSmrAggregatesHostingExtensions
         PortCheck.Check(builder.Configuration.GetOrElse(Config.Empty));
         builder.AddHocon(options.ToConfig(region), HoconAddMode.Prepend);
         FallbackConfig.AddTo(builder);
+        DepartureNotice.AddTo(builder);
         if (options.HealthChecks)
             HealthCheckNames.Register(builder, isOfRegion: true, RegionLivenessCheck.For(region), RegionReadinessCheck.For(region));
     }

@@ -9,7 +9,7 @@ internal sealed class FollowReports : IExtension
     private readonly ConcurrentDictionary<string, FollowStatus> _reports = new(StringComparer.Ordinal);
     private volatile bool _isLeaving;
 
-    /// <summary>True from the first phase of an orderly shutdown. A node that was downed does not leave in order.</summary>
+    /// <summary>True from the start of an orderly shutdown. A node that was downed does not leave in order.</summary>
     public bool IsLeaving
     {
         get => _isLeaving;

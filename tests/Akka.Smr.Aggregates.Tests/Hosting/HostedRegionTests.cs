@@ -5,6 +5,7 @@ using Akka.Remote.Hosting;
 using Akka.Smr.Aggregates.Hosting;
 using Akka.Smr.Aggregates.Tests.Manual;
 using Akka.Smr.Aggregates.Tests.Regions;
+using Akka.Smr.Model;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Xunit;
@@ -20,6 +21,19 @@ public sealed class HostedRegionTests : IAsyncLifetime
     private readonly List<IHost> _hosts = [];
 
     private string[] Members => [$"n1=akka.tcp://shop@127.0.0.1:{_ports[0]}"];
+
+    [Fact]
+    public async Task Node_is_leaving_as_soon_as_its_host_begins_to_stop()
+    {
+        var host = await Start(FreePorts.Take(1)[0], static akka => akka.WithAggregatesProxy<Ledger>(
+            "orders", configure: static options => options.Members = [$"n1=akka.tcp://shop@127.0.0.1:{FreePorts.Take(1)[0]}"]));
+        var system = host.Services.GetRequiredService<ActorSystem>();
+        Assert.False(FollowReports.Of(system).IsLeaving);
+
+        host.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
+
+        Assert.True(FollowReports.Of(system).IsLeaving);
+    }
 
     [Fact]
     public async Task Region_persists_aggregates_in_its_data_folder_and_serves_a_proxy_node()
