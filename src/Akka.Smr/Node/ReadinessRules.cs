@@ -104,7 +104,9 @@ internal static class ReadinessRules
         if (!isCopying && !mayFillVacancy && facts.UpFor >= facts.ReadyAfter + MaxIdleWait)
             return null;
         var causes = problems.List().Where(static problem => problem.Kind != ProblemKind.Warning).Select(static one => $" {one.Text}");
-        return $"{group.Name} has {current} of {needed} voters that are live and current.{string.Concat(causes)}";
+        var lacksMembers = voters.Count < target && seen.Leader?.Following is { Mode: FollowMode.Slots, IsOfRegion: false };
+        var remedy = lacksMembers ? " After raising its size, add the member of each new slot with smr members add." : "";
+        return $"{group.Name} has {current} of {needed} voters that are live and current.{string.Concat(causes)}{remedy}";
 
         bool IsCurrent(GroupMember member) =>
             member.Votes() && problems.IsComplete(member) && seen.StatusOf(member) is { IsReplaying: false, IsCountingEvents: false };

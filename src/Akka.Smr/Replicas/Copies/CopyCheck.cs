@@ -258,7 +258,8 @@ internal sealed class CopyCheck(ReplicaContext host, Func<SurvivorReport> descri
             $"{finding} This replica has stopped, and keeps its data. If both nodes use the same database, it is the member's only "
             + "storage: delete nothing, and stop one of the two nodes. Otherwise stop this node, and delete the copy. To move a member, "
             + "stop its node before you copy its storage. To clone a cluster, restore a backup into empty storage. If your "
-            + "platform starts a node's successor before it stops the node, set follow-cluster = on: the successor then waits.");
+            + "platform starts a node's successor before it stops the node, turn follow-cluster on, in one rollout that stops each "
+            + "node first. From then on, a successor waits.");
         if (_self is not null)
             _refusal.Save(_self.Identity.Storage, last > _startedWith ? last : _startedWith, originalAt);
         Report();

@@ -40,6 +40,9 @@ internal sealed class MembershipStatus(
     /// <summary>Raised while the core's effects are executed.</summary>
     public event Action? ConfigurationChanged;
 
+    /// <summary>True if every rollout adds and removes members. A shard reports that in the words of its region.</summary>
+    private bool IsSpareNormal => _host.Settings is { FollowMode: FollowMode.Moves, IsShard: false };
+
     /// <summary>The log index of the active configuration.</summary>
     public LogIndex ConfiguredAt { get; private set; }
 
@@ -254,7 +257,7 @@ internal sealed class MembershipStatus(
     private void Report(string detail)
     {
         if (_host.Site.TakesCommands && _host.Settings.ExternalOrder is null)
-            _host.Health.Report(ReplicaFault.NotAMember, _host.MovesMembers ? ReplicaHealth.SpareNotice : detail, isRunning: true);
+            _host.Health.Report(ReplicaFault.NotAMember, IsSpareNormal ? ReplicaHealth.SpareNotice : detail, isRunning: true);
     }
 
     /// <summary>
