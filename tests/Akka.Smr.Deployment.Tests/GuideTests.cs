@@ -1,0 +1,48 @@
+using System.Globalization;
+using Xunit;
+using YamlDotNet.RepresentationModel;
+
+namespace Akka.Smr.Deployment.Tests;
+
+/// <summary>Compares the guide with the application that the other tests run.</summary>
+[Trait("Category", "Quick")]
+public sealed class GuideTests
+{
+    [Fact]
+    public void Program_is_the_tested_one_apart_from_its_discovery()
+    {
+        var tested = Guide.Read("tests/Kiosk/Program.cs").Split('\n')
+            .Where(static line => !line.EndsWith("// Tests only.", StringComparison.Ordinal));
+        var shown = Guide.Block("csharp").Split('\n')
+            .Where(static line => !line.Contains("Kubernetes", StringComparison.Ordinal))
+            .Select(static line => line.Replace("WithClusterBootstrap", "WithTestBootstrap", StringComparison.Ordinal));
+
+        Assert.Equal(tested, shown);
+    }
+
+    [Fact]
+    public void Deployment_fits_the_program_and_replaces_one_pod_at_a_time()
+    {
+        var yaml = new YamlStream();
+        yaml.Load(new StringReader(Guide.Block("yaml")));
+        var deployment = yaml.Documents.Single(static one => one.RootNode["kind"].ToString() == "Deployment").RootNode["spec"];
+        var pod = deployment["template"]["spec"];
+        var container = pod["containers"][0];
+        var program = Guide.Block("csharp");
+
+        Assert.Equal(1, Number(deployment["strategy"]["rollingUpdate"]["maxSurge"]));
+        Assert.Equal(0, Number(deployment["strategy"]["rollingUpdate"]["maxUnavailable"]));
+        Assert.Contains($"Expect = {deployment["replicas"]};", program);
+        Assert.Contains($"\"{container["readinessProbe"]["httpGet"]["path"]}\"", program);
+        Assert.Contains($"\"{container["livenessProbe"]["httpGet"]["path"]}\"", program);
+        Assert.All((YamlSequenceNode)container["env"], variable => Assert.Contains($"settings[\"{variable["name"]}\"]", program));
+
+        // The default of ready-after is 10 s, and the actor system may take 40 s to stop after the host's requests have ended.
+        var delay = Number(container["lifecycle"]["preStop"]["sleep"]["seconds"]);
+        Assert.InRange(delay, 1, 9);
+        Assert.Contains("ShutdownTimeout = TimeSpan.FromSeconds(10)", program);
+        Assert.True(Number(pod["terminationGracePeriodSeconds"]) > delay + 10 + 40);
+    }
+
+    private static int Number(YamlNode node) => int.Parse(node.ToString(), CultureInfo.InvariantCulture);
+}
