@@ -25,7 +25,7 @@ internal sealed class ProxyRouting
     // The nodes of the cluster, held back until the local replica has reported whether it is a member.
     private IReadOnlyList<string>? _clusterNodes;
 
-    // The nodes of the cluster, if the members of a group outside regions follow it.
+    // The nodes of the cluster, if the group's members follow it.
     private IReadOnlyList<string> _followedNodes = [];
     private long _leaderTerm;
     private TimeSpan _pollMembersAt;
@@ -161,7 +161,8 @@ internal sealed class ProxyRouting
     public bool OnNodesKnown(NodesKnown known)
     {
         // All members that an idle proxy knows may be replaced before its next request.
-        if (_settings.Region.Length == 0 && FollowsNodes(known.Addresses))
+        var followsRegion = _settings is { Region.Length: > 0, FollowCluster: true } && _localReplica is null;
+        if (followsRegion || (_settings.Region.Length == 0 && FollowsNodes(known.Addresses)))
         {
             _followedNodes = known.Addresses;
             if (_localReplica is null)
