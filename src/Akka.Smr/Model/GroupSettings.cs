@@ -371,32 +371,3 @@ public sealed record GroupSettings
     /// <summary>Compares the settings by value, including the member list.</summary>
     internal bool IsSameAs(GroupSettings other) => (this with { Members = other.Members }) == other && Members.SequenceEqual(other.Members);
 }
-
-/// <summary>A member's name and the address of its node.</summary>
-/// <param name="Name">The <c>node-name</c> of that node.</param>
-/// <param name="Address">The node's address, such as "akka.tcp://store@10.0.0.1:4051".</param>
-public sealed record MemberAddress(string Name, string Address)
-{
-    /// <summary>
-    /// True if the member votes but stores no data. A node reads this only from its own entry, when the group is bootstrapped or the node
-    /// is added.
-    /// </summary>
-    public bool IsWitness { get; init; }
-
-    /// <summary>
-    /// The election priority, from 0 to 3. A member with a lower priority waits longer before it starts an election. A node reads this only
-    /// from its own entry, when the group is bootstrapped or the node is added. After that, <see cref="SmrClient.ChangePriority"/> changes
-    /// it.
-    /// </summary>
-    public int Priority { get; init; }
-}
-
-/// <summary>The action of a replica that starts with empty storage.</summary>
-public enum BootstrapMode : byte
-{
-    /// <summary>Bootstrap the group together with the other members, unless it already exists.</summary>
-    New = 0,
-
-    /// <summary>Wait to be added to the group. A listed member of another group still helps to bootstrap one that no node has.</summary>
-    Join = 1,
-}
