@@ -15,7 +15,7 @@ internal static class DepartureNotice
     {
         var reports = FollowReports.Of(system);
         var shutdown = CoordinatedShutdown.Get(system);
-        (resolver.GetService(typeof(IHostApplicationLifetime)) as IHostApplicationLifetime)?.ApplicationStopping.Register(() =>
+        resolver.GetService<IHostApplicationLifetime>()?.ApplicationStopping.Register(() =>
         {
             // A shutdown that has begun has decided this itself. A node that was downed does not leave in order.
             if (shutdown.ShutdownReason is null)

@@ -9,7 +9,9 @@ namespace Akka.Smr.Hosting.Tests.ExistingCluster;
 /// with a replicated actor and a region. Both go through the same faults, and must have the same results.
 /// </summary>
 [Trait("Category", "Slow")]
+#pragma warning disable CA1001 // xUnit calls DisposeAsync through IAsyncLifetime.
 public sealed class OrdinaryApplicationTests(ITestOutputHelper output) : IAsyncLifetime
+#pragma warning restore CA1001
 {
     // It outlasts a heartbeat pause of 10 s in Akka.Remote, and ends before the resolver decides.
     private static readonly TimeSpan ShortPartition = TimeSpan.FromSeconds(14);
