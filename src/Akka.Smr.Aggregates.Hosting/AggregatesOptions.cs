@@ -22,12 +22,6 @@ public sealed class AggregatesOptions : AggregatesProxyOptions
     public string? NodeName { get; set; }
 
     /// <summary>
-    /// Lets nodes without lasting names or disks come and go. It needs <see cref="AggregatesProxyOptions.ExpectNodes"/>, and either a
-    /// journal on PostgreSQL, or <see cref="DataFolder"/> and <see cref="AggregatesProxyOptions.BackupDirectory"/>.
-    /// </summary>
-    public bool? FollowCluster { get; set; }
-
-    /// <summary>
     /// This node's failure domain in this region, such as a rack, a room or a data centre. Null uses <c>akka.smr.zone</c>, or else the
     /// node's first cluster role that starts with <c>zone-</c>.
     /// </summary>
@@ -105,7 +99,6 @@ public sealed class AggregatesOptions : AggregatesProxyOptions
 
     private protected override void WriteTo(HoconSection section)
     {
-        section.Add("group.follow-cluster", FollowCluster);
         section.Add("restore-from", RestoreFrom);
         section.Add("restore-at", RestoreAtTime);
         section.Add("zone", Zone);

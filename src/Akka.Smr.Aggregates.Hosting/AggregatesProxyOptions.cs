@@ -21,6 +21,12 @@ public class AggregatesProxyOptions
     /// </summary>
     public int? ExpectNodes { get; set; }
 
+    /// <summary>
+    /// Lets nodes without lasting names or disks come and go. Set it on all nodes, with <see cref="ExpectNodes"/>. Those that host
+    /// aggregates also need a journal on PostgreSQL, or <see cref="AggregatesOptions.DataFolder"/> and <see cref="BackupDirectory"/>.
+    /// </summary>
+    public bool? FollowCluster { get; set; }
+
     /// <summary>Only nodes with this Akka.Cluster role host aggregates.</summary>
     public string? Role { get; set; }
 
@@ -62,6 +68,7 @@ public class AggregatesProxyOptions
         section.Add("expect-nodes", ExpectNodes);
         section.Add("role", Role);
         section.Add("history", History);
+        section.Add("group.follow-cluster", FollowCluster);
         section.Add("group.request-timeout", RequestTimeout);
         section.Add("group.follower-replies", FollowerReplies);
         section.Add("group.backup.directory", BackupDirectory);
