@@ -6,7 +6,8 @@ namespace Akka.Smr.Benchmarks;
 
 /// <summary>
 /// A region of aggregates and the systems that it is compared with, all running at the same time: Kommander's partitions, and
-/// Cluster.Sharding of persistent actors that share a database. The region has its default settings unless <c>--shards</c> is given.
+/// Cluster.Sharding of persistent actors that share a database. The region starts with one shard, like the template's, and a
+/// baseline's with its default number. <c>--shards</c> gives both a fixed number.
 /// </summary>
 internal sealed class AggregateSystems : IDisposable
 {
@@ -55,7 +56,11 @@ internal sealed class AggregateSystems : IDisposable
     /// <summary>Loads the systems in turn, in an order that rotates, and returns the rows of each round.</summary>
     public async Task<IReadOnlyList<IReadOnlyList<Row>>> Measure()
     {
-        var measurement = new Measurement(_options.Seconds("warm-up", 2), _options.Seconds("seconds", 4)) { SnapshotWait = TimeSpan.Zero };
+        var measurement = new Measurement(_options.Seconds("warm-up", 2), _options.Seconds("seconds", 4))
+        {
+            SnapshotWait = TimeSpan.Zero,
+            NeedsWarmCode = true,
+        };
         var rounds = new List<List<Row>>();
         Console.WriteLine(Report.Head);
         for (var round = 0; round < _options.Number("runs", 3); round++)
@@ -74,7 +79,8 @@ internal sealed class AggregateSystems : IDisposable
                 if (_options.IsWanted("leaders"))
                 {
                     var ledHere = load with { LedHereOf = load.Clients * load.Slots };
-                    Add(await measurement.Of(RowNames.AggregatesAtLeaders, _all[0].Nodes.Nodes, [], ledHere));
+                    var region = _all[Math.Max(0, _all.FindIndex(static system => system.Name == RowNames.AggregatesInThreeShards))];
+                    Add(await measurement.Of(RowNames.AggregatesAtLeaders, region.Nodes.Nodes, [], ledHere));
                 }
             }
         }
@@ -109,10 +115,13 @@ internal sealed class AggregateSystems : IDisposable
 
     private async Task StartAll(string[] settings)
     {
-        string[] shards = _options.Text("shards") is null
-            ? []
-            : [NodeOptions.WithShards(_options.Number("shards", 0)), NodeConfiguration.FixedShards];
+        var areFixed = _options.Text("shards") is not null;
+        string[] shards = areFixed
+            ? [NodeOptions.WithShards(_options.Number("shards", 0)), NodeConfiguration.FixedShards]
+            : [NodeOptions.WithShards(1)];
         await Add(RowNames.Aggregates, NodeKind.Region, [.. shards, .. settings]);
+        if (_options.IsWanted("three"))
+            await Add(RowNames.AggregatesInThreeShards, NodeKind.Region, [NodeOptions.WithShards(3), .. settings]);
         if (_options.IsWanted("disk"))
             await Add(RowNames.AggregatesOnDisk, NodeKind.Region, [.. shards, .. settings, "akka.smr.region.state = disk"]);
         if (_options.IsWanted("orders"))
@@ -120,7 +129,7 @@ internal sealed class AggregateSystems : IDisposable
         if (_options.Baseline is { } baseline)
         {
             string[] own = [.. settings.Except([NodeConfiguration.Template]), NodeConfiguration.TemplateOf(baseline)];
-            await Add(RowNames.AggregatesOfBaseline, NodeKind.Region, [.. shards, .. own], baseline);
+            await Add(RowNames.AggregatesOfBaseline, NodeKind.Region, areFixed ? [.. shards, .. own] : own, baseline);
         }
 
         foreach (var partitions in _options.IsWanted("kommander") ? _options.Numbers("partitions", [.. Goal.Partitions]) : [])

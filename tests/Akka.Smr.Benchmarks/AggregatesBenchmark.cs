@@ -23,7 +23,7 @@ internal static class AggregatesBenchmark
         var transport = NodeConfiguration.Transport(options.Text("transport") ?? "sockets");
         string[] settings = [.. NodeConfiguration.Journal("log"), .. transport, NodeConfiguration.Template];
         using var systems = await AggregateSystems.Start(
-            options.With("rows", options.Text("rows") ?? "kommander,sqlite,leaders"), settings, options.Numbers("clients", 64, 1024));
+            options.With("rows", options.Text("rows") ?? "three,kommander,sqlite,leaders"), settings, options.Numbers("clients", 64, 1024));
         var report = Report.Of(await systems.Measure());
         report.Print(Console.Out);
         Findings.Add(report.Findings);

@@ -28,7 +28,7 @@ internal static class GoalsBenchmark
             "charts", "baseline", "rows");
         NodeProcess.UseCollectorOfTemplate();
         var sections = options.Choices("sections", Sections);
-        var variants = options.Choices("variants", ["dotnetty", "defaults", "disk", "orders"]);
+        var variants = options.Choices("variants", ["dotnetty", "defaults", "three", "disk", "orders"]);
         var rivals = RivalSet.Wanted(options);
         var file = options.Text("json") ?? "goals.json";
         var results = await GoalResults.Load(file);

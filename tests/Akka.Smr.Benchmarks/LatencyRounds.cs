@@ -5,8 +5,9 @@ using Akka.Smr.Benchmarks.Reports;
 namespace Akka.Smr.Benchmarks;
 
 /// <summary>
-/// Measures the latency of open-loop clients against the offered rate, on systems that are warm and whose peaks are known. The rates are
-/// fractions of the baseline's peak, or of the group's if there is no baseline. A rival is not offered more than it can sustain.
+/// Measures the latency of open-loop clients against the offered rate, on systems that are warm and whose peaks are known. One rate is
+/// fixed. The others are fractions of the baseline's peak, or of the group's if there is no baseline. A rival is not offered more than it
+/// can sustain.
 /// </summary>
 internal sealed class LatencyRounds(Options options, IReadOnlyList<Row> throughput, FilledGroup group, FilledGroup? baseline, RivalSet rivals)
 {
@@ -15,9 +16,11 @@ internal sealed class LatencyRounds(Options options, IReadOnlyList<Row> throughp
     // Closer to its peak, a system's backlog depends on the length of the turn.
     private const double SustainedShare = 0.9;
 
-    private static readonly double[] Shares = [0.05, 0.125, 0.25, Half, 0.75];
+    private static readonly double[] Shares = [0.25, Half, 0.75];
 
-    private readonly Measurement _measurement = new(options.Seconds("warm-up", 1), options.Seconds("latency-seconds", 8));
+    private readonly Measurement _measurement =
+        new(options.Seconds("warm-up", 1), options.Seconds("latency-seconds", 8)) { NeedsWarmCode = true };
+
     private readonly List<Row>[] _rounds = [.. Enumerable.Range(0, options.Number("runs", 3)).Select(static _ => new List<Row>())];
 
     /// <summary>Returns the rows of each round, and adds the findings. Afterwards, the group's state is ten times as large.</summary>
@@ -25,7 +28,7 @@ internal sealed class LatencyRounds(Options options, IReadOnlyList<Row> throughp
     {
         foreach (var (round, rows) in _rounds.Index())
         {
-            foreach (var turns in Shares.Select(share => TurnsAt(share, bytes).ToList()))
+            foreach (var turns in Shares.Select(RateAt).Prepend(Goal.LowRate).Distinct().Select(rate => TurnsAt(rate, bytes).ToList()))
             {
                 for (var turn = 0; turn < turns.Count; turn++)
                     Add(rows, await turns[(turn + round) % turns.Count]());
@@ -51,11 +54,10 @@ internal sealed class LatencyRounds(Options options, IReadOnlyList<Row> throughp
         Console.WriteLine(Report.LineOf(row));
     }
 
-    private IEnumerable<Func<Task<Row?>>> TurnsAt(double share, int bytes)
+    private IEnumerable<Func<Task<Row?>>> TurnsAt(double rate, int bytes)
     {
-        var rate = RateAt(share);
-        yield return async () => await group.Latency(_measurement, rate, awaitsOwnSnapshot: share >= Half);
-        if (baseline is not null && share == Half)
+        yield return async () => await group.Latency(_measurement, rate, awaitsOwnSnapshot: rate >= RateAt(Half));
+        if (baseline is not null && rate == RateAt(Half))
             yield return async () => await baseline.Latency(_measurement, rate, awaitsOwnSnapshot: true);
         var load = new Workload(Target.Group, 3, Bytes: bytes, PerSecond: rate / 3);
         foreach (var name in rivals.Names.Where(name => rate <= SustainedShare * PeakOf(rivals.RowNameOf(name))))
@@ -64,7 +66,10 @@ internal sealed class LatencyRounds(Options options, IReadOnlyList<Row> throughp
 
     private IEnumerable<Finding> FindingsOf(List<Row> round)
     {
-        var p99 = round.Where(row => row.Offered == RateAt(Half)).ToDictionary(static row => row.What, static row => row.P99);
+        var atLowRate = TailsAt(round, Goal.LowRate);
+        if (atLowRate.TryGetValue(RowNames.KommanderWrites, out var ofKommander))
+            yield return Goal.TailAtLowRate.Measured(atLowRate[group.What] / ofKommander);
+        var p99 = TailsAt(round, RateAt(Half));
         if (p99.TryGetValue(RowNames.Baseline, out var before))
             yield return Goal.TailToBaseline.Measured(p99[group.What] / before);
         if (RowNames.Rivals.Where(p99.ContainsKey).Min(rival => (double?)p99[rival]) is { } best)
@@ -72,6 +77,9 @@ internal sealed class LatencyRounds(Options options, IReadOnlyList<Row> throughp
         yield return Goal.TailOfLargeState.Measured(p99[RowNames.LargeState] / p99[group.What]);
         yield return Goal.Overload.Measured(round.Single(static row => row.What == RowNames.Overload).PerSecond / PeakOf(group.What));
     }
+
+    private static Dictionary<string, double> TailsAt(List<Row> round, double rate) =>
+        round.Where(row => row.Offered == rate).ToDictionary(static row => row.What, static row => row.P99);
 
     private double RateAt(double share) => Math.Round(share * PeakOf((baseline ?? group).What));
 

@@ -30,7 +30,7 @@ internal sealed class LoadRounds
         _options = options;
         _clients = options.Numbers("clients", 1, 64, 256, 1024);
         _settings = settings;
-        _measurement = new Measurement(options.Seconds("warm-up", 1), options.Seconds("seconds", 2));
+        _measurement = new Measurement(options.Seconds("warm-up", 1), options.Seconds("seconds", 2)) { NeedsWarmCode = true };
         _compile = options.Seconds("compile", 90);
     }
 
@@ -109,12 +109,7 @@ internal sealed class LoadRounds
         await Measure(RowNames.RoundTrip, nodes[..2], new Workload(Target.Echo, 1, Bytes: Bytes, EchoAt: nodes[1].Options.Address));
     }
 
-    private Func<int, Task> TurnOf(FilledGroup group) => async clients =>
-    {
-        // Of the baseline, only the peak is needed. The verb builds compares the other loads.
-        if (group.What != RowNames.Baseline || clients == _clients.Max())
-            Add(await group.Throughput(_measurement, clients));
-    };
+    private Func<int, Task> TurnOf(FilledGroup group) => async clients => Add(await group.Throughput(_measurement, clients));
 
     private IEnumerable<Func<int, Task>> TurnsOf(NodeProcess[] nodes)
     {

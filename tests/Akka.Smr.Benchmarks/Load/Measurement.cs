@@ -9,6 +9,9 @@ namespace Akka.Smr.Benchmarks.Load;
 /// <param name="Time">The minimum time that is measured.</param>
 internal sealed record Measurement(TimeSpan WarmUp, TimeSpan Time)
 {
+    private const double MaxCompilingPercent = 5;
+    private const int MaxTurns = 6;
+
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan SnapshotTimeout = TimeSpan.FromMinutes(2);
 
@@ -18,12 +21,33 @@ internal sealed record Measurement(TimeSpan WarmUp, TimeSpan Time)
     /// </summary>
     public TimeSpan? SnapshotWait { get; init; }
 
+    /// <summary>If true, a turn in which the JIT compiler ran for more than 5% of the time is discarded and repeated.</summary>
+    public bool NeedsWarmCode { get; init; }
+
     /// <summary>Runs and measures a workload, with its clients spread over the given nodes.</summary>
     /// <param name="what">The name of the row.</param>
     /// <param name="nodes">The nodes that run clients, filled in order.</param>
     /// <param name="others">Nodes without clients whose cost also counts.</param>
     /// <param name="workload">The combined workload of all clients.</param>
     public async Task<Row> Of(string what, IReadOnlyList<NodeProcess> nodes, IReadOnlyList<NodeProcess> others, Workload workload)
+    {
+        for (var turn = 1; ; turn++)
+        {
+            var row = await Turn(what, nodes, others, workload);
+            var isCold = NeedsWarmCode && row.Compiling > MaxCompilingPercent;
+            if (!isCold)
+                return row;
+            if (turn == MaxTurns)
+            {
+                Console.WriteLine($"The next row is not warm, although {MaxTurns - 1} turns were discarded; see --compile.");
+                return row;
+            }
+
+            Console.WriteLine($"{Report.LineOf(row)} discarded");
+        }
+    }
+
+    private async Task<Row> Turn(string what, IReadOnlyList<NodeProcess> nodes, IReadOnlyList<NodeProcess> others, Workload workload)
     {
         NodeProcess[] all = [.. nodes, .. others];
         var kind = SnapshotWait is null ? NodeKind.Plain : all[0].Options.Kind;

@@ -40,7 +40,7 @@ internal static class WarmUp
             }
 
             await Deployment.StopLoad(nodes);
-            if (nodes[0].Options is { Kind: NodeKind.Group } or { Kind: NodeKind.Region or NodeKind.Journal, Build: null })
+            if (nodes[0].Options.Kind is NodeKind.Group or NodeKind.Region or NodeKind.Journal)
                 await Deployment.TakeSnapshots(all);
             calm = await AwaitCompiler(all) > Cycle * LittleCompiling ? 0 : calm + 1;
         }

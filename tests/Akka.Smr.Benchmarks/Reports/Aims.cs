@@ -25,6 +25,8 @@ internal static class Aims
 
         foreach (var row in writes)
         {
+            if (Find(RowNames.Baseline, row.Clients) is { PerSecond: > 0 } baseline)
+                yield return Goal.Baseline(row.Clients).Measured(row.PerSecond / baseline.PerSecond);
             if (RowNames.Rivals.Select(rival => Find(rival, row.Clients)?.PerSecond ?? 0).Max() is > 0 and var best)
                 yield return Goal.Rivals(row.Clients).Measured(row.PerSecond / best);
             if (row.Clients < MinClientsForBatching)
@@ -35,12 +37,12 @@ internal static class Aims
                 yield return Goal.Reads(row.Clients).Measured(reads.PerSecond / row.PerSecond);
         }
 
-        foreach (var row in round.Where(row => row.What == RowNames.Aggregates))
+        foreach (var pair in Goal.PairsOfAggregates)
         {
-            foreach (var rival in Goal.RivalsOfAggregates)
+            foreach (var row in round.Where(row => row.What == pair.Own))
             {
-                if (round.FirstOrDefault(other => other.What == rival.What && other.Clients == row.Clients) is { PerSecond: > 0 } its)
-                    yield return Goal.Aggregates(rival, row.Clients).Measured(row.PerSecond / its.PerSecond);
+                if (round.FirstOrDefault(other => other.What == pair.Other && other.Clients == row.Clients) is { PerSecond: > 0 } its)
+                    yield return Goal.Aggregates(pair, row.Clients).Measured(row.PerSecond / its.PerSecond);
             }
         }
 

@@ -12,15 +12,26 @@ namespace Akka.Smr.Benchmarks.Reports;
 /// <param name="Unit">Its unit; empty for a ratio.</param>
 internal sealed record Goal(string What, double Aim, bool IsLimit, string Unit = "")
 {
+    /// <summary>Writes per second that no system should find difficult, so that a snapshot decides their tail.</summary>
+    public const double LowRate = 4_000;
+
     private static readonly int[] Clients = [1, 64, 256, 1024];
     private static readonly int[] ClientsOfAggregates = [64, 1024];
 
-    /// <summary>Kommander's numbers of partitions: many, and as few as a new region has shards.</summary>
-    public static IReadOnlyList<int> Partitions { get; } = [32, 3];
+    /// <summary>Kommander's numbers of partitions: as many as the template's region has shards, and one for each node.</summary>
+    public static IReadOnlyList<int> Partitions { get; } = [1, 3];
 
-    /// <summary>The rows that aggregates are compared with, each with the minimum ratio for few and for many clients.</summary>
-    public static IEnumerable<(string What, double Few, double Many)> RivalsOfAggregates =>
-        [.. Partitions.Select(static partitions => (RowNames.KommanderWith(partitions), 1.1, 1.3)), (RowNames.ShardingOnPostgres, 2, 2)];
+    /// <summary>The rows of aggregates, each with a row that it is compared with, and the minimum ratio for few and many clients.</summary>
+    public static IEnumerable<(string Own, string Other, double Few, double Many)> PairsOfAggregates =>
+    [
+        (RowNames.Aggregates, RowNames.AggregatesOfBaseline, 1.9, 1.15),
+        (RowNames.AggregatesInThreeShards, RowNames.AggregatesOfBaseline, 1.35, 1),
+        (RowNames.Aggregates, RowNames.KommanderWith(1), 1.1, 1.3),
+        (RowNames.AggregatesInThreeShards, RowNames.KommanderWith(3), 1.1, 1.3),
+        (RowNames.Aggregates, RowNames.ShardingOnPostgres, 2, 2),
+    ];
+
+    public static Goal TailAtLowRate { get; } = new("p99 at 4,000 writes a second with a snapshot, to Kommander's", 1, IsLimit: true);
 
     public static Goal TailToBaseline { get; } = new("p99 at half of the baseline's peak, to the baseline's", 0.4, IsLimit: true);
 
@@ -52,22 +63,26 @@ internal sealed record Goal(string What, double Aim, bool IsLimit, string Unit =
     /// <summary>The goals for speed, in display order.</summary>
     public static IEnumerable<Goal> OfSpeed =>
     [
-        TailToBaseline, TailToRivals, TailOfLargeState, Overload,
+        TailAtLowRate, TailToBaseline, TailToRivals, TailOfLargeState, Overload,
+        .. Clients.Select(Baseline),
         .. Clients.Select(Rivals),
         .. Clients[1..].Select(LoneActor),
         OneWrite,
         .. Clients[1..].Select(Reads),
-        .. RivalsOfAggregates.SelectMany(static rival => ClientsOfAggregates.Select(clients => Aggregates(rival, clients))),
+        .. PairsOfAggregates.SelectMany(static pair => ClientsOfAggregates.Select(clients => Aggregates(pair, clients))),
         HandedBytes, Restart, NoWriteAfterKill,
     ];
+
+    public static Goal Baseline(int clients) =>
+        new($"writes to those of the baseline, {Shown(clients)}", clients switch { < 64 => 1, < 256 => 1.15, _ => 1.2 }, IsLimit: false);
 
     public static Goal Rivals(int clients) => new(
         $"writes to those of the best rival, {Shown(clients)}",
         clients switch { < 64 => 2, < 256 => 1.9, < 1024 => 1.4, _ => 1.2 },
         IsLimit: false);
 
-    public static Goal Aggregates((string What, double Few, double Many) rival, int clients) => new(
-        $"writes to aggregates, to those of {rival.What}, {Shown(clients)}", clients < 1024 ? rival.Few : rival.Many, IsLimit: false);
+    public static Goal Aggregates((string Own, string Other, double Few, double Many) pair, int clients) => new(
+        $"writes of \"{pair.Own}\" to those of \"{pair.Other}\", {Shown(clients)}", clients < 1024 ? pair.Few : pair.Many, IsLimit: false);
 
     public static Goal LoneActor(int clients) =>
         new($"writes to one unreplicated actor's PersistAsync on Akka.Persistence.Sql, {Shown(clients)}", 1, IsLimit: false);

@@ -20,6 +20,7 @@ internal static class RowNames
     public const string KommanderWrites = "Kommander writes";
     public const string DotNextWrites = "DotNext writes";
     public const string Aggregates = "Akka.Smr.Aggregates";
+    public const string AggregatesInThreeShards = "Aggregates, three shards";
     public const string AggregatesOnDisk = "Aggregates, state on disk";
     public const string AggregatesWithJson = "Aggregates, JSON orders";
     public const string AggregatesOfBaseline = "Aggregates, baseline";
@@ -34,5 +35,5 @@ internal static class RowNames
     public static IReadOnlyList<string> Rivals { get; } = [KommanderWrites, DotNextWrites, EtcdWrites];
 
     public static string KommanderWith(int partitions) =>
-        string.Create(CultureInfo.InvariantCulture, $"Kommander, {partitions} partitions");
+        string.Create(CultureInfo.InvariantCulture, $"Kommander, {partitions} partition{(partitions == 1 ? "" : "s")}");
 }
