@@ -140,12 +140,14 @@ public sealed class MistakeTests(OneSystem one)
 
     internal sealed record Room(Guests Guests, int Size);
 
-    internal sealed record Retry(string What, int Attempt)
+    internal sealed class Retry(string what)
     {
-        public Retry(string what)
-            : this(what, 1)
+        public Retry(int attempt)
+            : this($"attempt {attempt}")
         {
         }
+
+        public override string ToString() => what;
     }
 
     internal sealed class Party : Aggregate<Room>

@@ -51,11 +51,12 @@ public sealed class LostReferenceTests
             public static readonly Quota Small = new(1), Large = new(9);
             public int Left { get; private set; } = left;
             public bool IsSmall() => this == Small; // SMR0023
+            public bool TryUse() => Left-- > 0;
         }
         class Tier(int rank)
         {
             public static readonly Tier Low = new(1), High = new(9);
-            public int Rank { get; private init; } = rank;
+            public int Rank { get; private set; } = rank;
             public bool IsLow() => this == Low;
         }
         class Rate

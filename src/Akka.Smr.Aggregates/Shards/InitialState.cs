@@ -1,5 +1,6 @@
 using Akka.Smr.Extensibility;
 using Akka.Smr.StateMachines;
+using Newtonsoft.Json;
 
 namespace Akka.Smr.Aggregates.Shards;
 
@@ -10,21 +11,31 @@ namespace Akka.Smr.Aggregates.Shards;
 internal sealed class InitialState
 {
     private readonly byte[] _newest;
+    private readonly byte[] _common;
     private readonly byte[] _complete;
     private readonly byte[] _compatible;
     private readonly byte[] _earlier;
 
     public InitialState(object? state, EntityStateCodec codec)
     {
-        _newest = codec.EncodeWithCommonTypes(state);
-        (_complete, _compatible, _earlier) = codec.EncodeForAllVersions(state);
+        _newest = codec.EncodeWith(Feature.DomainValues, state);
+        try
+        {
+            _common = codec.EncodeWith(Feature.CommonTypes, state);
+            (_complete, _compatible, _earlier) = codec.EncodeForAllVersions(state);
+        }
+        catch (JsonSerializationException)
+        {
+            // No earlier version can write this state, so none has logged it. A member that cannot read it objects to the decision.
+            _common = _complete = _compatible = _earlier = _newest;
+        }
     }
 
-    public byte[] BytesFor(StateMachineApi shard) => shard.Has(Feature.CommonTypes)
-        ? _newest
+    public byte[] BytesFor(StateMachineApi shard) => shard.Has(Feature.DomainValues) ? _newest
+        : shard.Has(Feature.CommonTypes) ? _common
         : EntityMessages.CheckLevel(shard, shard.MayHaveEarlierReplicas ? _compatible : _complete);
 
     /// <summary>True if a decision of any version holds this state.</summary>
-    public bool Matches(ReadOnlySpan<byte> logged) => logged.SequenceEqual(_newest)
+    public bool Matches(ReadOnlySpan<byte> logged) => logged.SequenceEqual(_newest) || logged.SequenceEqual(_common)
         || logged.SequenceEqual(_complete) || logged.SequenceEqual(_compatible) || logged.SequenceEqual(_earlier);
 }

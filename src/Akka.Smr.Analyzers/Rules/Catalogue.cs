@@ -135,7 +135,7 @@ internal static class Catalogue
         "depends on the presence and the version of ICU", "use an ordinal comparison and the invariant culture's formats");
 
     public static readonly Rule PlatformTimeZones = OfPlatform(
-        "depends on the node's time zone data", "pass the offset or the TimeZoneInfo in the command");
+        "depends on the node's time zone data", "pass the offset in the command");
 
     public static readonly ImmutableArray<DiagnosticDescriptor> Descriptors =
     [

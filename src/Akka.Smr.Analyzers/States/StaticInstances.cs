@@ -63,6 +63,13 @@ internal sealed class StaticInstances(Code code, HashSet<ITypeSymbol> read, bool
         member is IMethodSymbol { MethodKind: MethodKind.Ordinary, IsStatic: false, IsAbstract: false }
         && member.Name is not ("Equals" or "GetHashCode" or "ToString" or "CompareTo"));
 
+    private static bool IsAssigned(IOperation use) => use.Parent switch
+    {
+        ITupleOperation tuple => IsAssigned(tuple),
+        IAssignmentOperation assignment => assignment.Target == use,
+        var other => other is IIncrementOrDecrementOperation,
+    };
+
     private static bool IsMutableCollection(ITypeSymbol? type) =>
         type is IArrayTypeSymbol || (type is { TypeKind: TypeKind.Class } && type.IsIn("System.Collections.Generic"));
 
@@ -79,6 +86,12 @@ internal sealed class StaticInstances(Code code, HashSet<ITypeSymbol> read, bool
         : code.BodiesOf(holder.OriginalDefinition).OfType<ISymbolInitializerOperation>().Select(one => one.Value.WithoutConversions())
             .OfType<IObjectCreationOperation>().FirstOrDefault()?.Type;
 
+    private bool IsSetIn(INamedTypeSymbol owner, ISymbol property) => owner.GetTypeMembers().Any(nested => IsSetIn(nested, property))
+        || owner.GetMembers().OfType<IMethodSymbol>()
+            .Where(one => one.MethodKind is not (MethodKind.Constructor or MethodKind.StaticConstructor))
+            .SelectMany(code.BodiesOf).SelectMany(body => body.DescendantsAndSelf()).OfType<IPropertyReferenceOperation>()
+            .Any(use => use.Property.IsSame(property) && IsAssigned(use));
+
     private string? ObjectionInJson(INamedTypeSymbol type)
     {
         // The fields and private setters of another project's class are not visible.
@@ -94,8 +107,8 @@ internal sealed class StaticInstances(Code code, HashSet<ITypeSymbol> read, bool
         // An instance that no reader can create is stored by its name.
         if (!type.InstanceConstructors.Any(one => IsPublic(one) || one.Parameters.IsEmpty || one.HasAttribute("JsonConstructor")))
             return null;
-        return writable.Find(one => HasMethod(one.ContainingType)) is { } set
-                ? $"because a method may set '{set.Name}': replace each 'private set' by 'private init', or {ByValue}"
+        return writable.Find(one => HasMethod(one.ContainingType) && IsSetIn(one.ContainingType, one)) is { } set
+                ? $"because a method sets '{set.Name}': replace each 'private set' by 'private init', or {ByValue}"
             : MembersOf(type).FirstOrDefault(one => !one.IsCache() && IsMutableCollection(SerializedMembers.TypeOf(one))) is { } items
                 ? $"because '{items.Name}' is mutable: use an immutable collection, or {ByValue}"
             : MethodsOf(type).Any(method => method.Name == "op_Equality") ? "because its class has an == operator: call Equals"

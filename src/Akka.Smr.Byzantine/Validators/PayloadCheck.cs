@@ -37,7 +37,7 @@ internal sealed class PayloadCheck(
         try
         {
             // A subscription that is never committed would block all events, and no handler could check its caller.
-            return reader.ReadFromClient(payload.Memory, isQuery, out var message, out var reason, out _) is null ? reason
+            return reader.ReadAtLevel(featureLevel, payload.Memory, isQuery, out var message, out var reason) is null ? reason
                 : message is FeedCommand ? "A Byzantine group has no named subscriptions."
                 : !isQuery && message is IVersionedCommand { RequiredFeature: { } needed } && needed.Level > featureLevel ? Explain(needed)
                 : application?.RefusalOf(message);

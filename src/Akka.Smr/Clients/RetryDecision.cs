@@ -1,6 +1,7 @@
 using System.Text;
 using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft;
 
@@ -225,6 +226,7 @@ internal static class RetryDecision
     /// </summary>
     private static bool CanRead(PendingRequest request, Func<ReadOnlyMemory<byte>, Type?, object?> decode)
     {
+        using var rules = PayloadSession.Enter(RulesFor.ReadingFromClient(restriction: null));
         try
         {
             return decode(KeyedPayload.CommandOf(request.Body), null) is not null;

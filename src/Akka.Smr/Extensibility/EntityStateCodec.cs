@@ -37,18 +37,21 @@ internal sealed class EntityStateCodec(Akka.Serialization.Serialization serializ
         return omitsMembers && UserPayload.FitsSecondFormat(bytes) ? TryEncodeInSecondFormat(state, loss) ?? bytes : bytes;
     }
 
-    /// <summary>Serializes an initial state for a group that has <see cref="Feature.CommonTypes"/>.</summary>
-    public byte[] EncodeWithCommonTypes(object? state) =>
-        UserPayload.Encode(serialization, state, RulesFor.Message() with { PrecedesCommonTypes = false });
+    /// <summary>Serializes an initial state for a group at the level of a feature.</summary>
+    public byte[] EncodeWith(Feature feature, object? state)
+    {
+        using var level = PayloadSession.Enter(RulesFor.AtLevel(feature.Level));
+        return UserPayload.Encode(serialization, state, RulesFor.Message());
+    }
 
     /// <summary>
     /// Serializes an initial state as version 1.2.0 does, for a group that may have earlier replicas, and as version 1.1 does. A state that
-    /// only <see cref="EncodeWithCommonTypes"/> makes readable has that form three times.
+    /// only <see cref="Feature.CommonTypes"/> makes readable has that form three times.
     /// </summary>
     public (byte[] Complete, byte[] Compatible, byte[] Earlier) EncodeForAllVersions(object? state)
     {
         using var level = PayloadSession.Enter(RulesFor.AtLevel(FeatureLevels.Oldest));
-        var newest = EncodeWithCommonTypes(state);
+        var newest = EncodeWith(Feature.CommonTypes, state);
         if (UserPayload.NeedsCommonTypes(newest) && !IsReadable(state))
             return (newest, newest, newest);
         var complete = UserPayload.Encode(serialization, state, RulesFor.Message());

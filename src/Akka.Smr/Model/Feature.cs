@@ -87,6 +87,13 @@ internal sealed record Feature(string Name, int Level)
     public static Feature CommonTypes { get; } = new(
         "Storing an enumeration class, a value object with a converter, an F# Map, a nested protobuf message or an ActivityContext", 8);
 
+    /// <summary>
+    /// Values that version 1.3.0 cannot restore from JSON, the identity of an enumeration class with a method, and the failure of a
+    /// command whose reply is unreadable.
+    /// </summary>
+    public static Feature DomainValues { get; } = new(
+        "Storing a value without a usable constructor, an IP or mail address, a time zone or a ReadOnlyMemory<byte>", 9);
+
     /// <summary>Members move between folders, under names that the previous release does not find there.</summary>
     public static Feature MovingMembers { get; } = new("Moving members with follow-cluster", 9);
 

@@ -2,6 +2,7 @@ using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.StateMachines.Fidelity;
+using Newtonsoft.Json;
 
 namespace Akka.Smr.StateMachines;
 
@@ -34,6 +35,13 @@ internal sealed class CommandReader(
         isTypeForbidden = restriction?.Violation is not null;
         invalid = restriction?.Violation ?? invalid;
         return isTypeForbidden ? null : handler;
+    }
+
+    /// <summary>Like <see cref="ReadFromClient"/>, but fails for values that need a higher feature level.</summary>
+    public Handler? ReadAtLevel(int level, ReadOnlyMemory<byte> payload, bool isQuery, out object message, out string invalid)
+    {
+        using var rules = PayloadSession.Enter(RulesFor.CheckingAt(level));
+        return ReadFromClient(payload, isQuery, out message, out invalid, out _);
     }
 
     /// <summary>
@@ -94,7 +102,8 @@ internal sealed class CommandReader(
         catch (Exception thrown) when (!failureClassifier.InPayload(thrown, payload.Length))
         {
             message = string.Empty;
-            invalid = $"The message can't be read: {thrown.Message}";
+            var mayNeedConverter = PayloadSession.Rules.IsFromClient && thrown is JsonException or { InnerException: JsonException };
+            invalid = $"The message can't be read: {thrown.Message}" + (mayNeedConverter ? $" {ConverterAdvice.Text}" : "");
             return null;
         }
     }

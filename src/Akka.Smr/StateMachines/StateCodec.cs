@@ -111,9 +111,9 @@ internal sealed class UnreadablePartException(Type type, string error, Exception
     : Exception($"{type} can't be read back from what its serializer wrote: {error.TrimEnd('.')}.", cause)
 {
     /// <summary>The remedy while the state is still in memory.</summary>
-    public const string RemedyForLiveState =
+    public static string RemedyForLiveState =>
         "Bind a serializer that can read it (akka.actor.serialization-bindings), or save the state as a type that can be deserialized, "
-        + "built from records, List<T> and Dictionary<string, T>.";
+        + $"built from records, List<T> and Dictionary<string, T>. {ConverterAdvice.Text}";
 
     /// <summary>The remedy when the state exists only in the snapshot store.</summary>
     public const string RemedyForStoredState =

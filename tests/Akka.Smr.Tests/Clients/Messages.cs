@@ -28,4 +28,6 @@ public sealed class WriteOnly : IChange
 
     [Newtonsoft.Json.JsonConstructor]
     internal WriteOnly(int value) => throw new InvalidOperationException($"{value} can't be read");
+
+    public int Value { get; }
 }

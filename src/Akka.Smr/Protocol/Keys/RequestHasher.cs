@@ -71,7 +71,10 @@ internal sealed class RequestHasher(Akka.Serialization.Serialization serializati
         var type = value.GetType();
         if (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(KeyValuePair<,>))
             return HashProperty(value, "Key").Append(HashProperty(value, "Value"));
-        if (StandIn.Of(_newest.ContractResolver.ResolveContract(type)) is not { } standIn || standIn.IdentityOf(value) is not { } identity)
+        var contract = _newest.ContractResolver.ResolveContract(type);
+        if (contract.Converter is TextValues && TextValues.TextOf(value) is { } stored)
+            return HashText(value, stored);
+        if (StandIn.Of(contract) is not { } standIn || standIn.IdentityOf(value) is not { } identity)
             return HashMembers(value);
         HasSerializedValue |= identity is byte[];
         var named = Hash(identity, identity.GetType());

@@ -64,6 +64,18 @@ internal readonly record struct PayloadRules
     /// <summary>True to write and read as version 1.2.0 does, without the <see cref="CommonTypes"/>. Marked JSON is still read.</summary>
     public bool PrecedesCommonTypes { get; init; }
 
+    /// <summary>True to write and compare as version 1.3.0 does, without <see cref="Feature.DomainValues"/>.</summary>
+    public bool PrecedesDomainValues { get; init; }
+
+    /// <summary>
+    /// True if reading fails where it does in version 1.3.0. Only a check sets it: stored data is read at every level, because the
+    /// alternative is a stop.
+    /// </summary>
+    public bool RefusesDomainValues { get; init; }
+
+    /// <summary>True for a request that is not in the log yet. A constructor's exception rejects it.</summary>
+    public bool IsFromClient { get; init; }
+
     /// <summary>Verifies each payload that is written; null if nothing is checked.</summary>
     public IPayloadCheck? Check { get; init; }
 

@@ -19,17 +19,27 @@ internal static class RulesFor
     // Activities, for PayloadSession.Enter.
 
     /// <summary>Reading or writing a group's data at a feature level. Outside this row, payloads have the types of the newest.</summary>
-    public static PayloadRules AtLevel(int level) => Outer with { PrecedesCommonTypes = level < Feature.CommonTypes.Level };
+    public static PayloadRules AtLevel(int level) => Outer with
+    {
+        PrecedesCommonTypes = level < Feature.CommonTypes.Level,
+        PrecedesDomainValues = level < Feature.DomainValues.Level,
+    };
+
+    /// <summary>Checking that every replica of a group at a feature level could read a payload.</summary>
+    public static PayloadRules CheckingAt(int level) => Outer with
+    {
+        PrecedesDomainValues = level < Feature.DomainValues.Level,
+        RefusesDomainValues = level < Feature.DomainValues.Level,
+    };
 
     /// <summary>Running a logged command, which may write outputs, rows and the states of entities.</summary>
     /// <param name="kind">The kind of its entry.</param>
     /// <param name="level">The feature level at its entry.</param>
     /// <param name="hasDecider">True for a state machine whose entities choose their format themselves.</param>
     /// <param name="unsetEnums">Receives the unset enums of a strict entry.</param>
-    public static PayloadRules RunningCommand(EntryKind kind, int level, bool hasDecider, List<UnsetEnum> unsetEnums) => Outer with
+    public static PayloadRules RunningCommand(EntryKind kind, int level, bool hasDecider, List<UnsetEnum> unsetEnums) => AtLevel(level) with
     {
         Level = level,
-        PrecedesCommonTypes = AtLevel(level).PrecedesCommonTypes,
         IsCompared = kind.IsChecked,
         WritesAsEarlier = !kind.IsStrict && !hasDecider,
         UnsetEnums = kind.IsStrict ? unsetEnums : null,
@@ -42,11 +52,13 @@ internal static class RulesFor
         IgnoresComparers = !kind.IsStrict,
 
         // An entry that is not vetted may have been skipped as unreadable, which is part of the digest.
-        RequiresStoredTypes = !kind.IsVetted && kind.Unchecked != EntryKind.TimeDue && kind.Unchecked != EntryKind.EffectAnswer,
+        RequiresStoredTypes = MayBeSkipped(kind),
+        RefusesDomainValues = MayBeSkipped(kind),
     };
 
     /// <summary>Reading a request that is not in the log yet.</summary>
-    public static PayloadRules ReadingFromClient(AllowedTypes.Restriction? restriction) => Outer with { Restriction = restriction };
+    public static PayloadRules ReadingFromClient(AllowedTypes.Restriction? restriction) =>
+        Outer with { Restriction = restriction, IsFromClient = true };
 
     /// <summary>Reading a message for a handler.</summary>
     public static PayloadRules ReadingForHandler() =>
@@ -54,8 +66,12 @@ internal static class RulesFor
 
     /// <summary>Reading what this node has just written, as a check. It must not rely on anything that a later reader may lack.</summary>
     /// <param name="hasOwnersComparers">True if every reader applies <see cref="OwnersComparers"/>.</param>
-    public static PayloadRules ReadingBack(bool hasOwnersComparers = false) =>
-        Outer with { RequiresStoredTypes = true, IgnoresOwnersComparers = !hasOwnersComparers };
+    public static PayloadRules ReadingBack(bool hasOwnersComparers = false) => Outer with
+    {
+        RequiresStoredTypes = true,
+        IgnoresOwnersComparers = !hasOwnersComparers,
+        RefusesDomainValues = Outer.PrecedesDomainValues,
+    };
 
     /// <summary>Taking a snapshot or a copy of the state, or comparing values by their JSON.</summary>
     public static PayloadRules Saving(bool omitsComparers) => Outer with { OmitsComparers = omitsComparers };
@@ -79,6 +95,7 @@ internal static class RulesFor
         {
             Level = level,
             PrecedesCommonTypes = AtLevel(level).PrecedesCommonTypes,
+            PrecedesDomainValues = AtLevel(level).PrecedesDomainValues,
             IsCompared = format == Fourth,
             Variant = variant,
         };
@@ -135,4 +152,7 @@ internal static class RulesFor
     /// <summary>Like <see cref="OutputFormatOf"/>, for the reply. A caller that sent the first format may read no other.</summary>
     public static PayloadFormatVersion ReplyFormatOf(ReadOnlyMemory<byte> command, EntryKind kind) =>
         UserPayload.FormatOf(command) == First ? First : OutputFormatOf(command, kind);
+
+    private static bool MayBeSkipped(EntryKind kind) =>
+        !kind.IsVetted && kind.Unchecked != EntryKind.TimeDue && kind.Unchecked != EntryKind.EffectAnswer;
 }

@@ -238,7 +238,7 @@ internal sealed class CommandAdmission
             }
 
             // A command is read again if its entry may have a higher level than the one at which it was read.
-            if (candidate.Command is { } command && !(candidate.PrecedesCommonTypes && _requests.Levels.MayReach(Feature.CommonTypes)))
+            if (candidate.Command is { } command && !(candidate.ReadWithout is { } lacked && _requests.Levels.MayReach(lacked)))
                 _decodedCommands.Propose(proposal.Waiter, command);
             _proposals.Add(proposal);
         }
@@ -265,7 +265,17 @@ internal sealed class CommandAdmission
 
     private CommandCandidate Read(in Proposal proposal, CommandReader reader)
     {
-        using var level = PayloadSession.Enter(RulesFor.AtLevel(_requests.Levels.Level));
+        var candidate = ReadAt(_requests.Levels.Level, proposal, reader);
+        return candidate is { Objection: not null, ReadWithout: not null }
+            && ReadAt(Feature.DomainValues.Level, proposal, reader) is { Command: not null } readable
+                ? readable with { NeedsDomainValues = true }
+                : candidate;
+    }
+
+    private CommandCandidate ReadAt(int level, in Proposal proposal, CommandReader reader)
+    {
+        using var rules = PayloadSession.Enter(RulesFor.AtLevel(level));
+        using var checking = PayloadSession.Enter(RulesFor.CheckingAt(level));
 
         // An oversized command is refused, so there is no need to deserialize it.
         if (!CommandKinds.IsCommand(proposal.Kind) || IsOversized(proposal))

@@ -19,11 +19,20 @@ internal readonly record struct CommandCandidate(
     bool IsOutOfMemory = false,
     bool IsTypeForbidden = false)
 {
-    /// <summary>True if the rules under which the command was read lack <see cref="Feature.CommonTypes"/>.</summary>
-    public bool PrecedesCommonTypes { get; } = PayloadSession.Rules.PrecedesCommonTypes;
+    /// <summary>The first feature that changes how a command is read, and that the rules of this one have lacked; null if none.</summary>
+    public Feature? ReadWithout { get; } = PayloadSession.Rules switch
+    {
+        { PrecedesCommonTypes: true } => Feature.CommonTypes,
+        { PrecedesDomainValues: true } => Feature.DomainValues,
+        _ => null,
+    };
+
+    /// <summary>True if the command is readable only with <see cref="Feature.DomainValues"/>.</summary>
+    public bool NeedsDomainValues { get; init; }
 
     /// <summary>The feature that the command needs and that the group may lack; null if there is none.</summary>
-    public Feature? RequiredFeature => Command is not null && PrecedesCommonTypes && UserPayload.NeedsCommonTypes(Proposal.Payload.Span)
-        ? Feature.CommonTypes
+    public Feature? RequiredFeature => NeedsDomainValues ? Feature.DomainValues
+        : Command is not null && ReadWithout == Feature.CommonTypes && UserPayload.NeedsCommonTypes(Proposal.Payload.Span)
+            ? Feature.CommonTypes
         : (Command as IVersionedCommand)?.RequiredFeature;
 }

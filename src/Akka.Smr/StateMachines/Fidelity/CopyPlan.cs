@@ -2,6 +2,7 @@ using System.Collections;
 using System.Collections.Immutable;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 
 namespace Akka.Smr.StateMachines.Fidelity;
@@ -128,7 +129,8 @@ internal sealed class CopyPlan
     /// </summary>
     public bool IsNamedInstance(object value)
     {
-        if (NamedInstances.Find(_restoredInstances, value) is not null)
+        if (NamedInstances.Find(_restoredInstances, value) is not null
+            && !(PayloadSession.Rules.PrecedesDomainValues && NamedInstances.NeedsDomainValues(value.GetType())))
             return true;
         foreach (var field in _namedInstances)
         {

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text;
 using Akka.Actor;
 using Newtonsoft.Json;
@@ -45,6 +46,9 @@ internal static class LibraryContent
     /// <summary>Returns a value's JSON or, for an object without equality, the members that are read back.</summary>
     public static object? StoredForm(object value, TypeModel model, JsonSerializer json)
     {
+        // Without a converter one of its getters throws, which is slow.
+        if (value is IPAddress && json.ContractResolver.ResolveContract(model.Type).Converter is null)
+            return null;
         try
         {
             if (model.Kind == TypeKind.LibraryValue

@@ -99,8 +99,29 @@ internal sealed class LossGuard(ComparisonRule rule, Action<StateLoss>? onPrivat
         }
         catch (Exception thrown) when (!NonDeterministicFailure.IsResourceExhaustion(thrown))
         {
-            // The recipient reports a message that it cannot read.
+            // The recipient reports any other message that it cannot read.
+            return written is { Use: PayloadUse.Reply, PrecedesDomainValues: false } && UserPayload.HasAllMembers(payload.Span)
+                ? FindUnreadable(serialization, model.Type, payload, written)
+                : null;
+        }
+    }
+
+    /// <summary>Reads a reply as its caller does, with conversions. A binder may name types that only the caller has.</summary>
+    private static StateLoss? FindUnreadable(
+        Akka.Serialization.Serialization serialization, Type type, ReadOnlyMemory<byte> reply, PayloadRules written)
+    {
+        using var rules = PayloadSession.Enter(written);
+        try
+        {
+            if (UserJson.Of(serialization).BoundNameOf(type) is null)
+                UserPayload.Decode(serialization, reply);
             return null;
+        }
+        catch (Exception thrown) when (!NonDeterministicFailure.InHandler(thrown))
+        {
+            return new StateLoss(
+                $"The reply {KnownTypes.NameOf(type)} cannot be deserialized: {thrown.Message}",
+                $"Reply with records, lists and dictionaries. {ConverterAdvice.Text}", IsPrivate: false);
         }
     }
 }

@@ -47,7 +47,7 @@ internal sealed class LostReferences(Type type)
         $"{KnownTypes.NameOf(type)}.{named.Names[^1]} is read back as a copy, so == is false on a node that has restarted. "
         + (_doubtful is []
             ? "Compare it by its type or its members, use a record or an enum, or under Hyperion implement ISurrogated."
-            : "If no method changes it, replace each \"private set\" by \"private init\". JSON then reads it as itself.");
+            : "A method calls one of its private setters. With \"private init\" instead, JSON reads it as itself.");
 
     private string DescribeEvent(StateMember lost) =>
         $"The subscribers of {KnownTypes.NameOf(type)}.{lost.Name} are not stored, so a node that has restarted does not call them. "

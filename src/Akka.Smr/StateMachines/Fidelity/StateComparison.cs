@@ -91,7 +91,7 @@ internal static class StateComparison
         public StateLoss Loss(string problem) => Loss(
             $"does not survive serialization: {problem}",
             "Keep the content in a public property with a set or init accessor, or in a member with [JsonProperty], of a type that the "
-            + $"serializer supports, or {BindSerializer}. If the member is only a cache, mark it [Transient].");
+            + $"serializer supports, or {BindSerializer}. If the member is only a cache, mark it [Transient]. {ConverterAdvice.Text}");
 
         public StateLoss Loss(string predicate, string remedy)
         {
@@ -200,6 +200,11 @@ internal static class StateComparison
                     Report(path.Loss("it is null, but is read back with a value"));
                 return;
             }
+
+            // The fields of a memory also show the buffer of which it is a part.
+            if ((original, readBack) is (ReadOnlyMemory<byte> bytes, ReadOnlyMemory<byte> readBytes)
+                && !PayloadSession.Rules.PrecedesDomainValues && bytes.Span.SequenceEqual(readBytes.Span))
+                return;
 
             // Serializing has run the iterator, and a second run may give other items or repeat its side effects.
             if (IsMessage && original is IEnumerator

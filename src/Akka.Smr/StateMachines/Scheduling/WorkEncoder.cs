@@ -61,8 +61,8 @@ internal sealed class WorkEncoder
     }
 
     public static InvalidOperationException Unreadable(string purpose, Type type, string error) => new(
-        $"The {purpose} {type} cannot be deserialized: {error.TrimEnd('.')}. Give the type a single public constructor, "
-        + "mark one with [JsonConstructor], or bind a serializer that can read it.");
+        $"The {purpose} {type} cannot be deserialized: {error.TrimEnd('.')}. Keep its content in public properties, "
+        + $"or bind a serializer that can read it. {ConverterAdvice.Text}");
 
     private byte[] Serialize(object message, string purpose)
     {

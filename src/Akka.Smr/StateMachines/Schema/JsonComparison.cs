@@ -26,8 +26,6 @@ internal sealed class JsonComparison(TypeDescription recorded, TypeDescriber cod
                 + "is false. Keep the value, and show another in a property without a setter.");
         }
 
-        if (now.LacksConstructor && !before.LacksConstructor)
-            Report(before, null, $"{before.Name} has no constructor that Json.NET can choose. Put [JsonConstructor] on one.");
         foreach (var name in added)
         {
             if (now.HarmOfMissing(name) is { } harm)

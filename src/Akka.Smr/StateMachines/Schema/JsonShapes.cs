@@ -85,7 +85,6 @@ internal sealed class JsonShapes(UserJson json, Func<Type, string> register)
         {
             Kind = ShapeKind.Record,
             Members = [.. stored.Select(property => new ShapeMember(property.PropertyName!, ReferenceTo(property)))],
-            LacksConstructor = !new Reconstruction(contract).IsPossible,
             Computed = [.. contract.Properties.Where(static one => one.Ignored && !one.Writable).Select(static one => one.PropertyName!)],
             Values = [.. ValuesOfInstances(type, stored).Distinct()],
             Dropped = [.. DroppedMembers.Of(type).Distinct()],

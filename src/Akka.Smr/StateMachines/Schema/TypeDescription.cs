@@ -76,8 +76,6 @@ internal sealed class TypeDescription
             Line($"type {shape.Format} {shape.Kind.ToString().ToLowerInvariant()} {shape.StoredName}");
             foreach (var member in shape.Members)
                 Line($"  {member.Name}: {member.Type}");
-            if (shape.LacksConstructor)
-                Line($"  {NoConstructor}");
             foreach (var name in shape.Dropped.Order(StringComparer.Ordinal))
                 Line($"  {DroppedPrefix}{name}");
             foreach (var member in shape.Retired.Order(StringComparer.Ordinal))
@@ -95,9 +93,10 @@ internal sealed class TypeDescription
 
     private static bool TryAddTo(TypeShape shape, string line)
     {
+        // Only version 1.3.0 writes this line.
         if (line == NoConstructor)
-            shape.LacksConstructor = true;
-        else if (line.StartsWith(DroppedPrefix, StringComparison.Ordinal))
+            return true;
+        if (line.StartsWith(DroppedPrefix, StringComparison.Ordinal))
             shape.Dropped.Add(line[DroppedPrefix.Length..]);
         else if (line.StartsWith(RetiredPrefix, StringComparison.Ordinal))
             shape.Retired.Add(line[RetiredPrefix.Length..]);

@@ -33,9 +33,6 @@ internal sealed record TypeShape(string Format, ShapeKind Kind, string StoredNam
     /// <summary>The values that identify named instances, each as <c>MEMBER = JSON</c>.</summary>
     public List<string> Values { get; init; } = [];
 
-    /// <summary>True if the serializer finds no constructor, so that it cannot read an object by its members.</summary>
-    public bool LacksConstructor { get; set; }
-
     /// <summary>The names of the properties that are computed instead of stored. They are not recorded.</summary>
     public IReadOnlyList<string> Computed { get; init; } = [];
 

@@ -250,8 +250,14 @@ internal sealed class SnapshotTaker
             _written.Add(bytes);
         var isDeferred = !codec.IsCompared || _checkpoint.Fits || bytes.Length > MaxSmallPartBytes;
         var original = codec.IsCompared && isDeferred ? StateCopy.Of(part, out isDeferred) : null;
-        _unverified.Add(isDeferred ? () => codec.FindLoss(original, bytes) : CheckNow(part, bytes));
+        _unverified.Add(isDeferred ? CheckLater : CheckNow(part, bytes));
         return bytes;
+
+        StateLoss? CheckLater()
+        {
+            using var checking = PayloadSession.Enter(RulesFor.CheckingAt(_level));
+            return codec.FindLoss(original, bytes);
+        }
     }
 
     private bool TryHashFields(PartsHash hash, object? part) => !_serializerReads.MayBeIn(part) && hash.TryAdd(part);

@@ -98,7 +98,8 @@ internal sealed class AllowedTypes
     {
         var definition = type.IsGenericType ? type.GetGenericTypeDefinition() : type;
         return type.IsArray || type.IsPrimitive || type.IsEnum || PlainValues.Contains(definition) || IsCollectionOrTuple(type)
-            || IsActorReference(type) || IsListed(definition) || _baseTypes.Exists(type.IsAssignableTo);
+            || TextValues.Instance.CanConvert(type) || IsActorReference(type) || IsListed(definition)
+            || _baseTypes.Exists(type.IsAssignableTo);
     }
 
     private bool Expects(Type bound) =>

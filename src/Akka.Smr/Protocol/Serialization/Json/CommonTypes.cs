@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Diagnostics;
 using System.Reflection;
+using Newtonsoft.Json;
 using Newtonsoft.Json.Serialization;
 
 namespace Akka.Smr.Protocol.Serialization.Json;
@@ -28,12 +29,43 @@ internal static class CommonTypes
             case JsonArrayContract when type.IsGenericType && type.GetGenericTypeDefinition().FullName == FSharpMap:
                 return (JsonContract)typeof(CommonTypes).GetMethod(nameof(OfMap), BindingFlags.Static | BindingFlags.NonPublic)!
                     .MakeGenericMethod(type.GenericTypeArguments).Invoke(null, [type, reads])!;
+            case JsonObjectContract when TextValues.Instance.CanConvert(type):
+                contract.Converter = TextValues.Instance;
+                return contract;
             case JsonObjectContract members:
+                foreach (var member in members.Properties.Where(one => !reads && one is { Writable: true, HasMemberAttribute: false }))
+                    OmitIfUnavailable(member);
                 ExtendMembers(members, reads);
                 return members;
             default:
                 return contract;
         }
+    }
+
+    /// <summary>
+    /// Leaves out a property while its getter throws <see cref="InvalidOperationException"/>, as the value of a failed result does. The
+    /// loss check still compares the fields.
+    /// </summary>
+    private static void OmitIfUnavailable(JsonProperty member)
+    {
+        if (MemberInitialization.StorageOf(member) is not null)
+            return;
+        var condition = member.ShouldSerialize;
+        member.ShouldSerialize = owner =>
+        {
+            try
+            {
+                var isWritten = condition?.Invoke(owner) != false;
+                if (isWritten && !PayloadSession.Rules.PrecedesDomainValues)
+                    member.ValueProvider!.GetValue(owner);
+                return isWritten;
+            }
+            catch (JsonException thrown)
+                when (thrown.GetBaseException() is InvalidOperationException && !PayloadSession.Rules.PrecedesDomainValues)
+            {
+                return false;
+            }
+        };
     }
 
     private static void ExtendMembers(JsonObjectContract contract, bool reads)

@@ -56,7 +56,13 @@ internal sealed class CompleteContracts(
         if (JsonDomConverter.Instance.CanConvert(objectType))
             return CreateStringContract(objectType);
         var contract = base.CreateContract(objectType);
-        return HasCommonTypes ? CommonTypes.Extend(contract, objectType, Reads) : contract;
+        if (HasCommonTypes)
+            contract = CommonTypes.Extend(contract, objectType, Reads);
+
+        // This comes last, because the stand-ins depend on what Json.NET alone can construct.
+        if (Reads && contract is JsonObjectContract members)
+            ConstructorFallback.Apply(members, _constructors.GetValueOrDefault(members.CreatedType));
+        return contract;
     }
 
     protected override JsonConverter? ResolveContractConverter(Type objectType) =>

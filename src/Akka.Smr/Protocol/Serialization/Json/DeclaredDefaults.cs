@@ -51,10 +51,11 @@ internal static class DeclaredDefaults
         }
 
         var invoker = ConstructorInvoker.Create(constructor);
-        contract.OverrideCreator = arguments =>
+        contract.OverrideCreator = stored =>
         {
+            var arguments = new object?[stored.Length];
             for (var i = 0; i < arguments.Length; i++)
-                arguments[i] = ReferenceEquals(arguments[i], StoredNull) ? null : arguments[i] ?? defaults[i];
+                arguments[i] = ReferenceEquals(stored[i], StoredNull) ? null : stored[i] ?? defaults[i];
             return invoker.Invoke(arguments.AsSpan());
         };
     }

@@ -27,7 +27,7 @@ internal sealed class LosslessScalarConverter : JsonConverter
             value => ((DateTimeOffset)value).ToString(OffsetFormat, Invariant), text =>
                 DateTimeOffset.ParseExact(text, OffsetFormat, Invariant)),
         [typeof(DateTime)] = new(value => LocalTime.Write((DateTime)value), text => LocalTime.Read(text)),
-        [typeof(TimeZoneInfo)] = new(value => ((TimeZoneInfo)value).ToSerializedString(), TimeZoneInfo.FromSerializedString),
+        [typeof(TimeZoneInfo)] = new(value => TextValues.TextOfZone((TimeZoneInfo)value), TextValues.ZoneOf),
 
         // A path without an address would refer to a different actor on each node.
         [typeof(ActorPath)] = new(

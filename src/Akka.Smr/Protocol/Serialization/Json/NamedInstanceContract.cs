@@ -19,10 +19,14 @@ internal sealed class NamedInstanceContract
     private readonly NamedInstance[] _all;
     private readonly NamedInstance[] _byName;
     private readonly NamedInstance[] _byMembers;
+    private readonly bool _needsDomainValues;
 
     private NamedInstanceContract(JsonObjectContract contract, NamedInstance[] all)
     {
-        (_type, _all, _reconstruction) = (contract.CreatedType, all, new Reconstruction(contract));
+        _type = contract.CreatedType;
+        _all = all;
+        _reconstruction = new Reconstruction(contract);
+        _needsDomainValues = NamedInstances.NeedsDomainValues(_type);
         _fields = Array.ConvertAll(NamedInstances.FieldsOf(_type), static field => (field, NamedInstances.DeclarationOf(field)));
         var identified = all.Where(one => Survives(one.Value)
             && !Array.Exists(all, other => !other.Value.Equals(one.Value) && HaveSameFields(other.Value, one.Value, []))).ToArray();
@@ -31,6 +35,8 @@ internal sealed class NamedInstanceContract
         _byName = [.. all.Except(identified).Where(static one => one.IsFixed)];
         _byMembers = HasEqualityOperator(_type) ? [] : Array.FindAll(identified, static one => NamedInstances.HasConstantParts(one.Value));
     }
+
+    private bool IsInForce => !(_needsDomainValues && PayloadSession.Rules.PrecedesDomainValues);
 
     /// <summary>Changes the contract of a class that has named instances.</summary>
     public static void Apply(JsonObjectContract contract, bool reads)
@@ -70,18 +76,20 @@ internal sealed class NamedInstanceContract
             return;
         }
 
-        var restorable = Array.FindAll(_byName, one => Survives(one.Value, isExact: true));
+        // Version 1.3.0 skips the name of an instance that it reads as a copy, so the members must stay.
+        var restorable = Array.FindAll(_byName, one => _needsDomainValues || Survives(one.Value, isExact: true));
         var standIn = new StandIn(
-            "$name", typeof(string), value => NamedInstances.Find(_byName, value) is not null,
+            "$name", typeof(string), value => IsInForce && NamedInstances.Find(_byName, value) is not null,
             value => NamedInstances.Find(_byName, value)!.Names[0])
         {
             Instances = _byName,
-            ReplacesAllMembers = _byName.Length == _all.Length && (!_reconstruction.IsPossible || _reconstruction.Members is []),
+            ReplacesAllMembers = !_needsDomainValues && _byName.Length == _all.Length
+                && (!_reconstruction.IsPossible || _reconstruction.Members is []),
             KeepsMembers = value => NamedInstances.Find(restorable, value) is not null,
         };
         if (reads && _byMembers is not [])
             _reconstruction.DetectMissingArguments();
-        _reconstruction.Intercept(standIn.AddTo(contract, reads), name => Named((string)name), Recognize);
+        _reconstruction.Intercept(standIn.AddTo(contract, reads), name => IsInForce ? Named((string)name) : null, Recognize);
     }
 
     private bool MayBeInCycle() => TypeSearch.MayReach(
@@ -97,7 +105,7 @@ internal sealed class NamedInstanceContract
 
     // The members that the data lacks were added to the class later.
     private object Recognize(object read, IReadOnlyList<JsonProperty> missing) =>
-        Array.FindAll(_byMembers, one => HaveSameFields(one.Value, read, missing)) is [var first, .. var others]
+        IsInForce && Array.FindAll(_byMembers, one => HaveSameFields(one.Value, read, missing)) is [var first, .. var others]
         && Array.TrueForAll(others, other => other.Value.Equals(first.Value))
             ? first.Value
             : read;

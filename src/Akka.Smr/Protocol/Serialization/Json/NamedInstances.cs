@@ -27,11 +27,15 @@ internal static class NamedInstances
     public static NamedInstance[] Of(Type type) => type.IsValueType ? [] : Known.GetOrAdd(type, Find);
 
     /// <summary>
-    /// Returns the objects that would be named instances, if their class had no method that may call its private setters. They may be
+    /// Returns the objects that would be named instances, if their class had no method that calls its private setters. They may be
     /// templates whose copies change, so they are read as copies.
     /// </summary>
     public static NamedInstance[] DoubtfulOf(Type type) =>
         !type.IsValueType && CanChange(type) && Array.TrueForAll(WritableFieldsOf(type), HasPrivateSetter) ? CandidatesOf(type) : [];
+
+    /// <summary>Returns true for a class whose instances version 1.3.0 reads as copies, because it has a method.</summary>
+    public static bool NeedsDomainValues(Type type) => CanBeCreated(type)
+        && Array.Exists(WritableFieldsOf(type), field => HasMethodInside(field.DeclaringType!, type));
 
     /// <summary>Returns false for a type of .NET or F#.</summary>
     public static bool IsOfApplication(Type type) => type.Namespace?.Split('.')[0] is not (nameof(System) or nameof(Microsoft));
@@ -131,7 +135,18 @@ internal static class NamedInstances
     // Enumeration classes often have private setters for an object-relational mapper. If no reader can create a copy, a method that
     // called one would change static data, which no handler may do.
     private static bool CanChange(Type type) => Array.Exists(
-        WritableFieldsOf(type), field => !HasPrivateSetter(field) || (CanBeCreated(type) && HasMethodInside(field.DeclaringType!, type)));
+        WritableFieldsOf(type),
+        field => !HasPrivateSetter(field)
+            || (CanBeCreated(type) && HasMethodInside(field.DeclaringType!, type) && IsSetIn(field.DeclaringType!, field)));
+
+    // Lambdas, iterators and local functions are methods of the class, or of a class that is nested in it.
+    private static bool IsSetIn(Type owner, FieldInfo field)
+    {
+        var setter = ((PropertyInfo)DeclarationOf(field)).SetMethod!;
+        return owner.GetNestedTypes(Declared).Any(nested => IsSetIn(nested, field))
+            || owner.GetMethods(Declared | BindingFlags.Static | BindingFlags.Instance).Any(method => !method.IsAbstract
+                && MethodCode.Of(method)?.Exists(step => step.Member?.HasSameMetadataDefinitionAs(setter) == true) != false);
+    }
 
     private static FieldInfo[] WritableFieldsOf(Type type) => Array.FindAll(FieldsOf(type), static field => !field.IsInitOnly);
 

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Util;
@@ -49,7 +50,7 @@ internal sealed class PolymorphicValueConverter(ExtendedActorSystem system) : Js
         var type = value.GetType();
         var contract = serializer.ContractResolver.ResolveContract(type);
         if (contract is JsonObjectContract or JsonArrayContract or JsonDictionaryContract or JsonISerializableContract
-            && contract.Converter is null)
+            && contract.Converter is null or TextValues { CanWrite: false })
         {
             serializer.Serialize(writer, value, typeof(object));
             return;
@@ -65,6 +66,8 @@ internal sealed class PolymorphicValueConverter(ExtendedActorSystem system) : Js
 
         if (contract.Converter is JsonDomConverter)
             type = JsonDomConverter.StoredTypeOf(value);
+        else if (contract.Converter is TextValues && value is IPAddress)
+            type = typeof(IPAddress);
         writer.WriteStartArray();
         writer.WriteValue(((UserTypeNames)serializer.SerializationBinder).NameOf(type));
         if (contract.Converter is { CanWrite: true } converter)

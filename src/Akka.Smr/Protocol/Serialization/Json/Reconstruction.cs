@@ -66,12 +66,8 @@ internal sealed class Reconstruction
             _parameters[i].Converter = DeclaredDefaults.KeepingNull(_parameters[i].Converter ?? _contract.ItemConverter);
     }
 
-    /// <summary>Makes the contract read a value from its stand-in, or else from its members.</summary>
-    /// <param name="standIn">The member of the stand-in.</param>
-    /// <param name="fromContent">Returns the value for the stand-in's content.</param>
-    /// <param name="replace">Returns the value for an object that was made of members, and the members that the data lacked.</param>
-    public void Intercept(
-        JsonProperty standIn, Func<object, object> fromContent, Func<object, IReadOnlyList<JsonProperty>, object>? replace = null)
+    /// <summary>Makes Json.NET pass every member to the contract's creator, after the arguments of the constructor.</summary>
+    public void PassAllMembers()
     {
         if (!HasArguments)
             _contract.CreatorParameters.Clear();
@@ -80,12 +76,21 @@ internal sealed class Reconstruction
             var converter = DeclaredDefaults.KeepingNull(member.Converter ?? _contract.ItemConverter);
             _contract.CreatorParameters.Add(ParameterFor(member, converter));
         }
+    }
 
+    /// <summary>Makes the contract read a value from its stand-in, or else from its members.</summary>
+    /// <param name="standIn">The member of the stand-in.</param>
+    /// <param name="fromContent">Returns the value for the stand-in's content, or null to use the members.</param>
+    /// <param name="replace">Returns the value for an object that was made of members, and the members that the data lacked.</param>
+    public void Intercept(
+        JsonProperty standIn, Func<object, object?> fromContent, Func<object, IReadOnlyList<JsonProperty>, object>? replace = null)
+    {
+        PassAllMembers();
         _contract.CreatorParameters.Add(ParameterFor(standIn, converter: null));
         _contract.OverrideCreator = arguments =>
         {
-            if (arguments[^1] is { } content)
-                return fromContent(content);
+            if (arguments[^1] is { } content && fromContent(content) is { } value)
+                return value;
             if (replace is null)
                 return Create(arguments);
             JsonProperty[] missing =
@@ -112,8 +117,7 @@ internal sealed class Reconstruction
     private object Create(object?[] arguments)
     {
         var created = _create?.Invoke(arguments[.._parameters.Length]) ?? throw new JsonSerializationException(
-            $"Cannot create a {_contract.CreatedType} from its members, because it has no usable constructor. Give it a public or "
-            + "parameterless one, or store only the instances that its static read-only fields hold.");
+            $"{_contract.CreatedType} has no constructor that Json.NET can choose.");
         for (var i = 0; i < _assigned.Length; i++)
         {
             if (arguments[_parameters.Length + i] is { } value)

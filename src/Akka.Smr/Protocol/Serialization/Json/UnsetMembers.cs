@@ -142,7 +142,7 @@ internal static class UnsetMembers
     private static bool IsSet(Type type) => type.IsGenericType && type.GetGenericTypeDefinition() == typeof(HashSet<>);
 
     /// <summary>Returns a test for the exact default. Equality would also accept 0.00m, -0.0 and a time of another kind.</summary>
-    private static Func<object?, bool> DefaultTestOf(Type type)
+    public static Func<object?, bool> DefaultTestOf(Type type)
     {
         if (!type.IsValueType || type.IsByRefLike || Nullable.GetUnderlyingType(type) is not null)
             return static value => value is null;

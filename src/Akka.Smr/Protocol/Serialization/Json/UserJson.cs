@@ -146,9 +146,20 @@ internal sealed class UserJson
     /// value, throws an exception with its path in the object.
     /// </summary>
     public byte[] Write(
-        object value, PayloadUse use, byte formatByte, int reservedBytes = 0, PayloadFormatVersion format = PayloadFormatVersion.Fourth) =>
-        (format == PayloadFormatVersion.Fourth && use != PayloadUse.State ? Plain?.TryWrite(value, use, formatByte, reservedBytes) : null)
-        ?? WriteWithJsonNet(value, use, formatByte, reservedBytes, format);
+        object value, PayloadUse use, byte formatByte, int reservedBytes = 0, PayloadFormatVersion format = PayloadFormatVersion.Fourth)
+    {
+        try
+        {
+            var mayBePlain = format == PayloadFormatVersion.Fourth && use != PayloadUse.State;
+            return (mayBePlain ? Plain?.TryWrite(value, use, formatByte, reservedBytes) : null)
+                ?? WriteWithJsonNet(value, use, formatByte, reservedBytes, format);
+        }
+        catch (Exception thrown) when (thrown is JsonSerializationException or InvalidCastException)
+        {
+            // Json.NET converts every IConvertible to a string, which some refuse.
+            throw new JsonSerializationException($"{thrown.Message} {ConverterAdvice.Text}", thrown);
+        }
+    }
 
     /// <summary>Writes an object without the fast path.</summary>
     public byte[] WriteWithJsonNet(object value, PayloadUse use, byte formatByte, int reservedBytes, PayloadFormatVersion format)
