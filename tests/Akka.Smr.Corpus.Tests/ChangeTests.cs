@@ -1,5 +1,10 @@
+using System.Collections.Immutable;
+using Akka.Actor.Setup;
+using Akka.Serialization;
 using Akka.Smr.Corpus.Tests.Changes;
 using Akka.Smr.Corpus.Tests.Rollouts;
+using Akka.Smr.TestKit;
+using Akka.Smr.TestKit.Clusters;
 using Xunit;
 
 namespace Akka.Smr.Corpus.Tests;
@@ -21,6 +26,23 @@ public sealed class ChangeTests
             .Select(static one => $"{one.Name}: {one.Verdict} instead of {one.Expected}. {one.Finding}").ToList();
         Assert.True(failures is [], string.Join('\n', failures));
     }
+
+    [Fact]
+    public void Refactoring_that_passes_the_check_of_stored_types_stops_no_replica() => Assert.All(
+        Rows.Where(static row => row.PassesCheck is not null),
+        static row =>
+        {
+            using var folder = new TemporaryFolder();
+            var file = Path.Combine(folder.Path, "Stored.types");
+            var binder = new ChangedTypeBinder(row.Originals.ToImmutableDictionary());
+            var setup = ActorSystemSetup.Create(NewtonSoftJsonSerializerSetup.Create(settings => settings.SerializationBinder = binder));
+            StoredTypesCheck.Of(row.Old.Aggregate, file);
+
+            var failure = Record.Exception(() => StoredTypesCheck.Of(row.NewAggregate ?? row.New.Aggregate, file, setup: setup));
+
+            Assert.True(row.PassesCheck is true ? failure is null : failure is StoredTypesException, $"{row.Name}: {failure?.Message}");
+            Assert.True(failure is not null || row is { AsAggregate: < ChangeVerdict.Stops, AsActor: not ChangeVerdict.Stops }, row.Name);
+        });
 
     [Fact]
     public void Reply_that_differs_from_the_plain_functions_is_found_wrong() => Assert.Equal(

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Corpus.Tests;
 
-/// <summary>Runs the rows that need feature level 8 in a cluster that is held at the level of version 1.2.0.</summary>
+/// <summary>Runs the rows that need a feature level in a cluster that is held below it.</summary>
 public sealed class HeldLevelTests
 {
     private const string Hold = "akka.smr-upgrade.hold-feature-level = \"1.2.0\"";
@@ -17,6 +17,17 @@ public sealed class HeldLevelTests
             OfValues("opaque-enumeration", static _ => NamedInstances.Side.Sell, static side => side.GetType().Name),
         ],
         Hold));
+
+    private static readonly Lazy<IReadOnlyList<Hosted>> AtLevel8 = new(static () => CorpusCluster.Run(
+        [Constructors.Private, Framework.Memory, NamedInstances.MapperConstructorAndMethod with { RepliesWithText = true }],
+        "akka.smr-upgrade.hold-feature-level = \"1.3.0\""));
+
+    [Theory]
+    [InlineData("private-constructor", "needs feature level 9")]
+    [InlineData("read-only-memory", "needs feature level 9")]
+    [InlineData("mapped-enumeration-with-method", "the reply is [False]")]
+    public void Group_at_level_8_treats_a_value_as_version_1_3_does(string name, string finding) => Assert.All(
+        AtLevel8.Value.Where(one => one.Model.Name == name), one => Assert.Contains(finding, one.Finding, StringComparison.Ordinal));
 
     [Fact]
     public void Member_that_Hyperion_would_misread_stops_the_upgraded_node_without_recorded_types() => Assert.All(

@@ -40,7 +40,7 @@ public sealed class LostReferenceTests
 
         Check(
             Path.Combine(folder.Path, "Stored.types"), typeof(NamedInstances.Closed), typeof(NamedInstances.Stage),
-            typeof(NamedInstances.Rate), typeof(NamedInstances.Packed<NamedInstances.Parked>));
+            typeof(NamedInstances.Rate), typeof(NamedInstances.Step), typeof(NamedInstances.Packed<NamedInstances.Parked>));
     }
 
     private static void Check(string file, params Type[] types) =>

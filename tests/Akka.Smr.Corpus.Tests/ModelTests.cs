@@ -17,6 +17,14 @@ public sealed class ModelTests
         AssertVerdicts(Results.Value.Where(hosted => hosted.Model.Name == name));
 
     [Fact]
+    public void Type_of_a_library_is_refused_at_its_first_use_with_the_setting_for_a_converter() => Assert.All(
+        Results.Value.Where(static hosted => ConverterTests.Rows.Any(row => row.Name == hosted.Model.Name)),
+        static hosted => Assert.True(
+            hosted.Finding.StartsWith("After command 1: ", StringComparison.Ordinal)
+            && hosted.Finding.Contains("serialization-settings.json.converters = [", StringComparison.Ordinal),
+            hosted.Finding));
+
+    [Fact]
     public void Reply_that_differs_from_the_plain_functions_is_found_wrong() => Assert.All(
         CorpusCluster.Run([OfValues("random", static step => step, static _ => $"{Guid.NewGuid()}")]),
         static hosted => Assert.Equal(Verdict.Wrong, hosted.Verdict));

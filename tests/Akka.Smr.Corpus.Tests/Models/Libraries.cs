@@ -16,6 +16,25 @@ public static class Libraries
         "noda-time", step => new Booking(Instant.FromUnixTimeSeconds(step), new LocalDate(2026, 1, step), Duration.FromMinutes(step)),
         booking => $"{booking}");
 
+    public static DomainModel NodaCalendars => OfValues(
+        "noda-calendars",
+        step => (
+            Instant.FromUnixTimeSeconds(step * 86400).InZone(DateTimeZoneProviders.Tzdb["Europe/Paris"]), Period.FromMonths(step),
+            new YearMonth(2026, step), new LocalTime(step, 0)),
+        all => $"{all}");
+
+    public static DomainModel Intervals => OfValues(
+        "noda-interval", step => new Interval(NodaConstants.UnixEpoch, Instant.FromUnixTimeSeconds(step)), interval => $"{interval}") with
+    {
+        Expected = Verdict.Refused,
+    };
+
+    public static DomainModel Stays => OfValues(
+        "noda-date-interval", step => new DateInterval(new(2026, 1, 1), new(2026, 1, step)), stay => $"{stay}") with
+    {
+        Expected = Verdict.Refused,
+    };
+
     public static DomainModel Alternatives =>
         OfValues("one-of", step => OneOf<int, string>.FromT1($"{step}"), one => $"{one}") with { Expected = Verdict.Refused };
 

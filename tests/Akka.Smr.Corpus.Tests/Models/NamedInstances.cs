@@ -51,6 +51,9 @@ public static class NamedInstances
     public static DomainModel PrivateSettersAndMethod => OfValues(
         "closed-enumeration-with-setters", step => step % 2 == 0 ? Rate.Low : Rate.High, rate => $"{rate.For(200)} {rate == Rate.Low}");
 
+    public static DomainModel MapperConstructorAndMethod => OfValues(
+        "mapped-enumeration-with-method", step => step % 2 == 0 ? Step.First : Step.Last, one => $"{one == Step.Last}");
+
     public static DomainModel SurrogateUnderHyperion => Of(
         "hyperion-surrogated-singleton", () => new Packed<Parked[]>([]), _ => new Packed<Parked>(Parked.Instance),
         (state, added) => new([.. state.Value, added.Value]), state => Join(state.Value.Select(phase => phase == Parked.Instance)));
@@ -87,6 +90,22 @@ public static class NamedInstances
         public int Percent { get; private set; }
 
         public int For(int amount) => amount * Percent / 100;
+    }
+
+    public sealed class Step
+    {
+        public static readonly Step First = new(1);
+        public static readonly Step Last = new(2);
+
+        private Step()
+        {
+        }
+
+        private Step(int number) => Number = number;
+
+        public int Number { get; private set; }
+
+        public bool Follows(Step other) => Number > other.Number;
     }
 
     public sealed record Ticket(IPhase? Phase, int Comments);

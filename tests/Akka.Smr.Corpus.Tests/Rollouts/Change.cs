@@ -18,6 +18,9 @@ public sealed record Change(DomainModel Old, DomainModel New)
     /// <summary>The verdict for an actor, which replies with its state; null if the row applies only to aggregates.</summary>
     public ChangeVerdict? AsActor { get; init; } = ChangeVerdict.Works;
 
+    /// <summary>Whether the aggregate passes the check of stored types; null if the row does not say.</summary>
+    public bool? PassesCheck { get; private init; }
+
     /// <summary>Replaces the aggregate of the new build; null for none.</summary>
     public Props? NewAggregate { get; init; }
 
@@ -43,6 +46,9 @@ public sealed record Change(DomainModel Old, DomainModel New)
 
     /// <summary>Returns this row with its verdicts.</summary>
     public Change Expecting(ChangeVerdict aggregate, ChangeVerdict? actor) => this with { AsAggregate = aggregate, AsActor = actor };
+
+    /// <summary>Returns this row with the result of the check of stored types.</summary>
+    public Change Checked(bool passes) => this with { PassesCheck = passes };
 
     /// <summary>Returns this row with replies that are texts, so that they do not change with the state's type.</summary>
     public Change ReplyingWithText() =>

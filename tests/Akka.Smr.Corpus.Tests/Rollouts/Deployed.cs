@@ -74,7 +74,7 @@ public sealed class Deployed(Change change, bool isActor)
         {
             var reply = Ask(node, build.CreateCommand(_steps + 1, host.System));
             _steps++;
-            Compare($"the reply through {node}", build.RepliesWithText ? (string)reply : build.TextOf(reply));
+            Compare($"the reply through {node}", build.TextOfReply(reply));
         }
         catch (SmrRejectedException held) when (held.Reason == SmrRejection.NotYetHandled && IsMixed())
         {

@@ -34,6 +34,14 @@ public abstract record DomainModel(string Name)
         name, static () => new Values<T>([]), step => new Added<T>(value(step)),
         static (state, added) => new Values<T>(state.Items.Add(added.Value)), state => Join(state.Items.Select(show)));
 
+    /// <summary>Creates a row whose commands are answered with a value that is not part of the state.</summary>
+    public static DomainModel OfReplies<T>(string name, Func<int, T> reply, Func<T, string> show)
+        where T : notnull => new DomainModel<Added<int>, Added<int>>(
+        name, static () => new(0), static (step, _) => new(step), static (_, added) => added, state => show(reply(state.Value)))
+        {
+            Answer = (state => reply(state.Value), answer => show((T)answer)),
+        };
+
     public static string Join<T>(IEnumerable<T> items) => string.Join(",", items);
 
     /// <summary>Returns the values of all static properties of this type in a namespace.</summary>
@@ -53,4 +61,6 @@ public abstract record DomainModel(string Name)
     public abstract object ApplyTo(object state, object command);
 
     public abstract string TextOf(object state);
+
+    public abstract string TextOfReply(object reply);
 }

@@ -11,6 +11,9 @@ public sealed record DomainModel<TState, TEvent>(
     where TState : notnull
     where TEvent : notnull
 {
+    /// <summary>Derives a command's reply from the state, and shows it; null if the state or its text is the reply.</summary>
+    public (Func<TState, object> Of, Func<object, string> Show)? Answer { get; init; }
+
     public override Props Aggregate => Props.Create<HostedAggregate>(this);
 
     public override Props Actor => Props.Create<HostedActor>(this);
@@ -23,7 +26,9 @@ public sealed record DomainModel<TState, TEvent>(
 
     public override string TextOf(object state) => Show((TState)state);
 
-    private object ReplyOf(TState state) => RepliesWithText ? Show(state) : state;
+    public override string TextOfReply(object reply) => RepliesWithText ? (string)reply : Answer?.Show(reply) ?? TextOf(reply);
+
+    private object ReplyOf(TState state) => RepliesWithText ? Show(state) : Answer?.Of(state) ?? state;
 
     private sealed class HostedAggregate : Aggregate<TState>
     {

@@ -80,7 +80,7 @@ public sealed class Hosted(DomainModel model, bool isActor)
         var command = model.CreateCommand(++_steps, world[node].System);
         var reply = Ask(world, node, command);
         _expected = model.ApplyTo(_expected, command);
-        Compare("the reply", model.RepliesWithText ? (string)reply : model.TextOf(reply));
+        Compare("the reply", model.TextOfReply(reply));
     }
 
     /// <summary>Takes a snapshot on a node. The script continues after a refusal: the log must still give the right state.</summary>

@@ -1,0 +1,30 @@
+using System.Globalization;
+using System.Net;
+using System.Net.Mail;
+using System.Numerics;
+
+namespace Akka.Smr.Corpus.Tests.Models;
+
+/// <summary>The less common values of .NET.</summary>
+public static class Framework
+{
+    public static DomainModel Scalars => OfValues(
+        "framework-scalars",
+        step => new Shift(
+            new(2026, 1, step), new(8, step), new($"https://example.org/a%20b?q={step}"), new(1, step), BigInteger.Pow(10, 20 + step),
+            Int128.MaxValue - step, CultureInfo.InvariantCulture),
+        shift => $"{shift}");
+
+    public static DomainModel Addresses => OfValues(
+        "ip-and-mail-address", step => (step == 1 ? IPAddress.Loopback : new IPAddress(step), new MailAddress($"a{step}@example.org")),
+        both => $"{both}");
+
+    public static DomainModel Zone => OfValues(
+        "time-zone", _ => TimeZoneInfo.TryFindSystemTimeZoneById("Europe/Paris", out var paris) ? paris : TimeZoneInfo.Utc,
+        zone => $"{zone.Id} {zone.GetUtcOffset(new DateTime(2026, 7, 1))}");
+
+    public static DomainModel Memory =>
+        OfValues("read-only-memory", step => new ReadOnlyMemory<byte>([0, 1, (byte)step], 1, 2), bytes => Join(bytes.ToArray()));
+
+    public sealed record Shift(DateOnly Day, TimeOnly Start, Uri Link, Version Release, BigInteger Wei, Int128 Serial, CultureInfo Culture);
+}
