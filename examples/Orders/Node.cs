@@ -39,7 +39,7 @@ internal static class Node
     /// <summary>Starts the shop, a proxy-only node that sends commands and reads events.</summary>
     public static (ActorSystem System, IActorRef Orders) StartShop(IReadOnlyList<int> ports)
     {
-        var system = Start(0, ports, "");
+        var system = Start(0, ports, "akka.smr.group.strict-requests = on");
         return (system, Smr.Get(system).StartAggregatesProxy(Region));
     }
 

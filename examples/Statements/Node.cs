@@ -30,7 +30,7 @@ public static class Node
     public static ActorSystem StartOutside(IReadOnlyList<int> ports)
     {
         ArgumentNullException.ThrowIfNull(ports);
-        var system = Start(0, ports, "");
+        var system = Start(0, ports, "akka.smr.group.strict-requests = on");
         Smr.Get(system).StartProxy(Group);
         return system;
     }

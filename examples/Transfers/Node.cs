@@ -34,7 +34,7 @@ internal static class Node
     /// <summary>Starts a proxy-only node, which runs the transactions.</summary>
     public static ActorSystem StartClient(IReadOnlyList<int> ports)
     {
-        var system = Start(0, ports, "");
+        var system = Start(0, ports, "akka.smr.group.strict-requests = on");
         Smr.Get(system).StartAggregatesProxy(Region);
         return system;
     }

@@ -103,6 +103,10 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
         var settings = RegionNodeResolver.Complete(system, requested);
         RegionSettingsDiagnostics.Check(system, settings, isProxy: actors is null);
         RegionSettingsValidator.Check(settings, system.HasExtension<Cluster.Cluster>());
+
+        // A host starts a shard's proxy before it knows whether it has a replica of that shard.
+        if (actors is not null)
+            settings = settings with { Group = settings.Group with { StrictRequests = true } };
         var groups = new RegionGroups(smr, settings);
         groups.Backups.OnStarted(settings.RestoreFrom, settings.RestoreAtTime);
         var history = HistoryPlugin.For(system, settings);

@@ -5,11 +5,12 @@ namespace Akka.Smr.Hosting.Dashboard;
 /// <summary>The versions and feature levels of a group, or of all groups of a region. The tool and the dashboard show its notes.</summary>
 /// <param name="MinFeatureLevel">The lowest level of the groups; null if that of any group is unknown.</param>
 /// <param name="MaxFeatureLevel">The highest level of the groups; null if that of any group is unknown.</param>
-/// <param name="Notes">A few sentences with the levels, versions and holds, and the reasons why a level does not rise.</param>
+/// <param name="Notes">Sentences with the levels, versions and holds, the reasons why a level does not rise, and the objections.</param>
 internal sealed record UpgradeView(int? MinFeatureLevel, int? MaxFeatureLevel, IReadOnlyList<string> Notes)
 {
     private const int MaxNames = 8;
     private const int MaxObstacles = 3;
+    private const int MaxObjections = 40;
 
     /// <summary>Summarizes groups, each given as the statuses of its members that answer.</summary>
     public static UpgradeView Of(IReadOnlyList<IReadOnlyList<GroupStatus>> groups)
@@ -19,7 +20,10 @@ internal sealed record UpgradeView(int? MinFeatureLevel, int? MaxFeatureLevel, I
             return new UpgradeView(null, null, []);
         var levels = groups.Select(LevelOf).Order().ToList();
         string[] notes =
-            [DescribeLevels(levels), DescribeVersions(statuses), .. DescribeHolds(statuses, levels[^1]), .. DescribeObstacles(groups)];
+        [
+            DescribeLevels(levels), DescribeVersions(statuses), .. DescribeHolds(statuses, levels[^1]), .. DescribeObstacles(groups),
+            .. DescribeObjections(statuses),
+        ];
         return levels[0] == 0 ? new UpgradeView(null, null, notes) : new UpgradeView(levels[0], levels[^1], notes);
     }
 
@@ -67,6 +71,12 @@ internal sealed record UpgradeView(int? MinFeatureLevel, int? MaxFeatureLevel, I
         return obstacles.Count > MaxObstacles
             ? obstacles.Take(MaxObstacles).Append("Other shards wait for other nodes. The status of each shard names them.")
             : obstacles;
+    }
+
+    private static IEnumerable<string> DescribeObjections(List<GroupStatus> statuses)
+    {
+        var all = statuses.SelectMany(static status => status.Objections).Distinct().Select(static text => $"Objection: {text}").ToList();
+        return all.Count > MaxObjections ? all.Take(MaxObjections).Append("The status of each shard has its further objections.") : all;
     }
 
     // A deposed leader may still report its obstacle.

@@ -32,6 +32,7 @@ internal sealed class BatchSender(ProxyContext proxy, ProxyQueues queues, Pendin
             var requests = inflight.Attempts.ConvertAll(sent => new Request(sent.Id, KindOf(sent.Request), sent.Request.Payload)
             {
                 Bound = sent.Request.Bound,
+                Mark = sent.Request.Mark,
                 SessionOrigin = sent.Request.SessionOrigin,
                 Order = proxy.Order.StampOf(sent.Request, pending.First!),
             });

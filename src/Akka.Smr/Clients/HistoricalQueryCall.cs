@@ -23,6 +23,7 @@ internal sealed class HistoricalQueryCall : ReplicaCall
     private readonly RequestEncoder _encoder;
     private readonly PendingRequest _pending;
     private byte[] _query = [];
+    private RequestMark _mark;
     private long _attempt;
     private bool _isWorthAnotherRound;
     private long? _oldestIndex;
@@ -66,7 +67,7 @@ internal sealed class HistoricalQueryCall : ReplicaCall
 
         // Every version that answers historical queries reads the second format.
         var query = _request.Message;
-        if (!_encoder.TryEncode(query, query.GetType(), reservedBytes: 0, PayloadFormatVersion.Second, out _query, out var error))
+        if (!_encoder.TryEncode(query, query.GetType(), reservedBytes: 0, out _query, out _mark, out var error))
         {
             Finish(Results.Rejected(SmrRejection.NotSerializable, error));
             return;
@@ -151,7 +152,8 @@ internal sealed class HistoricalQueryCall : ReplicaCall
             return;
         }
 
-        _replicas.At(Cursor.Current)?.Tell(new PastQuery(new Request(++_attempt, default(EntryKind), _query), _request.At), Self);
+        _replicas.At(Cursor.Current)?.Tell(
+            new PastQuery(new Request(++_attempt, default(EntryKind), _query) { Mark = _mark }, _request.At), Self);
         Timers.StartSingleTimer(Signal.Next, Settings.RetryInterval);
     }
 

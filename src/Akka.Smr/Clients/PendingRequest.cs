@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Akka.Smr.Protocol.Keys;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Sessions;
 
@@ -120,6 +121,9 @@ internal sealed class PendingRequest(long arrival, TimeSpan deadline, object? me
 
     /// <summary>The serialized user message.</summary>
     public ReadOnlyMemory<byte> Body { get; private set; }
+
+    /// <inheritdoc cref="Protocol.Messages.Request.Mark" />
+    public RequestMark Mark { get; set; }
 
     /// <summary>The bytes that every attempt sends.</summary>
     public ReadOnlyMemory<byte> Payload { get; private set; }

@@ -43,6 +43,8 @@ internal sealed class ProxyContext
 
     public SiteGate SiteGate { get; }
 
+    public HostedTypes Hosted => HostedTypes.Of(_actor.System);
+
     public ProxyRouting Routing { get; }
 
     public RetryBudget Budget { get; }

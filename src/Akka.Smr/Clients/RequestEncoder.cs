@@ -17,6 +17,7 @@ internal sealed class RequestEncoder
     private readonly Akka.Serialization.Serialization _serialization;
     private readonly LossGuard _guard;
     private readonly bool _hasLegacyDefaults;
+    private readonly bool _marks;
 
     public RequestEncoder(GroupSettings group, IActorContext proxy)
         : this(group, proxy.System, proxy.GetLogger())
@@ -27,6 +28,7 @@ internal sealed class RequestEncoder
     {
         var reported = new ConcurrentDictionary<string, bool>(StringComparer.Ordinal);
         _serialization = system.Serialization;
+        _marks = group.StrictRequests;
         _hasLegacyDefaults = SmrSettings.HasLegacyDefaults(system.Settings.Config);
         _guard = new LossGuard(ComparisonRule.Request, loss =>
         {
@@ -37,6 +39,8 @@ internal sealed class RequestEncoder
             IsTolerant = group.LossyState == LossyStateHandling.Warn,
         };
     }
+
+    private FilledProperties Filled => field ??= FilledProperties.Of(_serialization);
 
     /// <summary>Serializes a request for a test kit as a proxy in that actor system would, or gives the reason to reject it.</summary>
     public static bool TryEncodeForTest(
@@ -52,7 +56,23 @@ internal sealed class RequestEncoder
     /// <paramref name="type"/> is that of the user's message, without its envelope.
     /// </summary>
     public bool TryEncode(
-        object message, Type type, int reservedBytes, PayloadFormatVersion format, out byte[] bytes, [NotNullWhen(false)] out string? error)
+        object message, Type type, int reservedBytes, PayloadFormatVersion format, out byte[] bytes,
+        [NotNullWhen(false)] out string? error) => TryWrite(message, type, reservedBytes, format, _guard, out bytes, out error);
+
+    /// <summary>Serializes a proxy's request. With strict requests, it is marked if it has any of the application's JSON.</summary>
+    public bool TryEncode(
+        object message, Type type, int reservedBytes, out byte[] bytes, out RequestMark mark, [NotNullWhen(false)] out string? error)
+    {
+        var marker = _marks ? new Marker(this) : null;
+        var check = marker ?? (IPayloadCheck)_guard;
+        var isWritten = TryWrite(message, type, reservedBytes, PayloadFormatVersion.Second, check, out bytes, out error);
+        mark = marker?.Properties is { } properties ? RequestMark.Of(properties) : default;
+        return isWritten;
+    }
+
+    private bool TryWrite(
+        object message, Type type, int reservedBytes, PayloadFormatVersion format, IPayloadCheck check, out byte[] bytes,
+        [NotNullWhen(false)] out string? error)
     {
         (bytes, error) = ([], null);
         try
@@ -60,7 +80,7 @@ internal sealed class RequestEncoder
             // Without type names no member can read the first format.
             if (format == PayloadFormatVersion.First && !UserJson.Of(_serialization).EncodesTypeNames)
                 format = PayloadFormatVersion.Second;
-            bytes = UserPayload.Encode(_serialization, message, RulesFor.Request(format, _guard, _hasLegacyDefaults), reservedBytes);
+            bytes = UserPayload.Encode(_serialization, message, RulesFor.Request(format, check, _hasLegacyDefaults), reservedBytes);
         }
         catch (LossyStateException lossy)
         {
@@ -72,5 +92,20 @@ internal sealed class RequestEncoder
         }
 
         return error is null;
+    }
+
+    /// <summary>Collects the filled properties of all payloads in one request, such as the steps of a transaction.</summary>
+    private sealed class Marker(RequestEncoder encoder) : IPayloadCheck
+    {
+        public List<ulong>? Properties { get; private set; }
+
+        public void Verify(Akka.Serialization.Serialization serialization, object message, ReadOnlyMemory<byte> payload)
+        {
+            encoder._guard.Verify(serialization, message, payload);
+
+            // Feature levels govern the members of the product's own messages.
+            if (UserPayload.HasAllMembers(payload.Span) && !TypeModel.Of(message.GetType()).PlainData.IsOwn)
+                encoder.Filled.AddRequired(message, Properties ??= []);
+        }
     }
 }

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Clients;
@@ -47,6 +48,8 @@ internal sealed class RequestIntake(ProxyContext proxy, RequestTracker tracker, 
             return;
         if (proxy.Routing.OnDescribed(description, proxy.Sender, proxy.Now))
             proxy.Description.Refresh(proxy.Now);
+        if (proxy.Sender.Path.Address.HasLocalScope)
+            proxy.Hosted.Record(_settings, description);
         if (description.WindowCommands > 0)
             proxy.Session.Limit(description.WindowCommands);
         if (!proxy.Description.Update(description))
@@ -134,7 +137,7 @@ internal sealed class RequestIntake(ProxyContext proxy, RequestTracker tracker, 
 
             tracker.Reject(
                 request,
-                SmrRejection.NotHandled,
+                MayBeHandledLater(entityMessage?.Message ?? message) ? SmrRejection.NotYetHandled : SmrRejection.NotHandled,
                 $"The group \"{_settings.Name}\" declares no handler for {type}. If a deployment is adding one, retry after it.");
             return;
         }
@@ -161,6 +164,16 @@ internal sealed class RequestIntake(ProxyContext proxy, RequestTracker tracker, 
         queues.Enqueue(request);
     }
 
+    /// <summary>Returns true for a marked request whose handler this node's own code has, or may have.</summary>
+    private bool MayBeHandledLater(object message)
+    {
+        var type = message.GetType();
+        var lacksHandler = proxy.Hosted.In(_settings) is { } own
+            && new TypeClassifier(own, UserJson.Of(proxy.Serialization).BoundNameOf).Classify(type) == MessageKind.None;
+        return _settings.StrictRequests && !lacksHandler
+            && proxy.Encoder.TryEncode(message, type, reservedBytes: 0, out _, out var mark, out _) && !mark.IsNone;
+    }
+
     /// <summary>Returns a command's lane. A region's own messages have none, because one may end a lock for which others wait.</summary>
     private uint? LaneOf(PendingRequest request) =>
         request.Kind == RequestKind.Idempotent || request.Intent == MessageKind.Query ? null
@@ -170,8 +183,9 @@ internal sealed class RequestIntake(ProxyContext proxy, RequestTracker tracker, 
 
     private bool TryEncode(PendingRequest request, object message, Type type)
     {
+        var mark = default(RequestMark);
         if (KeyedRequests.EncodeLookup(request) is not { } bytes
-            && !(proxy.Encoder.TryEncode(message, type, request.HeaderBytes, PayloadFormatVersion.Second, out bytes, out var error)
+            && !(proxy.Encoder.TryEncode(message, type, request.HeaderBytes, out bytes, out mark, out var error)
                 && KeyedRequests.TryWriteKey(request, bytes, proxy.Serialization, _settings.IdempotencyKeyRetention, out error)))
         {
             tracker.Reject(request, SmrRejection.NotSerializable, error);
@@ -198,6 +212,7 @@ internal sealed class RequestIntake(ProxyContext proxy, RequestTracker tracker, 
         }
 
         request.SetBody(bytes);
+        request.Mark = mark;
         return true;
     }
 

@@ -67,7 +67,8 @@ internal class RequestQueue(Backoff backoff, ReadConsistency? consistency)
         var bytes = 0;
         while (batch.Count < maxRequests && Peek() is { } next)
         {
-            var size = next.Body.Length + next.SessionName.Length + OverheadBytes + (next.Lane is null ? 0 : StampBytes);
+            var extras = next.SessionName.Length + next.Mark.Bytes.Length + (next.Lane is null ? 0 : StampBytes);
+            var size = next.Body.Length + OverheadBytes + extras;
             if (batch.Count > 0 && bytes + size > maxBytes)
                 break;
             bytes += size;

@@ -199,7 +199,7 @@ internal static class RetryDecision
         {
             ReasonCode.FullDisk or ReasonCode.FullMemory or ReasonCode.ArchiveBacklog => SmrRejection.Overloaded,
             ReasonCode.SessionWasKey => SmrRejection.InvalidSession,
-            ReasonCode.LowFeatureLevel => SmrRejection.NotYetHandled,
+            ReasonCode.LowFeatureLevel or ReasonCode.UnknownProperty => SmrRejection.NotYetHandled,
             _ => reply.IsUnsupportedByMember && CanRead(request, decode) ? SmrRejection.NotYetHandled : SmrRejection.NotHandled,
         };
 

@@ -99,4 +99,7 @@ internal sealed record Feature(string Name, int Level)
 
     /// <summary>A region's plan records the nodes that depart or are lost, and a replica move follows a node to its new address.</summary>
     public static Feature DepartingNodes { get; } = new("Moving the replicas of a departing node", 9);
+
+    /// <summary>The leader, an actor's followers and a query's replica reject a marked request if they lack a filled property.</summary>
+    public static Feature StrictRequests { get; } = new("Rejecting a request for an unknown property", 9);
 }

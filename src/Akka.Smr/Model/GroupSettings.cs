@@ -339,6 +339,12 @@ public sealed record GroupSettings
     public LossyStateHandling LossyState { get; init; }
 
     /// <summary>
+    /// If true, a replica that lacks a property which this node's request fills rejects it as <see cref="SmrRejection.NotYetHandled"/>,
+    /// instead of ignoring the value. It applies to JSON, from feature level 9 on. A node that hosts the group or region always does so.
+    /// </summary>
+    public bool StrictRequests { get; init; }
+
+    /// <summary>
     /// Reads <c>akka.smr.groups.NAME</c> from a complete configuration, falling back to <c>akka.smr.group</c> and then to the reference
     /// configuration. Values that depend on the actor system (the default node name and the default maximum command size) are filled in
     /// when the group starts, and all settings are validated then. Throws a <see cref="ConfigurationException"/> that names the key if a

@@ -220,6 +220,12 @@ public sealed record GroupStatus
     /// </summary>
     public string? FormatWarning { get; init; }
 
+    /// <summary>
+    /// For the leader: the reasons for which it currently rejects commands as <see cref="SmrRejection.NotYetHandled"/> on behalf of other
+    /// members. Each names the type, the member and any property. They are normal during a deployment, and do not affect the health.
+    /// </summary>
+    public IReadOnlyList<string> Objections { get; init; } = [];
+
     /// <summary>Names the members or standby nodes that this replica refuses for their version, with the remedy; otherwise null.</summary>
     public string? VersionWarning { get; init; }
 

@@ -50,4 +50,7 @@ internal enum ReasonCode
 
     /// <summary>The leader rejects commands that would make the group retain more memory.</summary>
     FullMemory = 13,
+
+    /// <summary>A marked query fills a property that the replica lacks.</summary>
+    UnknownProperty = 14,
 }

@@ -39,8 +39,8 @@ public enum SmrRejection : byte
     NodeLeaving = 9,
 
     /// <summary>
-    /// A member of the group cannot deserialize or handle the message; the detail names it. The member runs an older version, as during a
-    /// rolling update, or a version that no longer supports the message. Retry once all members run a version that supports it.
+    /// A member of the group cannot deserialize or handle the message, or lacks a property that it fills. The member runs an older version,
+    /// as during a rolling update, or one that no longer supports the message. Retry once all members run a version that supports it.
     /// </summary>
     NotYetHandled = 10,
 

@@ -69,8 +69,11 @@ internal sealed class RunningGroup
             : CreateReplica(system, ref settings, stateMachine, effects, out effectExecutor);
         if (claimsSlot)
             CheckSlotStorage(system, settings, stateMachine!);
+
+        // If a member lacks a property that a host's code has, a deployment is under way.
+        var ofProxy = stateMachine is null ? settings : settings with { StrictRequests = true };
         var proxy = system.SystemActorOf(
-            GroupProxy.Props(settings, replica).OnDispatcherOf(settings).WithMailbox(TracedMailbox.Id), GroupPaths.Proxy(settings.Name));
+            GroupProxy.Props(ofProxy, replica).OnDispatcherOf(settings).WithMailbox(TracedMailbox.Id), GroupPaths.Proxy(settings.Name));
         guardian.Tell(new GroupStarted(settings, replica, proxy) { EffectExecutor = effectExecutor });
         var description = new StartedGroup(settings.Name, settings.NodeName, replica is not null);
         var group = new RunningGroup(requested, settings, description, proxy, system, guardian) { _replica = replica };

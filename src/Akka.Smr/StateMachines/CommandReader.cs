@@ -44,6 +44,25 @@ internal sealed class CommandReader(
         return ReadFromClient(payload, isQuery, out message, out invalid, out _);
     }
 
+    /// <summary>Reads a client's query, and returns its handler or the rejection. Newer code may serve a marked query later.</summary>
+    public Handler? ReadQuery(
+        ReadOnlyMemory<byte> payload, RequestMark mark, out object query, out (string Text, ReasonCode Code) rejection)
+    {
+        var marked = mark.IsNone ? null : new MarkedRead(mark);
+        using var rules = PayloadSession.Enter(RulesFor.ReadingMarked(marked));
+        var handler = ReadFromClient(payload, isQuery: true, out query, out var invalid, out var isTypeForbidden);
+        if (handler is not null && marked?.Loss is { } loss)
+        {
+            rejection = ($"The replica cannot answer the query: {loss} Send it again after the deployment.", ReasonCode.UnknownProperty);
+            return null;
+        }
+
+        // A query that was read, but has no handler or is a command, is the caller's mistake.
+        var needsNewerCode = marked is not null && !isTypeForbidden && ReferenceEquals(query, string.Empty);
+        rejection = (invalid, needsNewerCode ? ReasonCode.UnsupportedByMember : ReasonCode.None);
+        return handler;
+    }
+
     /// <summary>
     /// Returns the reason why this replica cannot run a command, or null if it can. Nothing is committed yet, so a missing assembly is no
     /// reason to stop. It throws only on resource exhaustion.

@@ -142,10 +142,10 @@ internal sealed class CommandRunner(
             : (command is ICommandEnvelope envelope ? envelope.Message : command).GetType().ToString();
 
     /// <summary>Runs a query against the current state.</summary>
-    public Outcome Query(ReadOnlyMemory<byte> payload, in Position position, string? caller = null)
+    public Outcome Query(ReadOnlyMemory<byte> payload, in Position position, string? caller = null, RequestMark mark = default)
     {
-        if (_reader.ReadFromClient(payload, isQuery: true, out var query, out var invalid, out _) is not { } handler)
-            return TextOutcome(ReplyKind.Invalid, position.At, invalid);
+        if (_reader.ReadQuery(payload, mark, out var query, out var rejection) is not { } handler)
+            return TextOutcome(ReplyKind.Invalid, position.At, rejection.Text) with { Code = rejection.Code };
 
         context.EnterQuery(position, caller);
         ScheduledWork.EnterQuery();

@@ -114,6 +114,9 @@ internal readonly record struct PendingQuery(long Waiter, ReadOnlyMemory<byte> P
     /// recorded outcome. If it was never run, the result is this text as <see cref="ReplyKind.Invalid"/>.
     /// </summary>
     public string? Refusal { get; init; }
+
+    /// <inheritdoc cref="Request.Mark" />
+    public Protocol.Serialization.RequestMark Mark { get; init; }
 }
 
 /// <summary>

@@ -18,23 +18,25 @@ public static class MessageChanges
 
     public enum NewSpeed { Slow, Fast }
 
-    public static Change AddMember => OfEvent("add-event-member", n => new WithShop(n, "Oslo"), e => e.Amount);
+    public static Change AddMember =>
+        OfEvent("add-event-member", n => new WithShop(n, "Oslo"), e => e.Amount).Expecting(HeldBack, HeldBack);
+
+    public static Change AddDroppableMember => OfEvent("add-droppable-member", n => new WithTrace(n, "7f"), e => e.Amount);
 
     public static Change Rename => OfEvent("event-former-name", n => new Renamed(n), e => e.Price);
 
     public static Change RenameUndeclared => OfEvent("event-rename", n => new Undeclared(n), e => e.Price).Expecting(Stops, Stops);
 
-    public static Change Replace => new(
+    public static Change Replace => new Change(
         OfAmounts("replaced-member", n => new WithFax(n, "123"), e => e.Amount),
-        OfAmounts("replaced-member", n => new WithWish(n, "window"), e => e.Amount));
+        OfAmounts("replaced-member", n => new WithWish(n, "window"), e => e.Amount)).Expecting(HeldBack, HeldBack);
 
     public static Change AddUnrelatedMembers => OfBoth(
         "two-added-members", () => new Card(0), n => new FromWeb(n), (s, e) => s with { Sum = s.Sum + e.Amount }, s => s.Sum);
 
-    // The actor's command fills a new member of its state and reply, which needs a new version.
     public static Change AddValueThatReachesTheState => OfBoth(
         "passed-value", () => new NotedCard(0), n => new Noted(n, "gift"), (s, e) => new(s.Sum + e.Amount, e.Note ?? s.Note), s => s.Sum)
-        .Expecting(HeldBack, Stops);
+        .Expecting(HeldBack, HeldBack);
 
     public static Change AddEnumToSharedType => new(
         Of("shared-enum", () => new Values<Line>([]), n => new Added<Line>(new(n)), (s, e) => new(s.Items.Add(e.Value)),
@@ -118,6 +120,8 @@ public static class MessageChanges
     public sealed record Hurried(int Amount, NewCarrier Carrier);
 
     public sealed record WithShop(int Amount, string? Shop = null);
+
+    public sealed record WithTrace(int Amount, [MayBeDropped] string? Trace = null);
 
     public sealed record Renamed([FormerName("Amount")] int Price);
 

@@ -20,6 +20,14 @@ public sealed class UpgradeViewTests
         Assert.Contains("Upgrade w1.", UpgradeView.Of([[Upgraded(2, level: 8) with { VersionWarning = "Upgrade w1." }]]).Notes);
 
     [Fact]
+    public void Objection_that_several_shards_have_is_one_note()
+    {
+        GroupStatus[] shard = [Upgraded(2, level: 9) with { Objections = ["Sell: n1 can't run it."] }];
+
+        Assert.Equal(["Objection: Sell: n1 can't run it."], UpgradeView.Of([shard, shard]).Notes.Skip(2));
+    }
+
+    [Fact]
     public void Member_that_reports_no_version_is_named_as_an_earlier_release()
     {
         var view = UpgradeView.Of([[Previous, Upgraded(2, level: 7) with { HeldFeatureLevel = 7 }, Upgraded(3, level: 0)]]);

@@ -1,14 +1,20 @@
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Smr.StateMachines;
 using Akka.Smr.TestKit.Clusters;
 using Xunit;
 
 namespace Akka.Smr.TestKit.Scenarios.Deployments;
 
-/// <summary>The first upgraded node leads an actor whose command has new members. Its state and its reply have some of them too.</summary>
+/// <summary>
+/// The first upgraded node leads an actor whose command has new members. Its state and its reply have some of them too. The group holds
+/// level 8, so the marks of requests have no effect.
+/// </summary>
 public sealed class KeptMemberTests
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
+
+    private static readonly Config Held = ConfigurationFactory.ParseString("akka.smr-upgrade.hold-feature-level = 8");
 
     private static readonly SimulatedRelease Next = new SimulatedRelease(Props.Create<NextDesk>())
         .WithChangedType<Book, NextBook>().WithChangedType<Booking, NextBooking>();
@@ -16,7 +22,7 @@ public sealed class KeptMemberTests
     [Fact]
     public void Command_that_fills_a_new_member_of_the_state_is_rejected_until_all_nodes_have_it() => SimulatedWorld.Run(1, world =>
     {
-        var group = new SimulatedGroup(world, "desk", Props.Create<Desk>(), ["n1", "n2", "n3"]);
+        var group = new SimulatedGroup(world, "desk", Props.Create<Desk>(), ["n1", "n2", "n3"], Held);
         group.Start();
         group.Ask<string>("n1", new Book(1), Timeout);
         foreach (var node in group.Members)
@@ -60,6 +66,34 @@ public sealed class KeptMemberTests
             Assert.Equal(SmrRejection.NotYetHandled, rejected.Reason);
             Assert.Contains($"would lose the value of \"{member}\"", rejected.Message, StringComparison.Ordinal);
         }
+    });
+
+    [Fact]
+    public void Missing_member_is_shown_in_the_status_and_expires_once_its_node_stays_down() => SimulatedWorld.Run(2, world =>
+    {
+        var group = new SimulatedGroup(world, "desk", Props.Create<Desk>(), ["n1", "n2", "n3"], Held);
+        group.Start("n3");
+        foreach (var node in new[] { "n1", "n2" })
+        {
+            world[node].Install(overrides: null, ChangedTypeBinder.SetupFor(Next));
+            group.Start(node, Next.StateMachine);
+        }
+
+        group.Ask<string>("n1", new NextBook(1), Timeout);
+        world.MakeLeader(group, "n1");
+        var book = new NextBook(3, Wish: "window");
+        Assert.Throws<SmrRejectedException>(() => group.Ask<string>("n1", book, Timeout));
+
+        world["n3"].Kill();
+        world.RunFor(TimeSpan.FromSeconds(30));
+
+        Assert.Throws<SmrRejectedException>(() => group.Ask<string>("n1", book, Timeout));
+        Assert.Contains(Objections(), static text => text.Contains("n3 would lose the value of \"Wish\"", StringComparison.Ordinal));
+        world.RunFor(TimeSpan.FromMinutes(1));
+        Assert.Empty(Objections());
+        Assert.Equal("3window", group.Ask<string>("n1", book, Timeout));
+
+        IReadOnlyList<string> Objections() => world.RunUntil(Smr.Get(world["n1"].System).Status(group.Name), Timeout).Objections;
     });
 
     internal sealed record Book(int Seats);

@@ -396,6 +396,11 @@ internal static class Samples
         {
             Parts = [new PartReport("bank", IsRegion: true, PartState.Proxy, [], HasLeader: false) { Follows = true }],
         },
+        new CommandBatch([new Request(1, EntryKind.Command, new byte[] { 1 }) { Mark = RequestMark.Of([7, ulong.MaxValue]) }]),
+        new PastQuery(new Request(7, default, "q"u8.ToArray()) { Mark = RequestMark.Of([]) }, new StateAt(300)),
+        new CheckCommandSupport(default, 0, default) { Mark = RequestMark.Of([7]) },
+        new CommandSupportResponse(default, default, 0, "") { Properties = [(7, "lost"), (0, "")] },
+        new StatusReport(new GroupStatus { Group = "", Node = "", Role = "", Members = [], Objections = ["n2", "n3"] }),
         .. SiteSamples.Of(Snapshot, Entries),
         new SnapshotList([]),
         new SnapshotList([default, new KnownSnapshot(new SnapshotName(Bob.Storage, LogIndex.Zero), -1)]),

@@ -100,6 +100,7 @@ internal static class GroupSettingsParser
         ComputeThreads = reader.Count("compute-threads"),
         ComputeBytes = reader.Bytes("compute-bytes"),
         LossyState = reader.Choice<LossyStateHandling>("lossy-state"),
+        StrictRequests = reader.Switch("strict-requests"),
     };
 
     private static LeaseTerms? ReadLease(SettingsReader reader)

@@ -16,6 +16,9 @@ internal sealed record CheckCommandSupport(GroupId Group, long Number, ReadOnlyM
 
     /// <summary>The active version of the leader's state machine.</summary>
     public int Version { get; init; }
+
+    /// <summary>The filled properties of the command about which the leader asks too; the default for none.</summary>
+    public Serialization.RequestMark Mark { get; init; }
 }
 
 /// <summary>The answer to a <see cref="CheckCommandSupport"/>.</summary>
@@ -30,6 +33,9 @@ internal sealed record CommandSupportResponse(GroupId Group, Identity From, long
 
     /// <summary>True if the member cannot tell yet, because its state machine has not started or reached the leader's version.</summary>
     public bool IsStarting { get; init; }
+
+    /// <summary>Each property of <see cref="CheckCommandSupport.Mark"/>, with the reason why the member would lose it or else "".</summary>
+    public IReadOnlyList<(ulong Id, string Objection)> Properties { get; init; } = [];
 }
 
 /// <summary>A leader asks a member which version of the state machine it can run.</summary>

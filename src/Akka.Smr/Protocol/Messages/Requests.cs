@@ -31,6 +31,9 @@ internal readonly record struct Request(long Id, EntryKind Kind, ReadOnlyMemory<
     /// The stamp of a command in a session. It is not in the payload, because only the leader knows whether all replicas can read it there.
     /// </summary>
     public OrderStamp Order { get; init; }
+
+    /// <summary>The mark of a request that must be understood whole; the default for any other.</summary>
+    public RequestMark Mark { get; init; }
 }
 
 /// <summary>

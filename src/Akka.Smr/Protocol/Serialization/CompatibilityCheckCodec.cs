@@ -13,6 +13,7 @@ internal static class CompatibilityCheckCodec
         Command = UnsafeByteOperations.UnsafeWrap(request.Command),
         Kept = { request.Kept },
         Version = request.Version,
+        Mark = UnsafeByteOperations.UnsafeWrap(request.Mark.Bytes),
     }.ToByteArray();
 
     public static CheckCommandSupport ReadCheckCommandSupport(ReadOnlyMemory<byte> bytes)
@@ -22,6 +23,7 @@ internal static class CompatibilityCheckCodec
         {
             Kept = [.. message.Kept],
             Version = message.Version,
+            Mark = new RequestMark(message.Mark.Memory),
         };
     }
 
@@ -33,6 +35,7 @@ internal static class CompatibilityCheckCodec
         Objection = answer.Objection,
         Missing = { answer.Missing },
         IsStarting = answer.IsStarting,
+        Properties = { answer.Properties.Select(static one => new Proto.PropertySupport { Id = one.Id, Objection = one.Objection }) },
     }.ToByteArray();
 
     public static CommandSupportResponse ReadCommandSupportResponse(ReadOnlyMemory<byte> bytes)
@@ -42,6 +45,7 @@ internal static class CompatibilityCheckCodec
         {
             Missing = [.. message.Missing],
             IsStarting = message.IsStarting,
+            Properties = [.. message.Properties.Select(static one => (one.Id, one.Objection))],
         };
     }
 

@@ -14,6 +14,7 @@ internal static class HistoricalQueryCodec
             Id = query.Request.Id,
             Query = UnsafeByteOperations.UnsafeWrap(query.Request.Payload),
             Index = (ulong)query.At.Index,
+            Mark = UnsafeByteOperations.UnsafeWrap(query.Request.Mark.Bytes),
         };
         if (query.At.Time is { } time)
             message.UtcTicks = time.UtcTicks;
@@ -24,6 +25,6 @@ internal static class HistoricalQueryCodec
     {
         var message = Proto.PastQuery.Parser.Read(bytes);
         var at = message.HasUtcTicks ? new StateAt(new DateTimeOffset(message.UtcTicks, TimeSpan.Zero)) : new StateAt(Count(message.Index));
-        return new PastQuery(new Request(message.Id, default, message.Query.Memory), at);
+        return new PastQuery(new Request(message.Id, default, message.Query.Memory) { Mark = new RequestMark(message.Mark.Memory) }, at);
     }
 }

@@ -88,6 +88,9 @@ internal readonly record struct PayloadRules
     /// <summary>Restricts the types that are read; null if all are allowed.</summary>
     public AllowedTypes.Restriction? Restriction { get; init; }
 
+    /// <summary>Receives the members that the read of a marked request skips; null for any other read.</summary>
+    public MarkedRead? Marked { get; init; }
+
     /// <summary>Receives the enum properties that are written unset; null if none are collected.</summary>
     public List<UnsetEnum>? UnsetEnums { get; init; }
 

@@ -189,7 +189,7 @@ internal static class RequestCodec
     {
         var bytes = OverheadBytes;
         foreach (var request in requests)
-            bytes += OverheadBytes + request.Payload.Length;
+            bytes += OverheadBytes + request.Payload.Length + request.Mark.Bytes.Length;
         return bytes;
     }
 
@@ -198,7 +198,7 @@ internal static class RequestCodec
         Span<byte> stamp = stackalloc byte[OrderStamp.MaxBytes];
         foreach (var request in requests)
         {
-            var start = writer.Begin(field, request.Payload.Length);
+            var start = writer.Begin(field, request.Payload.Length + request.Mark.Bytes.Length);
             writer.Int64(1, request.Id);
             writer.Int64(2, request.Kind.Value);
             writer.Bytes(3, request.Payload.Span);
@@ -216,6 +216,7 @@ internal static class RequestCodec
                 stamp[..length].CopyTo(writer.Bytes(650, length));
             }
 
+            writer.Bytes(1030, request.Mark.Bytes.Span);
             writer.End(start);
         }
     }
@@ -284,6 +285,9 @@ internal static class RequestCodec
                     if (!OrderStamp.TryRead(reader.Bytes().Span, ref offset, out var order))
                         throw ProtoReader.Malformed("a command has an invalid order stamp");
                     request = request with { Order = order };
+                    break;
+                case 1030:
+                    request = request with { Mark = new RequestMark(reader.Bytes()) };
                     break;
             }
         }

@@ -60,6 +60,9 @@ internal static class RulesFor
     public static PayloadRules ReadingFromClient(AllowedTypes.Restriction? restriction) =>
         Outer with { Restriction = restriction, IsFromClient = true };
 
+    /// <summary>Reading a request that may have a <see cref="RequestMark"/>. An entry never has one.</summary>
+    public static PayloadRules ReadingMarked(MarkedRead? marked) => Outer with { Marked = marked };
+
     /// <summary>Reading a message for a handler.</summary>
     public static PayloadRules ReadingForHandler() =>
         Outer with { RequiresComparers = true, IgnoresOwnersComparers = true, RequiresWiderTypes = true };

@@ -57,7 +57,7 @@ internal sealed class HistoricalQueryHandler(
         else if (IndexOf(request.At) is not { } index)
             RequestRetry(requester, incarnation.Core.AppliedIndex);
         else
-            Start(requester, index, request.Request.Payload, incarnation.Forks.ErrorFor(request.At.Index));
+            Start(requester, index, request.Request, incarnation.Forks.ErrorFor(request.At.Index));
         incarnation.SendAnswers();
     }
 
@@ -103,7 +103,7 @@ internal sealed class HistoricalQueryHandler(
             requester.Proxy, new Reply(requester.Request, ReplyKind.TooOld, new EntryId(reached, Term.Zero), RefusalReason.None, default));
     }
 
-    private void Start(Waiter requester, LogIndex index, ReadOnlyMemory<byte> query, string? lost)
+    private void Start(Waiter requester, LogIndex index, Request query, string? lost)
     {
         var kept = snapshots.Kept;
         kept.DropBefore(incarnation.Core.LogBase.Index);

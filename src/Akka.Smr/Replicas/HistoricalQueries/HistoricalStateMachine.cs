@@ -37,7 +37,7 @@ internal sealed class HistoricalStateMachine : TimerActor
         IActorRef store,
         ReadOnlyMemory<Entry> entries,
         ExpectResults receipts,
-        ReadOnlyMemory<byte> query)
+        Request query)
     {
         _stuckHandlerTimeout = settings.StuckHandlerTimeout;
         (_first, _last) = (snapshot.Id.Index, new LogIndex(snapshot.Id.Index.Value + entries.Length));
@@ -47,14 +47,14 @@ internal sealed class HistoricalStateMachine : TimerActor
         machine.Tell(receipts);
         for (var rest = entries; !rest.IsEmpty; rest = rest[Math.Min(StepEntries, rest.Length)..])
             machine.Tell(new ApplyEntries(rest[..Math.Min(StepEntries, rest.Length)], WantReplies: false));
-        machine.Tell(new RunQueries(new[] { new PendingQuery(1, query) }));
+        machine.Tell(new RunQueries(new[] { new PendingQuery(1, query.Payload) { Mark = query.Mark } }));
         Timers.StartSingleTimer(Signal.QueryTimedOut, PastQuery.QueryTimeout);
     }
 
     /// <summary>Creates a copy that restores a snapshot and applies the entries after it.</summary>
     public static Props Props(
         GroupSettings settings, Props stateMachine, SnapshotMeta snapshot, IActorRef store, ReadOnlyMemory<Entry> entries,
-        ExpectResults receipts, ReadOnlyMemory<byte> query) =>
+        ExpectResults receipts, Request query) =>
         Actor.Props.Create(() => new HistoricalStateMachine(settings, stateMachine, snapshot, store, entries, receipts, query));
 
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(_ => Directive.Stop);

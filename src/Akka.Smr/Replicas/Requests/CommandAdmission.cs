@@ -1,4 +1,3 @@
-using Akka.Event;
 using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
@@ -15,7 +14,7 @@ namespace Akka.Smr.Replicas.Requests;
 /// <summary>
 /// Decides which commands the leader admits to the log. A command that a replica cannot run would stop that replica or make it diverge. The
 /// leader therefore deserializes every command first, as its state machine would, and asks the members about the first command of each
-/// signature; see <see cref="CommandSupportTable"/>. A command that all can run is logged as vetted.
+/// signature; see <see cref="AdmissionRules"/>. A command that all can run is logged as vetted.
 /// </summary>
 internal sealed class CommandAdmission
 {
@@ -26,14 +25,12 @@ internal sealed class CommandAdmission
     private readonly VersionNegotiator _versions;
     private readonly ReplicaContext _host;
     private readonly CommandHandler _requests;
-    private readonly CommandSupportTable _supportTable;
     private readonly UsedValues _values;
     private readonly DecodedCommandCache _decodedCommands = new();
     private readonly List<Proposal> _proposals = [];
     private readonly List<CommandCandidate> _candidates = [];
-    private readonly List<Identity> _toAsk = [];
+    private readonly List<RequestMark> _marks = [];
     private TimeSpan _retryAt;
-    private long _pass;
 
     public CommandAdmission(IReplicaIncarnation incarnation, CommandHandler requests, VersionNegotiator versions)
     {
@@ -42,17 +39,20 @@ internal sealed class CommandAdmission
         _host = incarnation.Host;
         _requests = requests;
         _values = new UsedValues(_host.Context.System.Serialization);
-        _supportTable = new CommandSupportTable(ReplyTimeout);
+        Survey = new SupportSurvey(incarnation, versions);
         Capacity = new CapacityRefusals(_host.Settings);
     }
 
     /// <summary>True while the leader holds back commands before a leadership transfer.</summary>
     public bool IsHeld { get; set; }
 
-    private TimeSpan ReplyTimeout => 2 * _host.Settings.Raft.HeartbeatInterval;
+    public SupportSurvey Survey { get; }
+
+    // The leader's log may have the entry that raises the level before the state machine has applied it.
+    private bool EnforcesMarks => Math.Max(_requests.Levels.Level, _incarnation.Core.VersionSeen) >= Feature.StrictRequests.Level;
 
     // The leader of a new group waits briefly for each member's first reply, so that the first command already runs at their level.
-    private bool HasWaitedForFirstReplies => _incarnation.Core.CommonVersion is not null || !_supportTable.AwaitsFirstReplies(_host.Clock);
+    private bool HasWaitedForFirstReplies => _incarnation.Core.CommonVersion is not null || !Survey.IsTermNew;
 
     /// <summary>Sets the reader of the state machine's active version, once the state machine has started.</summary>
     public void SetReader(CommandReader? reader)
@@ -60,7 +60,7 @@ internal sealed class CommandAdmission
         Reader = reader;
 
         // Earlier answers from other members were about another version.
-        _supportTable.Clear();
+        Survey.Table.Clear();
         _candidates.Clear();
         ProposeAgain();
     }
@@ -75,7 +75,11 @@ internal sealed class CommandAdmission
 
     public bool HasPending => _proposals.Count > 0 || _requests.Decisions.HasResults;
 
-    public void Add(in Proposal proposal) => _proposals.Add(proposal);
+    public void Add(in Proposal proposal, RequestMark mark = default)
+    {
+        _proposals.Add(proposal);
+        _marks.Add(mark);
+    }
 
     /// <summary>
     /// Passes the pending proposals to the core. The leader holds all of them back while it awaits a member's answer, to preserve their
@@ -100,7 +104,7 @@ internal sealed class CommandAdmission
         _requests.Switch.RecordUpgrade();
         _requests.Levels.Check();
         for (var i = _candidates.Count; i < _proposals.Count; i++)
-            _candidates.Add(Read(_proposals[i], reader));
+            _candidates.Add(Read(_proposals[i], _marks[i], reader));
         if (!CheckCandidates())
         {
             ScheduleRetry();
@@ -122,26 +126,20 @@ internal sealed class CommandAdmission
     }
 
     /// <summary>Checks that all members can apply the messages in a decision. Returns false while a member's answer is awaited.</summary>
-    /// <remarks>
-    /// Silent members are not waited for, as long as they are a minority. Without a majority the decision could not commit anyway, and the
-    /// members that returned might all stop at it.
-    /// </remarks>
     public bool TryCheck(IReadOnlyList<RequiredMessage> messages, out string? objection)
     {
         objection = null;
         var isAwaited = false;
         for (var i = 0; i < messages.Count && objection is null; i++)
         {
-            var signature = _supportTable.SignatureOf(messages[i].Type, messages[i].Payload.Span, messages[i].Variant);
+            var signature = Survey.Table.SignatureOf(messages[i].Type, messages[i].Payload.Span, messages[i].Variant);
             if (signature.IsSettled)
                 continue;
-            var isReady = _supportTable.Evaluate(signature, _incarnation.Core, _host.Clock, _host.Peers.NameOf, _toAsk);
-            if (_toAsk.Count > 0)
-                Ask(signature, messages[i].Payload);
-            isReady &= signature.Objection is not null || (HasWaitedForFirstReplies && !signature.LacksQuorum(_incarnation.Core));
-            isAwaited |= !isReady;
-            objection = isReady ? signature.Objection : null;
-            signature.IsAdmitted |= isReady && objection is null;
+            var step = Survey.Check(signature, messages[i].Payload);
+            var isAdmitted = step == AdmissionStep.Admit && HasWaitedForFirstReplies;
+            objection = signature.Objection;
+            isAwaited |= !isAdmitted;
+            signature.IsAdmitted |= isAdmitted;
         }
 
         if (objection is not null || !isAwaited)
@@ -165,23 +163,14 @@ internal sealed class CommandAdmission
             return;
         }
 
-        if (_supportTable.Record(answer))
-        {
-            _host.Log.Warning(
-                "Group {0}: commands of one type are refused because member {1} can't run them: {2} Upgrade or remove that member.",
-                _host.Settings.Name, _host.Peers.NameOf(answer.From.Member), answer.Objection);
-        }
-
+        Survey.Record(answer);
         ProposeAgain();
     }
-
-    /// <summary>Marks a member's answers as outdated, because it may return with another version.</summary>
-    public void MarkOutdated(Identity member) => _supportTable.MarkOutdated(member, _host.Clock);
 
     /// <summary>Resets after a change of role or term. Pending commands are checked again, or refused by the core.</summary>
     public void Reset(Identity lastLeader)
     {
-        _supportTable.OnRoleChanged(_incarnation.Role, lastLeader, _host.Clock);
+        Survey.OnRoleChanged(lastLeader);
         _decodedCommands.Clear();
         _candidates.Clear();
         ProposeAgain();
@@ -191,7 +180,9 @@ internal sealed class CommandAdmission
     private void AdmitCandidates()
     {
         var toDecide = _requests.Decisions.IsActive ? new List<(Proposal, object?)>(_candidates.Count) : null;
+        var enforcesMarks = EnforcesMarks;
         _proposals.Clear();
+        _marks.Clear();
         foreach (var candidate in _candidates)
         {
             if (candidate.RequiredFeature is { } feature && _requests.Levels.ObjectionTo(feature) is { } lowLevel)
@@ -200,7 +191,7 @@ internal sealed class CommandAdmission
                 continue;
             }
 
-            if ((candidate.Objection ?? candidate.Signature?.Objection ?? LossIn(candidate)) is { } objection)
+            if ((candidate.Objection ?? (enforcesMarks ? candidate.Loss : null) ?? Survey.ObjectionTo(candidate)) is { } objection)
             {
                 var (advice, code) = candidate.IsTypeForbidden ? ("", ReasonCode.Other) : (UpgradeAdvice, ReasonCode.UnsupportedByMember);
                 _requests.Decline(candidate.Proposal, objection + advice, code);
@@ -227,6 +218,8 @@ internal sealed class CommandAdmission
             }
 
             candidate.Signature?.IsAdmitted = true;
+            if (enforcesMarks)
+                candidate.NewProperties?.ForEach(static property => property.IsAdmitted = true);
             if (candidate.Signature is { Variant: not 0 })
                 _values.Add(MessageOf(candidate.Command!, CommandKinds.BodyOf(candidate.Proposal)!.Value).Payload.Span);
             var kind = CommandKinds.StrictOf(CommandKinds.Vetted(candidate.Proposal.Kind), _incarnation);
@@ -251,31 +244,30 @@ internal sealed class CommandAdmission
     private bool IsOversized(in Proposal proposal) => proposal.Payload.Length > _host.Settings.Raft.MaxCommandBytes
         && !(proposal.Kind == EntryKind.Command && UserPayload.IsExempt(proposal.Payload.Span, _host.Settings));
 
-    private string? LossIn(CommandCandidate candidate) => candidate.Signature is { Missing.Count: > 0 } signature
-        ? Reader!.Kept.FindLoss(candidate.Command!, signature.Missing)
-        : null;
-
     private Proposal[] TakeProposals()
     {
         var proposals = _proposals.ToArray();
         _proposals.Clear();
+        _marks.Clear();
         _candidates.Clear();
         return proposals;
     }
 
-    private CommandCandidate Read(in Proposal proposal, CommandReader reader)
+    private CommandCandidate Read(in Proposal proposal, RequestMark mark, CommandReader reader)
     {
-        var candidate = ReadAt(_requests.Levels.Level, proposal, reader);
+        var candidate = ReadAt(_requests.Levels.Level, proposal, mark, reader);
         return candidate is { Objection: not null, ReadWithout: not null }
-            && ReadAt(Feature.DomainValues.Level, proposal, reader) is { Command: not null } readable
+            && ReadAt(Feature.DomainValues.Level, proposal, mark, reader) is { Command: not null } readable
                 ? readable with { NeedsDomainValues = true }
                 : candidate;
     }
 
-    private CommandCandidate ReadAt(int level, in Proposal proposal, CommandReader reader)
+    private CommandCandidate ReadAt(int level, in Proposal proposal, RequestMark mark, CommandReader reader)
     {
+        var marked = !mark.IsNone && _requests.Levels.MayReach(Feature.StrictRequests) ? new MarkedRead(mark) : null;
         using var rules = PayloadSession.Enter(RulesFor.AtLevel(level));
         using var checking = PayloadSession.Enter(RulesFor.CheckingAt(level));
+        using var reading = PayloadSession.Enter(RulesFor.ReadingMarked(marked));
 
         // An oversized command is refused, so there is no need to deserialize it.
         if (!CommandKinds.IsCommand(proposal.Kind) || IsOversized(proposal))
@@ -287,12 +279,17 @@ internal sealed class CommandAdmission
             var isFromClient = proposal.Kind != EntryKind.EffectAnswer;
             var payload = KeyedPayload.WithRetention(proposal.Payload, body, _host.Settings.IdempotencyKeyRetention);
             var objection = reader.ObjectionTo(body, isFromClient, out var command, out var isTypeForbidden);
-            return objection is not null
-                ? new CommandCandidate(
-                    proposal,
-                    Objection: $"The leader {_host.Settings.NodeName} cannot run the command: {objection}",
-                    IsTypeForbidden: isTypeForbidden)
-                : new CommandCandidate(proposal with { Payload = payload }, command, SignatureOf(command, body));
+            if (objection is not null)
+                return new CommandCandidate(proposal, Objection: AsLeadersObjection(objection), IsTypeForbidden: isTypeForbidden);
+            var signature = SignatureOf(command, body);
+
+            // The other members run no command that the leader decides.
+            var asksAboutProperties = marked is { Loss: null } && !_requests.Decisions.IsActive;
+            return new CommandCandidate(proposal with { Payload = payload }, command, signature)
+            {
+                Loss = marked?.Loss is { } loss ? AsLeadersObjection(loss) : null,
+                NewProperties = asksAboutProperties ? Survey.Table.NewPropertiesOf(signature.Type, mark) : null,
+            };
         }
         catch (Exception thrown) when (NonDeterministicFailure.IsResourceExhaustion(thrown))
         {
@@ -300,11 +297,13 @@ internal sealed class CommandAdmission
         }
     }
 
+    private string AsLeadersObjection(string reason) => $"The leader {_host.Settings.NodeName} cannot run the command: {reason}";
+
     // A decision is logged instead of its command, so only the values of its events matter.
     private CommandSignature SignatureOf(object command, ReadOnlyMemory<byte> body)
     {
         var (type, payload) = MessageOf(command, body);
-        return _supportTable.SignatureOf(type, payload.Span, _requests.Decisions.IsActive ? 0 : _values.FindNew(type, payload.Span));
+        return Survey.Table.SignatureOf(type, payload.Span, _requests.Decisions.IsActive ? 0 : _values.FindNew(type, payload.Span));
     }
 
     private static (Type Type, ReadOnlyMemory<byte> Payload) MessageOf(object command, ReadOnlyMemory<byte> body) =>
@@ -313,59 +312,32 @@ internal sealed class CommandAdmission
     /// <summary>Checks the pending commands. Returns true if no further answers are needed to decide.</summary>
     private bool CheckCandidates()
     {
-        var now = _host.Clock;
         var isReady = true;
         var hasCommands = false;
-        var hasNewSignature = false;
-        var lacksQuorum = false;
-        _pass++;
+        var enforcesMarks = EnforcesMarks;
+        Survey.BeginPass();
         foreach (var candidate in _candidates)
         {
-            if (candidate.Signature is not { } signature)
+            if (candidate.Signature is null)
                 continue;
             hasCommands = true;
 
             // The members are not asked about a feature before its level, because their objection would only cause a false warning.
             if (candidate.RequiredFeature is { } feature && _requests.Levels.ObjectionTo(feature) is not null)
-            {
                 isReady &= !_requests.Levels.IsUndetermined(feature);
-                continue;
-            }
-
-            if (signature.IsSettled || signature.CheckedInPass == _pass)
-                continue;
-            signature.CheckedInPass = _pass;
-            isReady &= _supportTable.Evaluate(signature, _incarnation.Core, now, _host.Peers.NameOf, _toAsk);
-            hasNewSignature |= !signature.IsAdmitted;
-            lacksQuorum |= !signature.IsAdmitted && signature.LacksQuorum(_incarnation.Core);
-            if (_toAsk.Count == 0)
-                continue;
-            signature.Kept ??= Reader!.Kept.Of(candidate.Command!.GetType());
-            Ask(signature, CommandKinds.BodyOf(candidate.Proposal)!.Value);
+            else
+                isReady &= Survey.Check(candidate, Reader!.Kept, enforcesMarks);
         }
 
-        if (hasNewSignature)
-            isReady &= !_supportTable.UpdateQuorumWait(lacksQuorum, now, _host.Settings.Raft.ElectionTimeoutMax);
+        Survey.EndPass();
         return isReady && (!hasCommands || HasWaitedForFirstReplies);
-    }
-
-    private void Ask(CommandSignature signature, ReadOnlyMemory<byte> command)
-    {
-        var request = new CheckCommandSupport(_incarnation.Core.Group, signature.Number, command)
-        {
-            Kept = signature.Kept ?? [],
-            Version = _versions.ActiveVersion,
-        };
-        foreach (var member in _toAsk)
-            _host.Peers.Tell(member, request, _host.Me);
-        _toAsk.Clear();
     }
 
     private void ScheduleRetry()
     {
         if (_host.Clock < _retryAt)
             return;
-        _retryAt = _host.Clock + ReplyTimeout;
-        _requests.FlushAfter(ReplyTimeout);
+        _retryAt = _host.Clock + Survey.ReplyTimeout;
+        _requests.FlushAfter(Survey.ReplyTimeout);
     }
 }

@@ -30,6 +30,12 @@ internal readonly record struct CommandCandidate(
     /// <summary>True if the command is readable only with <see cref="Feature.DomainValues"/>.</summary>
     public bool NeedsDomainValues { get; init; }
 
+    /// <summary>Describes a property in the command's mark that this replica lacks; null if there is none.</summary>
+    public string? Loss { get; init; }
+
+    /// <summary>The signatures of the properties in its mark about which the members may have to be asked; null for none.</summary>
+    public List<CommandSignature>? NewProperties { get; init; }
+
     /// <summary>The feature that the command needs and that the group may lack; null if there is none.</summary>
     public Feature? RequiredFeature => NeedsDomainValues ? Feature.DomainValues
         : Command is not null && ReadWithout == Feature.CommonTypes && UserPayload.NeedsCommonTypes(Proposal.Payload.Span)

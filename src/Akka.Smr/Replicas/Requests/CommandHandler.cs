@@ -71,10 +71,13 @@ internal sealed class CommandHandler : ReplicaComponent
         routes.On<CheckCommandSupport>(request => _support.OnRequest(request, Admission.Reader));
         routes.On<CommandSupportResponse>(Admission.OnCheckResponse);
         routes.On<DisassociatedEvent>(
-            lost => Admission.MarkOutdated(_host.Peers.MemberAt(lost.RemoteAddress)), when: _ => _incarnation.Role == RoleKind.Leader);
+            lost => Admission.Survey.OnConnectionLost(_host.Peers.MemberAt(lost.RemoteAddress)),
+            when: _ => _incarnation.Role == RoleKind.Leader);
         routes.On<ScheduledWorkBlocked>(
             blocked => _host.Health.BlockedWork = blocked.Reason, when: _ => _host.Sender.Equals(_machine) && Decisions.IsActive);
     }
+
+    public override GroupStatus AddStatus(GroupStatus status) => status with { Objections = Admission.Survey.DescribeObjections() };
 
     public override void Stop() => FailPending();
 
@@ -102,7 +105,8 @@ internal sealed class CommandHandler : ReplicaComponent
                     new Proposal(
                         _waiters.Add(new Waiter(_host.Sender, request.Id) { Span = SpanOf(batch, request.Id), Replier = replier }),
                         request.Kind,
-                        CommandKinds.WithStamp(request)));
+                        CommandKinds.WithStamp(request)),
+                    request.Mark);
             else
                 _replies.Add(_host.Sender, new Reply(request.Id, ReplyKind.Invalid, EntryId.Zero, RefusalReason.None, default));
         }

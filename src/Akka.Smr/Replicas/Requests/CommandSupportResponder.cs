@@ -1,5 +1,6 @@
 using Akka.Event;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Replicas.Upgrades;
 using Akka.Smr.StateMachines;
 
@@ -20,7 +21,12 @@ internal sealed class CommandSupportResponder(IReplicaIncarnation incarnation, V
 
         try
         {
-            _host.Sender.Tell(AnswerTo(request, reader), _host.Me);
+            var marked = request.Mark.IsNone ? null : new MarkedRead(request.Mark);
+            var answer = AnswerTo(request, reader, marked);
+            var properties = Enumerable.Range(0, request.Mark.Count).Select(position => request.Mark[position]);
+            var isRead = answer is { IsStarting: false, Objection: "" };
+            answer = answer with { Properties = [.. properties.Select(id => (id, (isRead ? marked!.LossOf(id) : null) ?? ""))] };
+            _host.Sender.Tell(answer, _host.Me);
         }
         catch (Exception thrown) when (NonDeterministicFailure.IsResourceExhaustion(thrown))
         {
@@ -28,8 +34,9 @@ internal sealed class CommandSupportResponder(IReplicaIncarnation incarnation, V
         }
     }
 
-    private CommandSupportResponse AnswerTo(CheckCommandSupport request, CommandReader? reader)
+    private CommandSupportResponse AnswerTo(CheckCommandSupport request, CommandReader? reader, MarkedRead? marked)
     {
+        using var rules = PayloadSession.Enter(RulesFor.ReadingMarked(marked));
         var answer = new CommandSupportResponse(request.Group, incarnation.Self, request.Number, "");
         if (reader is null)
             return answer with { IsStarting = true };

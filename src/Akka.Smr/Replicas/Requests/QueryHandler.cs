@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines;
@@ -59,6 +60,8 @@ internal sealed class QueryHandler
         /// <summary>See <see cref="PendingQuery.Refusal"/>.</summary>
         public string? Refusal { get; init; }
 
+        public RequestMark Mark { get; init; }
+
         /// <summary>The cause of <see cref="Refusal"/>.</summary>
         public ReasonCode RefusalCode { get; init; }
 
@@ -73,6 +76,9 @@ internal sealed class QueryHandler
 
         /// <summary>True for a local or bounded query. It must be answered without a leader, and so waits for no receipt.</summary>
         public bool NeedsNoLeader { get; init; }
+
+        /// <summary>Returns true if this is the lookup of a command, and has found no recorded outcome.</summary>
+        public bool IsRefusedBy(in Outcome outcome) => Refusal is not null && outcome.At == EntryId.Zero;
     }
 
     private bool IsOutsideOfSiteGroup => _incarnation.IsCopy || (_host.IsFollowed && _incarnation.OwnGroup == default);
@@ -95,7 +101,7 @@ internal sealed class QueryHandler
         {
             var queries = new PendingQuery[batch.Requests.Count];
             for (var i = 0; i < queries.Length; i++)
-                queries[i] = new PendingQuery(Register(batch.Requests[i], isLocal: true), batch.Requests[i].Payload);
+                queries[i] = Pending(Register(batch.Requests[i], isLocal: true), batch.Requests[i]);
             Run(queries);
             return;
         }
@@ -105,7 +111,7 @@ internal sealed class QueryHandler
         foreach (var request in batch.Requests)
         {
             if (request.Bound is { } bound && IsWithin(bound))
-                answerable.Add(new PendingQuery(Register(request), request.Payload));
+                answerable.Add(Pending(Register(request), request));
             else if (request.Bound is not null && batch.AnswerImmediately)
                 _replies.Add(_host.Sender, new Reply(request.Id, ReplyKind.TooOld, EntryId.Zero, RefusalReason.None, default));
             else
@@ -199,7 +205,7 @@ internal sealed class QueryHandler
                 _awaiting.Remove((query.MinIndex, number));
             else if (query.MinIndex > 0)
                 continue;
-            queries.Add(new PendingQuery(number, query.Payload) { Refusal = query.Refusal });
+            queries.Add(new PendingQuery(number, query.Payload) { Refusal = query.Refusal, Mark = query.Mark });
         }
 
         if (queries.Count > 0)
@@ -261,7 +267,7 @@ internal sealed class QueryHandler
         else if (!query.MayBeStale && _replies.MustWithhold())
             _replies.Refuse(query.Waiter, RefusalReason.Halted);
         else
-            _replies.Add(query.Waiter, outcome.At == EntryId.Zero ? outcome with { Code = query.RefusalCode } : outcome);
+            _replies.Add(query.Waiter, query.IsRefusedBy(outcome) ? outcome with { Code = query.RefusalCode } : outcome);
     }
 
     /// <summary>
@@ -272,6 +278,8 @@ internal sealed class QueryHandler
     private bool IsWithin(ReadBound bound) =>
         bound.Index <= _dispatchedIndex.Value && (bound.Age is not { } age || _staleness.IsWithin(age, _host.Now));
 
+    private static PendingQuery Pending(long number, in Request request) => new(number, request.Payload) { Mark = request.Mark };
+
     private long Register(in Request request, bool isLocal = false)
     {
         var number = _incarnation.NextNumber();
@@ -279,6 +287,7 @@ internal sealed class QueryHandler
         var (waiter, mayBeStale) = (new Waiter(_host.Sender, request.Id), isLocal || request.Bound is { Age: null });
         _queries.Add(number, new Query(waiter, request.Payload)
         {
+            Mark = request.Mark,
             MinIndex = minIndex,
             BoundIndex = request.Bound?.Index ?? 0,
             MayBeStale = mayBeStale,
@@ -336,7 +345,7 @@ internal sealed class QueryHandler
         while (_awaiting.Count > 0 && _awaiting.Min is var (index, number) && index <= _dispatchedIndex.Value)
         {
             _awaiting.Remove((index, number));
-            reached.Add(new PendingQuery(number, _queries[number].Payload));
+            reached.Add(new PendingQuery(number, _queries[number].Payload) { Mark = _queries[number].Mark });
         }
 
         if (reached.Count > 0)

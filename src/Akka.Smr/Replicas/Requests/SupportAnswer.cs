@@ -1,72 +1,37 @@
-using Akka.Smr.Protocol.Messages;
+namespace Akka.Smr.Replicas.Requests;
 
-namespace Akka.Smr.Replicas;
-
-/// <summary>One member's answer about a <see cref="CommandSignature"/>, and when to ask again.</summary>
-internal sealed class SupportAnswer
+/// <summary>One member's answer about a <see cref="CommandSignature"/>, and the state of the leader's questions to it.</summary>
+internal readonly record struct SupportAnswer
 {
-    private const int TimeoutsInPause = 5;
-
-    // An objection holds for this long after the contact with its member was lost.
-    private static readonly TimeSpan RestartTime = TimeSpan.FromMinutes(1);
-
-    private TimeSpan _askAgainAt;
-    private TimeSpan? _awaitedUntil;
-    private TimeSpan? _outdatedSince;
-
     /// <summary>The reason why the member cannot run the commands; empty if it can, null if that is unknown.</summary>
-    public string? Objection { get; private set; }
+    public string? Objection { get; init; }
 
-    /// <inheritdoc cref="CommandSupportResponse.Missing" />
-    public IReadOnlyList<string> Missing { get; private set; } = [];
+    /// <summary>The names of the properties that the leader's state keeps, and that the member lacks; null for none.</summary>
+    public IReadOnlyList<string>? Missing { get; init; }
 
-    private bool IsFinal => Objection is "" && Missing.Count == 0;
+    /// <summary>The time since which the member may have had other code; null if the answer is current.</summary>
+    public TimeSpan? OutdatedSince { get; init; }
 
-    public void Record(CommandSupportResponse answer)
+    /// <summary>The earliest time of the next question.</summary>
+    public TimeSpan AskAgainAt { get; init; }
+
+    /// <summary>The end of the last wait for an answer; null if the leader may begin another.</summary>
+    public TimeSpan? AwaitedUntil { get; init; }
+
+    /// <summary>True if the member has reported that it runs the commands without any loss.</summary>
+    public bool IsConfirmation => Objection is "" && Missing is null;
+
+    /// <summary>Records an answer. A member that objects has not compared the properties, so it may still lack them.</summary>
+    public SupportAnswer Received(string objection, IReadOnlyList<string> missing) => new()
     {
-        if (answer.IsStarting)
-        {
-            _awaitedUntil = TimeSpan.Zero;
-            return;
-        }
+        Objection = objection,
+        Missing = objection.Length > 0 ? Missing : missing.Count > 0 ? missing : null,
+        AskAgainAt = AskAgainAt,
+    };
 
-        (Objection, _outdatedSince, _awaitedUntil) = (answer.Objection, null, null);
-        if (Objection is "")
-            Missing = answer.Missing;
-    }
+    /// <summary>Ends the wait for a member that cannot tell yet.</summary>
+    public SupportAnswer Postponed() => this with { AwaitedUntil = TimeSpan.Zero };
 
-    /// <summary>Marks the answer as outdated, because the member may return with another version.</summary>
-    public void MarkOutdated(TimeSpan now) => _outdatedSince ??= now;
-
-    /// <summary>
-    /// Ages the answer, and returns true if a new one is worth waiting for: the first, or the first after a possible version change. The
-    /// leader waits once each time that the member becomes reachable, and after each pause in the questions.
-    /// </summary>
-    public bool UpdateWait(bool isSilent, TimeSpan now, TimeSpan timeout)
-    {
-        if (Objection is { Length: > 0 } && now - _outdatedSince >= RestartTime)
-            (Objection, _awaitedUntil) = (null, null);
-        if (now - _askAgainAt >= TimeoutsInPause * timeout)
-            _awaitedUntil = null;
-        if (isSilent)
-        {
-            MarkOutdated(now);
-            _awaitedUntil = null;
-        }
-        else if (_awaitedUntil is null && !IsFinal && (Objection is null || _outdatedSince is not null))
-        {
-            (_askAgainAt, _awaitedUntil) = (now, now + timeout);
-        }
-
-        return now < _awaitedUntil;
-    }
-
-    /// <summary>Returns true if the member should be asked now. One that objects is asked repeatedly, as it may be upgraded.</summary>
-    public bool TryStartQuestion(TimeSpan now, TimeSpan timeout)
-    {
-        if (IsFinal || now < _askAgainAt)
-            return false;
-        _askAgainAt = now + timeout;
-        return true;
-    }
+    /// <summary>Records that the contact with the member was lost.</summary>
+    public SupportAnswer Outdated(TimeSpan now) => this with { OutdatedSince = OutdatedSince ?? now };
 }

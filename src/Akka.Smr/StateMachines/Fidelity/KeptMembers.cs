@@ -22,8 +22,6 @@ internal sealed class KeptMembers(Type? snapshot, Akka.Serialization.Serializati
 
     private HashedTypes Types => field ??= new(UserJson.Of(serialization).MemberModel);
 
-    private FullFingerprint Hasher => field ??= new(UserJson.Of(serialization).MemberModel, isLossless: true);
-
     /// <summary>On the leader: lists the members of a command's types and of the snapshot's whose stored names both have.</summary>
     public IReadOnlyList<string> Of(Type command)
     {
@@ -55,22 +53,7 @@ internal sealed class KeptMembers(Type? snapshot, Akka.Serialization.Serializati
         }
     }
 
-    /// <summary>On the leader: describes a value of a command that another node would lose; null if there is none.</summary>
-    public string? FindLoss(object command, List<(string Member, string? Node)> missing)
-    {
-        Hasher.Of(command, command.GetType());
-        if (Hasher.Outline() is not ({ Length: > 0 } bytes, var doubts))
-            return null;
-        var outline = StateOutline.Decode(bytes, doubts);
-        return missing.Find(one => HasValue(outline, Column.NameOf(one.Member))) is ({ } member, var node)
-            ? $"{node} would lose the value of \"{member}\", which neither its {command.GetType().Name} nor its state has."
-            : null;
-    }
-
     private static string IdOf(HashedType type) => HashedType.StoredNameOf(type.Model.Type).ToString("x8", CultureInfo.InvariantCulture);
-
-    private static bool HasValue(StateOutline column, uint name) => column.Children.Exists(child =>
-        (child.Name == name && (child.Marks & (ColumnMarks.Filled | ColumnMarks.Doubtful)) != 0) || HasValue(child, name));
 
     private IEnumerable<string> NamesIn(Type root) => TypesIn(root).SelectMany(static type => type.StoredNames());
 

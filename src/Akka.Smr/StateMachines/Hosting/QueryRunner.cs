@@ -48,7 +48,7 @@ internal sealed class QueryRunner(MachineContext context)
         context.Mode is MachineMode.AwaitingBackup ? new Outcome(ReplyKind.Refused, _entries.Position.At, default)
         : query.Refusal is { } refusal
             ? _entries.LookUpOutcome(query.Payload) ?? CommandRunner.TextOutcome(ReplyKind.Invalid, EntryId.Zero, refusal)
-            : _entries.Query(query.Payload);
+            : _entries.Query(query.Payload, query.Mark);
 
     private Dictionary<ulong, ulong>? HashState()
     {

@@ -112,7 +112,7 @@ internal abstract class ShapeComparison(TypeDescription recorded, TypeDescriber 
             ReportAddedSubtype(before, added);
     }
 
-    // A node cannot reject such a request, because only the author knows whether its handler may do without the value.
+    // Nodes reject such a request only if its sender is strict, and the check knows neither the senders nor the feature level.
     private void ReportIgnoredMembers(TypeShape before, TypeShape now)
     {
         foreach (var name in SkippedIn(before, now))
@@ -121,9 +121,9 @@ internal abstract class ShapeComparison(TypeDescription recorded, TypeDescriber 
             Report(
                 before, $"{name} in requests",
                 $"{before.Name} has the new member {name}. During the deployment, a node with the previous code answers a command or "
-                + "query without that value. Accept this change if callers fill the member only after the deployment, or if no result "
-                + "depends on it. Otherwise use a new type. An actor also needs a new version if an existing command fills the member in "
-                + "a timer's message.");
+                + "query without that value, unless the group has feature level 9 and the sender hosts it or sets strict-requests = on. "
+                + "Accept this change if that holds, if callers fill the member only after the deployment, or if no result depends on it. "
+                + "An actor also needs a new version if an existing command fills the member in a timer's message.");
         }
     }
 

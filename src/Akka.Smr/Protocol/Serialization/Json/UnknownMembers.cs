@@ -12,7 +12,7 @@ namespace Akka.Smr.Protocol.Serialization.Json;
 /// Reports stored members that their class no longer has, unless they are unset or declared as dropped. They are an error in state that
 /// ends with <see cref="StateMark"/>. Elsewhere they are a warning: state of version 1.0.0 must keep opening, and a message from a node
 /// that already runs newer code must not stop this one. In the fourth format, a renamed member and
-/// <see cref="LossyConversions"/> are always an error.
+/// <see cref="LossyConversions"/> are always an error. A <see cref="MarkedRead"/> judges the members of its request.
 /// </summary>
 internal sealed class UnknownMembers(ActorSystem system)
 {
@@ -58,8 +58,11 @@ internal sealed class UnknownMembers(ActorSystem system)
             var isKnown = contract.Properties.GetClosestMatchProperty(name) is { } property
                 ? !property.Ignored || (isFirstFormat && !property.Writable)
                 : contract.CreatorParameters.GetClosestMatchProperty(name) is not null;
-            if (!isKnown && !name.StartsWith('$'))
-                Findings.Add(contract, name, value as JToken, dropped.Contains(name));
+            if (isKnown || name.StartsWith('$'))
+                return;
+            Findings.Add(contract, name, value as JToken, dropped.Contains(name));
+            if (!dropped.Contains(name))
+                PayloadSession.Rules.Marked?.OnSkipped(type, name);
         };
     }
 
@@ -81,6 +84,7 @@ internal sealed class UnknownMembers(ActorSystem system)
             var value = read(reader, json);
             if (session.Findings is { } findings)
                 Report(findings, json);
+            PayloadSession.Rules.Marked?.OnRead(system.Serialization, value);
             return value;
         }
         catch (JsonException wrapper) when (wrapper.GetBaseException() is NameDeclarationException conflict)
@@ -145,14 +149,13 @@ internal sealed class UnknownMembers(ActorSystem system)
             WarnOnce(type, member, $"Serialized data loses content, because its member {problem}");
         }
 
-        foreach (var lost in losses)
+        // A marked request is either rejected, or its sender has permitted the loss.
+        foreach (var (owner, member) in PayloadSession.Rules.Marked is null ? losses : [])
         {
-            if (_reported.Count < MaxReportedMembers && _reported.TryAdd(lost, true))
-            {
-                Logging.GetLogger(system, typeof(UnknownMembers)).Warning(
-                    "Serialized data of {0} has the member \"{1}\", which the type does not have, so its value is ignored. {2}",
-                    lost.Type, lost.Member, Remedy(lost.Member));
-            }
+            WarnOnce(
+                owner, member,
+                $"Serialized data of {owner} has the member \"{member}\", which the type does not have, so its value is ignored. "
+                + Remedy(member));
         }
     }
 
@@ -160,8 +163,8 @@ internal sealed class UnknownMembers(ActorSystem system)
     {
         foreach (var (type, member, isOmitted) in findings.Defaults)
         {
-            if ((isOmitted || json.IndexOf(Encoding.UTF8.GetBytes($"\"{member}\":")) < 0) && _reported.TryAdd((type, member), true))
-                Logging.GetLogger(system, typeof(UnknownMembers)).Warning("{0}", IgnoredDefaults.WarningFor(type, member));
+            if (isOmitted || json.IndexOf(Encoding.UTF8.GetBytes($"\"{member}\":")) < 0)
+                WarnOnce(type, member, IgnoredDefaults.WarningFor(type, member));
         }
     }
 

@@ -1,0 +1,99 @@
+namespace Akka.Smr.Replicas.Requests;
+
+/// <summary>
+/// Decides from the members' answers, their reachability and the time whether the leader asks, waits, admits or rejects. It is pure, and an
+/// explorer checks it. A command enters the log if no member objects, and these rules balance that against availability:
+/// <list type="bullet">
+/// <item>The leader briefly waits for each member that may be reachable, unless it has that member's current answer.</item>
+/// <item>It waits longer for the confirmation of a quorum, because the group would be unavailable if the others stopped.</item>
+/// <item>Every objection expires once its member has been away for the time of a restart, so a dead member blocks nothing.</item>
+/// <item>Once a signature was admitted, no objection counts in this term. The log then has such a command, and a member that joins or
+/// returns with older code must not block what all others use. Only a property that its state would lose is still held back.</item>
+/// </list>
+/// </summary>
+internal static class AdmissionRules
+{
+    /// <summary>Decides about the pending commands of one signature.</summary>
+    /// <param name="facts">The facts about the signature.</param>
+    /// <param name="members">The other members, without witnesses.</param>
+    /// <param name="answers">Receives the answers to keep, in the same order.</param>
+    public static AdmissionVerdict Decide(in AdmissionFacts facts, ReadOnlySpan<MemberFacts> members, Span<SupportAnswer> answers)
+    {
+        var toAsk = 0U;
+        var confirming = 0U;
+        var objector = -1;
+        var isAnyAwaited = false;
+        var hasObjection = false;
+        var isConfirmedByAll = true;
+        for (var i = 0; i < members.Length; i++)
+        {
+            var isSilent = IsSilent(facts, members[i]);
+            var answer = WithWait(facts, WithoutExpired(facts, members[i].Answer), isSilent);
+            var isWorthAsking = !IsFinal(facts, answer) && !(isSilent && facts.IsAdmitted);
+            if (isWorthAsking && facts.Now >= answer.AskAgainAt)
+            {
+                toAsk |= 1U << i;
+                answer = answer with { AskAgainAt = facts.Now + facts.ReplyTimeout };
+            }
+
+            var isAwaited = facts.Now < answer.AwaitedUntil;
+            var objects = InForce(facts, answer).Objection is not null;
+            if (objects && !isAwaited)
+                objector = i;
+            if (answer.Objection is "")
+                confirming |= 1U << i;
+            isAnyAwaited |= isAwaited;
+            hasObjection |= objects;
+            isConfirmedByAll &= answer.IsConfirmation;
+            answers[i] = answer;
+        }
+
+        var lacksQuorum = !facts.IsAdmitted && !hasObjection && !facts.IsQuorum(confirming);
+        var step = objector >= 0 ? AdmissionStep.Reject
+            : isAnyAwaited || (lacksQuorum && facts.WaitsForQuorum) ? AdmissionStep.Wait
+            : AdmissionStep.Admit;
+        return new AdmissionVerdict(step, toAsk, objector, lacksQuorum, isConfirmedByAll);
+    }
+
+    /// <summary>
+    /// Returns a member's objections that are in force: one to all commands of the signature or null, and the properties that they must
+    /// not fill. Both the rejections and the status come from here.
+    /// </summary>
+    public static (string? Objection, IReadOnlyList<string> Missing) InForce(in AdmissionFacts facts, SupportAnswer answer)
+    {
+        answer = WithoutExpired(facts, answer);
+        var counts = answer.Objection is { Length: > 0 } && !facts.IsAdmitted;
+        return (counts ? answer.Objection : null, answer.Missing ?? []);
+    }
+
+    /// <summary>Returns true if a member is not worth waiting for.</summary>
+    public static bool IsSilent(in AdmissionFacts facts, in MemberFacts member) =>
+        !member.HasContact && (!facts.IsTermNew || member.IsLostLeader);
+
+    private static SupportAnswer WithoutExpired(in AdmissionFacts facts, SupportAnswer answer)
+    {
+        var hasObjected = answer.Objection is { Length: > 0 } || answer.Missing is not null;
+        var hasExpired = hasObjected && facts.Now - answer.OutdatedSince >= facts.RestartTime;
+        return hasExpired ? new SupportAnswer { AskAgainAt = answer.AskAgainAt } : answer;
+    }
+
+    // A member that has confirmed may be rolled back before the first such command is admitted.
+    private static bool IsFinal(in AdmissionFacts facts, SupportAnswer answer) =>
+        answer.IsConfirmation && (facts.IsAdmitted || answer.OutdatedSince is null);
+
+    /// <summary>
+    /// Begins a wait for a reachable member whose answer is unknown or outdated. While commands keep arriving, their questions keep the
+    /// answer fresh, so the leader waits only once. It waits again after a pause, and after each silence.
+    /// </summary>
+    private static SupportAnswer WithWait(in AdmissionFacts facts, SupportAnswer answer, bool isSilent)
+    {
+        if (isSilent)
+            return answer.Outdated(facts.Now) with { AwaitedUntil = null };
+        var isCurrent = answer.Objection is not null && answer.OutdatedSince is null;
+        var hasPaused = facts.Now - answer.AskAgainAt >= facts.ReplyTimeout;
+        var mayBegin = answer.AwaitedUntil is null || hasPaused;
+        return mayBegin && !isCurrent && !IsFinal(facts, answer)
+            ? answer with { AskAgainAt = facts.Now, AwaitedUntil = facts.Now + facts.ReplyTimeout }
+            : answer;
+    }
+}
