@@ -70,6 +70,16 @@ public sealed class ProductSimulationTests(ITestOutputHelper output)
     ]);
 
     [Fact]
+    public void Deployments_that_add_a_property_lose_no_value()
+    {
+        var outcomes = AssertPass([Plan.Parse("1201/3/fares/deploy:1"), Plan.Parse("1202/4/fares/deploy:2")]).Outcomes;
+
+        Assert.All(
+            ["Command: rejected", "Command: served", "Query: served", "Transaction: rejected", "Transaction: served"],
+            outcome => Assert.Contains($"new property in a {outcome}", outcomes, StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void Members_follow_the_cluster_on_folders_and_on_slots() => AssertPass(
     [
         Plan.Parse("1101/3+folders/decisions/crash:1101,surge:1101"),

@@ -12,6 +12,9 @@ internal interface IWorkload
     /// <summary>Returns HOCON for a node's next start. It takes precedence over the simulation's settings.</summary>
     string Settings(Host host) => "";
 
+    /// <summary>Returns the setup for a node's next start; null for none. At most one workload of a plan may have one.</summary>
+    Actor.Setup.ActorSystemSetup? Setup(Host host) => null;
+
     /// <summary>Starts all parts on a node whose process has just started: as proxies on a client. It must not run the world.</summary>
     void Start(Host host);
 

@@ -103,7 +103,8 @@ internal sealed class Fleet(ProductRun run)
             run.Note($"start {host}");
             this[host].IsStopped = false;
             host.Starts++;
-            host.Node.Install(NodeConfiguration.Of(run, host), ActorSystemSetup.Empty);
+            var setup = run.Workloads.Values.Select(workload => workload.Setup(host)).OfType<ActorSystemSetup>().SingleOrDefault();
+            host.Node.Install(NodeConfiguration.Of(run, host), setup ?? ActorSystemSetup.Empty);
             var system = host.Node.Restart();
             var listener = system.ActorOf(Props.Create<FaultListener>(this, host));
             system.EventStream.Subscribe(listener, typeof(SmrReplicaFaulted));

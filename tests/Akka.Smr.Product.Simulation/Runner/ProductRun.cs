@@ -25,8 +25,8 @@ internal sealed class ProductRun : IRun
         Workloads[ProbeWorkload.Group] = Probe = new ProbeWorkload(this);
         foreach (var name in plan.Workloads)
         {
-            Workloads[name] = WorkloadCatalog.All.Append(WorkloadCatalog.Validators).FirstOrDefault(one => one.Name == name)
-                .Create?.Invoke(this)
+            Workloads[name] = WorkloadCatalog.All.Concat([WorkloadCatalog.Validators, WorkloadCatalog.Fares])
+                .FirstOrDefault(one => one.Name == name).Create?.Invoke(this)
                 ?? throw new FormatException($"There is no workload '{name}'.");
         }
 

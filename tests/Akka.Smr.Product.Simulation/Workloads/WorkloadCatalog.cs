@@ -30,4 +30,7 @@ internal static class WorkloadCatalog
     /// <summary>A workload with nodes and faults of its own. It is paired with no action, so it takes no turn among the others.</summary>
     public static readonly (string Name, Func<IRun, IWorkload> Create) Validators =
         ("validators", static run => new ValidatorWorkload(run));
+
+    /// <summary>A workload that no seed draws. It needs level 9, and its binder would keep the others off the fast path of JSON.</summary>
+    public static readonly (string Name, Func<IRun, IWorkload> Create) Fares = ("fares", static run => new FareWorkload(run));
 }
