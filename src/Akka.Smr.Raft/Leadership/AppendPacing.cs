@@ -74,9 +74,9 @@ internal static class AppendPacing
         IsDataVoter(follower.Member) && follower.State == ProgressState.Replicate && follower.Window.HasRoom
         && !(follower.StuckSince + state.Options.SpareFollowerDelay <= state.Now.Monotonic);
 
-    // A follower with readers gets its appends at once anyway, so choosing it costs nothing.
+    // A follower with readers gets its appends at once anyway, so it wins a tie. If it is slower, commands must not wait for it.
     private static long CostOf(RaftState state, Progress follower) =>
-        HasReaders(state, follower) ? -1 : (follower.AckTime.Ticks + 1) * (follower.IsSpare ? SwitchFactor : 1);
+        HasReaders(state, follower) ? follower.AckTime.Ticks : (follower.AckTime.Ticks + 1) * (follower.IsSpare ? SwitchFactor : 1);
 
     private static bool HasReaders(RaftState state, Progress follower) =>
         follower.ReadAt + state.Options.HeartbeatInterval > state.Now.Monotonic;

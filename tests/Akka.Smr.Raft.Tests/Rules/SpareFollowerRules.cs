@@ -137,6 +137,23 @@ public sealed class SpareFollowerRules
     }
 
     [Fact]
+    public void Commands_do_not_wait_for_a_slower_follower_whose_clients_read()
+    {
+        var group = TestGroup.WithLeader(3, Delaying);
+        group.Read(group[3]);
+        group.Settle();
+        group[3].WritesAtOnce = false;
+        Write(group, "a");
+        group.Advance(5 * Millisecond);
+        group[3].FinishAllWrites();
+        group.Settle();
+
+        Write(group, "b");
+
+        Assert.Equal(["a", "b"], group[1].Commands);
+    }
+
+    [Fact]
     public void No_follower_is_delayed_while_all_have_clients_that_read()
     {
         var group = TestGroup.WithLeader(3, Delaying);
