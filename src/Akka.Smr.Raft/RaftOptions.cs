@@ -48,7 +48,8 @@ public sealed record RaftOptions
 
     /// <summary>
     /// The idle time after which a group quiesces: the leader sends no heartbeats and the followers expect none, until any member gets a
-    /// request or the host reports that the leader is lost. With zero, this member never quiesces, and neither does its group.
+    /// request or the host reports that the leader is lost. With zero, this member never quiesces, and neither does its group. With any
+    /// other value, a group that has never had a request quiesces as soon as all members have its log.
     /// </summary>
     public TimeSpan SleepAfter { get; init; }
 

@@ -210,10 +210,9 @@ public sealed class RaftReplica
 
     /// <summary>
     /// On the leader: true unless the member has been silent, or has owed an acknowledgement, for an election timeout. False
-    /// in other roles.
+    /// in other roles. A quiesced leader answers as of the time at which it quiesced.
     /// </summary>
-    public bool IsLive(Identity member) =>
-        (CurrentRole as Leader)?.Followers.Find(member) is { } follower && LiveMajorityRule.IsLive(_state, follower);
+    public bool IsLive(Identity member) => CurrentRole is Leader leader && leader.IsLive(member);
 
     /// <summary>True if this replica leads, and <see cref="Input.AnnouncementWanted"/> can have an effect for the member.</summary>
     public bool MayAnnounceTo(Identity member) =>

@@ -68,7 +68,7 @@ internal sealed class HeartbeatRounds(RaftState state, Followers followers, Clus
 
             // A voter that was considered down may receive this, and cannot tell from the commit index that it lags. It gets a plain
             // heartbeat, which wakes it if it is quiesced. When no further heartbeat follows, it requests votes and so wakes the leader.
-            var sleep = QuiescenceRule.IsCaughtUp(state, follower);
+            var sleep = QuiescenceRule.IsCaughtUp(state, follower) && !QuiescenceRule.IsDownVoter(state, follower);
             state.Send(follower.Identity, new Heartbeat(follower.Session, 0, follower.CommitSent, clock.Read(state.Now)) { Sleep = sleep });
         }
     }

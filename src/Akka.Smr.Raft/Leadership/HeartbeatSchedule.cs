@@ -4,7 +4,7 @@ namespace Akka.Smr.Raft.Leadership;
 /// Decides when the leader sends its periodic rounds and commit notifications. A node hosts many groups, and most are idle most of the
 /// time. The leader of an idle group therefore quiesces: it stops sending heartbeats but remains the leader.
 /// </summary>
-internal sealed class HeartbeatSchedule(RaftState state, Followers followers, HeartbeatRounds rounds)
+internal sealed class HeartbeatSchedule(RaftState state, Followers followers, HeartbeatRounds rounds, bool isUnused)
 {
     private TimeSpan _nextTick;
 
@@ -13,6 +13,9 @@ internal sealed class HeartbeatSchedule(RaftState state, Followers followers, He
 
     // The time of the last request.
     private TimeSpan _lastActivityAt = state.Now.Monotonic;
+
+    // True until the first request, if the group has had no command before this term.
+    private bool _isUnused = isUnused;
 
     // The time at which the leader quiesced, or null while it is active.
     private TimeSpan? _quiescedSince;
@@ -49,10 +52,14 @@ internal sealed class HeartbeatSchedule(RaftState state, Followers followers, He
         Tick();
     }
 
-    /// <summary>Quiesces instead of sending another round, if the group has been idle long enough and the followers allow it.</summary>
+    /// <summary>Records a command, read or change. Votes and the leader's own entries wake a group too, but leave it unused.</summary>
+    public void MarkUsed() => _isUnused = false;
+
+    /// <summary>Quiesces instead of sending another round, if the group is unused or has been idle long enough.</summary>
     public bool TryQuiesce()
     {
-        if (!IsIdleLongEnough || !QuiescenceRule.Allows(state, followers, rounds.Current))
+        var isDue = _isUnused || IsIdleLongEnough;
+        if (!isDue || !QuiescenceRule.Allows(state, followers, rounds.Current, isEarly: !IsIdleLongEnough))
             return false;
         _quiescedSince = state.Now.Monotonic;
         rounds.AnnounceQuiescence();
@@ -78,7 +85,7 @@ internal sealed class HeartbeatSchedule(RaftState state, Followers followers, He
         rounds.NotifyCommit();
     }
 
-    public HeartbeatSchedule Clone(RaftState into, Followers table, HeartbeatRounds clonedRounds) => new(into, table, clonedRounds)
+    public HeartbeatSchedule Clone(RaftState into, Followers table, HeartbeatRounds ownRounds) => new(into, table, ownRounds, _isUnused)
     {
         _nextTick = _nextTick,
         _commitNotificationDue = _commitNotificationDue,
@@ -88,5 +95,5 @@ internal sealed class HeartbeatSchedule(RaftState state, Followers followers, He
 
     public void Encode(IStateWriter writer) => writer.Write(
         (IsTickDue ? 1 : 0) + (_commitNotificationDue <= state.Now.Monotonic ? 2 : 0) + (_commitNotificationDue < TimeSpan.MaxValue ? 4 : 0)
-            + (IsQuiesced ? 8 : 0) + (IsIdleLongEnough ? 16 : 0));
+            + (IsQuiesced ? 8 : 0) + (IsIdleLongEnough ? 16 : _isUnused ? 32 : 0));
 }

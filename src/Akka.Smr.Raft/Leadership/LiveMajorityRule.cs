@@ -61,11 +61,13 @@ internal static class LiveMajorityRule
     }
 
     /// <summary>False if the member has been silent, or has owed an acknowledgement, for an election timeout.</summary>
-    public static bool IsLive(RaftState state, Progress member)
+    public static bool IsLiveAt(TimeSpan time, RaftState state, Progress member)
     {
-        var since = state.Now.Monotonic - state.Options.ElectionTimeoutMin;
+        var since = time - state.Options.ElectionTimeoutMin;
         return member.IsSelf || (member.ContactAt > since && !(member.StuckSince <= since));
     }
+
+    private static bool IsLive(RaftState state, Progress member) => IsLiveAt(state.Now.Monotonic, state, member);
 
     private static int CountVoters(Followers followers)
     {

@@ -1,3 +1,5 @@
+using Akka.Smr.Raft.Log;
+
 namespace Akka.Smr.Raft.Leadership;
 
 /// <summary>
@@ -7,7 +9,11 @@ namespace Akka.Smr.Raft.Leadership;
 internal static class QuiescenceRule
 {
     /// <summary>True if the log and the members are idle as of the last round.</summary>
-    public static bool Allows(RaftState state, Followers followers, long round)
+    /// <param name="state">The leader's state.</param>
+    /// <param name="followers">The followers' progress.</param>
+    /// <param name="round">The last round.</param>
+    /// <param name="isEarly">True before the idle time has passed. A silent voter may then be about to start, so the leader waits.</param>
+    public static bool Allows(RaftState state, Followers followers, long round, bool isEarly)
     {
         if (state.Options.SleepAfter == TimeSpan.Zero
             || state.Machine.Applied != state.Log.Last.Index
@@ -16,7 +22,22 @@ internal static class QuiescenceRule
 
         foreach (var follower in followers.All)
         {
-            if (!follower.IsSelf && !IsDownVoter(state, follower) && !IsIdle(state, follower, round))
+            var isSkipped = follower.IsSelf || (!isEarly && IsDownVoter(state, follower));
+            if (!isSkipped && !IsIdle(state, follower, round))
+                return false;
+        }
+
+        return true;
+    }
+
+    /// <summary>True if the log shows that the group has never had a command. Such a group need not wait for the idle time.</summary>
+    public static bool IsUnused(RaftState state)
+    {
+        if (state.Options.SleepAfter == TimeSpan.Zero || state.Log.Base.Index > LogIndex.Zero)
+            return false;
+        for (var index = LogIndex.Zero.Next; index <= state.Log.Last.Index; index = index.Next)
+        {
+            if (!state.Log[index].Kind.IsMaintenance)
                 return false;
         }
 
@@ -34,7 +55,7 @@ internal static class QuiescenceRule
     /// True for a voter that is down. It requests votes when it returns, which wakes the group. A learner never does, so the leader waits
     /// for it.
     /// </summary>
-    private static bool IsDownVoter(RaftState state, Progress follower) =>
+    public static bool IsDownVoter(RaftState state, Progress follower) =>
         follower.Member.IsVoter && follower.Transfer is null
             && follower.ContactAt + state.Options.ElectionTimeoutMin <= state.Now.Monotonic;
 

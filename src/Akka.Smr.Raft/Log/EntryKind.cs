@@ -74,6 +74,10 @@ public readonly record struct EntryKind(byte Value)
     /// <summary>Raises the feature level to the payload (int32, little-endian). It is admitted only if all members announce it.</summary>
     public static EntryKind FeatureLevel => new(30);
 
+    /// <summary>True for an entry that a leader also logs in a group without requests.</summary>
+    internal bool IsMaintenance => this == Noop || this == Configuration || this == FeatureLevel || this == MachineVersion
+        || this == DecisionsOn || this == AllUpgraded;
+
     /// <summary>True for a command that every member has confirmed it can execute.</summary>
     public bool IsVetted => Unchecked == VettedCommand || Unchecked == VettedSessionCommand;
 

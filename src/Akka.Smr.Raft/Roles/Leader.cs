@@ -41,7 +41,7 @@ internal sealed class Leader : Role
         _noop = new EntryId(state.Log.Last.Index.Next, state.Term);
         _log = new LeaderLog(state, _followers, _clock);
         _responses = new FollowerResponses(state, _followers, _rounds, _replication);
-        _heartbeats = new HeartbeatSchedule(state, _followers, _rounds);
+        _heartbeats = new HeartbeatSchedule(state, _followers, _rounds, QuiescenceRule.IsUnused(state));
     }
 
     private Leader(Leader other, RaftState state)
@@ -92,6 +92,10 @@ internal sealed class Leader : Role
     public int VersionAnnouncedBy(Identity member) =>
         _followers.Find(member) is { } follower ? VersionRule.AnnouncedBy(follower, State, _heartbeats.ActiveUntil) : 0;
 
+    /// <inheritdoc cref="RaftReplica.IsLive" />
+    public bool IsLive(Identity member) =>
+        _followers.Find(member) is { } follower && LiveMajorityRule.IsLiveAt(_heartbeats.ActiveUntil, State, follower);
+
     private bool HasCommittedInTerm => State.Commit >= _noop.Index;
 
     private bool HasWorkInProgress => !_isReady || _transfer.IsInProgress || !_reads.IsIdle || _change.IsConfirming;
@@ -138,6 +142,8 @@ internal sealed class Leader : Role
     {
         if (HasLostQuorum)
             return StepDown().OnProposed(proposals);
+        if (proposals.Span is not [{ Kind.IsMaintenance: true }])
+            _heartbeats.MarkUsed();
         if (_transfer.IsInProgress)
         {
             State.Effects.Add(Effect.Refused(proposals, RefusalReason.Transferring, State.Self));
@@ -152,6 +158,7 @@ internal sealed class Leader : Role
     {
         if (HasLostQuorum)
             return StepDown().OnReadRequested(waiters, mode);
+        _heartbeats.MarkUsed();
         if (mode == ReadMode.Lease && HoldsLease)
             _reads.Serve(waiters);
         else
@@ -163,6 +170,7 @@ internal sealed class Leader : Role
     {
         if (HasLostQuorum)
             return StepDown().OnChangeRequested(waiter, intent, force);
+        _heartbeats.MarkUsed();
         if (_change.Request(waiter, intent, force, HasCommittedInTerm, _transfer.IsInProgress) is { } first)
             AppendConfiguration(first);
         return this;
@@ -306,6 +314,7 @@ internal sealed class Leader : Role
     /// </summary>
     protected override Role OnReadIndexRequest(Identity from, ReadIndexRequest message)
     {
+        _heartbeats.MarkUsed();
         _followers.Find(from)?.ReadAt = State.Now.Monotonic;
         if ((HasCommittedInTerm && _followers.IsQuorumWith(from)) || (message.Lease && HoldsLease))
             _reads.Serve(from, message);

@@ -67,9 +67,9 @@ public sealed record GroupStatus
     public bool IsReplaying { get; init; }
 
     /// <summary>
-    /// For the leader: the names of the members that have been silent, or have owed an acknowledgement, for an election timeout. Empty
-    /// while it is quiesced, and if its version does not report them. For a follower that is asked for the group's health: the other
-    /// voters whose nodes it cannot reach.
+    /// For the leader: the names of the members that have been silent, or have owed an acknowledgement, for an election timeout. A quiesced
+    /// shard lists those that were so when it quiesced. Empty if its version does not report them. For a follower that is asked for the
+    /// group's health: the other voters whose nodes it cannot reach.
     /// </summary>
     public IReadOnlyList<string> UnreachableMembers { get; init; } = [];
 

@@ -35,9 +35,7 @@ internal static class LogLag
         return status with
         {
             IsReplaying = IsReplaying(incarnation),
-
-            // A quiesced leader expects no responses. Its followers probe its node instead, and stop naming it if that fails.
-            UnreachableMembers = NamesOf(member => !core.IsAsleep && !core.IsLive(member.Identity)),
+            UnreachableMembers = NamesOf(member => !core.IsLive(member.Identity)),
             LaggingMembers = NamesOf(member => !member.IsWitness && Exceeds(incarnation, core.MatchOf(member.Identity), limit)),
         };
 

@@ -270,12 +270,26 @@ public sealed class SleepRules
     }
 
     [Fact]
+    public void Quiesced_leader_reports_only_the_voter_that_was_down_and_does_not_let_it_quiesce()
+    {
+        var group = TestGroup.WithLeader(3, Sleepy);
+        group.Read(group[1]);
+        group.Isolate(group[3]);
+        group.RunUntil(() => group[1].Replica.IsAsleep);
+        group.Run(Long);
+
+        Assert.Equal([true, true, false], group.Members.Select(member => group[1].Replica.IsLive(member.Identity)));
+        Assert.False(group[1].SentTo<Heartbeat>(group[3]).Last().Sleep);
+    }
+
+    [Fact]
     public void Group_does_not_quiesce_while_a_learner_is_down()
     {
         var founders = TestGroup.Voters(3).Members.ToArray();
         var group = new TestGroup(Configuration.Create([.. founders, new Member(TestGroup.Named(4), MemberRole.Learner)]), Sleepy);
         group.StartAll();
         group.Elect(1);
+        group.Read(group[1]);
         group[4].Crash();
         group.Run(3 * Sleepy.SleepAfter);
         Assert.False(group[1].Replica.IsAsleep);
@@ -296,6 +310,7 @@ public sealed class SleepRules
     public void Member_that_may_not_quiesce_keeps_the_group_awake()
     {
         var group = TestGroup.WithLeader(2, Sleepy);
+        group.Read(group[1]);
         for (var i = 0; i < 1000; i++)
         {
             group.Advance(TimeSpan.FromMilliseconds(10));

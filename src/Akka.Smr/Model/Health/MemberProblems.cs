@@ -113,7 +113,7 @@ internal sealed class MemberProblems
             + "the name resolution between these nodes, in both directions.");
     }
 
-    /// <summary>Both sides give evidence. A leader that is quiesced, or of version 1.1.0, lists no unreachable members.</summary>
+    /// <summary>Both sides give evidence. A quiesced leader may not have noticed an unreachable member.</summary>
     private HealthProblem? OfReplication(GroupMember member, GroupStatus status)
     {
         if (_newest is null || member.Name == Leader)
