@@ -75,7 +75,7 @@ internal sealed class MovedPeers(ReplicaContext host)
         host.Copies.Record(member, host.Sender.Path.Address, originalAt);
     }
 
-    /// <summary>Asks the old addresses again. A member that is silent there is asked at its new one, and that answer is admitted.</summary>
+    /// <summary>Asks both addresses again. Once a member has been silent at its old one, its answer from the new one is admitted.</summary>
     public void Probe()
     {
         _claims.RemoveAll(claim =>
@@ -83,8 +83,9 @@ internal sealed class MovedPeers(ReplicaContext host)
         foreach (var claim in _claims)
         {
             Ask(host.Peers.NodeOf(claim.Member)!);
-            if (claim.Unanswered >= AddressProbes.Count)
-                Ask(claim.Address);
+
+            // The first request may have been lost, and a refused process must stop before its answer could be admitted.
+            Ask(claim.Address);
         }
 
         ScheduleProbe();

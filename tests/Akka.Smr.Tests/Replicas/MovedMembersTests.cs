@@ -122,9 +122,9 @@ public sealed class MovedMembersTests : PeeredTest
         N2.ExpectBody<RequestVote>();
         N2.Send(2, new RequestVoteResponse(true));
 
-        // The replica asks the new address at once, and again when the old one has been silent. Only then does the vote count.
-        N2.Probe.FishForMessage(static message => message is GetIdentity { IsAddressCheck: true });
-        N2.Probe.FishForMessage(static message => message is GetIdentity { IsAddressCheck: true });
+        // The replica asks the new address at once, and again with each probe of the old one. Only then does the vote count.
+        for (var request = 0; request <= AddressProbes.Count; request++)
+            N2.Probe.FishForMessage(static message => message is GetIdentity { IsAddressCheck: true });
         N2.Skip<GetIdentity>();
         N2.Send(2, new RequestVoteResponse(true));
         N2.Acknowledge(2, N2.ExpectBody<AppendEntries>());
