@@ -60,6 +60,7 @@ public sealed record SmrSettings
     public TimeSpan PulseInterval { get; init; } = TimeSpan.FromMilliseconds(250);
 
     /// <summary>A node that does not reply to liveness probes for this long is considered failed.</summary>
+    /// <remarks>With the default, each group uses its minimum election timeout instead.</remarks>
     public TimeSpan PulseTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>Akka.Remote's messages about one unreachable node are logged at most once in this time. Zero logs all of them.</summary>

@@ -34,6 +34,7 @@ internal sealed class PeerDirectory
 
     // True outside regions while the configuration lacks this node, as it does while a new member replays the log.
     private bool _isOutsider;
+    private TimeSpan? _quiescedAt;
 
     public PeerDirectory(ExtendedActorSystem system, GroupSettings settings)
     {
@@ -58,6 +59,8 @@ internal sealed class PeerDirectory
     /// <summary>The addresses of all listed, configured and observed members.</summary>
     public IEnumerable<Address> Addresses =>
         _listed.Values.Concat(_peers.Values.Select(static peer => peer.Current).OfType<PeerEndpoint>()).Select(static one => one.Address);
+
+    private TimeSpan ActiveUntil => _quiescedAt ?? _system.Scheduler.MonotonicClock;
 
     /// <summary>Returns a number that identifies the process of a replica; zero if the ref is not a replica's own.</summary>
     public static long ProcessOf(IActorRef sender) => sender.Path is { Depth: 2 } path ? path.Uid : 0;
@@ -132,7 +135,7 @@ internal sealed class PeerDirectory
 
         // This runs for every message, so read the clock only for members that have several addresses.
         if (peer.Alternatives.Length > 0)
-            peer.LastMessageAt = _system.Scheduler.MonotonicClock;
+            peer.LastMessageAt = ActiveUntil;
         return !isKnown && peer.Configured is { } configured && !configured.Address.Equals(address);
     }
 
@@ -145,13 +148,24 @@ internal sealed class PeerDirectory
         var current = peer?.Current ?? _listed.GetValueOrDefault(member.Member);
         if (current is not null && !IsExcluded(current, peer))
             Tell(current, message, sender);
-        if (peer is not { Alternatives.Length: > 0 } || _system.Scheduler.MonotonicClock - peer.LastMessageAt < _silenceTimeout)
+        if (peer is not { Alternatives.Length: > 0 } || ActiveUntil - peer.LastMessageAt < _silenceTimeout)
             return;
         foreach (var endpoint in peer.Alternatives)
         {
             if (!IsExcluded(endpoint, peer))
                 Tell(endpoint, message, sender);
         }
+    }
+
+    /// <summary>Keeps quiescence from counting as silence. An outdated original may be at a member's alternative address.</summary>
+    public void SetQuiesced(bool isQuiesced)
+    {
+        if (isQuiesced == _quiescedAt.HasValue)
+            return;
+        var now = _system.Scheduler.MonotonicClock;
+        foreach (var peer in _peers.Values)
+            peer.LastMessageAt += now - (_quiescedAt ?? now);
+        _quiescedAt = isQuiesced ? now : null;
     }
 
     /// <summary>Records a node that takes this replica for a copy. It may belong to the source of a clone.</summary>

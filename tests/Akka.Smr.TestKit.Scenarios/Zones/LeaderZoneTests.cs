@@ -222,16 +222,17 @@ public sealed class LeaderZoneTests
     });
 
     [Theory]
-    [InlineData('a')]
-    [InlineData('b')]
-    public void Leader_that_shuts_down_hands_over_within_the_zone(char zone) => SimulatedWorld.Run(15, world =>
+    [InlineData('a', 8)]
+    [InlineData('b', 8)]
+    [InlineData('a', 40)]
+    public void Leader_that_shuts_down_hands_over_within_the_zone(char zone, int idleSeconds) => SimulatedWorld.Run(15, world =>
     {
         // The core alone would choose the member with the highest priority.
         var group = new ZoneWorld(world, "a1 a2 b1 b2 c1", $"leader-zone = {zone}");
         group.AwaitLeaderIn(zone);
         world.RunFor(Seconds(1));
         Assert.True(group.Await(group["c1"].ChangePriority("c1", 3)).IsDone);
-        group.AssertLeaderStays(8);
+        group.AssertLeaderStays(idleSeconds);
         var (leader, before) = (group.Leader, group.Leaders.Count);
 
         world.RunUntil(world[leader].Leave(), Seconds(30));

@@ -13,6 +13,7 @@ namespace Akka.Smr.Tests.Liveness;
 /// </summary>
 public sealed class NodeLivenessActorTests : ActorSystemTest
 {
+    private static readonly TimeSpan Election = TimeSpan.FromSeconds(1);
     private static readonly SmrSettings Quick =
         new() { PulseInterval = TimeSpan.FromMilliseconds(10), PulseTimeout = TimeSpan.FromMilliseconds(30) };
     private static readonly SmrSettings LongTimeout = Quick with { PulseTimeout = TimeSpan.FromMinutes(1) };
@@ -32,12 +33,12 @@ public sealed class NodeLivenessActorTests : ActorSystemTest
     {
         var liveness = StartLiveness(LongTimeout);
         liveness.Tell(new LeadershipGained("bank", 7), TestActor);
-        liveness.Tell(new WatchQuiescedLeader("bank", 7, Own), TestActor);
-        liveness.Tell(new WatchQuiescedLeader("shop", 3, Own), TestActor);
+        liveness.Tell(new WatchQuiescedLeader("bank", 7, Own, Election), TestActor);
+        liveness.Tell(new WatchQuiescedLeader("shop", 3, Own, Election), TestActor);
 
         // The node leads "bank" but has never led "shop".
         Assert.Equal(3, ExpectMsg<QuiescedLeaderLost>().Term);
-        liveness.Tell(new UnwatchQuiescedLeader("shop"), TestActor);
+        liveness.Tell(new UnwatchNodes("shop"), TestActor);
         liveness.Tell(new LeadershipEnded("bank"), TestActor);
         Assert.Equal(7, FishForMessage<QuiescedLeaderLost>(gone => gone.Term != 3).Term);
     }
@@ -47,7 +48,7 @@ public sealed class NodeLivenessActorTests : ActorSystemTest
     public void Leadership_in_another_term_counts_as_lost()
     {
         var liveness = StartLiveness(LongTimeout);
-        liveness.Tell(new WatchQuiescedLeader("bank", 7, Own), TestActor);
+        liveness.Tell(new WatchQuiescedLeader("bank", 7, Own, Election), TestActor);
         liveness.Tell(new LeadershipGained("bank", 8), TestActor);
 
         Assert.Equal(7, ExpectMsg<QuiescedLeaderLost>().Term);
@@ -56,7 +57,7 @@ public sealed class NodeLivenessActorTests : ActorSystemTest
     [Fact]
     public void Leader_on_an_unresponsive_node_is_reported_as_gone()
     {
-        StartLiveness(Quick).Tell(new WatchQuiescedLeader("bank", 7, Address.Parse("akka://elsewhere")), TestActor);
+        StartLiveness(Quick).Tell(new WatchQuiescedLeader("bank", 7, Address.Parse("akka://elsewhere"), Election), TestActor);
 
         Assert.Equal(7, ExpectMsg<QuiescedLeaderLost>().Term);
     }

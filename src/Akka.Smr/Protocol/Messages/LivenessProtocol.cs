@@ -11,19 +11,25 @@ internal sealed record LeadershipGained(string Group, long Term) : ILocalMessage
 internal sealed record LeadershipEnded(string Group) : ILocalMessage;
 
 /// <summary>Asks the node liveness actor to notify a quiesced replica when the given node no longer leads its group in this term.</summary>
-internal sealed record WatchQuiescedLeader(string Group, long Term, Address Leader) : ILocalMessage;
+internal sealed record WatchQuiescedLeader(string Group, long Term, Address Leader, TimeSpan ElectionTimeout) : ILocalMessage;
 
-/// <summary>Cancels <see cref="WatchQuiescedLeader"/>, because the replica receives its leader's heartbeats again.</summary>
-internal sealed record UnwatchQuiescedLeader(string Group) : ILocalMessage;
+/// <summary>Asks the node liveness actor to notify a quiesced leader when one of the given nodes no longer responds.</summary>
+internal sealed record WatchQuiescedFollowers(string Group, IReadOnlyList<Address> Nodes, TimeSpan ElectionTimeout) : ILocalMessage;
+
+/// <summary>Cancels a replica's watch of its leader or its followers, because its group has heartbeats again.</summary>
+internal sealed record UnwatchNodes(string Group) : ILocalMessage;
 
 /// <summary>Notifies a quiesced replica, once, that its leader of this term is lost.</summary>
 internal sealed record QuiescedLeaderLost(long Term) : ILocalMessage;
+
+/// <summary>Notifies a quiesced leader that the node of a follower no longer responds.</summary>
+internal sealed record QuiescedFollowerLost : ILocalMessage;
 
 /// <summary>Registers a starting replica with the node liveness actor as the recipient of its group's messages.</summary>
 internal sealed record RegisterReplica(string Group) : ILocalMessage;
 
 /// <summary>Asks the node liveness actor to send a heartbeat together with those of other groups to the same node.</summary>
-internal sealed record SendHeartbeat(Address To, GroupHeartbeat Heartbeat) : ILocalMessage;
+internal sealed record SendHeartbeat(Address To, GroupHeartbeat Heartbeat, TimeSpan MaxDelay) : ILocalMessage;
 
 /// <summary>A heartbeat or heartbeat response, with the name of its group.</summary>
 internal readonly record struct GroupHeartbeat(string Group, Envelope Message);
@@ -32,9 +38,9 @@ internal readonly record struct GroupHeartbeat(string Group, Envelope Message);
 internal sealed record HeartbeatBatch(IReadOnlyList<GroupHeartbeat> All) : ISmrMessage;
 
 /// <summary>
-/// Sent periodically between node liveness actors, while replicas on the sender's node rely on leaders on the receiver's node.
+/// Sent periodically between node liveness actors, while replicas on the sender's node rely on members on the receiver's node.
 /// </summary>
-/// <param name="ListId">The id of the list of those groups. It is unique across all lists of all nodes.</param>
+/// <param name="ListId">The id of the list of the groups that the receiver leads. It is unique across all nodes.</param>
 /// <param name="Groups">The list, until the receiver has it; after that, empty.</param>
 internal sealed record LivenessProbe(long ListId, IReadOnlyList<GroupTerm> Groups) : ISmrMessage;
 

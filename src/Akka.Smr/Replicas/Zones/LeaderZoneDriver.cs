@@ -160,7 +160,12 @@ internal sealed class LeaderZoneDriver : ReplicaComponent
 
         // A member that returns requests votes, which wakes the group and so restarts the rounds.
         if (Core.IsAsleep && wanted.Count == 0)
+        {
+            _candidates.Pause(now);
             return;
+        }
+
+        _candidates.Resume(now);
         _commitAtRound = (_commitAtRound.Current, Core.CommitIndex.Value);
         foreach (var member in Core.IsAsleep ? wanted : voters.Where(member => Core.IsLive(member.Identity)))
             _host.Peers.Tell(member.Identity, new DescribeGroup(_settings.Name), _host.Me);

@@ -10,6 +10,7 @@ internal sealed class ZoneCandidates(string leaderZone, TimeSpan maxSilence)
 {
     private readonly Dictionary<Identity, Observation> _observed = [];
     private readonly string _setting = leaderZone;
+    private TimeSpan? _pausedAt;
 
     /// <summary>The zone in which a leader is sought. With <c>auto</c> it changes, which discards all reports.</summary>
     public string Zone
@@ -24,6 +25,18 @@ internal sealed class ZoneCandidates(string leaderZone, TimeSpan maxSilence)
     } = leaderZone;
 
     public void Clear() => _observed.Clear();
+
+    /// <summary>Keeps the reports valid while a quiesced leader asks for none, so that it still knows a successor in the zone.</summary>
+    public void Pause(TimeSpan now) => _pausedAt ??= now;
+
+    public void Resume(TimeSpan now)
+    {
+        if (_pausedAt is not { } since)
+            return;
+        _pausedAt = null;
+        foreach (var (member, seen) in _observed.ToArray())
+            _observed[member] = seen with { At = seen.At + now - since };
+    }
 
     /// <summary>Records a member's answer.</summary>
     /// <param name="member">The member.</param>
@@ -41,16 +54,16 @@ internal sealed class ZoneCandidates(string leaderZone, TimeSpan maxSilence)
             fitSince = now - (observed < report.Uptime ? observed : report.Uptime);
         }
 
-        _observed[member] = new Observation(report, now, fitSince);
+        _observed[member] = new Observation(report, _pausedAt ?? now, fitSince);
     }
 
     /// <summary>Returns for how long a member in the zone has been fit to lead without interruption; null if it is not fit.</summary>
     public TimeSpan? FitFor(Identity member, TimeSpan now) =>
-        _observed.TryGetValue(member, out var seen) && now - seen.At <= maxSilence ? now - seen.FitSince : null;
+        _observed.TryGetValue(member, out var seen) && IsRecent(seen, now) ? now - seen.FitSince : null;
 
     /// <summary>Returns true for a member that is in the zone, prefers it too, and has reported recently. It may be unfit.</summary>
     public bool IsPresent(Identity member, TimeSpan now) =>
-        _observed.TryGetValue(member, out var seen) && now - seen.At <= maxSilence && Agrees(seen.Report);
+        _observed.TryGetValue(member, out var seen) && IsRecent(seen, now) && Agrees(seen.Report);
 
     /// <summary>Returns true if the member has answered in this term. Its report is null if it has no zone settings.</summary>
     public bool TryGetReport(Identity member, out ZoneReport? report)
@@ -65,6 +78,8 @@ internal sealed class ZoneCandidates(string leaderZone, TimeSpan maxSilence)
     /// different settings cannot pass it back and forth.
     /// </summary>
     public bool Agrees(ZoneReport? report) => report?.Zone == Zone && report.LeaderZone == _setting;
+
+    private bool IsRecent(Observation seen, TimeSpan now) => (_pausedAt ?? now) - seen.At <= maxSilence;
 
     private readonly record struct Observation(ZoneReport? Report, TimeSpan At, TimeSpan? FitSince);
 }

@@ -3,40 +3,48 @@ using Akka.Smr.Protocol.Messages;
 
 namespace Akka.Smr.Transport.Liveness;
 
-/// <summary>A remote node that leads quiesced groups, with the local replicas that rely on it.</summary>
-internal sealed class MonitoredNode(IActorRef livenessActor, TimeSpan now)
+/// <summary>A quiesced replica that relies on a remote node.</summary>
+/// <param name="Replica">The replica.</param>
+/// <param name="LeaderTerm">The term in which the node leads the group; null if the node has a follower.</param>
+/// <param name="Timeout">The silence after which the node counts as lost.</param>
+internal readonly record struct NodeWatcher(IActorRef Replica, long? LeaderTerm, TimeSpan Timeout);
+
+/// <summary>A remote node with members of quiesced groups, and the local replicas that rely on it.</summary>
+internal sealed class MonitoredNode(IActorRef livenessActor)
 {
-    private readonly SortedDictionary<string, (long Term, IActorRef Replica)> _groups = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, NodeWatcher> _groups = new(StringComparer.Ordinal);
     private long _acknowledgedListId;
 
-    /// <summary>The time of the node's last reply, or the time at which monitoring began.</summary>
-    public TimeSpan LastReplyAt { get; set; } = now;
+    // No watcher has a shorter timeout.
+    private TimeSpan _shortestTimeout = TimeSpan.MaxValue;
+
+    /// <summary>The time of the node's last reply, to a probe or to a group that has just quiesced.</summary>
+    public TimeSpan LastReplyAt { get; set; }
 
     /// <summary>The id of the current list of groups.</summary>
     public long ListId { get; private set; }
 
     public bool IsEmpty => _groups.Count == 0;
 
-    public void Add(WatchQuiescedLeader watch, IActorRef replica, long listId)
+    private IEnumerable<GroupTerm> LedGroups => _groups.Where(static group => group.Value.LeaderTerm is not null)
+        .Select(static group => new GroupTerm(group.Key, group.Value.LeaderTerm!.Value));
+
+    public void Add(string group, NodeWatcher watcher, long listId)
     {
-        _groups[watch.Group] = (watch.Term, replica);
+        _groups[group] = watcher;
         ListId = listId;
+        if (watcher.Timeout < _shortestTimeout)
+            _shortestTimeout = watcher.Timeout;
     }
 
-    /// <summary>Returns true if the group was in the list.</summary>
-    public bool Remove(string group, long listId)
+    public void Remove(string group, long listId)
     {
-        if (!_groups.Remove(group))
-            return false;
-        ListId = listId;
-        return true;
+        if (_groups.Remove(group))
+            ListId = listId;
     }
 
     public void Probe(IActorRef sender) =>
-        livenessActor.Tell(
-            new LivenessProbe(ListId, _acknowledgedListId == ListId
-                ? []
-                : [.. _groups.Select(group => new GroupTerm(group.Key, group.Value.Term))]), sender);
+        livenessActor.Tell(new LivenessProbe(ListId, _acknowledgedListId == ListId ? [] : [.. LedGroups]), sender);
 
     /// <summary>Records a reply to a probe.</summary>
     public void OnResponse(LivenessProbeResponse answer, TimeSpan at)
@@ -45,17 +53,15 @@ internal sealed class MonitoredNode(IActorRef livenessActor, TimeSpan now)
         _acknowledgedListId = answer.ListId;
     }
 
-    /// <summary>Notifies a replica that its leader is lost.</summary>
-    public void NotifyLeaderLost(string group, IActorRef sender)
+    /// <summary>Returns the groups for which the node has been silent too long.</summary>
+    public string[] FindTimedOut(TimeSpan now) => now - LastReplyAt < _shortestTimeout
+        ? []
+        : [.. _groups.Where(group => now - LastReplyAt >= group.Value.Timeout).Select(static group => group.Key)];
+
+    /// <summary>Notifies a replica that the member on this node is lost.</summary>
+    public void NotifyLost(string group, IActorRef sender)
     {
         if (_groups.TryGetValue(group, out var watcher))
-            watcher.Replica.Tell(new QuiescedLeaderLost(watcher.Term), sender);
-    }
-
-    /// <summary>Notifies all replicas that their leader is lost.</summary>
-    public void NotifyAllLeadersLost(IActorRef sender)
-    {
-        foreach (var group in _groups.Keys)
-            NotifyLeaderLost(group, sender);
+            watcher.Replica.Tell(watcher.LeaderTerm is { } term ? new QuiescedLeaderLost(term) : new QuiescedFollowerLost(), sender);
     }
 }

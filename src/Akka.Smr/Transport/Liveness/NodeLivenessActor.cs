@@ -12,8 +12,13 @@ namespace Akka.Smr.Transport.Liveness;
 /// </summary>
 internal sealed class NodeLivenessActor : TimerActor
 {
-    // A heartbeat waits for others for at most this fraction of the probe interval, which is small compared to any election timeout.
+    // A heartbeat waits for others for at most this fraction of the probe interval.
     private const int FlushesPerInterval = 10;
+
+    // One lost reply must not count as a node failure.
+    private const int ProbesPerTimeout = 3;
+
+    private static readonly TimeSpan DefaultTimeout = new SmrSettings().PulseTimeout;
 
     private readonly SmrSettings _settings;
     private readonly SortedDictionary<string, long> _ledTerms = new(StringComparer.Ordinal);
@@ -21,11 +26,14 @@ internal sealed class NodeLivenessActor : TimerActor
     private readonly Dictionary<Address, LivenessProbe> _lastProbes = [];
     private readonly HeartbeatCoalescer _coalescer;
     private long _lastListId;
+    private TimeSpan _interval;
     private TimeSpan _tickedAt;
+    private TimeSpan _flushAt;
 
     public NodeLivenessActor(SmrSettings settings)
     {
         _settings = settings;
+        _interval = settings.PulseInterval;
         _coalescer = new HeartbeatCoalescer(Context.System, Self);
 
         // Start at a random list id, so that a restarted node's lists are not mistaken for those of its earlier run.
@@ -47,8 +55,7 @@ internal sealed class NodeLivenessActor : TimerActor
         {
             case SendHeartbeat beat:
                 _coalescer.Add(beat);
-                if (!Timers.IsTimerActive(Signal.FlushHeartbeats))
-                    Timers.StartSingleTimer(Signal.FlushHeartbeats, _settings.PulseInterval / FlushesPerInterval);
+                FlushWithin(Min(beat.MaxDelay, _settings.PulseInterval / FlushesPerInterval));
                 break;
             case HeartbeatBatch beats:
                 _coalescer.Deliver(beats, Sender.Path.Address);
@@ -70,9 +77,14 @@ internal sealed class NodeLivenessActor : TimerActor
                 break;
             case WatchQuiescedLeader watch:
                 Unwatch(watch.Group);
-                Watch(watch);
+                Watch(watch.Leader, watch.Group, new NodeWatcher(Sender, watch.Term, TimeoutFor(watch.ElectionTimeout)));
                 break;
-            case UnwatchQuiescedLeader unwatch:
+            case WatchQuiescedFollowers watch:
+                Unwatch(watch.Group);
+                foreach (var address in watch.Nodes)
+                    Watch(address, watch.Group, new NodeWatcher(Sender, LeaderTerm: null, TimeoutFor(watch.ElectionTimeout)));
+                break;
+            case UnwatchNodes unwatch:
                 Unwatch(unwatch.Group);
                 break;
             case LeadershipGained leads:
@@ -90,50 +102,63 @@ internal sealed class NodeLivenessActor : TimerActor
         }
     }
 
-    private void Watch(WatchQuiescedLeader watch)
+    private static TimeSpan Min(TimeSpan first, TimeSpan second) => first < second ? first : second;
+
+    private void FlushWithin(TimeSpan delay)
     {
-        if (!_nodes.TryGetValue(watch.Leader, out var node))
-            _nodes[watch.Leader] = node = new MonitoredNode(At(Context.System, watch.Leader), Now);
-        node.Add(watch, Sender, ++_lastListId);
-        if (Timers.IsTimerActive(Signal.Tick))
+        if (Timers.IsTimerActive(Signal.FlushHeartbeats) && _flushAt <= Now + delay)
             return;
+        _flushAt = Now + delay;
+        Timers.StartSingleTimer(Signal.FlushHeartbeats, delay);
+    }
+
+    /// <summary>By default, a quiesced group tolerates the same silence as an active one.</summary>
+    private TimeSpan TimeoutFor(TimeSpan electionTimeout) =>
+        _settings.PulseTimeout == DefaultTimeout ? electionTimeout : _settings.PulseTimeout;
+
+    private void Watch(Address address, string group, NodeWatcher watcher)
+    {
+        if (!_nodes.TryGetValue(address, out var node))
+            _nodes[address] = node = new MonitoredNode(At(Context.System, address));
+        node.Add(group, watcher, ++_lastListId);
+        node.LastReplyAt = Now;
+        var interval = Min(_interval, watcher.Timeout / ProbesPerTimeout);
+        if (Timers.IsTimerActive(Signal.Tick) && interval == _interval)
+            return;
+        _interval = interval;
         _tickedAt = Now;
-        Timers.StartSingleTimer(Signal.Tick, _settings.PulseInterval);
+        Timers.StartSingleTimer(Signal.Tick, _interval);
     }
 
     private void Unwatch(string group)
     {
-        foreach (var (address, node) in _nodes)
-        {
-            if (!node.Remove(group, ++_lastListId))
-                continue;
-            if (node.IsEmpty)
-                _nodes.Remove(address);
-            return;
-        }
+        foreach (var node in _nodes.Values)
+            node.Remove(group, ++_lastListId);
     }
 
     private void ProbeNodes()
     {
         // If this process was itself paused, it could not receive replies, so the pause does not count against other nodes.
-        var late = Now - _tickedAt - (2 * _settings.PulseInterval);
+        var late = Now - _tickedAt - (2 * _interval);
         _tickedAt = Now;
         foreach (var (address, node) in _nodes.ToArray())
         {
             if (late > TimeSpan.Zero)
                 node.LastReplyAt += late;
-            if (Now - node.LastReplyAt < _settings.PulseTimeout)
+            foreach (var group in node.FindTimedOut(Now))
             {
-                node.Probe(Self);
-                continue;
+                node.NotifyLost(group, Self);
+                node.Remove(group, ++_lastListId);
             }
 
-            node.NotifyAllLeadersLost(Self);
-            _nodes.Remove(address);
+            if (node.IsEmpty)
+                _nodes.Remove(address);
+            else
+                node.Probe(Self);
         }
 
         if (_nodes.Count > 0)
-            Timers.StartSingleTimer(Signal.Tick, _settings.PulseInterval);
+            Timers.StartSingleTimer(Signal.Tick, _interval);
     }
 
     private void OnProbeResponse(MonitoredNode node, LivenessProbeResponse answer)
@@ -142,7 +167,7 @@ internal sealed class NodeLivenessActor : TimerActor
         if (answer.ListId != node.ListId)
             return;
         foreach (var group in answer.Gone)
-            node.NotifyLeaderLost(group, Self);
+            node.NotifyLost(group, Self);
     }
 
     private void OnProbe(LivenessProbe probe)
