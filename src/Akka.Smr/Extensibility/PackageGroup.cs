@@ -56,11 +56,21 @@ internal sealed class PackageGroup
         return group.Members.Count == 0 || NodeSettingsResolver.Complete(system, group, hostsReplica: true).OwnEntry is not null;
     }
 
-    /// <summary>Lowers a group's <c>raft.commit-news-delay</c> to a limit, unless the group's own section sets it.</summary>
-    public static GroupSettings LimitCommitNewsDelay(ActorSystem system, GroupSettings group, TimeSpan limit) =>
-        group.Raft.CommitNewsDelay <= limit || system.Settings.Config.HasPath($"akka.smr.groups.\"{group.Name}\".raft.commit-news-delay")
-            ? group
-            : group with { Raft = group.Raft with { CommitNewsDelay = limit } };
+    /// <summary>
+    /// Lowers a group's <c>raft.commit-news-delay</c> to a limit, unless the group's own section sets it. A
+    /// <c>raft.spare-follower-delay</c> of <c>auto</c> adapts to that.
+    /// </summary>
+    public static GroupSettings LimitCommitNewsDelay(ActorSystem system, GroupSettings group, TimeSpan limit)
+    {
+        var config = system.Settings.Config;
+        var own = $"akka.smr.groups.\"{group.Name}\".raft";
+        if (group.Raft.CommitNewsDelay <= limit || config.HasPath($"{own}.commit-news-delay"))
+            return group;
+        var section = config.HasPath($"{own}.spare-follower-delay") ? own : "akka.smr.group.raft";
+        var spareDelay = new SettingsReader(config.GetConfig(section), section).TimeOrAuto("spare-follower-delay")
+            ?? RaftDefaults.SpareFollowerDelay(limit);
+        return group with { Raft = group.Raft with { CommitNewsDelay = limit, SpareFollowerDelay = spareDelay } };
+    }
 
     /// <summary>Starts the group without waiting for its members. Returns true if this node runs a replica.</summary>
     /// <param name="stateMachine">Creates the state machine.</param>

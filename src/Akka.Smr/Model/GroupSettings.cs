@@ -71,7 +71,8 @@ public sealed record GroupSettings
 
     /// <summary>
     /// Groups with the same storage name share one journal instance and one snapshot store instance on a node. This saves memory and
-    /// flushes, but a write failure can then affect all of them. If empty, the group has its own instances.
+    /// flushes, but a write failure can then affect all of them. If empty, the group has its own instances, except that groups on the
+    /// embedded journal share theirs if they have the same folder and plugin settings.
     /// </summary>
     public string StorageName { get; init; } = "";
 
@@ -243,8 +244,7 @@ public sealed record GroupSettings
     public TimeSpan TimerCheckpointInterval { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>Time-outs and limits of the Raft protocol.</summary>
-    public RaftOptions Raft { get; init; } =
-        new() { CommitNewsDelay = TimeSpan.FromMilliseconds(10), MaxAppendHold = TimeSpan.FromMilliseconds(10) };
+    public RaftOptions Raft { get; init; } = RaftDefaults.Options;
 
     /// <summary>The size of the chunks in which a snapshot is stored and sent. Must fit in a remoting frame.</summary>
     public int SnapshotChunkBytes { get; init; } = 64 * 1024;

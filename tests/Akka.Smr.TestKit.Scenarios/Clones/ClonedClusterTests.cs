@@ -81,9 +81,11 @@ public sealed class ClonedClusterTests
         cut.Heal();
         clones.World.RunFor(Settling);
 
+        // The clone has quiesced, and sends nothing to p4 until it gets a request.
+        clones.Write("s2", 101);
+        clones.World.RunFor(TimeSpan.FromSeconds(5));
         Assert.NotNull(clones.Status("p4").CopyWarning);
         clones.Write("p4", 4);
-        clones.Write("s2", 101);
         Assert.Equal([1, 2, 3, 100, 101], clones.Read("s1"));
 
         // Without a majority, the clone's proxies try every address that they know.

@@ -14,6 +14,9 @@ public sealed class ChangedResultTests
     {
         var wallets = Deployment.Funded(world);
         var (leader, followers) = (wallets.Leader, wallets.Followers);
+
+        // A replica stores its events a second after it has applied them, and a spare follower applies them last.
+        world.RunFor(TimeSpan.FromSeconds(1));
         var stored = followers.Select(wallets.Stored).ToArray();
         Assert.All(stored, Assert.NotEmpty);
 

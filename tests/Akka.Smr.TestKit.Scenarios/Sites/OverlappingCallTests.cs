@@ -10,6 +10,9 @@ namespace Akka.Smr.TestKit.Scenarios.Sites;
 /// <summary>A switch-over or promotion begins before an earlier one has finished.</summary>
 public sealed class OverlappingCallTests
 {
+    // For tests that pause a node at an exact point of a call.
+    private const string NoDelays = "akka.smr.group.raft { sleep-after = 0, spare-follower-delay = 0 }";
+
     private static readonly PromotionOptions WholeLogs = Confirmed with { AcceptInconsistentCut = true };
 
     [Fact]
@@ -101,7 +104,7 @@ public sealed class OverlappingCallTests
         Assert.Contains("has taken over", sites.Rejection(back), StringComparison.Ordinal);
         sites.AwaitRole(East, SiteRole.Halted);
         Assert.Equal([1, 2], sites.Read("w1"));
-    });
+    }, NoDelays);
 
     /// <summary>The seed decides what w1 handles first. If the promotion's record reaches the reversal, that call stops too.</summary>
     [Fact]
@@ -129,7 +132,7 @@ public sealed class OverlappingCallTests
             sites.World.RunUntil(() => site.Stored!.ReservedTerm > before, Long);
             sites.World[caller].Pause();
         }
-    });
+    }, NoDelays);
 
     [Fact]
     public void Second_promotion_does_not_stop_the_site_that_the_first_has_promoted() => Run(1, sites =>

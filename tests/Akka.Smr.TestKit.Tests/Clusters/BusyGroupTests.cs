@@ -28,9 +28,10 @@ public sealed class BusyGroupTests
         Assert.All(_group.Members, node => Assert.Equal(1102, TotalOn(node)));
     });
 
+    // A spare follower would write too few records to reach their threshold.
     [Theory]
     [InlineData("raft.snapshot-after-entries = 100")]
-    [InlineData("snapshot-after-records = 100")]
+    [InlineData("snapshot-after-records = 100, raft.spare-follower-delay = 0")]
     public void Busy_voters_write_their_snapshots_in_turns(string threshold) => Run(threshold, parts: 40, () =>
     {
         Offer(130, perStep: 1, milliseconds: 3);

@@ -13,6 +13,9 @@ public sealed class CompressedGroupTests
 {
     private const string Name = "notes";
 
+    // A spare follower gets several entries in one append.
+    private const string NoSpareFollowers = "group.raft.spare-follower-delay = 0";
+
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(30);
 
     private SimulatedWorld _world = null!;
@@ -58,7 +61,7 @@ public sealed class CompressedGroupTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Single_small_entries_stay_plain(bool hasMessageBatches) => Run("compression = on", () =>
+    public void Single_small_entries_stay_plain(bool hasMessageBatches) => Run($"compression = on, {NoSpareFollowers}", () =>
     {
         if (hasMessageBatches)
             StartSecondGroup();

@@ -32,6 +32,20 @@ public partial class ReferenceTests
     }
 
     [Theory]
+    [InlineData("", 10, 10)]
+    [InlineData("lease.duration = 900 ms", 0, 10)]
+    [InlineData("lease.duration = 900 ms, raft.sleep-after = 10 s", 10, 10)]
+    [InlineData("raft.commit-news-delay = 1 ms", 10, 0)]
+    [InlineData("raft { commit-news-delay = 1 ms, spare-follower-delay = 10 ms }", 10, 10)]
+    public void Automatic_values_adapt_to_leases_and_prompt_followers(string settings, int sleepSeconds, int spareMilliseconds)
+    {
+        var raft = GroupSettings.Create("g", $"akka.smr.group {{ {settings} }}").Raft;
+
+        Assert.Equal(TimeSpan.FromSeconds(sleepSeconds), raft.SleepAfter);
+        Assert.Equal(TimeSpan.FromMilliseconds(spareMilliseconds), raft.SpareFollowerDelay);
+    }
+
+    [Theory]
     [MemberData(nameof(GroupKeys))]
     public void Every_key_of_a_group_is_read(string key)
     {
@@ -115,7 +129,7 @@ public partial class ReferenceTests
         "on" => "off",
         "off" => "on",
         "new" => "join",
-        "auto" when key == "form-cluster-after" => "11 s",
+        "auto" when key is "form-cluster-after" or "raft.sleep-after" or "raft.spare-follower-delay" => "11 s",
         "auto" => key == "compression" ? "on" : "block",
         "linearizable" => "local",
         "" or "zone-" => "some-text",

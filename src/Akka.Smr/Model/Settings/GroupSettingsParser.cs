@@ -78,7 +78,7 @@ internal static class GroupSettingsParser
         Backup = ReadBackup(reader.Section("backup")),
         Tables = ReadTables(reader.Section("tables")),
         TimerCheckpointInterval = reader.Time("timer-checkpoint-interval"),
-        Raft = ReadRaft(reader.Section("raft")),
+        Raft = ReadRaft(reader.Section("raft"), hasLease: ReadLease(reader.Section("lease")) is not null),
         SnapshotChunkBytes = reader.Bytes("snapshot-chunk-bytes"),
         SnapshotWindowChunks = reader.Count("snapshot-window-chunks"),
         SnapshotRetryInterval = reader.Time("snapshot-retry-interval"),
@@ -161,7 +161,7 @@ internal static class GroupSettingsParser
         };
     }
 
-    private static RaftOptions ReadRaft(SettingsReader reader) => new()
+    private static RaftOptions ReadRaft(SettingsReader reader, bool hasLease) => new()
     {
         ElectionTimeoutMin = reader.Time("election-timeout-min"),
         ElectionTimeoutMax = reader.Time("election-timeout-max"),
@@ -169,8 +169,8 @@ internal static class GroupSettingsParser
         HeartbeatInterval = reader.Time("heartbeat-interval"),
         CommitNewsDelay = reader.Time("commit-news-delay"),
         MaxAppendHold = reader.Time("max-append-hold"),
-        SpareFollowerDelay = reader.Time("spare-follower-delay"),
-        SleepAfter = reader.Time("sleep-after"),
+        SpareFollowerDelay = reader.TimeOrAuto("spare-follower-delay") ?? RaftDefaults.SpareFollowerDelay(reader.Time("commit-news-delay")),
+        SleepAfter = reader.TimeOrAuto("sleep-after") ?? RaftDefaults.SleepAfter(hasLease),
         LeadershipTransferTimeout = reader.Time("leadership-transfer-timeout"),
         SnapshotTransferTimeout = reader.Time("snapshot-transfer-timeout"),
         ReadTimeout = reader.Time("read-timeout"),

@@ -84,10 +84,9 @@ internal sealed class SettingsReader(Config section, string path)
     }
 
     /// <summary>A duration; null for <c>auto</c>.</summary>
-    public TimeSpan? TimeOrAuto(string key) =>
-        ValueText.Trim(section.GetString(key) ?? "").Equals("auto", StringComparison.OrdinalIgnoreCase)
-            ? null
-            : Read(key, "a duration or auto", "10 s", ValueText.Duration);
+    public TimeSpan? TimeOrAuto(string key) => IsAuto(key) ? null : Read(key, "a duration or auto", "10 s", ValueText.Duration);
+
+    public bool IsAuto(string key) => ValueText.Trim(section.GetString(key) ?? "").Equals("auto", StringComparison.OrdinalIgnoreCase);
 
     public T Choice<T>(string key)
         where T : struct, Enum

@@ -94,7 +94,7 @@ internal static class SettingsWarnings
                 .SelectMany(item => DurationsWithoutUnit(item.Value, known.Items[item.Key], $"{path}.{item.Key}"));
         }
 
-        var isDuration = path == "akka.smr.form-cluster-after"
+        var isDuration = path.Split('.')[^1] is "form-cluster-after" or "sleep-after" or "spare-follower-delay"
             || (reference.GetString() is { } usual && ValueText.Duration(usual) is not null && char.IsAsciiLetter(usual[^1]));
         if (!isDuration || written?.GetString() is not { } text || !ValueText.LacksUnit(text))
             return [];
