@@ -99,7 +99,7 @@ public sealed class ReplicatedActorOptions : ReplicatedActorProxyOptions
         if (DataFolder is null)
             return config;
 
-        // Each group has its own instance of its plugins, so that two groups may have different folders.
+        // The folder is a setting of the group's plugin instances, so that two groups may have different folders.
         var instance = $"akka.persistence.smr.\"{groupName.Replace('.', '~')}\"";
         var journal = new HoconSection($"{instance}.journal");
         journal.Add("folder", DataFolder);

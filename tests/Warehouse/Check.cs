@@ -264,8 +264,9 @@ internal static class Check
             return await abroad.Smr.Status("depot") is var status ? $"{status.FaultKind} {status.Fault!.Contains("Abroad.Colis")}" : "";
         });
         await Task.WhenAll(held.System.Terminate(), abroad.System.Terminate());
-        abroad = Host.Abroad(hasForeignNames: true);
+        abroad = Host.Abroad(hasForeignNames: true).WithFolderOf<Till>("till", "held");
         await Expect("recorded types: with the type it continues", Stock.Of(UpTo(3)), () => abroad.State("depot"));
+        await Expect("a second group of the node opens a second folder", Stock.Of(UpTo(2)), () => abroad.State("till"));
         await abroad.System.Terminate();
     }
 

@@ -97,6 +97,16 @@ internal class Host
         return this;
     }
 
+    /// <summary>Starts a group's only member on the folder of another host, as <c>DataFolder</c> of Akka.Hosting would.</summary>
+    public Host WithFolderOf<TActor>(string group, string host) where TActor : ActorBase, new()
+    {
+        System.Settings.InjectTopLevelFallback(
+            $"akka.persistence.smr.{group} {{ journal.folder = {host}, snapshot-store.folder = {host} }}");
+        MemberAddress[] members = [new(host, $"akka.tcp://shop@127.0.0.1:{Ports[Name]}")];
+        Smr.Start(GroupSettings.Create(group, System.Settings.Config) with { NodeName = host, Members = members }, Props.Create<TActor>());
+        return this;
+    }
+
     public Host WithRegion<TAggregate>(string region) where TAggregate : ActorBase, new()
     {
         _regions[region] = Smr.StartAggregates(region, Props.Create<TAggregate>());

@@ -30,6 +30,42 @@ public sealed class PluginInstancesTests
         return Task.CompletedTask;
     });
 
+    [Theory]
+    [InlineData("", true, "common")]
+    [InlineData("smr { a.journal.folder = x, b.journal.folder = x }", true, "x")]
+    [InlineData("smr { a.journal.folder = x, b.journal.folder = y }", false, "y")]
+    [InlineData("smr.a.journal.folder = x", false, "common")]
+    [InlineData("smr { a.snapshot-store.folder = x, b.snapshot-store.folder = y }", false, "common")]
+    [InlineData("smr { a.journal.direct-append = off, b.journal.direct-append = off }", false, "common")]
+    [InlineData("snapshot-store.plugin = akka.persistence.snapshot-store.inmem", false, "common")]
+    [InlineData("journal.plugin = akka.persistence.journal.inmem, journal.inmem.folder = common", false, "common")]
+    public async Task Embedded_instances_are_shared_by_groups_with_one_folder_and_no_other_settings(
+        string settings, bool isShared, string folder) => await InSystem(Embedded(settings), system =>
+    {
+        var first = CreateInstances(system, "a");
+        var second = CreateInstances(system, "b");
+
+        Assert.Equal(isShared, first.JournalPluginId == second.JournalPluginId);
+        Assert.Equal(isShared, first.SnapshotPluginId == second.SnapshotPluginId);
+        Assert.Equal(folder, system.Settings.Config.GetString($"{second.JournalPluginId}.folder"));
+        Assert.Equal(first, CreateInstances(system, "a"));
+        Assert.Equal("", second.StorageName);
+        return Task.CompletedTask;
+    });
+
+    [Fact]
+    public async Task Embedded_plugins_with_different_settings_get_different_instances() => await InSystem(Embedded(""), system =>
+    {
+        var first = CreateInstances(system, "a");
+        system.Settings.InjectTopLevelFallback("akka.persistence.journal.log.direct-append = off");
+
+        var second = CreateInstances(system, "b");
+
+        Assert.Equal("on", system.Settings.Config.GetString($"{first.JournalPluginId}.direct-append"));
+        Assert.Equal("off", system.Settings.Config.GetString($"{second.JournalPluginId}.direct-append"));
+        return Task.CompletedTask;
+    });
+
     [Fact]
     public async Task Further_groups_add_no_layers_to_the_configuration() => await InSystem("", system =>
     {
@@ -88,7 +124,6 @@ public sealed class PluginInstancesTests
     public async Task Invalid_setting_of_the_embedded_journal_is_refused_at_start(string setting, string expected) =>
         await InSystem($"{setting}\nakka.persistence.log.folder = unused", system =>
     {
-        system.Settings.InjectTopLevelFallback(LogPersistence.DefaultConfig);
         Smr.Get(system);
         var settings = new GroupSettings { Name = "bank", NodeName = "n1", AllowVolatileJournal = true };
 
@@ -153,6 +188,14 @@ public sealed class PluginInstancesTests
                 3, await Smr.Get(system).Start("bank", Props.Create<StorageTests.Adder>()).Ask<int>(
                     new StorageTests.Add(3), TimeSpan.FromSeconds(30))));
 
+    private static string Embedded(string settings) => $$"""
+        akka.persistence {
+          journal { plugin = akka.persistence.journal.log, log.folder = common }
+          snapshot-store { plugin = akka.persistence.snapshot-store.files, files.folder = common }
+          {{settings}}
+        }
+        """;
+
     private static string Adapted(Type adapter) => $$"""
         akka.persistence.journal.inmem {
           event-adapters.it = "{{adapter.FullName}}, Akka.Smr.Tests"
@@ -168,6 +211,8 @@ public sealed class PluginInstancesTests
     {
         var system = ActorSystem.Create("instances", ConfigurationFactory.ParseString(config).WithFallback(Storage));
         Persistence.Persistence.Instance.Apply(system);
+        system.Settings.InjectTopLevelFallback(LogPersistence.DefaultConfig);
+        system.Settings.InjectTopLevelFallback(SmrSettings.Reference);
         await work(system);
         await system.Terminate().WaitAsync(TimeSpan.FromSeconds(30));
     }

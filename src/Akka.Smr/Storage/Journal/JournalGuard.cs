@@ -10,9 +10,11 @@ namespace Akka.Smr.Storage.Journal;
 /// </summary>
 internal static class JournalGuard
 {
+    /// <summary>The key of the folder for all embedded plugins that have none of their own.</summary>
+    public const string CommonFolder = "akka.persistence.log.folder";
+
     private const string Journal = "akka.persistence.journal.plugin";
     private const string SnapshotStore = "akka.persistence.snapshot-store.plugin";
-    private const string CommonFolder = "akka.persistence.log.folder";
 
     /// <summary>Throws a <see cref="ConfigurationException"/> that names the key and the remedy.</summary>
     /// <param name="config">The configuration of the actor system, with the defaults of Akka.Persistence and of the plugins.</param>

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Configuration.Hocon;
 using Akka.Persistence.Journal;
 using Akka.Smr.Runtime;
 
@@ -9,7 +10,7 @@ namespace Akka.Smr.Storage.Journal;
 /// Gives each group its own instances of the journal and snapshot store plugins that it names. They have the plugins' configuration, so
 /// they use the same database. Users of one instance would share its transactions, its circuit breaker and the order of its replies, in
 /// which one hanging write delays all later ones, for any persistence id. A separate instance also starts after the plugin's serializers
-/// are registered, which is required to read storage format 1.
+/// are registered, which is required to read storage format 1. Groups on the embedded journal use a <see cref="SharedInstance"/>.
 /// </summary>
 internal static class PluginInstances
 {
@@ -19,6 +20,7 @@ internal static class PluginInstances
     /// <summary>The class of the embedded snapshot store.</summary>
     public const string EmbeddedSnapshotStore = "Akka.Persistence.Log.FileSnapshotStore, Akka.Persistence.Log";
 
+    private const string Instances = "akka.persistence.smr";
     private const string Journal = "akka.persistence.journal.plugin";
     private const string SnapshotStore = "akka.persistence.snapshot-store.plugin";
     private const string EmbeddedDispatcher = "akka.persistence.log.dispatcher";
@@ -31,7 +33,7 @@ internal static class PluginInstances
     /// </summary>
     public static GroupSettings DeclareAndValidate(ExtendedActorSystem system, GroupSettings settings)
     {
-        var key = (typeof(PluginInstances), StorageNameOf(settings), JournalGuard.InputsOf(settings));
+        var key = (typeof(PluginInstances), InstanceNameOf(system, settings), JournalGuard.InputsOf(settings));
         var (journalId, snapshotsId) = ConfigCache.Get(system, key, _ =>
         {
             // The user's settings under the instance's own id override the plugin's, so the merged result is validated.
@@ -49,17 +51,18 @@ internal static class PluginInstances
     /// <summary>Adds the instances' sections to the configuration without starting them, and returns the settings with their ids.</summary>
     public static GroupSettings Declare(ExtendedActorSystem system, GroupSettings settings)
     {
-        // A dot would open a section inside another group's section. A tilde is safe because no group name contains one.
-        var name = StorageNameOf(settings).Replace('.', '~');
+        var name = InstanceNameOf(system, settings);
         var config = system.Settings.Config;
-        var (journalId, journal) = InstanceOf(config, settings.JournalPluginId, Journal, $"akka.persistence.smr.{name}.journal");
-        var (snapshotsId,
-            snapshots) = InstanceOf(config, settings.SnapshotPluginId, SnapshotStore, $"akka.persistence.smr.{name}.snapshot-store");
+        var (journalId, journal) = InstanceOf(config, PluginOf(config, settings.JournalPluginId, Journal), $"{Instances}.{name}.journal");
+        var (snapshotsId, snapshots) =
+            InstanceOf(config, PluginOf(config, settings.SnapshotPluginId, SnapshotStore), $"{Instances}.{name}.snapshot-store");
 
         // Each injection reloads Akka's serializers, and a thousand groups may share one instance.
         var sections = InstanceDefaults.ReplayFilter(config, journalId);
         if (!config.HasPath($"{journalId}.class") || !config.HasPath($"{snapshotsId}.class"))
         {
+            if (name != OwnNameOf(settings) && OwnSettingsOf(config, settings) is not null)
+                sections = sections.SafeWithFallback(CopyOf(config, $"{Instances}.{OwnNameOf(settings)}", $"{Instances}.{name}"));
             sections = sections.SafeWithFallback(OnReplicaThreads(system, journalId, journal))
                 .WithFallback(WithClosedBreaker(snapshotsId, snapshots));
         }
@@ -113,11 +116,29 @@ internal static class PluginInstances
             : store;
     }
 
-    private static string StorageNameOf(GroupSettings settings) => settings.StorageName.Length > 0 ? settings.StorageName : settings.Name;
-
-    private static (string Id, Config Section) InstanceOf(Config config, string named, string defaultKey, string own)
+    // The site's folder is added to its instance after that has been declared.
+    private static string InstanceNameOf(ActorSystem system, GroupSettings settings)
     {
-        var plugin = named.Length > 0 ? named : config.GetString(defaultKey);
+        if (settings.StorageName.Length > 0 || settings.Name == GroupPaths.Site)
+            return OwnNameOf(settings);
+        var config = system.Settings.Config;
+        var journal = PluginOf(config, settings.JournalPluginId, Journal);
+        var store = PluginOf(config, settings.SnapshotPluginId, SnapshotStore);
+        return SharedInstance.NameFor(system, journal, store, OwnSettingsOf(config, settings)) ?? OwnNameOf(settings);
+    }
+
+    // A dot would open a section inside another group's section. A tilde is safe because no group name contains one.
+    private static string OwnNameOf(GroupSettings settings) =>
+        (settings.StorageName.Length > 0 ? settings.StorageName : settings.Name).Replace('.', '~');
+
+    private static HoconValue? OwnSettingsOf(Config config, GroupSettings settings) =>
+        config.GetValue($"{Instances}.{OwnNameOf(settings)}");
+
+    private static string PluginOf(Config config, string named, string defaultKey) =>
+        named.Length > 0 ? named : config.GetString(defaultKey);
+
+    private static (string Id, Config Section) InstanceOf(Config config, string plugin, string own)
+    {
         var name = config.GetValue(plugin).GetChildObject("class").GetString();
         var type = Type.GetType(name) ?? throw new ConfigurationException($"{plugin}.class = \"{name}\": there is no such type.");
         var id = IsTiedToItsId(type) ? plugin : own;
