@@ -30,7 +30,10 @@ public sealed class AggregatesOptions : AggregatesProxyOptions
     /// <summary>The zone over whose nodes the shards' leaders are spread while it is healthy. Use the same value on all nodes.</summary>
     public string? LeaderZone { get; set; }
 
-    /// <summary>The number of shards of a new region, 1 to 1024. The default, also for zero, is one for each initial node.</summary>
+    /// <summary>
+    /// The number of shards of a new region, 1 to 1024. The default, also for zero, is one for each initial node. On three nodes, one shard
+    /// is faster.
+    /// </summary>
     public int? Shards { get; set; }
 
     /// <summary>The number of members of each shard, 1 to 7. The default is 3.</summary>

@@ -5,15 +5,21 @@ namespace Akka.Smr.Aggregates;
 /// </summary>
 public sealed record GrowthSettings
 {
+    internal const long DefaultSplitBytes = 64L << 20;
+    internal const long LargeSplitBytes = 512L << 20;
+
     /// <summary>The interval at which shard size and load are measured; 100 ms to 1 h.</summary>
     public TimeSpan WeighInterval { get; init; } = TimeSpan.FromSeconds(20);
 
-    /// <summary>A shard splits when its aggregates and sessions exceed this size. Zero disables splitting by size.</summary>
-    public long SplitAboveBytes { get; init; } = 64L << 20;
+    /// <summary>
+    /// A shard splits when its aggregates and sessions exceed this size. Zero disables splitting by size. The default stands for 512 MiB in
+    /// a region that was bootstrapped with <see cref="AggregateStorage.Disk"/> at feature level 9 or later.
+    /// </summary>
+    public long SplitAboveBytes { get; init; } = DefaultSplitBytes;
 
     /// <summary>
-    /// A shard splits when it runs more commands per second than this, unless no node can have an idle core for the new shard. Zero
-    /// disables splitting by load.
+    /// A shard splits when it runs more commands per second than this, and at any rate when its state machine is the limit. Both need an
+    /// idle core for the new shard. Zero disables both.
     /// </summary>
     public int SplitAboveCommands { get; init; } = 5000;
 

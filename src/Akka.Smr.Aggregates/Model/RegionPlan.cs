@@ -68,6 +68,11 @@ public sealed record RegionPlan : IRegionMessage
     [OmittedWhileEmpty]
     internal int FoundedWith { get; init; }
 
+    /// <summary>True if the region was bootstrapped on disk, so that its shards split at a larger size by default.</summary>
+    [JsonInclude]
+    [OmittedWhileEmpty]
+    internal bool HasLargeShards { get; init; }
+
     /// <summary>
     /// True if a shard gets commands and slices only once it has <see cref="RegionGroup.IsBootstrapped"/>. False while group 0 has a member
     /// of version 1.1.0 or earlier.

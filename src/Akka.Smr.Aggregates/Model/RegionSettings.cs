@@ -1,5 +1,6 @@
 using Akka.Configuration;
 using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Aggregates.Placement;
 
 namespace Akka.Smr.Aggregates;
 
@@ -121,6 +122,12 @@ public sealed record RegionSettings
     /// <summary>The thresholds for shard splits and merges.</summary>
     public GrowthSettings Growth { get; init; } = new();
 
+    /// <summary>True if HOCON gives <see cref="GrowthSettings.SplitAboveBytes"/> a size, which may equal the default.</summary>
+    internal bool HasExplicitSplitBytes { get; init; }
+
+    /// <summary>True if the size at which a shard splits depends on how the region was bootstrapped.</summary>
+    internal bool DerivesSplitBytes => !HasExplicitSplitBytes && Growth.SplitAboveBytes == GrowthSettings.DefaultSplitBytes;
+
     /// <summary>The settings of transactions.</summary>
     public TransactionSettings Transactions { get; init; } = new();
 
@@ -150,6 +157,10 @@ public sealed record RegionSettings
     internal int AwakeAggregatesAmong(int shards) => AwakeAggregates > 0 ? AwakeAggregates
         : State == AggregateStorage.Disk ? MinAwakePerShard
         : Math.Max(MinAwakePerShard, AwakePerRegion / Math.Max(1, shards));
+
+    /// <summary>Returns <see cref="Growth"/> with the default size for the region that has this plan.</summary>
+    internal GrowthSettings GrowthIn(RegionPlan plan) =>
+        plan.HasLargeShards && DerivesSplitBytes ? Growth with { SplitAboveBytes = GrowthSettings.LargeSplitBytes } : Growth;
 
     /// <summary>Compares settings by value, including the member list.</summary>
     internal bool IsSameAs(RegionSettings other) =>

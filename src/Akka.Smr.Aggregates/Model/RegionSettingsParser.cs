@@ -38,6 +38,7 @@ internal static class RegionSettingsParser
             PastStates = reader.Time("past-states"),
             MaxPastStateBytes = reader.LongBytes("max-past-state-bytes"),
             Growth = Growth(reader.Section("growth")),
+            HasExplicitSplitBytes = SplitBytes(reader.Section("growth")) is not null,
             Transactions = Transactions(reader.Section("transactions")),
             Group = group,
         };
@@ -56,12 +57,15 @@ internal static class RegionSettingsParser
     private static GrowthSettings Growth(SettingsReader reader) => new()
     {
         WeighInterval = reader.Time("weigh-interval"),
-        SplitAboveBytes = reader.LongBytes("split-above-bytes"),
+        SplitAboveBytes = SplitBytes(reader) ?? GrowthSettings.DefaultSplitBytes,
         SplitAboveCommands = reader.Count("split-above-commands"),
         MergeAfter = reader.Time("merge-after"),
         MinShards = reader.Count("min-shards"),
         MaxShards = reader.Count("max-shards"),
     };
+
+    private static long? SplitBytes(SettingsReader reader) =>
+        reader.IsAuto("split-above-bytes") ? null : reader.LongBytes("split-above-bytes");
 
     private static TransactionSettings Transactions(SettingsReader reader) =>
         new() { LockTimeout = reader.Time("lock-timeout"), CommitWait = reader.Time("commit-wait") };

@@ -60,8 +60,7 @@ internal sealed class PlacementCoordinator : StateMachineActor<PlanState>
         Query<ShowLoad>(static (state, _) => new RegionLoad([.. state.Growth?.Loads.Values ?? []]));
         Command<ShardStatsReport>((state, report) =>
         {
-            if (!_api.CommandHas(Feature.SplitsNeedIdleCores))
-                report = report with { Loads = [.. report.Loads.Select(static load => load with { LacksIdleCore = false })] };
+            report = report with { Loads = [.. report.Loads.Select(AtFeatureLevel)] };
             var growth = (state.Growth ?? new GrowthState(report.Limits)).WithReport(report, state.Plan, Apply.ClusterTime);
             return WithoutReply(_moves.Advance(state with { Growth = growth }));
         });
@@ -76,6 +75,14 @@ internal sealed class PlacementCoordinator : StateMachineActor<PlanState>
             ? (state, Fail($"Shard {command.Shard} can't merge into {command.Into}: {reason}."))
             : AdvanceAndReply(_moves.StartNewHandovers(state, _moves.SplitMerge(state).Merge(command.Shard, command.Into))));
     }
+
+    /// <summary>Drops the fields that a replica of an earlier release would ignore.</summary>
+    private ShardLoad AtFeatureLevel(ShardLoad load) => _api.CommandHas(Feature.SplitsByBusyTime)
+        ? load
+        : new ShardLoad(load.Shard, load.Slices, load.Aggregates, load.Bytes, load.Commands)
+        {
+            LacksIdleCore = load.LacksIdleCore && _api.CommandHas(Feature.SplitsNeedIdleCores),
+        };
 
     private void DeclareRecovery()
     {
@@ -202,8 +209,10 @@ internal sealed class PlacementCoordinator : StateMachineActor<PlanState>
     private PlanState Register(PlanState state, NodeHeartbeat node)
     {
         var next = state.WithHeartbeat(node, Apply.ClusterTime);
-        if (state.Plan.IsFounded || !next.Plan.IsFounded || node.Backup is not { } backup)
+        if (state.Plan.IsFounded || !next.Plan.IsFounded)
             return next;
+        if (node.Backup is not { } backup)
+            return next with { Plan = next.Plan with { HasLargeShards = node.WantsLargeShards && _api.CommandHas(Feature.LargeShards) } };
         next = RestoredPlan.Restore(next, backup, Apply.UtcNow, _moves.Numbers);
         foreach (var handover in next.Plan.Handovers)
             _moves.StartHandover(handover, next.Plan);

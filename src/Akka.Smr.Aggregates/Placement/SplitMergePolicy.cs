@@ -55,10 +55,7 @@ internal sealed class SplitMergePolicy(PlanState state, TimeSpan now, ShardNumbe
     public string? MergeRefusal(int shard, int into) => RegionRefusal() ?? ShardRefusal(shard) ?? ShardRefusal(into)
         ?? (shard == into ? "the source and the target are the same shard" : Plan.Slices.Contains(shard) ? null : "it has no slices");
 
-    /// <summary>
-    /// Starts a split. Ids hash evenly, so half of the slices carry half of the load. If one aggregate carries most of the load, its half
-    /// splits again.
-    /// </summary>
+    /// <summary>Starts a split. Ids hash evenly, so half of the slices carry about half of the load.</summary>
     public PlanState Split(int shard)
     {
         var slices = Plan.SlicesOf(shard);
@@ -127,7 +124,8 @@ internal sealed class SplitMergePolicy(PlanState state, TimeSpan now, ShardNumbe
         };
     }
 
-    private bool NeedsSplit(ShardLoad load) => Growth.FillOf(load.LacksIdleCore ? load with { Commands = 0 } : load) > 1;
+    private bool NeedsSplit(ShardLoad load) =>
+        Growth.SizeFillOf(load) > 1 || (Growth.IsOverloaded(load) && load is { LacksIdleCore: false, HasHotSlice: false });
 
     private bool MayMerge(int shards) => Growth.Limits is var limits
         && limits.MergeAfter > TimeSpan.Zero && shards > (limits.MinShards > 0 ? limits.MinShards : Plan.InitialShards);

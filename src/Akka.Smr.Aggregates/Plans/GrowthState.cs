@@ -34,10 +34,19 @@ internal sealed record GrowthState(GrowthSettings Limits)
 
     public GrowthState Reserve(IEnumerable<int> numbers) => this with { ReservedNumbers = [.. ReservedNumbers.Union(numbers).Order()] };
 
-    /// <summary>Returns a shard's load as a fraction of the nearer limit. Above 1, the shard should split.</summary>
-    public double FillOf(ShardLoad load) => Math.Max(
-        Limits.SplitAboveBytes > 0 ? (double)load.Bytes / Limits.SplitAboveBytes : 0,
-        Limits.SplitAboveCommands > 0 ? (double)load.Commands / Limits.SplitAboveCommands : 0);
+    /// <summary>Returns a shard's size or load as a fraction of the nearest limit.</summary>
+    public double FillOf(ShardLoad load) => Math.Max(SizeFillOf(load), LoadFillOf(load));
+
+    /// <summary>
+    /// Returns a shard's size as a fraction of its limit. The sessions of a large shard have the limit of an ordinary one, so that it
+    /// splits before its session table is full.
+    /// </summary>
+    public double SizeFillOf(ShardLoad load) => Limits.SplitAboveBytes > 0
+        ? Math.Max((double)load.Bytes / Limits.SplitAboveBytes, (double)load.SessionBytes / GrowthSettings.DefaultSplitBytes)
+        : 0;
+
+    public bool IsOverloaded(ShardLoad load) =>
+        Limits.SplitAboveCommands > 0 && (load.IsSaturated || load.Commands > Limits.SplitAboveCommands);
 
     /// <summary>Applies a node's report, ignoring measurements taken before slices moved.</summary>
     public GrowthState WithReport(ShardStatsReport report, RegionPlan plan, TimeSpan now)
@@ -62,4 +71,8 @@ internal sealed record GrowthState(GrowthSettings Limits)
 
         return next;
     }
+
+    private double LoadFillOf(ShardLoad load) => Limits.SplitAboveCommands > 0
+        ? Math.Max((double)load.Commands / Limits.SplitAboveCommands, (double)load.BusyPercent / ShardLoad.SaturatedPercent)
+        : 0;
 }

@@ -34,6 +34,10 @@ internal sealed record NodeHeartbeat(string Name, string Address, string Zone,
     [OmittedWhileEmpty]
     public bool WantsPause { get; init; }
 
+    /// <summary>True if a region that this heartbeat bootstraps gets <see cref="RegionPlan.HasLargeShards"/>.</summary>
+    [OmittedWhileEmpty]
+    public bool WantsLargeShards { get; init; }
+
     /// <inheritdoc cref="RegionNode.IsDeparting" />
     [OmittedWhileEmpty]
     public bool IsDeparting { get; init; }

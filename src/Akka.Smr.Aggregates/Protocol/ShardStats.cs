@@ -16,4 +16,16 @@ internal sealed record ShardStats(int Slices, long Aggregates, long Bytes, long 
     /// <summary>The number of aggregates that transactions have locked.</summary>
     [OmittedWhileEmpty]
     public int Locks { get; init; }
+
+    /// <summary>The part of <see cref="Bytes"/> that is sessions.</summary>
+    [OmittedWhileEmpty]
+    public long SessionBytes { get; init; }
+
+    /// <summary>The time that this replica's state machine has spent on commands and queries since it started.</summary>
+    [OmittedWhileEmpty]
+    public long BusyTicks { get; init; }
+
+    /// <summary>True if one slice has taken most of that time since the previous reply.</summary>
+    [OmittedWhileEmpty]
+    public bool HasHotSlice { get; init; }
 }

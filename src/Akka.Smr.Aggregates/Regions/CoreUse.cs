@@ -4,26 +4,75 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates.Regions;
 
-/// <summary>Tells whether a further shard could use a core that is idle now. It knows only the processor time of this process.</summary>
+/// <summary>
+/// Completes the loads of a node's shards with what only that node knows: whether a state machine has stayed at its limit, and whether a
+/// further shard could use a core that is idle now.
+/// </summary>
 /// <param name="cores">The cores that the process may use.</param>
-/// <param name="readCpuTime">Returns the processor time of the process since its start.</param>
-internal sealed class CoreUse(int cores, Func<TimeSpan> readCpuTime)
+/// <param name="read">Reads the processor time.</param>
+internal sealed class CoreUse(int cores, Func<ProcessorSample> read)
 {
-    private TimeSpan _cpuTime;
+    // While the JIT compiler runs for more of the time than this, handlers are slower than they will be.
+    private const double WarmUpShare = 0.1;
+
+    // Beside one saturated state machine, a node with two cores has a little less than one left.
+    private const double UsefulCores = 0.5;
+
+    private ProcessorSample _sample;
+    private double _idleCores;
+    private bool _isHostContended;
+    private bool _isWarmingUp;
+
+    // The shards whose state machines were at their limit in the previous interval, and in the last one.
+    private HashSet<int> _wereBusy = [];
+    private HashSet<int> _areBusy = [];
 
     /// <summary>A simulated node always has an idle core.</summary>
     public static CoreUse Of(ActorSystem system) => system.Scheduler is ISimulatedScheduler
-        ? new CoreUse(1, static () => TimeSpan.Zero)
-        : new CoreUse(Environment.ProcessorCount, static () => Environment.CpuUsage.TotalTime);
+        ? new CoreUse(1, static () => default)
+        : new CoreUse(Environment.ProcessorCount, ProcessorSample.Read);
 
     /// <summary>Measures the interval since the last call.</summary>
-    public bool LacksIdleCore(RegionPlan plan, TimeSpan interval)
+    public void EndInterval(TimeSpan interval)
     {
-        var before = _cpuTime;
-        _cpuTime = readCpuTime();
+        var before = _sample;
+        _sample = read();
+        var ownCores = (_sample.Process - before.Process) / interval;
+        var host = _sample.Host;
+        var idleOnHost = host.Total > before.Host.Total
+            ? (double)host.Cores * (host.Idle - before.Host.Idle) / (host.Total - before.Host.Total)
+            : double.PositiveInfinity;
+        _idleCores = Math.Min(cores - ownCores, idleOnHost);
+        _isHostContended = idleOnHost < UsefulCores && host.Cores - idleOnHost - ownCores >= UsefulCores;
+        _isWarmingUp = _sample.Compiler - before.Compiler > interval * WarmUpShare;
+        _wereBusy = _areBusy;
+        _areBusy = [];
+    }
 
-        // Otherwise another node may lack the shard, or lead none, and have more room than this one.
-        var areNodesAlike = plan.Nodes.Count <= Math.Min(plan.Replicas, plan.Slices.Distinct().Count());
-        return areNodesAlike && _cpuTime - before > interval * (cores - 1);
+    /// <summary>Completes a shard's load in that interval. The reasons against a split are set only if there is one for it.</summary>
+    public ShardLoad Assess(ShardLoad load, RegionPlan plan, GrowthSettings limits)
+    {
+        var isBusy = load.BusyPercent >= ShardLoad.SaturatedPercent && !_isWarmingUp;
+        if (isBusy)
+            _areBusy.Add(load.Shard);
+        var isSaturated = isBusy && _wereBusy.Contains(load.Shard);
+        var isOverloaded = limits.SplitAboveCommands > 0 && (isSaturated || load.Commands > limits.SplitAboveCommands);
+        return load with
+        {
+            IsSaturated = isSaturated,
+            HasHotSlice = isOverloaded && load.HasHotSlice,
+            LacksIdleCore = isOverloaded && !HasIdleCore(plan, isSaturated),
+        };
+    }
+
+    private bool HasIdleCore(RegionPlan plan, bool isSaturated)
+    {
+        var someNodeLacksShard = plan.Nodes.Count > plan.Replicas;
+        if (!isSaturated)
+            return someNodeLacksShard || _idleCores >= 1;
+
+        // Only leaders run command handlers, so a node that leads no shard has room. That fails if the nodes share this busy machine.
+        var someNodeLeadsNone = plan.Nodes.Count > plan.Slices.Distinct().Count();
+        return someNodeLacksShard || _idleCores >= UsefulCores || (someNodeLeadsNone && !_isHostContended);
     }
 }

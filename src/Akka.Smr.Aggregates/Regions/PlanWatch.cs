@@ -289,6 +289,7 @@ internal sealed class PlanWatch
             Origin = _origin?.Value ?? OriginOf(plan),
             IsOriginFromStorage = _origin?.Value is not null && !_isOriginConfirmed,
             WantsPause = Pause.IsWanted,
+            WantsLargeShards = !plan.IsFounded && _settings is { State: AggregateStorage.Disk, DerivesSplitBytes: true },
         };
         heartbeat = _cluster?.Complete(heartbeat, plan) ?? heartbeat;
         var (request, kind) = Pause.IsActive && !heartbeat.IsDeparting

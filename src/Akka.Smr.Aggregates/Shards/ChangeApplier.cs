@@ -61,10 +61,12 @@ internal sealed class ChangeApplier(
         if (decided.IsEmpty)
             return new Staged(decided, null, 0);
 
+        var slice = Slices.Of(decided.Id);
+        shard.Watch.WorkFor(slice);
         var events = new object[decided.Events.Count];
         for (var i = 0; i < events.Length; i++)
             events[i] = ReadEvent(decided.Events[i]);
-        var offsets = slices.OffsetsOf(Slices.Of(decided.Id));
+        var offsets = slices.OffsetsOf(slice);
         apply.Shift = (offsets.Index, offsets.Ticks);
         aggregate.AggregateContext.Enter(new AggregateTurn(decided.Id, default, apply) { TimerAnswers = decided.TimerAnswers });
         shard.Watch.Enter(events.Length > 0 ? events[0] : decided);
@@ -98,6 +100,7 @@ internal sealed class ChangeApplier(
         if (change.IsEmpty)
             return;
 
+        shard.Watch.WorkFor(Slices.Of(change.Id));
         samples.OnCommitted(change);
         slices.Past.OnChange(staged);
         foreach (var published in change.Events)

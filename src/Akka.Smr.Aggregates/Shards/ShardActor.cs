@@ -9,6 +9,7 @@ using Akka.Smr.Aggregates.Shards.Transactions;
 using Akka.Smr.Extensibility;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Fidelity;
+using Akka.Smr.StateMachines.Watchdog;
 
 namespace Akka.Smr.Aggregates.Shards;
 
@@ -19,6 +20,9 @@ internal sealed class ShardActor : StateMachineBase
 
     // The estimated size of a session's objects and name. With the default limits, a shard splits before its session table is full.
     private const int BytesPerSession = 600;
+
+    // If one slice takes more of the time than this, no split can raise the rate by a third.
+    private const double HotSliceShare = 0.75;
 
     private readonly LoggedCommands _commands;
     private long _passivationFailures;
@@ -35,6 +39,7 @@ internal sealed class ShardActor : StateMachineBase
         options = options with { Upgrades = options.Upgrades ?? [] };
         var (api, definition, system) = (new StateMachineApi(this), aggregate.Definition, ((IInternalActor)this).ActorContext.System);
         api.DeclareHostedType(aggregate.GetType());
+        api.Watch.Partitions = new PartitionTimer(SliceClockSetup.ClockOf(system));
         var codec = new AggregateRecordCodec(system.Serialization, definition, api)
         {
             MayHaveEarlierReplicas = () => api.MayHaveEarlierReplicas,
@@ -160,10 +165,16 @@ internal sealed class ShardActor : StateMachineBase
     {
         Shard.Handovers.Past.Evict();
         var sessions = Shard.Api.Sessions;
-        var bytes = Shard.Store.EstimateBytes() + Shard.Store.Keys.BytesInMemory
-            + sessions.ReplyBytes + ((long)sessions.Count * BytesPerSession);
+        var sessionBytes = sessions.ReplyBytes + ((long)sessions.Count * BytesPerSession);
+        var bytes = Shard.Store.EstimateBytes() + Shard.Store.Keys.BytesInMemory + sessionBytes;
         var served = Enumerable.Range(0, Slices.Count).Count(Shard.Handovers.Serves);
-        return new ShardStats(served, Shard.Store.Count, bytes, _commands.Count + decisions, Apply.ClusterTime);
+        var timer = Shard.Api.Watch.Partitions!;
+        return new ShardStats(served, Shard.Store.Count, bytes, _commands.Count + decisions, Apply.ClusterTime)
+        {
+            SessionBytes = sessionBytes,
+            BusyTicks = timer.Total.Ticks,
+            HasHotSlice = timer.TakeLargestShare() > HotSliceShare,
+        };
     }
 
     private void OnPassivationFailed(string id, Exception thrown)

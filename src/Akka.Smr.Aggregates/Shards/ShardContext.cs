@@ -50,6 +50,7 @@ internal sealed class ShardContext
     public WrongShard? Enter(string id)
     {
         var slice = Slices.Of(id);
+        Api.Watch.WorkFor(slice);
         Offsets = Handovers.OffsetsOf(slice);
         Apply.Shift = (Offsets.Index, Offsets.Ticks);
         return Redirect(slice);

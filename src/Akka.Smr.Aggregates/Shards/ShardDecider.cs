@@ -28,6 +28,7 @@ internal sealed class ShardDecider(
     public object Prepare(object command, object? speculation)
     {
         var change = NewChange(command);
+        shard.Watch.WorkFor(Slices.Of(change.Id));
         var before = speculation is Prepared known ? known.After : store.Find(change.Id);
         var isForEnded = change.AnswersEffect && before?.Metadata.CreatedAtIndex != CreatorOf(command);
         return new Prepared(before, isForEnded ? before : change.ApplyTo(before, before?.State)) { IsForEnded = isForEnded };

@@ -102,4 +102,10 @@ internal sealed record Feature(string Name, int Level)
 
     /// <summary>The leader, an actor's followers and a query's replica reject a marked request if they lack a filled property.</summary>
     public static Feature StrictRequests { get; } = new("Rejecting a request for an unknown property", 9);
+
+    /// <summary>The time of a shard's state machine decides about its splits and merges, and a single busy slice causes no split.</summary>
+    public static Feature SplitsByBusyTime { get; } = new("Splitting a shard whose state machine is the limit", 9);
+
+    /// <summary>The plan of a region that is bootstrapped on disk records that its shards split at a larger size.</summary>
+    public static Feature LargeShards { get; } = new("The default size of shards on disk", 9);
 }

@@ -38,7 +38,10 @@ public sealed class RegionRoutesTests
         await Change("split", """{"shard":3}""");
         Assert.Equal([0, 128, 512, 128, 256], (await Settled())["groups"]!.AsArray().Select(group => (int)group!["slices"]!));
         Assert.Equal(
-            ["shard", "slices", "aggregates", "bytes", "commands", "lacks_idle_core"],
+            [
+                "shard", "slices", "aggregates", "bytes", "commands", "lacks_idle_core", "busy_percent", "is_saturated", "has_hot_slice",
+                "session_bytes",
+            ],
             (await site.Get("orders/load"))["shards"]![0]!.AsObject().Select(field => field.Key));
 
         Assert.True((bool)Second(await Change("dismiss", """{"node":"n2"}"""))["dismissed"]!);

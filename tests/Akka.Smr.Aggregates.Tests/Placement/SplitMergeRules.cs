@@ -49,18 +49,30 @@ public sealed class SplitMergeRules
     }
 
     [Theory]
-    [InlineData(3, 3, 31, true)]
-    [InlineData(3, 3, 30, false)]
-    [InlineData(3, 2, 40, false)]
-    [InlineData(4, 4, 40, false)]
-    public void Region_lacks_an_idle_core_only_if_this_node_does_and_no_other_has_less_to_do(int nodes, int shards, int used, bool lacks)
+    [InlineData(100, false, false, new[] { 256, 512, 256 })]
+    [InlineData(0, false, false, new[] { 512, 512 })]
+    [InlineData(100, true, false, new[] { 512, 512 })]
+    [InlineData(100, false, true, new[] { 512, 512 })]
+    public void Saturated_shard_splits_at_any_rate_unless_that_is_disabled_or_cannot_help(
+        int limit, bool lacksIdleCore, bool hasHotSlice, int[] sizes)
     {
-        var (plan, cpuTime) = (PlacementRules.InitialPlan(PlacementRules.Nodes(nodes), shards, replicas: 3), TimeSpan.FromHours(1));
-        var cores = new CoreUse(cores: 4, () => cpuTime);
-        cores.LacksIdleCore(plan, TimeSpan.FromHours(1));
-        cpuTime += TimeSpan.FromSeconds(used);
+        _limits = _limits with { SplitAboveCommands = limit };
+        Report(Load(1, 0, commands: 1) with { IsSaturated = true, LacksIdleCore = lacksIdleCore, HasHotSlice = hasHotSlice });
+        Settle();
 
-        Assert.Equal(lacks, cores.LacksIdleCore(plan, TimeSpan.FromSeconds(10)));
+        Assert.Equal(sizes, Sizes);
+    }
+
+    [Theory]
+    [InlineData(64, new[] { 512, 512 })]
+    [InlineData(65, new[] { 256, 512, 256 })]
+    public void Large_shard_splits_for_its_sessions_at_the_size_of_an_ordinary_one(long mebibytes, int[] sizes)
+    {
+        _limits = _limits with { SplitAboveBytes = GrowthSettings.LargeSplitBytes };
+        Report(Load(1, 100 << 20) with { SessionBytes = mebibytes << 20 });
+        Settle();
+
+        Assert.Equal(sizes, Sizes);
     }
 
     [Fact]

@@ -133,6 +133,12 @@ public sealed class StoredPlanRules
             "n1", new GrowthSettings(), [Load])),
         ("load-1", """{"Shards":[{"Shard":5,"Slices":1,"Aggregates":2,"Bytes":3,"Commands":4,"LacksIdleCore":true}]}""",
             new RegionLoad([Load with { LacksIdleCore = true }])),
+        ("load-1",
+            """{"Shards":[{"Shard":5,"Slices":1,"Aggregates":2,"Bytes":3,"Commands":4,"BusyPercent":80,"IsSaturated":true"""
+            + ""","HasHotSlice":true,"SessionBytes":2}]}""",
+            new RegionLoad([Load with { BusyPercent = 80, IsSaturated = true, HasHotSlice = true, SessionBytes = 2 }])),
+        ("plan-1", """{"Version":0,"Replicas":0,"IsHeld":false,"Nodes":[],"Groups":[],"Slices":[],"HasLargeShards":true}""",
+            new RegionPlan { HasLargeShards = true }),
         ("show-load-1", "{}", new ShowLoad()),
         ("load-1", $$"""{"Shards":[{{LoadJson}}]}""", new RegionLoad([Load])),
         ("split-1", """{"Shard":3}""", new SplitShard(3)),

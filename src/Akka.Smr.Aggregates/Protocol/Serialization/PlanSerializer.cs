@@ -157,6 +157,11 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
     {
         foreach (var member in type.Properties.Where(
             static member => member.AttributeProvider?.IsDefined(typeof(OmittedWhileEmptyAttribute), inherit: false) == true))
-            member.ShouldSerialize = static (_, value) => value is not (null or 0 or false or ICollection { Count: 0 });
+        {
+            // The zero of a nullable long must be written, because it would be read back as null.
+            member.ShouldSerialize = member.PropertyType == typeof(long)
+                ? static (_, value) => value is not 0L
+                : static (_, value) => value is not (null or 0 or false or ICollection { Count: 0 });
+        }
     }
 }

@@ -5,7 +5,7 @@ namespace Akka.Smr.StateMachines.Watchdog;
 
 /// <summary>
 /// Records which handler a state machine's actor is running, for the <see cref="HandlerWatchdog"/> to sample from another thread. It reads
-/// no clock and starts no timer. Only the actor writes to it.
+/// no clock for that. Only the actor writes to it.
 /// </summary>
 [ExtensionApi]
 internal sealed class HandlerWatch
@@ -25,6 +25,16 @@ internal sealed class HandlerWatch
 
     /// <summary>Whether the actor is processing a message.</summary>
     public bool IsRunning => _isRunning;
+
+    /// <summary>Null unless the state machine measures the time of its partitions.</summary>
+    public PartitionTimer? Partitions { get; set; }
+
+    /// <summary>Counts the rest of the actor's message for a partition, until the next call.</summary>
+    public void WorkFor(int partition)
+    {
+        if (_isRunning)
+            Partitions?.SwitchTo(partition);
+    }
 
     /// <summary>
     /// Marks the start of a command or event handler. Call <see cref="Exit"/> in a <c>finally</c> block. If calls are nested, the outermost
@@ -73,6 +83,7 @@ internal sealed class HandlerWatch
         Volatile.Write(ref _step, _step + 1);
         _isRunning = false;
         _depth = 0;
+        Partitions?.SwitchTo(null);
     }
 
     /// <summary>Returns what the actor is running; null if it is idle, or if it has moved on during this call.</summary>
