@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.DependencyInjection;
 using Akka.Hosting;
+using Akka.Smr.Hosting.Defaults;
 using Akka.Smr.Hosting.Startup;
 using Akka.Smr.StateMachines;
 
@@ -94,6 +95,28 @@ public static class AkkaSmrHostingExtensions
         var node = new HoconSection("akka.smr");
         node.Add("zone", zone);
         return builder.AddHocon(node.ToConfig(), HoconAddMode.Prepend);
+    }
+
+    /// <summary>
+    /// Adds the recommended settings that affect the whole process, which no other call changes. The application's own settings take
+    /// precedence, whether they are made before or after the call.
+    /// </summary>
+    /// <remarks>
+    /// <c>akka.smr.low-latency-gc = on</c> runs full garbage collections in the background; see <see cref="SmrGarbageCollection"/>.
+    /// <c>akka.coordinated-shutdown.run-by-clr-shutdown-hook = off</c> leaves the shutdown to the host, which finishes its HTTP requests
+    /// before it stops the actor system. .NET reads the spin limit of its thread pool too early for this call, so also set
+    /// <c>SmrDisableThreadPoolSpinning</c> in the project file.
+    /// </remarks>
+    /// <param name="builder">The builder.</param>
+    /// <returns>The same builder.</returns>
+    public static AkkaConfigurationBuilder WithSmrProcessDefaults(this AkkaConfigurationBuilder builder)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        var akka = new HoconSection("akka");
+        akka.Add("smr.low-latency-gc", true);
+        akka.Add("coordinated-shutdown.run-by-clr-shutdown-hook", false);
+        FallbackConfig.AddTo(builder, akka.ToConfig());
+        return builder;
     }
 
     /// <summary>

@@ -89,6 +89,23 @@ public sealed class SettingsOrderTests
         Assert.Equal("120000 ms", config.GetString("akka.remote.transport-failure-detector.acceptable-heartbeat-pause"));
     }
 
+    [Theory]
+    [InlineData(false, "", true, false)]
+    [InlineData(true, "", false, true)]
+    [InlineData(true, "akka.smr.low-latency-gc = off", false, false)]
+    public void Process_defaults_apply_only_with_their_call_and_yield_to_later_HOCON(bool calls, string own, bool hook, bool lowLatency)
+    {
+        var config = ConfigOf(akka =>
+        {
+            Ours(calls ? akka.WithSmrProcessDefaults() : akka);
+            Others(akka);
+            akka.AddHocon(own, HoconAddMode.Append);
+        });
+
+        Assert.Equal(hook, config.GetBoolean("akka.coordinated-shutdown.run-by-clr-shutdown-hook"));
+        Assert.Equal(lowLatency, config.GetBoolean("akka.smr.low-latency-gc", false));
+    }
+
     private static Config ConfigOf(Action<AkkaConfigurationBuilder> configure)
     {
         using var host = TestHosts.Build(FreePorts.Take(1)[0], akka =>
