@@ -1,4 +1,5 @@
-# First run "dotnet publish SmrApp -o publish". That happens outside the image, so it uses your own package sources.
+# First run "dotnet publish SmrApp --os linux -o publish". That happens outside the image, so it uses your own package sources.
+# For an image of another architecture than your machine's, add "--arch arm64" or "--arch x64".
 # This image has time zones and ICU. The Alpine and chiseled images lack both, unless their tag ends in "-extra".
 FROM mcr.microsoft.com/dotnet/aspnet:10.0
 # A new volume takes its owner from this folder.

@@ -1,6 +1,6 @@
 # Three nodes at http://127.0.0.1:5001 to 5003. To open the dashboard, set SMR_TOKEN to at least 16 characters.
 #
-#   dotnet publish SmrApp -o publish
+#   dotnet publish SmrApp --os linux -o publish
 #   docker compose up --build --wait
 
 x-node: &node

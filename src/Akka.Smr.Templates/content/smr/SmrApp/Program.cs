@@ -38,6 +38,7 @@ builder.Services.AddAkka("bank", akka => akka
     })
     .WithRemoting(node["Host"], node.GetValue<int>("Port"), publicHostname: node["PublicHost"])
     .WithSocketTransport()
+    .WithSmrProcessDefaults()
 #if (aggregates)
     .WithAggregates<Account>("accounts", configure: options =>
 #else
