@@ -14,7 +14,7 @@ using Akka.Smr.Benchmarks.Transactions;
 var verbs = new SortedDictionary<string, Func<string[], Task>>(StringComparer.Ordinal)
 {
     ["aggregates"] = AggregatesBenchmark.Run,
-    ["aging"] = AgingBenchmark.Run,
+    ["aging"] = words => words.Contains("--published") ? WarmUpBenchmark.Run(words) : AgingBenchmark.Run(words),
     ["builds"] = BuildsBenchmark.Run,
     ["byzantine"] = ByzantineBenchmark.Run,
     ["compression"] = CompressionBenchmark.Run,

@@ -6,12 +6,16 @@ namespace Akka.Smr.Benchmarks.Aging;
 internal sealed class AgingCluster(AgingCase load, Options options) : IDisposable
 {
     private const int PortsPerNode = 4;
+    private const string RuntimeConfig = ".runtimeconfig.json";
 
     private static readonly TimeSpan StepTimeout = TimeSpan.FromHours(1);
 
     private readonly Dictionary<int, ChildProcess> _nodes = [];
 
-    public int Members => options.Number("members", 1);
+    public int Members { get; init; } = options.Number("members", 1);
+
+    /// <summary>The folder of a published template, which then runs instead of the case's project.</summary>
+    public string? Published { get; init; }
 
     public string Folder { get; } = Directory.CreateDirectory(Path.Combine(options.Folder, $"smr-aging-{Guid.NewGuid():N}")).FullName;
 
@@ -26,13 +30,15 @@ internal sealed class AgingCluster(AgingCase load, Options options) : IDisposabl
     public void Start(int node)
     {
         var own = new DirectoryInfo(AppContext.BaseDirectory);
-        var program = Repository.PathOf($"{load.Project}/bin/{own.Parent!.Name}/{own.Name}/{Path.GetFileName(load.Project)}.dll");
+        var program = Published is null
+            ? Repository.PathOf($"{load.Project}/bin/{own.Parent!.Name}/{own.Name}/{Path.GetFileName(load.Project)}.dll")
+            : Directory.GetFiles(Published, $"*{RuntimeConfig}").Single()[..^RuntimeConfig.Length] + ".dll";
         var launcher = new ProcessLauncher("dotnet", [program, .. IsServer ? ServerArguments(node) : TemplateArguments(node)])
         {
-            Folder = IsServer ? Folder : Repository.PathOf("src/Akka.Smr.Templates/content/smr/SmrApp"),
+            Folder = IsServer ? Folder : Published ?? Repository.PathOf("src/Akka.Smr.Templates/content/smr/SmrApp"),
             OnLine = options.Text("log") == "on" ? (_, line) => Console.Error.WriteLine($"n{node}: {line.Text}") : null,
         };
-        launcher.Environment["DOTNET_STARTUP_HOOKS"] = typeof(AgingAgent).Assembly.Location;
+        launcher.Environment["DOTNET_STARTUP_HOOKS"] = options.Baseline ?? typeof(AgingAgent).Assembly.Location;
         launcher.Environment["DOTNET_GCHeapHardLimit"] = $"{(long)options.Number("heap-mib", 768) << 20:x}";
         launcher.Environment[AgingAgent.CaseVariable] = load.Name;
 

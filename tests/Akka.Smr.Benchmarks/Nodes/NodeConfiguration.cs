@@ -22,6 +22,9 @@ internal static class NodeConfiguration
 
     private const string OfSystem = "akka.";
 
+    // What WithSmrProcessDefaults adds, apart from the shutdown hook, which is off for all nodes.
+    private const string ProcessDefaults = "akka.smr.low-latency-gc = on";
+
     /// <summary>The serializer configuration for the state machine's messages.</summary>
     public static string Blobs { get; } = $$"""
         akka.actor {
@@ -30,7 +33,7 @@ internal static class NodeConfiguration
         }
         """;
 
-    /// <summary>The template's <c>app.conf</c>, as one setting of the actor system.</summary>
+    /// <summary>The template's <c>app.conf</c> and its process defaults, as one setting of the actor system.</summary>
     public static string Template
     {
         get
@@ -102,7 +105,7 @@ internal static class NodeConfiguration
         "akka.cluster.downing-provider-class = \"Akka.Cluster.SBR.SplitBrainResolverProvider, Akka.Cluster\"",
     ];
 
-    private static string AsSetting(string file) => string.Join('\n', file.Split('\n').SkipWhile(static line => !IsOfSystem(line)));
+    private static string AsSetting(string file) => $"{ProcessDefaults}\n{file}";
 
     private static bool IsOfSystem(string setting) => setting.StartsWith(OfSystem, StringComparison.Ordinal);
 

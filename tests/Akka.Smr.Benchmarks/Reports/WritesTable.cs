@@ -12,7 +12,7 @@ internal static class WritesTable
     private static readonly (string What, string Who, string Safe)[] All =
     [
         (RowNames.Writes, "Akka.Smr", Majority),
-        (RowNames.WritesOnDefaults, "Akka.Smr without the template's `app.conf`", Majority),
+        (RowNames.WritesOnDefaults, "Akka.Smr without the template's settings", Majority),
         (RowNames.WritesOnDotNetty, "Akka.Smr on DotNetty", Majority),
         (RowNames.Baseline, "The baseline", Majority),
         (RowNames.KommanderWrites, "Kommander", Majority),
