@@ -96,7 +96,7 @@ public sealed class AccountTests
         Assert.Contains("Declare Event<Deposited>", misused.When(new Deposit(1)).Refusal, StringComparison.Ordinal);
         Assert.Contains("Declare Command<GetBalance>", misused.When(new Withdraw(1)).Refusal, StringComparison.Ordinal);
         Assert.Contains("Declare Command<EffectGivenUp>", misused.When(new Remind("")).Refusal, StringComparison.Ordinal);
-        Assert.Contains("return a Reply", misused.When(new ReleaseAll()).Refusal, StringComparison.Ordinal);
+        Assert.Contains("Persist is null", misused.When(new ReleaseAll()).Refusal, StringComparison.Ordinal);
         Assert.Contains("End requires an event", misused.When(new Close()).Refusal, StringComparison.Ordinal);
         Assert.Contains("declared in the constructor", misused.When(new Release("")).Refusal, StringComparison.Ordinal);
         Assert.Contains("returned null", misused.When(new Explode("")).Refusal, StringComparison.Ordinal);
@@ -136,7 +136,7 @@ public sealed class AccountTests
                 Effects.Run(c);
                 return Reply(null);
             });
-            Command<ReleaseAll>((_, _) => Persist());
+            Command<ReleaseAll>((_, _) => Persist(new Deposited(1), null!));
             Command<Close>((_, _) => Reply(1).End());
             Command<Release>((_, _) =>
             {

@@ -31,7 +31,7 @@ namespace Akka.Smr.Aggregates;
 /// </para>
 /// <para>
 /// Event handlers run on every replica and again after a restart. They must be deterministic: no clocks, random numbers, I/O or
-/// <c>Dictionary</c> iteration order. Only they may change the state.
+/// <c>Dictionary</c> iteration order. Only they change the stored state. A command handler may apply its events to its own copy first.
 /// </para>
 /// <para>
 /// One instance of the class serves all aggregates of a shard, so keep an aggregate's data in its state, never in a field. A command that
@@ -136,15 +136,14 @@ public abstract class Aggregate<TState> : AggregateBase
     /// <summary>
     /// Persists events in the given order. Either all of them are applied to the state and published to event readers, or none.
     /// </summary>
-    /// <param name="events">One or more events, each of a type declared with <see cref="Event{T}"/>.</param>
+    /// <param name="events">The events, each of a type declared with <see cref="Event{T}"/>. Without any, the state stays as it is.</param>
     protected static Decision<TState> Persist(params IEnumerable<object> events)
     {
         ArgumentNullException.ThrowIfNull(events);
-        object[] @event = [.. events];
-        return @event.Length > 0 && !@event.Contains(null)
-            ? new Decision<TState> { Events = @event }
-            : throw new InvalidOperationException(
-                "Persist requires at least one event, and no event may be null. If there is nothing to persist, return a Reply.");
+        object[] listed = [.. events];
+        return listed.Contains(null)
+            ? throw new InvalidOperationException("An event that is passed to Persist is null. Leave it out.")
+            : new Decision<TState> { Events = listed, IsEmptyPersist = listed.Length == 0 };
     }
 
     /// <summary>Replies without persisting an event. The reply may be null.</summary>

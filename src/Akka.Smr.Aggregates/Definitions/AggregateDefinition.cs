@@ -100,6 +100,43 @@ internal sealed class AggregateDefinition(Type state, object? initial)
         return @event;
     }
 
+    /// <summary>
+    /// Upcasts the former events that only the handler of a base type takes, as far as a handler takes the result. Returns null if that
+    /// changes no event.
+    /// </summary>
+    public object[]? UpcastInFamily(object[] events)
+    {
+        object[]? upcast = null;
+        for (var i = 0; i < events.Length; i++)
+        {
+            if (events[i] is IFormerEvent former && NewestHandledFormOf(former) is { } newer)
+                (upcast ??= [.. events])[i] = newer;
+        }
+
+        return upcast;
+    }
+
+    private object? NewestHandledFormOf(object @event)
+    {
+        object? handled = null;
+        try
+        {
+            while (@event is IFormerEvent former && !HasOwnHandler(@event.GetType()) && former.Today() is { } newer)
+            {
+                @event = newer;
+                handled = IsEvent(newer.GetType()) ? newer : handled;
+            }
+        }
+        catch (Exception thrown) when (!StateMachineApi.IsNonDeterministic(thrown))
+        {
+            // The event has a handler as it is. Its readers report the exception.
+        }
+
+        return handled;
+    }
+
+    private bool HasOwnHandler(Type type) => _events.Exists(handling => handling.Type == type);
+
     /// <summary>Returns the handler of an event. Throws <see cref="InvalidOperationException"/> if none is declared.</summary>
     public EventHandling HandlingOf(object @event)
     {

@@ -22,11 +22,15 @@ public sealed record Decision<TState> : IDecision
 
     internal bool IsEnd { get; init; }
 
+    internal bool IsEmptyPersist { get; init; }
+
     IReadOnlyList<object> IDecision.Events => Events;
 
     string? IDecision.Refusal => Refusal;
 
     bool IDecision.IsEnd => IsEnd;
+
+    bool IDecision.IsEmptyPersist => IsEmptyPersist;
 
     bool IDecision.ReadsState => _reply is not null;
 

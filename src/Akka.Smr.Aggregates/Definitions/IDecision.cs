@@ -12,6 +12,9 @@ internal interface IDecision
     /// <summary>True if the aggregate ends after these events.</summary>
     bool IsEnd { get; }
 
+    /// <summary>True if <c>Persist</c> got no events, which fails the command in version 1.3.0.</summary>
+    bool IsEmptyPersist { get; }
+
     /// <summary>True if the reply is computed from the state.</summary>
     bool ReadsState { get; }
 

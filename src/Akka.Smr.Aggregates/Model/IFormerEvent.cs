@@ -9,6 +9,7 @@ namespace Akka.Smr.Aggregates;
 ///     public object Today() => new PlacedInCurrency(Total, "EUR");
 /// }
 /// </code>
+/// The aggregate gets the converted event too, unless it has a handler for exactly the former type, or none for the result.
 /// </summary>
 public interface IFormerEvent
 {

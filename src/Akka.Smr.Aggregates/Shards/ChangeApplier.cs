@@ -68,10 +68,13 @@ internal sealed class ChangeApplier(
             events[i] = ReadEvent(decided.Events[i]);
         var offsets = slices.OffsetsOf(slice);
         apply.Shift = (offsets.Index, offsets.Ticks);
-        aggregate.AggregateContext.Enter(new AggregateTurn(decided.Id, default, apply) { TimerAnswers = decided.TimerAnswers });
+        var turn = TurnOf(decided);
+        aggregate.AggregateContext.Enter(turn);
         shard.Watch.Enter(events.Length > 0 ? events[0] : decided);
         try
         {
+            if (_definition.UpcastInFamily(events) is { } upcast)
+                events = ChooseForm(decided, before, events, upcast, turn);
             var state = decided.Sequence == 0
                 ? states.StateOf(before)
                 : states.RunEventHandlers(states.StartOfEvents(decided, before), events);
@@ -122,6 +125,36 @@ internal sealed class ChangeApplier(
             store.Put(change.Id, after);
         if (change.IsEnd && lastImported > 0)
             store.EndedImports.Add(new EndedImport(change.Id, lastImported));
+    }
+
+    private AggregateTurn TurnOf(AggregateChange decided) => new(decided.Id, default, apply) { TimerAnswers = decided.TimerAnswers };
+
+    /// <summary>
+    /// Chooses between stored events and their upcast forms. The handler of their base type takes both, but may ignore either. So the form
+    /// that a leader would use at this feature level is applied, unless the other one comes closer to the logged state.
+    /// </summary>
+    private object[] ChooseForm(AggregateChange decided, AggregateRecord? before, object[] stored, object[] upcast, AggregateTurn turn)
+    {
+        var (usual, other) = shard.Has(Feature.UpcastInFamily) ? (upcast, stored) : (stored, upcast);
+        return MatchOf(usual) switch
+        {
+            StateMatch.Equal => usual,
+            StateMatch.Incomplete => MatchOf(other) == StateMatch.Equal ? other : usual,
+            _ => MatchOf(other) == StateMatch.Different ? usual : other,
+        };
+
+        StateMatch MatchOf(object[] events)
+        {
+            try
+            {
+                var state = states.Trials.ResultOf(states.StartOfEvents(decided, before), events, TurnOf(decided), turn);
+                return states.Hasher.Compare(decided.Hashes, state, out _);
+            }
+            catch (Exception thrown) when (!StateMachineApi.IsNonDeterministic(thrown))
+            {
+                return StateMatch.Different;
+            }
+        }
     }
 
     private void Verify(AggregateChange change, object[] events, object? state)

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Extensibility;
 using Akka.Smr.StateMachines;
@@ -10,12 +9,9 @@ namespace Akka.Smr.Aggregates.Shards;
 /// Refuses events whose handlers reach the original state through something that its copy shares, such as a task's function. The
 /// leader deserializes the state twice, and compares the result on one object with that on a copy of the other.
 /// </summary>
-internal sealed class CopyTrial(
-    AggregateBase aggregate, StateMachineApi shard, ApplyContext apply, Akka.Serialization.Serialization serialization)
+internal sealed class CopyTrial(AggregateBase aggregate, StateMachineApi shard, TrialRuns runs, Akka.Serialization.Serialization serialization)
 {
-    // A trial is expensive, so it runs for the 1st, 2nd, 4th and so on event of each type, and for all of a type that has failed one.
-    private readonly Dictionary<Type, long> _uses = [];
-    private readonly HashSet<Type> _failed = [];
+    private readonly TrialSchedule _schedule = new();
 
     /// <summary>Throws <see cref="InvalidOperationException"/> if the events have another result on a copy of the state.</summary>
     /// <param name="state">The state before the events.</param>
@@ -25,9 +21,9 @@ internal sealed class CopyTrial(
     /// <param name="hasDelegates">True if the state has delegates. Every event is tried while the copy shares them.</param>
     public void Run(object? state, object[] events, AggregateTurn turn, bool sharesDelegates, bool hasDelegates)
     {
-        if (!((sharesDelegates && hasDelegates) || AreDue(events)) || Passes(state!, events, turn, sharesDelegates))
+        if (!((sharesDelegates && hasDelegates) || _schedule.AreDue(events)) || Passes(state!, events, turn, sharesDelegates))
             return;
-        _failed.UnionWith(events.Select(static one => one.GetType()));
+        _schedule.OnFailed(events);
         var (name, feature) = (aggregate.Definition.StateType.Name, Feature.CopiedDelegates);
         throw new InvalidOperationException(
             $"The handler of {events[0].GetType().Name} gives another result on a copy of {name} than on the original. " + (sharesDelegates
@@ -37,23 +33,15 @@ internal sealed class CopyTrial(
                     + $"delegate in a field or collection of {name}, or call the method directly."));
     }
 
-    private bool AreDue(object[] events)
-    {
-        var isDue = false;
-        foreach (var type in events.Select(static one => one.GetType()))
-            isDue |= long.IsPow2(++CollectionsMarshal.GetValueRefOrAddDefault(_uses, type, out _)) || _failed.Contains(type);
-        return isDue;
-    }
-
     private bool Passes(object state, object[] events, AggregateTurn turn, bool sharesDelegates)
     {
         try
         {
             var bytes = EntityMessages.EncodeDecided(serialization, shard, state);
-            var expected = ResultOf(EntityMessages.DecodeDecided(serialization, bytes), events, turn);
+            var expected = runs.ResultOf(EntityMessages.DecodeDecided(serialization, bytes), events, turn);
             var original = EntityMessages.DecodeDecided(serialization, bytes)!;
             var before = sharesDelegates ? EntityMessages.EncodeDecided(serialization, shard, original) : null;
-            var actual = ResultOf(StateCopy.Of(original, sharesDelegates, out _, out _), events, turn);
+            var actual = runs.ResultOf(StateCopy.Of(original, sharesDelegates, out _, out _), events, turn);
 
             // Only getters show the variables of a shared closure. A change to them would reach other aggregates.
             return StateHasher.AreEqual(expected, actual)
@@ -63,25 +51,6 @@ internal sealed class CopyTrial(
         {
             // The handler throws in the real run too, or the state does not survive serialization, which other checks report.
             return true;
-        }
-    }
-
-    private object? ResultOf(object? state, object[] events, AggregateTurn turn)
-    {
-        aggregate.AggregateContext.Enter(new RecordingTurn(turn.Id, turn.Metadata, apply));
-        aggregate.State = state;
-        apply.BeginEvents();
-        try
-        {
-            foreach (var @event in events)
-                aggregate.Definition.HandlingOf(@event).Apply(StateCopy.Of(@event)!);
-            return aggregate.State;
-        }
-        finally
-        {
-            // The second call restores the seed of the random numbers.
-            apply.BeginEvents();
-            aggregate.AggregateContext.Enter(turn);
         }
     }
 }

@@ -13,6 +13,10 @@ namespace Akka.Smr.Aggregates.Shards;
 /// </summary>
 internal sealed class LoggedCommands(ShardContext shard, Action<AggregateEvent> publish)
 {
+    private static readonly string EmptyPersist =
+        $"{Feature.EmptyDecisions.Name} needs feature level {Feature.EmptyDecisions.Level} in a region that replicates commands. "
+        + "Return a Reply instead.";
+
     /// <summary>The number of commands that were run.</summary>
     public long Count { get; private set; }
 
@@ -101,6 +105,8 @@ internal sealed class LoggedCommands(ShardContext shard, Action<AggregateEvent> 
                 ?? throw new InvalidOperationException(AggregateDefinition.NullDecision(message));
             if (decision.Refusal is { } refusal)
                 return StateMachineApi.Fail(refusal);
+            if (decision.IsEmptyPersist && !shard.Api.Has(Feature.EmptyDecisions))
+                return StateMachineApi.Fail(EmptyPersist);
             var (sequence, last) = (record?.Sequence ?? 0, decision.Events.Count - 1);
             for (var i = 0; i < decision.Events.Count; i++)
                 ApplyAndPublish(id, ++sequence, decision.Events[i], shard.Apply.UtcNow, isLast: decision.IsEnd && i == last);

@@ -129,7 +129,10 @@ internal sealed class ShardActor : StateMachineBase
     {
         var (aggregate, api, store, slices) = (Shard.Aggregate, Shard.Api, Shard.Store, Shard.Handovers);
         var serialization = system.Serialization;
-        var states = new StateBuilder(aggregate, Shard.Copies, api, Apply, serialization);
+        var states = new StateBuilder(aggregate, Shard.Copies, api, Apply, serialization)
+        {
+            TriesDeterminism = Shard.Options.TriesDeterminism,
+        };
         var samples = new EventSamples(serialization, api);
         var commands = new ShardDecider(aggregate, states, api, Apply, store, slices, serialization, samples);
         var changes = new ChangeApplier(

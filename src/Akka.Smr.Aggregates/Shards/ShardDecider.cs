@@ -78,9 +78,9 @@ internal sealed class ShardDecider(
         aggregate.AggregateContext.Enter(turn);
         try
         {
-            var decision = RunHandler(message, record, turn, (StartedHandler?)started);
-            refusal = decision.Refusal ?? "";
-            return decision.Refusal is null ? Complete(writer, decision, (Prepared)prepared, turn) : null;
+            var handled = RunHandler(message, record, turn, (StartedHandler?)started);
+            refusal = handled.Decision.Refusal ?? "";
+            return handled.Decision.Refusal is null ? Complete(writer, handled, (Prepared)prepared, turn) : null;
         }
         finally
         {
@@ -109,22 +109,30 @@ internal sealed class ShardDecider(
 
     private Handler? HandlerOf(object message) => _definition.Handlers.Find(message.GetType());
 
-    private IDecision RunHandler(object message, AggregateRecord? record, RecordingTurn turn, StartedHandler? started)
+    private HandlerResult RunHandler(object message, AggregateRecord? record, RecordingTurn turn, StartedHandler? started)
     {
         var state = started is null ? aggregate.State = states.PrivateState(record) : started.State;
         if (started is not null)
             turn.Continue(started.Turn);
         var decision = (started is null ? HandlerOf(message)!.Run(message) as IDecision : started.Decision.GetAwaiter().GetResult())
             ?? throw new InvalidOperationException(AggregateDefinition.NullDecision(message));
-        if (states.Hasher.IsChanged(state, states.StateOf(record)))
-            throw new InvalidOperationException(
-                $"The handler of {message.GetType().Name} has changed its {_definition.StateType.Name}. Only event handlers may change the "
-                + "state, because other replicas run no command handler. Persist an event for the change.");
-        return decision;
+        return new HandlerResult(message, decision, state, states.Hasher.IsChanged(state, states.StateOf(record)));
     }
 
-    private DecisionDraft Complete(ChangeWriter writer, IDecision decision, Prepared prepared, RecordingTurn turn)
+    /// <summary>Throws if a handler's copy of the state has a change that its events do not make.</summary>
+    private void ThrowIfChangeIsLost(in HandlerResult handled, object? afterEvents)
     {
+        if (!handled.HasChangedState || !states.Hasher.IsChanged(handled.State, afterEvents))
+            return;
+        throw new InvalidOperationException(
+            $"The handler of {handled.Command.GetType().Name} has changed its {_definition.StateType.Name}, and its events give another "
+            + "state. Only event handlers may change the stored state, because other replicas run no command handler. Persist an event "
+            + "for each change, and mark a list of raised events [Transient].");
+    }
+
+    private DecisionDraft Complete(ChangeWriter writer, in HandlerResult handled, Prepared prepared, RecordingTurn turn)
+    {
+        var decision = handled.Decision;
         var (change, record) = (writer.Change, prepared.After);
         var state = states.StateOf(record);
         if (decision.Events.Count > 0)
@@ -140,9 +148,11 @@ internal sealed class ShardDecider(
             (change.Sequence, change.IsEnd) = (record?.Sequence ?? 0, decision.IsEnd);
             for (var i = 0; i < events.Length; i++)
                 writer.Publish(++change.Sequence, (bodies[i], events[i]), apply.UtcNow, isLast: decision.IsEnd && i == events.Length - 1);
-            change.Hashes = states.Hasher.Of(state, shard.MayHaveEarlierReplicas);
         }
 
+        ThrowIfChangeIsLost(handled, state);
+        if (decision.Events.Count > 0)
+            change.Hashes = states.Hasher.Of(state, shard.MayHaveEarlierReplicas);
         var reply = decision.ReplyTo(decision.ReadsState ? StateCopy.Of(state) : null);
         if (decision.IsEnd)
             turn.CancelAllTimers();
@@ -205,6 +215,9 @@ internal sealed class ShardDecider(
             Required = writer.Required(),
         };
     }
+
+    /// <summary>A command handler's decision, and its private copy of the state as the handler has left it.</summary>
+    private readonly record struct HandlerResult(object Command, IDecision Decision, object? State, bool HasChangedState);
 
     private sealed record StartedHandler(
         StateMachineApi Shard, Task<IDecision?> Decision, RecordingTurn Turn, object? State, Func<bool> IsServed)

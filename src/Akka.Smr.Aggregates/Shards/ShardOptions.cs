@@ -11,6 +11,9 @@ internal sealed record ShardOptions
     /// </summary>
     public int MaxActive { get; init; } = 1000;
 
+    /// <summary>False in a test, which applies every decision again as a follower does, and throws if the states differ.</summary>
+    public bool TriesDeterminism { get; init; } = true;
+
     /// <summary>The name of the shard's region.</summary>
     public string Region { get; init; } = "";
 

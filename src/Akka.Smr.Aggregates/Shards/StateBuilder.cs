@@ -11,11 +11,19 @@ internal sealed class StateBuilder(
 {
     private readonly AggregateDefinition _definition = aggregate.Definition;
     private readonly EntityStateCodec _states = new(serialization, aggregate.Definition.StateType);
-    private readonly CopyTrial _trial = new(aggregate, shard, apply, serialization);
+
+    /// <inheritdoc cref="ShardOptions.TriesDeterminism" />
+    public required bool TriesDeterminism { get; init; }
 
     public StateHasher Hasher { get; } = shard.HasherOf(aggregate.Definition.StateType, serialization);
 
+    public TrialRuns Trials { get; } = new(aggregate, apply);
+
     public InitialState Initial => field ??= new InitialState(_definition.Initial, _states);
+
+    private CopyTrial CopyTrial => field ??= new(aggregate, shard, Trials, serialization);
+
+    private DeterminismTrial DeterminismTrial => field ??= new(Trials, Hasher);
 
     public object? StateOf(AggregateRecord? record) => record is null ? _definition.Initial : record.State;
 
@@ -24,12 +32,19 @@ internal sealed class StateBuilder(
     /// <summary>Returns a private copy of the state to which a change's events apply.</summary>
     public object? StartOfEvents(AggregateChange change, AggregateRecord? record) => StartOfEvents(change, record, out _, out _);
 
-    /// <summary>Applies a change's events on the leader. Throws if a copy of the state cannot give the right result.</summary>
+    /// <summary>Applies a change's events on the leader. Throws if a trial shows that other replicas would get another result.</summary>
     public object? DecideEvents(AggregateChange change, AggregateRecord? record, object[] events, AggregateTurn turn)
     {
+        if (shard.Has(Feature.UpcastInFamily))
+            events = _definition.UpcastInFamily(events) ?? events;
         var start = StartOfEvents(change, record, out var hasDelegates, out var hasServices);
         if ((hasDelegates || hasServices) && events.Length > 0)
-            _trial.Run(StateOf(change.StartState.IsEmpty ? record : null), events, turn, copies.SharesDelegates, hasDelegates);
+            CopyTrial.Run(StateOf(change.StartState.IsEmpty ? record : null), events, turn, copies.SharesDelegates, hasDelegates);
+
+        // Copies that share their delegates are not independent, and the other trial has just compared two runs.
+        var areCopiesIndependent = !(hasDelegates && copies.SharesDelegates);
+        if (TriesDeterminism && areCopiesIndependent && DeterminismTrial.AreDue(events))
+            DeterminismTrial.Run(StartOfEvents(change, record), StartOfEvents(change, record), events, turn);
         return RunEventHandlers(start, events);
     }
 

@@ -34,7 +34,7 @@ public sealed class AggregateTest
     private AggregateTest(ActorSystem system, Props aggregate, string id)
     {
         (_system, _id) = (system, id);
-        _shard = new InMemoryShard(system, aggregate, new ShardOptions { MaxActive = 0 }) { Decides = true };
+        _shard = new InMemoryShard(system, aggregate, new ShardOptions { MaxActive = 0, TriesDeterminism = false }) { Decides = true };
         if (_shard.Machine.DefinitionWarnings is [var first, ..])
             throw new InvalidOperationException(first);
     }

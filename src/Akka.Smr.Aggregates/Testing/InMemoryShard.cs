@@ -1,7 +1,6 @@
 using System.Reflection;
 using Akka.Actor;
 using Akka.Smr.Aggregates.Protocol;
-using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Aggregates.Shards;
 using Akka.Smr.Extensibility;
@@ -139,13 +138,14 @@ internal sealed class InMemoryShard
     }
 
     /// <summary>
-    /// Returns an event as a reader would receive it, after serialization and upcasting. Throws if a leader would refuse to persist it.
+    /// Returns an event as its handler would receive it, after serialization and upcasting. Throws if a leader would refuse to persist it.
     /// </summary>
     public object RoundTrip(object @event)
     {
         var read = UserPayload.Decode(_system.Serialization, Encode(@event))!;
         EntityMessages.CheckLoss(_system.Serialization, Machine.Shard.Api, @event, read, "event");
-        return EventCodec.Upcast(read);
+        var handled = Machine.Shard.Definition.AsHandledEvent(read);
+        return Machine.Shard.Definition.UpcastInFamily([handled])?[0] ?? handled;
     }
 
     /// <summary>Returns the events published since the last call.</summary>

@@ -10,7 +10,7 @@ namespace Akka.Smr.Analyzers.CallGraph;
 /// <param name="message">The message type, for a command or query handler.</param>
 internal sealed class Declaration(HandlerKinds kind, string name, ITypeSymbol? message)
 {
-    private const string DecisionType = "Akka.Smr.Aggregates.Decision`1";
+    public const string DecisionType = "Akka.Smr.Aggregates.Decision`1";
 
     private static readonly Declaration AssumedCommandHandler = new(HandlerKinds.Command, "a handler", null);
     private static readonly Declaration AssumedDecision = new(HandlerKinds.Decision, "a handler", null);

@@ -28,14 +28,29 @@ internal sealed class StateMutations(Code code, Implementations implementations)
     {
         if (handler.StateAccess == StateAccess.None || handler.Symbol is not IMethodSymbol { Parameters.Length: > 0 } method)
             return;
-        foreach (var mutation in In(handler.Lambda is { } lambda ? [lambda.Body] : code.BodiesOf(method), method.Parameters[0]))
+        List<IOperation> bodies = handler.Lambda is { } lambda ? [lambda.Body] : [.. code.BodiesOf(method)];
+        var mayApplyEvents = (handler.Kind & HandlerKinds.Decisions) != 0 && bodies.Exists(MayPersist);
+        foreach (var mutation in In(bodies, method.Parameters[0]))
         {
             if (handler.StateAccess == StateAccess.Applies)
                 report.Add(StateRules.CopiedState, mutation);
-            else
+            else if (!(mayApplyEvents && IsCallOnRoot(mutation, method.Parameters[0])))
                 report.Add(StateRules.Mutation, mutation, AdviceFor(handler));
         }
     }
+
+    /// <summary>Returns true if a command handler gets a decision from any other method than <c>Reply</c> and <c>Refuse</c>.</summary>
+    private static bool MayPersist(IOperation body) => body.DescendantsAndSelf().Any(operation =>
+        operation is IInvocationOperation { TargetMethod.Name: not ("Reply" or "Refuse") } call && call.Type.Is(Declaration.DecisionType));
+
+    /// <summary>
+    /// Returns true for a method of the project that is called on the state itself, or gets it as an argument. An aggregate root raises and
+    /// applies its events in such methods, and the leader checks that those events give the same state.
+    /// </summary>
+    private static bool IsCallOnRoot(IOperation mutation, ISymbol state) =>
+        mutation is IInvocationOperation call && call.TargetMethod.OriginalDefinition.IsInSource()
+        && call.Arguments.Select(argument => (IOperation?)argument.Value).Append(call.Instance)
+            .Any(value => value?.WithoutConversions() is IParameterReferenceOperation reference && reference.Parameter.IsSame(state));
 
     private static string AdviceFor(Step handler) => handler switch
     {

@@ -108,4 +108,10 @@ internal sealed record Feature(string Name, int Level)
 
     /// <summary>The plan of a region that is bootstrapped on disk records that its shards split at a larger size.</summary>
     public static Feature LargeShards { get; } = new("The default size of shards on disk", 9);
+
+    /// <summary><c>Persist</c> without events succeeds in a shard that replicates commands.</summary>
+    public static Feature EmptyDecisions { get; } = new("Persisting no events", 9);
+
+    /// <summary>A former event is upcast although the handler of a base type would take it.</summary>
+    public static Feature UpcastInFamily { get; } = new("Upcasting an event that the handler of its base type takes", 9);
 }

@@ -55,7 +55,6 @@ public sealed class Cart : Aggregate<Basket>
             state.ById[1] = new Line(); // SMR0016
             state.Place.X = 1; // SMR0016
             state.Names?.Clear(); // SMR0016
-            state.Put(c.Article); // SMR0016
             Empty(state.Lines); // SMR0016
             var names = state.Names;
             names.Remove(c.Article); // SMR0016
@@ -64,6 +63,18 @@ public sealed class Cart : Aggregate<Basket>
             if (state.ById.TryGetValue(1, out var found))
                 found.Count = 0; // SMR0016
             return Persist(c);
+        });
+
+        // An aggregate root may apply the events that it raises, but only if the handler persists some.
+        Command<Add>((state, c) =>
+        {
+            state.Put(c.Article);
+            return Persist(c).Reply(0);
+        });
+        Command<Add>((state, c) =>
+        {
+            state.Put(c.Article); // SMR0016
+            return c.Article.Length > 0 ? Reply(0) : Refuse("empty");
         });
 
         // Copies, caches and new objects are not the state.
