@@ -16,9 +16,9 @@ public sealed class RenamedStateTests(OneSystem one)
         var shard = Deploy<Wallet2, Funds2>();
         var stored = shard.Save();
 
-        var refusal = Assert.Throws<UnreadableStateException>(() => shard.Ask(new AggregateQuery("a", new GetFunds())));
+        var (_, refusal) = shard.Ask(new AggregateQuery("a", new GetFunds()));
 
-        Assert.Contains($"\"Sum\" in {typeof(Funds2)}", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains($"\"Sum\" in {typeof(Funds2)}", refusal, StringComparison.Ordinal);
         Assert.Throws<UnreadableStateException>(() => shard.Run(new AggregateCommand("a", new Pay(1))));
         Assert.Equal(stored, shard.Save());
     }

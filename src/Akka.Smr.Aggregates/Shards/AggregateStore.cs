@@ -1,6 +1,7 @@
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Shards.Disk;
 using Akka.Smr.Aggregates.Shards.Keys;
+using Akka.Smr.Extensibility;
 using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.Aggregates.Shards;
@@ -57,7 +58,7 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int maxActive, 
     public AggregateRecord? Find(string id)
     {
         if (_resident.SliceOf(id).GetValueOrDefault(id) is not ActiveAggregate active)
-            return Passivated.Load(id);
+            return Load(id);
         _resident.Touch(active);
         return active.Record;
     }
@@ -72,13 +73,16 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int maxActive, 
         return Find(id);
     }
 
-    /// <summary>Returns an aggregate's lock and commits without reading a state, whose upgrade may throw.</summary>
-    public Transactions.OpenTransactions? TransactionsOf(string id) => _resident.SliceOf(id).GetValueOrDefault(id) switch
+    /// <summary>Returns an aggregate's record without reading a state, which may be unreadable. Its state must not be used.</summary>
+    public AggregateRecord? Peek(string id) => _resident.SliceOf(id).GetValueOrDefault(id) switch
     {
-        ActiveAggregate active => active.Record.Transactions,
-        byte[] record => codec.Read(record, isStateWanted: false).Transactions,
-        _ => Rows?.Find(id) is { } row ? codec.Read(RowCodec.StoredRecordIn(row.Span), isStateWanted: false).Transactions : null,
+        ActiveAggregate active => active.Record,
+        byte[] record => codec.Read(record, isStateWanted: false),
+        _ => Rows?.Find(id) is { } row ? codec.Read(RowCodec.StoredRecordIn(row.Span), isStateWanted: false) : null,
     };
+
+    /// <summary>Returns an aggregate's lock and commits without reading a state.</summary>
+    public Transactions.OpenTransactions? TransactionsOf(string id) => Peek(id)?.Transactions;
 
     /// <summary>Stores an aggregate's new record. If the aggregate exists, <see cref="Find"/> was called for it just before.</summary>
     public void Put(string id, AggregateRecord record)
@@ -194,6 +198,18 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int maxActive, 
         foreach (var old in lossy)
             OnDisk!.Cache(old.Id, old.Record.Convert(convert), old.Bytes, old.ChangedAt);
         previous.ClearAggregates();
+    }
+
+    private AggregateRecord? Load(string id)
+    {
+        try
+        {
+            return Passivated.Load(id);
+        }
+        catch (UnreadableStateException unreadable)
+        {
+            throw new UnreadableStateException($"aggregate \"{id}\"", unreadable);
+        }
     }
 
     private void ClearAggregates()

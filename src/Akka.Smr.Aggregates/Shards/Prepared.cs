@@ -8,6 +8,12 @@ namespace Akka.Smr.Aggregates.Shards;
 /// </summary>
 internal sealed record Prepared(AggregateRecord? Before, AggregateRecord? After)
 {
+    /// <summary>The speculation that stands for the applied record, which has not been read.</summary>
+    public static Prepared Unread { get; } = new(null, null) { IsUnread = true };
+
+    /// <summary>True for <see cref="Unread"/>.</summary>
+    public bool IsUnread { get; private init; }
+
     /// <summary>The speculations of other aggregates and of keys, for a command that needs them; otherwise null.</summary>
     public ISpeculations? Others { get; init; }
 

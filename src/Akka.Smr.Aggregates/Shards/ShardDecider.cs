@@ -29,7 +29,7 @@ internal sealed class ShardDecider(
     {
         var change = NewChange(command);
         shard.Watch.WorkFor(Slices.Of(change.Id));
-        var before = speculation is Prepared known ? known.After : store.Find(change.Id);
+        var before = speculation is Prepared { IsUnread: false } known ? known.After : store.Find(change.Id);
         var isForEnded = change.AnswersEffect && before?.Metadata.CreatedAtIndex != CreatorOf(command);
         return new Prepared(before, isForEnded ? before : change.ApplyTo(before, before?.State)) { IsForEnded = isForEnded };
     }

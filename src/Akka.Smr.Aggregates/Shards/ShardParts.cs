@@ -74,7 +74,7 @@ internal static class ShardParts
         {
             return codec.Upgrade(record);
         }
-        catch (Exception thrown) when (!StateMachineApi.IsNonDeterministic(thrown))
+        catch (Exception thrown) when (!StateMachineApi.IsFaultOutsideLog(thrown))
         {
             throw UpgradeFailed(id, thrown);
         }

@@ -44,7 +44,7 @@ internal static class ShardPurge
     public static long CountOrphanedEffects(StateMachineApi shard, AggregateStore store) => shard.Effects.LongCount(effect =>
     {
         var (id, createdAtIndex) = AggregateEnvelopeCodec.OwnerOf(effect.Message);
-        return store.Find(id) is not { Exists: true } record || record.Metadata.CreatedAtIndex != createdAtIndex;
+        return store.Peek(id) is not { Exists: true } record || record.Metadata.CreatedAtIndex != createdAtIndex;
     });
 
     /// <summary>Returns a serialized reply without the application's data; empty if nothing else is left.</summary>

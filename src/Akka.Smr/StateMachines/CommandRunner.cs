@@ -163,7 +163,7 @@ internal sealed class CommandRunner(
                     Encode(reply, RulesFor.LocalReply(UserPayload.FormatOf(payload), definition.Losses.Replies))),
             };
         }
-        catch (Exception thrown) when (!NonDeterministicFailure.InHandler(thrown))
+        catch (Exception thrown) when (!NonDeterministicFailure.OutsideLog(thrown))
         {
             definition.Rows?.ThrowIfFaulted();
             HandlerExceptionLog.Report(serialization.System, query, thrown);

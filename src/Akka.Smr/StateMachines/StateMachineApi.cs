@@ -90,6 +90,9 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     /// <summary>Whether an exception from a handler may have occurred on this replica only, so that it must not become a result.</summary>
     public static bool IsNonDeterministic(Exception thrown) => NonDeterministicFailure.InHandler(thrown);
 
+    /// <inheritdoc cref="NonDeterministicFailure.OutsideLog" />
+    public static bool IsFaultOutsideLog(Exception thrown) => NonDeterministicFailure.OutsideLog(thrown);
+
     /// <inheritdoc cref="HandlerExceptionLog.Report" />
     public static void ReportException(ActorSystem system, object request, Exception thrown) =>
         HandlerExceptionLog.Report(system, request, thrown);

@@ -73,7 +73,7 @@ internal sealed class UnreplicatedMachine
         {
             prepared = runner.Decider.Prepare(command, speculation: null);
         }
-        catch (Exception thrown) when (!NonDeterministicFailure.InHandler(thrown))
+        catch (Exception thrown) when (!NonDeterministicFailure.OutsideLog(thrown))
         {
             return (null, CommandRunner.MessageOf(thrown));
         }

@@ -305,7 +305,7 @@ internal sealed class AggregateRows : IEndedImportRows
         {
             return _codec.Records.Upgrade(RecordIn(row));
         }
-        catch (Exception thrown) when (!StateMachineApi.IsNonDeterministic(thrown))
+        catch (Exception thrown) when (!StateMachineApi.IsFaultOutsideLog(thrown))
         {
             failure = ShardParts.UpgradeFailed(id, thrown);
             return null;

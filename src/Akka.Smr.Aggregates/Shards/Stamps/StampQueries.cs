@@ -88,9 +88,9 @@ internal sealed class StampQueries(ShardContext shard, StepRunner steps, Transac
             var slice = Slices.Of(id);
             if (LossOf(slice, read.Stamp) is { } loss)
                 return loss;
-            if (Find(slice, id, read.Stamp, () => shard.Store.Find(id), out var record) is { } obstacle)
+            if (Find(slice, id, read.Stamp, () => shard.Store.Find(id), out var record, out var unreadable) is { } obstacle)
                 return page.Answers.Count > 0 && obstacle.Status == StampStatus.Locked ? page.Finish() : obstacle;
-            if (!page.TryAdd(Answer(id, query, record)))
+            if (!page.TryAdd(unreadable ?? Answer(id, query, record)))
                 break;
         }
 
@@ -106,9 +106,9 @@ internal sealed class StampQueries(ShardContext shard, StepRunner steps, Transac
                 return loss;
             foreach (var (key, id, current) in CandidatesAt(at, scan.Stamp))
             {
-                if (Find(at.Slice, id, scan.Stamp, current, out var record) is { } obstacle)
+                if (Find(at.Slice, id, scan.Stamp, current, out var record, out var unreadable) is { } obstacle)
                     return examined > 0 && obstacle.Status == StampStatus.Locked ? page.Finish() with { Next = at } : obstacle;
-                if (record is { Sequence: > 0 } && !page.TryAdd(Answer(id, scan.Query, record)))
+                if ((record is { Sequence: > 0 } ? Answer(id, scan.Query, record) : unreadable) is { } answer && !page.TryAdd(answer))
                     return page.Finish() with { Next = at };
                 at = at with { After = key };
                 if (++examined == MaxExamined)
@@ -138,6 +138,23 @@ internal sealed class StampQueries(ShardContext shard, StepRunner steps, Transac
 
         foreach (var ended in changed)
             yield return ended;
+    }
+
+    /// <summary>Like the other overload. A record that cannot be read or upgraded gets an answer, so that a scan continues.</summary>
+    private StampPage? Find(
+        int slice, string id, long stamp, Func<AggregateRecord?> current, out AggregateRecord? record, out StampAnswer? unreadable)
+    {
+        unreadable = null;
+        try
+        {
+            return Find(slice, id, stamp, current, out record);
+        }
+        catch (Exception thrown) when (!StateMachineApi.IsFaultOutsideLog(thrown))
+        {
+            record = null;
+            unreadable = AnswerOf(id, [], record, (string?)thrown.Message ?? thrown.GetType().Name);
+            return null;
+        }
     }
 
     /// <summary>Finds an aggregate's record as of a closed stamp. Returns null, or the page that says why it cannot.</summary>
@@ -179,6 +196,11 @@ internal sealed class StampQueries(ShardContext shard, StepRunner steps, Transac
             refusal = (string?)thrown.Message ?? thrown.GetType().Name;
         }
 
+        return AnswerOf(id, reply, record, refusal);
+    }
+
+    private static StampAnswer AnswerOf(string id, byte[] reply, AggregateRecord? record, string? refusal)
+    {
         var result = new StepResult(0, reply, StepRunner.VersionOf(record));
         return new StampAnswer(id, result, refusal?.Length > MaxRefusalLength ? refusal[..MaxRefusalLength] : refusal);
     }

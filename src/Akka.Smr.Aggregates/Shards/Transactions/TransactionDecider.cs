@@ -25,6 +25,9 @@ internal sealed class TransactionDecider(
 
     public object Prepare(object command, object? speculation)
     {
+        // Other aggregates stay locked until their home answers, even if its own state is unreadable.
+        if (command is ResolveAttempt && speculation is not Prepared { IsUnread: false })
+            return Prepared.Unread;
         if (command is TransactionMessage message)
             return Prepared.Of(protocol.RecordOf(message.Id, speculation));
         var prepared = (Prepared)commands.Prepare(command, speculation);

@@ -18,7 +18,8 @@ internal sealed class TransactionProtocol(
 
     public static CommandTarget TargetOf(string id) => new(id, Slices.Of(id));
 
-    public AggregateRecord? RecordOf(string id, object? speculation) => speculation is Prepared known ? known.After : store.Find(id);
+    public AggregateRecord? RecordOf(string id, object? speculation) =>
+        speculation is Prepared { IsUnread: false } known ? known.After : store.Find(id);
 
     public DecisionDraft? Decide(TransactionMessage message, Prepared prepared, IAsyncDecision? started, out string refusal)
     {
@@ -143,11 +144,12 @@ internal sealed class TransactionProtocol(
 
     private DecisionDraft Resolve(ResolveAttempt message, Prepared prepared)
     {
-        if (prepared.After?.Transactions?.CommitOf(message.Attempt) is { } commit)
+        var open = prepared.IsUnread ? store.TransactionsOf(message.Id) : prepared.After?.Transactions;
+        if (open?.CommitOf(message.Attempt) is { } commit)
             return Unchanged(message, prepared, commit.AsReply(options.Number));
         var change = NewChange(message);
         change.Fence = _issuedFence = Math.Max(Fence, message.Attempt.Begun);
-        return Draft(message, prepared, change, [], new(ReplyStatus.Aborted) { Fence = change.Fence });
+        return Draft(message, prepared, change, [], new(ReplyStatus.Aborted) { Fence = change.Fence }) with { Speculation = prepared };
     }
 
     private DecisionDraft Forget(ForgetCommits message, Prepared prepared)

@@ -39,7 +39,7 @@ internal sealed class DecisionMaker(PipelineContext context, EntityQueues queues
             queues.PreparedSession = command.Origin.Session;
             return context.Runner.Decider.Prepare(message, queue.Speculation, queues);
         }
-        catch (Exception thrown) when (!NonDeterministicFailure.InHandler(thrown))
+        catch (Exception thrown) when (!NonDeterministicFailure.OutsideLog(thrown))
         {
             // A failure would consume the timer or the effect's result, which corrected code can still run.
             var failure = HeadOf(command, parts: 1).Failed(CommandRunner.MessageOf(thrown));
