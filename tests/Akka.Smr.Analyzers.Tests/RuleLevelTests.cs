@@ -35,6 +35,18 @@ public sealed class RuleLevelTests
     }
 
     [Theory]
+    [InlineData("1.3.0", DiagnosticSeverity.Info)]
+    [InlineData("1.4.0", DiagnosticSeverity.Warning)]
+    public async Task Unreachable_handler_is_a_warning_only_from_its_level(string level, DiagnosticSeverity severity)
+    {
+        var (name, text) = SampleTests.FilesOf("UnreachableHandlers.cs")[0];
+
+        var found = await new UserProject((name, $"// editorconfig: akka_smr.rule_level = {level}\n{text}")).Diagnostics();
+
+        Assert.Equal([severity], found.Select(static one => one.Severity).Distinct());
+    }
+
+    [Theory]
     [InlineData("1.1.0", DiagnosticSeverity.Info)]
     [InlineData("latest", DiagnosticSeverity.Error)]
     public async Task Attributes_without_effect_on_a_replicated_type_are_errors_from_their_level(string level, DiagnosticSeverity severity)

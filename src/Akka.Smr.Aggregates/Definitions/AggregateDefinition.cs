@@ -30,6 +30,10 @@ internal sealed class AggregateDefinition(Type state, object? initial)
     /// <summary>Commands and queries.</summary>
     public HandlerTable Handlers { get; } = WithImportHandlers();
 
+    /// <summary>Describes each handler of a command, query or event that never runs.</summary>
+    public IEnumerable<string> UnreachableHandlers =>
+        Handlers.Unreachable.Concat(HandlerTable.FindUnreachable([.. _events.Select(static handling => handling.Type)]));
+
     /// <summary>The upgrade from the previous version; null for the first version and for one that needs no conversion.</summary>
     public StateUpgrade? Upgrade { get; private set; }
 

@@ -1,7 +1,7 @@
 namespace Akka.Smr.Aggregates.Definitions;
 
 /// <summary>
-/// Detects mistakes in an aggregate class that would show up late and only on some replicas. Existing programs may contain them, so a node
+/// Detects mistakes in an aggregate class that would show up late, or only as a wrong state. Existing programs may contain them, so a node
 /// logs a warning and starts, whereas a test fails.
 /// </summary>
 internal static class DefinitionChecks
@@ -17,6 +17,8 @@ internal static class DefinitionChecks
             && !old.IsAssignableFrom(upgrade.OldState))
             yield return $"Upgrade takes a {upgrade.OldState.Name}, but the state of {upgrade.Before.Type.Name} is a {old.Name}, so this "
                 + $"version cannot read its aggregates. Write Upgrade<{old.Name}>.";
+        foreach (var unreachable in definition.UnreachableHandlers)
+            yield return unreachable;
     }
 
     private static Type? StateTypeOf(Type? aggregate) =>

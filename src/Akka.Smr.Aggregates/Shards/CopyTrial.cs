@@ -9,7 +9,8 @@ namespace Akka.Smr.Aggregates.Shards;
 /// Refuses events whose handlers reach the original state through something that its copy shares, such as a task's function. The
 /// leader deserializes the state twice, and compares the result on one object with that on a copy of the other.
 /// </summary>
-internal sealed class CopyTrial(AggregateBase aggregate, StateMachineApi shard, TrialRuns runs, Akka.Serialization.Serialization serialization)
+internal sealed class CopyTrial(
+    AggregateBase aggregate, StateMachineApi shard, TrialRuns runs, Akka.Serialization.Serialization serialization)
 {
     private readonly TrialSchedule _schedule = new();
 

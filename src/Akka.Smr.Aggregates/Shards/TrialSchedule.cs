@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Akka.Smr.Aggregates.Shards;
 
-/// <summary>Selects events for an expensive trial: the 1st, 2nd, 4th and so on of each type, and all of a type that has failed one.</summary>
+/// <summary>Selects events for a trial: the 1st, 2nd, 4th and so on of each type, and all of a type that has failed one.</summary>
 internal sealed class TrialSchedule
 {
     private readonly Dictionary<Type, (long Count, bool HasFailed)> _uses = [];

@@ -64,7 +64,8 @@ public sealed class AggregateTest
     /// <param name="id">The aggregate's id.</param>
     /// <param name="system">The actor system whose serializers and size limits are used; null for one without configuration.</param>
     /// <exception cref="InvalidOperationException">
-    /// The constructor throws, the state fails a serialization round trip or loses content in it, or the upgrade is from the wrong type.
+    /// The constructor throws, the state fails a serialization round trip or loses content in it, the upgrade is from the wrong type, or a
+    /// handler can never run.
     /// </exception>
     public static AggregateTest Of<TAggregate>(string id = "1", ActorSystem? system = null)
         where TAggregate : AggregateBase =>

@@ -1,4 +1,5 @@
 using Akka.Smr.Analyzers.Detectors;
+using Akka.Smr.Analyzers.Rules;
 using Akka.Smr.Analyzers.States;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Operations;
@@ -40,7 +41,8 @@ internal sealed class CallGraphWalker
     public static ILookup<SyntaxTree, Diagnostic> Analyze(Code code)
     {
         var walk = new CallGraphWalker(code);
-        var constructors = walk._implementations.Types.Where(Report.IsReplicated).SelectMany(machine => machine.InstanceConstructors);
+        var machines = walk._implementations.Types.Where(Report.IsReplicated);
+        var constructors = machines.SelectMany(machine => machine.InstanceConstructors).ToList();
         var constructionSteps = walk.Visit(
             constructors.Select(
                 constructor => new Step(constructor, HandlerKinds.Construction, new CallPath(null, constructor.DisplayName()))));
@@ -48,6 +50,9 @@ internal sealed class CallGraphWalker
             walk.ReportFindings(walk.Visit(walk._handlers.Where(handler => handler.Kind == kind)));
         walk.ReportFindings(constructionSteps);
         walk.CheckStates();
+        var unreachable = new UnreachableHandlers(code, walk._report);
+        foreach (var constructor in constructors)
+            unreachable.Check(constructor);
         return walk._report.ByFile();
     }
 

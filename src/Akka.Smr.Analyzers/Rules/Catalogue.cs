@@ -144,7 +144,7 @@ internal static class Catalogue
         StaticStateDescriptor, HashCodeDescriptor, OrderDescriptor, FormattingDescriptor, ComparisonDescriptor, TimeZoneDescriptor,
         CommandContextDescriptor, StateRules.LostContent, StateRules.Mutation, StateRules.CopiedState, StateRules.AggregateField,
         DiscardedTransaction.Descriptor, RuleLevel.Invalid, StateRules.IgnoredAttribute, StaticCompute.Descriptor,
-        StateRules.CopiedInstance, StateRules.LostSubscriber, PlatformDescriptor,
+        StateRules.CopiedInstance, StateRules.LostSubscriber, PlatformDescriptor, UnreachableHandlers.Descriptor,
     ];
 
     // A query changes nothing, and no replica repeats it.

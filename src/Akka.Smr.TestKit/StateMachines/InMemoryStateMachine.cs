@@ -35,12 +35,14 @@ internal sealed class InMemoryStateMachine
     /// <param name="config">The serializer configuration for its messages, as on its nodes.</param>
     /// <param name="checksAllMessages">True if <see cref="FindLoss"/> must cover all messages, and not only a sample.</param>
     /// <param name="setup">The setup of its actor system; null for none.</param>
-    /// <exception cref="InvalidOperationException">The type is not a state machine, or its constructor throws.</exception>
+    /// <exception cref="InvalidOperationException">It is no state machine, its constructor throws, or a handler can never run.</exception>
     public InMemoryStateMachine(Props machine, Config? config, bool checksAllMessages = false, ActorSystemSetup? setup = null)
     {
         (_props, _checksAllMessages) = (machine, checksAllMessages);
         System = StartSystem(_world, config, setup);
         Recreate();
+        if (Versions.Newest.Definition is { HostedType: null } definition && definition.Handlers.Unreachable.FirstOrDefault() is { } first)
+            throw new InvalidOperationException($"{Name}: {first}");
     }
 
     /// <summary>Starts an actor system that only provides serializers.</summary>

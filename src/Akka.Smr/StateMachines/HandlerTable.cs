@@ -25,6 +25,17 @@ internal sealed class HandlerTable
 
     public IEnumerable<SplitHandler> SplitHandlers => _declared.OfType<SplitHandler>();
 
+    /// <summary>Describes each handler that never runs.</summary>
+    public IEnumerable<string> Unreachable => FindUnreachable([.. _declared.Select(static handler => handler.Type)]);
+
+    /// <summary>Describes each handler whose messages all go to an earlier one, given their types in declaration order.</summary>
+    public static IEnumerable<string> FindUnreachable(IReadOnlyList<Type> declared) =>
+        from later in declared.Index()
+        let earlier = declared.Take(later.Index).FirstOrDefault(type => type.IsAssignableFrom(later.Item))
+        where earlier is not null
+        select $"The handler of {later.Item.Name} never runs, because that of {earlier.Name} is declared earlier and takes its messages. "
+            + "Delete it, or declare it first. The latter needs a new [StateMachineVersion] if it changes the result of a logged entry.";
+
     /// <summary>Returns a copy of the table for lookups by another actor.</summary>
     public HandlerTable Copy() => new(_declared);
 

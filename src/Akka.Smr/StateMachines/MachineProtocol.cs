@@ -218,6 +218,9 @@ internal sealed record UpgradeTried(LogIndex At, string? Failure) : ILocalMessag
 /// <summary>The first message to the state machine. The reply is <see cref="MachineStarted"/>.</summary>
 internal sealed record StartMachine(GroupSettings Settings) : ILocalMessage
 {
+    /// <summary>True for a replica's own state machine, and false for a temporary copy.</summary>
+    public bool IsOfReplica { get; init; }
+
     /// <summary>True if computations may run on workers. Only a replica's own state machine has any.</summary>
     public bool Speculates { get; init; }
 

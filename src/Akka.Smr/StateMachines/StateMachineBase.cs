@@ -151,6 +151,12 @@ public abstract class StateMachineBase : ActorBase
             return;
         }
 
+        if (start.IsOfReplica && Definition.HostedType is null)
+        {
+            foreach (var warning in Definition.Handlers.Unreachable)
+                Log.Warning("{0}: {1}", GetType().Name, warning);
+        }
+
         _host.ReportVersion();
     }
 

@@ -23,7 +23,7 @@ public sealed class DormantValueTests
     {
         StrictConverter.IsStrict = false;
         var customers = new WalletRegion(
-            world, $"state = {state}, awake-aggregates = 0, past-states = 5 m", aggregate: Props.Create<Customer>());
+            world, $"state = {state}, awake-aggregates = 1, past-states = 5 m", aggregate: Props.Create<Customer>());
         var (region, smr) = (customers.Region, Smr.Get(world["n1"].System));
         region.Ask<string>("dormant", new Call("0123", TimerSeconds: 20));
         region.Ask<string>("active", new Call("+49123"));
@@ -38,7 +38,8 @@ public sealed class DormantValueTests
             new SmrCommand(new Call("+1"), "session", 1), new SmrKeyedCommand(new Call("+1"), "key"),
         ];
         foreach (var request in requests)
-            Assert.Contains(Named, ((Exception)customers.Await(customers.Send("dormant", request, "n2"))).Message, StringComparison.Ordinal);
+            Assert.Contains(
+                Named, ((Exception)customers.Await(customers.Send("dormant", request, "n2"))).Message, StringComparison.Ordinal);
         var both = smr.Transaction().Execute("orders", "active", new Call("+2")).Execute("orders", "dormant", new Call("+2"));
         Assert.Contains(Named, world.RunUntil(both.Commit(), Timeout).Detail, StringComparison.Ordinal);
 

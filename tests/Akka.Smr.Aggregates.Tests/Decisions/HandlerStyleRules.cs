@@ -34,7 +34,8 @@ public sealed class HandlerStyleRules(OneSystem one)
     {
         var shard = new LoggedShard(one.System, Props.Create<Points>(), 1);
 
-        Assert.Contains("level 9", Assert.IsType<InvalidOperationException>(shard.Run("a", new Earn([]))).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "level 9", Assert.IsType<InvalidOperationException>(shard.Run("a", new Earn([]))).Message, StringComparison.Ordinal);
         shard.Apply(EntryKind.FeatureLevel, VersionChange.Encode(9));
         Assert.Equal(0, shard.Run("a", new Earn([])));
     }

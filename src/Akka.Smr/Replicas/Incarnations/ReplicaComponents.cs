@@ -46,7 +46,7 @@ internal sealed class ReplicaComponents
             var start = new StartMachine(host.Settings) { Group = incarnation.Core.Group, TrustsCheckpoints = host.TrustsCheckpoints };
             start = start with { PendingAcceptance = host.Acceptance?.Id, Speculates = host.Settings.ComputeThreads > 0 };
             start = start with { Platform = host.Settings.ExternalOrder is null ? host.Health.Platform : null };
-            Machine.Tell(start with { AwaitsStoredEvents = true, MovesKeys = true }, host.Me);
+            Machine.Tell(start with { IsOfReplica = true, AwaitsStoredEvents = true, MovesKeys = true }, host.Me);
         }
 
         OutdatedMembers = new OutdatedMembers(incarnation);

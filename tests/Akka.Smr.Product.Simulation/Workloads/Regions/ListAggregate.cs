@@ -17,7 +17,7 @@ internal sealed record AggregateRelease(int Number, ClientPool Clients, SeededRa
 /// <summary>Appends in an asynchronous handler.</summary>
 internal sealed record AppendSlowly(Append Append, int Milliseconds);
 
-/// <summary>An event that the first version does not handle.</summary>
+/// <summary>An event that only the second version persists.</summary>
 internal sealed record AppendedAgain(string List, int Value) : Appended(List, Value);
 
 /// <summary>A state that event handlers change in place.</summary>
@@ -37,11 +37,8 @@ internal sealed class FirstListAggregate(AggregateRelease release) : ListAggrega
 internal sealed class SecondListAggregate : ListAggregate<CountedListState>
 {
     public SecondListAggregate(AggregateRelease release)
-        : base(release)
-    {
-        Event<AppendedAgain>(Record);
+        : base(release) =>
         Upgrade<ListState>((release with { Number = 1 }).Props, static old => new CountedListState { Values = [.. old.Values] });
-    }
 }
 
 /// <summary>An aggregate that is one list. Each event, reply and refusal shows the state that its handler saw.</summary>
@@ -65,7 +62,7 @@ internal abstract class ListAggregate<TState> : Aggregate<TState>
         Query<ReadList>(static state => Numbers.Of(state.Values));
     }
 
-    protected static TState Record(TState state, Appended appended)
+    private static TState Record(TState state, Appended appended)
     {
         // No client appends zero, so the oracle reports an event that was decided on another state.
         if (appended.After != state.Values.LastOrDefault())
