@@ -1,4 +1,4 @@
-using Akka.Smr.Storage.Heaps;
+using Akka.Smr.Runtime.Heaps;
 
 namespace Akka.Smr.TestKit;
 

@@ -1,7 +1,7 @@
 using Akka.Event;
+using Akka.Smr.Runtime.Heaps;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Scheduling;
-using Akka.Smr.Storage.Heaps;
 
 namespace Akka.Smr.Replicas;
 

@@ -1,5 +1,5 @@
 using System.Runtime;
-using Akka.Smr.Storage.Heaps;
+using Akka.Smr.Runtime.Heaps;
 using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;

@@ -1,6 +1,6 @@
 using Akka.Event;
+using Akka.Smr.Runtime.Heaps;
 using Akka.Smr.StateMachines.Keys;
-using Akka.Smr.Storage.Heaps;
 using Akka.Smr.Storage.Tables;
 
 namespace Akka.Smr.StateMachines.Hosting;

@@ -1,4 +1,4 @@
-namespace Akka.Smr.Storage.Heaps;
+namespace Akka.Smr.Runtime.Heaps;
 
 /// <summary>Reads a managed heap. The test kit replaces the real one. Implementations are thread-safe.</summary>
 internal interface IHeapSource

@@ -3,7 +3,7 @@ using Akka.Actor.Setup;
 
 #pragma warning disable RS0030 // Replicas on several threads share one heap. A simulated node has its own, on one thread.
 
-namespace Akka.Smr.Storage.Heaps;
+namespace Akka.Smr.Runtime.Heaps;
 
 /// <summary>
 /// Estimates the use of a heap between two full collections: the last one's result, plus the growth that the replicas have reported since.

@@ -2,7 +2,7 @@ using System.Runtime;
 
 #pragma warning disable RS0030 // The collector runs on real time, and outlives any actor system.
 
-namespace Akka.Smr.Storage.Heaps;
+namespace Akka.Smr.Runtime.Heaps;
 
 /// <summary>Reads the heap of this process from the collector. Only a full collection can tell live objects from garbage.</summary>
 internal sealed class ProcessHeap : IHeapSource

@@ -1,4 +1,4 @@
-namespace Akka.Smr.Storage.Heaps;
+namespace Akka.Smr.Runtime.Heaps;
 
 /// <summary>The use of a process's managed heap, in bytes.</summary>
 /// <param name="Live">An estimate of all reachable objects.</param>
