@@ -153,6 +153,11 @@ public readonly struct Input
     /// </summary>
     public static Input LogShareChanged(long? bytes) => new(InputKind.LogShareChanged, bytes ?? long.MaxValue);
 
+    /// <summary>
+    /// The entries that the last snapshot covers may take at most this much memory; null for no limit. Only a snapshot transfer keeps more.
+    /// </summary>
+    public static Input TailShareChanged(long? bytes) => new(InputKind.TailShareChanged, bytes ?? long.MaxValue);
+
     /// <summary>The log has held entries of this version before it was compacted, so all members can read it.</summary>
     public static Input VersionUsed(int version) => new(InputKind.VersionUsed, version);
 

@@ -105,6 +105,9 @@ public enum InputKind : byte
     /// <summary>The host forbids or allows campaigns.</summary>
     CampaignHeld,
 
+    /// <summary>The share of the host's memory for entries that a snapshot covers has changed.</summary>
+    TailShareChanged,
+
     /// <summary>A follower is to answer the callers of the latest entries.</summary>
     AnnouncementWanted = 70,
 }

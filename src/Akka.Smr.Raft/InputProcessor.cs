@@ -162,6 +162,9 @@ internal sealed class InputProcessor(RaftState state, ActiveRole role, Invariant
             case InputKind.LogShareChanged:
                 state.Snapshots.LogShare = input.Number;
                 break;
+            case InputKind.TailShareChanged:
+                state.Compaction.LimitTail(input.Number);
+                break;
             case InputKind.VersionUsed:
                 state.OnVersionUsed((int)input.Number);
                 break;

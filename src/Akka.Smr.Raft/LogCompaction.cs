@@ -26,6 +26,9 @@ internal sealed class LogCompaction(RaftState state, long clusterTimeAtBase)
     /// <summary>The size of the retained entries that the snapshot covers.</summary>
     public long TrailingBytes { get; private set; }
 
+    /// <summary>The size from <see cref="Input.TailShareChanged"/>. Like the options, it is not encoded.</summary>
+    private long TailShare { get; set; } = long.MaxValue;
+
     private RaftLog Log => _state.Log;
 
     private RaftOptions Options => _state.Options;
@@ -42,6 +45,13 @@ internal sealed class LogCompaction(RaftState state, long clusterTimeAtBase)
             RecountTrailingBytes();
         if (Log.Bytes > Options.MaxLogBytes / 2 && _state.Snapshots.InProgressAt is null)
             _state.Snapshots.Request();
+    }
+
+    public void LimitTail(long bytes)
+    {
+        TailShare = bytes;
+        if (TrailingBytes > bytes && CompactLog())
+            RecountTrailingBytes();
     }
 
     public void OnSnapshotDurable()
@@ -109,7 +119,7 @@ internal sealed class LogCompaction(RaftState state, long clusterTimeAtBase)
     {
         var start = saved;
         var minIndex = Math.Max(Log.Base.Index.Value, saved.Value - Options.TrailingEntries);
-        for (var room = Options.TrailingBytes; start.Value > minIndex; start = start.Previous)
+        for (var room = Math.Min(Options.TrailingBytes, TailShare); start.Value > minIndex; start = start.Previous)
         {
             room -= Log.SizeAt(start);
             if (room < 0)
@@ -126,6 +136,7 @@ internal sealed class LogCompaction(RaftState state, long clusterTimeAtBase)
     private LogIndex RetainForStandby(LogIndex target) =>
         RetainedAfter is { } retained && retained >= Log.Base.Index && !NeedsLogSpace
             && Log.Bytes <= Math.Min(Options.MaxLogBytes / 2, Options.MaxLogBytes - (2 * Options.SnapshotAfterBytes))
+            && Log.BytesUpTo(_state.SavedUpTo) - Log.BytesUpTo(LogIndex.Min(retained, _state.SavedUpTo)) <= TailShare
             ? LogIndex.Min(target, retained)
             : target;
 

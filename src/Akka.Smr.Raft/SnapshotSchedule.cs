@@ -36,7 +36,7 @@ internal sealed class SnapshotSchedule(RaftState state)
             && (_state.Snapshot is not null || _state.Configurations.AsOf(Issued).Configuration is not null);
 
     /// <inheritdoc cref="RaftReplica.IsSnapshotAwaited" />
-    public bool IsAwaited => AwaitedUpTo > _state.SavedUpTo || IsLatestCorrupt;
+    public bool IsAwaited => AwaitedUpTo > _state.SavedUpTo || IsLatestCorrupt || UnsavedBytes > LogShare;
 
     /// <summary>The size from <see cref="Input.LogShareChanged"/>. Like the options, it is not encoded.</summary>
     public long LogShare { get; set; } = long.MaxValue;

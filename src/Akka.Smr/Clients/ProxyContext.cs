@@ -1,9 +1,11 @@
 using Akka.Actor;
+using Akka.Smr.Model.Settings;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Heaps;
 
 namespace Akka.Smr.Clients;
 
@@ -24,6 +26,7 @@ internal sealed class ProxyContext
         _random = random ?? RandomSource.For(actor.System, $"proxy of {settings.Name}").Next;
         Routing = new ProxyRouting(settings, actor, localReplica, resolve ?? ReplicaRefs.In(actor.System, settings.Name));
         Budget = RetryBudget.Of(actor.System);
+        Memory = MemoryDefaults.Current.HasDefaultQueue(settings) ? NodeHeap.Of(actor.System).Budget : null;
         Description = new GroupDescriptionCache(settings, Routing, NewBackoff(), Budget, UserJson.Of(Serialization).BoundNameOf);
         Shutdown = new ProxyShutdown(settings, Self, ArchiveContext.Of(actor.System));
         ShardName = new ShardNameCheck(settings, Routing, actor.System.Log);
@@ -48,6 +51,9 @@ internal sealed class ProxyContext
     public ProxyRouting Routing { get; }
 
     public RetryBudget Budget { get; }
+
+    /// <summary>Null if the settings limit the pending requests.</summary>
+    public MemoryBudget? Memory { get; }
 
     public GroupDescriptionCache Description { get; }
 

@@ -203,11 +203,11 @@ internal sealed class RequestIntake(ProxyContext proxy, RequestTracker tracker, 
         if (!tracker.Pending.TryReserve(request, payload.Length) && !UserPayload.IsExempt(payload, _settings))
         {
             proxy.Shedder.OnLimitReached(proxy.Now);
-            tracker.Finish(request, Results.Rejected(
-                SmrRejection.Overloaded,
-                $"The pending requests would exceed the limit of {_settings.MaxPendingBytes} bytes. "
-                + $"Retry later or raise max-pending-bytes.",
-                proxy.Routing.LeaderName, _settings.RetryInterval));
+            var reason = tracker.Pending.WouldExceedLimit(payload.Length)
+                ? $"The pending requests would exceed the limit of {_settings.MaxPendingBytes} bytes. "
+                    + "Retry later or raise max-pending-bytes."
+                : "The pending requests and logs of this process fill its free memory. Retry later or give the process more memory.";
+            tracker.Finish(request, Results.Rejected(SmrRejection.Overloaded, reason, proxy.Routing.LeaderName, _settings.RetryInterval));
             return false;
         }
 

@@ -10,7 +10,7 @@ internal sealed class RequestTracker(ProxyContext proxy, CommandQueue commands)
 {
     private long _lastArrival;
 
-    public PendingTable Pending { get; } = new(proxy.Settings.MaxPendingRequests, proxy.Settings.MaxPendingBytes);
+    public PendingTable Pending { get; } = new(proxy.Settings.MaxPendingRequests, proxy.Settings.MaxPendingBytes, proxy.Memory);
 
     /// <summary>The request that opens the proxy's session, while there is one.</summary>
     public PendingRequest? Opening { get; private set; }

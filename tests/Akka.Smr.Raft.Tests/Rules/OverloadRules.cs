@@ -145,6 +145,38 @@ public sealed class OverloadRules
         group.RunUntil(() => group[2].Replica.LastEntry == group[1].Replica.LastEntry);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Entries_that_a_snapshot_covers_shrink_to_their_share_of_the_memory(bool hasStandby)
+    {
+        var group = TestGroup.WithLeader(1);
+        group[1].Step(Input.Retained(hasStandby ? LogIndex.Zero : null));
+        for (var i = 0; i < 20; i++)
+            group.Propose(group[1], new string('x', 100));
+        group[1].Step(Input.SnapshotWanted());
+        SnapshotRules.FinishSnapshot(group[1]);
+        group[1].Step(Input.TailShareChanged(10_000));
+        Assert.Equal(LogIndex.Zero, group[1].Replica.LogBase.Index);
+
+        group[1].Step(Input.TailShareChanged(1000));
+
+        Assert.InRange(group[1].Replica.LogBytes, 800, 1000);
+    }
+
+    [Fact]
+    public void Snapshot_is_not_delayed_once_the_log_exceeds_its_share()
+    {
+        var group = TestGroup.WithLeader(1);
+        group.Propose(group[1], new string('x', 100));
+        group[1].Step(Input.LogShareChanged(1000));
+        Assert.False(group[1].Replica.IsSnapshotAwaited);
+
+        group.Propose(group[1], new string('x', 1000));
+
+        Assert.True(group[1].Replica.IsSnapshotAwaited);
+    }
+
     [Fact]
     public void Follower_with_a_full_log_does_not_respond_to_appends()
     {

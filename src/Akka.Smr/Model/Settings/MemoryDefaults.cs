@@ -51,6 +51,18 @@ internal readonly record struct MemoryDefaults(long AvailableBytes)
         return groups with { MaxPendingBytes = ShardPartBytes, Raft = raft };
     }
 
+    /// <summary>Returns true if no setting has changed the size of a group's log, so that the process's budget may limit it.</summary>
+    public bool HasDefaultLog(GroupSettings settings)
+    {
+        var limits = (settings.Raft.MaxLogBytes, settings.Raft.SnapshotAfterBytes, settings.Raft.TrailingBytes);
+        return settings.PastEntries == 0 && (limits == LogOf(settings) || limits == new MemoryDefaults(AmpleBytes).LogOf(settings));
+    }
+
+    /// <summary>Like <see cref="HasDefaultLog"/>, for the pending requests of a proxy.</summary>
+    public bool HasDefaultQueue(GroupSettings settings) => settings.Region.Length > 0
+        ? settings.MaxPendingBytes == MaxShardPartBytes || settings.MaxPendingBytes == ShardPartBytes
+        : settings.MaxPendingBytes == PartBytes;
+
     /// <summary>Reduces a limit that each of many shards has, in proportion to the memory below 2 GiB.</summary>
     public long Scaled(long limit) => Math.Max(1, limit * Math.Min(AvailableBytes, AmpleBytes) / AmpleBytes);
 
@@ -65,4 +77,8 @@ internal readonly record struct MemoryDefaults(long AvailableBytes)
                 + $"may take {totalBytes} bytes together, in addition to the state, which is more than half of the {AvailableBytes} bytes "
                 + $"available to .NET in this process. Give the process more memory, or lower these limits.";
     }
+
+    private (long Max, long SnapshotAfter, long Trailing) LogOf(GroupSettings settings) => settings.Region.Length > 0
+        ? (Math.Clamp(LogBytes, MaxShardPartBytes, ShardLogBytes), ShardPartBytes, Scaled(ShardTrailingBytes))
+        : (LogBytes, PartBytes, PartBytes);
 }

@@ -85,6 +85,7 @@ internal sealed class ReplicaComponents
             transfer: to => Transfers.WhenRecorded(() => incarnation.Step(Input.TransferRequested(incarnation.NextNumber(), to))));
         var disk = new DiskGuard(incarnation, Writer, Snapshots, Requests, successors, Transfers);
         Memory = new MemoryGuard(incarnation, Requests.Admission.Capacity, successors);
+        MemoryShare = new MemoryShare(incarnation, Snapshots, Tables);
         var scrubber = new Scrubber(incarnation, recorder, new StorageRemedies(incarnation, Writer, store, Snapshots, Feed, Tables, disk));
         var cuts = new LeaderCuts(incarnation, Requests, Confirmations);
         Follower = new StandbyFollower(incarnation, () => Tables.StateAt, () => Feed.IsCounting);
@@ -114,7 +115,7 @@ internal sealed class ReplicaComponents
             new CampaignHold(incarnation, store, startup.State.Snapshot),
             new RepairProgress(incarnation, Membership, Snapshots),
             new CutHandler(incarnation, cuts),
-            disk, Memory, Platform, scrubber, Requests.Levels, OutdatedMembers,
+            disk, Memory, MemoryShare, Platform, scrubber, Requests.Levels, OutdatedMembers,
             new StatusResponder(incarnation, AddStatus, scrubber),
         ];
         if (External is not null)
@@ -187,6 +188,8 @@ internal sealed class ReplicaComponents
     public LeaderZoneDriver LeaderZone { get; }
 
     public MemoryGuard Memory { get; }
+
+    public MemoryShare MemoryShare { get; }
 
     public PlatformGuard Platform { get; }
 

@@ -107,6 +107,7 @@ internal sealed class ReplicaIncarnation : IReplicaIncarnation
         _components.Quiescence.ReportChanges();
         SendAnswers();
         UpdateMetrics();
+        _components.MemoryShare.Check();
         _components.Fetches.Check();
         _components.AppendedEntries.Check();
         _components.Follower.Report();

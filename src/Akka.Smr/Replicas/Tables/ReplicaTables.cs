@@ -23,7 +23,6 @@ internal sealed class ReplicaTables(
     : ReplicaComponent
 {
     private readonly ReplicaContext _host = incarnation.Host;
-    private readonly TableMemory _memory = TableMemory.Of(incarnation.Host.Context.System);
     private IActorRef? _actor;
     private TableCheckpoint? _checkpoint;
 
@@ -36,9 +35,6 @@ internal sealed class ReplicaTables(
     private LogIndex _applied;
     private LogIndex _stateAt;
     private MachineStarted? _started;
-
-    // The share that the core was last given.
-    private long? _logShare;
 
     /// <summary>The actor that owns the files. It is created on first use, so a group without tables needs no folder.</summary>
     public IActorRef Actor => _actor ??= _host.Context.Watch(_host.Context.ActorOf(
@@ -67,8 +63,6 @@ internal sealed class ReplicaTables(
     private KeyFileKeeper KeyFile => field ??= new(incarnation, this, snapshots, machine);
 
     private ReplicaTimer RetryTimer => field ??= new(incarnation, StoreAgain);
-
-    private ReplicaTimer ShareTimer => field ??= new(incarnation, () => incarnation.Step(Input.LogShareChanged(_logShare)));
 
     public override void Register(ComponentRoutes routes)
     {
@@ -109,7 +103,6 @@ internal sealed class ReplicaTables(
         }
 
         ReleaseCheckpoint();
-        LimitLog();
         if (_started is { CanHaveKeyFile: true, UsesTables: false } && _offered is null && !IsInstalling)
             KeyFile.DeleteIfUnreferenced();
         if (_offered?.Id.Index <= applied.UpTo && !incarnation.Core.IsDiverged)
@@ -183,16 +176,6 @@ internal sealed class ReplicaTables(
     }
 
     private bool IsFrom(IActorRef sender) => sender.Equals(_actor);
-
-    /// <summary>Limits the log to this replica's share of the memory.</summary>
-    private void LimitLog()
-    {
-        var share = AreInUse ? _memory.LogBytes(_host.Settings) : null;
-        if (share == _logShare)
-            return;
-        _logShare = share;
-        ShareTimer.Post();
-    }
 
     private void RequestSnapshot() => incarnation.Step(Input.SnapshotWanted());
 

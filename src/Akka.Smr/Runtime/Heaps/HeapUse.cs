@@ -7,10 +7,13 @@ namespace Akka.Smr.Runtime.Heaps;
 /// <param name="Work">The part that their timers, effects and lists of event chunks take.</param>
 internal sealed record HeapUse(long Live, long Limit, long Retained, long Work)
 {
-    // The rest is for a log that grows during a slow snapshot, for the replay at a restart, and for the collector.
+    // The rest is for the MemoryBudget, and for the collector.
     private const int FullPercent = 80;
     private const int LowPercent = 70;
     private const int HysteresisPercent = 2;
+
+    /// <summary>The number of the collection on which the estimate is based.</summary>
+    public long Collection { get; init; }
 
     /// <summary>Judges the live bytes. Leaving a condition takes a little more room than entering it, so that it does not flap.</summary>
     /// <param name="before">The last verdict.</param>

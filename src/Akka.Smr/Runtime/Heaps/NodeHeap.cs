@@ -18,8 +18,18 @@ internal sealed class NodeHeap(IHeapSource source) : Setup
     private long _retained;
     private long _work;
     private long _grown;
+    private MemoryBudget? _budget;
 
     public IHeapSource Source => source;
+
+    public MemoryBudget Budget
+    {
+        get
+        {
+            lock (_gate)
+                return _budget ??= new MemoryBudget(this);
+        }
+    }
 
     public static NodeHeap Of(ActorSystem system) => system.Settings.Setup.Get<NodeHeap>().GetOrElse(OfProcess);
 
@@ -51,7 +61,10 @@ internal sealed class NodeHeap(IHeapSource source) : Setup
                 return null;
             if (sample != _sample)
                 (_sample, _grown) = (sample, 0);
-            return new HeapUse(Math.Max(sample.Live + _grown, _retained + _work), sample.Limit, _retained, _work);
+            return new HeapUse(Math.Max(sample.Live + _grown, _retained + _work), sample.Limit, _retained, _work)
+            {
+                Collection = sample.Collection,
+            };
         }
     }
 }
