@@ -29,6 +29,13 @@ internal sealed class MemoryHealth(ReplicaContext host)
     /// </summary>
     public bool IsFull { get; private set; }
 
+    /// <summary>
+    /// True if this shard's list of event chunks may grow without end, and the node's lists share the blame for a shortage. A feed with a
+    /// limit on its size may have reached it, so that a rejection would free nothing.
+    /// </summary>
+    public bool HasLongChunkList => host.Settings is { IsShard: true, Feed: { MaxBytes: 0, MaxEvents: 0 } }
+        && Work.Chunks > 0 && _use is { } use && use.IsLarge(use.Chunks);
+
     /// <summary>See <see cref="SmrStorageStatus.MemoryWarning"/>.</summary>
     public string? Warning => IsLow && _use is { } use
         ? $"The heap of {host.Settings.NodeName} has {use.Live >> 20} of {use.Limit >> 20} MiB in use"
@@ -41,7 +48,8 @@ internal sealed class MemoryHealth(ReplicaContext host)
     /// <summary>Accounts for a report of the state machine; null also when its state is discarded.</summary>
     public void Record(RetainedMemory? retained, bool isGrowth)
     {
-        _heap.Add((retained?.Bytes ?? 0) - (Retained?.Bytes ?? 0), isGrowth, (retained?.Work.Bytes ?? 0) - Work.Bytes);
+        var work = retained?.Work ?? default;
+        _heap.Add((retained?.Bytes ?? 0) - (Retained?.Bytes ?? 0), isGrowth, work.Bytes - Work.Bytes, work.ChunkBytes - Work.ChunkBytes);
         Retained = retained;
     }
 
@@ -61,7 +69,8 @@ internal sealed class MemoryHealth(ReplicaContext host)
 
     private bool SharesBlame(HeapUse use) =>
         (Retained is { Bytes: > 0 } own && use.IsLarge(own.State is null || host.Settings.IsShard ? use.Retained : own.Bytes))
-        || (host.Settings.IsShard && Work.IsMostlyPending && use.IsLarge(use.Work));
+        || (host.Settings.IsShard && Work.IsMostlyPending && use.IsLarge(use.Work))
+        || HasLongChunkList;
 
     private string DescribeGrowth(HeapUse use)
     {

@@ -87,21 +87,29 @@ public sealed class CapacityTests
         Assert.Null(Rejection(region, "new", new FetchLater(60)));
     });
 
-    [Fact]
-    public void Warning_names_a_long_list_of_event_chunks_and_nothing_is_rejected() => SimulatedWorld.Run(1, world =>
-    {
-        var region = new SimulatedRegion(world, 3, "shards = 1, state = disk").StartAll();
-        world.RunFor(TimeSpan.FromSeconds(15));
-        for (var count = 0; count < 4; count++)
-            region.Ask<int>("a", new Remark(new string('x', 40_000)));
-        Collect(world, live: 1800, limit: 2000);
-        region.Ask<int>("a", new Add(1));
-        world.RunFor(TimeSpan.FromSeconds(1));
+    [Theory]
+    [InlineData("", SmrRejection.Overloaded)]
+    [InlineData("group.feed.max-bytes = 1 MiB", null)]
+    public void Long_list_of_event_chunks_stops_commands_unless_the_feed_has_a_size_limit(string setting, SmrRejection? rejection) =>
+        SimulatedWorld.Run(1, world =>
+        {
+            var region = new SimulatedRegion(world, 3, $"shards = 1, state = disk\n{setting}").StartAll();
+            world.RunFor(TimeSpan.FromSeconds(15));
+            for (var count = 0; count < 4; count++)
+                region.Ask<int>("a", new Remark(new string('x', 40_000)));
+            world.RunFor(TimeSpan.FromSeconds(1));
+            Collect(world, live: 1800, limit: 2000);
+            region.Ask<int>("a", new Add(1));
+            world.RunFor(TimeSpan.FromSeconds(1));
 
-        Assert.Null(Rejection(region, "new", new Add(1)));
-        var status = world.RunUntil(Smr.Get(world["n1"].System).Status("orders.1"), TimeSpan.FromMinutes(1));
-        Assert.Contains("list of 3 chunks of events", status.Storage!.MemoryWarning, StringComparison.Ordinal);
-    });
+            Assert.Equal(rejection, Rejection(region, "a", new Add(1))?.Reason);
+            Assert.NotEmpty(region.Ask<History>("a", new GetHistory()).Numbers);
+            Assert.Contains("list of 3 chunks of events", region.StatusOf(1, "n1").Storage!.MemoryWarning, StringComparison.Ordinal);
+
+            Collect(world, live: 0, limit: 1 << 20);
+            world.RunFor(TimeSpan.FromSeconds(3));
+            Assert.Null(Rejection(region, "a", new Add(1)));
+        });
 
     [Theory]
     [InlineData("disk", 1000)]

@@ -80,6 +80,6 @@ internal sealed class MemoryGuard(IReplicaIncarnation incarnation, CapacityRefus
     /// <summary>Only entries remove expired keys. So new keys are admitted while enough old ones are waiting for that.</summary>
     private MemoryShortage? ShortageFor(string cause) => _memory.Retained is { } retained
         && (retained.State is not null || incarnation.Core.ClusterTimeAt(_host.Now).Ticks < retained.KeysShrinkAt)
-            ? new MemoryShortage(cause, IsOfKeysOnly: retained.State is null)
+            ? new MemoryShortage(cause, IsOfKeysOnly: retained.State is null) { IsOfEvents = _memory.HasLongChunkList }
             : null;
 }

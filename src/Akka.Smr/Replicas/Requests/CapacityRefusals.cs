@@ -28,14 +28,19 @@ internal sealed class CapacityRefusals(GroupSettings settings)
 
     private (ReasonCode, string)? OfDisk => FullDisk is { } text ? (ReasonCode.FullDisk, text) : null;
 
+    private (ReasonCode, string)? OfEvents => FullMemory is { IsOfEvents: true } full
+        ? (ReasonCode.FullMemory, "The shard rejects commands, because memory is short and the list of its events grows with each. "
+            + $"Set feed.max-age or feed.max-bytes for the region. {full.Cause}")
+        : null;
+
     /// <summary>Returns the reason to reject a command, or null.</summary>
     public (ReasonCode Code, string Text)? For(in CommandCandidate candidate) =>
         ((ArchiveBacklog ?? FullDisk) is null && FullMemory is null) || candidate.Command is not { } command
             || candidate.Proposal.Kind == EntryKind.EffectAnswer ? null
         : command is ICommandEnvelope { Message: ISmrDeletion } ? OfArchive
-        : command is ICommandEnvelope ? OfDisk ?? OfArchive
+        : command is ICommandEnvelope ? OfDisk ?? OfArchive ?? OfEvents
         : command is ISmrDeletion || MayUseReserve(command) ? null
-        : OfDisk ?? (settings.IsShard ? null : OfMemory(candidate));
+        : OfDisk ?? (settings.IsShard ? OfEvents : OfMemory(candidate));
 
     private (ReasonCode, string)? OfMemory(in CommandCandidate candidate) => FullMemory switch
     {
@@ -54,4 +59,8 @@ internal sealed class CapacityRefusals(GroupSettings settings)
 /// <summary>A lack of memory on the leader, or on a member that it needs.</summary>
 /// <param name="Cause">That member's warning.</param>
 /// <param name="IsOfKeysOnly">True if a command without an idempotency key makes the product retain nothing.</param>
-internal sealed record MemoryShortage(string Cause, bool IsOfKeysOnly);
+internal sealed record MemoryShortage(string Cause, bool IsOfKeysOnly)
+{
+    /// <summary>True if a shard must publish no more events; see <see cref="MemoryHealth.HasLongChunkList"/>.</summary>
+    public bool IsOfEvents { get; init; }
+}

@@ -15,6 +15,9 @@ internal sealed record HeapUse(long Live, long Limit, long Retained, long Work)
     /// <summary>The number of the collection on which the estimate is based.</summary>
     public long Collection { get; init; }
 
+    /// <summary>The part of <see cref="Work"/> that the lists of event chunks take.</summary>
+    public long Chunks { get; init; }
+
     /// <summary>Judges the live bytes. Leaving a condition takes a little more room than entering it, so that it does not flap.</summary>
     /// <param name="before">The last verdict.</param>
     /// <param name="reserved">The bytes that the next snapshot needs.</param>

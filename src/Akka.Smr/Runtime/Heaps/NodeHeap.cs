@@ -17,6 +17,7 @@ internal sealed class NodeHeap(IHeapSource source) : Setup
     private HeapSample _sample;
     private long _retained;
     private long _work;
+    private long _chunks;
     private long _grown;
     private MemoryBudget? _budget;
 
@@ -37,12 +38,18 @@ internal sealed class NodeHeap(IHeapSource source) : Setup
     /// <param name="bytes">The difference.</param>
     /// <param name="isGrowth">False if a whole state was loaded or discarded. The last collection may have seen any part of that.</param>
     /// <param name="workBytes">The difference in <see cref="HeapUse.Work"/>.</param>
-    public void Add(long bytes, bool isGrowth, long workBytes = 0)
+    /// <param name="chunkBytes">The difference in <see cref="HeapUse.Chunks"/>.</param>
+    public void Add(long bytes, bool isGrowth, long workBytes = 0, long chunkBytes = 0)
     {
-        if (bytes == 0 && workBytes == 0)
+        if (bytes == 0 && workBytes == 0 && chunkBytes == 0)
             return;
         lock (_gate)
-            (_retained, _work, _grown) = (_retained + bytes, _work + workBytes, _grown + (isGrowth ? bytes + workBytes : 0));
+        {
+            _retained += bytes;
+            _work += workBytes;
+            _chunks += chunkBytes;
+            _grown += isGrowth ? bytes + workBytes : 0;
+        }
     }
 
     /// <summary>Returns the share of the heap that is in use. Before the first collection, it has only what the replicas retain.</summary>
@@ -64,6 +71,7 @@ internal sealed class NodeHeap(IHeapSource source) : Setup
             return new HeapUse(Math.Max(sample.Live + _grown, _retained + _work), sample.Limit, _retained, _work)
             {
                 Collection = sample.Collection,
+                Chunks = _chunks,
             };
         }
     }
