@@ -60,20 +60,26 @@ public sealed class MemoryBudgetTests
     [Theory]
     [InlineData(8, true)]
     [InlineData(64, false)]
-    public void Split_waits_for_a_snapshot_that_holds_the_moved_slices_only_if_memory_is_short(int limit, bool waits) =>
+    public void Split_waits_for_snapshots_without_the_moved_slices_only_if_memory_is_short(int limit, bool waits) =>
         SimulatedWorld.Run(1, world =>
         {
             const string Settings = "shards = 1, replicas = 1, awake-aggregates = 1, group.snapshot-chunk-bytes = 1 KiB";
-            var region = new SimulatedRegion(world, 3, Settings) { Aggregate = Props.Create<LastRemark>() }.StartAll();
+            var events = new List<SmrEvent>();
+            var region = new SimulatedRegion(world, 3, Settings)
+            {
+                Aggregate = Props.Create<LastRemark>(),
+                Observer = (_, published) => events.Add(published),
+            }.StartAll();
             var source = world[region.RunAdmin(static client => client.Plan()).Find(1)!.Members[0]];
             var shard = Smr.Get(source.System).Client("orders.1");
-            for (var count = 0; count < 60; count++)
+            for (var count = 0; count < 24; count++)
                 region.Ask<int>($"{count}", Large);
             Assert.True(world.RunUntil(shard.TakeSnapshot(), TimeSpan.FromMinutes(1)).IsDone);
             var before = region.StatusOf(1, source.Name).SnapshotIndex;
             region.Ask<int>("0", new Remark(""));
             source.Heap.Collect(live: 8 * MiB, limit * MiB);
-            source.Disk.WriteLatency = Latency.Between(TimeSpan.FromMilliseconds(10), TimeSpan.FromMilliseconds(11));
+            var fast = source.Disk.WriteLatency;
+            source.Disk.WriteLatency = Latency.Between(TimeSpan.FromMilliseconds(25), TimeSpan.FromMilliseconds(26));
 
             _ = shard.TakeSnapshot();
             Assert.DoesNotContain(source.Name, region.RunAdmin(static client => client.Split(1)).Find(2)!.Members);
@@ -81,7 +87,13 @@ public sealed class MemoryBudgetTests
 
             Assert.Equal(before, region.StatusOf(1, source.Name).SnapshotIndex);
             Assert.Equal(waits, region.RunAdmin(static client => client.Plan()).Handovers.Count > 0);
+
+            source.Disk.WriteLatency = fast;
             region.Until(static plan => plan.Handovers.Count == 0 && plan.SlicesOf(2).Count == Slices.Count / 2, TimeSpan.FromMinutes(3));
+            world.RunFor(TimeSpan.FromSeconds(2));
+
+            // A restart would load this snapshot beside the new shard.
+            Assert.Equal(waits, events.OfType<SmrSnapshotTaken>().Last(static taken => taken.Group == "orders.1").Bytes < 800_000);
         });
 
     /// <summary>Of a heap of 30 MiB, 27 are usable.</summary>

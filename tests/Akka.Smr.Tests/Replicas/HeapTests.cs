@@ -6,6 +6,19 @@ namespace Akka.Smr.Tests.Replicas;
 
 public sealed class HeapTests
 {
+    [Theory]
+    [InlineData(128, 90, false)]
+    [InlineData(128, 91, true)]
+    [InlineData(64, 44, false)]
+    [InlineData(64, 45, true)]
+    [InlineData(2000, 1580, false)]
+    public void Small_heap_is_full_earlier_because_of_the_collectors_own_memory(long limit, long live, bool isFull)
+    {
+        var use = new HeapUse(live << 20, limit << 20, 0, 0) { Overhead = new ProcessHeap().Sample()!.Value.Overhead };
+
+        Assert.Equal(isFull, use.Judge(HeapCondition.Healthy, reserved: 0) == HeapCondition.Full);
+    }
+
     [Fact]
     public void Process_heap_counts_a_reachable_array_after_a_full_collection()
     {

@@ -8,10 +8,11 @@ using Akka.Smr.Storage.Tables;
 
 namespace Akka.Smr.Replicas.Disks;
 
-/// <summary>
-/// Keeps a replica within its share of the <see cref="MemoryBudget"/>. It counts the log, and the state that only the snapshot in progress
-/// still holds, such as the slices that a split has moved away. With enough memory, it sends no message.
-/// </summary>
+/// <summary>Keeps a replica within its share of the <see cref="MemoryBudget"/>. With enough memory, it sends no message.</summary>
+/// <remarks>
+/// The slices that a shard has handed over reduce its share until a snapshot without them is durable. A snapshot in progress still holds
+/// them, and a restart would load them beside the copy of the shard that has taken them.
+/// </remarks>
 internal sealed class MemoryShare : ReplicaComponent
 {
     private readonly IReplicaIncarnation _incarnation;
@@ -26,13 +27,13 @@ internal sealed class MemoryShare : ReplicaComponent
     private readonly MemoryBudget? _budget;
 
     private (bool IsTaking, LogIndex After) _snapshot;
-    private long _reportedBytes;
+    private (long Log, long Removed) _reported;
     private long _share = long.MaxValue;
     private (long? Log, long? Tail) _limits;
 
-    // The greatest size of the state since the start of the snapshot in progress, and the part of it that has been removed.
-    private long _peakStateBytes;
-    private long _heldBytes;
+    // The greatest size of a shard's state since the start of the durable snapshot, and since that of the one in progress.
+    private long _peakSinceDurable;
+    private long _peakSinceTaking;
 
     public MemoryShare(IReplicaIncarnation incarnation, ReplicaSnapshots snapshots, ReplicaTables tables)
     {
@@ -47,7 +48,9 @@ internal sealed class MemoryShare : ReplicaComponent
 
     private GroupSettings Settings => _incarnation.Host.Settings;
 
-    private long Bytes => _incarnation.Core.LogBytes + _heldBytes;
+    private long StateBytes => Settings.IsShard ? _memory.Retained?.Bytes ?? 0 : 0;
+
+    private long RemovedBytes => Math.Max(0, _peakSinceDurable - StateBytes);
 
     public override void Stop() => _budget?.Report(_account, bytes: 0, snapshotBytes: 0);
 
@@ -59,25 +62,26 @@ internal sealed class MemoryShare : ReplicaComponent
         var snapshot = (_snapshots.IsTaking, _incarnation.Core.SnapshotId.Index);
         var hasChanged = snapshot != _snapshot;
         var isContinuing = snapshot.IsTaking && !hasChanged;
-        var stateBytes = _memory.Retained?.Bytes ?? 0;
+        if (snapshot.Index != _snapshot.After)
+            _peakSinceDurable = _peakSinceTaking;
         _snapshot = snapshot;
-        _peakStateBytes = isContinuing ? Math.Max(_peakStateBytes, stateBytes) : stateBytes;
-        _heldBytes = _peakStateBytes - stateBytes;
-        if (hasChanged || Math.Abs(Bytes - _reportedBytes) >= MemoryBudget.StepBytes)
+        var stateBytes = StateBytes;
+        _peakSinceDurable = Math.Max(_peakSinceDurable, stateBytes);
+        _peakSinceTaking = isContinuing ? Math.Max(_peakSinceTaking, stateBytes) : stateBytes;
+        var change = Math.Abs(_incarnation.Core.LogBytes - _reported.Log) + Math.Abs(RemovedBytes - _reported.Removed);
+        if (hasChanged || change >= MemoryBudget.StepBytes)
             Report(keepsShare: isContinuing);
     }
 
     /// <param name="keepsShare">True during a snapshot. A smaller share would free nothing then, and only make commands wait.</param>
     private void Report(bool keepsShare)
     {
-        _reportedBytes = Bytes;
-        var counted = _reportedBytes < MemoryBudget.StepBytes ? 0 : _reportedBytes;
+        _reported = (_incarnation.Core.LogBytes, RemovedBytes);
+        var counted = _reported.Log < MemoryBudget.StepBytes ? 0 : _reported.Log;
         var share = _budget?.Report(_account, counted, _incarnation.Core.SnapshotBytes) ?? long.MaxValue;
         _share = keepsShare ? Math.Max(_share, share) : share;
-
-        // Commands wait at twice the log's limit, so the held bytes count half.
         var ofTables = _tables.AreInUse ? _tableMemory.LogBytes(Settings) : null;
-        var log = Math.Min(Math.Max(1, _share - (_heldBytes / 2)), ofTables ?? long.MaxValue);
+        var log = Math.Min(Math.Max(1, _share - _reported.Removed), ofTables ?? long.MaxValue);
         var limits = (IfBinding(log), IfBinding(_share / 2));
         if (limits == _limits)
             return;

@@ -15,6 +15,9 @@ internal sealed record HeapUse(long Live, long Limit, long Retained, long Work)
     /// <summary>The number of the collection on which the estimate is based.</summary>
     public long Collection { get; init; }
 
+    /// <inheritdoc cref="HeapSample.Overhead" />
+    public long Overhead { get; init; }
+
     /// <summary>The part of <see cref="Work"/> that the lists of event chunks take.</summary>
     public long Chunks { get; init; }
 
@@ -23,11 +26,12 @@ internal sealed record HeapUse(long Live, long Limit, long Retained, long Work)
     /// <param name="reserved">The bytes that the next snapshot needs.</param>
     public HeapCondition Judge(HeapCondition before, long reserved)
     {
-        return Reaches(HeapCondition.Full, FullPercent) ? HeapCondition.Full
+        var fullPercent = Math.Max(LowPercent, FullPercent - (100.0 * Overhead / Limit));
+        return Reaches(HeapCondition.Full, fullPercent) ? HeapCondition.Full
             : Reaches(HeapCondition.Low, LowPercent) ? HeapCondition.Low
             : HeapCondition.Healthy;
 
-        bool Reaches(HeapCondition condition, int percent) =>
+        bool Reaches(HeapCondition condition, double percent) =>
             100.0 * (Live + reserved) / Limit >= percent - (before >= condition ? HysteresisPercent : 0);
     }
 

@@ -15,4 +15,8 @@ internal interface IHeapSource
 }
 
 /// <summary>The bytes that a full collection has found reachable, and the limit of the heap.</summary>
-internal readonly record struct HeapSample(long Collection, long Live, long Limit);
+internal readonly record struct HeapSample(long Collection, long Live, long Limit)
+{
+    /// <summary>The part of the limit that the collector needs for itself, however small the heap is.</summary>
+    public long Overhead { get; init; }
+}

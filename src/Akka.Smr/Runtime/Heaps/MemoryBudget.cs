@@ -81,7 +81,7 @@ internal sealed class MemoryBudget(NodeHeap heap)
         if (use.Collection != _measured.Collection)
             _measured = (use.Collection, _bytes);
         var otherBytes = Math.Max(use.Live - _measured.Bytes, use.Retained + use.Work);
-        return Math.Max((use.Limit / 100 * UsablePercent) - otherBytes, use.Limit / 100 * MinRoomPercent);
+        return Math.Max((use.Limit / 100 * UsablePercent) - use.Overhead - otherBytes, use.Limit / 100 * MinRoomPercent);
     }
 
     private long ShareOf(LogAccount log, long target)

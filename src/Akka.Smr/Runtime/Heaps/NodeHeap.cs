@@ -71,6 +71,7 @@ internal sealed class NodeHeap(IHeapSource source) : Setup
             return new HeapUse(Math.Max(sample.Live + _grown, _retained + _work), sample.Limit, _retained, _work)
             {
                 Collection = sample.Collection,
+                Overhead = sample.Overhead,
                 Chunks = _chunks,
             };
         }

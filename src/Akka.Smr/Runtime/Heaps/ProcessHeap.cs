@@ -10,6 +10,9 @@ internal sealed class ProcessHeap : IHeapSource
     // Requested pauses take at most this fraction of the time.
     private const int PauseDivisor = 200;
 
+    // The collector's tables, its partly used regions and the youngest generation count towards the limit.
+    private const long OverheadBytes = 12 << 20;
+
     private readonly Lock _gate = new();
     private long _latest;
     private long _sinceMilliseconds;
@@ -26,7 +29,9 @@ internal sealed class ProcessHeap : IHeapSource
                 (_latest, _sinceMilliseconds) = (full.Index, Environment.TickCount64);
         }
 
-        return full.TotalAvailableMemoryBytes > 0 ? new HeapSample(full.Index, full.PromotedBytes, full.TotalAvailableMemoryBytes) : null;
+        return full.TotalAvailableMemoryBytes > 0
+            ? new HeapSample(full.Index, full.PromotedBytes, full.TotalAvailableMemoryBytes) { Overhead = OverheadBytes }
+            : null;
     }
 
     /// <summary>An idle process may never collect again, and would report a shortage that has ended.</summary>
