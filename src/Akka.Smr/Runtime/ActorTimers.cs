@@ -44,14 +44,14 @@ internal sealed class ActorTimers(IActorContext context)
     public void Cancel(object key)
     {
         if (_timers.Remove(key, out var timer))
-            timer.Timer?.Cancel();
+            timer.Cancel();
     }
 
     /// <summary>Cancels all timers.</summary>
     public void CancelAll()
     {
         foreach (var timer in _timers.Values)
-            timer.Timer?.Cancel();
+            timer.Cancel();
         _timers.Clear();
     }
 
@@ -81,12 +81,21 @@ internal sealed class ActorTimers(IActorContext context)
     // A class rather than a record, because instances are compared by reference.
     private sealed class TimerMessage(object key, object message) : ILocalMessage, IWrappedMessage
     {
-        public object Key => key;
+        private const string Cancelled = "cancelled timer";
 
-        public object Message => message;
+        public object Key { get; private set; } = key;
+
+        public object Message { get; private set; } = message;
 
         public ICancelable? Timer { get; set; }
 
-        public override string ToString() => $"{message} ({key})";
+        /// <summary>Also releases the message, which may refer to a replica's discarded state. A scheduler keeps this object.</summary>
+        public void Cancel()
+        {
+            Timer?.Cancel();
+            (Key, Message) = (Cancelled, Cancelled);
+        }
+
+        public override string ToString() => $"{Message} ({Key})";
     }
 }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Smr.Runtime;
 using Akka.TestKit;
@@ -62,6 +63,25 @@ public sealed class ActorTimersTests() : ActorSystemTest(
             pass(Second);
         },
         nameof(DayOfWeek.Sunday));
+
+    [Fact]
+    public async Task Canceled_timer_releases_its_key_and_message_before_it_is_due() => await Expect((timers, _) =>
+    {
+        var state = StartWithNewObject(timers);
+        timers.CancelAll();
+
+        GC.Collect();
+
+        Assert.False(state.IsAlive);
+    });
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static WeakReference StartWithNewObject(ActorTimers timers)
+    {
+        var state = new object();
+        timers.StartSingleTimer(state, state, TimeSpan.FromHours(1));
+        return new WeakReference(state);
+    }
 
     /// <summary>Runs a script inside an actor and expects the messages that the actor then receives. The script can advance time.</summary>
     private async Task Expect(Action<ActorTimers, Action<TimeSpan>> script, params string[] messages)
