@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
+using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Aggregates.Regions.Transactions;
 using Akka.Smr.Aggregates.Routing;
@@ -106,6 +107,13 @@ public sealed class RegionClient
 
     private Task<SmrResult<RegionPlan>> Execute(object command, CancellationToken cancellationToken) =>
         PlanRequest.Ask<RegionPlan>(_coordinator, command, MessageKind.Command, cancellationToken);
+
+    private Task<SmrResult<bool>> Resolve(string aggregateId, string name, bool retries, CancellationToken cancellationToken)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(aggregateId);
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        return new SetAsideCalls(_coordinator, _groups, cancellationToken).Resolve(aggregateId, new ResolveSetAsideWork(name, retries));
+    }
 
     private async Task<string?> WarningOf(RegionPlan plan, RegionGroup shard, RegionNode node, CancellationToken cancellationToken)
     {
@@ -272,6 +280,31 @@ public sealed class RegionClient
     /// <param name="cancellationToken">Cancels the wait.</param>
     public Task<SmrResult<TransactionReport>> GetTransactions(CancellationToken cancellationToken = default) =>
         TransactionSurvey.Read(_coordinator, _groups, cancellationToken);
+
+    /// <summary>
+    /// Lists the timers and the results of effects that are set aside, because their handlers have failed for a minute. It omits the
+    /// aggregates that are between two shards at that moment.
+    /// </summary>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public Task<SmrResult<SetAsideReport>> GetSetAsideWork(CancellationToken cancellationToken = default) =>
+        new SetAsideCalls(_coordinator, _groups, cancellationToken).List();
+
+    /// <summary>
+    /// Schedules one more attempt of work that is set aside, without waiting for it. If it fails too, the work is set aside again. The
+    /// value is false if the aggregate has no such work.
+    /// </summary>
+    /// <param name="aggregateId">See <see cref="SetAsideWork.AggregateId"/>.</param>
+    /// <param name="name">See <see cref="SetAsideWork.Name"/>.</param>
+    /// <param name="cancellationToken">Cancels the wait, not the command.</param>
+    public Task<SmrResult<bool>> RetrySetAsideWork(string aggregateId, string name, CancellationToken cancellationToken = default) =>
+        Resolve(aggregateId, name, retries: true, cancellationToken);
+
+    /// <summary>Deletes work that is set aside. Its handler never gets it. The value is false if the aggregate has no such work.</summary>
+    /// <param name="aggregateId">See <see cref="SetAsideWork.AggregateId"/>.</param>
+    /// <param name="name">See <see cref="SetAsideWork.Name"/>.</param>
+    /// <param name="cancellationToken">Cancels the wait, not the command.</param>
+    public Task<SmrResult<bool>> DiscardSetAsideWork(string aggregateId, string name, CancellationToken cancellationToken = default) =>
+        Resolve(aggregateId, name, retries: false, cancellationToken);
 
     /// <summary>
     /// Like <see cref="ResumeAfterRestore"/>, but goes on although the regions were restored to different moments, or although one of them

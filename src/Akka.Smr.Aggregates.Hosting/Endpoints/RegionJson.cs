@@ -16,6 +16,9 @@ namespace Akka.Smr.Aggregates.Hosting.Endpoints;
 [JsonSerializable(typeof(ShardsView))]
 [JsonSerializable(typeof(AggregateView))]
 [JsonSerializable(typeof(TransactionsView))]
+[JsonSerializable(typeof(SetAsideReport))]
+[JsonSerializable(typeof(SetAsideRequest))]
+[JsonSerializable(typeof(ResolvedView))]
 internal sealed partial class RegionJson : JsonSerializerContext;
 
 /// <summary>The request body of all admin endpoints. Each endpoint reads the fields that it needs.</summary>
@@ -23,6 +26,12 @@ internal sealed record RegionAdminRequest(string? Node, long? Group, string? Fro
 
 /// <summary>The request body of <c>admin/retire</c>.</summary>
 internal sealed record RetireRequest(bool? AcceptOpenTransactions);
+
+/// <summary>The request body of <c>admin/retry-work</c> and <c>admin/discard-work</c>.</summary>
+internal sealed record SetAsideRequest(string? AggregateId, string? Name);
+
+/// <summary>Whether the aggregate had the work that was to be retried or discarded.</summary>
+internal sealed record ResolvedView(bool Found);
 
 /// <summary>The regions that have forgotten a retired one.</summary>
 internal sealed record RetiredView(IReadOnlyList<string> Changed);

@@ -56,6 +56,10 @@ internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, st
         added.MapGet("/aggregate", responder.HandleProtected(Aggregate));
         added.MapGet("/transactions", responder.HandleProtected(http =>
             Respond(Region(http).GetTransactions(http.RequestAborted), TransactionsView.Of)));
+        added.MapGet("/set-aside", responder.HandleProtected(http =>
+            Respond(Region(http).GetSetAsideWork(http.RequestAborted), static report => report)));
+        added.MapPost("/admin/retry-work", responder.HandleProtected(http => Resolve(http, Region(http).RetrySetAsideWork)));
+        added.MapPost("/admin/discard-work", responder.HandleProtected(http => Resolve(http, Region(http).DiscardSetAsideWork)));
         added.MapGet("/events", responder.HandleProtected(Events));
         added.MapGet("/backup", responder.HandleProtected(http => BackupDownload.Serve(http, Name(http), Region(http).Backup)));
         added.MapPost("/admin/retire", responder.HandleProtected(Retire));
@@ -70,6 +74,14 @@ internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, st
     {
         var result = await call.ConfigureAwait(false);
         return result.IsDone ? Results.Json(view(result.Value!), RegionJson.Default) : Json.NotDone(result);
+    }
+
+    private static async Task<IResult> Resolve(HttpContext http, Func<string, string, CancellationToken, Task<SmrResult<bool>>> resolve)
+    {
+        var request = await Json.Read(http, RegionJson.Default.SetAsideRequest).ConfigureAwait(false);
+        if (request is not { AggregateId: { Length: > 0 } id, Name: { Length: > 0 } name })
+            throw new BadRequestException("aggregate_id and name must be those of an item that the route set-aside lists");
+        return await Respond(resolve(id, name, http.RequestAborted), static found => new ResolvedView(found)).ConfigureAwait(false);
     }
 
     private static Change DrainPods(bool isLeaving) => (region, request, aborted) =>

@@ -162,6 +162,8 @@ internal sealed record ShardMemberView(
         status is { IsCountingEvents: false } ? status.MissingEvents : null)
     {
         HandlerChangeWarning = status?.HandlerChangeWarning,
+        SetAside = (status?.SetAsideTimers + status?.SetAsideResults) ?? 0,
+        ScheduledWorkLoss = status?.ScheduledWorkLoss,
         Origin = OriginView.Of(status),
         Release = ReleaseView.Of(status),
         Storage = StorageView.Of(status?.Storage),
@@ -171,6 +173,12 @@ internal sealed record ShardMemberView(
 
     /// <summary>See <see cref="GroupStatus.HandlerChangeWarning"/>.</summary>
     public string? HandlerChangeWarning { get; init; }
+
+    /// <summary>On the leader, the number of timers and results of effects that are set aside.</summary>
+    public int SetAside { get; init; }
+
+    /// <summary>See <see cref="GroupStatus.ScheduledWorkLoss"/>.</summary>
+    public string? ScheduledWorkLoss { get; init; }
 
     /// <summary>The origin of the shard; null if the replica does not know it.</summary>
     public OriginView? Origin { get; init; }

@@ -191,6 +191,9 @@ internal sealed class AggregateDefinition(Type state, object? initial)
         handlers.Add(new Handler<GetEndedImport>(HandledByShard, isQuery: true));
         handlers.Add(new Handler<InspectAggregate>(HandledByShard, isQuery: true));
         handlers.Add(Erasure.Command());
+
+        // Only a shard that still replicates commands runs this handler, and it sets nothing aside.
+        handlers.Add(new Handler<ResolveSetAsideWork>(static _ => new Decision<object>().Reply(false), isQuery: false));
         return handlers;
 
         static object HandledByShard(object _) =>

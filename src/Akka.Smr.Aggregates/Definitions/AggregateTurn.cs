@@ -49,7 +49,18 @@ internal class AggregateTurn(string id, AggregateMetadata metadata, ApplyContext
     {
     }
 
+    /// <summary>Cancels the user's timers. The results of effects that wait for a retry stay.</summary>
     public void CancelAllTimers()
+    {
+        foreach (var key in Metadata.Timers ?? [])
+        {
+            if (!WorkKeys.IsOfResult(key))
+                CancelTimer(key);
+        }
+    }
+
+    /// <summary>Cancels all timers, and discards all failed work.</summary>
+    public void End()
     {
         foreach (var key in Metadata.Timers ?? [])
             CancelTimer(key);

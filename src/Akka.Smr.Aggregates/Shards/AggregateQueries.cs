@@ -68,8 +68,8 @@ internal sealed class AggregateQueries(ShardContext shard)
         var timers = new List<TimerReport>();
         foreach (var key in metadata.Timers ?? [])
         {
-            if (shard.Api.FindTimer(AggregateTurn.TimerName(id, key)) is var (due, interval))
-                timers.Add(new TimerReport(key, new TimeSpan(Math.Max(0, due - now)), new TimeSpan(interval)));
+            if (!WorkKeys.IsSetAside(key) && shard.Api.FindTimer(AggregateTurn.TimerName(id, key)) is var (due, interval))
+                timers.Add(new TimerReport(WorkKeys.NameOf(key), new TimeSpan(Math.Max(0, due - now)), new TimeSpan(interval)));
         }
 
         return timers;

@@ -171,7 +171,7 @@ internal sealed class LoggedCommands(ShardContext shard, Action<AggregateEvent> 
 
     private void EndAggregate(AggregateTurn turn)
     {
-        turn.CancelAllTimers();
+        turn.End();
         shard.Pending.Remove(turn.Id, turn.Metadata.LastImported);
     }
 

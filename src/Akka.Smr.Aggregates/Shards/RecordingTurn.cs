@@ -27,12 +27,14 @@ internal sealed class RecordingTurn(string id, AggregateMetadata metadata, Apply
     public override void StartTimer(string key, object message, TimeSpan delay, TimeSpan interval)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(delay, TimeSpan.Zero);
+        DiscardSetAside(key);
         (Timers ??= []).Add((key, message, delay, interval));
         Metadata = Metadata.With(key);
     }
 
     public override void CancelTimer(string key)
     {
+        DiscardSetAside(key);
         (Timers ??= []).Add((key, null, default, default));
         Metadata = Metadata.Without(key);
     }
@@ -46,5 +48,12 @@ internal sealed class RecordingTurn(string id, AggregateMetadata metadata, Apply
     {
         (Timers, Effects, Tells) = (earlier.Timers?.ToList(), earlier.Effects?.ToList(), earlier.Tells?.ToList());
         Metadata = Metadata with { Timers = earlier.Metadata.Timers };
+    }
+
+    /// <summary>An operator must not retry a timer that the aggregate has cancelled or replaced since.</summary>
+    private void DiscardSetAside(string key)
+    {
+        if (WorkKeys.FindSetAside(Metadata, key) is { } setAside)
+            CancelTimer(setAside);
     }
 }

@@ -76,6 +76,7 @@ internal sealed class ShardActor : StateMachineBase
         // The aggregate's handlers are last, because a proxy uses the first matching type and an aggregate may handle any object.
         new SliceHandlers(Shard).Declare();
         api.Declare(new Handler<GetShardStats>(_ => Measure(changes.Applied) with { Locks = transactions.Locks }, isQuery: true));
+        api.Declare(new Handler<ListSetAsideWork>(query => FailedWorkKeeper.List(query, api), isQuery: true));
         transactions.Declare(_commands, queries);
         new StampQueries(Shard, steps, transactions, system).Declare();
         new DiskHandlers(Shard, Log).Declare();
@@ -142,7 +143,7 @@ internal sealed class ShardActor : StateMachineBase
             commands, changes, steps, new TransactionProtocol(steps, Apply, store, slices, Shard.Options, system),
             new TransactionApplier(changes, api, Apply, store, slices, serialization));
         var keys = new KeyDecider(transactions, new KeyContext(store, slices, api, Shard.Options), Apply, serialization);
-        api.DeclareDecider(new StampDecider(keys, Shard));
+        api.DeclareDecider(new StampDecider(keys, Shard), new FailedWorkKeeper());
         return (changes, steps);
     }
 

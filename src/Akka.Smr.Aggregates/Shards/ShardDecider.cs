@@ -68,6 +68,8 @@ internal sealed class ShardDecider(
         var writer = new ChangeWriter(change, serialization, offsets, _definition, shard, samples);
         if (ImportBatch.Of(message) is { } import)
             return DecideImport(writer, import, record, out refusal);
+        if (message is ResolveSetAsideWork resolve)
+            return Draft(writer, FailedWorkKeeper.Resolve(resolve, change, record, shard), before, states.StateOf(record), turn: null);
         if (record is { Metadata.IsImporting: true })
         {
             refusal = ImportBatch.StillImporting(change.Id);
@@ -91,7 +93,7 @@ internal sealed class ShardDecider(
     public static byte[] ChangeOfFailure(object command) => command is AggregateCommand ? [] : NewChange(command).Encode();
 
     /// <summary>Creates the change of a command that only consumes its timer or effect.</summary>
-    private static AggregateChange NewChange(object command) => command switch
+    public static AggregateChange NewChange(object command) => command switch
     {
         AggregateTimer timer => new AggregateChange(timer.Id) { FiredTimer = timer.IsPeriodic ? null : timer.Key },
         AggregateEffectResult result => new AggregateChange(result.Id) { AnswersEffect = true },
@@ -99,9 +101,13 @@ internal sealed class ShardDecider(
         _ => new AggregateChange(((AggregateEnvelope)command).Id),
     };
 
-    private static object MessageOf(object command) => command is EffectGivenUp { Message: AggregateEffect effect } givenUp
-        ? givenUp with { Message = effect.Message }
-        : ((AggregateEnvelope)command).Message;
+    /// <summary>Returns the message for the user's handler. A timer that retries an effect's failure has that whole command.</summary>
+    public static object MessageOf(object command) => command switch
+    {
+        EffectGivenUp { Message: AggregateEffect effect } givenUp => givenUp with { Message = effect.Message },
+        AggregateTimer { Message: EffectGivenUp { Message: AggregateEffect } retried } => MessageOf(retried),
+        _ => ((AggregateEnvelope)command).Message,
+    };
 
     private static long CreatorOf(object result) => result is EffectGivenUp { Message: AggregateEffect effect }
         ? effect.CreatedAtIndex
@@ -155,7 +161,7 @@ internal sealed class ShardDecider(
             change.Hashes = states.Hasher.Of(state, shard.MayHaveEarlierReplicas);
         var reply = decision.ReplyTo(decision.ReadsState ? StateCopy.Of(state) : null);
         if (decision.IsEnd)
-            turn.CancelAllTimers();
+            turn.End();
         writer.AddWork(turn, prepared.LockedStep);
         return Draft(writer, reply, prepared.Before, state, turn);
     }

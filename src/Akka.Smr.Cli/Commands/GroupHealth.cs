@@ -59,6 +59,10 @@ internal static class GroupHealth
     public static bool IsSuspended(JsonNode view) =>
         view.Items("members").Exists(static member => member.Is("answers") && member["said"].Is("suspended"));
 
+    /// <summary>Describes a timer or an effect's result that was lost to an exception; null if no member reports one.</summary>
+    public static string? WorkLossOf(JsonNode view) =>
+        view.Items("members").Select(static member => member["said"].Text("scheduled_work_loss")).OfType<string>().FirstOrDefault();
+
     public static void Print(Printer printer, JsonNode view)
     {
         var mayFail = view.Number("may_fail");
@@ -72,6 +76,8 @@ internal static class GroupHealth
             printer.Line(advice);
         if (IsSuspended(view))
             printer.Line("Timers and effects are suspended until smr resume.");
+        if (WorkLossOf(view) is { } loss)
+            printer.Line(loss);
         if (view.Items("members").Find(member => member.Text("name") == view.Text("leader"))?["said"] is { } leader
             && leader.Text("leader_zone") is { } leaderZone)
         {

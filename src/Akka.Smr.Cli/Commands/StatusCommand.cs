@@ -89,13 +89,15 @@ internal static class StatusCommand
         [
             report.Target.Name, "group", Cell.OfHealth(report.Health), report.View.Text("leader"), Answering(members), null,
             (object?)GroupHealth.ObstacleOf(report.View) ?? GroupHealth.ProblemsOf(report.View)
-                .Concat(GroupHealth.IsSuspended(report.View) ? ["timers and effects are suspended"] : []),
+                .Concat(GroupHealth.IsSuspended(report.View) ? ["timers and effects are suspended"] : [])
+                .Concat(GroupHealth.WorkLossOf(report.View) is null ? [] : ["a timer or an effect's result was lost"]),
         ];
     }
 
     private static object?[] RegionRow(Report report)
     {
         var (nodes, shards) = (report.View.Items("nodes"), report.View.Items("shards"));
+        var replicas = shards.SelectMany(static shard => shard.Items("members")).ToList();
         var unhealthy = shards.Select(static shard => shard.Text("health")!).Where(static health => health != GroupHealth.Healthy);
         var problems = nodes.Where(static node => !node.Is("answers")).Select(static node => $"{node.Text("name")}: does not answer")
             .Concat(shards.SelectMany(static shard => shard.Items("members").Where(replica => !IsMoving(shard, replica)))
@@ -106,6 +108,12 @@ internal static class StatusCommand
                     problem.Text("kind") is "cut_off" or "catching_up" or "replaying" or "broken_link" or "repairing" or "storage")
                 .Select(static problem => $"{problem.Text("member")}: {problem.Text("state")}")).Distinct()
             .Concat(unhealthy.CountBy(static health => health).Select(static count => $"{count.Value} of its groups {count.Key}"))
+            .Concat(replicas.Sum(static replica => replica.Number("set_aside")) is > 0 and var count
+                ? [$"timers and effect results set aside: {count}"]
+                : [])
+            .Concat(replicas.Exists(static replica => replica.Text("scheduled_work_loss") is not null)
+                ? ["a timer or an effect's result was lost"]
+                : [])
             .Concat(CurrentPlanOf(report.View).Is("recovering") ? ["a recovery has not finished"] : [])
             .Concat(CurrentPlanOf(report.View).Is("suspended") ? ["timers and effects are suspended"] : []);
         return

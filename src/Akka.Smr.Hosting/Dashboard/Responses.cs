@@ -224,6 +224,9 @@ internal sealed record ReplicaView(
     /// <summary>See <see cref="GroupStatus.IsScheduledWorkSuspended"/>.</summary>
     public bool Suspended { get; init; }
 
+    /// <summary>See <see cref="GroupStatus.ScheduledWorkLoss"/>.</summary>
+    public string? ScheduledWorkLoss { get; init; }
+
     /// <summary>The origin of the group; null if the replica does not know it.</summary>
     public OriginView? Origin { get; init; }
 
@@ -273,6 +276,7 @@ internal sealed record ReplicaView(
         Warning = ProblemView.WarningOf(status, verdict),
         Replicates = status.Replicates(),
         Suspended = status.IsScheduledWorkSuspended,
+        ScheduledWorkLoss = status.ScheduledWorkLoss,
         Origin = OriginView.Of(status),
         Storage = StorageView.Of(status.Storage),
         Zone = NullIfEmpty(status.Zone),

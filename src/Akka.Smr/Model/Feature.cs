@@ -114,4 +114,7 @@ internal sealed record Feature(string Name, int Level)
 
     /// <summary>A former event is upcast although the handler of a base type would take it.</summary>
     public static Feature UpcastInFamily { get; } = new("Upcasting an event that the handler of its base type takes", 9);
+
+    /// <summary>An aggregate's timer or effect result whose handler throws is retried, and then waits for an operator.</summary>
+    public static Feature SetAsideWork { get; } = new("Retrying and setting aside failed timers and effect results", 9);
 }

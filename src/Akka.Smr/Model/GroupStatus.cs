@@ -188,10 +188,22 @@ public sealed record GroupStatus
     public string? HandlerChangeWarning { get; init; }
 
     /// <summary>
-    /// For the leader of a shard: describes a timer or an effect's result that the deployed code cannot run, and that stays pending. Null
-    /// if there is none.
+    /// For the leader of a shard: describes a timer or an effect's result that the deployed code cannot run, and that stays pending, or
+    /// else the <see cref="SetAsideResults"/>. Null if there is neither.
     /// </summary>
     public string? ScheduledWorkFault { get; init; }
+
+    /// <summary>For the leader of a shard: the number of timers that wait for an operator, because their handlers keep failing.</summary>
+    public int SetAsideTimers { get; init; }
+
+    /// <summary>Like <see cref="SetAsideTimers"/>, for the results of effects. Only these degrade the health.</summary>
+    public int SetAsideResults { get; init; }
+
+    /// <summary>
+    /// Describes the last timer or effect's result that was lost because its handler threw. Null if this member has seen none since its
+    /// start. It does not degrade the health.
+    /// </summary>
+    public string? ScheduledWorkLoss { get; init; }
 
     /// <summary>
     /// Describes why this member's trial of the state machine's <c>Upgrade</c> has failed, with both versions and the stack trace. The

@@ -109,6 +109,20 @@ internal sealed class GroupMetrics(string group, string node, string? owner = nu
         set => Volatile.Write(ref field, value);
     }
 
+    /// <summary>See <see cref="GroupStatus.SetAsideTimers"/>.</summary>
+    public int SetAsideTimers
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
+    /// <summary>See <see cref="GroupStatus.SetAsideResults"/>.</summary>
+    public int SetAsideResults
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>Lists the kinds of problem that leave the replica in service. It is called on a listener's thread.</summary>
     public Func<IEnumerable<string>> Warnings
     {
@@ -177,6 +191,13 @@ internal sealed class GroupMetrics(string group, string node, string? owner = nu
     {
         if (SmrMetrics.ReplicationBytes.Enabled)
             SmrMetrics.ReplicationBytes.Add(bytes, GroupTag, NodeTag);
+    }
+
+    /// <summary>Records timers and results of effects that were lost because their handlers threw.</summary>
+    public void WorkLost(int count)
+    {
+        if (count > 0 && SmrMetrics.LostWork.Enabled)
+            SmrMetrics.LostWork.Add(count, GroupTag, NodeTag);
     }
 
     /// <summary>Records that the replica has started an election.</summary>

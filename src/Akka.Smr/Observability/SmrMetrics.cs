@@ -50,6 +50,8 @@ internal static class SmrMetrics
                 new Measurement<long>(1, group.GroupTag, group.NodeTag, new("smr.reason", reason)))));
         Gauge(Replicas, "smr.replica.suspended", "", "On the leader, 1 while timers and effects wait to be resumed; otherwise 0.",
             static group => group.IsWorkSuspended ? 1 : 0);
+        Gauge(Replicas, "smr.scheduled_work.set_aside", "{command}", "On the leader, the timers and effect results that are set aside.",
+            static group => group.SetAsideTimers + group.SetAsideResults);
         Gauge(Replicas, "smr.replica.idempotency_keys", "{key}", "Stored idempotency keys of a group that is not a shard.",
             static group => group.IdempotencyKeys);
         Gauge(Replicas, "smr.replica.feature_level", "{level}", "The group's feature level; 0 if the replica does not know it.",
@@ -107,6 +109,9 @@ internal static class SmrMetrics
 
     public static Counter<long> CompressionSkippedBytes { get; } = Meter.CreateCounter<long>(
         "smr.compression.skipped_bytes", "By", "Bytes that the settings select for compression but that were sent plain, by reason.");
+
+    public static Counter<long> LostWork { get; } = Meter.CreateCounter<long>(
+        "smr.scheduled_work.lost", "{command}", "On the leader, the timers and effect results that were lost to an exception.");
 
     public static Counter<long> Elections { get; } = Meter.CreateCounter<long>(
         "smr.elections", "{election}", "Elections that this replica started as a candidate.");

@@ -75,8 +75,20 @@ internal sealed class ReplicaHealth(ReplicaContext host)
     /// <summary>True while this replica refuses a member for its version.</summary>
     public bool HasOutdatedMembers { get; set; }
 
-    /// <summary>See <see cref="GroupStatus.ScheduledWorkFault"/>.</summary>
+    /// <summary>Describes a timer or an effect's result that the deployed code cannot run.</summary>
     public string? BlockedWork { get; set; }
+
+    /// <summary>See <see cref="GroupStatus.SetAsideTimers"/> and <see cref="GroupStatus.SetAsideResults"/>. Thread-safe.</summary>
+    public (int Timers, int Results) SetAside => (host.Metrics.SetAsideTimers, host.Metrics.SetAsideResults);
+
+    /// <summary>See <see cref="GroupStatus.ScheduledWorkFault"/>.</summary>
+    public string? WorkFault => BlockedWork ?? (SetAside.Results is > 0 and var results
+        ? $"Results of effects that are set aside, because their handlers keep failing: {results}. "
+            + $"List them with: smr region set-aside {host.Settings.Region}"
+        : null);
+
+    /// <summary>See <see cref="GroupStatus.ScheduledWorkLoss"/>.</summary>
+    public string? WorkLoss { get; set; }
 
     /// <summary>See <see cref="GroupStatus.IsScheduledWorkSuspended"/>.</summary>
     public bool IsWorkSuspended

@@ -213,7 +213,8 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
             return NoOp(entry);
         try
         {
-            return Run(entry, timer.Command, read: null);
+            var outcome = Run(entry, timer.Command, read: null);
+            return timer.IntervalTicks > 0 ? outcome : ReportLoss(outcome, "timer");
         }
         catch (UnknownCommandException unknown)
         {
@@ -234,8 +235,21 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
 
         // The leader's pre-decoded command lacks the data that the scheduled work adds, so it is usable only if nothing was added.
         return ScheduledWork.CompleteEffect(answer) is { } command
-            ? Run(entry, command, command.Length == answer.Command.Length ? read : null)
+            ? ReportLoss(Run(entry, command, command.Length == answer.Command.Length ? read : null), "effect's result")
             : NoOp(entry);
+    }
+
+    /// <summary>Reports work whose handler has thrown. It is not retried, because a deterministic handler would throw again.</summary>
+    private Outcome ReportLoss(in Outcome outcome, string work)
+    {
+        if (versions.Current.Commands is { Thrown: { } thrown } commands)
+        {
+            ScheduledWork.ReportLoss(
+                $"The {work} at entry {outcome.At.Index} is lost, because the handler of {commands.NameOf(Body)} threw "
+                + $"{thrown.GetType().Name}. The log has the stack trace.");
+        }
+
+        return outcome;
     }
 
     private Outcome ChangeVersion(Entry entry)

@@ -71,6 +71,9 @@ internal sealed class MachineDefinition
     /// <summary>Set by a state machine that can replicate decisions instead of commands.</summary>
     public ICommandDecider? Decider { get; set; }
 
+    /// <summary>Set together with the <see cref="Decider"/>.</summary>
+    public IWorkKeeper? WorkKeeper { get; set; }
+
     /// <summary>Adjusts the state when a group is founded from it; null if it needs no adjustment.</summary>
     public Action<Succession>? OnSuccession { get; set; }
 

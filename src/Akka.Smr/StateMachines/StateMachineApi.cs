@@ -74,6 +74,10 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     public IEnumerable<(string Key, long DueTicks, long IntervalTicks, ReadOnlyMemory<byte> Command)> Timers =>
         ScheduledWork.Timers.Select(static timer => (timer.Key, timer.DueTicks, timer.IntervalTicks, timer.Command));
 
+    /// <summary>The keys and commands of the timers that stand for work that is set aside, ordered by key.</summary>
+    public IEnumerable<(string Key, ReadOnlyMemory<byte> Command)> SetAside =>
+        ScheduledWork.SetAside.Select(static timer => (timer.Key, timer.Command));
+
     /// <summary>The effects without a result, with their serialized messages, oldest first.</summary>
     public IEnumerable<(WorkId Id, ReadOnlyMemory<byte> Message)> Effects =>
         ScheduledWork.Effects.Select(static effect => (effect.Id, effect.Message));
@@ -161,7 +165,11 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     public void DeclareRedirect(Func<ReadOnlyMemory<byte>, object?> redirect) => _definition.Redirect = redirect;
 
     /// <summary>Declares that the state machine can replicate decisions.</summary>
-    public void DeclareDecider(ICommandDecider decider) => _definition.Decider = decider;
+    public void DeclareDecider(ICommandDecider decider, IWorkKeeper keeper)
+    {
+        _definition.Decider = decider;
+        _definition.WorkKeeper = keeper;
+    }
 
     /// <inheritdoc cref="LossPolicy.IsSourceChecked" />
     public void DeclareSourceCheck(Func<bool> isSourceChecked) => Losses.IsSourceChecked = isSourceChecked;
@@ -224,6 +232,9 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     /// <summary>Returns the due time and the interval of a pending timer, for a query; null if there is no such timer.</summary>
     public (long DueTicks, long IntervalTicks)? FindTimer(string key) =>
         ScheduledWork.FindTimer(key) is { } timer ? (timer.DueTicks, timer.IntervalTicks) : null;
+
+    /// <summary>Returns the serialized command of a pending timer; empty if there is no such timer.</summary>
+    public ReadOnlyMemory<byte> CommandOfTimer(string key) => ScheduledWork.FindTimer(key)?.Command ?? default;
 
     /// <summary>Cancels a timer if it is pending.</summary>
     public void CancelTimer(string key) => ScheduledWork.CancelTimer(key);

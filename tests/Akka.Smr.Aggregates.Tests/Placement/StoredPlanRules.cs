@@ -150,6 +150,12 @@ public sealed class StoredPlanRules
         ("purge-replies-1", """{"Region":"a","Erased":[7],"From":""}""", new PurgeReplies("a", [7], "")),
         ("find-key-1", """{"Id":"a","Key":7}""", new Protocol.Keys.FindKey("a", 7)),
         ("count-orphaned-effects-1", "{}", new CountOrphanedEffects()),
+        ("list-set-aside-1", """{"After":"a","MaxBytes":2}""", new ListSetAsideWork("a", 2)),
+        ("set-aside-1",
+            """{"Items":[{"AggregateId":"a","Name":"n","IsEffectResult":false,"MessageType":"T","Attempts":0,"Failure":"f","FailedAt":"""
+            + "\"0001-01-01T00:00:00+00:00\"}],\"Next\":\"b\"}",
+            new SetAsidePage([new SetAsideWork { AggregateId = "a", Name = "n", MessageType = "T", Failure = "f" }], "b")),
+        ("resolve-set-aside-1", """{"Name":"n","Retries":true}""", new ResolveSetAsideWork("n", Retries: true)),
         ("weight-1", """{"Slices":1,"Aggregates":2,"Bytes":3,"Commands":4,"At":"00:00:00"}""", new ShardStats(1, 2, 3, 4, default)),
         ("inspect-1", "{}", new InspectAggregate()),
         ("inspected-1", """{"Exists":true,"Sequence":2,"StateType":"T","State":"5","Timers":[],"PendingEffects":1,"IsImporting":false}""",

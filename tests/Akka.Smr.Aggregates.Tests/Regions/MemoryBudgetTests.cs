@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Observability;
 using Akka.Smr.TestKit;
 using Xunit;
 

@@ -268,6 +268,12 @@ internal sealed class CodecSamples(ActorSystem system)
             "AggregateEnvelope", new AggregateCommand("a", Body) { Key = key }, $"'id': 'a', 'message': {_body}, 'request_key': {json}");
         yield return Sent(
             "AggregateEnvelope", new AggregateCommand("a", Body) { RouteIndex = 7 }, $"'id': 'a', 'message': {_body}, 'route_index': 7");
+        var head = UserPayload.HeadFor(AggregateSerializer.Id, AggregateSerializer.Timer);
+        yield return CodecSample.Of(
+            "AggregateEnvelope",
+            new FailedWorkCodec { Id = "a", Message = Body, Key = "k", Attempts = 2, MessageType = "T", Failure = "f", FailedAtTicks = 3 },
+            value => value.Write()[head.Length..], bytes => FailedWorkCodec.Read((byte[])[.. head, .. bytes]),
+            "'id': 'a', 'message': 'body', 'key': 'k', 'attempts': 2, 'message_type': 'T', 'failure': 'f', 'failed_at': 3");
         yield return OfTransaction(new ClaimKey("a", Home) { Key = key }, $"'home': {HomeJson}, 'key': {json}");
         yield return CodecSample.Of(
             "KeyChange", new KeyChange([Row], 2, 3, Body) { HasOnlyNewKeys = true },

@@ -288,6 +288,9 @@ internal static class Samples
         }),
         new StatusReport(new GroupStatus { Group = "", Node = "", Role = "", Members = [] }),
         new StatusReport(new GroupStatus { Group = "", Node = "", Role = "", Members = [], IsScheduledWorkSuspended = true }),
+        new StatusReport(
+            new GroupStatus { Group = "", Node = "", Role = "", Members = [], SetAsideTimers = 1, SetAsideResults = 2 }),
+        new StatusReport(new GroupStatus { Group = "", Node = "", Role = "", Members = [], ScheduledWorkLoss = "lost" }),
         new DigestAnswer(new StateDigest(9, "abc", "def", "012")),
         new DigestAnswer(new StateDigest(0, "", null, "")),
         new GetLog(new LogIndex(1), new LogIndex(1000)),

@@ -23,7 +23,7 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
     internal const string ArchivedEvent = "u1";
     private const string Command = "c1";
     private const string Query = "q1";
-    private const string Timer = "t1";
+    internal const string Timer = "t1";
     private const string Effect = "o1";
     private const string EffectResultManifest = "a1";
     internal const string Event = "e1";

@@ -69,7 +69,8 @@ function memberRow(first) {
       const fetching = said?.missing_events && `Still fetching ${said.missing_events} events from the other members.`;
       const wrong = [!member.answers ? null : said.fault, said?.snapshot_fault && `The snapshot failed: ${said.snapshot_fault}`, fetching,
         said?.suspended && "Timers and effects are suspended after a restore or recovery.",
-        said?.scheduled_work_fault, said?.serialization_loss !== said?.snapshot_fault && said?.serialization_loss, said?.handler_change_warning].filter(Boolean);
+        said?.scheduled_work_fault, said?.scheduled_work_loss,
+        said?.serialization_loss !== said?.snapshot_fault && said?.serialization_loss, said?.handler_change_warning].filter(Boolean);
       const detail = problemOfMember(member, view)?.detail;
       if (detail && !wrong.includes(detail)) wrong.unshift(detail);
       notes.hidden = !wrong.length;

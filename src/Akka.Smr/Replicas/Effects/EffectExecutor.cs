@@ -258,7 +258,7 @@ internal sealed class EffectExecutor : TimerActor
                 break;
             case ReplyKind.Failed:
                 _log.Warning(
-                    "Group {0}: the state machine has refused the result of effect {1}: {2}", _settings.Name, call.Pending.Id, Text(reply));
+                    "Group {0}: the result of effect {1} was not applied: {2}", _settings.Name, call.Pending.Id, Text(reply));
                 break;
             case ReplyKind.Invalid when !call.IsGivenUp:
                 OnAttemptFailed(call, $"The effect's reply was rejected. {Text(reply)}");

@@ -86,12 +86,17 @@ internal sealed class ScheduledWorkDriver(
     /// <summary>Handles an update from the state machine.</summary>
     public void OnUpdate(ScheduledWorkChanged update)
     {
+        _host.Health.WorkLoss = update.Lost.Last ?? _host.Health.WorkLoss;
+
         // Ignore changes before the first full update, which includes them.
         if (incarnation.Role != RoleKind.Leader || !(_isActive || update.IsFull) || !_host.Site.TakesCommands)
             return;
         if (!_isActive)
             (_leaderSinceTicks, _persistedTicks) = (incarnation.Core.ClusterTimeAt(_host.Now).Ticks, 0);
         _isActive = true;
+        _host.Metrics.SetAsideTimers = update.SetAside.Timers;
+        _host.Metrics.SetAsideResults = update.SetAside.Results;
+        _host.Metrics.WorkLost(update.Lost.Count);
         if (update.IsFull)
             _host.Health.IsWorkSuspended = update.IsSuspended;
         if (update is { IsFull: true, IsSuspended: false })
@@ -117,6 +122,8 @@ internal sealed class ScheduledWorkDriver(
             return;
         (_isActive, _inflightTimerEntries, _due) = (false, 0, default);
         _host.Health.IsWorkSuspended = false;
+        _host.Metrics.SetAsideTimers = 0;
+        _host.Metrics.SetAsideResults = 0;
         _heldTells.Clear();
         DueTimer.Cancel();
         Answer(new AdministrationDone(false, true, "Leadership was lost. Repeat the request.", null));

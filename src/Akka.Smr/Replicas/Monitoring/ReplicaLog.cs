@@ -134,7 +134,7 @@ internal sealed class ReplicaLog(IReplicaIncarnation incarnation, MembershipStat
     {
         if (health.SnapshotFault is not null)
             yield return "snapshot";
-        if (health.BlockedWork is not null)
+        if (health.WorkFault is not null)
             yield return "scheduled_work";
         if (health.SerializationLoss is not null)
             yield return "serialization";

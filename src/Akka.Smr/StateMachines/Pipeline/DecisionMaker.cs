@@ -73,21 +73,26 @@ internal sealed class DecisionMaker(PipelineContext context, EntityQueues queues
             command.Command = null;
             var head = HeadOf(command, parts);
             Watch(command, message, head);
-            var (decision, draft) = command.Handler is { HasTimedOut: true }
-                ? (command.Failure.Failed(TimeoutReason(message)), null)
+            var error = command.Handler is { HasTimedOut: true } ? TimeoutReason(message) : null;
+            var (decision, draft) = error is not null
+                ? (command.Failure.Failed(error), null)
                 : context.Runner.Decide(
                     message, prepared, command.Handler?.Decision, command.Failure, UserPayload.FormatOf(command.Body));
+            error ??= context.Runner.Thrown;
             context.Versions.Current.Definition.Watch.Exit();
 
             // Most decisions fit in one entry, and are logged without another copy.
             var single = decision.EncodeAfter([DecisionParts.First]);
-            var bytes = single.AsSpan(1);
-            if (bytes.Length > Math.Max(MaxDecisionBytes, context.Settings.Raft.MaxCommandBytes))
+            if (single.Length - 1 > Math.Max(MaxDecisionBytes, context.Settings.Raft.MaxCommandBytes))
             {
-                (single, draft) = (command.Failure.Failed(TooLargeReason(bytes.Length)).EncodeAfter([DecisionParts.First]), null);
-                bytes = single.AsSpan(1);
+                error = TooLargeReason(single.Length - 1);
+                (single, draft) = (command.Failure.Failed(error).EncodeAfter([DecisionParts.First]), null);
             }
 
+            var kept = error is null ? null : command.Keep(error, context.Entries.ScheduledWork.SetAsideCounts);
+            if (kept is not null)
+                single = command.FailureWith(error!, kept).EncodeAfter([DecisionParts.First]);
+            var bytes = single.AsSpan(1);
             var needed = DecisionParts.CountFor(bytes.Length, context.Settings.Raft.MaxCommandBytes);
             if (needed > parts)
             {
@@ -95,6 +100,10 @@ internal sealed class DecisionMaker(PipelineContext context, EntityQueues queues
                 continue;
             }
 
+            if (kept?.Change is { } change)
+                prepared = context.Runner.Keeper.SpeculationAfter(prepared, change);
+            else if (kept is not null)
+                context.Entries.ScheduledWork.ReportLoss(kept.Description);
             (queue.Speculation, command.Staged) = (draft?.Speculation ?? prepared, draft?.Staged);
             queue.IsUnlocked = draft is { Unlocks: true };
             if (draft?.Others is { } others)
@@ -108,6 +117,8 @@ internal sealed class DecisionMaker(PipelineContext context, EntityQueues queues
     private void Watch(PendingCommand command, object message, in LoggedDecision head)
     {
         command.Failure = head with { Change = context.Runner.Decider.ChangeOfFailure(message) };
+        if (!command.IsFromClient)
+            command.Work = new RunningWork(context.Runner.Keeper, message, context.Entries.Level.Has(Feature.SetAsideWork));
         context.Versions.Current.Definition.Watch.Enter(message, command);
     }
 

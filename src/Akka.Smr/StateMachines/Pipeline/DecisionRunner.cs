@@ -1,6 +1,7 @@
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines.Decisions;
+using Akka.Smr.StateMachines.Scheduling;
 
 namespace Akka.Smr.StateMachines.Pipeline;
 
@@ -8,6 +9,11 @@ namespace Akka.Smr.StateMachines.Pipeline;
 internal sealed class DecisionRunner(MachineDefinition definition, ApplyContext context, Akka.Serialization.Serialization serialization)
 {
     public ICommandDecider Decider { get; } = definition.Decider!;
+
+    public IWorkKeeper Keeper { get; } = definition.WorkKeeper!;
+
+    /// <summary>The text of the exception that has failed the last decision; null after a success or a refusal.</summary>
+    public string? Thrown { get; private set; }
 
     /// <summary>Starts an asynchronous handler, with a context of its own.</summary>
     public IAsyncDecision Start(object command, object prepared, in LoggedDecision head, CancellationToken cancellationToken)
@@ -30,6 +36,7 @@ internal sealed class DecisionRunner(MachineDefinition definition, ApplyContext 
         object command, object prepared, IAsyncDecision? started, in LoggedDecision head, PayloadFormatVersion format)
     {
         string refusal;
+        Thrown = null;
         using var level = EnterLevelAt(head.At.Index);
         context.EnterDecision(head.At, head.ClusterTimeTicks, head.UtcTicks, head.Seed);
         definition.Rows?.IsReadOnly = true;
@@ -51,6 +58,7 @@ internal sealed class DecisionRunner(MachineDefinition definition, ApplyContext 
             definition.Rows?.ThrowIfFaulted();
             HandlerExceptionLog.Report(serialization.System, command, thrown);
             refusal = CommandRunner.MessageOf(thrown);
+            Thrown = $"{thrown.GetType().Name}: {refusal}";
         }
         finally
         {

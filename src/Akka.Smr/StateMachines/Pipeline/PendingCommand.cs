@@ -49,6 +49,9 @@ internal sealed class PendingCommand(long number, Proposal proposal, TimeSpan ar
     /// </summary>
     public LoggedDecision Failure { get; set; }
 
+    /// <summary>Set with <see cref="Failure"/>, unless the command is from a client.</summary>
+    public RunningWork? Work { get; set; }
+
     /// <summary>See <see cref="DecidedCommand.Ticket"/>.</summary>
     public long Ticket { get; set; }
 
@@ -57,7 +60,20 @@ internal sealed class PendingCommand(long number, Proposal proposal, TimeSpan ar
 
     /// <summary>Identifies its session and sequence number while it is in flight. Different commands rarely share a value.</summary>
     public (long Session, long Sequence)? SessionKey { get; set; }
+
+    /// <inheritdoc cref="IWorkKeeper.Keep" />
+    public KeptWork? Keep(string reason, SetAsideCounts setAside, bool isStuck = false) => Work?.Keeper.Keep(
+        Work.Command,
+        new FailedAttempt(Body, reason, Failure.Seed, Failure.UtcTicks) { MayKeep = Work.MayKeep, IsStuck = isStuck, SetAside = setAside });
+
+    /// <summary>Returns the decision that fails the command, and keeps its work if it has any.</summary>
+    public LoggedDecision FailureWith(string reason, KeptWork? kept) => kept is null
+        ? Failure.Failed(reason)
+        : (Failure with { Change = kept.Change ?? Failure.Change }).Failed($"{kept.Description} {reason}");
 }
+
+/// <summary>The deserialized command of a timer or an effect, with what any thread needs to keep it after a failure.</summary>
+internal sealed record RunningWork(IWorkKeeper Keeper, object Command, bool MayKeep);
 
 /// <summary>An asynchronous handler with its deadline.</summary>
 internal sealed record RunningHandler(IAsyncDecision Decision, TimeSpan Deadline, CancellationTokenSource Cancellation)

@@ -67,6 +67,11 @@ internal sealed class ScheduledWork
     /// <summary>The effects without a result, oldest first.</summary>
     public IReadOnlyCollection<PendingEffect> Effects => _effects.Values;
 
+    /// <inheritdoc cref="TimerQueue.SetAside" />
+    public IEnumerable<PendingTimer> SetAside => _timers.SetAside;
+
+    public SetAsideCounts SetAsideCounts => _timers.SetAsideCounts;
+
     public WorkMemory Memory => new(_timers.Count, _effects.Count, _timers.PayloadBytes + _effects.PayloadBytes, Feed.State.Closed.Count);
 
     /// <summary>True while a restored group waits for an operator to resume its timers and effects.</summary>
@@ -202,6 +207,9 @@ internal sealed class ScheduledWork
         if (_timers.Remove(key) is { IntervalTicks: > 0 } periodic)
             _timers.Put(periodic.After(Math.Max(nowTicks, periodic.DueTicks), saturate: true));
     }
+
+    /// <summary>Reports that a failed handler has consumed a timer or an effect's result. This is not replicated state.</summary>
+    public void ReportLoss(string description) => _updates.OnLost(description);
 
     /// <summary>Returns false if a timer has fired, or has been cancelled or replaced.</summary>
     public bool IsPending(PendingTimer timer) => ReferenceEquals(_timers.Find(timer.Key), timer);

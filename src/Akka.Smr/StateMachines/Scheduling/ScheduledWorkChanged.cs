@@ -18,6 +18,12 @@ internal sealed record ScheduledWorkChanged(ReadOnlyMemory<long> Due) : ILocalMe
     /// <summary>The messages to send now.</summary>
     public IReadOnlyList<PendingTell> Tells { get; init; } = [];
 
+    /// <summary>The work that is set aside now.</summary>
+    public SetAsideCounts SetAside { get; init; }
+
+    /// <summary>The number of timers and results that were lost since the last update, and a description of the last one.</summary>
+    public (int Count, string? Last) Lost { get; init; }
+
     /// <summary>True if this is a full update, as requested by <see cref="DescribeScheduledWork"/>.</summary>
     public bool IsFull { get; init; }
 

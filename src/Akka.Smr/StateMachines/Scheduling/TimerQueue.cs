@@ -5,6 +5,7 @@ internal sealed class TimerQueue
 {
     private readonly Dictionary<string, PendingTimer> _byKey = new(StringComparer.Ordinal);
     private readonly SortedSet<PendingTimer> _byDue = [];
+    private readonly SortedDictionary<string, PendingTimer> _setAside = new(StringComparer.Ordinal);
 
     public int Count => _byKey.Count;
 
@@ -13,6 +14,11 @@ internal sealed class TimerQueue
 
     /// <summary>The total length of their keys and commands.</summary>
     public long PayloadBytes { get; private set; }
+
+    /// <summary>The timers that stand for work that is set aside, ordered by key.</summary>
+    public IEnumerable<PendingTimer> SetAside => _setAside.Values;
+
+    public SetAsideCounts SetAsideCounts { get; private set; }
 
     public PendingTimer? Find(string key) => _byKey.GetValueOrDefault(key);
 
@@ -23,6 +29,8 @@ internal sealed class TimerQueue
         _byKey.Add(timer.Key, timer);
         _byDue.Add(timer);
         PayloadBytes += SizeOf(timer);
+        if (SetAsideCounts.Includes(timer) && _setAside.TryAdd(timer.Key, timer))
+            SetAsideCounts = SetAsideCounts.Add(timer, 1);
         return before;
     }
 
@@ -33,6 +41,8 @@ internal sealed class TimerQueue
             return null;
         _byDue.Remove(timer);
         PayloadBytes -= SizeOf(timer);
+        if (SetAsideCounts.Includes(timer) && _setAside.Remove(key))
+            SetAsideCounts = SetAsideCounts.Add(timer, -1);
         return timer;
     }
 
@@ -49,16 +59,17 @@ internal sealed class TimerQueue
         return timer;
     }
 
-    /// <summary>Returns the due times of the first timers, at most <paramref name="maxCount"/> of them.</summary>
+    /// <summary>Returns the due times of the first timers that can fire, at most <paramref name="maxCount"/> of them.</summary>
     public long[] FirstDue(int maxCount)
     {
-        var due = new long[Math.Min(maxCount, _byDue.Count)];
+        var due = new long[Math.Min(maxCount, _byDue.Count - _setAside.Count)];
         var i = 0;
         foreach (var timer in _byDue)
         {
             if (i == due.Length)
                 break;
-            due[i++] = timer.DueTicks;
+            if (!SetAsideCounts.Includes(timer))
+                due[i++] = timer.DueTicks;
         }
 
         return due;
@@ -68,6 +79,8 @@ internal sealed class TimerQueue
     {
         _byKey.Clear();
         _byDue.Clear();
+        _setAside.Clear();
+        SetAsideCounts = default;
         PayloadBytes = 0;
     }
 

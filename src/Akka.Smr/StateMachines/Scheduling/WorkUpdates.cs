@@ -8,6 +8,7 @@ internal sealed class WorkUpdates(TimerQueue timers, EffectTable effects)
     private readonly List<PendingEffect> _opened = [];
     private readonly List<WorkId> _closed = [];
     private readonly List<PendingTell> _tells = [];
+    private (int Count, string? Last) _lost;
     private int _elapsed;
     private bool _hasUpdate;
 
@@ -31,6 +32,12 @@ internal sealed class WorkUpdates(TimerQueue timers, EffectTable effects)
 
     public void OnTimerFired() => _hasUpdate = true;
 
+    public void OnLost(string description)
+    {
+        _lost = (_lost.Count + 1, description);
+        _hasUpdate = true;
+    }
+
     public void RequireFullUpdate() => (_hasUpdate, _needsFullUpdate) = (true, true);
 
     /// <summary>Returns the changes since the last call, or null if there are none.</summary>
@@ -45,7 +52,9 @@ internal sealed class WorkUpdates(TimerQueue timers, EffectTable effects)
             Elapsed = _elapsed,
             Opened = [.. _opened],
             Closed = [.. _closed],
-            Tells = [.. _tells]
+            Tells = [.. _tells],
+            SetAside = timers.SetAsideCounts,
+            Lost = _lost,
         };
         Clear();
         return update;
@@ -55,10 +64,11 @@ internal sealed class WorkUpdates(TimerQueue timers, EffectTable effects)
     public ScheduledWorkChanged Describe(bool isSuspended)
     {
         // Pending tells are dropped: only the leader at the time of their commit sends them.
+        var update = new ScheduledWorkChanged(default) { IsFull = true, SetAside = timers.SetAsideCounts, Lost = _lost };
         Clear();
         return isSuspended
-            ? new ScheduledWorkChanged(default) { IsFull = true, IsSuspended = true }
-            : new ScheduledWorkChanged(timers.FirstDue(MaxReportedDueTimes)) { Opened = [.. effects.Values], IsFull = true };
+            ? update with { IsSuspended = true }
+            : update with { Due = timers.FirstDue(MaxReportedDueTimes), Opened = [.. effects.Values] };
     }
 
     public void Clear()
@@ -66,6 +76,7 @@ internal sealed class WorkUpdates(TimerQueue timers, EffectTable effects)
         _opened.Clear();
         _closed.Clear();
         _tells.Clear();
+        _lost = default;
         (_elapsed, _hasUpdate, _needsFullUpdate) = (0, false, false);
     }
 }

@@ -85,6 +85,7 @@ internal abstract class ListWorkload : IWorkload
         Clients.IsStopped = true;
         var answeredBy = Clients.Now + LongOutage;
         Run.World.RunUntil(() => !Clients.IsWaiting || Clients.Now > answeredBy, Patience);
+        FinishScheduledWork();
         Dictionary<ListId, int[]> final = [];
         var histories = Clients.Log.Histories();
         var intact = _byName.Values.Where(list => histories.IsIntact(list, histories.Last)).ToList();
@@ -144,6 +145,11 @@ internal abstract class ListWorkload : IWorkload
         let copy = Await(SendRead(host, list.Key, ReadConsistency.Local))
         where !copy.IsDone || !copy.Lists[0].SequenceEqual(list.Value)
         select $"{host} answers {copy} {copy.Detail} for {list.Key}, which has {list.Value.Length} values.");
+
+    /// <summary>Does what an operator must do so that all timers and effects can complete. The clients have stopped.</summary>
+    protected virtual void FinishScheduledWork()
+    {
+    }
 
     /// <summary>Makes the checks that only this workload has.</summary>
     protected virtual void Check(IReadOnlyDictionary<ListId, int[]> final)

@@ -7,6 +7,7 @@ namespace Akka.Smr.Product.Simulation.Workloads.Regions;
 /// <summary>
 /// Sends pipelined commands to one region, so that decisions build on others that are not committed yet. Some have asynchronous handlers,
 /// and some need several entries. Under some seeds, the region starts by replicating commands, and is switched to decisions.
+/// Under others, the handlers of timers and effect results throw.
 /// </summary>
 internal sealed class DecisionWorkload : RegionWorkload
 {
@@ -16,6 +17,24 @@ internal sealed class DecisionWorkload : RegionWorkload
         : base(run, listsPerPart: 4, new Part(Region, IsRegion: true)) => Project(Region);
 
     protected override bool BootstrapsWithCommands => Run.Choose("stock starts with commands", false, false, true);
+
+    protected override FailingFollowUps? Failures =>
+        Run.Choose("stock has failing follow-ups", false, false, true) ? field ??= new(Clients, Region) : null;
+
+    protected override void FinishScheduledWork()
+    {
+        if (Failures is not { } failures)
+            return;
+
+        // The last follow-up starts within five seconds, and is retried for a minute. One that was cancelled is never tried again.
+        var end = Clients.Now + TimeSpan.FromSeconds(70);
+        Run.World.RunFor(TimeSpan.FromSeconds(6));
+        while (failures.IsRetrying && Clients.Now < end)
+            Run.World.RunFor(TimeSpan.FromSeconds(1));
+        Run.World.RunFor(TimeSpan.FromSeconds(1));
+        if (!Await(failures.RetrySetAside(Server)))
+            Run.Fail(Violations.Unavailable, "The work that is set aside cannot be listed.");
+    }
 
     protected override string GroupSettings(Host host) => $"""
         max-command-bytes = {PerNode(host, "command bytes", 4000, 8000)}

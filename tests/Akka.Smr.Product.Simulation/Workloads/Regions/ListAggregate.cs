@@ -11,6 +11,9 @@ namespace Akka.Smr.Product.Simulation.Workloads.Regions;
 /// <param name="Entropy">Stands for <see cref="Guid.NewGuid"/>: each run of a handler draws other values. Null for none.</param>
 internal sealed record AggregateRelease(int Number, ClientPool Clients, SeededRandom? Entropy)
 {
+    /// <summary>Null if no handler of a timer or an effect's result throws.</summary>
+    public FailingFollowUps? Failures { get; init; }
+
     public Props Props => Number < 2 ? Props.Create<FirstListAggregate>(this) : Props.Create<SecondListAggregate>(this);
 }
 
@@ -75,6 +78,7 @@ internal abstract class ListAggregate<TState> : Aggregate<TState>
 
     private Decision<TState> Decide(TState state, Append append)
     {
+        _release.Failures?.MayThrow(append);
         var (values, isRefused) = (append.Values, append.IsRefusedOn(state.Values.Count));
         if (append.Kind == AppendKind.StartsTimer || isRefused)
             Timers.StartSingleTimer($"{values[0]}", append.FollowUp(), append.Delay());

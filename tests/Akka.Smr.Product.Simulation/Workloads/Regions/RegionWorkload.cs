@@ -27,6 +27,9 @@ internal abstract class RegionWorkload : ListWorkload
     /// <summary>True for a region as version 1.0.0 has created it, which runs command handlers on every replica.</summary>
     protected virtual bool BootstrapsWithCommands => false;
 
+    /// <inheritdoc cref="AggregateRelease.Failures" />
+    protected virtual FailingFollowUps? Failures => null;
+
     protected override bool AppendsWithOneCommand => true;
 
     public override string Settings(Host host) => string.Concat(Regions.Select(region => $$"""
@@ -48,14 +51,14 @@ internal abstract class RegionWorkload : ListWorkload
     public override void Start(Host host)
     {
         var entropy = BootstrapsWithCommands ? null : Run.World.RandomOf($"handlers of {host} {host.Starts}");
+        var release = new AggregateRelease(host.Release, Clients, entropy) { Failures = host.IsClone ? null : Failures };
         foreach (var region in Regions)
         {
             var settings = RegionSettings.Create(region, host.System.Settings.Config);
             settings = settings with { BootstrapsWithCommands = BootstrapsWithCommands };
             _regions[(host, region)] = host.IsClient
                 ? host.Smr.StartAggregatesProxy(settings)
-                : host.Smr.StartAggregates(
-                    settings, new AggregateRelease(host.Release, Clients, entropy).Props, effects: EffectWorker.PropsOn(host, Clients));
+                : host.Smr.StartAggregates(settings, release.Props, effects: EffectWorker.PropsOn(host, Clients));
         }
     }
 

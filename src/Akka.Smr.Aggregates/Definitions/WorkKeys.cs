@@ -1,0 +1,34 @@
+namespace Akka.Smr.Aggregates.Definitions;
+
+/// <summary>
+/// The reserved keys of the timers in which an aggregate keeps failed work. A timer is retried under its own key, so that it can still be
+/// cancelled or replaced. These keys are stored, so they must never change.
+/// </summary>
+internal static class WorkKeys
+{
+    private const char Reserved = '\0';
+    private const string RetriedResult = "\0retry:";
+    private const string SetAsideResult = "\0result:";
+    private const string SetAsideTimer = "\0timer:";
+
+    public static string OfRetriedResult(ulong seed) => $"{RetriedResult}{seed:x16}";
+
+    /// <summary>Returns the key under which the timer with the given key is set aside.</summary>
+    public static string SetAside(string key) =>
+        Has(key, RetriedResult) ? SetAsideResult + key[RetriedResult.Length..] : SetAsideTimer + key;
+
+    public static bool IsOfResult(string key) => Has(key, RetriedResult) || Has(key, SetAsideResult);
+
+    public static bool IsSetAside(string key) => Has(key, SetAsideTimer) || Has(key, SetAsideResult);
+
+    /// <summary>Returns the name that operators see.</summary>
+    public static string NameOf(string key) => key is [Reserved, .. var name] ? name : key;
+
+    public static string OfName(string name) => Reserved + name;
+
+    /// <summary>Returns the key of an earlier timer with this key that is set aside; null if there is none.</summary>
+    public static string? FindSetAside(AggregateMetadata metadata, string key) =>
+        metadata.Timers is { Min: [Reserved, ..] } timers && timers.TryGetValue(SetAsideTimer + key, out var found) ? found : null;
+
+    private static bool Has(string key, string prefix) => key.StartsWith(prefix, StringComparison.Ordinal);
+}

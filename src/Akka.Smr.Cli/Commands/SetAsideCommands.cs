@@ -1,0 +1,85 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Akka.Smr.Cli.Http;
+using Akka.Smr.Cli.Output;
+
+namespace Akka.Smr.Cli.Commands;
+
+/// <summary>The commands for the timers and the results of effects that a region has set aside.</summary>
+internal static class SetAsideCommands
+{
+    public static Command List(Verbs verbs)
+    {
+        var region = Parameters.Region();
+        const string Description = "List the timers and effect results whose handlers keep failing. Exits with 6 if a shard is silent.";
+        return verbs.Create("set-aside", Description, [region], async call =>
+        {
+            var view = await Read(call, Target.Region(call.Get(region)));
+            call.Printer.Result(view, () => Print(call.Printer, view.Items("work")));
+        });
+    }
+
+    public static Command Retry(Verbs verbs) =>
+        Resolve(verbs, "retry-work", "Run work that is set aside once more.", "Scheduled for a retry", needsConfirmation: false);
+
+    public static Command Discard(Verbs verbs) =>
+        Resolve(verbs, "discard-work", "Delete work that is set aside. Needs confirmation.", "Discarded", needsConfirmation: true);
+
+    private static Command Resolve(Verbs verbs, string verb, string description, string done, bool needsConfirmation)
+    {
+        var region = Parameters.Region();
+        var id = Parameters.Text("--aggregate", "id", "Only the work of this aggregate.").NotEmpty();
+        var name = Parameters.Text("--name", "name", "Only the work with this name, as set-aside lists it.").NotEmpty();
+        var all = Parameters.Flag("--all", "All work of the region.");
+        return verbs.Create(verb, description, [region, id, name, all], async call =>
+        {
+            var target = Target.Region(call.Get(region));
+            if (call.Get(all) == ((call.Get(id) ?? call.Get(name)) is not null))
+                throw new CommandException(ExitCode.Usage, "Select the work either with --aggregate and --name, or with --all.");
+            var work = (await Read(call, target)).Items("work").FindAll(item => Has(item, "aggregate_id", id) && Has(item, "name", name));
+            if (work.Count == 0 && !call.Get(all))
+                throw new CommandException(ExitCode.Refused, $"No such work is set aside. See: smr region set-aside {target.Name}");
+            if (needsConfirmation && work.Count > 0)
+                await call.Confirm($"The handlers will never get these timers and results of effects: {work.Count}.");
+            var count = 0;
+            foreach (var item in work)
+            {
+                var request = new { AggregateId = item.Text("aggregate_id"), Name = item.Text("name") };
+                count += (await call.Api.Post(target, $"admin/{verb}", request)).Is("found") ? 1 : 0;
+            }
+
+            call.Printer.Result(new { Count = count }, () => call.Printer.Line($"{done}: {count}."));
+
+            bool Has(JsonNode item, string field, Option<string?> filter) => call.Get(filter) is not { } text || item.Text(field) == text;
+        });
+    }
+
+    private static async Task<JsonNode> Read(Invocation call, Target target)
+    {
+        var view = await call.Api.Get(target.Route("set-aside"));
+        if (view.Items("unreachable_shards") is [_, ..] shards)
+        {
+            call.Printer.Warn($"These shards have not answered: {string.Join(", ", shards)}. See: smr status {target.Name}");
+            call.Result = ExitCode.Unhealthy;
+        }
+
+        return view;
+    }
+
+    private static void Print(Printer printer, List<JsonNode> work)
+    {
+        if (work.Count == 0)
+        {
+            printer.Line("No work is set aside.");
+            return;
+        }
+
+        printer.Table(
+            ["Aggregate", "Name", "Message", "Attempts", "Failed at", "Failure"],
+            work.Select(static item => new object?[]
+            {
+                item.Text("aggregate_id"), item.Text("name"), item.Text("message_type"), item.Number("attempts"), item.Text("failed_at"),
+                item.Text("failure"),
+            }));
+    }
+}

@@ -1,0 +1,107 @@
+using System.Diagnostics.Metrics;
+using Akka.Actor;
+using Akka.Cluster.Sharding;
+using Akka.Hosting;
+using Akka.Smr.Aggregates;
+using Akka.Smr.Aggregates.Hosting;
+using Akka.Smr.Hosting;
+using Akka.Smr.StateMachines;
+using Bank.Depot;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Xunit;
+
+namespace Akka.Smr.Cli.Tests;
+
+/// <summary>Tests the commands for failed timers and results of effects.</summary>
+public sealed class SetAsideCommandTests
+{
+    private const string Listed = """
+        {"unreachable_shards":[],"work":[
+          {"aggregate_id":"ann","name":"timer:t","message_type":"Due","attempts":7,"failure":"No invoice.","failed_at":"2000-01-01"},
+          {"aggregate_id":"bob","name":"result:1"}]}
+        """;
+
+    [Fact]
+    public async Task Work_is_listed_and_only_the_selected_is_retried_or_discarded()
+    {
+        List<string> posted = [];
+        await using var app = NewBuilder().Build();
+        app.MapGet("/regions/orders/set-aside", () => Listed);
+        app.MapGet("/regions/orders/token", () => """{"header":"X-Token","token":"t"}""");
+        app.MapPost("/regions/orders/admin/{verb}", (string verb, System.Text.Json.JsonElement body) =>
+        {
+            posted.Add($"{verb} {body.GetProperty("aggregate_id")} {body.GetProperty("name")}");
+            return """{"found":true}""";
+        });
+        await app.StartAsync();
+        var smr = new Tool(app.Urls.First());
+
+        Assert.Matches(@"ann\W+timer:t\W+Due\W+7", (await smr.Run("region set-aside orders")).Out);
+        (await smr.Run("region retry-work orders")).Expect(ExitCode.Usage, "--all");
+        (await smr.Run("region retry-work orders --aggregate cat")).Expect(ExitCode.Refused, "No such work");
+        (await smr.Run("region discard-work orders --all")).Expect(ExitCode.NotConfirmed, "--yes");
+        (await smr.Run("region retry-work orders --all")).Expect(ExitCode.Success, "Scheduled for a retry: 2.");
+        (await smr.Run("region discard-work orders --aggregate bob --yes")).Expect(ExitCode.Success, "Discarded: 1.");
+
+        Assert.Equal(["retry-work ann timer:t", "retry-work bob result:1", "discard-work bob result:1"], posted);
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task Timer_that_an_actor_loses_is_in_the_status_and_in_a_metric()
+    {
+        var lost = 0L;
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = static (instrument, own) =>
+        {
+            if (instrument.Name == "smr.scheduled_work.lost")
+                own.EnableMeasurementEvents(instrument);
+        };
+        listener.SetMeasurementEventCallback<long>((_, count, _, _) => Interlocked.Add(ref lost, count));
+        listener.Start();
+        var builder = NewBuilder();
+        builder.Services.AddAkka("shop", static akka => akka
+            .AddHocon("akka { loglevel = OFF, smr.node-name = n1, smr.group.request-timeout = 2 m }", HoconAddMode.Prepend)
+            .WithReplicatedActor<Alarm>("alarm", static options => options.InMemory = true)
+            .WithAggregates<Order>("orders", configure: static options => (options.InMemory, options.Shards) = (true, 1)));
+        await using var app = builder.Build();
+        app.MapSmr().RequireBearerToken(DepotApp.Token);
+        await app.StartAsync();
+        var smr = new Tool($"{app.Urls.First()}/smr");
+        var node = Smr.Get(app.Services.GetRequiredService<ActorSystem>());
+
+        Assert.True((await node.Client("alarm").Execute<int>(1)).IsDone);
+
+        var status = await Polling.Until("the loss", () => smr.Run("status alarm"), static run => run.Out.Contains("is lost"));
+        status.Expect(ExitCode.Success, "the handler of System.String threw IOException");
+        await Polling.Until("the metric", () => Interlocked.Read(ref lost) == 1);
+        await app.Services.GetRequiredService<ActorRegistry>().Get<Order>().Ask<object>(new ShardingEnvelope("a", new Add(1)));
+        (await smr.Run("region set-aside orders")).Expect(ExitCode.Success, "No work is set aside.");
+        await app.StopAsync();
+    }
+
+    private static WebApplicationBuilder NewBuilder()
+    {
+        var builder = WebApplication.CreateSlimBuilder();
+        builder.Logging.ClearProviders();
+        builder.WebHost.UseUrls("http://127.0.0.1:0");
+        return builder;
+    }
+
+    public sealed class Alarm : StateMachineActor
+    {
+        public Alarm()
+        {
+            Command<int>(milliseconds =>
+            {
+                Timers.StartSingleTimer("ring", "ring", TimeSpan.FromMilliseconds(milliseconds));
+                return milliseconds;
+            });
+            Command<string>(static _ => throw new IOException("The bell is broken."));
+            Snapshot(static () => 0, static _ => { });
+        }
+    }
+}
