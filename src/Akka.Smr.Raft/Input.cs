@@ -10,6 +10,7 @@ namespace Akka.Smr.Raft;
 public readonly struct Input
 {
     internal const byte RoutineFlag = 2;
+    internal const byte PacedFlag = 3;
 
     private Input(
         InputKind kind, long number = 0, object? body = null, ReadOnlyMemory<Proposal> proposals = default,
@@ -120,10 +121,10 @@ public readonly struct Input
     /// <summary>Like <see cref="SnapshotWanted"/>, for a snapshot that the host may decline; see <see cref="Effect.IsOptional"/>.</summary>
     public static Input OptionalSnapshotWanted() => new(InputKind.SnapshotWanted, flag: 1);
 
-    /// <summary>
-    /// Like <see cref="SnapshotWanted"/>, but it does not set <see cref="RaftReplica.IsSnapshotAwaited"/>, and is ignored while a snapshot
-    /// is in progress.
-    /// </summary>
+    /// <summary>Like <see cref="SnapshotWanted"/>, but it does not set <see cref="RaftReplica.IsSnapshotAwaited"/>.</summary>
+    public static Input PacedSnapshotWanted() => new(InputKind.SnapshotWanted, flag: PacedFlag);
+
+    /// <summary>Like <see cref="PacedSnapshotWanted"/>, but it is ignored while a snapshot is in progress.</summary>
     public static Input RoutineSnapshotWanted() => new(InputKind.SnapshotWanted, flag: RoutineFlag);
 
     /// <summary>The transfer requested by <see cref="EffectKind.StageSnapshot"/> is complete, durable and verified.</summary>

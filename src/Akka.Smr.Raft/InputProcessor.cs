@@ -123,6 +123,9 @@ internal sealed class InputProcessor(RaftState state, ActiveRole role, Invariant
             case InputKind.SnapshotWanted when input.Flag == Input.RoutineFlag:
                 state.Snapshots.RequestRoutine();
                 break;
+            case InputKind.SnapshotWanted when input.Flag == Input.PacedFlag:
+                state.Snapshots.RequestPaced();
+                break;
             case InputKind.SnapshotWanted when input.Flag != 0:
                 state.Snapshots.RequestOptional();
                 break;

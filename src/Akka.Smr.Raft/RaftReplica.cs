@@ -106,7 +106,7 @@ public sealed class RaftReplica
     /// <summary>The size of the latest durable snapshot, or zero if there is none.</summary>
     public long SnapshotBytes => _state.Snapshot?.Length ?? 0;
 
-    /// <summary>True if the host should not delay the next snapshot, because a caller, a follower or its memory needs it.</summary>
+    /// <summary>True if the host should not delay the next snapshot, because a shutdown, a follower or its memory needs it.</summary>
     public bool IsSnapshotAwaited => _state.Snapshots.IsAwaited;
 
     /// <summary>

@@ -115,8 +115,11 @@ internal sealed class SnapshotSchedule(RaftState state)
     public void Request()
     {
         AwaitedUpTo = Issued;
-        IsRequested |= HasUnsavedEntries && Issued > (InProgressAt ?? LogIndex.Zero);
+        RequestPaced();
     }
+
+    /// <summary>Like <see cref="Request"/>, for a snapshot that the host may delay.</summary>
+    public void RequestPaced() => IsRequested |= HasUnsavedEntries && Issued > (InProgressAt ?? LogIndex.Zero);
 
     /// <summary>Like <see cref="Request"/>, for a snapshot that nothing waits for. Any snapshot in progress will do.</summary>
     public void RequestRoutine() => IsRequested |= HasUnsavedEntries && InProgressAt is null;

@@ -81,7 +81,6 @@ public sealed class LateSnapshotRules
         IEnumerable<SnapshotMeta> Sent() => group[1].EffectsOf(EffectKind.SendSnapshot).Select(effect => effect.Snapshot);
     }
 
-    /// <summary>Appends enough entries to trigger a snapshot, and completes the snapshot.</summary>
     [Fact]
     public void Routine_request_during_a_snapshot_causes_no_second_one()
     {
@@ -98,6 +97,22 @@ public sealed class LateSnapshotRules
         Assert.Equal(2, group[1].EffectsOf(EffectKind.TakeSnapshot).Count());
     }
 
+    [Fact]
+    public void Paced_request_during_a_snapshot_causes_a_second_one_and_neither_is_awaited()
+    {
+        var group = TestGroup.WithLeader(1, new RaftOptions());
+        group.Propose(group[1], "x");
+        group[1].Step(Input.PacedSnapshotWanted());
+        group.Propose(group[1], "y");
+
+        group[1].Step(Input.PacedSnapshotWanted());
+        Assert.False(group[1].State.Snapshots.IsAwaited);
+        SnapshotRules.FinishSnapshot(group[1]);
+
+        Assert.Equal(2, group[1].EffectsOf(EffectKind.TakeSnapshot).Count());
+    }
+
+    /// <summary>Appends enough entries to trigger a snapshot, and completes the snapshot.</summary>
     private static void Fill(TestGroup group)
     {
         for (var i = 0; i < Small.SnapshotAfterEntries; i++)

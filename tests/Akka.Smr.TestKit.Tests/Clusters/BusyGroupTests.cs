@@ -42,13 +42,33 @@ public sealed class BusyGroupTests
     });
 
     [Fact]
-    public void Requested_snapshots_do_not_wait_for_turns() => Run("", parts: 40, () =>
+    public void Requested_snapshots_of_busy_voters_are_written_in_turns() => Run("", parts: 40, () =>
     {
-        var snapshots = _group.Members.Select(node => Client(node).TakeSnapshot()).ToList();
+        var snapshots = RequestSnapshots();
         Offer(60, perStep: 1, milliseconds: 3);
+        Offer(60, perStep: 1, milliseconds: 10);
 
-        Assert.All(snapshots, snapshot => Assert.True(_world.RunUntil(snapshot, Soon).IsDone));
+        Assert.All(snapshots, snapshot => Assert.True(snapshot.IsCompleted && _world.RunUntil(snapshot, Soon).IsDone));
+        Assert.InRange(ChangesOfWriter(), 2, 8);
+    });
+
+    [Fact]
+    public void Requested_snapshots_of_an_idle_group_do_not_wait_for_turns() => Run("", parts: 40, () =>
+    {
+        Assert.All(RequestSnapshots(), snapshot => Assert.True(_world.RunUntil(snapshot, Soon).IsDone));
         Assert.InRange(ChangesOfWriter(), 20, 60);
+    });
+
+    [Fact]
+    public void Requested_snapshots_stop_taking_turns_when_their_callers_have_waited() => Run("", parts: 200, () =>
+    {
+        // The pieces take two seconds at full speed, and more than six in turns.
+        foreach (var node in _group.Members)
+            _world[node].Disk.WriteLatency = Latency.Of(TimeSpan.FromMilliseconds(10));
+        var snapshots = RequestSnapshots();
+        Offer(400, perStep: 1, milliseconds: 10);
+
+        Assert.All(snapshots, snapshot => Assert.True(snapshot.IsCompleted && _world.RunUntil(snapshot, Soon).IsDone));
     });
 
     [Fact]
@@ -93,6 +113,8 @@ public sealed class BusyGroupTests
     private SmrClient Client(string node) => Smr.Get(_world[node].System).Client(_group.Name);
 
     private Task<SmrResult<int>> Send() => Client("n1").Execute<int>(new Count());
+
+    private List<Task<SmrResult<bool>>> RequestSnapshots() => [.. _group.Members.Select(node => Client(node).TakeSnapshot())];
 
     private int TotalOn(string node) => _world.RunUntil(Client(node).Query<int>(new GetTotal(), ReadConsistency.Local), Soon).Value;
 

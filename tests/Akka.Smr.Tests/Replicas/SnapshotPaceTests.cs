@@ -48,6 +48,18 @@ public sealed class SnapshotPaceTests
         Assert.Equal(TimeSpan.Zero, pace.DelayAfter(50, At(1560) with { LastIndex = 80 }));
     }
 
+    [Theory]
+    [InlineData(50, 1400, 90)]
+    [InlineData(50, 1600, 0)]
+    [InlineData(100, 3100, 0)]
+    [InlineData(500, 1600, 0)]
+    public void Voter_waits_for_its_turn_only_while_the_caller_has_time(long written, int waited, int delay)
+    {
+        var pace = new SnapshotPace(Options, 0, 3, 100, At(0));
+
+        Assert.Equal(TimeSpan.FromMilliseconds(delay), pace.DelayAfter(written, At(60), TimeSpan.FromMilliseconds(waited)));
+    }
+
     // One entry per millisecond. The members' own clocks differ.
     private static LogSample At(int ms, int rank = 0) =>
         new(TimeSpan.FromMilliseconds(ms + (rank * 50)), TimeSpan.FromMilliseconds(ms), ms, Bytes: 64);

@@ -26,7 +26,7 @@ internal sealed class ReplicaSnapshots(
     QueryHandler queries) : ReplicaComponent
 {
     private readonly ReplicaContext _host = incarnation.Host;
-    private readonly List<(IActorRef Requester, LogIndex Index)> _requesters = [];
+    private readonly List<(IActorRef Requester, LogIndex Index, TimeSpan Since)> _requesters = [];
     private readonly SnapshotPacer _pacer = new(incarnation, store, machine);
 
     // The snapshot that the journal refers to.
@@ -58,12 +58,14 @@ internal sealed class ReplicaSnapshots(
     /// <summary>The size of the last checkpoint of tables, for which a snapshot is only a marker; zero before the first.</summary>
     public long CheckpointBytes { get; set; }
 
+    private TimeSpan LongestWait => HasRequesters ? _host.PreciseClock - _requesters[0].Since : TimeSpan.Zero;
+
     public override void Register(ComponentRoutes routes)
     {
         routes.On<DemandSnapshot>(_ => OnSnapshotRequested(), when: static request => request.PurgeUpTo is null);
         routes.On<SnapshotChunk>(chunk => Forward(chunk, chunk.Group, chunk.From, chunk.To));
         routes.On<SnapshotChunkReceived>(received => Forward(received, received.Group, received.From, received.To));
-        routes.From<SnapshotProgressed>(store, _pacer.OnProgress);
+        routes.From<SnapshotProgressed>(store, progress => _pacer.OnProgress(progress, LongestWait));
         routes.From<SnapshotNotStored>(store, OnNotStored);
         routes.From<SnapshotSent>(store, OnSent);
     }
@@ -127,8 +129,8 @@ internal sealed class ReplicaSnapshots(
             store.Tell(new DeleteSnapshotsBelow(kept) { Spared = [.. Kept.Older.Concat(Pinned).Select(SnapshotName.Of)] }, _host.Me);
     }
 
-    /// <summary>Takes a snapshot, and replies once a durable one covers this index.</summary>
-    public void TakeFor(IActorRef requester, LogIndex index, bool isOptional)
+    /// <summary>Asks the core for a snapshot with an input, and replies once a durable one covers this index.</summary>
+    public void TakeFor(IActorRef requester, LogIndex index, in Input request)
     {
         if (index <= incarnation.Core.SnapshotId.Index)
         {
@@ -136,8 +138,8 @@ internal sealed class ReplicaSnapshots(
             return;
         }
 
-        _requesters.Add((requester, index));
-        incarnation.Step(isOptional ? Input.OptionalSnapshotWanted() : Input.SnapshotWanted());
+        _requesters.Add((requester, index, _host.PreciseClock));
+        incarnation.Step(request);
     }
 
     public void OnJournalGrown(JournalGrown grown)
@@ -185,14 +187,14 @@ internal sealed class ReplicaSnapshots(
             _taking = default;
         }
 
-        foreach (var (requester, _) in _requesters.Where(waiting => waiting.Index <= snapshot.Id.Index))
+        foreach (var (requester, _, _) in _requesters.Where(waiting => waiting.Index <= snapshot.Id.Index))
             requester.Tell(new AdministrationDone(true, false, "", null), _host.Me);
         _requesters.RemoveAll(waiting => waiting.Index <= snapshot.Id.Index);
     }
 
     public void ReplyToRequesters(AdministrationDone answer)
     {
-        foreach (var (requester, _) in _requesters)
+        foreach (var (requester, _, _) in _requesters)
             requester.Tell(answer, _host.Me);
         _requesters.Clear();
     }
@@ -211,7 +213,7 @@ internal sealed class ReplicaSnapshots(
     }
 
     /// <summary>Handles an operator's request to take a snapshot now.</summary>
-    private void OnSnapshotRequested() => TakeFor(_host.Sender, incarnation.Core.AppliedIndex, isOptional: false);
+    private void OnSnapshotRequested() => TakeFor(_host.Sender, incarnation.Core.AppliedIndex, Input.PacedSnapshotWanted());
 
     /// <summary>Handles the end of a snapshot transfer to a peer, successful or not.</summary>
     private void OnSent(SnapshotSent sent)

@@ -4,7 +4,8 @@ namespace Akka.Smr.Replicas.Durability;
 
 /// <summary>
 /// Decides when a busy voter writes the next piece of one snapshot. Voters reach their thresholds together, so they write in short turns,
-/// and a majority is always free to acknowledge entries. The turns follow cluster time, which needs no messages.
+/// and a majority is always free to acknowledge entries. The turns follow cluster time, which needs no messages. A voter that is behind
+/// its schedule ignores the turns.
 /// </summary>
 /// <param name="options">The limits of the log.</param>
 /// <param name="rank">This member's position among the voters.</param>
@@ -13,8 +14,8 @@ namespace Akka.Smr.Replicas.Durability;
 /// <param name="start">The log at the start of the snapshot.</param>
 internal sealed class SnapshotPace(RaftOptions options, int rank, int voters, long expectedBytes, LogSample start)
 {
-    /// <summary>The size up to which a snapshot is written without delay.</summary>
-    public const long UnpacedBytes = 1 << 20;
+    // A snapshot of up to this size is written without delay.
+    private const long SmallBytes = 1 << 20;
 
     // A group is busy if it appends this many entries within the interval.
     private const int BusyEntries = 16;
@@ -24,6 +25,9 @@ internal sealed class SnapshotPace(RaftOptions options, int rank, int voters, lo
 
     // The rest of a turn is left for the piece in progress.
     private static readonly TimeSpan LastStart = TimeSpan.FromMilliseconds(40);
+
+    // A requested snapshot should end within this time, which bounds the delay that pacing adds for its caller.
+    private static readonly TimeSpan AllowedWait = TimeSpan.FromSeconds(3);
 
     // Voters may share a turn if they are a minority.
     private readonly int _turns = voters == 4 ? 4 : 3;
@@ -36,8 +40,14 @@ internal sealed class SnapshotPace(RaftOptions options, int rank, int voters, lo
     private LogSample _recent = start;
     private TimeSpan _busyUntil;
 
-    /// <summary>Returns the delay before the next piece. It is zero in an idle group, and while the log outgrows the snapshot.</summary>
-    public TimeSpan DelayAfter(long writtenBytes, LogSample log)
+    /// <summary>Returns the length that is written without delay, given the size of the previous snapshot.</summary>
+    public static long UnpacedBytes(long expectedBytes) => expectedBytes > SmallBytes ? 0 : SmallBytes;
+
+    /// <summary>Returns the delay before the next piece. It is zero in an idle group, and while the snapshot is behind.</summary>
+    /// <param name="writtenBytes">The length so far.</param>
+    /// <param name="log">The log now.</param>
+    /// <param name="waited">The time for which a caller has waited for the snapshot.</param>
+    public TimeSpan DelayAfter(long writtenBytes, LogSample log, TimeSpan waited = default)
     {
         if (log.LastIndex - _recent.LastIndex is >= BusyEntries and var appended)
         {
@@ -46,9 +56,13 @@ internal sealed class SnapshotPace(RaftOptions options, int rank, int voters, lo
             _recent = log;
         }
 
+        if (log.Clock >= _busyUntil || _allowedGrowth <= 0)
+            return TimeSpan.Zero;
+
         // A snapshot that exceeds the previous one has an unknown size, and is assumed to be half done.
         var progress = writtenBytes <= expectedBytes ? (double)writtenBytes / expectedBytes : 0.5;
-        if (log.Clock >= _busyUntil || _allowedGrowth <= 0 || log.Bytes - _logBytesAtStart > progress * _allowedGrowth)
+        var usedAllowance = Math.Max((log.Bytes - _logBytesAtStart) / _allowedGrowth, waited / AllowedWait);
+        if (progress < usedAllowance)
             return TimeSpan.Zero;
 
         // A follower's cluster time advances only with entries, so its own clock continues it.

@@ -37,15 +37,17 @@ internal sealed class SnapshotPacer(IReplicaIncarnation incarnation, IActorRef s
         var rank = voters.FindIndex(member => member.Identity == incarnation.Self);
         _id = snapshot.Id;
         _pace = rank < 0 ? null : new SnapshotPace(_host.Settings.Raft, rank, voters.Count, Core.SnapshotBytes, Sample());
-        var joinedBytes = JoinsPieces ? JoinedBytes : 0;
-        store.Tell(new BeginSnapshot(snapshot) { UnpacedBytes = SnapshotPace.UnpacedBytes, JoinedBytes = joinedBytes }, _host.Me);
+        var unpacedBytes = SnapshotPace.UnpacedBytes(Core.SnapshotBytes);
+        store.Tell(new BeginSnapshot(snapshot) { UnpacedBytes = unpacedBytes, JoinedBytes = JoinsPieces ? JoinedBytes : 0 }, _host.Me);
     }
 
-    public void OnProgress(SnapshotProgressed progress)
+    /// <param name="progress">The store's report.</param>
+    /// <param name="waited">The time for which a caller has waited for a snapshot; zero if there is no caller.</param>
+    public void OnProgress(SnapshotProgressed progress, TimeSpan waited)
     {
         if (progress.Id != _id)
             return;
-        if (!Core.IsSnapshotAwaited && _pace?.DelayAfter(progress.Length, Sample()) is { Ticks: > 0 } delay)
+        if (!Core.IsSnapshotAwaited && _pace?.DelayAfter(progress.Length, Sample(), waited) is { Ticks: > 0 } delay)
             Timer.Start(delay);
         else
             Continue();

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Replicas.Durability;
 using Akka.Smr.Replicas.Requests;
@@ -87,7 +88,7 @@ internal sealed class FinalSnapshot(
         if (incarnation.IsWitness || _host.Health.Divergence is not null || !HasCommandsToReplay())
             requester.Tell(new AdministrationDone(true, false, "", null), _host.Me);
         else
-            snapshots.TakeFor(requester, index, isOptional: true);
+            snapshots.TakeFor(requester, index, Input.OptionalSnapshotWanted());
     }
 
     private void ScheduleCheck()
