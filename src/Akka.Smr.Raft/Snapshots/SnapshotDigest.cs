@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Numerics;
+using System.Runtime.InteropServices;
 
 namespace Akka.Smr.Raft.Snapshots;
 
@@ -45,9 +46,10 @@ public struct SnapshotDigest : IEquatable<SnapshotDigest>
             var filled = (int)(_length & 7);
             if (filled == 0 && bytes.Length >= sizeof(ulong))
             {
-                _hash = Mix(_hash, BinaryPrimitives.ReadUInt64LittleEndian(bytes));
-                _length += sizeof(ulong);
-                bytes = bytes[sizeof(ulong)..];
+                var words = MemoryMarshal.Cast<byte, ulong>(bytes);
+                _hash = MixAll(_hash, words);
+                _length += words.Length * sizeof(ulong);
+                bytes = bytes[(words.Length * sizeof(ulong))..];
                 continue;
             }
 
@@ -76,6 +78,13 @@ public struct SnapshotDigest : IEquatable<SnapshotDigest>
 
     /// <summary>True if the digests have different states.</summary>
     public static bool operator !=(SnapshotDigest left, SnapshotDigest right) => !left.Equals(right);
+
+    private static ulong MixAll(ulong hash, ReadOnlySpan<ulong> words)
+    {
+        foreach (var word in words)
+            hash = Mix(hash, BitConverter.IsLittleEndian ? word : BinaryPrimitives.ReverseEndianness(word));
+        return hash;
+    }
 
     private static ulong Mix(ulong hash, ulong value) => BitOperations.RotateLeft(hash ^ (value * Prime2), 31) * Prime1;
 }

@@ -47,16 +47,20 @@ internal static class StorageEnvelope
     }
 
     /// <summary>Wraps a large body without an intermediate copy, and releases the writer's buffer.</summary>
-    public static byte[] Write(string name, ProtoWriter body)
+    /// <param name="name">The manifest.</param>
+    /// <param name="body">The body.</param>
+    /// <param name="spare">An array that is overwritten and returned if it has the envelope's length.</param>
+    public static byte[] Write(string name, ProtoWriter body, byte[]? spare = null)
     {
-        var bytes = Write(name, body.Written);
+        var bytes = Write(name, body.Written, spare);
         body.ReleaseBuffer();
         return bytes;
     }
 
-    private static byte[] Write(string name, ReadOnlySpan<byte> body)
+    private static byte[] Write(string name, ReadOnlySpan<byte> body, byte[]? spare = null)
     {
-        var bytes = new byte[HeaderBytes(name.Length) + body.Length];
+        var length = HeaderBytes(name.Length) + body.Length;
+        var bytes = spare?.Length == length ? spare : new byte[length];
         Magic.CopyTo(bytes);
         bytes[Magic.Length] = Format;
         bytes[Magic.Length + 1] = (byte)name.Length;

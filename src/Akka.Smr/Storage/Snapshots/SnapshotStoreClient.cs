@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Persistence;
 using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Journal;
@@ -39,10 +40,23 @@ internal sealed class SnapshotStoreClient
     /// <summary>The time since the start of 2020, in hundredths of a second.</summary>
     public long Hundredths => (_context.System.Scheduler.Now.UtcDateTime - Origin).Ticks / (TimeSpan.TicksPerSecond / 100);
 
+    private bool IsEmbedded =>
+        _pluginId.Length > 0 && _context.System.Settings.Config.GetString($"{_pluginId}.class") == PluginInstances.EmbeddedSnapshotStore;
+
     /// <summary>Stores a record under a sequence number, replacing any existing one.</summary>
     public void Save(string persistenceId, long number, ISmrMessage record, Action<StoreOutcome> done) =>
-        Call(new SaveSnapshot(
-            new SnapshotMetadata(persistenceId, number, _context.System.Scheduler.Now.UtcDateTime), StorageEnvelope.Write(record)), done);
+        SaveEnvelope(persistenceId, number, StorageEnvelope.Write(record), done);
+
+    /// <summary>
+    /// Like <see cref="Save"/>, but returns an array that the next call may take as <paramref name="spare"/> once this call has succeeded.
+    /// Large arrays would otherwise cause full collections. Returns null unless the store is the embedded one, which keeps no array.
+    /// </summary>
+    public byte[]? SavePiece(string persistenceId, long number, SnapshotPiece piece, byte[]? spare, Action<StoreOutcome> done)
+    {
+        var envelope = StorageEnvelope.Write(Manifests.SnapshotPiece, StoredSnapshotCodec.WriterOf(piece), spare);
+        SaveEnvelope(persistenceId, number, envelope, done);
+        return spare is not null || IsEmbedded ? envelope : null;
+    }
 
     /// <summary>Loads the record with exactly this sequence number.</summary>
     public void Load(string persistenceId, long number, Action<StoreOutcome> done) => Call(
@@ -64,8 +78,7 @@ internal sealed class SnapshotStoreClient
     /// <summary>Tries to delete a range of records in the embedded store. Other stores might ignore the lower bound.</summary>
     public void DeleteRangeIfEmbedded(string persistenceId, long from, long to, Action done)
     {
-        if (_pluginId.Length > 0
-            && _context.System.Settings.Config.GetString($"{_pluginId}.class") == PluginInstances.EmbeddedSnapshotStore)
+        if (IsEmbedded)
             Call(new DeleteSnapshots(persistenceId, new SnapshotSelectionCriteria(to, DateTime.MaxValue, from)), _ => done());
         else
             done();
@@ -106,4 +119,7 @@ internal sealed class SnapshotStoreClient
         _context.ActorOnSameDispatcher(pluginId is null ? _call : _callTo(pluginId))
             .Tell(new SnapshotStoreCall.Start(_lastCall, request), _context.Self);
     }
+
+    private void SaveEnvelope(string persistenceId, long number, byte[] envelope, Action<StoreOutcome> done) =>
+        Call(new SaveSnapshot(new SnapshotMetadata(persistenceId, number, _context.System.Scheduler.Now.UtcDateTime), envelope), done);
 }

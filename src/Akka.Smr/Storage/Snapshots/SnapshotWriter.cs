@@ -14,6 +14,7 @@ internal sealed class SnapshotWriter(
     private readonly string _id = ids.Of(name);
     private readonly List<PieceSummary> _pieces = [];
     private KnownSnapshot? _known;
+    private byte[]? _spare;
     private bool _isBusy;
     private bool _isDiscarded;
 
@@ -49,13 +50,14 @@ internal sealed class SnapshotWriter(
         _isBusy = true;
         var number = SnapshotNumbers.Piece(_known!.Value.Attempt, _pieces.Count);
         _pieces.Add(new PieceSummary(bytes.Length, SnapshotDigest.Of(bytes.Span)));
-        store.Save(_id, number, new SnapshotPiece(bytes), outcome => End(outcome.Failure, done));
+        _spare = store.SavePiece(_id, number, new SnapshotPiece(bytes), _spare, outcome => End(outcome.Failure, done));
     }
 
     /// <summary>Writes the manifest and reads it back, because journal records are deleted on the assumption that it is stored.</summary>
     public void Finish(SnapshotMeta snapshot, Action<string?> done)
     {
         _isBusy = true;
+        _spare = null;
         var number = SnapshotNumbers.Manifest(_known!.Value.Attempt);
         store.Save(_id, number, new SnapshotManifest(snapshot, _pieces), saved =>
         {
@@ -75,6 +77,7 @@ internal sealed class SnapshotWriter(
         if (_isDiscarded)
             return;
         _isDiscarded = true;
+        _spare = null;
         if (!_isBusy)
             Delete();
     }
