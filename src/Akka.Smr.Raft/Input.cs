@@ -159,6 +159,12 @@ public readonly struct Input
     /// </summary>
     public static Input TailShareChanged(long? bytes) => new(InputKind.TailShareChanged, bytes ?? long.MaxValue);
 
+    /// <summary>
+    /// This size replaces <see cref="RaftOptions.SnapshotAfterBytes"/> if it is greater. <see cref="RaftReplica.MaxLogBytes"/> rises in
+    /// proportion, and falls again only when a snapshot has made room.
+    /// </summary>
+    public static Input SnapshotThresholdChanged(long bytes) => new(InputKind.SnapshotThresholdChanged, bytes);
+
     /// <summary>The log has held entries of this version before it was compacted, so all members can read it.</summary>
     public static Input VersionUsed(int version) => new(InputKind.VersionUsed, version);
 

@@ -108,6 +108,9 @@ public enum InputKind : byte
     /// <summary>The share of the host's memory for entries that a snapshot covers has changed.</summary>
     TailShareChanged,
 
+    /// <summary>The size of the log at which a snapshot is due has changed.</summary>
+    SnapshotThresholdChanged,
+
     /// <summary>A follower is to answer the callers of the latest entries.</summary>
     AnnouncementWanted = 70,
 }

@@ -168,6 +168,9 @@ internal sealed class InputProcessor(RaftState state, ActiveRole role, Invariant
             case InputKind.TailShareChanged:
                 state.Compaction.LimitTail(input.Number);
                 break;
+            case InputKind.SnapshotThresholdChanged:
+                state.Snapshots.ChangeThreshold(input.Number);
+                break;
             case InputKind.VersionUsed:
                 state.OnVersionUsed((int)input.Number);
                 break;

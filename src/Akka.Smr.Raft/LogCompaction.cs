@@ -33,6 +33,8 @@ internal sealed class LogCompaction(RaftState state, long clusterTimeAtBase)
 
     private RaftOptions Options => _state.Options;
 
+    private long MaxLogBytes => _state.Snapshots.MaxLogBytes;
+
     /// <summary>
     /// Frees log space after a refusal at the size limit. Entries that the last snapshot covers are discarded at once, even during snapshot
     /// transfers: writers take precedence over one follower, which is offered a newer snapshot. If that is not enough, a snapshot is
@@ -43,7 +45,7 @@ internal sealed class LogCompaction(RaftState state, long clusterTimeAtBase)
         NeedsLogSpace = true;
         if (CompactLog())
             RecountTrailingBytes();
-        if (Log.Bytes > Options.MaxLogBytes / 2 && _state.Snapshots.InProgressAt is null)
+        if (Log.Bytes > MaxLogBytes / 2 && _state.Snapshots.InProgressAt is null)
             _state.Snapshots.Request();
     }
 
@@ -96,7 +98,7 @@ internal sealed class LogCompaction(RaftState state, long clusterTimeAtBase)
         var target = _state.SavedUpTo;
         if (target <= Log.Base.Index || target > Log.Last.Index)
             return false;
-        if (Log.Bytes <= Options.MaxLogBytes / 2)
+        if (Log.Bytes <= MaxLogBytes / 2)
             target = StartOfTail(target);
         if (PinnedAt is { } pinned && !NeedsLogSpace)
             target = LogIndex.Min(target, pinned);
@@ -135,7 +137,7 @@ internal sealed class LogCompaction(RaftState state, long clusterTimeAtBase)
     /// </summary>
     private LogIndex RetainForStandby(LogIndex target) =>
         RetainedAfter is { } retained && retained >= Log.Base.Index && !NeedsLogSpace
-            && Log.Bytes <= Math.Min(Options.MaxLogBytes / 2, Options.MaxLogBytes - (2 * Options.SnapshotAfterBytes))
+            && Log.Bytes <= Math.Min(MaxLogBytes / 2, MaxLogBytes - (2 * _state.Snapshots.AfterBytes))
             && Log.BytesUpTo(_state.SavedUpTo) - Log.BytesUpTo(LogIndex.Min(retained, _state.SavedUpTo)) <= TailShare
             ? LogIndex.Min(target, retained)
             : target;

@@ -70,7 +70,7 @@ internal readonly struct LogCopier(RaftState state, ActiveRole role)
         state.Copied = last.Index;
         if (!fresh.IsEmpty && state.Divergence.WantedSnapshot == LogIndex.Zero)
             state.Staging = null;
-        if (state.Log.Bytes > state.Options.MaxLogBytes)
+        if (state.Log.Bytes > state.Snapshots.MaxLogBytes)
             state.Compaction.FreeLogSpace();
     }
 

@@ -106,6 +106,12 @@ public sealed class RaftReplica
     /// <summary>The size of the latest durable snapshot, or zero if there is none.</summary>
     public long SnapshotBytes => _state.Snapshot?.Length ?? 0;
 
+    /// <summary><see cref="RaftOptions.SnapshotAfterBytes"/>, unless <see cref="Input.SnapshotThresholdChanged"/> has raised it.</summary>
+    public long SnapshotAfterBytes => _state.Snapshots.AfterBytes;
+
+    /// <summary><see cref="RaftOptions.MaxLogBytes"/>, unless <see cref="Input.SnapshotThresholdChanged"/> has raised it.</summary>
+    public long MaxLogBytes => _state.Snapshots.MaxLogBytes;
+
     /// <summary>True if the host should not delay the next snapshot, because a shutdown, a follower or its memory needs it.</summary>
     public bool IsSnapshotAwaited => _state.Snapshots.IsAwaited;
 

@@ -12,6 +12,10 @@ internal sealed class SnapshotSchedule(RaftState state)
 
     private RaftState _state = state;
 
+    // The size from Input.SnapshotThresholdChanged, and its maximum since the last snapshot. Like the options, they are not encoded.
+    private long _threshold;
+    private long _peakThreshold;
+
     /// <summary>The index of the snapshot that was requested from the host, or null.</summary>
     public LogIndex? InProgressAt { get; private set; }
 
@@ -41,6 +45,14 @@ internal sealed class SnapshotSchedule(RaftState state)
     /// <summary>The size from <see cref="Input.LogShareChanged"/>. Like the options, it is not encoded.</summary>
     public long LogShare { get; set; } = long.MaxValue;
 
+    /// <inheritdoc cref="RaftReplica.SnapshotAfterBytes" />
+    public long AfterBytes => Math.Max(Options.SnapshotAfterBytes, _threshold);
+
+    /// <inheritdoc cref="RaftReplica.MaxLogBytes" />
+    public long MaxLogBytes => _peakThreshold > Options.SnapshotAfterBytes
+        ? (long)((double)Options.MaxLogBytes / Options.SnapshotAfterBytes * _peakThreshold)
+        : Options.MaxLogBytes;
+
     /// <inheritdoc cref="RaftReplica.IsSnapshotLagging" />
     public bool IsLagging => InProgressAt is not null && UnsavedBytes / 2 > LogShare;
 
@@ -48,7 +60,7 @@ internal sealed class SnapshotSchedule(RaftState state)
     /// True if the log exceeds a limit at which a follower accepts no entries. The leader refuses commands earlier, so this affects a
     /// follower that has slower storage or less memory.
     /// </summary>
-    public bool IsLogFull => Log.Bytes > Options.MaxLogBytes || (IsLagging && UnsavedBytes / 3 > LogShare);
+    public bool IsLogFull => Log.Bytes > MaxLogBytes || (IsLagging && UnsavedBytes / 3 > LogShare);
 
     private long UnsavedBytes => Log.Bytes - _state.Compaction.TrailingBytes;
 
@@ -92,7 +104,7 @@ internal sealed class SnapshotSchedule(RaftState state)
         if (_state.Divergence.IsDiverged)
             return;
         var isOptional = !IsRequested && !IsLatestCorrupt && Issued.Value - _state.SavedUpTo.Value < Options.SnapshotAfterEntries
-            && UnsavedBytes < Math.Min(Options.SnapshotAfterBytes, LogShare);
+            && UnsavedBytes < Math.Min(AfterBytes, LogShare);
         if (isOptional && (!IsOptionalRequested || IsBackingOff))
             return;
 
@@ -140,6 +152,13 @@ internal sealed class SnapshotSchedule(RaftState state)
             IsLatestCorrupt = true;
     }
 
+    /// <inheritdoc cref="Input.SnapshotThresholdChanged" />
+    public void ChangeThreshold(long bytes)
+    {
+        _threshold = bytes;
+        _peakThreshold = Math.Max(_peakThreshold, bytes);
+    }
+
     /// <summary>Records that the snapshot in progress needs later entries.</summary>
     public void OnAwaitsEntries() => AwaitsEntriesAt = InProgressAt;
 
@@ -173,6 +192,7 @@ internal sealed class SnapshotSchedule(RaftState state)
     {
         IsLatestCorrupt = false;
         Failures = 0;
+        _peakThreshold = _threshold;
         if (InProgressAt <= index)
             InProgressAt = null;
     }

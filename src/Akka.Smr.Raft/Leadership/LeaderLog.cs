@@ -84,7 +84,7 @@ internal sealed class LeaderLog
         if (_state.Log.Last.Index.Value - _state.Commit.Value >= _state.Options.MaxUncommittedEntries
             || (_uncommittedBytes > 0 && _uncommittedBytes + bytes > _state.Options.MaxUncommittedBytes))
             return RefusalReason.Overloaded;
-        if (_state.Log.Bytes == 0 || _state.Log.Bytes + bytes <= _state.Options.MaxLogBytes)
+        if (_state.Log.Bytes == 0 || _state.Log.Bytes + bytes <= _state.Snapshots.MaxLogBytes)
             return RefusalReason.None;
         _state.Compaction.FreeLogSpace();
         return RefusalReason.Overloaded;

@@ -55,6 +55,33 @@ public sealed class OverloadRules
     }
 
     [Fact]
+    public void Raised_threshold_postpones_the_snapshot_and_all_members_accept_the_longer_log()
+    {
+        var group = WithRaisedThreshold();
+        Assert.Empty(group[1].EffectsOf(EffectKind.TakeSnapshot));
+
+        Commit(group, 20);
+
+        Assert.Empty(group[1].EffectsOf(EffectKind.Refused));
+        Assert.Equal(group[1].State.Log.Last, group[2].State.Log.Last);
+        Assert.Single(group[1].EffectsOf(EffectKind.TakeSnapshot));
+    }
+
+    [Fact]
+    public void Lowered_threshold_causes_a_snapshot_and_lowers_the_log_limit_only_after_it()
+    {
+        var group = WithRaisedThreshold();
+
+        group[1].Step(Input.SnapshotThresholdChanged(0));
+        Commit(group, 1);
+
+        Assert.Empty(group[1].EffectsOf(EffectKind.Refused));
+        SnapshotRules.FinishSnapshot(group[1]);
+        group.Settle();
+        Assert.Equal(Bounded.MaxLogBytes, group[1].State.Snapshots.MaxLogBytes);
+    }
+
+    [Fact]
     public void Full_log_triggers_a_snapshot_below_the_snapshot_thresholds()
     {
         // Trailing entries kept for followers count for the log limit, but not for the snapshot threshold.
@@ -283,6 +310,25 @@ public sealed class OverloadRules
                 property.PropertyType == typeof(TimeSpan) ? TimeSpan.FromTicks(-1) : Convert.ChangeType(-1, property.PropertyType, null));
             var failure = Assert.ThrowsAny<ArgumentException>(options.Validate);
             Assert.NotNull(failure.ParamName);
+        }
+    }
+
+    /// <summary>Returns a group whose log exceeds the limit in its options, but not its threshold.</summary>
+    private static TestGroup WithRaisedThreshold()
+    {
+        var group = TestGroup.WithLeader(2, Bounded with { SnapshotAfterBytes = 250 });
+        group[1].Step(Input.SnapshotThresholdChanged(3000));
+        group[2].Step(Input.SnapshotThresholdChanged(3000));
+        Commit(group, 12);
+        return group;
+    }
+
+    private static void Commit(TestGroup group, int commands)
+    {
+        for (var i = 0; i < commands; i++)
+        {
+            group.Propose(group[1], new string('x', 100));
+            group.Settle();
         }
     }
 

@@ -1,3 +1,4 @@
+using Akka.Smr.Model.Settings;
 using Akka.Smr.Replicas.Durability;
 using Akka.Smr.Storage.Journal;
 using Xunit;
@@ -9,6 +10,9 @@ public sealed class SnapshotProportionTests
     private const long MiB = 1 << 20;
 
     private static readonly GroupSettings Defaults = GroupSettings.Create("bank", SmrSettings.Reference);
+
+    private static readonly GroupSettings Shard =
+        Defaults with { IsShard = true, Raft = Defaults.Raft with { MaxLogBytes = 64 * MiB, SnapshotAfterBytes = 16 * MiB } };
 
     [Theory]
     [InlineData(1, 200)]
@@ -28,4 +32,25 @@ public sealed class SnapshotProportionTests
     [Fact]
     public void Explicit_record_limit_applies_to_a_state_of_any_size() =>
         Assert.True(SnapshotProportion.IsDue(Defaults with { SnapshotAfterRecords = 1000 }, new JournalGrown(1000, 0), 1000 * MiB));
+
+    [Theory]
+    [InlineData(20, 8192, false, 16)]
+    [InlineData(100, 8192, false, 50)]
+    [InlineData(1000, 8192, false, 256)]
+    [InlineData(100, 256, false, 16)]
+    [InlineData(100, 8192, true, 16)]
+    public void Log_of_a_shard_grows_to_half_of_its_snapshot_if_the_heap_has_room(long state, long heap, bool isLow, long expected) =>
+        Assert.Equal(expected * MiB, SnapshotProportion.AfterBytes(Shard, new MemoryDefaults(heap * MiB), state * MiB, isLow));
+
+    [Theory]
+    [InlineData(true, 64, 20)]
+    [InlineData(true, 80, 16)]
+    [InlineData(false, 64, 16)]
+    public void Explicit_log_limits_apply_to_a_state_of_any_size(bool isShard, long maxLog, long after)
+    {
+        var raft = Shard.Raft with { MaxLogBytes = maxLog * MiB, SnapshotAfterBytes = after * MiB };
+        var settings = Shard with { IsShard = isShard, Raft = raft };
+
+        Assert.Equal(after * MiB, SnapshotProportion.AfterBytes(settings, new MemoryDefaults(8192 * MiB), 1000 * MiB, false));
+    }
 }

@@ -63,6 +63,15 @@ internal readonly record struct MemoryDefaults(long AvailableBytes)
         ? settings.MaxPendingBytes == MaxShardPartBytes || settings.MaxPendingBytes == ShardPartBytes
         : settings.MaxPendingBytes == PartBytes;
 
+    /// <summary>
+    /// Returns the size to which a large state may raise <c>raft.snapshot-after-bytes</c>. It is zero except in a shard with the default
+    /// limits. The log's limit then stays within an eighth of the memory.
+    /// </summary>
+    public long MaxSnapshotAfterBytes(GroupSettings settings) =>
+        settings is { IsShard: true, PastEntries: 0, Raft: { MaxLogBytes: ShardLogBytes, SnapshotAfterBytes: MaxShardPartBytes } }
+            ? AvailableBytes / 32
+            : 0;
+
     /// <summary>Reduces a limit that each of many shards has, in proportion to the memory below 2 GiB.</summary>
     public long Scaled(long limit) => Math.Max(1, limit * Math.Min(AvailableBytes, AmpleBytes) / AmpleBytes);
 

@@ -89,7 +89,7 @@ internal sealed class MemoryShare : ReplicaComponent
         _applyTimer.Post();
     }
 
-    private long? IfBinding(long limit) => limit < Settings.Raft.MaxLogBytes ? limit : null;
+    private long? IfBinding(long limit) => limit < _incarnation.Core.MaxLogBytes ? limit : null;
 
     private void Apply()
     {

@@ -14,6 +14,7 @@ using Akka.Smr.Replicas.Requests;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Snapshots;
+using Akka.Smr.Storage.Tables;
 
 namespace Akka.Smr.Replicas.Durability;
 
@@ -28,6 +29,7 @@ internal sealed class ReplicaSnapshots(
     private readonly ReplicaContext _host = incarnation.Host;
     private readonly List<(IActorRef Requester, LogIndex Index, TimeSpan Since)> _requesters = [];
     private readonly SnapshotPacer _pacer = new(incarnation, store, machine);
+    private readonly TableMemory _memory = TableMemory.Of(incarnation.Host.Context.System);
 
     // The snapshot that the journal refers to.
     private SnapshotMeta? _durable = latest;
@@ -69,6 +71,8 @@ internal sealed class ReplicaSnapshots(
         routes.From<SnapshotNotStored>(store, OnNotStored);
         routes.From<SnapshotSent>(store, OnSent);
     }
+
+    public override void OnStarted() => UpdateThreshold();
 
     public override void Stop() => ReplyToRequesters(new AdministrationDone(false, false, "The replica has stopped.", null));
 
@@ -140,6 +144,15 @@ internal sealed class ReplicaSnapshots(
 
         _requesters.Add((requester, index, _host.PreciseClock));
         incarnation.Step(request);
+    }
+
+    /// <summary>Tells the core if the size of the last snapshot, or the use of the heap, has changed its threshold.</summary>
+    public void UpdateThreshold()
+    {
+        var isLowOnMemory = _host.Health.Storage.Memory.IsLow;
+        var bytes = SnapshotProportion.AfterBytes(_host.Settings, _memory.Defaults, incarnation.Core.SnapshotBytes, isLowOnMemory);
+        if (bytes != incarnation.Core.SnapshotAfterBytes)
+            incarnation.Step(Input.SnapshotThresholdChanged(bytes));
     }
 
     public void OnJournalGrown(JournalGrown grown)

@@ -36,7 +36,8 @@ internal sealed class SnapshotPacer(IReplicaIncarnation incarnation, IActorRef s
         var voters = (Core.Configuration?.Members.ToArray() ?? []).Where(static member => member.IsVoter).ToList();
         var rank = voters.FindIndex(member => member.Identity == incarnation.Self);
         _id = snapshot.Id;
-        _pace = rank < 0 ? null : new SnapshotPace(_host.Settings.Raft, rank, voters.Count, Core.SnapshotBytes, Sample());
+        var limits = _host.Settings.Raft with { SnapshotAfterBytes = Core.SnapshotAfterBytes, MaxLogBytes = Core.MaxLogBytes };
+        _pace = rank < 0 ? null : new SnapshotPace(limits, rank, voters.Count, Core.SnapshotBytes, Sample());
         var unpacedBytes = SnapshotPace.UnpacedBytes(Core.SnapshotBytes);
         store.Tell(new BeginSnapshot(snapshot) { UnpacedBytes = unpacedBytes, JoinedBytes = JoinsPieces ? JoinedBytes : 0 }, _host.Me);
     }

@@ -1,10 +1,11 @@
+using Akka.Smr.Model.Settings;
 using Akka.Smr.Storage.Journal;
 
 namespace Akka.Smr.Replicas.Durability;
 
 /// <summary>
-/// Keeps the snapshots that the journal asks for in proportion to the state. Otherwise each command would pay for a fixed share of a state
-/// of any size. The core's limits on the log still apply, so a snapshot is never postponed beyond them.
+/// Keeps the distance between snapshots in proportion to the state. Otherwise each command would pay for a fixed share of a state of any
+/// size.
 /// </summary>
 internal static class SnapshotProportion
 {
@@ -18,4 +19,15 @@ internal static class SnapshotProportion
     public static bool IsDue(GroupSettings settings, JournalGrown grown, long snapshotBytes) =>
         settings.SnapshotAfterRecords != GroupSettings.DefaultSnapshotAfterRecords
         || grown.EntryBytes + (grown.Records * RecordBytes) >= snapshotBytes / 2;
+
+    /// <summary>Returns the size of the log at which the next snapshot is due. The log is in memory, so it grows only with room.</summary>
+    /// <param name="settings">The group.</param>
+    /// <param name="memory">The memory of the process; null for fixed limits.</param>
+    /// <param name="snapshotBytes">The size of the last snapshot.</param>
+    /// <param name="isLowOnMemory">True if the heap is short.</param>
+    public static long AfterBytes(GroupSettings settings, MemoryDefaults? memory, long snapshotBytes, bool isLowOnMemory)
+    {
+        var maxBytes = isLowOnMemory ? 0 : memory?.MaxSnapshotAfterBytes(settings) ?? 0;
+        return Math.Max(settings.Raft.SnapshotAfterBytes, Math.Min(snapshotBytes / 2, maxBytes));
+    }
 }

@@ -59,6 +59,7 @@ internal sealed class MachineReports(ReplicaIncarnation incarnation, ReplicaComp
         components.Platform.OnConfirmed(applied.Confirmed);
         components.Accepting.OnApplied(applied);
         components.Transfers.Check();
+        components.Snapshots.UpdateThreshold();
         if (applied.IsSnapshotOutdated)
             incarnation.Step(Input.OptionalSnapshotWanted());
         components.ReceiptWriter.LogWhenDue();

@@ -182,7 +182,7 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
     }
 
     /// <summary>A full log still takes the entries of the next cut, because only that cut lets it apply and compact anything.</summary>
-    private bool HasRoom => (Core.LogBytes <= _host.Settings.Raft.MaxLogBytes && !Core.IsSnapshotLagging)
+    private bool HasRoom => (Core.LogBytes <= Core.MaxLogBytes && !Core.IsSnapshotLagging)
         || (Core.AppliedIndex == Core.CommitIndex && _host.Site.NextCut?.Find(_host.Settings.Name)?.NeededIndex > Core.CopiedIndex.Value);
 
     private void OnAnswer(FetchedEntries answer)
