@@ -26,7 +26,7 @@ internal enum BankWork
 /// <param name="Duration">The time after which the clients start no further attempt.</param>
 internal sealed record BankLoad(BankWork Work, int Clients, int FirstAccount, int Accounts, TimeSpan Duration)
 {
-    /// <summary>True if each deposit and transfer has a new idempotency key.</summary>
+    /// <summary>True if each deposit and transfer has a new idempotency key, and goes to <see cref="BankNode.KeyedRegion"/>.</summary>
     public bool HasKeys { get; init; }
 }
 

@@ -10,7 +10,9 @@ namespace Akka.Smr.Benchmarks.Transactions;
 /// <summary>A node of a region of accounts, with its clients.</summary>
 internal sealed class BankNode : PlainNode, IBankClient
 {
-    private const string Region = NodeConfiguration.Region;
+    /// <summary>A second region, for the loads with keys. It is started if it is configured.</summary>
+    public const string KeyedRegion = "keyed";
+
     private const int AccountsPerSample = 20_000;
     private const int MaxRetries = 3;
 
@@ -18,6 +20,7 @@ internal sealed class BankNode : PlainNode, IBankClient
     private static readonly Booking Credit = new(1);
 
     private readonly IActorRef _accounts;
+    private readonly IActorRef? _keyedAccounts;
     private readonly Smr _smr;
     private bool _hasKeys;
 
@@ -25,8 +28,12 @@ internal sealed class BankNode : PlainNode, IBankClient
         : base(options, static _ => ActorRefs.Nobody)
     {
         _smr = Smr.Get(System);
-        _accounts = _smr.StartAggregates(Region, Props.Create<Account>());
+        _accounts = _smr.StartAggregates(NodeConfiguration.Region, Props.Create<Account>());
+        if (System.Settings.Config.HasPath($"akka.smr.regions.{KeyedRegion}"))
+            _keyedAccounts = _smr.StartAggregates(KeyedRegion, Props.Create<Account>());
     }
+
+    private string Region => _hasKeys ? KeyedRegion : NodeConfiguration.Region;
 
     public override async Task<object> Answer(NodeRequest request)
     {
@@ -83,7 +90,7 @@ internal sealed class BankNode : PlainNode, IBankClient
     {
         try
         {
-            return await _accounts.Ask<Funds>(new ShardingEnvelope(IdOf(account), message));
+            return await (_hasKeys ? _keyedAccounts! : _accounts).Ask<Funds>(new ShardingEnvelope(IdOf(account), message));
         }
         catch (Exception failure) when (failure is SmrRejectedException or SmrUnknownOutcomeException)
         {
