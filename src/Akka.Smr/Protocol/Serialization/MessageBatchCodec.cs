@@ -8,6 +8,8 @@ internal static class MessageBatchCodec
     // Tags, lengths and two incarnations.
     private const int OverheadBytes = 48;
 
+    private static ReadOnlySpan<byte> ShortFramePrefix => [0, 0];
+
     /// <summary>Returns an upper bound on the encoded size. Actor names and manifests are ASCII.</summary>
     public static int MaxBytesOf(in BatchedMessage item) =>
         OverheadBytes + item.To.Name.Length + item.From.Name.Length + item.Manifest.Length + item.Message.Length;
@@ -16,19 +18,22 @@ internal static class MessageBatchCodec
     {
         var writer = new ProtoWriter(batch.Messages.Sum(static item => MaxBytesOf(item)));
         foreach (var item in batch.Messages)
-        {
-            var start = writer.Begin(1, MaxBytesOf(item));
-            writer.String(1, item.To.Name);
-            writer.Int64(2, item.To.Uid);
-            writer.String(3, item.From.Name);
-            writer.Int64(4, item.From.Uid);
-            writer.String(5, item.Manifest);
-            writer.Bytes(6, item.Message);
-            writer.End(start);
-        }
-
+            WriteMessage(ref writer, item);
         return writer.ToArray();
     }
+
+    /// <summary>Writes a frame of the short path: two zero bytes, with which no protobuf message starts, and a batch.</summary>
+    public static byte[] WriteShortFrame(in BatchedMessage item)
+    {
+        var writer = new ProtoWriter(ShortFramePrefix.Length + MaxBytesOf(item));
+        writer.Present(field: 0, value: 0);
+        WriteMessage(ref writer, item);
+        return writer.ToArray();
+    }
+
+    public static bool IsShortFrame(ReadOnlySpan<byte> frame) => frame.StartsWith(ShortFramePrefix);
+
+    public static MessageBatch ReadShortFrame(ReadOnlyMemory<byte> frame) => Read(frame[ShortFramePrefix.Length..]);
 
     public static MessageBatch Read(ReadOnlyMemory<byte> bytes)
     {
@@ -40,6 +45,18 @@ internal static class MessageBatchCodec
         }
 
         return new MessageBatch(items);
+    }
+
+    private static void WriteMessage(ref ProtoWriter writer, in BatchedMessage item)
+    {
+        var start = writer.Begin(1, MaxBytesOf(item));
+        writer.String(1, item.To.Name);
+        writer.Int64(2, item.To.Uid);
+        writer.String(3, item.From.Name);
+        writer.Int64(4, item.From.Uid);
+        writer.String(5, item.Manifest);
+        writer.Bytes(6, item.Message);
+        writer.End(start);
     }
 
     private static BatchedMessage ReadMessage(ProtoReader reader)

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Remote.Transport;
+using Akka.Smr.Transport.ShortPaths;
 using RemoteTransport = Akka.Remote.Transport.Transport;
 
 namespace Akka.Smr.Transport.Addressing;
@@ -10,7 +11,7 @@ namespace Akka.Smr.Transport.Addressing;
 /// The transport adapter <c>check-address</c>, which closes a connection that has reached another node than the intended one. Akka.Remote
 /// does not compare the two. It would keep the connection, drop every message on it, and take the uid of that node for the intended one's.
 /// The adapter adds nothing to the scheme of addresses, so nodes with and without it can connect. It also closes
-/// <see cref="UnreadConnections"/>, and watches the <see cref="OpenConnections"/>.
+/// <see cref="UnreadConnections"/>, watches the <see cref="OpenConnections"/>, and offers the <see cref="ShortPath"/>.
 /// </summary>
 internal sealed class AddressCheckAdapter : ITransportAdapterProvider
 {
@@ -26,11 +27,13 @@ internal sealed class AddressCheckAdapter : ITransportAdapterProvider
         private readonly RemoteTransport _inner;
         private readonly ConcurrentDictionary<string, TimeSpan> _warnedAt = new(StringComparer.Ordinal);
         private readonly OpenConnections _connections;
+        private readonly ShortPathOffer? _offer;
 
-        public CheckedTransport(RemoteTransport inner, ActorSystem system)
+        public CheckedTransport(RemoteTransport inner, ExtendedActorSystem system)
         {
             _inner = inner;
             _connections = new OpenConnections(system, Warn);
+            _offer = ShortPathOffer.For(inner, system);
             System = system;
             Config = inner.Config;
         }
@@ -45,7 +48,8 @@ internal sealed class AddressCheckAdapter : ITransportAdapterProvider
         {
             var (own, upstream) = (Handshakes.NameOf(bound.Item1), new TaskCompletionSource<IAssociationEventListener>());
             var unread = new UnreadConnections(System);
-            upstream.Task.Then(listener => bound.Item2.TrySetResult(new Acceptor(listener, own, WarnOfMismatch, _connections, unread)));
+            upstream.Task.Then(listener => bound.Item2.TrySetResult(
+                new Acceptor(listener, handle => CheckedHandle.Inbound(handle, own, WarnOfMismatch, _connections, _offer, unread))));
             return (bound.Item1, upstream);
         });
 
@@ -56,7 +60,7 @@ internal sealed class AddressCheckAdapter : ITransportAdapterProvider
             var attempt = _inner.Associate(remoteAddress);
             attempt.OnFailure(onFailure);
             return attempt.Then<AssociationHandle, AssociationHandle>(
-                handle => CheckedHandle.Outbound(handle, intended, WarnOfMismatch, _connections, onFailure));
+                handle => CheckedHandle.Outbound(handle, intended, WarnOfMismatch, _connections, _offer, onFailure));
         }
 
         public override Task<bool> Shutdown() => _inner.Shutdown();
@@ -79,12 +83,10 @@ internal sealed class AddressCheckAdapter : ITransportAdapterProvider
         }
     }
 
-    private sealed class Acceptor(
-        IAssociationEventListener upstream, string own, Action<string, string> warn, OpenConnections connections, UnreadConnections unread)
+    private sealed class Acceptor(IAssociationEventListener upstream, Func<AssociationHandle, CheckedHandle> wrap)
         : IAssociationEventListener
     {
-        public void Notify(IAssociationEvent ev) => upstream.Notify(ev is InboundAssociation inbound
-            ? new InboundAssociation(CheckedHandle.Inbound(inbound.Association, own, warn, connections, unread))
-            : ev);
+        public void Notify(IAssociationEvent ev) =>
+            upstream.Notify(ev is InboundAssociation inbound ? new InboundAssociation(wrap(inbound.Association)) : ev);
     }
 }

@@ -1,4 +1,5 @@
 using Akka.Remote.Transport;
+using Akka.Smr.Transport.ShortPaths;
 using Google.Protobuf;
 
 namespace Akka.Smr.Transport.Addressing;
@@ -6,6 +7,7 @@ namespace Akka.Smr.Transport.Addressing;
 /// <summary>
 /// A connection whose first received frame is checked before Akka.Remote sees it. Each side checks, because the other may lack the adapter.
 /// The accepting side must not pass a misdirected connection on either: Akka.Remote would close the sender's correct connection for it.
+/// The handshakes also negotiate the <see cref="ShortPath"/>, whose frames Akka.Remote does not see.
 /// </summary>
 internal sealed class CheckedHandle : AssociationHandle, IHandleEventListener
 {
@@ -16,18 +18,22 @@ internal sealed class CheckedHandle : AssociationHandle, IHandleEventListener
     private readonly string _target;
     private readonly Action<string, string> _warn;
     private readonly OpenConnections _connections;
+    private readonly ShortPathOffer? _offer;
     private IHandleEventListener? _upstream;
     private volatile OpenConnection? _open;
-    private volatile bool _mustNameTarget;
+    private volatile ShortPathLink? _shortPath;
+    private volatile bool _hasSentHandshake;
     private volatile bool _isChecked;
     private volatile bool _isRefused;
     private volatile bool _hasEnded;
 
-    private CheckedHandle(AssociationHandle inner, bool isOutbound, string target, Action<string, string> warn, OpenConnections connections)
+    private CheckedHandle(
+        AssociationHandle inner, bool isOutbound, string target, Action<string, string> warn, OpenConnections connections,
+        ShortPathOffer? offer)
         : base(inner.LocalAddress, inner.RemoteAddress)
     {
-        (_inner, _isOutbound, _mustNameTarget, _target, _warn) = (inner, isOutbound, isOutbound, target, warn);
-        _connections = connections;
+        (_inner, _isOutbound, _target, _warn) = (inner, isOutbound, target, warn);
+        (_connections, _offer) = (connections, offer);
         ReadHandlerSource.Task.Then(listener =>
         {
             _upstream = listener;
@@ -41,24 +47,22 @@ internal sealed class CheckedHandle : AssociationHandle, IHandleEventListener
 
     /// <summary>Wraps a connection to a node. On a mismatch, <paramref name="warn"/> gets the intended and the reached node.</summary>
     public static CheckedHandle Outbound(
-        AssociationHandle inner, string intended, Action<string, string> warn, OpenConnections connections, Action onFailure) =>
-        new(inner, isOutbound: true, intended, warn, connections) { OnFailure = onFailure };
+        AssociationHandle inner, string intended, Action<string, string> warn, OpenConnections connections, ShortPathOffer? offer,
+        Action onFailure) =>
+        new(inner, isOutbound: true, intended, warn, connections, offer) { OnFailure = onFailure };
 
     /// <summary>Wraps a connection that this node has accepted.</summary>
     public static CheckedHandle Inbound(
-        AssociationHandle inner, string own, Action<string, string> warn, OpenConnections connections, UnreadConnections unread) =>
-        new(inner, isOutbound: false, own, warn, connections) { Unread = unread };
+        AssociationHandle inner, string own, Action<string, string> warn, OpenConnections connections, ShortPathOffer? offer,
+        UnreadConnections unread) =>
+        new(inner, isOutbound: false, own, warn, connections, offer) { Unread = unread };
 
     public override bool Write(ByteString payload)
     {
-        if (!_mustNameTarget)
-            return _inner.Write(payload);
-
-        // Akka.Remote repeats its handshake until the transport takes it.
-        _mustNameTarget = false;
-        var isWritten = _inner.Write(Handshakes.WithIntended(payload, _target));
-        if (!isWritten)
-            _mustNameTarget = true;
+        if (!_hasSentHandshake)
+            return WriteHandshake(payload);
+        var isWritten = _inner.Write(payload);
+        _shortPath?.OnRemotingWrite(payload, isWritten);
         return isWritten;
     }
 
@@ -86,12 +90,17 @@ internal sealed class CheckedHandle : AssociationHandle, IHandleEventListener
                 return;
             }
 
+            if (_offer is not null && Handshakes.OffersShortPath(first.Payload)
+                && Handshakes.AddressOf(first.Payload, _offer.Scheme) is { } peer)
+                _shortPath = new ShortPathLink(_offer, _inner, peer);
             if (Handshakes.OriginOf(first.Payload) is { } origin)
                 OnHandshake(origin, Handshakes.UidOf(first.Payload));
         }
-        else if (ev is InboundPayload && _open is { } open)
+        else if (ev is InboundPayload frame && _open is { } open)
         {
             _connections.OnFrame(open);
+            if (_shortPath?.TryReceive(frame.Payload) == true)
+                return;
         }
         else if (ev is Disassociated)
         {
@@ -99,6 +108,16 @@ internal sealed class CheckedHandle : AssociationHandle, IHandleEventListener
         }
 
         _upstream!.Notify(ev);
+    }
+
+    // Akka.Remote repeats its handshake until the transport takes it.
+    private bool WriteHandshake(ByteString handshake)
+    {
+        _hasSentHandshake = true;
+        var isWritten = _inner.Write(Handshakes.Extend(handshake, _isOutbound ? _target : null, offersShortPath: _offer is not null));
+        if (!isWritten)
+            _hasSentHandshake = false;
+        return isWritten;
     }
 
     private void OnHandshake(string origin, ulong? uid)
@@ -119,6 +138,7 @@ internal sealed class CheckedHandle : AssociationHandle, IHandleEventListener
     private void OnEnded()
     {
         _hasEnded = true;
+        _shortPath?.End();
         if (_open is { } open)
             _connections.Remove(open);
         else

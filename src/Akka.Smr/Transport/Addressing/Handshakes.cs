@@ -16,8 +16,9 @@ internal static class Handshakes
     private const int Host = 2;
     private const int Port = 3;
 
-    // Akka.Remote ignores this field.
+    // Akka.Remote ignores these fields.
     private const int Intended = 140;
+    private const int ShortPath = 141;
 
     /// <summary>Returns a node's address without its scheme, which differs between the layers of transport adapters.</summary>
     public static string NameOf(Address address)
@@ -26,15 +27,24 @@ internal static class Handshakes
         return $"{normalized.System}@{normalized.Host}:{normalized.Port}";
     }
 
-    /// <summary>Adds the node for which the handshake is meant.</summary>
-    public static ByteString WithIntended(ByteString frame, string intended)
+    /// <summary>Adds the node for which the handshake is meant, unless that is null, and the offer to read short frames.</summary>
+    public static ByteString Extend(ByteString frame, string? intended, bool offersShortPath)
     {
         using var bytes = new MemoryStream();
         frame.WriteTo(bytes);
         using (var output = new CodedOutputStream(bytes, leaveOpen: true))
         {
-            output.WriteTag(Intended, WireFormat.WireType.LengthDelimited);
-            output.WriteString(intended);
+            if (intended is not null)
+            {
+                output.WriteTag(Intended, WireFormat.WireType.LengthDelimited);
+                output.WriteString(intended);
+            }
+
+            if (offersShortPath)
+            {
+                output.WriteTag(ShortPath, WireFormat.WireType.Varint);
+                output.WriteBool(true);
+            }
         }
 
         return ByteString.CopyFrom(bytes.ToArray());
@@ -43,13 +53,20 @@ internal static class Handshakes
     /// <summary>Returns the node for which a handshake is meant; null if its sender does not say.</summary>
     public static string? IntendedOf(ByteString frame) => Bytes(frame, Intended)?.ToStringUtf8();
 
+    /// <summary>Returns true if the sender of a handshake reads short frames.</summary>
+    public static bool OffersShortPath(ByteString frame) =>
+        Read(frame, WireFormat.MakeTag(ShortPath, WireFormat.WireType.Varint), static input => input.ReadBool());
+
     /// <summary>Returns the node that has sent a handshake; null for any other frame.</summary>
-    public static string? OriginOf(ByteString frame)
+    public static string? OriginOf(ByteString frame) => AddressOf(frame, "tcp") is { } address ? NameOf(address) : null;
+
+    /// <summary>Returns the address that the sender of a handshake advertises, with the given scheme; null for any other frame.</summary>
+    public static Address? AddressOf(ByteString frame, string scheme)
     {
         var origin = Bytes(Bytes(Bytes(frame, Instruction), HandshakeInfo), Origin);
         var port = Read<int?>(origin, WireFormat.MakeTag(Port, WireFormat.WireType.Varint), static input => input.ReadInt32());
         return Bytes(origin, SystemName) is { } system && Bytes(origin, Host) is { } host && port is not null
-            ? NameOf(new Address("tcp", system.ToStringUtf8(), host.ToStringUtf8(), port))
+            ? new Address(scheme, system.ToStringUtf8(), host.ToStringUtf8(), port)
             : null;
     }
 

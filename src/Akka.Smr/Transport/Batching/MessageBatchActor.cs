@@ -39,7 +39,7 @@ internal sealed class MessageBatchActor : UntypedActor
     public MessageBatchActor()
     {
         _serializer = new SmrSerializer(_system);
-        _dispatcher = new BatchDispatcher(_system);
+        _dispatcher = new BatchDispatcher(_system, Context.GetLogger());
         _maxBytes = Math.Min(MaxBatchBytes, FrameBudget.Of(_system)?.AvailableBytes ?? MaxBatchBytes);
     }
 
@@ -59,7 +59,7 @@ internal sealed class MessageBatchActor : UntypedActor
                 Probe(item.To.Path.Address);
                 break;
             case MessageBatch batch:
-                Deliver(batch);
+                _dispatcher.Deliver(batch, Sender.Path.Address);
                 break;
             case FlushBatch:
                 SendAll();
@@ -108,25 +108,6 @@ internal sealed class MessageBatchActor : UntypedActor
         foreach (var buffer in _waiting)
             buffer.Send();
         _waiting.Clear();
-    }
-
-    private void Deliver(MessageBatch batch)
-    {
-        foreach (var item in batch.Messages)
-        {
-            try
-            {
-                _dispatcher.Dispatch(item, _serializer.FromBinary(item.Message, item.Manifest), Sender);
-            }
-            catch (SerializationException unreadable)
-            {
-                Context.GetLogger().Warning(
-                    "Dropped a message from {0} to {1} that cannot be deserialized: {2}",
-                    Sender.Path.Address,
-                    item.To.Name,
-                    unreadable.Message);
-            }
-        }
     }
 
     private void Probe(Address node)

@@ -1,0 +1,31 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Transport.ShortPaths;
+
+/// <summary>
+/// Sends the plugin's frequent messages on Akka.Remote's connections, but past its actors. The sender writes a frame on its own thread, and
+/// the socket transport joins the writes of one round of its event loop. There is one instance per actor system. Thread-safe.
+/// </summary>
+internal sealed class ShortPath : IExtension
+{
+    // For each peer, the connection on which Akka.Remote sends. An entry ends with its connection.
+    private readonly ConcurrentDictionary<Address, ShortPathLink> _links = new();
+
+    public static ShortPath Of(ActorSystem system) => system.WithExtension<ShortPath, Provider>();
+
+    /// <summary>Sends a message between two plugin actors; see <see cref="GroupPaths.IsPluginActor"/>.</summary>
+    /// <returns>False if the caller must pass the message to Akka.Remote instead.</returns>
+    public bool TryTell(IActorRef to, object message, IActorRef sender) =>
+        _links.TryGetValue(to.Path.Address, out var link) && link.TryTell(to, message, sender);
+
+    public void Add(ShortPathLink link) => _links[link.Peer] = link;
+
+    public void Remove(ShortPathLink link) => _links.TryRemove(KeyValuePair.Create(link.Peer, link));
+
+    private sealed class Provider : ExtensionIdProvider<ShortPath>
+    {
+        public override ShortPath CreateExtension(ExtendedActorSystem system) => new();
+    }
+}
