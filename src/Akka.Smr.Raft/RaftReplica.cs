@@ -85,6 +85,13 @@ public sealed class RaftReplica
     /// </summary>
     public LogIndex VisibleIndex => (CurrentRole as Leader)?.Announcements.Visible ?? CommitIndex;
 
+    /// <summary>
+    /// True if this replica leads, has uncommitted entries, and has a quorum that can acknowledge them within
+    /// <see cref="RaftOptions.MaxAppendHold"/>. The append of a further entry would then wait for that acknowledgement.
+    /// </summary>
+    public bool ExpectsPromptCommit =>
+        CurrentRole is Leader leader && CommitIndex < LastEntry.Index && AppendPacing.HasNearQuorum(_state, leader.Followers);
+
     /// <summary>The last entry of the log.</summary>
     public EntryId LastEntry => _state.Log.Last;
 

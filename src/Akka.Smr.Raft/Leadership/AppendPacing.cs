@@ -18,12 +18,22 @@ internal static class AppendPacing
         var hold = follower.IsSpare ? state.Options.SpareFollowerDelay : TimeSpan.Zero;
 
         // On a link with a long round trip, no acknowledgement would end the hold early.
-        if (!follower.Window.IsEmpty && follower.FastestAck < state.Options.MaxAppendHold && hold < state.Options.MaxAppendHold)
+        if (!follower.Window.IsEmpty && IsNear(state, follower) && hold < state.Options.MaxAppendHold)
             hold = state.Options.MaxAppendHold;
         var until = follower.SentAt + hold;
         return until > state.Now.Monotonic && !IsAwaitedByReads(state, follower) && !IsFull(state, follower.Next, lastSendable)
             ? until
             : null;
+    }
+
+    /// <summary>True if the leader forms a quorum with followers that have acknowledged an append within the time of a hold.</summary>
+    public static bool HasNearQuorum(RaftState state, Followers followers)
+    {
+        var all = followers.All;
+        var near = 0UL;
+        for (var slot = 0; slot < all.Length; slot++)
+            near |= all[slot].IsSelf || IsNear(state, all[slot]) ? 1UL << slot : 0;
+        return followers.Quorum.Commits(near);
     }
 
     /// <summary>
@@ -66,6 +76,8 @@ internal static class AppendPacing
     }
 
     private static bool Contains(ulong slots, int slot) => ((slots >> slot) & 1) != 0;
+
+    private static bool IsNear(RaftState state, Progress follower) => follower.FastestAck < state.Options.MaxAppendHold;
 
     private static bool IsDataVoter(Member member) => member is { IsVoter: true, IsWitness: false };
 

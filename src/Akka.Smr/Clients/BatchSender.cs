@@ -17,7 +17,7 @@ internal sealed class BatchSender(ProxyContext proxy, ProxyQueues queues, Pendin
     public void Send(RequestQueue queue, TimeSpan now)
     {
         while (now >= queue.PausedUntil && queue.HasWork
-            && proxy.Routing.TargetOf(queue, now) is { } target && queue.ActiveBatches < proxy.Routing.MaxInflightBatches(target))
+            && proxy.Routing.TargetOf(queue, now) is { } target && queue.ActiveBatches < proxy.Routing.MaxInflightBatches(queue, target))
         {
             if (proxy.Routing.Replicas.At(target) is not { } replica)
             {

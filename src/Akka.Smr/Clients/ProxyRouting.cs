@@ -11,6 +11,9 @@ namespace Akka.Smr.Clients;
 /// </summary>
 internal sealed class ProxyRouting
 {
+    /// <summary>The default limit on unanswered batches of queries. A replica does not join them, so more would only be smaller.</summary>
+    public const int DefaultQueryBatches = 2;
+
     // After a node is lost, the member addresses are polled more often for this long.
     private static readonly TimeSpan FastPollingPeriod = TimeSpan.FromMinutes(1);
 
@@ -117,8 +120,13 @@ internal sealed class ProxyRouting
     public void OnSilent(string address) => _nearby.Drop(address);
 
     /// <summary>The limit on unanswered batches. A replica that is not known to serve requests gets one at a time.</summary>
-    public int MaxInflightBatches(string target) =>
-        Finder.IsConfirmed || target == LocalAddress || IsNearby(target) ? _settings.MaxInflightBatches : 1;
+    public int MaxInflightBatches(RequestQueue queue, string target)
+    {
+        if (!Finder.IsConfirmed && target != LocalAddress && !IsNearby(target))
+            return 1;
+        var isDefault = _settings.MaxInflightBatches == GroupSettings.DefaultMaxInflightBatches;
+        return isDefault && queue.Consistency is not null ? DefaultQueryBatches : _settings.MaxInflightBatches;
+    }
 
     /// <summary>The addresses to try for an admin request. A known leader comes first if other replicas would only redirect.</summary>
     public IReadOnlyList<string> AddressesFor(AdministrationRequest request)

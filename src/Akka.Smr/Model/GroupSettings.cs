@@ -12,6 +12,7 @@ namespace Akka.Smr;
 /// </summary>
 public sealed record GroupSettings
 {
+    internal const int DefaultMaxInflightBatches = 8;
     internal const long DefaultSnapshotAfterRecords = 50_000;
 
     /// <summary>The group's name: at most 64 letters, digits, '-', '_' and '.'.</summary>
@@ -159,8 +160,8 @@ public sealed record GroupSettings
     /// <summary>The time for which a proxy waits for any response from a replica before it tries another replica.</summary>
     public TimeSpan RetryInterval { get; init; } = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The maximum number of batches that a proxy has in flight to the leader.</summary>
-    public int MaxInflightBatches { get; init; } = 2;
+    /// <summary>The maximum number of batches that a proxy has in flight to the leader. With the default, queries have two.</summary>
+    public int MaxInflightBatches { get; init; } = DefaultMaxInflightBatches;
 
     /// <summary>The maximum number of requests in one batch.</summary>
     public int MaxBatchRequests { get; init; } = 1024;

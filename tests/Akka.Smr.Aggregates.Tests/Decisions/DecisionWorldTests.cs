@@ -66,7 +66,8 @@ public sealed class DecisionWorldTests
     [Hazard(91)]
     public void Decisions_after_one_with_an_expired_session_are_made_again_in_order_without_its_mutation() => SimulatedWorld.Run(1, world =>
     {
-        var wallets = new WalletRegion(world, ShortSessions);
+        // Without rounds, the later commands are decided before the first has committed.
+        var wallets = new WalletRegion(world, $"{ShortSessions}\ngroup.raft.max-append-hold = 0 ms");
         var leader = wallets.Leader;
         wallets.Region.Ask<int>("a", new SmrCommand(new Pay(10), "idle", 1), leader);
         world.RunFor(TimeSpan.FromSeconds(30));

@@ -155,6 +155,21 @@ public sealed class AppendHoldRules
         Assert.Equal([1, 1], SizesSentTo(group, 2));
     }
 
+    [Theory]
+    [InlineData(20, true)]
+    [InlineData(0, false)]
+    public void Leader_expects_a_prompt_commit_only_of_uncommitted_entries_and_from_a_quorum_within_the_hold(int hold, bool expects)
+    {
+        var group = TestGroup.WithLeader(3, new RaftOptions { MaxAppendHold = TimeSpan.FromMilliseconds(hold) });
+        Assert.False(group[1].Replica.ExpectsPromptCommit);
+
+        Propose(group, "a");
+        Assert.Equal(expects, group[1].Replica.ExpectsPromptCommit);
+        group.Settle();
+
+        Assert.All(group.Members, member => Assert.False(member.Replica.ExpectsPromptCommit));
+    }
+
     private static void Propose(TestGroup group, params string[] commands)
     {
         foreach (var command in commands)

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Clients;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
 using Xunit;
@@ -55,7 +56,7 @@ public sealed class BoundedQueryTests : ProxyTest
     public void Queries_waiting_for_a_leader_do_not_block_a_bounded_query()
     {
         var proxy = ProxyWithLocalReplica(_local, Group, _n1);
-        for (var i = 0; i < Group.MaxInflightBatches; i++)
+        for (var i = 0; i < ProxyRouting.DefaultQueryBatches; i++)
         {
             proxy.Tell(new Get("x"), ActorRefs.NoSender);
             Assert.False(_local.Queries().AnswerImmediately);

@@ -35,6 +35,7 @@ internal sealed class ReplicaInbox(ReplicaIncarnation incarnation, ReplicaCompon
                 return true;
             case RecordWritten written when IsFrom(components.Journal):
                 components.Writer.OnWritten(written.Number);
+                components.Requests.Admission.ProposeAgain();
                 return true;
             case EntriesApplied applied when IsFrom(components.Machine):
                 components.MachineReports.OnEntriesApplied(applied);

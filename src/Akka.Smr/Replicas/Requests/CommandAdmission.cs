@@ -101,6 +101,8 @@ internal sealed class CommandAdmission
         // A state machine that has not started yet triggers another attempt when it has.
         if (Reader is not { } reader || _versions.IsChanging || _requests.Switch.IsUndetermined || IsHeld)
             return;
+        if (!_requests.Rounds.TryStart(_proposals))
+            return;
         _requests.Switch.RecordUpgrade();
         _requests.Levels.Check();
         for (var i = _candidates.Count; i < _proposals.Count; i++)

@@ -41,6 +41,7 @@ internal sealed class CommandHandler : ReplicaComponent
         Queries = new QueryHandler(incarnation, this, machine);
         Admission = new CommandAdmission(incarnation, this, versions);
         Decisions = new DecisionProposer(incarnation, this, machine, waiters);
+        Rounds = new CommandRounds(incarnation, Decisions, Admission.ProposeAgain);
         Switch = new DecisionSwitch(incarnation, this, Decisions);
         Levels = new FeatureLevelDriver(incarnation, () => Admission.IsPaused);
         versions.HoldMayHaveEnded += Admission.ProposeAgain;
@@ -52,6 +53,8 @@ internal sealed class CommandHandler : ReplicaComponent
 
     /// <summary>The admission check through which commands reach the core.</summary>
     public CommandAdmission Admission { get; }
+
+    public CommandRounds Rounds { get; }
 
     public QueryHandler Queries { get; }
 

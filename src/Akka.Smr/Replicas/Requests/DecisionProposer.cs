@@ -35,6 +35,12 @@ internal sealed class DecisionProposer(IReplicaIncarnation incarnation, CommandH
     /// <summary>True if the state machine has not reacted to commands for a while, so that one of their handlers may be stuck.</summary>
     public bool IsUnresponsive => IsActive && _host.Clock - _awaitedSince > _host.Settings.RetryInterval;
 
+    /// <summary>True until the state machine reacts to the commands that it was given.</summary>
+    public bool IsDeciding => IsActive && _awaitedSince is not null;
+
+    /// <inheritdoc cref="CommandsDecided.HasSlowHandlers" />
+    public bool HasSlowHandlers { get => IsActive && field; private set; }
+
     public bool HasResults => _results.Count > 0;
 
     /// <summary>True while the state machine has commands that the core has not seen yet.</summary>
@@ -80,6 +86,7 @@ internal sealed class DecisionProposer(IReplicaIncarnation incarnation, CommandH
         if (!IsActive)
             return;
         _awaitedSince = null;
+        HasSlowHandlers = decided.HasSlowHandlers;
         foreach (var waiter in decided.Deferred)
         {
             if (_handedOver.Contains(waiter) && waiters.Find(waiter) is { } deferred)

@@ -13,6 +13,10 @@ namespace Akka.Smr.StateMachines.Pipeline;
 /// </summary>
 internal sealed class DecisionPipeline
 {
+    // Several times what the pipeline itself needs for a batch, and for each command with a trivial handler.
+    private static readonly TimeSpan FastBatchTime = TimeSpan.FromMicroseconds(500);
+    private static readonly TimeSpan FastCommandTime = TimeSpan.FromMicroseconds(100);
+
     private readonly PipelineContext _context;
     private readonly EntityQueues _queues = new();
     private readonly PartitionBarriers _barriers = new();
@@ -29,6 +33,7 @@ internal sealed class DecisionPipeline
     private ICancelable? _wakeUp;
     private TimeSpan _wakeUpAt = TimeSpan.MaxValue;
     private TimeSpan _notifyAgainAt;
+    private bool _hasSlowHandlers;
 
     public DecisionPipeline(
         StartDeciding start, StateMachineVersions versions, EntryRunner entries, GroupSettings settings, IActorContext actor,
@@ -42,6 +47,9 @@ internal sealed class DecisionPipeline
         _maker = new DecisionMaker(_context, _queues, _results, start.Seed);
         _runner = new QueueRunner(_context, _queues, _results, _maker, _parked, _handlers);
     }
+
+    /// <summary>Returns true if the time for a batch shows that its handlers, and not the commit, limit the rate of commands.</summary>
+    public static bool IsSlow(TimeSpan elapsed, int commands) => elapsed > FastBatchTime + (commands * FastCommandTime);
 
     public void Add(DecideCommands request)
     {
@@ -87,14 +95,13 @@ internal sealed class DecisionPipeline
             while (_queues.TryTakeRunnable(out var queue))
                 _runner.Advance(queue);
             _work.AddDueTimers(_arrivals, _parked.Timers);
-            while (_arrivals.TryDequeue(out var command))
-                Assign(command);
+            AssignArrivals();
             while (_barriers.TakeReleased() is { } released)
                 _results.SendUndecided(released);
             _results.ForgetRefusals();
         }
 
-        _results.Flush(TakeDeferred());
+        _results.Flush(TakeDeferred(), _hasSlowHandlers);
         ScheduleWakeUp();
     }
 
@@ -103,6 +110,17 @@ internal sealed class DecisionPipeline
     {
         _wakeUp?.Cancel();
         _handlers.CancelAll();
+    }
+
+    private void AssignArrivals()
+    {
+        var count = _arrivals.Count;
+        if (count == 0)
+            return;
+        var start = _context.Scheduler.HighResMonotonicClock;
+        while (_arrivals.TryDequeue(out var command))
+            Assign(command);
+        _hasSlowHandlers = IsSlow(_context.Scheduler.HighResMonotonicClock - start, count);
     }
 
     /// <summary>Puts a new command in the queue of its entity, or sends it on.</summary>

@@ -58,6 +58,9 @@ internal sealed record CommandsDecided(long Round, IReadOnlyList<DecidedCommand>
 
     /// <summary>The commands that must be rejected for their <see cref="DecideCommands.MemoryRefusal"/>; null for none.</summary>
     public IReadOnlyList<(Proposal Proposal, string Refusal)>? WithoutMemory { get; init; }
+
+    /// <summary>True if the state machine was slow to decide its latest commands; see <see cref="DecisionPipeline.IsSlow"/>.</summary>
+    public bool HasSlowHandlers { get; init; }
 }
 
 /// <summary>The entries for one command.</summary>

@@ -158,11 +158,17 @@ internal sealed class ResultsInFlight(
     }
 
     /// <summary>Sends the new results to the replica, with the waiters of the commands that are deferred.</summary>
-    public void Flush(List<long> deferred)
+    public void Flush(List<long> deferred, bool hasSlowHandlers)
     {
         if (_results.Count > 0 || _dropped.Count > 0 || deferred.Count > 0 || _withoutMemory is not null)
         {
-            var decided = new CommandsDecided(_round, _results) { Deferred = deferred, Dropped = _dropped, WithoutMemory = _withoutMemory };
+            var decided = new CommandsDecided(_round, _results)
+            {
+                Deferred = deferred,
+                Dropped = _dropped,
+                WithoutMemory = _withoutMemory,
+                HasSlowHandlers = hasSlowHandlers,
+            };
             context.Replica.Tell(decided, context.Self);
             (_results, _dropped, _withoutMemory) = ([], [], null);
         }

@@ -41,6 +41,7 @@ internal abstract class RegionWorkload : ListWorkload
             {{Keys.Settings}}
             {{EffectWorker.Settings}}
             max-inflight-batches = {{PerNode(host, "batches", 1, 2, 16)}}
+            raft.max-append-hold = {{PerNode(host, "hold", 0, 10, 10)}} ms
             tables.overlay-bytes = {{PerNode(host, "overlay", 4096, 1 << 20)}}
             {{GroupSettings(host)}}
           }
