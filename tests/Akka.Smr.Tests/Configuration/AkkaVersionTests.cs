@@ -19,12 +19,13 @@ public sealed class AkkaVersionTests : RemotingTest
         """;
 
     [Fact]
-    public void Referenced_release_has_every_member_and_one_version()
+    public async Task Referenced_release_has_every_member_and_one_version()
     {
         var system = Start(WithHyperion);
 
         Assert.Empty(AkkaInternals.Current.MissingProtections(system.Serialization));
-        Assert.NotNull(AkkaInternals.Current.BehaviorOf((ActorCell)((ActorRefWithCell)system.Guardian).Underlying));
+        var guardian = (ActorCell)((ActorRefWithCell)system.Guardian).Underlying;
+        await Polling.Until("the started guardian's behavior", () => AkkaInternals.Current.BehaviorOf(guardian) is not null);
         Assert.NotNull(AkkaInternals.Current.RandomGenerators());
         Assert.Null(AkkaVersionCheck.MixedVersions(AppDomain.CurrentDomain.GetAssemblies().Select(static one => one.GetName())));
     }
