@@ -2,7 +2,6 @@ using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Hosting;
-using Akka.Smr.Aggregates;
 using Akka.Smr.Aggregates.Hosting;
 using Akka.Smr.Hosting;
 using Akka.Smr.StateMachines;

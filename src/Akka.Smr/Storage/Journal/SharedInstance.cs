@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
 using Akka.Actor;
-using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Akka.Smr.Runtime;
 
