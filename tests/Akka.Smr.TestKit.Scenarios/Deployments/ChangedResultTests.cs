@@ -212,24 +212,11 @@ public sealed class ChangedResultTests
     });
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Orderly_stop_saves_the_state_so_that_changed_code_replays_nothing(bool isAllAtOnce) => SimulatedWorld.Run(8, world =>
-    {
-        var wallets = Deployment.Funded(world);
-        wallets.TopUp("n1", 2000);
-        wallets.TopUp("n1", 2000);
-
-        foreach (var nodes in wallets.Group.Members.Chunk(isAllAtOnce ? 3 : 1))
-        {
-            foreach (var leaving in nodes.Select(node => world[node].Leave()).ToArray())
-                world.RunUntil(leaving, Deployment.Soon);
-            world.RunUntil(() => nodes.All(node => world[node].State == NodeState.Down), Deployment.Soon);
-            foreach (var node in nodes)
-                wallets.Group.Start(node, Wallet.Strict);
-            Assert.All(nodes, node => Assert.Equal(9120, wallets.LocalFunds(node)));
-        }
-    });
+    [InlineData(true, 8UL)]
+    [InlineData(true, 26UL)]
+    [InlineData(false, 8UL)]
+    public void Orderly_stop_saves_the_state_so_that_changed_code_replays_nothing(bool isAllAtOnce, ulong seed) =>
+        SimulatedWorld.Run(seed, world => StopAndChangeCode(world, isAllAtOnce));
 
     [Fact]
     public void Receipts_are_logged_at_most_every_100_ms_and_never_by_an_idle_group() => SimulatedWorld.Run(9, world =>
@@ -272,4 +259,21 @@ public sealed class ChangedResultTests
         Assert.Contains($"Entry {drawn.Index} cannot be replayed", past.Detail);
         Assert.True(wallets.StatusOf("n1").IsHealthy);
     });
+
+    private static void StopAndChangeCode(SimulatedWorld world, bool isAllAtOnce)
+    {
+        var wallets = Deployment.Funded(world);
+        wallets.TopUp("n1", 2000);
+        wallets.TopUp("n1", 2000);
+
+        foreach (var nodes in wallets.Group.Members.Chunk(isAllAtOnce ? 3 : 1))
+        {
+            foreach (var leaving in nodes.Select(node => world[node].Leave()).ToArray())
+                world.RunUntil(leaving, Deployment.Soon);
+            world.RunUntil(() => nodes.All(node => world[node].State == NodeState.Down), Deployment.Soon);
+            foreach (var node in nodes)
+                wallets.Group.Start(node, Wallet.Strict);
+            Assert.All(nodes, node => Assert.Equal(9120, wallets.LocalFunds(node)));
+        }
+    }
 }

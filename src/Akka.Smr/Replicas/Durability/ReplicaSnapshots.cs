@@ -27,7 +27,7 @@ internal sealed class ReplicaSnapshots(
     QueryHandler queries) : ReplicaComponent
 {
     private readonly ReplicaContext _host = incarnation.Host;
-    private readonly List<(IActorRef Requester, LogIndex Index, TimeSpan Since)> _requesters = [];
+    private readonly List<(Action<AdministrationDone> Reply, LogIndex Index, TimeSpan Since)> _requesters = [];
     private readonly SnapshotPacer _pacer = new(incarnation, store, machine);
     private readonly TableMemory _memory = TableMemory.Of(incarnation.Host.Context.System);
 
@@ -134,15 +134,15 @@ internal sealed class ReplicaSnapshots(
     }
 
     /// <summary>Asks the core for a snapshot with an input, and replies once a durable one covers this index.</summary>
-    public void TakeFor(IActorRef requester, LogIndex index, in Input request)
+    public void TakeFor(Action<AdministrationDone> reply, LogIndex index, in Input request)
     {
         if (index <= incarnation.Core.SnapshotId.Index)
         {
-            requester.Tell(new AdministrationDone(true, false, "", null), _host.Me);
+            reply(new AdministrationDone(true, false, "", null));
             return;
         }
 
-        _requesters.Add((requester, index, _host.PreciseClock));
+        _requesters.Add((reply, index, _host.PreciseClock));
         incarnation.Step(request);
     }
 
@@ -200,15 +200,15 @@ internal sealed class ReplicaSnapshots(
             _taking = default;
         }
 
-        foreach (var (requester, _, _) in _requesters.Where(waiting => waiting.Index <= snapshot.Id.Index))
-            requester.Tell(new AdministrationDone(true, false, "", null), _host.Me);
+        foreach (var (reply, _, _) in _requesters.Where(waiting => waiting.Index <= snapshot.Id.Index))
+            reply(new AdministrationDone(true, false, "", null));
         _requesters.RemoveAll(waiting => waiting.Index <= snapshot.Id.Index);
     }
 
     public void ReplyToRequesters(AdministrationDone answer)
     {
-        foreach (var (requester, _, _) in _requesters)
-            requester.Tell(answer, _host.Me);
+        foreach (var (reply, _, _) in _requesters)
+            reply(answer);
         _requesters.Clear();
     }
 
@@ -226,7 +226,11 @@ internal sealed class ReplicaSnapshots(
     }
 
     /// <summary>Handles an operator's request to take a snapshot now.</summary>
-    private void OnSnapshotRequested() => TakeFor(_host.Sender, incarnation.Core.AppliedIndex, Input.PacedSnapshotWanted());
+    private void OnSnapshotRequested()
+    {
+        var requester = _host.Sender;
+        TakeFor(answer => requester.Tell(answer, _host.Me), incarnation.Core.AppliedIndex, Input.PacedSnapshotWanted());
+    }
 
     /// <summary>Handles the end of a snapshot transfer to a peer, successful or not.</summary>
     private void OnSent(SnapshotSent sent)

@@ -15,10 +15,16 @@ internal sealed class FinalSnapshot(
     // The other members may have stopped first. This limits the wait for their entries, and then the wait for a receipt, in intervals.
     private const int MaxChecks = 5;
 
+    private static readonly AdministrationDone Saved = new(true, false, "", null);
+
     private readonly ReplicaContext _host = incarnation.Host;
 
     // Set while the replica catches up, before the snapshot begins.
     private IActorRef? _requester;
+
+    // Set while a leader that has its snapshot stays for one more interval. Its followers may be stopping too, and their snapshots need
+    // the entries and the commit index that it holds back for a few milliseconds.
+    private IActorRef? _savedFor;
     private bool _isAsking;
     private int _checks;
 
@@ -30,7 +36,11 @@ internal sealed class FinalSnapshot(
         routes.On<CaughtUpToStop>(OnCaughtUp);
     }
 
-    public override void Stop() => _requester?.Tell(new AdministrationDone(false, false, "The replica has stopped.", null), _host.Me);
+    public override void Stop()
+    {
+        _requester?.Tell(new AdministrationDone(false, false, "The replica has stopped.", null), _host.Me);
+        _savedFor?.Tell(Saved, _host.Me);
+    }
 
     /// <summary>Handles <see cref="TakeFinalSnapshot"/>.</summary>
     private void Take(IActorRef requester)
@@ -54,7 +64,12 @@ internal sealed class FinalSnapshot(
     /// <summary>Runs periodically until the requester has its reply.</summary>
     private void Check()
     {
-        if (_requester is null)
+        if (_savedFor is { } requester)
+        {
+            _savedFor = null;
+            requester.Tell(Saved, _host.Me);
+        }
+        else if (_requester is null)
         {
             if (gate.HoldsSnapshot && ++_checks >= MaxChecks)
                 snapshots.ReplyToRequesters(new AdministrationDone(false, false, "No receipt has confirmed the latest results.", null));
@@ -73,6 +88,8 @@ internal sealed class FinalSnapshot(
 
     private bool IsLogApplied => incarnation.Core.AppliedIndex == incarnation.Core.LastEntry.Index;
 
+    private bool HasActiveFollowers => incarnation.Core is { Role: RoleKind.Leader, IsAsleep: false, Configuration.Members.Length: > 1 };
+
     // The callback runs while the core's effects are executed, so it must not start the snapshot itself.
     private void CatchUp()
     {
@@ -86,14 +103,27 @@ internal sealed class FinalSnapshot(
             return;
         (_requester, _checks) = (null, 0);
         if (incarnation.IsWitness || _host.Health.Divergence is not null || !HasCommandsToReplay())
-            requester.Tell(new AdministrationDone(true, false, "", null), _host.Me);
+            requester.Tell(Saved, _host.Me);
         else
-            snapshots.TakeFor(requester, index, Input.OptionalSnapshotWanted());
+            snapshots.TakeFor(answer => OnTaken(requester, answer), index, Input.OptionalSnapshotWanted());
+    }
+
+    private void OnTaken(IActorRef requester, AdministrationDone answer)
+    {
+        if (answer.Succeeded && HasActiveFollowers)
+        {
+            _savedFor = requester;
+            ScheduleCheck();
+        }
+        else
+        {
+            requester.Tell(answer, _host.Me);
+        }
     }
 
     private void ScheduleCheck()
     {
-        if (_requester is not null || snapshots.HasRequesters)
+        if (_requester is not null || _savedFor is not null || snapshots.HasRequesters)
             CheckTimer.Start(ReceiptWriter.Interval);
     }
 
