@@ -9,17 +9,19 @@ public sealed record Note
 {
     private static readonly ConcurrentDictionary<Guid, bool> Broken = [];
 
-    public Note(Guid key, string text) =>
-        (Key, Text) = Broken.ContainsKey(key) ? throw new FormatException("The note has an old format.") : (key, text);
+    // A reader can do without a constructor that throws, but not without a setter.
+    public Guid Key
+    {
+        get;
+        init => field = Broken.ContainsKey(value) ? throw new FormatException("The note has an old format.") : value;
+    }
 
-    public Guid Key { get; }
-
-    public string Text { get; }
+    public string Text { get; init; } = "";
 
     /// <summary>A note of which three fill a chunk of the feed.</summary>
-    public static Note Large => new(Guid.NewGuid(), new string('x', 20_000));
+    public static Note Large => new() { Key = Guid.NewGuid(), Text = new string('x', 20_000) };
 
-    public static Note Small => new(Guid.NewGuid(), "");
+    public static Note Small => new() { Key = Guid.NewGuid() };
 
     public void MakeUnreadable() => Broken[Key] = true;
 }

@@ -16,7 +16,7 @@ public sealed class DeploymentFaultTests(ITestOutputHelper output)
     {
         Config = ConfigurationFactory.ParseString("""
             akka.smr.group {
-              max-inflight-batches = 8
+              max-inflight-batches = 3
               digest-interval-entries = 200
               raft { snapshot-after-entries = 500, max-append-entries = 3 }
             }
@@ -65,9 +65,9 @@ public sealed class DeploymentFaultTests(ITestOutputHelper output)
             StartLoad(cluster);
             cluster.Ask<Total>(new AddCoins(5000));
             cluster.Deploy(OtherSettings, restarts);
-            Assert.All(cluster.World.Nodes, node => Assert.Equal(8, InflightBatchesOf(node)));
+            Assert.All(cluster.World.Nodes, node => Assert.Equal(3, InflightBatchesOf(node)));
             cluster.Deploy(OtherTypes, restarts);
-            Assert.All(cluster.World.Nodes, node => Assert.Equal(2, InflightBatchesOf(node)));
+            Assert.All(cluster.World.Nodes, node => Assert.Equal(8, InflightBatchesOf(node)));
             Assert.InRange(cluster.Ask<LabelledTotal>(new CountCoins()).Value, 5000, long.MaxValue);
             cluster.RollBack(restarts);
             cluster.Ask<Total>(new CountCoins());
@@ -81,7 +81,7 @@ public sealed class DeploymentFaultTests(ITestOutputHelper output)
             restarts is SimulatedRestarts.OrderlyOneByOne or SimulatedRestarts.OrderlyAllAtOnce ? 12 : 0,
             report.Faults.GetValueOrDefault("left in good order"));
 
-        static int InflightBatchesOf(SimulatedNode node) => node.System.Settings.Config.GetInt("akka.smr.group.max-inflight-batches", 2);
+        static int InflightBatchesOf(SimulatedNode node) => node.System.Settings.Config.GetInt("akka.smr.group.max-inflight-batches");
     }
 
     [Theory]

@@ -45,7 +45,9 @@ public sealed class FormerHolderTests
     [Fact]
     public void Former_holder_does_not_confirm_a_deposed_leader_for_a_read() => SimulatedWorld.Run(2, world =>
     {
-        var cluster = new SlotWorld(world, hasRegion: false).Add("a1", "a2", "a3").AwaitMembers("a1", "a2", "a3").Write("a1").Add("new");
+        // With quiescence, the responses to heartbeats wait for a timer. The stopped clock would then make the leader step down.
+        var cluster = new SlotWorld(world, hasRegion: false) { Settings = "akka.smr.group.raft.sleep-after = 0" };
+        cluster.Add("a1", "a2", "a3").AwaitMembers("a1", "a2", "a3").Write("a1").Add("new");
         cluster.Await(cluster["a1"].Client(Group).TransferLeadership(cluster.MemberOn("a1")!));
         world.RunFor(Moment);
         world["a2"].Clock.Drift(Stopped);

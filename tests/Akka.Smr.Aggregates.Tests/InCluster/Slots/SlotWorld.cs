@@ -25,6 +25,9 @@ internal sealed class SlotWorld(SimulatedWorld world, int size = 3, bool hasRegi
 
     private readonly List<string> _nodes = [];
 
+    /// <summary>More HOCON for the nodes that <see cref="Add"/> defines.</summary>
+    public string Settings { get; init; } = "";
+
     /// <summary>The numbers that the group and the region have acknowledged.</summary>
     public List<int> Written { get; } = [];
 
@@ -37,7 +40,7 @@ internal sealed class SlotWorld(SimulatedWorld world, int size = 3, bool hasRegi
     {
         foreach (var node in nodes)
         {
-            Define(node);
+            Define(node, Settings);
             Start(node);
         }
 
