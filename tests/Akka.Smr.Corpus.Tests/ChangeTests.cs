@@ -41,7 +41,8 @@ public sealed class ChangeTests
             var failure = Record.Exception(() => StoredTypesCheck.Of(row.NewAggregate ?? row.New.Aggregate, file, setup: setup));
 
             Assert.True(row.PassesCheck is true ? failure is null : failure is StoredTypesException, $"{row.Name}: {failure?.Message}");
-            Assert.True(failure is not null || row is { AsAggregate: < ChangeVerdict.Stops, AsActor: not ChangeVerdict.Stops }, row.Name);
+            var isServed = row is { AsAggregate: < ChangeVerdict.Unreadable, AsActor: not ChangeVerdict.Stops };
+            Assert.True(failure is not null || isServed, row.Name);
         });
 
     [Fact]

@@ -9,6 +9,9 @@ public enum ChangeVerdict
     /// <summary>A command is rejected while nodes of both builds run, and served afterwards.</summary>
     HeldBack,
 
+    /// <summary>A request fails with an error that names its unreadable aggregate. A logged event may still stop a replica.</summary>
+    Unreadable,
+
     /// <summary>A replica stops with a fault, or refuses to start.</summary>
     Stops,
 

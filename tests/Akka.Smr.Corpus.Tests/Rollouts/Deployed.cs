@@ -45,8 +45,10 @@ public sealed class Deployed(Change change, bool isActor)
             // A request also fails if its replica has stopped. A replica that is restarting shows no fault in its status.
             var isRestarting = thrown is SmrRejectedException { Reason: SmrRejection.Unavailable }
                 && thrown.Message.Contains("The state machine failed", StringComparison.Ordinal);
+            var isUnreadable = thrown is SmrCommandFailedException && thrown.Message.Contains("\" is unreadable", StringComparison.Ordinal);
+            var verdict = isRestarting ? ChangeVerdict.Stops : isUnreadable ? ChangeVerdict.Unreadable : ChangeVerdict.Fails;
             if (!HasAnyStopped())
-                Record(isRestarting ? ChangeVerdict.Stops : ChangeVerdict.Fails, $"{thrown.GetType().Name}: {thrown.Message}");
+                Record(verdict, $"{thrown.GetType().Name}: {thrown.Message}");
         }
     }
 
