@@ -10,7 +10,7 @@ public sealed class HalfWrittenTests
 {
     private const int Cuts = 12;
 
-    private static int Stride => Soak.IsOn ? 1 : 6;
+    private static int Stride => Soak.IsOn ? 1 : 12;
 
     [Theory]
     [MemberData(nameof(SampleTests.Samples), MemberType = typeof(SampleTests))]

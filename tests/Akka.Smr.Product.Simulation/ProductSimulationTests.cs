@@ -14,6 +14,9 @@ public sealed class ProductSimulationTests(ITestOutputHelper output)
     private const int SoakSeeds = 1000;
     private const int ClusterSeeds = 200;
 
+    private static IEnumerable<string> Regressions => File.ReadLines(Path.Combine(AppContext.BaseDirectory, "Regressions.txt"))
+        .TakeWhile(static line => Soak.IsOn || !line.StartsWith("# Only the soak", StringComparison.Ordinal));
+
     [Fact]
     [Trait("Category", "Quick")]
     public void First_seeds_pass_all_checks() => AssertPass(Enumerable.Range(1, QuickSeeds).Select(static seed => Plan.Draw((ulong)seed)));
@@ -32,10 +35,11 @@ public sealed class ProductSimulationTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Plans_that_have_once_failed_pass() => AssertPass(
-        File.ReadLines(Path.Combine(AppContext.BaseDirectory, "Regressions.txt"))
-            .TakeWhile(static line => Soak.IsOn || !line.StartsWith("# Only the soak", StringComparison.Ordinal))
-            .Where(static line => line is [not '#', ..]).Select(Plan.Parse));
+    public void Plans_that_have_once_failed_pass() => AssertPass(PlansIn(Regressions.TakeWhile(IsNoLongMark)));
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public void Long_plans_that_have_once_failed_pass() => AssertPass(PlansIn(Regressions.SkipWhile(IsNoLongMark)));
 
     /// <summary>A commit quorum needs a large layout, which few of the regular seeds draw.</summary>
     [Fact]
@@ -112,6 +116,11 @@ public sealed class ProductSimulationTests(ITestOutputHelper output)
         await child.WaitForExit(Timeout.InfiniteTimeSpan);
         Assert.Contains($"Trace {here.TraceHash:x16}, {here.Steps} steps", child.StandardOutput, StringComparison.Ordinal);
     }
+
+    private static bool IsNoLongMark(string line) => !line.StartsWith("# Only a long test", StringComparison.Ordinal);
+
+    private static IEnumerable<Plan> PlansIn(IEnumerable<string> lines) =>
+        lines.Where(static line => line is [not '#', ..]).Select(Plan.Parse);
 
     private Campaign AssertPass(IEnumerable<Plan> plans)
     {

@@ -31,6 +31,7 @@ public sealed class CorruptionTests(ITestOutputHelper output)
     }
 
     [PostgreSqlFact]
+    [Trait("Category", "Long")]
     public async Task Member_with_a_corrupt_row_in_PostgreSQL_repairs_itself()
     {
         await using var group = new CorruptedGroup("postgres");

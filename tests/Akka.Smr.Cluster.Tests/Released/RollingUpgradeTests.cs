@@ -20,6 +20,7 @@ public sealed class RollingUpgradeTests
     private const string AsJson = """akka.actor.serialization-bindings."KeyValue.Store.IStoreMessage, KeyValue" = json""";
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Rolling_upgrade_from_a_held_level_keeps_the_history_linearizable_and_raises_the_level_as_far_as_all_members_agree()
     {
         using var hold = new TemporaryFile($"akka.smr-upgrade.hold-feature-level = {ReleasedVersion.OldestLevel}");

@@ -10,6 +10,7 @@ public sealed class SkippedReleaseTests
 {
     /// <summary>Its members announce the same level as those of the previous release do under a hold.</summary>
     [Fact]
+    [Trait("Category", "Long")]
     public Task First_member_upgraded_from_1_2_0_reports_both_ways_forward_and_both_work() => Skip("5b6daad6", ReleasedVersion.Previous);
 
     [Theory]

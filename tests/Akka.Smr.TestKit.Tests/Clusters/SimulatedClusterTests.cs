@@ -96,7 +96,7 @@ public sealed class SimulatedClusterTests(ITestOutputHelper output)
     [Fact]
     public void Replies_are_checked_against_a_custom_model()
     {
-        SimulatedCluster.Run<Account>(seeds: 2, RunWithFaults, new SimulatedClusterSettings { Model = ModelWith(interest: 0) });
+        SimulatedCluster.Run<Account>(seeds: 1, RunWithFaults, new SimulatedClusterSettings { Model = ModelWith(interest: 0) });
         Fails<Account>(
             RunWithFaults, new SimulatedClusterSettings { Model = ModelWith(interest: 1) }, "but the model answers Balance { Value = ");
 

@@ -8,6 +8,7 @@ public sealed class ProcessTests
 {
     [Fact]
     [Hazard(77)]
+    [Trait("Category", "Long")]
     public async Task Invariants_hold_while_processes_are_killed_and_paused()
     {
         await using var group = new ProcessGroup();
