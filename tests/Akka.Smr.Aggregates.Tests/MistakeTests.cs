@@ -117,12 +117,26 @@ public sealed class MistakeTests(OneSystem one)
     [Hazard(55)]
     public void Missing_dependency_of_the_aggregate_is_a_failure_of_the_replica()
     {
-        var shard = new InMemoryShard(one.System, Props.Create<Retrier>(), new ShardOptions());
+        var shard = new LoggedShard(one.System, Props.Create<Retrier>(), 1);
+        var command = shard.Inner.Encode(new AggregateCommand("a", new NeedsAssembly()));
 
-        var thrown = Assert.ThrowsAny<Exception>(() => shard.Ask(new AggregateQuery("a", new NeedsAssembly())));
+        var thrown = Assert.ThrowsAny<Exception>(() => shard.Apply(Raft.Log.EntryKind.Command, command));
 
         Assert.IsType<FileNotFoundException>(thrown.GetBaseException());
     }
+
+    [Fact]
+    public void Query_that_needs_a_missing_dependency_or_too_much_memory_fails_alone()
+    {
+        var shard = new InMemoryShard(one.System, Props.Create<Retrier>(), new ShardOptions());
+
+        Assert.Contains("cannot take", shard.Ask(new AggregateQuery("a", new NeedsAssembly())).WhyNot, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "The handler of GetPage threw OutOfMemoryException", shard.Ask(new AggregateQuery("a", new GetPage(int.MaxValue))).WhyNot,
+            StringComparison.Ordinal);
+    }
+
+    internal sealed record GetPage(int Size);
 
     /// <summary>Fails to deserialize as if an assembly were missing that only the aggregate's assembly refers to.</summary>
     internal sealed class NeedsAssembly
@@ -185,6 +199,7 @@ public sealed class MistakeTests(OneSystem one)
                 return Reply(0);
             });
             Command<Retry>((_, _) => Reply(null));
+            Query<GetPage>(static (_, page) => new List<int>(page.Size));
         }
     }
 }

@@ -122,7 +122,7 @@ public abstract class Aggregate<TState> : AggregateBase
         where T : notnull
     {
         ArgumentNullException.ThrowIfNull(answer);
-        Definition.Declare(new Handler<T>(query => answer(_state, query), isQuery: true));
+        Definition.Declare(new ApplicationQuery<T>(query => answer(_state, query)));
     }
 
     /// <inheritdoc cref="Query{T}(Func{TState, T, object?})" />

@@ -50,7 +50,7 @@ internal sealed class CommandReader(
     {
         var marked = mark.IsNone ? null : new MarkedRead(mark);
         using var rules = PayloadSession.Enter(RulesFor.ReadingMarked(marked));
-        var handler = ReadFromClient(payload, isQuery: true, out query, out var invalid, out var isTypeForbidden);
+        var handler = ReadUnlogged(payload, isQuery: true, isFromClient: true, out query, out var invalid, out var isTypeForbidden);
         if (handler is not null && marked?.Loss is { } loss)
         {
             rejection = ($"The replica cannot answer the query: {loss} Send it again after the deployment.", ReasonCode.UnknownProperty);
@@ -63,27 +63,10 @@ internal sealed class CommandReader(
         return handler;
     }
 
-    /// <summary>
-    /// Returns the reason why this replica cannot run a command, or null if it can. Nothing is committed yet, so a missing assembly is no
-    /// reason to stop. It throws only on resource exhaustion.
-    /// </summary>
-    public string? ObjectionTo(ReadOnlyMemory<byte> payload, bool isFromClient, out object command, out bool isTypeForbidden)
-    {
-        isTypeForbidden = false;
-        payload = KeyedPayload.CommandOf(payload);
-        try
-        {
-            var handler = isFromClient
-                ? ReadFromClient(payload, isQuery: false, out command, out var invalid, out isTypeForbidden)
-                : Read(payload, isQuery: false, out command, out invalid);
-            return handler is null ? invalid : null;
-        }
-        catch (Exception thrown) when (!NonDeterministicFailure.IsResourceExhaustion(thrown))
-        {
-            command = string.Empty;
-            return $"{thrown.GetType().Name}: {thrown.Message}";
-        }
-    }
+    /// <summary>Returns the reason why this replica cannot run a command, or null if it can.</summary>
+    public string? ObjectionTo(ReadOnlyMemory<byte> payload, bool isFromClient, out object command, out bool isTypeForbidden) =>
+        ReadUnlogged(KeyedPayload.CommandOf(payload), isQuery: false, isFromClient, out command, out var invalid, out isTypeForbidden)
+            is null ? invalid : null;
 
     /// <summary>
     /// Deserializes bytes that a handler has just produced, and returns the error, or null on success. Throws if the failure may be local
@@ -146,6 +129,26 @@ internal sealed class CommandReader(
         }
 
         throw new UnknownCommandException(why);
+    }
+
+    /// <summary>Nothing is committed yet, so a missing assembly is no reason to stop. It throws only on resource exhaustion.</summary>
+    private Handler? ReadUnlogged(
+        ReadOnlyMemory<byte> payload, bool isQuery, bool isFromClient, out object message, out string invalid, out bool isTypeForbidden)
+    {
+        isTypeForbidden = false;
+        try
+        {
+            return isFromClient
+                ? ReadFromClient(payload, isQuery, out message, out invalid, out isTypeForbidden)
+                : Read(payload, isQuery, out message, out invalid);
+        }
+        catch (Exception thrown) when (!NonDeterministicFailure.IsResourceExhaustion(thrown))
+        {
+            var cause = thrown.GetBaseException();
+            message = string.Empty;
+            invalid = $"{cause.GetType().Name}: {cause.Message}";
+            return null;
+        }
     }
 
     /// <summary>

@@ -22,11 +22,10 @@ internal sealed class NonDeterministicFailure(Assembly machine)
         IsResourceException(one) || IsMissingAssembly(one) || one is TypeLoadException or MissingMemberException or TableFileException);
 
     /// <summary>
-    /// Like <see cref="InHandler"/>, for work whose result is not in the log, such as a query. A stored value that this code cannot read
-    /// fails only that work. Stopping would not help, and the request would be carried on to stop the next replica.
+    /// Like <see cref="InHandler"/>, for work whose result is not in the log, such as a query. An unreadable value or a missing
+    /// assembly fails only that work. Stopping would not help, and the request would be carried on to stop the next replica.
     /// </summary>
-    public static bool OutsideLog(Exception thrown) =>
-        InHandler(thrown) && (IsResourceExhaustion(thrown) || !Any(thrown, static one => one is UnreadablePartException));
+    public static bool OutsideLog(Exception thrown) => Any(thrown, static one => IsResourceException(one) || one is TableFileException);
 
     /// <summary>Returns true if the exception reports a lack of memory or stack, which may be temporary.</summary>
     public static bool IsResourceExhaustion(Exception thrown) => Any(thrown, IsResourceException);

@@ -73,7 +73,7 @@ public abstract class StateMachineActor<TState> : StateMachineBase
         where T : notnull
     {
         ArgumentNullException.ThrowIfNull(handler);
-        Definition.Add(new Handler<T>(query => handler(_cell.State, query), isQuery: true));
+        Definition.Add(new ApplicationQuery<T>(query => handler(_cell.State, query)));
     }
 
     /// <summary>Declares a snapshot that consists of one object. The group waits while the object is serialized.</summary>

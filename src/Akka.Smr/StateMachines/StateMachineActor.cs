@@ -84,7 +84,7 @@ public abstract class StateMachineActor : StateMachineBase
         where T : notnull
     {
         ArgumentNullException.ThrowIfNull(handler);
-        Definition.Add(new Handler<T>(handler, isQuery: true));
+        Definition.Add(new ApplicationQuery<T>(handler));
     }
 
     /// <summary>

@@ -47,6 +47,16 @@ public sealed class NonDeterministicFailureTests() : MachineTest("""
         Assert.Equal(1, spy.Commands);
     }
 
+    [Theory]
+    [MemberData(nameof(ReplicaLocalExceptions))]
+    public void Same_exception_in_a_query_fails_only_that_query(Exception thrown)
+    {
+        var replica = Start(Props.Create<FailingReader>(new Spy { Act = _ => throw thrown }));
+
+        Assert.Equal(ReplyKind.Failed, replica.Ask(new GetBroken()).Kind);
+        Assert.Equal(ReplyKind.Done, replica.Ask(new Get("a")).Kind);
+    }
+
     [Fact]
     public void Missing_data_file_is_an_ordinary_command_failure()
     {
@@ -88,6 +98,16 @@ public sealed class NonDeterministicFailureTests() : MachineTest("""
         var command = UserPayload.Encode(Sys.Serialization, new PublishPoison(how));
         replica.Tell(new ApplyEntries(new[] { Script.Write(EntryKind.VettedCommand.Checked, command) }, true));
         Assert.True(NonDeterministicFailure.InHandler(replica.ExpectFailed().Cause));
+    }
+
+    private sealed class FailingReader : StateMachineActor
+    {
+        public FailingReader(Spy spy)
+        {
+            Query<GetBroken>(_ => spy.Act(""));
+            Query<Get>(_ => 0);
+            Snapshot(() => 0, _ => { });
+        }
     }
 
     private sealed class PoisonPublisher : StateMachineActor

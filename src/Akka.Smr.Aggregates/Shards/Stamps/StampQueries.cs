@@ -191,7 +191,7 @@ internal sealed class StampQueries(ShardContext shard, StepRunner steps, Transac
             if (steps.Query(id, query, record, out refusal) is var answer && refusal is null)
                 reply = StepRunner.EncodeReply(system.Serialization, shard.Api, answer);
         }
-        catch (Exception thrown) when (!StateMachineApi.IsNonDeterministic(thrown))
+        catch (Exception thrown) when (!StateMachineApi.IsFaultOutsideLog(thrown))
         {
             refusal = (string?)thrown.Message ?? thrown.GetType().Name;
         }

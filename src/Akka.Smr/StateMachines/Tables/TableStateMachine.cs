@@ -89,7 +89,7 @@ public abstract class TableStateMachine : StateMachineBase
         where T : notnull
     {
         ArgumentNullException.ThrowIfNull(handler);
-        Definition.Add(new Handler<T>(handler, isQuery: true));
+        Definition.Add(new ApplicationQuery<T>(handler));
     }
 
     /// <summary>
