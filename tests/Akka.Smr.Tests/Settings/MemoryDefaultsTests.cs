@@ -24,13 +24,27 @@ public class MemoryDefaultsTests
     public void Limits_that_exceed_the_memory_cause_a_warning_with_the_relevant_keys()
     {
         var settings = new GroupSettings { Name = "g" };
-        Assert.Null(new MemoryDefaults(768 * MiB).WarningFor(settings));
+        settings = settings with { Raft = settings.Raft with { MaxLogBytes = 255 * MiB } };
+        Assert.Null(new MemoryDefaults(766 * MiB).WarningFor(settings));
 
-        var warning = new MemoryDefaults(767 * MiB).WarningFor(settings);
+        var warning = new MemoryDefaults(765 * MiB).WarningFor(settings);
 
-        Assert.Contains("akka.smr.groups.g: raft.max-log-bytes = 268435456", warning, StringComparison.Ordinal);
+        Assert.Contains("akka.smr.groups.g: raft.max-log-bytes = 267386880", warning, StringComparison.Ordinal);
         Assert.Contains("max-pending-bytes", warning, StringComparison.Ordinal);
         Assert.Contains("sessions.max-reply-bytes", warning, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(128, null)]
+    [InlineData(96, "akka.smr.groups.g: sessions.max-reply-bytes = 67108864 (the same on all members) may take 67108864 bytes")]
+    public void Warning_does_not_advise_to_lower_a_limit_that_the_budget_governs(long heap, string? beginning)
+    {
+        var defaults = new MemoryDefaults(heap * MiB);
+        var (log, part) = (defaults.LogBytes, defaults.PartBytes);
+        var settings = new GroupSettings { Name = "g", MaxPendingBytes = part };
+        settings = settings with { Raft = settings.Raft with { MaxLogBytes = log, SnapshotAfterBytes = part, TrailingBytes = part } };
+
+        Assert.Equal(beginning, defaults.WarningFor(settings)?[..(beginning?.Length ?? 0)]);
     }
 
     /// <summary>.NET takes three quarters of a container for its heap.</summary>

@@ -75,16 +75,21 @@ internal readonly record struct MemoryDefaults(long AvailableBytes)
     /// <summary>Reduces a limit that each of many shards has, in proportion to the memory below 2 GiB.</summary>
     public long Scaled(long limit) => Math.Max(1, limit * Math.Min(AvailableBytes, AmpleBytes) / AmpleBytes);
 
-    /// <summary>Returns a warning if a group's limits are too large for the available memory; otherwise null.</summary>
+    /// <summary>Returns a warning if the limits that the budget does not govern are too large for the memory; otherwise null.</summary>
     public string? WarningFor(GroupSettings settings)
     {
-        var totalBytes = settings.Raft.MaxLogBytes + settings.MaxPendingBytes + settings.Sessions.MaxReplyBytes;
+        List<(string Key, long Bytes)> limits = [];
+        if (!HasDefaultLog(settings))
+            limits.Add(("raft.max-log-bytes", settings.Raft.MaxLogBytes));
+        if (!HasDefaultQueue(settings))
+            limits.Add(("max-pending-bytes", settings.MaxPendingBytes));
+        limits.Add(("sessions.max-reply-bytes", settings.Sessions.MaxReplyBytes));
+        var totalBytes = limits.Sum(static limit => limit.Bytes);
         return totalBytes <= AvailableBytes / 2
             ? null
-            : $"akka.smr.groups.{settings.Name}: raft.max-log-bytes = {settings.Raft.MaxLogBytes}, max-pending-bytes = "
-                + $"{settings.MaxPendingBytes} and sessions.max-reply-bytes = {settings.Sessions.MaxReplyBytes} (the same on all members) "
-                + $"may take {totalBytes} bytes together, in addition to the state, which is more than half of the {AvailableBytes} bytes "
-                + $"available to .NET in this process. Give the process more memory, or lower these limits.";
+            : $"akka.smr.groups.{settings.Name}: {string.Join(", ", limits.Select(static limit => $"{limit.Key} = {limit.Bytes}"))} "
+                + $"(the same on all members) may take {totalBytes} bytes in addition to the state, which is more than half of the "
+                + $"{AvailableBytes} bytes available to .NET in this process. Give the process more memory, or lower these limits.";
     }
 
     private (long Max, long SnapshotAfter, long Trailing) LogOf(GroupSettings settings) => settings.Region.Length > 0
