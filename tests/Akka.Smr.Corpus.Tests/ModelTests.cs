@@ -1,3 +1,4 @@
+using Akka.Smr.Aggregates.Testing;
 using Akka.Smr.Corpus.Tests.Models;
 using Xunit;
 
@@ -23,6 +24,16 @@ public sealed class ModelTests
             hosted.Finding.StartsWith("After command 1: ", StringComparison.Ordinal)
             && hosted.Finding.Contains("serialization-settings.json.converters = [", StringComparison.Ordinal),
             hosted.Finding));
+
+    [Fact]
+    public void Event_handler_that_generates_an_id_is_refused_at_the_first_command() => Assert.StartsWith(
+        "After command 1: SmrCommandFailedException: The handler of Credited gives another state each time",
+        Results.Value.Single(static hosted => hosted.Model.Name == Handlers.GeneratedLineId.Name).Finding, StringComparison.Ordinal);
+
+    [Fact]
+    public void Row_that_gives_a_wrong_value_fails_its_unit_test() => Assert.All(
+        Models.Where(static model => model.Expected == Verdict.Wrong),
+        static model => Assert.Throws<InvalidOperationException>(() => AggregateTest.Of(model.Aggregate)));
 
     [Fact]
     public void Reply_that_differs_from_the_plain_functions_is_found_wrong() => Assert.All(

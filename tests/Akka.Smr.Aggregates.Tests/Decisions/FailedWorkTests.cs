@@ -4,6 +4,7 @@ using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Shards;
 using Akka.Smr.Aggregates.Tests.Backups;
 using Akka.Smr.Aggregates.Tests.Regions;
+using Akka.Smr.Aggregates.Tests.Sites;
 using Akka.Smr.Model.Health;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Scheduling;
@@ -127,6 +128,37 @@ public sealed class FailedWorkTests
             Assert.Null(LeaderOf(region).ScheduledWorkFault);
         });
     }
+
+    [Fact]
+    public void Standby_leaves_failed_work_alone_and_retries_it_after_its_promotion() => SimulatedWorld.Run(1, world =>
+    {
+        var sites = new TwoSites(world, size: 1, more: "shards = 1, replicas = 1")
+        {
+            Aggregate = Props.Create<Purchase>(_invoices),
+            Effects = Props.Create<Cashier>(_invoices),
+        }.StartAll();
+        Assert.IsType<bool>(sites.Ask("e1", "orders", "aside", new Begin(Work.Effect)));
+        world.RunFor(Retries);
+        Assert.IsType<bool>(sites.Ask("e1", "orders", "retried", new Begin(Work.Effect)));
+        world.RunFor(TimeSpan.FromSeconds(2));
+        sites.UntilFollowed(TwoSites.West);
+        sites.CrashSite(TwoSites.East);
+
+        _invoices.IsDown = false;
+        world.RunFor(Retries);
+        Assert.Equal("new", sites.Ask("w1", "orders", "retried", new SmrQuery(new GetStage(), ReadConsistency.Local)));
+
+        sites.Promote(TwoSites.West);
+        sites.Operate(TwoSites.West, static site => site.Resume());
+        var region = sites.On("w1").Region("orders");
+        var work = Assert.Single(world.RunUntil(region.GetSetAsideWork(), Retries).Value!.Work);
+        Assert.True(world.RunUntil(region.RetrySetAsideWork("aside", work.Name), Retries).Value);
+        world.RunFor(TimeSpan.FromSeconds(30));
+
+        Assert.Equal("charged", sites.Ask("w1", "orders", "aside", new GetStage()));
+        Assert.Equal("charged", sites.Ask("w1", "orders", "retried", new GetStage()));
+        Assert.Equal(2, _invoices.Calls);
+    });
 
     [Theory]
     [InlineData(false, "A retry needs feature level 9.")]

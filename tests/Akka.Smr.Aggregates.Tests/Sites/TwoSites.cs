@@ -44,6 +44,10 @@ internal sealed class TwoSites : IProgress<string>
 
     public IReadOnlyList<string> Regions { get; }
 
+    public Props Aggregate { get; init; } = Props.Create<Purse>();
+
+    public Props? Effects { get; init; }
+
     /// <summary>All directions between the sites.</summary>
     public Links Link => _world.Network.Across(NodesOf(East), NodesOf(West));
 
@@ -81,7 +85,7 @@ internal sealed class TwoSites : IProgress<string>
             Akka.Cluster.Cluster.Get(system).Join(Address.Parse($"akka.tcp://sim@{node[0]}1:2552"));
         Subscribe<SmrEvent>(node, published => OnEvent(node, published));
         foreach (var region in Regions)
-            Smr.Get(system).StartAggregates(region, Props.Create<Purse>());
+            Smr.Get(system).StartAggregates(region, Aggregate, effects: Effects);
     }
 
     /// <summary>Adds a node that no list names, and starts the regions' proxies on it.</summary>

@@ -24,7 +24,8 @@ public sealed class CorpusCluster
     /// <param name="settings">Further configuration of all nodes.</param>
     public static IReadOnlyList<Hosted> Run(IEnumerable<DomainModel> models, string settings = "")
     {
-        var hosted = models.SelectMany(static one => new Hosted[] { new(one, isActor: false), new(one, isActor: true) }).ToList();
+        var hosted = models.SelectMany(static one => new Hosted[] { new(one, isActor: false), new(one, isActor: true) })
+            .Where(static one => !one.IsActor || one.Model.OwnAggregate is null).ToList();
         SimulatedWorld.Run(1, world => new CorpusCluster(world, hosted, settings).Play());
         return hosted;
     }

@@ -12,6 +12,9 @@ public abstract record DomainModel(string Name)
     /// <summary>True to answer a command with the state's text, and not with the state.</summary>
     public bool RepliesWithText { get; init; }
 
+    /// <summary>Replaces the aggregate that hosts the functions. The row is then not hosted as an actor.</summary>
+    public Props? OwnAggregate { get; init; }
+
     public abstract Props Aggregate { get; }
 
     public abstract Props Actor { get; }

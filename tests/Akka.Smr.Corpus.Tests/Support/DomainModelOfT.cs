@@ -14,7 +14,7 @@ public sealed record DomainModel<TState, TEvent>(
     /// <summary>Derives a command's reply from the state, and shows it; null if the state or its text is the reply.</summary>
     public (Func<TState, object> Of, Func<object, string> Show)? Answer { get; init; }
 
-    public override Props Aggregate => Props.Create<HostedAggregate>(this);
+    public override Props Aggregate => OwnAggregate ?? Props.Create<HostedAggregate>(this);
 
     public override Props Actor => Props.Create<HostedActor>(this);
 
