@@ -23,6 +23,7 @@ public sealed class StrictRequestWorldTests
         var reduced = new NextSell(2, IsReduced: true);
 
         shows.MakeLeader("n1");
+        Assert.Equal(SmrRejection.NotYetHandled, OutcomeOf(reduced));
         Assert.Equal(40, OutcomeOf(new NextSell(1)));
         Assert.Equal(SmrRejection.NotYetHandled, OutcomeOf(reduced));
         Assert.Equal(SmrRejection.NotYetHandled, OutcomeOf(new SmrKeyedCommand(reduced, "key")));
@@ -32,13 +33,14 @@ public sealed class StrictRequestWorldTests
         shows.MakeLeader("n3");
         Assert.Equal(replicatesCommands ? SmrRejection.NotYetHandled : (object)40, OutcomeOf(reduced));
         shows.AssertHealthy();
+        Assert.DoesNotContain(world.Trace.Lines, static line => line.Contains("its value is ignored", StringComparison.Ordinal));
 
         object OutcomeOf(object message) => shows.Await(shows.Send("a", message, "n3")) switch
         {
             SmrRejectedException rejected => rejected.Reason,
             var reply => reply,
         };
-    });
+    }, keepsText: true);
 
     internal sealed record Sell(int Seats);
 

@@ -21,11 +21,12 @@ internal sealed class CommandSupportResponder(IReplicaIncarnation incarnation, V
 
         try
         {
-            var marked = request.Mark.IsNone ? null : new MarkedRead(request.Mark);
+            // Also without a mark, so that no warning calls a value ignored whose command this member may never run.
+            var marked = new MarkedRead(request.Mark);
             var answer = AnswerTo(request, reader, marked);
             var properties = Enumerable.Range(0, request.Mark.Count).Select(position => request.Mark[position]);
             var isRead = answer is { IsStarting: false, Objection: "" };
-            answer = answer with { Properties = [.. properties.Select(id => (id, (isRead ? marked!.LossOf(id) : null) ?? ""))] };
+            answer = answer with { Properties = [.. properties.Select(id => (id, (isRead ? marked.LossOf(id) : null) ?? ""))] };
             _host.Sender.Tell(answer, _host.Me);
         }
         catch (Exception thrown) when (NonDeterministicFailure.IsResourceExhaustion(thrown))
@@ -34,7 +35,7 @@ internal sealed class CommandSupportResponder(IReplicaIncarnation incarnation, V
         }
     }
 
-    private CommandSupportResponse AnswerTo(CheckCommandSupport request, CommandReader? reader, MarkedRead? marked)
+    private CommandSupportResponse AnswerTo(CheckCommandSupport request, CommandReader? reader, MarkedRead marked)
     {
         using var rules = PayloadSession.Enter(RulesFor.ReadingMarked(marked));
         var answer = new CommandSupportResponse(request.Group, incarnation.Self, request.Number, "");
