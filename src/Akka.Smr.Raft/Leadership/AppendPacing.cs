@@ -26,13 +26,17 @@ internal static class AppendPacing
             : null;
     }
 
-    /// <summary>True if the leader forms a quorum with followers that have acknowledged an append within the time of a hold.</summary>
+    /// <summary>True if the leader forms a quorum with live followers that have acknowledged an append within a hold.</summary>
     public static bool HasNearQuorum(RaftState state, Followers followers)
     {
         var all = followers.All;
         var near = 0UL;
         for (var slot = 0; slot < all.Length; slot++)
-            near |= all[slot].IsSelf || IsNear(state, all[slot]) ? 1UL << slot : 0;
+        {
+            var isNear = IsNear(state, all[slot]) && LiveMajorityRule.IsLiveAt(state.Now.Monotonic, state, all[slot]);
+            near |= all[slot].IsSelf || isNear ? 1UL << slot : 0;
+        }
+
         return followers.Quorum.Commits(near);
     }
 

@@ -170,6 +170,26 @@ public sealed class AppendHoldRules
         Assert.All(group.Members, member => Assert.False(member.Replica.ExpectsPromptCommit));
     }
 
+    [Fact]
+    public void Leader_expects_no_prompt_commit_while_only_its_distant_follower_is_up()
+    {
+        var group = TestGroup.Of(3, Holding);
+        group.Isolate(group[3]);
+        group.Elect(1);
+        group.Heal();
+        group.Isolate(group[2]);
+        for (var elapsed = TimeSpan.Zero; elapsed < group.Options.ElectionTimeoutMax; elapsed += Hold)
+        {
+            group.Advance(Hold);
+            group.Deliver(_ => true);
+            group.FireDueTimers();
+        }
+
+        Propose(group, "a");
+
+        Assert.Equal((RoleKind.Leader, false), (group[1].Replica.Role, group[1].Replica.ExpectsPromptCommit));
+    }
+
     private static void Propose(TestGroup group, params string[] commands)
     {
         foreach (var command in commands)
