@@ -56,23 +56,21 @@ internal sealed class CoreUse(int cores, Func<ProcessorSample> read)
         if (isBusy)
             _areBusy.Add(load.Shard);
         var isSaturated = isBusy && _wereBusy.Contains(load.Shard);
-        var isOverloaded = limits.SplitAboveCommands > 0 && (isSaturated || load.Commands > limits.SplitAboveCommands);
+        var hasHighRate = load.Commands > limits.SplitAboveCommands;
+        var isOverloaded = limits.SplitAboveCommands > 0 && (isSaturated || hasHighRate);
+        var hasRoom = (hasHighRate && HasRoomForCommands(plan)) || (isSaturated && HasRoomForHandlers(plan));
         return load with
         {
             IsSaturated = isSaturated,
             HasHotSlice = isOverloaded && load.HasHotSlice,
-            LacksIdleCore = isOverloaded && !HasIdleCore(plan, isSaturated),
+            LacksIdleCore = isOverloaded && !hasRoom,
         };
     }
 
-    private bool HasIdleCore(RegionPlan plan, bool isSaturated)
-    {
-        var someNodeLacksShard = plan.Nodes.Count > plan.Replicas;
-        if (!isSaturated)
-            return someNodeLacksShard || _idleCores >= 1;
+    // All replicas log and apply a command, so a node without the shard can take over some of that work.
+    private bool HasRoomForCommands(RegionPlan plan) => plan.Nodes.Count > plan.Replicas || _idleCores >= 1;
 
-        // Only leaders run command handlers, so a node that leads no shard has room. That fails if the nodes share this busy machine.
-        var someNodeLeadsNone = plan.Nodes.Count > plan.Slices.Distinct().Count();
-        return someNodeLacksShard || _idleCores >= UsefulCores || (someNodeLeadsNone && !_isHostContended);
-    }
+    // Only leaders run command handlers, so a node that leads no shard has room. That fails if the nodes share this busy machine.
+    private bool HasRoomForHandlers(RegionPlan plan) =>
+        _idleCores >= UsefulCores || (plan.Nodes.Count > plan.Slices.Distinct().Count() && !_isHostContended);
 }

@@ -42,6 +42,16 @@ public sealed class IdleCoreRules
         Assert.Equal((true, lacks), (loads[^1].IsSaturated, loads[^1].LacksIdleCore));
     }
 
+    [Theory]
+    [InlineData(5, true)]
+    [InlineData(4, false)]
+    public void Saturated_machine_lacks_an_idle_core_in_a_large_region_if_every_node_leads_a_shard(int shards, bool lacks)
+    {
+        var loads = Measure(SlowHandlers, PlanOf(nodes: 5, shards), cores: 1, usedCores: 1, idleOnHost: 0, compilerShares: [0, 0]);
+
+        Assert.Equal((true, lacks), (loads[^1].IsSaturated, loads[^1].LacksIdleCore));
+    }
+
     [Fact]
     public void Machine_is_saturated_only_after_two_consecutive_intervals_without_warm_up()
     {
