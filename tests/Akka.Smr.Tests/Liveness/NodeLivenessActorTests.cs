@@ -1,8 +1,11 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime;
 using Akka.Smr.Transport.Liveness;
+using Akka.TestKit.TestActors;
 using Xunit;
 
 namespace Akka.Smr.Tests.Liveness;
@@ -76,6 +79,31 @@ public sealed class NodeLivenessActorTests : ActorSystemTest
         Assert.Equal((12, 1), ExpectMsg<LivenessProbeResponse>() is var answer ? (answer.ListId, answer.Gone.Count) : default);
         liveness.Tell(new LivenessProbe(13, []), TestActor);
         Assert.Equal(0, ExpectMsg<LivenessProbeResponse>().ListId);
+    }
+
+    [Fact]
+    public void Groups_that_exceed_a_frame_are_listed_page_by_page_and_repeatedly()
+    {
+        var probed = CreateTestProbe();
+        ((ExtendedActorSystem)Sys).SystemActorOf(ForwardActor.Props(probed.Ref), GroupPaths.NodeLiveness);
+        var liveness = Sys.ActorOf(NodeLivenessActor.Props(LongTimeout));
+        string[] groups = [.. Enumerable.Range(0, 2000).Select(static number => $"{number:D64}")];
+        foreach (var group in groups)
+            liveness.Tell(new WatchQuiescedLeader(group, 7, Own, Election), TestActor);
+
+        for (var pass = 0; pass < 2; pass++)
+        {
+            var unlisted = groups.ToHashSet();
+            for (var probes = 0; probes < 1000 && unlisted.Count > 0; probes++)
+            {
+                var probe = probed.ExpectMsg<LivenessProbe>();
+                Assert.InRange(LivenessCodec.Write(probe).Length, 0, FrameBudget.DefaultFrameBytes - FrameBudget.EnvelopeBytes);
+                unlisted.ExceptWith(probe.Groups.Select(static listed => listed.Group));
+                probed.Reply(new LivenessProbeResponse(probe.ListId, []));
+            }
+
+            Assert.Empty(unlisted);
+        }
     }
 
     private IActorRef StartLiveness(SmrSettings settings) =>

@@ -10,10 +10,22 @@ namespace Akka.Smr.Transport.Liveness;
 internal readonly record struct NodeWatcher(IActorRef Replica, long? LeaderTerm, TimeSpan Timeout);
 
 /// <summary>A remote node with members of quiesced groups, and the local replicas that rely on it.</summary>
-internal sealed class MonitoredNode(IActorRef livenessActor)
+/// <param name="livenessActor">The node's liveness actor.</param>
+/// <param name="maxListBytes">The room for groups in a probe. If they need more, successive probes list them page by page.</param>
+internal sealed class MonitoredNode(IActorRef livenessActor, int maxListBytes)
 {
+    // The tags, the lengths and the term. A group's name is ASCII.
+    private const int BytesPerGroup = 16;
+
     private readonly SortedDictionary<string, NodeWatcher> _groups = new(StringComparer.Ordinal);
     private long _acknowledgedListId;
+
+    // The names at which the current page and the next one start. Both are empty while all groups fit.
+    private string _pageStart = "";
+    private string _nextPageStart = "";
+
+    // The id with which the node acknowledges the last page that was sent. That is zero for an empty page.
+    private long _pageReplyId;
 
     // No watcher has a shorter timeout.
     private TimeSpan _shortestTimeout = TimeSpan.MaxValue;
@@ -25,9 +37,6 @@ internal sealed class MonitoredNode(IActorRef livenessActor)
     public long ListId { get; private set; }
 
     public bool IsEmpty => _groups.Count == 0;
-
-    private IEnumerable<GroupTerm> LedGroups => _groups.Where(static group => group.Value.LeaderTerm is not null)
-        .Select(static group => new GroupTerm(group.Key, group.Value.LeaderTerm!.Value));
 
     public void Add(string group, NodeWatcher watcher, long listId)
     {
@@ -43,8 +52,17 @@ internal sealed class MonitoredNode(IActorRef livenessActor)
             ListId = listId;
     }
 
-    public void Probe(IActorRef sender) =>
-        livenessActor.Tell(new LivenessProbe(ListId, _acknowledgedListId == ListId ? [] : [.. LedGroups]), sender);
+    /// <summary>Sends a probe. It takes the given id if it lists another page.</summary>
+    public void Probe(IActorRef sender, long listId)
+    {
+        if (_nextPageStart != _pageStart && _acknowledgedListId == _pageReplyId)
+        {
+            _pageStart = _nextPageStart;
+            ListId = listId;
+        }
+
+        livenessActor.Tell(new LivenessProbe(ListId, _acknowledgedListId == ListId ? [] : ListPage()), sender);
+    }
 
     /// <summary>Records a reply to a probe.</summary>
     public void OnResponse(LivenessProbeResponse answer, TimeSpan at)
@@ -63,5 +81,29 @@ internal sealed class MonitoredNode(IActorRef livenessActor)
     {
         if (_groups.TryGetValue(group, out var watcher))
             watcher.Replica.Tell(watcher.LeaderTerm is { } term ? new QuiescedLeaderLost(term) : new QuiescedFollowerLost(), sender);
+    }
+
+    /// <summary>Returns the groups of the current page that the node leads, and notes where the next page starts.</summary>
+    private List<GroupTerm> ListPage()
+    {
+        List<GroupTerm> page = [];
+        var bytes = 0;
+        _nextPageStart = "";
+        foreach (var (group, watcher) in _groups)
+        {
+            if (watcher.LeaderTerm is not { } term || string.CompareOrdinal(group, _pageStart) < 0)
+                continue;
+            bytes += group.Length + BytesPerGroup;
+            if (bytes > maxListBytes)
+            {
+                _nextPageStart = group;
+                break;
+            }
+
+            page.Add(new GroupTerm(group, term));
+        }
+
+        _pageReplyId = page.Count > 0 ? ListId : 0;
+        return page;
     }
 }

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
 
@@ -25,6 +26,7 @@ internal sealed class NodeLivenessActor : TimerActor
     private readonly SortedDictionary<Address, MonitoredNode> _nodes = new(Address.Comparer);
     private readonly Dictionary<Address, LivenessProbe> _lastProbes = [];
     private readonly HeartbeatCoalescer _coalescer;
+    private readonly int _maxListBytes = FrameBudget.MaxMessageBytes(Context.System.Settings.Config) - FrameBudget.EnvelopeBytes;
     private long _lastListId;
     private TimeSpan _interval;
     private TimeSpan _tickedAt;
@@ -119,7 +121,7 @@ internal sealed class NodeLivenessActor : TimerActor
     private void Watch(Address address, string group, NodeWatcher watcher)
     {
         if (!_nodes.TryGetValue(address, out var node))
-            _nodes[address] = node = new MonitoredNode(At(Context.System, address));
+            _nodes[address] = node = new MonitoredNode(At(Context.System, address), _maxListBytes);
         node.Add(group, watcher, ++_lastListId);
         node.LastReplyAt = Now;
         var interval = Min(_interval, watcher.Timeout / ProbesPerTimeout);
@@ -154,7 +156,7 @@ internal sealed class NodeLivenessActor : TimerActor
             if (node.IsEmpty)
                 _nodes.Remove(address);
             else
-                node.Probe(Self);
+                node.Probe(Self, ++_lastListId);
         }
 
         if (_nodes.Count > 0)
