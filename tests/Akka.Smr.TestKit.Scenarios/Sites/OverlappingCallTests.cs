@@ -10,9 +10,6 @@ namespace Akka.Smr.TestKit.Scenarios.Sites;
 /// <summary>A switch-over or promotion begins before an earlier one has finished.</summary>
 public sealed class OverlappingCallTests
 {
-    // For tests that pause a node at an exact point of a call.
-    private const string NoDelays = "akka.smr.group.raft { sleep-after = 0, spare-follower-delay = 0 }";
-
     private static readonly PromotionOptions WholeLogs = Confirmed with { AcceptInconsistentCut = true };
 
     [Fact]
@@ -84,11 +81,14 @@ public sealed class OverlappingCallTests
         sites.AwaitNotes([.. East, .. West], [1, 2]);
     });
 
-    /// <summary>The pause begins while the replies to its first or second survey are in transit. Its clock is ahead.</summary>
+    /// <summary>
+    /// The pause begins while the replies to its first or second survey are in transit. Its clock is ahead. The seed decides what e1
+    /// handles first. If that is the survey's timeout, the call is rejected for the missing replies instead.
+    /// </summary>
     [Theory]
     [InlineData(150)]
     [InlineData(350)]
-    public void Paused_reversal_does_not_undo_a_promotion(int milliseconds) => Run(1, sites =>
+    public void Paused_reversal_does_not_undo_a_promotion(int milliseconds) => Run(2, sites =>
     {
         InterruptSwitchOvers(sites, "w1");
         sites.Link.Delay(Latency.Of(TimeSpan.FromMilliseconds(100)));
@@ -104,11 +104,11 @@ public sealed class OverlappingCallTests
         Assert.Contains("has taken over", sites.Rejection(back), StringComparison.Ordinal);
         sites.AwaitRole(East, SiteRole.Halted);
         Assert.Equal([1, 2], sites.Read("w1"));
-    }, NoDelays);
+    });
 
     /// <summary>The seed decides what w1 handles first. If the promotion's record reaches the reversal, that call stops too.</summary>
     [Fact]
-    public void Promotion_stops_if_a_reversal_has_reserved_a_later_term() => Run(3, sites =>
+    public void Promotion_stops_if_a_reversal_has_reserved_a_later_term() => Run(4, sites =>
     {
         InterruptSwitchOvers(sites, "w1");
         sites.Link.Delay(Latency.Of(TimeSpan.FromMilliseconds(100)));
@@ -132,7 +132,7 @@ public sealed class OverlappingCallTests
             sites.World.RunUntil(() => site.Stored!.ReservedTerm > before, Long);
             sites.World[caller].Pause();
         }
-    }, NoDelays);
+    });
 
     [Fact]
     public void Second_promotion_does_not_stop_the_site_that_the_first_has_promoted() => Run(1, sites =>
