@@ -15,9 +15,12 @@ public static class Handlers
     // Stored events must replay as before, so a node only warns. The test kits refuse the class.
     public static DomainModel Shadowed => Summing("shadowed-handler", Props.Create<Accounts>()) with { Expected = Verdict.Wrong };
 
-    private static DomainModel Summing(string name, Props aggregate) =>
-        Of(name, static () => 0, static step => new Added<int>(step), static (sum, added) => sum + added.Value, static sum => $"{sum}")
-            with { OwnAggregate = aggregate, RepliesWithText = true };
+    private static DomainModel Summing(string name, Props aggregate)
+    {
+        var model = Of(
+            name, static () => 0, static step => new Added<int>(step), static (sum, added) => sum + added.Value, static sum => $"{sum}");
+        return model with { OwnAggregate = aggregate, RepliesWithText = true };
+    }
 
     public sealed record Credited(int Points) : IAccountEvent;
 
