@@ -50,6 +50,14 @@ internal sealed class LatencyRounds(Options options, IReadOnlyList<Row> throughp
     {
         if (row is null)
             return;
+
+        // A rival may stop answering after an overload. A latency of zero would make every ratio to it infinite.
+        if (row.PerSecond == 0 && RowNames.Rivals.Contains(row.What))
+        {
+            Console.WriteLine($"{row.What}: no write was acknowledged, so this turn is left out.");
+            return;
+        }
+
         rows.Add(row);
         Console.WriteLine(Report.LineOf(row));
     }
