@@ -16,6 +16,8 @@ public sealed class RegisteredTypesTests
         akka.actor.serialization-bindings { "System.Object" = hyperion }
         """;
 
+    private const string NoFallback = """akka.actor.serialization-bindings { "System.Object" = none }""";
+
     private static readonly Type[] Bound = [typeof(Add), typeof(Added), typeof(GetHistory), typeof(History)];
 
     private static readonly Config Strict = "akka.actor.serialization-settings.allow-unregistered-types = off";
@@ -28,11 +30,12 @@ public sealed class RegisteredTypesTests
     [InlineData(false, "", "n1 n2 n3")]
     [InlineData(true, "", "n2")]
     [InlineData(true, Hyperion, "n1")]
+    [InlineData(false, NoFallback, "")]
     public void Region_starts_and_replays_its_log_with_the_setting_on_any_node(bool logsCommands, string fallback, string strictFirst) =>
         SimulatedWorld.Run(1, world =>
         {
             var region = new SimulatedRegion(world, 3, ofSystems: Bindings + fallback) { BootstrapsWithCommands = logsCommands };
-            foreach (var node in strictFirst.Split(' '))
+            foreach (var node in strictFirst.Split(' ', StringSplitOptions.RemoveEmptyEntries))
                 world[node].Reconfigure(Strict);
             region.StartAll();
             Assert.Equal(1, region.Ask<int>("ann", new Add(1)));

@@ -11,14 +11,14 @@ namespace Akka.Smr.Protocol.Serialization;
 [ExtensionApi]
 internal static class DeclaredSerializers
 {
-    /// <summary>Returns the serializer and adds no binding. Like Akka.NET, it throws if there is none.</summary>
+    /// <summary>Returns the serializer and adds no binding. Like Akka.NET, it throws for a sealed type that has none.</summary>
     public static Serializer Of(AkkaSerialization serialization, Type declared)
     {
         if (declared.IsSealed || AkkaInternals.Current.BoundTypesOf(serialization) is not { } boundTypes)
-            return serialization.FindSerializerForType(declared.IsAbstract ? typeof(object) : declared);
+            return declared.IsAbstract ? PayloadSerializers.FallbackOf(serialization) : serialization.FindSerializerForType(declared);
         var matching = boundTypes.Where(bound => bound != typeof(object) && bound.IsAssignableFrom(declared)).ToList();
         var nearest = matching.Where(bound => !matching.Exists(other => other != bound && bound.IsAssignableFrom(other)))
             .MinBy(static bound => bound.FullName, StringComparer.Ordinal);
-        return serialization.FindSerializerForType(nearest ?? typeof(object));
+        return nearest is null ? PayloadSerializers.FallbackOf(serialization) : serialization.FindSerializerForType(nearest);
     }
 }

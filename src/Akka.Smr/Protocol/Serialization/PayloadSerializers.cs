@@ -1,16 +1,19 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.Serialization;
 using Akka.Serialization;
 
 namespace Akka.Smr.Protocol.Serialization;
 
 /// <summary>
-/// Finds the serializer of a payload. With <c>allow-unregistered-types = off</c>, Akka.NET refuses a type without a binding. That applies
-/// to the application's values. Those of the packages still get the serializer of <see cref="object"/>, so that their bytes, and with them
-/// digests and receipts, do not depend on the setting. No binding is added, because it would apply to the whole actor system.
+/// Finds the serializer of a payload. Akka.NET refuses a type without a binding if <c>allow-unregistered-types</c> is off, or if
+/// <see cref="object"/> has none. That applies to the application's values. Those of the packages still get <see cref="FallbackOf"/>, so
+/// that their bytes, and with them digests and receipts, stay the same. No binding is added, because it would apply to the whole system.
 /// </summary>
 internal static class PayloadSerializers
 {
     private const string Aggregates = "Akka.Smr.Aggregates";
+
+    private static readonly ConditionalWeakTable<Akka.Serialization.Serialization, Serializer> Fallbacks = [];
 
     /// <summary>Returns the serializer. Throws <see cref="SerializationException"/> if the application must bind one.</summary>
     public static Serializer For(Akka.Serialization.Serialization serialization, object value)
@@ -21,9 +24,22 @@ internal static class PayloadSerializers
         }
         catch (SerializationException) when (NeedsNoBinding(value))
         {
-            return serialization.FindSerializerForType(typeof(object));
+            return FallbackOf(serialization);
         }
     }
+
+    /// <summary>Returns the serializer of <see cref="object"/>, or Akka.NET's default if the application has removed that binding.</summary>
+    public static Serializer FallbackOf(Akka.Serialization.Serialization serialization) => Fallbacks.GetValue(serialization, static of =>
+    {
+        try
+        {
+            return of.FindSerializerForType(typeof(object));
+        }
+        catch (SerializationException)
+        {
+            return new NewtonSoftJsonSerializer(of.System);
+        }
+    });
 
     // The primitive results of the application's own commands must keep failing, because a log may have recorded that outcome.
     private static bool NeedsNoBinding(object value) => (value, PayloadSession.Rules.Command) switch

@@ -79,7 +79,7 @@ internal sealed class RemotingSerializers
     public (Serializer Serializer, int Id) For(object message)
     {
         var own = PayloadSerializers.For(_serialization, message);
-        var fallback = _serialization.FindSerializerForType(typeof(object));
+        var fallback = PayloadSerializers.FallbackOf(_serialization);
         if (own != fallback && !Contains(own))
             return (own, own.Identifier);
         return _bindings.Find(binding => binding.Type.IsInstanceOfType(message)) is { Serializer: not null } found
