@@ -49,8 +49,8 @@ internal sealed class MoveScheduler(
     }
 
     /// <summary>
-    /// Cancels the steps that cannot finish, and starts those again that have the former address of a node. It must precede every other
-    /// change of the effects in its command.
+    /// Cancels the steps and changes the bootstraps that cannot finish, and starts the steps again that have the former address of a node.
+    /// It must precede every other change of the effects in its command.
     /// </summary>
     /// <param name="state">The state after a heartbeat.</param>
     /// <param name="moved">The node whose address that heartbeat has changed; null for none.</param>
@@ -59,20 +59,23 @@ internal sealed class MoveScheduler(
         if (state.Plan.IsRecovering)
             return state;
         var plan = state.Plan;
-        foreach (var group in state.Plan.Groups.Where(static group => group.IsMoving))
+        foreach (var group in state.Plan.Groups)
         {
-            var cancelled = state.Parameters?.Follow is { } follow
-                ? DepartureRules.Cancel(plan, node => state.LivenessOf(node, apply.ClusterTime), group, follow.Coordinators)
+            var revised = state.Parameters?.Follow is { } follow
+                ? Rebalancer.ReplaceFounder(plan, Liveness, group) ?? DepartureRules.Cancel(plan, Liveness, group, follow.Coordinators)
                 : null;
-            if (cancelled is not null)
-                plan = plan.With(cancelled);
-            else if (moved is null || !group.RunsOn(moved))
+            var hasFormerAddress = group.IsMoving && moved is not null && group.RunsOn(moved);
+            if (revised is not null)
+                plan = plan.With(revised);
+            else if (!hasFormerAddress)
                 continue;
             _steps.Stop(group.Number);
-            _steps.Start(plan, cancelled ?? group);
+            _steps.Start(plan, revised ?? group);
         }
 
         return state with { Plan = plan };
+
+        NodeLiveness Liveness(RegionNode node) => state.LivenessOf(node, apply.ClusterTime);
     }
 
     public PlanState StartMove(PlanState state, Move move)

@@ -44,6 +44,21 @@ internal sealed class Rebalancer
     public static Func<RegionGroup, string, Move?> Replacements(RegionPlan plan, Func<RegionNode, NodeLiveness> liveness) =>
         new Rebalancer(plan, liveness).TryReplace;
 
+    /// <summary>
+    /// Returns a new shard with another node in place of a member that is gone; null if it needs none, or none is available. A bootstrap
+    /// waits for all members, and a move needs a leader. The shard has had no request yet, so nothing is lost.
+    /// </summary>
+    public static RegionGroup? ReplaceFounder(RegionPlan plan, Func<RegionNode, NodeLiveness> liveness, RegionGroup shard)
+    {
+        if (shard.Number == 0 || !BootstrapRecords.AwaitsRecord(plan, shard))
+            return null;
+        var gone = shard.Members.FirstOrDefault(member => plan.Find(member) is { } node && liveness(node) == NodeLiveness.Gone);
+        var settled = shard with { Joining = null, Leaving = null, IsLeavingEarly = false };
+        return gone is not null && new Rebalancer(plan.With(settled), liveness).ChooseTarget(settled, without: gone) is { } target
+            ? settled with { Members = [.. shard.Members.Where(member => member != gone), target.Name] }
+            : null;
+    }
+
     /// <summary>Returns the number of members to which a group grows.</summary>
     public static int SizeOf(RegionPlan plan, RegionGroup group, int coordinators) =>
         group.Number == 0 ? Math.Max(plan.Replicas, coordinators) : plan.Replicas;

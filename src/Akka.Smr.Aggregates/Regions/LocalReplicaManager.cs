@@ -63,6 +63,8 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
             StopReplica(removed.Number, before.AddressesOf(removed));
         foreach (var group in plan.Groups)
         {
+            if (HasOtherFounders(group, plan))
+                StopReplica(group.Number, plan.AddressesOf(group));
             var hasReplica = smr.HasReplica(groups.NameOf(group.Number));
             if (group.RunsOn(settings.NodeName) && !hasReplica && group.Number != _orphans.Current)
                 TryStartReplica(group.Number, groups.ForReplica(group, plan), plan);
@@ -233,6 +235,11 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
     /// </summary>
     private bool IsNew(int number, RegionPlan plan) => _isRegistered && plan.Find(number) is { } shard
         && !BootstrapRecords.HasExisted(plan, shard) && (plan.RecordsBootstraps || _measured?.Contains(number) == false);
+
+    /// <summary>Returns true if a new shard's replica must start again, because it waits for other members than the plan lists.</summary>
+    private bool HasOtherFounders(RegionGroup shard, RegionPlan plan) =>
+        shard.Number > 0 && settings.Group.FollowCluster && BootstrapRecords.AwaitsRecord(plan, shard)
+        && _running.TryGetValue(shard.Number, out var members) && members.Any(member => !shard.Members.Contains(member.Name));
 
     private void TryStartReplica(int number, GroupSettings replica, RegionPlan plan)
     {

@@ -27,6 +27,12 @@ internal sealed class FollowingRegion : IDisposable
 
     /// <summary>Bootstraps the region on n1, n2 and n3, with the default intervals.</summary>
     public FollowingRegion(SimulatedWorld world, string more = "", string ofNodes = "")
+        : this(world, more, ofNodes, static region => region.Add("n1", "n2", "n3").AwaitMembers("n1", "n2", "n3"))
+    {
+    }
+
+    /// <summary>Bootstraps the region on the nodes that a function adds.</summary>
+    public FollowingRegion(SimulatedWorld world, string more, string ofNodes, Action<FollowingRegion> addNodes)
     {
         _world = world;
         Cluster = new ClusterWorld(world);
@@ -44,7 +50,7 @@ internal sealed class FollowingRegion : IDisposable
 
             """;
         _proxy = Smr.Get(Cluster.AddPlain(Web, _settings)).StartAggregatesProxy(Region);
-        Add("n1", "n2", "n3").AwaitMembers("n1", "n2", "n3");
+        addNodes(this);
         Until(static plan => plan.Shards.All(static shard => shard.IsBootstrapped));
         Write();
     }

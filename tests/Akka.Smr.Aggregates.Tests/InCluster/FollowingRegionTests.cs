@@ -96,6 +96,25 @@ public sealed class FollowingRegionTests
         region.Verify(isOrderly: false);
     });
 
+    [Theory]
+    [InlineData("n1", "n2", "n3")]
+    [InlineData("n3", "n1", "n2")]
+    public void Shards_are_bootstrapped_although_one_of_the_first_nodes_is_lost(string lost, string one, string other) =>
+        SimulatedWorld.Run(10, world =>
+        {
+            using var region = new FollowingRegion(world, "beacon-interval = 1 s, away-after = 3 s", "", starting =>
+            {
+                starting.Add("n1", "n2", "n3");
+                world[lost].Kill();
+                starting.Down(lost);
+                starting.Until(plan => plan.Find(lost)!.IsLost);
+                Assert.DoesNotContain(starting.Plan.Shards, static shard => shard.IsBootstrapped);
+                starting.Add("n4").AwaitMembers(one, other, "n4");
+            });
+
+            region.Verify(isOrderly: true);
+        });
+
     [Fact]
     public void Rolling_updates_opt_out_and_in_and_a_restart_clears_the_departure() => SimulatedWorld.Run(6, world =>
     {
