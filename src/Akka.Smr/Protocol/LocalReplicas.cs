@@ -24,6 +24,9 @@ internal sealed record LocalReplica(
 
     /// <summary>Explains for which nodes a replica with empty storage waits; null if it does not.</summary>
     public string? Wait { get; init; }
+
+    /// <summary>Returns true while the replica has a fault that another process may not have on the same storage.</summary>
+    public Func<bool> HasProcessFault { get; init; } = static () => false;
 }
 
 /// <summary>The latest reports of a node's replicas. Thread-safe.</summary>
@@ -54,6 +57,16 @@ internal sealed class LocalReplicas : IExtension
 
     /// <inheritdoc cref="LocalReplica.Wait" />
     public string? WaitOf(string group) => _replicas.GetValueOrDefault(group)?.Wait;
+
+    /// <summary>Returns true if a group's replica has a <see cref="LocalReplica.HasProcessFault"/>, or those of all shards have.</summary>
+    /// <param name="group">A group, or a region's coordinator group.</param>
+    public bool HaveFailed(string group)
+    {
+        if (_replicas.GetValueOrDefault(group) is not { } own)
+            return false;
+        var shards = _replicas.Where(other => other.Key != group && other.Value.Part == own.Part).ToList();
+        return own.HasProcessFault() || (shards.Count > 0 && shards.TrueForAll(static shard => shard.Value.HasProcessFault()));
+    }
 
     public void Set(string group, LocalReplica replica) => _replicas[group] = replica;
 

@@ -231,7 +231,11 @@ internal sealed class ReplicaContext
         string? wait = null)
     {
         var report = new LocalReplica(
-            RestoreTarget.Of(Settings), state, members, isAdmitted, () => Metrics.HasLeader || Settings.ExternalOrder is not null);
+            RestoreTarget.Of(Settings), state, members, isAdmitted, () => Metrics.HasLeader || Settings.ExternalOrder is not null)
+        {
+            HasProcessFault = () => Metrics.Fault is ReplicaFault.Quarantined or ReplicaFault.MachineFailed or ReplicaFault.InvariantBroken
+                or ReplicaFault.Diverged or ReplicaFault.HandlerStuck,
+        };
         LocalReplicas.Set(Settings.Name, report with { CommitQuorum = commitQuorum, IsWitness = isWitness, Wait = wait });
     }
 

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Model;
 using Akka.Smr.Model.Settings;
+using Akka.Smr.Protocol;
 using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Slots;
@@ -17,6 +18,7 @@ internal sealed class SlotKeeper : TimerActor
 {
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly SlotExpiry _expiry = new();
+    private readonly FailedHolderRule _failures = new();
     private readonly Queue<GroupSettings> _uncheckedTables;
     private readonly GroupSettings _settings;
     private readonly Func<SlotGrant, Props> _createHolder;
@@ -57,8 +59,8 @@ internal sealed class SlotKeeper : TimerActor
     /// True if this node may take a slot. A node without a name must be in the cluster, so that no stray process with the connection string
     /// takes one.
     /// </summary>
-    private bool MayClaim =>
-        (_node.IsNamed || _nodes.IsUp) && _nodes.HasRole && CoordinatedShutdown.Get(Context.System).ShutdownReason is null;
+    private bool MayClaim => (_node.IsNamed || _nodes.IsUp) && _nodes.HasRole && _failures.MayClaim(Now)
+        && CoordinatedShutdown.Get(Context.System).ShutdownReason is null;
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
@@ -108,8 +110,7 @@ internal sealed class SlotKeeper : TimerActor
                 Renew();
                 break;
             case ClaimChecked when Sender.Equals(_tenure?.Fence):
-                if (_tenure.OnChecked(_expiry.SeenWriters))
-                    Publish(problem: null);
+                OnChecked(_tenure);
                 break;
             case ClaimLost lost when Sender.Equals(_tenure?.Fence):
                 OnLost(_tenure, lost.Highest);
@@ -222,6 +223,23 @@ internal sealed class SlotKeeper : TimerActor
 
         tenure.Renew();
         Timers.StartSingleTimer(Signal.RenewalDue, SlotExpiry.RenewalInterval);
+    }
+
+    private void OnChecked(SlotTenure tenure)
+    {
+        var hasFailed = tenure.Holder is not null && LocalReplicas.Of(Context.System).HaveFailed(_settings.Name);
+        if (!_failures.Observe(hasFailed, hasFailed ? _nodes.Spares(_slots) : [], Now))
+        {
+            if (tenure.OnChecked(_expiry.SeenWriters))
+                Publish(problem: null);
+            return;
+        }
+
+        _log.Warning(
+            "{0}: the member {1} has failed on this node, which leaves slot {2} to a spare.", _subject, tenure.Claim.Member, tenure.Slot);
+        _tenure = null;
+        tenure.Release(static () => { });
+        Context.Stop(tenure.Fence);
     }
 
     private void OnLost(SlotTenure tenure, long highest)

@@ -23,3 +23,15 @@ internal sealed class NumberList : StateMachineActor<ImmutableList<int>>
         Snapshot<int>(static numbers => numbers, [], static (numbers, number) => numbers.Add(number));
     }
 }
+
+/// <summary>Has other results than <see cref="NumberList"/>.</summary>
+internal sealed class WrongNumberList : StateMachineActor<ImmutableList<int>>
+{
+    public WrongNumberList()
+        : base([])
+    {
+        Command<Append>(static (numbers, _) => (numbers, -1));
+        Query<GetNumbers>(static (numbers, _) => numbers.ToArray());
+        Snapshot<int>(static numbers => numbers, [], static (numbers, number) => numbers.Add(number));
+    }
+}

@@ -57,6 +57,39 @@ public sealed class SlotRolloutTests
         cluster.AwaitMembers("b1", "b2", "b3").AssertHasAllWrites("b1");
     });
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Failed_holder_gives_each_spare_one_chance(bool failsEverywhere) => SimulatedWorld.Run(11, world =>
+    {
+        var cluster = new SlotWorld(world, hasRegion: false)
+        {
+            StateMachineOn = node => node == "a3" || (failsEverywhere && node == "b1")
+                ? Actor.Props.Create<WrongNumberList>()
+                : Actor.Props.Create<NumberList>(),
+        };
+        cluster.Add("a1", "a2", "a3").AwaitMembers("a1", "a2", "a3");
+        var member = cluster.MemberOn("a3");
+        Assert.True(cluster.Await(cluster["a1"].Client(Group).TransferLeadership(cluster.MemberOn("a1")!)).IsDone);
+        cluster.Write("a1");
+        world.RunFor(TimeSpan.FromSeconds(15));
+        Assert.Equal(ReplicaFault.Diverged, cluster.ReplicaOn("a3").FaultKind);
+
+        cluster.Add("b1");
+
+        world.RunUntil(() => cluster.MemberOn("b1") == member, Long);
+        var holder = failsEverywhere ? "a3" : "b1";
+        world.RunUntil(() => cluster.MemberOn(holder) == member, Long);
+        for (var second = 0; second < 30; second++)
+        {
+            world.RunFor(TimeSpan.FromSeconds(1));
+            Assert.Equal(member, cluster.MemberOn(holder));
+        }
+
+        Assert.Equal(failsEverywhere ? ReplicaFault.Diverged : ReplicaFault.None, cluster.ReplicaOn(holder).FaultKind);
+        cluster.Write("a1").AssertHasAllWrites("a2");
+    });
+
     [Fact]
     public void Newest_spare_gets_a_released_slot() => SimulatedWorld.Run(7, world =>
     {

@@ -28,6 +28,9 @@ internal sealed class SlotWorld(SimulatedWorld world, int size = 3, bool hasRegi
     /// <summary>More HOCON for the nodes that <see cref="Add"/> defines.</summary>
     public string Settings { get; init; } = "";
 
+    /// <summary>Returns the group's state machine for a node.</summary>
+    public Func<string, Props> StateMachineOn { get; init; } = static _ => Props.Create<NumberList>();
+
     /// <summary>The numbers that the group and the region have acknowledged.</summary>
     public List<int> Written { get; } = [];
 
@@ -72,7 +75,7 @@ internal sealed class SlotWorld(SimulatedWorld world, int size = 3, bool hasRegi
         world[node].Start();
         _nodes.Add(node);
         ClusterOf(node).Join(Address.Parse(SimulatedGroup.AddressOf(seed)));
-        this[node].Start(Group, Props.Create<NumberList>());
+        this[node].Start(Group, StateMachineOn(node));
         if (hasRegion)
             this[node].StartAggregates(Region, Props.Create<Ledger>());
     }
