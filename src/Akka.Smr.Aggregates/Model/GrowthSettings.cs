@@ -36,4 +36,7 @@ public sealed record GrowthSettings
 
     /// <summary>The maximum number of non-empty shards that splits create; 1 to 1024.</summary>
     public int MaxShards { get; init; } = 256;
+
+    /// <summary>Returns true if a shard's load is a reason to split it.</summary>
+    internal bool IsOverloaded(bool isSaturated, double rate) => SplitAboveCommands > 0 && (isSaturated || rate > SplitAboveCommands);
 }

@@ -45,8 +45,7 @@ internal sealed record GrowthState(GrowthSettings Limits)
         ? Math.Max((double)load.Bytes / Limits.SplitAboveBytes, (double)load.SessionBytes / GrowthSettings.DefaultSplitBytes)
         : 0;
 
-    public bool IsOverloaded(ShardLoad load) =>
-        Limits.SplitAboveCommands > 0 && (load.IsSaturated || load.Commands > Limits.SplitAboveCommands);
+    public bool IsOverloaded(ShardLoad load) => Limits.IsOverloaded(load.IsSaturated, load.Commands);
 
     /// <summary>Applies a node's report, ignoring measurements taken before slices moved.</summary>
     public GrowthState WithReport(ShardStatsReport report, RegionPlan plan, TimeSpan now)

@@ -57,7 +57,7 @@ internal sealed class CoreUse(int cores, Func<ProcessorSample> read)
             _areBusy.Add(load.Shard);
         var isSaturated = isBusy && _wereBusy.Contains(load.Shard);
         var hasHighRate = load.Commands > limits.SplitAboveCommands;
-        var isOverloaded = limits.SplitAboveCommands > 0 && (isSaturated || hasHighRate);
+        var isOverloaded = limits.IsOverloaded(isSaturated, load.Commands);
         var hasRoom = (hasHighRate && HasRoomForCommands(plan)) || (isSaturated && HasRoomForHandlers(plan));
         return load with
         {

@@ -1,6 +1,6 @@
 namespace Akka.Smr.Replicas.Requests;
 
-/// <summary>What the leader knows about one signature, apart from its members.</summary>
+/// <summary>The leader's knowledge of one signature, apart from its members.</summary>
 /// <param name="Now">The leader's clock.</param>
 /// <param name="ReplyTimeout">The time for which an answer is awaited, and after which a question is repeated.</param>
 /// <param name="RestartTime">The time for which an objection holds after the contact with its member was lost.</param>
@@ -17,13 +17,13 @@ internal readonly record struct AdmissionFacts(TimeSpan Now, TimeSpan ReplyTimeo
     public bool WaitsForQuorum { get; init; }
 }
 
-/// <summary>What the leader knows about another member that runs commands.</summary>
+/// <summary>The leader's knowledge of another member that runs commands.</summary>
 /// <param name="Answer">Its answer about the signature.</param>
 /// <param name="HasContact">True if it has replied to the leader within an election timeout.</param>
 /// <param name="IsLostLeader">True if its silence has caused this leader's election.</param>
 internal readonly record struct MemberFacts(SupportAnswer Answer, bool HasContact, bool IsLostLeader);
 
-/// <summary>What the leader does with the pending commands of a signature.</summary>
+/// <summary>The leader's next step for the pending commands of a signature.</summary>
 internal enum AdmissionStep : byte
 {
     Wait = 0,

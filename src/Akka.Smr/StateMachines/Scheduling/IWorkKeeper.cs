@@ -34,7 +34,7 @@ internal sealed record FailedAttempt(ReadOnlyMemory<byte> Command, string Reason
     public SetAsideCounts SetAside { get; init; }
 }
 
-/// <summary>What becomes of failed work.</summary>
+/// <summary>The next step for failed work.</summary>
 /// <param name="Change">The change of the failed decision; null if the work is lost.</param>
 /// <param name="Description">A sentence for the log and the status.</param>
 [ExtensionApi]
