@@ -17,6 +17,8 @@ internal sealed class LoggedCommands(ShardContext shard, Action<AggregateEvent> 
         $"{Feature.EmptyDecisions.Name} needs feature level {Feature.EmptyDecisions.Level} in a region that replicates commands. "
         + "Return a Reply instead.";
 
+    private readonly RepeatedEventCheck _repeats = new(shard);
+
     /// <summary>The number of commands that were run.</summary>
     public long Count { get; private set; }
 
@@ -101,12 +103,20 @@ internal sealed class LoggedCommands(ShardContext shard, Action<AggregateEvent> 
         shard.EnterAggregate(record, turn);
         try
         {
+            var before = _repeats.Begin(record);
             var decision = shard.Definition.Handlers.Find(message.GetType())!.Run(message) as IDecision
                 ?? throw new InvalidOperationException(AggregateDefinition.NullDecision(message));
             if (decision.Refusal is { } refusal)
                 return StateMachineApi.Fail(refusal);
             if (decision.IsEmptyPersist && !shard.Api.Has(Feature.EmptyDecisions))
                 return StateMachineApi.Fail(EmptyPersist);
+            if (before is not null && _repeats.FindRefusal(before, decision.Events, turn) is { } repetition)
+            {
+                if (record is not null)
+                    shard.Store.Put(id, record with { State = before });
+                return StateMachineApi.Fail(repetition);
+            }
+
             var (sequence, last) = (record?.Sequence ?? 0, decision.Events.Count - 1);
             for (var i = 0; i < decision.Events.Count; i++)
                 ApplyAndPublish(id, ++sequence, decision.Events[i], shard.Apply.UtcNow, isLast: decision.IsEnd && i == last);

@@ -62,6 +62,7 @@ internal sealed class ShardActor : StateMachineBase
             Apply = Apply,
             Store = store,
             Copies = new StateCopies(definition.Initial, api, new EntityStateCodec(system.Serialization, definition.StateType, api)),
+            Hasher = api.HasherOf(definition.StateType, system.Serialization),
             Handovers = new HandoverParticipant(api, Apply, store, codec, options, system),
             Pending = pending,
         };

@@ -2,6 +2,7 @@ using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.Aggregates.Shards;
 
@@ -19,6 +20,8 @@ internal sealed class ShardContext
     public required AggregateStore Store { get; init; }
 
     public required StateCopies Copies { get; init; }
+
+    public required StateHasher Hasher { get; init; }
 
     public required HandoverParticipant Handovers { get; init; }
 

@@ -7,7 +7,7 @@ namespace Akka.Smr.Aggregates.Shards;
 /// <summary>Runs event handlers ahead of their real run, which then finds the same events, timers and random numbers.</summary>
 internal sealed class TrialRuns(AggregateBase aggregate, ApplyContext apply)
 {
-    /// <summary>Returns the state after some events, on the leader.</summary>
+    /// <summary>Returns the state after some events, in a turn that only records timers and effects.</summary>
     public object? ResultOf(object? state, object[] events, AggregateTurn current) =>
         ResultOf(state, events, new RecordingTurn(current.Id, current.Metadata, apply), current);
 
@@ -20,17 +20,17 @@ internal sealed class TrialRuns(AggregateBase aggregate, ApplyContext apply)
     {
         aggregate.AggregateContext.Enter(own);
         aggregate.State = state;
-        apply.BeginEvents();
         try
         {
-            foreach (var @event in events)
-                aggregate.Definition.HandlingOf(@event).Apply(StateCopy.Of(@event)!);
-            return aggregate.State;
+            return apply.TryEvents(() =>
+            {
+                foreach (var @event in events)
+                    aggregate.Definition.HandlingOf(@event).Apply(StateCopy.Of(@event)!);
+                return aggregate.State;
+            });
         }
         finally
         {
-            // The second call restores the seed of the random numbers.
-            apply.BeginEvents();
             aggregate.AggregateContext.Enter(current);
         }
     }

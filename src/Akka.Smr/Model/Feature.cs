@@ -112,6 +112,9 @@ internal sealed record Feature(string Name, int Level)
     /// <summary><c>Persist</c> without events succeeds in a shard that replicates commands.</summary>
     public static Feature EmptyDecisions { get; } = new("Persisting no events", 9);
 
+    /// <summary>A shard that replicates commands fails one whose handler has applied its events already.</summary>
+    public static Feature RepeatedEventCheck { get; } = new("Refusing events that would be applied twice", 9);
+
     /// <summary>A former event is upcast although the handler of a base type would take it.</summary>
     public static Feature UpcastInFamily { get; } = new("Upcasting an event that the handler of its base type takes", 9);
 

@@ -152,6 +152,23 @@ public sealed class ApplyContext
     /// <summary>Gives the event handlers of a decision their own random numbers, because other replicas run no command handler.</summary>
     internal void BeginEvents() => (_hash, _random) = (~_hash, null);
 
+    /// <summary>Runs event handlers on trial. They take none of the random numbers of the command.</summary>
+    internal T TryEvents<T>(Func<T> run)
+    {
+        var hash = _hash;
+        var random = _random;
+        BeginEvents();
+        try
+        {
+            return run();
+        }
+        finally
+        {
+            _hash = hash;
+            _random = random;
+        }
+    }
+
     internal void EnterQuery(in Position position, string? caller = null)
     {
         _caller = caller;

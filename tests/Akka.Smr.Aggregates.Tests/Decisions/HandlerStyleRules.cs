@@ -52,6 +52,23 @@ public sealed class HandlerStyleRules(OneSystem one)
     }
 
     [Fact]
+    public void Root_that_applies_its_events_is_refused_by_a_shard_that_replicates_commands_and_keeps_its_state()
+    {
+        var shard = new LoggedShard(one.System, Props.Create<Points>(), 1);
+        Assert.Equal(2, shard.Run("old", new Pay(2)));
+        Assert.Equal(10, shard.Run("held", new Earn([5])));
+        shard.Apply(EntryKind.FeatureLevel, VersionChange.Encode(9));
+
+        Assert.All(
+            [shard.Run("new", new Earn([5])), shard.Run("old", new Earn([5]))],
+            static reply => Assert.Contains("ReplicateDecisions", reply!.ToString(), StringComparison.Ordinal));
+        Assert.Equal(2, shard.Ask("old", new GetIndex()));
+
+        // Applying this event again changes nothing.
+        Assert.Equal(0, shard.Run("new", new Earn([0])));
+    }
+
+    [Fact]
     public void Root_that_does_not_persist_all_that_it_has_applied_is_refused()
     {
         var test = AggregateTest.Of<Points>(system: one.System);
@@ -172,7 +189,9 @@ public sealed class HandlerStyleRules(OneSystem one)
                     card.Raise(new Credited(amount));
                 return card.Sum > 100 ? Refuse("too many") : Persist(card.Raised().Skip(earn.Skipped)).Reply(static after => after.Sum);
             });
+            Command<Pay>((_, pay) => Persist(new Credited(pay.Amount)).Reply(static after => after.Sum));
             Event<Credited>(static (card, credited) => card.When(credited));
+            Query<GetIndex>(static card => card.Sum);
         }
     }
 
