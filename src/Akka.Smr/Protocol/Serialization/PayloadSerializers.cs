@@ -28,7 +28,7 @@ internal static class PayloadSerializers
         }
     }
 
-    /// <summary>Returns the serializer of <see cref="object"/>, or Akka.NET's default if the application has removed that binding.</summary>
+    /// <summary>Returns the serializer of <see cref="object"/>, or Akka.NET's default if that binding was removed.</summary>
     public static Serializer FallbackOf(Akka.Serialization.Serialization serialization) => Fallbacks.GetValue(serialization, static of =>
     {
         try
