@@ -21,6 +21,7 @@ public static class BankApplication
         builder.Services.AddAkka("bank", akka => akka
             .WithRemoting("127.0.0.1", settings.GetValue<int>("Akka:Port"))
             .WithSocketTransport()
+            .WithSmrProcessDefaults()
             .WithReplicatedActor<Ledger>("ledger", options =>
             {
                 options.Members = settings.GetSection("Members").Get<string[]>();

@@ -23,6 +23,7 @@ internal static class Node
         builder.Services.AddAkka("bank", akka => akka
             .WithRemoting("127.0.0.1", layout.PortOf(name))
             .WithSocketTransport()
+            .WithSmrProcessDefaults()
             .WithClustering(new ClusterOptions { SeedNodes = [.. Layout.NodesOf(site).Select(layout.AddressOf)] })
             .AddHocon("akka.cluster.downing-provider-class = \"\"", HoconAddMode.Prepend) // Nothing on these nodes needs downing.
             .WithSite(options =>

@@ -83,6 +83,7 @@ public static class AkkaSmrAggregatesHostingExtensions
         builder.AddHocon(options.ToConfig(region), HoconAddMode.Prepend);
         FallbackConfig.AddTo(builder);
         DepartureNotice.AddTo(builder);
+        ShutdownHookCheck.AddTo(builder);
         if (options.HealthChecks)
             HealthCheckNames.Register(builder, isOfRegion: true, RegionLivenessCheck.For(region), RegionReadinessCheck.For(region));
     }

@@ -16,6 +16,7 @@ builder.Services.AddAkka("tickets", akka => akka
     .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
     .WithRemoting(node["Host"], node.GetValue<int>("Port"))
     .WithSocketTransport()
+    .WithSmrProcessDefaults()
     .WithReplicatedActor<TicketCounter>("counter", options =>
     {
         options.Members = members.Split(',');

@@ -43,6 +43,7 @@ internal static class GroupRegistration
         builder.AddHocon(options.ToConfig(name), HoconAddMode.Prepend);
         FallbackConfig.AddTo(builder);
         DepartureNotice.AddTo(builder);
+        ShutdownHookCheck.AddTo(builder);
         if (options.HealthChecks)
             HealthCheckNames.Register(builder, isOfRegion: false, LivenessCheck.For(name, groupOf), ReadinessCheck.For(name, groupOf));
     }
