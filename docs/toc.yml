@@ -109,7 +109,9 @@
     - href: reference/disks-and-memory.md
     - href: reference/backups.md
     - href: reference/two-sites.md
+    - href: reference/follow-cluster.md
     - href: reference/helm-chart.md
+    - href: reference/benchmarks.md
     - href: reference/upgrade-notes-1-3.md
     - href: reference/upgrade-notes-1-2.md
     - href: reference/upgrade-notes-1-1.md

@@ -37,7 +37,7 @@ builder.Services.AddAkka("kiosk", akka => akka
         options.DataFolder = settings["DATA_FOLDER"];
         options.BackupDirectory = settings["BACKUP_DIRECTORY"];
     })
-    .AddHocon("akka.coordinated-shutdown.run-by-clr-shutdown-hook = off", HoconAddMode.Prepend)
+    .WithSmrProcessDefaults()
     .AddHocon(SqlPersistence.DefaultConfiguration, HoconAddMode.Append)
     .AddHocon(settings["HOCON"] ?? "", HoconAddMode.Prepend));
 builder.Services.AddHealthChecks();

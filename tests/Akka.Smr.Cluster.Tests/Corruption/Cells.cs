@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Akka.Smr.Cluster.Tests.Corruption;
 
-/// <summary>Chooses the cells of the table in <c>docs/operations/storage.md</c>.</summary>
+/// <summary>Chooses the cases of "Corrupt files" in <c>docs/internals/testing.md</c>.</summary>
 internal static class Cells
 {
     private const string Regular = "^((tables, event chunk|etcd, log), flipped bit|embedded-sqlite, events.db, truncation), killed";

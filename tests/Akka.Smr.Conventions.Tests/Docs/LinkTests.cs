@@ -10,6 +10,9 @@ public sealed partial class LinkTests
 
     private static readonly string[] Pages = [.. FindPages(Repository.Root).Select(RelativeToRoot)];
 
+    private static readonly string[] PagesOfOldVersions =
+        ["docs/reference/upgrade-notes-1-1.md", "docs/reference/upgrade-notes-1-2.md", "docs/reference/earlier-data.md"];
+
     private static readonly string[] PackageReadmes = [.. Pages.Where(IsPackageReadme)];
 
     [Fact]
@@ -24,7 +27,7 @@ public sealed partial class LinkTests
     [Fact]
     public void Index_links_to_every_page_of_the_manual()
     {
-        var linked = LinksOf(IndexPage).Select(link => TargetOf(IndexPage, link)).Append(IndexPage);
+        var linked = LinksOf(IndexPage).Select(link => TargetOf(IndexPage, link)).Append(IndexPage).Concat(PagesOfOldVersions);
         AssertNone($"Not linked from {IndexPage}", Pages.Where(page => page.StartsWith("docs/", StringComparison.Ordinal)).Except(linked));
     }
 

@@ -183,7 +183,7 @@ internal sealed class SlotKeeper : TimerActor
         _expiry.Reset();
         Publish(
             $"This node cannot use the slots in the database: {failure.TrimEnd('.')}. If {_settings.JournalPluginId} has "
-            + $"auto-initialize = off, create the table {SlotJournal.Table} as docs/operations/follow-cluster.md shows.");
+            + $"auto-initialize = off, create the table {SlotJournal.Table} as docs/reference/follow-cluster.md shows.");
         SurveyLater();
     }
 

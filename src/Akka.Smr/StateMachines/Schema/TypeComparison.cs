@@ -4,7 +4,7 @@ using Akka.Smr.StateMachines.Fidelity;
 namespace Akka.Smr.StateMachines.Schema;
 
 /// <summary>
-/// Compares a recorded description with the running code, by the rules of <c>docs/guides/changing-your-application.md</c>. This class
+/// Compares a recorded description with the running code, by the rules of <c>docs/reference/code-changes.md</c>. This class
 /// covers the versions, tables and roots. <see cref="ShapeComparison"/> covers what the roots contain.
 /// </summary>
 /// <param name="recorded">The description of the earlier code.</param>
