@@ -34,6 +34,7 @@
     - href: guides/reads-at-a-stamp.md
     - href: guides/aggregate-keys.md
     - href: guides/aggregate-history.md
+    - href: guides/rebuilding.md
     - href: guides/migration.md
 - name: Persistent actors
   items:

@@ -15,6 +15,9 @@ public static class HistoryEventGaps
             ? count
             : 0;
 
+    /// <summary>Returns true if the tags of a row show a gap before it.</summary>
+    internal static bool IsIn(IEnumerable<string> tags) => tags.Any(static tag => tag.StartsWith(Prefix, StringComparison.Ordinal));
+
     /// <summary>Returns the tag for the gap before an event, if there is one.</summary>
     internal static IEnumerable<string> TagsOf(AggregateEvent happened) =>
         happened.MissingBefore > 0 ? [string.Create(CultureInfo.InvariantCulture, $"{Prefix}{happened.MissingBefore}")] : [];

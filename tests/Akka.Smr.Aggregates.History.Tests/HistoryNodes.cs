@@ -32,6 +32,9 @@ internal sealed class HistoryNodes(int count = 1, string more = "") : IAsyncDisp
     /// <summary>Adjusts the region's settings at each start of a node.</summary>
     public Func<RegionSettings, RegionSettings> Adjust { get; set; } = static settings => settings;
 
+    /// <summary>The region's aggregate at each start of a node.</summary>
+    public Props Aggregate { get; set; } = Props.Create<Notebook>();
+
     /// <summary>The worker of the region's effects; null for none.</summary>
     public Props? Effects { get; init; }
 
@@ -67,7 +70,7 @@ internal sealed class HistoryNodes(int count = 1, string more = "") : IAsyncDisp
         if (node == Journal)
             ReplicatedJournal.Get(system);
         else
-            _running[node] = (system, Smr.Get(system).StartAggregates(Adjust(SettingsOf(system)), Props.Create<Notebook>(), null, Effects));
+            _running[node] = (system, Smr.Get(system).StartAggregates(Adjust(SettingsOf(system)), Aggregate, null, Effects));
     }
 
     /// <summary>Starts a node that runs neither the region nor the journal.</summary>

@@ -66,6 +66,12 @@ public sealed class ProductSimulationTests(ITestOutputHelper output)
     ]);
 
     [Fact]
+    public void Rebuilds_repair_a_wrong_handler_during_transfers_a_split_and_failovers() => Assert.Contains(
+        "state of version 2 compared",
+        AssertPass([Plan.Parse("1301/3/rebuilds/deploy:1,deploy:2,split:3,kill:4")]).Outcomes,
+        StringComparison.Ordinal);
+
+    [Fact]
     public void Rolling_updates_add_and_remove_groups_and_regions() => AssertPass(
     [
         Plan.Parse("901/3//wipe-disk:901,add-group:901,remove-part:901,restore-to-time:901"),

@@ -19,6 +19,9 @@ internal sealed class JournalHistoryPlugin : HistoryPlugin
     private RegionSettings _settings = null!;
     private string? _lastFailure;
 
+    public override Aggregates.Protocol.IHistoryReader Reader =>
+        field ??= new HistoryReader(new RegionArchive(Smr.Get(_system), _settings.Name));
+
     private ILoggingAdapter Log => field ??= Logging.GetLogger(_system, typeof(AggregateHistory));
 
     public override void StartArchiver() => _ = Supervise();

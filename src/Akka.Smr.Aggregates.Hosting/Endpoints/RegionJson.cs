@@ -19,6 +19,8 @@ namespace Akka.Smr.Aggregates.Hosting.Endpoints;
 [JsonSerializable(typeof(SetAsideReport))]
 [JsonSerializable(typeof(SetAsideRequest))]
 [JsonSerializable(typeof(ResolvedView))]
+[JsonSerializable(typeof(RebuildRequest))]
+[JsonSerializable(typeof(RebuildLine))]
 internal sealed partial class RegionJson : JsonSerializerContext;
 
 /// <summary>The request body of all admin endpoints. Each endpoint reads the fields that it needs.</summary>

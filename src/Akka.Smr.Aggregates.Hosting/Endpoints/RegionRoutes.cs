@@ -60,6 +60,7 @@ internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, st
             Respond(Region(http).GetSetAsideWork(http.RequestAborted), static report => report)));
         added.MapPost("/admin/retry-work", responder.HandleProtected(http => Resolve(http, Region(http).RetrySetAsideWork)));
         added.MapPost("/admin/discard-work", responder.HandleProtected(http => Resolve(http, Region(http).DiscardSetAsideWork)));
+        added.MapPost("/admin/rebuild", responder.HandleProtected(http => RebuildRoute.Serve(Smr, Name(http), http)));
         added.MapGet("/events", responder.HandleProtected(Events));
         added.MapGet("/backup", responder.HandleProtected(http => BackupDownload.Serve(http, Name(http), Region(http).Backup)));
         added.MapPost("/admin/retire", responder.HandleProtected(Retire));

@@ -8,7 +8,7 @@ namespace Akka.Smr.Aggregates.Definitions;
 /// <summary>The declarations made by an aggregate's constructor. Read-only after the constructor has run.</summary>
 internal sealed class AggregateDefinition(Type state, object? initial)
 {
-    private readonly List<EventHandling> _events = [Erasure.Event()];
+    private readonly List<EventHandling> _events = [Erasure.Event(), new EventHandling<AggregateRebuilt>(static _ => { })];
     private readonly Dictionary<Type, EventHandling> _byConcreteType = [];
     private readonly List<(Type Type, Func<object, IEnumerable<string>> Tags)> _tags = [];
     private bool _isClosed;
@@ -162,6 +162,8 @@ internal sealed class AggregateDefinition(Type state, object? initial)
     {
         if (@event is AggregateErased)
             return Erasure.Tags;
+        if (@event is AggregateRebuilt)
+            return [AggregateRebuilt.Tag];
         List<string>? tags = null;
         foreach (var (type, tagsOf) in _tags)
         {
@@ -194,6 +196,10 @@ internal sealed class AggregateDefinition(Type state, object? initial)
 
         // Only a shard that still replicates commands runs this handler, and it sets nothing aside.
         handlers.Add(new Handler<ResolveSetAsideWork>(static _ => new Decision<object>().Reply(false), isQuery: false));
+
+        // The same holds for this handler. Such a shard cannot rebuild a state.
+        handlers.Add(new Handler<RebuildAggregate>(
+            static _ => new Decision<object>().Reply(new RebuildReply(RebuildStatus.ReplicatesCommands)), isQuery: false));
         return handlers;
 
         static object HandledByShard(object _) =>

@@ -30,13 +30,22 @@ internal readonly record struct AggregateMetadata(long CreatedAtIndex, int Pendi
     /// <summary>The <see cref="Protocol.SliceOffsets.Fork"/> of the aggregate's slice at its last event.</summary>
     public long Fork { get; init; }
 
+    /// <summary>
+    /// The <see cref="Definitions.EventHash"/> of its events. It is not part of the digest, because a slice may move to a shard whose level
+    /// is lower, and a replica of version 1.3.0 drops the hash.
+    /// </summary>
+    public ulong EventHash { get; init; }
+
     public bool IsEmpty => PendingEffects == 0 && Timers is null;
 
     /// <summary>Adds a name to a set of timers, which is null while it is empty.</summary>
     public static ImmutableSortedSet<string> Add(ImmutableSortedSet<string>? timers, string timer) => (timers ?? NoTimers).Add(timer);
 
-    /// <summary>Returns the metadata after an event in a slice with the given fork; zero changes nothing.</summary>
-    public AggregateMetadata AfterEvent(long fork) => fork == 0 ? this : this with { Fork = fork };
+    /// <summary>Returns the metadata after an event.</summary>
+    /// <param name="fork">The fork of the slice; zero changes nothing.</param>
+    /// <param name="eventHash">The hash that includes the event. Only a decision has one.</param>
+    public AggregateMetadata AfterEvent(long fork, ulong eventHash = Definitions.EventHash.None) =>
+        this with { Fork = fork == 0 ? Fork : fork, EventHash = eventHash };
 
     /// <summary>Returns a copy with the given timer.</summary>
     public AggregateMetadata With(string timer) => this with { Timers = Add(Timers, timer) };

@@ -1,11 +1,12 @@
 using Akka.Smr.Aggregates.Protocol.Keys;
+using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Protocol;
 
 /// <summary>A command for one of a shard's aggregates. The shard returns the aggregate's reply.</summary>
 /// <param name="Id">The aggregate's id within its region.</param>
 /// <param name="Message">The user's command.</param>
-internal sealed record AggregateCommand(string Id, object Message) : AggregateEnvelope(Id, Message)
+internal sealed record AggregateCommand(string Id, object Message) : AggregateEnvelope(Id, Message), IVersionedCommand
 {
     /// <summary>The idempotency key; null for none. With a key, the reply is a <see cref="Transactions.TransactionReply"/>.</summary>
     public RequestKey? Key { get; init; }
@@ -15,4 +16,6 @@ internal sealed record AggregateCommand(string Id, object Message) : AggregateEn
     /// slice has returned since: an earlier command may have been redirected, or a later one may have run elsewhere.
     /// </summary>
     public long? RouteIndex { get; init; }
+
+    Feature? IVersionedCommand.RequiredFeature => Message is RebuildAggregate ? Feature.Rebuilds : null;
 }

@@ -8,6 +8,9 @@ internal abstract class HistoryPlugin
 {
     private const string Package = "Akka.Smr.Aggregates.History";
 
+    /// <summary>Reads the events of single aggregates. It is available once the region has started.</summary>
+    public abstract Protocol.IHistoryReader Reader { get; }
+
     /// <summary>Loads the plugin for a region; null if the region has no history. Throws if the history is not configured.</summary>
     public static HistoryPlugin? For(ExtendedActorSystem system, RegionSettings settings)
     {

@@ -146,7 +146,7 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
             groups.Node.JoinSite(new RegionParticipant(smr.Client(groups.NameOf(0)), groups));
         if (actors is not null)
             history?.StartArchiver();
-        var running = new Running(region, requested, groups, isProxy, metrics);
+        var running = new Running(region, requested, groups, isProxy, metrics) { History = history };
         if (actors is not null && settings.Group.FollowCluster)
             groups.Node.GateReadiness(groups.ForCoordinator(), settings.ExpectNodes, running.FirstReadiness.ListVoters);
         return running;
@@ -155,6 +155,9 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
     public sealed record Running(IActorRef Region, RegionSettings Requested, RegionGroups Groups, bool IsProxy, RegionMetrics Metrics)
     {
         public RegionSettings Settings => Groups.Settings;
+
+        /// <summary>The plugin of the region's history; null if it has none.</summary>
+        public HistoryPlugin? History { get; init; }
 
         public FirstReadiness FirstReadiness { get; } = new(Groups, Metrics);
     }

@@ -34,6 +34,9 @@ internal sealed class AggregateChange(string id)
 
     public long SnapshotId { get; set; }
 
+    /// <summary>The aggregate's <see cref="AggregateMetadata.EventHash"/> after the events so far.</summary>
+    public ulong EventHash { get; set; }
+
     public ImmutableSortedSet<string>? UnstartedTimers { get; set; }
 
     public long Unpublished { get; set; }
@@ -74,7 +77,7 @@ internal sealed class AggregateChange(string id)
             metadata = timer.Command.IsEmpty ? metadata.Without(timer.Key) : metadata.With(timer.Key);
         metadata = metadata with { PendingEffects = metadata.PendingEffects + Effects.Count };
         if (Sequence > 0)
-            metadata = metadata.AfterEvent(Fork) with { Unpublished = Unpublished };
+            metadata = metadata.AfterEvent(Fork, EventHash) with { Unpublished = Unpublished };
         if (Import != ImportStage.None)
         {
             metadata = metadata with
@@ -128,6 +131,7 @@ internal sealed class AggregateChange(string id)
             writer.String(534, timer);
         writer.Bytes(540, Hashes.Outline.Span);
         writer.Bytes(821, Hashes.Doubts.Span);
+        writer.Fixed64(1130, Sequence > 0 ? EventHash : 0);
         return writer.ToArray();
     }
 
@@ -199,6 +203,9 @@ internal sealed class AggregateChange(string id)
                 break;
             case 821:
                 Hashes = Hashes with { Doubts = reader.Bytes() };
+                break;
+            case 1130:
+                EventHash = reader.Fixed64();
                 break;
             case 532:
                 SnapshotId = reader.Count();

@@ -14,7 +14,7 @@ namespace Akka.Smr.Aggregates.Shards;
 /// </summary>
 internal sealed class AggregateRecordCodec
 {
-    private const int ExpectedHeaderBytes = 32;
+    private const int ExpectedHeaderBytes = 48;
     private const long TransactionsMarker = 1L << 32;
     private static readonly byte[] PreviousVersionMarker = [6 << 3, 1];
 
@@ -65,6 +65,7 @@ internal sealed class AggregateRecordCodec
         writer.Int64(532, record.Metadata.SnapshotId);
         foreach (var timer in record.Metadata.UnstartedTimers ?? Enumerable.Empty<string>())
             writer.String(534, timer);
+        writer.Fixed64(1130, record.Metadata.EventHash);
         return record.Bytes = writer.ToArray();
     }
 
@@ -143,6 +144,9 @@ internal sealed class AggregateRecordCodec
                     break;
                 case 420:
                     metadata = metadata with { Unpublished = reader.Count() };
+                    break;
+                case 1130:
+                    metadata = metadata with { EventHash = reader.Fixed64() };
                     break;
                 case 532:
                     metadata = metadata with { SnapshotId = reader.Count() };

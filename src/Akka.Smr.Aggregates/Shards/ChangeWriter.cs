@@ -61,6 +61,7 @@ internal sealed class ChangeWriter(
             }));
         change.Events.Add(published);
         change.Unpublished = 0;
+        change.EventHash = EventHash.Add(change.EventHash, at.UtcTicks, read.Body);
         var type = EntityMessages.CheckedTypeOf(read.Event, read.Body);
         var question = samples.ForNewValues(change.Id, type, read);
         if (question is not null)
@@ -104,10 +105,11 @@ internal sealed class ChangeWriter(
         }
     }
 
-    public byte[] EncodeState(object state)
+    public byte[] EncodeState(object? state, string purpose = "imported state")
     {
-        var bytes = Encode(state);
-        ReadBack(state, bytes, "imported state");
+        var bytes = Encode(state!);
+        if (state is not null)
+            ReadBack(state, bytes, purpose);
         return bytes;
     }
 

@@ -54,7 +54,8 @@ internal sealed class EventSamples(Akka.Serialization.Serialization serializatio
     /// <summary>Records a change that is committed, whichever member has decided it.</summary>
     public void OnCommitted(AggregateChange change)
     {
-        if (HasNewInitialState(change))
+        // A rebuild has a start state too, but it is not the aggregate's first decision.
+        if (HasNewInitialState(change) && change.Sequence == change.Events.Count)
             _loggedInitialState = change.StartState.ToArray();
         for (var i = 0; i < change.Events.Count && _values.HasUnlogged; i++)
             _values.Add(EventCodec.BodyOf(change.Events[i]).Span);

@@ -78,6 +78,7 @@ internal sealed class ShardActor : StateMachineBase
         new SliceHandlers(Shard).Declare();
         api.Declare(new Handler<GetShardStats>(_ => Measure(changes.Applied) with { Locks = transactions.Locks }, isQuery: true));
         api.Declare(new Handler<ListSetAsideWork>(query => FailedWorkKeeper.List(query, api), isQuery: true));
+        api.Declare(new Handler<ListAggregates>(new AggregateLister(Shard, system).List, isQuery: true));
         transactions.Declare(_commands, queries);
         new StampQueries(Shard, steps, transactions, system).Declare();
         new DiskHandlers(Shard, Log).Declare();
@@ -136,7 +137,10 @@ internal sealed class ShardActor : StateMachineBase
             TriesDeterminism = Shard.Options.TriesDeterminism,
         };
         var samples = new EventSamples(serialization, api);
-        var commands = new ShardDecider(aggregate, states, api, Apply, store, slices, serialization, samples);
+        var commands = new ShardDecider(aggregate, states, api, Apply, store, slices, serialization, samples)
+        {
+            Rebuilds = new Rebuilds.RebuildDecider(Shard, states, system),
+        };
         var changes = new ChangeApplier(
             aggregate, states, api, Apply, store, slices, serialization, samples, warning => WarnOnce(aggregate, Shard.Options, warning));
         var steps = new StepRunner(commands, aggregate, Apply, slices, serialization, api);

@@ -1,6 +1,7 @@
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Shards.Rebuilds;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.StateMachines.Fidelity;
@@ -16,6 +17,8 @@ internal sealed class ShardDecider(
     HandoverParticipant slices, Akka.Serialization.Serialization serialization, EventSamples samples)
 {
     private readonly AggregateDefinition _definition = aggregate.Definition;
+
+    public required RebuildDecider Rebuilds { get; init; }
 
     public static CommandTarget? TargetOf(object command) => command switch
     {
@@ -34,7 +37,8 @@ internal sealed class ShardDecider(
         return new Prepared(before, isForEnded ? before : change.ApplyTo(before, before?.State)) { IsForEnded = isForEnded };
     }
 
-    public bool IsAsync(object command) => HandlerOf(MessageOf(command)) is AsyncHandler;
+    public bool IsAsync(object command) =>
+        MessageOf(command) is var message && (message is RebuildAggregate || HandlerOf(message) is AsyncHandler);
 
     public IAsyncDecision Start(object command, object prepared, ApplyContext context, CancellationToken cancellationToken)
     {
@@ -42,13 +46,18 @@ internal sealed class ShardDecider(
         var slice = Slices.Of(id);
         var offsets = slices.OffsetsOf(slice);
         context.Shift = (offsets.Index, offsets.Ticks);
+        if (message is RebuildAggregate rebuild)
+            return Rebuilds.Start(id, rebuild, record, IsCurrent);
         var turn = new RecordingTurn(id, record?.Metadata ?? default, context);
         var state = states.PrivateState(record);
         var decision = ((Prepared)prepared).IsForEnded || record is { Metadata.IsImporting: true }
             ? Task.FromResult<IDecision?>(null)
             : aggregate.AggregateContext.Run(turn, () => ((AsyncHandler)HandlerOf(message)!).Start(state, message, cancellationToken));
-        return new StartedHandler(shard, decision, turn, state, () =>
-            slices.Serves(slice) && ReferenceEquals(slices.OffsetsOf(slice), offsets));
+        return new StartedHandler(decision, turn, state, IsCurrent);
+
+        // No other command of the aggregate is decided meanwhile, so only a handover or a new version can change its state.
+        bool IsCurrent() =>
+            context.ActiveVersion == shard.ActiveVersion && slices.Serves(slice) && ReferenceEquals(slices.OffsetsOf(slice), offsets);
     }
 
     public DecisionDraft? Decide(object command, object prepared, IAsyncDecision? started, out string refusal)
@@ -65,11 +74,18 @@ internal sealed class ShardDecider(
         change.CreatedAtIndex = before is null ? metadata.CreatedAtIndex : 0;
         change.Fork = fork == metadata.Fork ? 0 : fork;
         change.Unpublished = metadata.Unpublished;
+        change.EventHash = record?.Sequence > 0 ? metadata.EventHash : shard.Has(Feature.Rebuilds) ? EventHash.Empty : EventHash.None;
         var writer = new ChangeWriter(change, serialization, offsets, _definition, shard, samples);
         if (ImportBatch.Of(message) is { } import)
             return DecideImport(writer, import, record, out refusal);
         if (message is ResolveSetAsideWork resolve)
             return Draft(writer, FailedWorkKeeper.Resolve(resolve, change, record, shard), before, states.StateOf(record), turn: null);
+        if (message is RebuildAggregate rebuild)
+        {
+            var (reply, state) = Rebuilds.Decide(writer, rebuild, record, started!);
+            return Draft(writer, reply, before, state, turn: null);
+        }
+
         if (record is { Metadata.IsImporting: true })
         {
             refusal = ImportBatch.StillImporting(change.Id);
@@ -182,7 +198,11 @@ internal sealed class ShardDecider(
             return Draft(writer, batch.Sequence, record, states.StateOf(record), turn: null);
 
         if (batch.Snapshot is not null)
+        {
             change.Unpublished += Math.Max(0, import.After - (record?.Sequence ?? 0));
+            change.EventHash = shard.Has(Feature.Rebuilds) ? EventHash.FromSnapshot : EventHash.None;
+        }
+
         var events = batch.Events.Select(imported => (imported.Sequence, imported.At, Read: writer.RoundTrip(imported.Event))).ToList();
         var turn = new ImportTurn(change.Id, record, apply);
         aggregate.AggregateContext.Enter(turn);
@@ -225,13 +245,11 @@ internal sealed class ShardDecider(
     /// <summary>A command handler's decision, and its private copy of the state as the handler has left it.</summary>
     private readonly record struct HandlerResult(object Command, IDecision Decision, object? State, bool HasChangedState);
 
-    private sealed record StartedHandler(
-        StateMachineApi Shard, Task<IDecision?> Decision, RecordingTurn Turn, object? State, Func<bool> IsServed)
+    private sealed record StartedHandler(Task<IDecision?> Decision, RecordingTurn Turn, object? State, Func<bool> HasCurrentState)
         : IAsyncDecision
     {
         public Task Completion => Decision;
 
-        // No other command of the aggregate is decided meanwhile, so only a handover or a new version can change its state.
-        public bool IsCurrent => Turn.Apply.ActiveVersion == Shard.ActiveVersion && IsServed();
+        public bool IsCurrent => HasCurrentState();
     }
 }

@@ -30,10 +30,12 @@ public sealed class AggregateTest
     private readonly ActorSystem _system;
     private readonly InMemoryShard _shard;
     private readonly string _id;
+    private readonly TestHistory _history;
 
     private AggregateTest(ActorSystem system, Props aggregate, string id)
     {
         (_system, _id) = (system, id);
+        _history = new TestHistory(id, system.Serialization);
         _shard = new InMemoryShard(system, aggregate, new ShardOptions { MaxActive = 0, TriesDeterminism = false }) { Decides = true };
         if (_shard.Machine.DefinitionWarnings is [var first, ..])
             throw new InvalidOperationException(first);
@@ -88,6 +90,8 @@ public sealed class AggregateTest
         ArgumentNullException.ThrowIfNull(events);
         object[] happened = [.. events];
         _shard.RunAsCommand(machine => machine.ApplyGiven(_id, happened.Select(_shard.RoundTrip)));
+        foreach (var @event in happened)
+            _history.Add(_shard.Encode(@event), _shard.StartTime + _shard.ClusterTime);
         Check();
         return this;
     }
@@ -139,6 +143,15 @@ public sealed class AggregateTest
     /// <summary>Returns the aggregate's state.</summary>
     public TState State<TState>() => (TState)_shard.Machine.StateOf(_id)!;
 
+    /// <summary>
+    /// Applies the aggregate's events so far to the initial state again, as a rebuild does, and compares the result with its state. Call it
+    /// at the end of a test.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">
+    /// The states differ, or an event handler uses a value that events do not record, such as <c>Apply.NewGuid()</c>.
+    /// </exception>
+    public void AssertReplayable() => _history.Verify(_shard.Machine);
+
     private static T Verified<T>(Func<T> run)
     {
         try
@@ -154,7 +167,8 @@ public sealed class AggregateTest
     private AggregateOutcome Outcome((object? Reply, string? WhyNot) result)
     {
         Check();
-        return new AggregateOutcome([.. _shard.TakeEvents().Select(static happened => happened.Event)], result.Reply, result.WhyNot);
+        var events = _shard.TakeEvents(_history.AddPublished);
+        return new AggregateOutcome([.. events.Select(static happened => happened.Event)], result.Reply, result.WhyNot);
     }
 
     private void Check()

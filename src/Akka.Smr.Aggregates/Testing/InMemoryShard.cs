@@ -149,7 +149,8 @@ internal sealed class InMemoryShard
     }
 
     /// <summary>Returns the events published since the last call.</summary>
-    public List<AggregateEvent> TakeEvents() => [.. Runner.TakeEvents().Cast<AggregateEvent>()];
+    public List<AggregateEvent> TakeEvents(Action<ReadOnlyMemory<byte>>? onPayload = null) =>
+        [.. Runner.TakeEvents(onPayload).Cast<AggregateEvent>()];
 
     private TestSizeLimit LimitOf(string? region)
     {

@@ -24,6 +24,7 @@ internal static class RegionCommands
         SetAsideCommands.List(verbs),
         SetAsideCommands.Retry(verbs),
         SetAsideCommands.Discard(verbs),
+        RebuildCommand.Define(verbs),
         RetireCommand.Define(verbs),
         DecisionCommands.Show(verbs),
         DecisionCommands.Switch(verbs),

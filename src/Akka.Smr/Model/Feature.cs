@@ -120,4 +120,7 @@ internal sealed record Feature(string Name, int Level)
 
     /// <summary>An aggregate's timer or effect result whose handler throws is retried, and then waits for an operator.</summary>
     public static Feature SetAsideWork { get; } = new("Retrying and setting aside failed timers and effect results", 9);
+
+    /// <summary>The hash of an aggregate's events, and the command and the event that rebuild its state.</summary>
+    public static Feature Rebuilds { get; } = new("Rebuilding a state from its events", 9);
 }

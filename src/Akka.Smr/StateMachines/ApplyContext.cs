@@ -28,24 +28,25 @@ public sealed class ApplyContext
         Query,
         Command,
         AsyncCommand,
+        Replay,
     }
 
     /// <summary>The log index of the command, starting at 1. In a query, the index of the last applied entry.</summary>
     /// <exception cref="InvalidOperationException">In an asynchronous command handler, whose command has no index yet.</exception>
-    public long Index => Active._phase != Phase.AsyncCommand
+    public long Index => OutsideReplay("Apply.Index")._phase != Phase.AsyncCommand
         ? _at.Index.Value + Shift.Index
         : throw new InvalidOperationException(
             "An asynchronous command handler has no Apply.Index, because its decision gets a log index only when the handler has returned. "
             + "Read Apply.Index in the event handler or in the function that is passed to Reply.");
 
     /// <summary>The term in which the command was logged; in a query, the last applied entry's.</summary>
-    public long Term => Active._at.Term.Value;
+    public long Term => OutsideReplay("Apply.Term")._at.Term.Value;
 
     /// <summary>
     /// Replicated time since the group was bootstrapped. It never goes backwards, advances at about the rate of real time while the group
     /// has a leader, and stops while it has none. In a query, the time of the last applied entry.
     /// </summary>
-    public TimeSpan ClusterTime => new(Active._clusterTimeTicks + Shift.Ticks);
+    public TimeSpan ClusterTime => new(OutsideReplay("Apply.ClusterTime")._clusterTimeTicks + Shift.Ticks);
 
     /// <summary>
     /// The wall-clock time of the leader that logged the command. Use it for information only: it may jump, even backwards. In a query, the
@@ -70,7 +71,7 @@ public sealed class ApplyContext
     {
         get
         {
-            if (Active._phase == Phase.Query)
+            if (OutsideReplay("Apply.Random or Apply.NewGuid")._phase == Phase.Query)
                 throw new InvalidOperationException(
                     "A query cannot generate random values. Generate them in a command, and keep them in the state.");
             return _random ??= new ReplicatedRandom(_at.Index.Value, _at.Term.Value, _hash);
@@ -93,6 +94,9 @@ public sealed class ApplyContext
 
     /// <summary>The value of <see cref="Version"/>, also outside of handlers.</summary>
     internal int ActiveVersion { get; set; } = 1;
+
+    /// <summary>The first value that a handler has asked for after <see cref="EnterReplay"/>, and that events do not record.</summary>
+    internal string? UnrecordedValue { get; private set; }
 
     private ApplyContext Active
     {
@@ -179,5 +183,14 @@ public sealed class ApplyContext
         QueryEntered?.Invoke(position);
     }
 
+    /// <summary>Enters a stored event that is applied again, without its log entry. Only its time and the version are available.</summary>
+    internal void EnterReplay(long utcTicks) => (_phase, _utcTicks) = (Phase.Replay, utcTicks);
+
+    /// <summary>Sets <see cref="UnrecordedValue"/>, and returns the exception that ends the handler.</summary>
+    internal InvalidOperationException Unrecorded(string value) =>
+        new($"{UnrecordedValue ??= value} is not available while a state is rebuilt from its events.");
+
     internal void Leave() => (_phase, Shift, _caller) = (Phase.Outside, default, null);
+
+    private ApplyContext OutsideReplay(string value) => Active._phase != Phase.Replay ? this : throw Unrecorded(value);
 }

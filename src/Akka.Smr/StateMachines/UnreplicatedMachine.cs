@@ -110,7 +110,7 @@ internal sealed class UnreplicatedMachine
     }
 
     /// <summary>Returns the events that were published since the last call.</summary>
-    public List<object> TakeEvents()
+    public List<object> TakeEvents(Action<ReadOnlyMemory<byte>>? onPayload = null)
     {
         var update = ScheduledWork.Feed.TakeUpdate();
         var events = new List<object>();
@@ -119,8 +119,10 @@ internal sealed class UnreplicatedMachine
         {
             for (var rest = chunk; EventBytes.TryRead(ref rest, out _, out var payload); sequence++)
             {
-                if (sequence > _lastTakenEvent)
-                    events.Add(Decode(payload)!);
+                if (sequence <= _lastTakenEvent)
+                    continue;
+                onPayload?.Invoke(payload);
+                events.Add(Decode(payload)!);
             }
         }
 

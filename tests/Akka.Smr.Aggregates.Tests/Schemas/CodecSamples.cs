@@ -197,6 +197,7 @@ internal sealed class CodecSamples(ActorSystem system)
                 UnstartedTimers = ["u"],
                 Fork = 10,
                 Unpublished = 11,
+                EventHash = 15,
             },
             value => value.Encode(), bytes => AggregateChange.Decode(bytes),
             """
@@ -204,7 +205,7 @@ internal sealed class CodecSamples(ActorSystem system)
             'timers': [{ 'key': 'k', 'command': 'tick', 'delay_ticks': 5, 'interval_ticks': 6 }], 'effects': ['mail'], 'is_end': true,
             'fingerprint': 4294967296, 'timer_answers': 'true', 'import': 2, 'start_state': 'init', 'summary': 7,
             'full_fingerprint': 9, 'fork': 10, 'unpublished': 11, 'outline': 'AQ==', 'doubts': 'Ag==',
-            'snapshot_id': 14, 'unstarted_timers': ['u']
+            'snapshot_id': 14, 'unstarted_timers': ['u'], 'event_hash': 15
             """);
 
         var locked = new PartChange("a") { Steps = { (4, Change) }, Lock = Held, ResolveAfter = new TimeSpan(5) };
@@ -225,7 +226,7 @@ internal sealed class CodecSamples(ActorSystem system)
         var codec = new AggregateRecordCodec(system.Serialization, new AggregateDefinition(typeof(byte[]), null));
         var state = Json(UserPayload.MarkAsState(system.Serialization, EntityMessages.Encode(system.Serialization, Body)));
         var metadata = new AggregateMetadata(3, -4, ["k"]) { LastImported = 5, IsImporting = true, Fork = 6 };
-        metadata = metadata with { Unpublished = 7, SnapshotId = 9, UnstartedTimers = ["u"] };
+        metadata = metadata with { Unpublished = 7, SnapshotId = 9, UnstartedTimers = ["u"], EventHash = 10 };
         var staged = new AggregateRecord(8, default, Body);
         yield return CodecSample.Of(
             "AggregateRecord",
@@ -233,7 +234,7 @@ internal sealed class CodecSamples(ActorSystem system)
             codec.Write, bytes => codec.Read(bytes) with { Bytes = null },
             $$"""
             'sequence': 2, 'created_at_index': 3, 'pending_effects': -4, 'timers': ['k'], 'state': {{state}}, 'last_imported': 5,
-            'is_importing': true, 'fork': 6, 'unpublished': 7, 'snapshot_id': 9, 'unstarted_timers': ['u'],
+            'is_importing': true, 'fork': 6, 'unpublished': 7, 'snapshot_id': 9, 'unstarted_timers': ['u'], 'event_hash': 10,
             'transactions': { 'commits': [{{CommitJson}}],
                 'lock': { {{LockFields}}, 'changes': [{{ChangeJson}}], 'staged': { 'sequence': 8, 'state': {{state}} } } }
             """);

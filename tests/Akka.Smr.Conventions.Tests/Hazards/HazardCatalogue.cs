@@ -128,5 +128,6 @@ internal static class HazardCatalogue
         ("112", "a reply to an actor's earlier incarnation makes its requests overlap, so one overtakes or outlives another"),
         ("113", "a stopped incarnation's queued snapshot replaces its successor's under the same number"),
         ("114", "a user's name looks like a name that the product derives, such as a shard's"),
+        ("115", "a state is rebuilt from an archive that lacks events, or that keeps those of a lost history"),
     ];
 }

@@ -15,6 +15,7 @@ internal static class Violations
     public const string Reader = "reader missed or repeated events";
     public const string Order = "requests were reordered";
     public const string Erasure = "erased data remains";
+    public const string Rebuild = "rebuild is wrong";
     public const string Ended = "ended aggregate affects its successor";
     public const string Coordination = "lock, session or watch is wrong";
     public const string UnexpectedError = "client got an unexpected error";

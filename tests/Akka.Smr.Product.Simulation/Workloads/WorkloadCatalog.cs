@@ -25,6 +25,7 @@ internal static class WorkloadCatalog
         ("ledger", static run => new LedgerWorkload(run)),
         ("exports", static run => new ExportWorkload(run)),
         ("stamps", static run => new StampWorkload(run)),
+        ("rebuilds", static run => new RebuildWorkload(run)),
     ];
 
     /// <summary>A workload with nodes and faults of its own. It is paired with no action, so it takes no turn among the others.</summary>

@@ -7,7 +7,7 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Aggregates.Regions.Stamps;
 
 /// <summary>
-/// Sends the requests of one call about stamps to the shards of a region. Each is addressed to a slice, so it follows splits and merges.
+/// Sends the requests of one reading call to the shards of a region. Each is addressed to a slice, so it follows splits and merges.
 /// None has an effect that a caller could see, so every failure is an <see cref="SmrRejectedException"/>.
 /// </summary>
 internal sealed class ShardCalls

@@ -1,0 +1,166 @@
+using System.Text;
+using Akka.Actor;
+using Akka.Smr.Aggregates.Definitions;
+using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Shards.Transactions;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Runtime;
+using Akka.Smr.StateMachines.Decisions;
+
+namespace Akka.Smr.Aggregates.Shards.Rebuilds;
+
+/// <summary>
+/// Decides <see cref="RebuildAggregate"/> on the leader, like a command with an asynchronous handler. Other replicas read no history: the
+/// decision has the resulting state.
+/// </summary>
+internal sealed class RebuildDecider(ShardContext shard, StateBuilder states, ActorSystem system)
+{
+    // Several times the number of aggregates that one caller rebuilds at once.
+    private const int MaxPartial = 64;
+
+    // The room in a reply for everything but the states.
+    private const int ReplyOverheadBytes = 4096;
+
+    private const string NoRemedy = "Correct this aggregate with a command and an event instead.";
+
+    private const string Imported =
+        $"A migration has imported a snapshot of the aggregate, so its events do not determine its state. {NoRemedy}";
+
+    private const string Unverified =
+        "The aggregate began before feature level 9, or while its region replicated commands, so it has no hash of its events. If the "
+        + "history has never skipped lost events, accept unverified aggregates.";
+
+    private readonly EventReplay _replay = new(shard, system.Serialization);
+
+    // By id, the least recently continued first. A new version has a new shard actor, and so a new table.
+    private readonly OrderedDictionary<string, PartialRebuild> _partial = new(StringComparer.Ordinal);
+
+    /// <summary>Starts to read the history. That ends with the command's patience, so it needs no cancellation.</summary>
+    /// <param name="id">The aggregate's id.</param>
+    /// <param name="command">The command.</param>
+    /// <param name="record">The aggregate's committed record; null if it has none.</param>
+    /// <param name="isCurrent">Returns false once the record may have changed.</param>
+    public IAsyncDecision Start(string id, RebuildAggregate command, AggregateRecord? record, Func<bool> isCurrent)
+    {
+        if (ObstacleTo(command, record) is not null || shard.Options.HistoryReader(system) is not { } history)
+            return new StartedFetch(Task.CompletedTask, null, isCurrent);
+        var known = _partial.GetValueOrDefault(id) is { } found && found.Incarnation == IncarnationOf(record!) ? found : null;
+
+        // Without a hash, only a current history shows that it has no further rows.
+        var waits = command.WaitsForHistory || record!.Metadata.EventHash == EventHash.None;
+        var earlierShards = shard.Handovers.OffsetsOf(Slices.Of(id)).PreviousFeedOffsets.Select(static feed => feed.Shard);
+        var fetch = new HistoryFetch(id, record!, known) { AwaitedShards = waits ? [shard.Options.Number, .. earlierShards] : null };
+        return new StartedFetch(fetch.Run(history, new TaskClock(system), command.Patience), fetch, isCurrent);
+    }
+
+    /// <summary>
+    /// Applies the rows that were read, and fills the change if the state is to be replaced. It may run again for the same rows.
+    /// </summary>
+    /// <returns>The reply, and the aggregate's state after the change.</returns>
+    public (RebuildReply Reply, object? State) Decide(
+        ChangeWriter writer, RebuildAggregate command, AggregateRecord? record, IAsyncDecision started)
+    {
+        var (id, state) = (writer.Change.Id, states.StateOf(record));
+        started.Completion.GetAwaiter().GetResult();
+        if (ObstacleTo(command, record) is { } obstacle)
+            return (obstacle, state);
+        if (((StartedFetch)started).Fetch is not { } fetch || fetch is { IsAtEnd: false, Rows: [] })
+            return (new RebuildReply(RebuildStatus.Lagging), state);
+
+        var replayed = _replay.Continue(id, fetch.Continued?.Replayed ?? _replay.Initial, fetch.Rows);
+        var reached = fetch.Rows is [.., var last] ? last.Number : fetch.Continued?.Reached ?? fetch.Start;
+        var isComplete = IsComplete(record!, replayed, reached);
+        _partial.Remove(id);
+        if (!fetch.IsAtEnd || (!isComplete && fetch.AwaitedShards is null))
+        {
+            Keep(id, new PartialRebuild(IncarnationOf(record!), fetch.Start, replayed) { Reached = reached, Sequence = record!.Sequence });
+            return (new RebuildReply(fetch.IsAtEnd ? RebuildStatus.Unconfirmed : RebuildStatus.Continues), state);
+        }
+
+        return !isComplete ? (RebuildReply.Of(RebuildOutcome.Incomplete, DescribeIncomplete(record!, replayed)), state)
+            : replayed.Failure is { } failure ? (RebuildReply.Of(failure.Outcome, failure.Detail), state)
+            : Finish(writer, command, record!, replayed.State);
+    }
+
+    private static long IncarnationOf(AggregateRecord record) => StepRunner.VersionOf(record).Incarnation;
+
+    private static bool IsComplete(AggregateRecord record, ReplayedState replayed, long lastRow) =>
+        record.Metadata.EventHash != EventHash.None
+            ? replayed.Hash == record.Metadata.EventHash
+            : !replayed.HasGap && replayed.Count == record.Sequence && lastRow == record.Sequence;
+
+    private static string DescribeIncomplete(AggregateRecord record, ReplayedState replayed) =>
+        (replayed.Count < record.Sequence
+            ? $"The history has {replayed.Count} of the aggregate's {record.Sequence} events. The others were trimmed before the history "
+                + "began, replaced by an imported snapshot, or lost with the journal. "
+            : record.Metadata.EventHash == EventHash.None
+            ? $"The history has {replayed.Count} events of this id, and the aggregate has {record.Sequence}. It has no hash that would "
+                + "tell its events from those of an earlier aggregate, or from those that a restore has lost. "
+            : "The history has other events than the aggregate has persisted, as after a restore of only the region or the journal. ")
+        + NoRemedy;
+
+    private RebuildReply? ObstacleTo(RebuildAggregate command, AggregateRecord? record) =>
+        shard.Api.ActiveVersion != command.Version
+            ? new RebuildReply(RebuildStatus.OtherVersion, Detail: $"shard {shard.Options.Number} runs version {shard.Api.ActiveVersion}")
+        : shard.Options.History is null ? new RebuildReply(RebuildStatus.NoHistory, Detail: $"the leader of shard {shard.Options.Number}")
+        : record is not { Sequence: > 0 } ? RebuildReply.Of(RebuildOutcome.NotFound, "No aggregate with this id has events.")
+        : record.Metadata.IsImporting ? RebuildReply.Of(RebuildOutcome.Busy, "The aggregate is being imported. Finish the migration first.")
+        : record.Metadata is { EventHash: EventHash.FromSnapshot } or { Unpublished: > 0 }
+            ? RebuildReply.Of(RebuildOutcome.Incomplete, Imported)
+        : null;
+
+    private void Keep(string id, PartialRebuild partial)
+    {
+        if (_partial.Count == MaxPartial)
+            _partial.RemoveAt(0);
+        _partial.Add(id, partial);
+    }
+
+    private (RebuildReply Reply, object? State) Finish(
+        ChangeWriter writer, RebuildAggregate command, AggregateRecord record, object? replayed)
+    {
+        var unchanged = (RebuildReply.Of(RebuildOutcome.Unchanged), record.State);
+        if (!states.Hasher.IsChanged(replayed, record.State))
+            return unchanged;
+
+        // Replicas get the state from its bytes. If a tolerated loss were compared too, every rebuild would write again.
+        var stored = new AggregateChange(writer.Change.Id) { StartState = writer.EncodeState(replayed, "rebuilt state") };
+        var rebuilt = states.StartOfEvents(stored, record);
+        if (!states.Hasher.IsChanged(rebuilt, record.State))
+            return unchanged;
+        var reply = record.Metadata.EventHash == EventHash.None && !command.AcceptsUnverified
+            ? RebuildReply.Of(RebuildOutcome.Unverified, Unverified)
+            : RebuildReply.Of(command.Writes ? RebuildOutcome.Rebuilt : RebuildOutcome.WouldChange);
+        if (command.ShowsStates)
+            reply = WithStates(reply, record.State, rebuilt);
+        if (reply.Outcome != RebuildOutcome.Rebuilt)
+            return (reply, record.State);
+
+        var change = writer.Change;
+        change.StartState = stored.StartState;
+        change.Sequence = record.Sequence + 1;
+        change.Hashes = states.Hasher.Of(rebuilt);
+        writer.Publish(change.Sequence, writer.RoundTrip(new AggregateRebuilt()), shard.Apply.UtcNow, isLast: false);
+        return (reply, rebuilt);
+    }
+
+    private RebuildReply WithStates(RebuildReply reply, object? before, object? after)
+    {
+        var (one, other) = (Encoding.UTF8.GetBytes(DisplayJson.Of(before)), Encoding.UTF8.GetBytes(DisplayJson.Of(after)));
+
+        // The reply has them in Base64.
+        var fits = (4L * (one.Length + other.Length) / 3) + ReplyOverheadBytes <= shard.Options.MaxReplyBytes(system);
+        return fits ? reply with { StateBefore = one, StateAfter = other } : reply;
+    }
+
+    private sealed class StartedFetch(Task completion, HistoryFetch? fetch, Func<bool> isCurrent) : IAsyncDecision
+    {
+        public Task Completion => completion;
+
+        /// <summary>Null if the history was not read.</summary>
+        public HistoryFetch? Fetch => fetch;
+
+        public bool IsCurrent => isCurrent();
+    }
+}

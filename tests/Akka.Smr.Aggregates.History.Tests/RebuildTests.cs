@@ -1,0 +1,180 @@
+using Akka.Actor;
+using Akka.Smr.Aggregates.Protocol;
+using Xunit;
+
+namespace Akka.Smr.Aggregates.History.Tests;
+
+/// <summary>Rebuilds states from the history. The simulation of the whole product does so under faults.</summary>
+public sealed class RebuildTests : IDisposable
+{
+    private static readonly RebuildOptions Writing = new() { DryRun = false };
+
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("smr-rebuild-");
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    [Fact]
+    public async Task New_version_repairs_the_states_of_a_wrong_handler_and_reports_each_aggregate_that_it_cannot()
+    {
+        await using var nodes = new HistoryNodes(more: "shards = 1, state = disk") { Aggregate = Props.Create<WrongAccount>() }.Start();
+        await nodes.Send("right", new Book(5));
+        await nodes.Send("wrong", new Book(5, -2));
+        await nodes.Send("long", new Book([.. Enumerable.Repeat(-1, 1200)]));
+        foreach (var command in new object[] { new Book(100), new Close(), new Book(-3) })
+            await nodes.Send("reused", command);
+        await nodes.Send("erased", new Book(100, 200));
+        await nodes.History.Erase("erased", nodes.Deadline);
+        await nodes.Send("erased", new Book(-4));
+        await nodes.Send("random", new Annotate(Throws: false));
+        await nodes.Send("throws", new Annotate(Throws: true));
+        await Import(nodes, "adapted", new(0, [Group(), Group(-1, -2), Group(-3), Group()]) { IsComplete = true });
+        await Import(nodes, "snapshot", new(1, [new(new Booked(-1), 1)]) { Snapshot = new Statement(1, 9), IsComplete = true });
+        await Import(nodes, "importing", new(0, [new(new Booked(-1), 1)]));
+        var early = await Assert.ThrowsAsync<SmrRejectedException>(() => Rebuild(nodes, 2, Writing));
+        Assert.Contains("is for version 2, but shard 1 runs version 1", early.Message);
+
+        await Deploy(nodes);
+        await nodes.Reshape(static region => region.Split(1));
+        var dry = await Rebuild(nodes, 2, null);
+        var one = await nodes.History.RebuildOne("wrong", 2, cancellationToken: nodes.Deadline);
+
+        Assert.Equal(
+            "adapted WouldChange, erased WouldChange, importing Busy, long WouldChange, random NotReplayable, reused WouldChange, "
+            + "right Unchanged, snapshot Incomplete, throws Failed, wrong WouldChange",
+            Summary(dry));
+        Assert.Contains("The handler of Annotate uses Apply.Random", dry.Single(static result => result.Id == "random").Detail);
+        Assert.Contains("no ink", dry.Single(static result => result.Id == "throws").Detail);
+        Assert.True(one.StateBefore!.Contains("\"Balance\":7") && one.StateAfter!.Contains("\"Balance\":3"), $"{one}");
+        Assert.Equal(7, (await nodes.Ask<Statement>("wrong", new Read())).Balance);
+        Assert.Equal(RebuildOutcome.NotFound, (await nodes.History.RebuildOne("nobody", 2, Writing, nodes.Deadline)).Outcome);
+
+        var rest = await Rebuild(nodes, 2, Writing with { After = dry[3].Id });
+        Assert.Equal(dry.Skip(4).Select(static result => result.Id), rest.Select(static result => result.Id));
+        var all = await Rebuild(nodes, 2, Writing);
+
+        Assert.Equal(6, all.Count(static result => result.Outcome is RebuildOutcome.Rebuilt or RebuildOutcome.Unchanged));
+        Assert.Equal(5, rest.Concat(all).Count(static result => result.Outcome == RebuildOutcome.Rebuilt));
+        Assert.Equal([5, 3, -1200, -3, -4, -6, 10], await Balances(nodes, "right wrong long reused erased adapted snapshot"));
+        Assert.DoesNotContain(await Rebuild(nodes, 2, Writing), static result => result.Outcome == RebuildOutcome.Rebuilt);
+        var last = (await nodes.EventsOf("wrong"))[^1];
+        Assert.True(last is { SequenceNr: 3, Event: AggregateRebuilt, Tags: [AggregateRebuilt.Tag] });
+
+        static ImportedEvent Group(params int[] amounts) =>
+            new(new EventGroup([.. amounts.Select(static amount => new Booked(amount))]), 1);
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task Aggregate_is_rebuilt_while_it_keeps_getting_commands()
+    {
+        await using var nodes = new HistoryNodes(more: "shards = 1") { Aggregate = Props.Create<WrongAccount>() }.Start();
+        foreach (var command in new object[] { new Book(1, 2, 3), new Close(), new Book([.. Enumerable.Repeat(-1, 1100)]) })
+            await nodes.Send("busy", command);
+        await Deploy(nodes);
+        var rebuilding = nodes.History.RebuildOne("busy", 2, Writing, nodes.Deadline);
+
+        await Task.WhenAll(Enumerable.Range(0, 4).Select(async _ =>
+        {
+            while (!rebuilding.IsCompleted)
+                await nodes.Send("busy", new Book(-1));
+        }));
+
+        Assert.Equal(RebuildOutcome.Rebuilt, (await rebuilding).Outcome);
+        var state = await nodes.Ask<Statement>("busy", new Read());
+        Assert.Equal(-state.Count, state.Balance);
+    }
+
+    [Fact]
+    [Hazard(115)]
+    public async Task History_with_other_events_of_the_same_number_or_with_too_few_changes_nothing()
+    {
+        var file = Path.Combine(_folder.FullName, "journal.backup").Replace('\\', '/');
+        await using var nodes = new HistoryNodes(more: "shards = 1") { Aggregate = Props.Create<WrongAccount>() }.Start();
+        await nodes.Send("forked", new Book(-100, -200));
+        await nodes.Current();
+        await nodes.Retry(() => nodes.Smr.Client("history").Backup(file));
+
+        // The region starts anew, and trims its events before it gets the old journal.
+        await Wipe(nodes, "n1", HistoryNodes.Journal);
+        await nodes.Send("forked", new Book(-1, -2));
+        await nodes.Send("trimmed", new Book(-1, -2));
+        await nodes.Retry(() => nodes.History.Purge(nodes.Deadline));
+        nodes.Overrides = $"akka.smr.groups.history.restore-from = \"{file}\"";
+        nodes.Aggregate = Props.Create<Account>();
+        await Wipe(nodes, HistoryNodes.Journal);
+        await Assert.ThrowsAsync<SmrInvalidPositionException>(() => Rebuild(nodes, 2, Writing));
+        await nodes.Retry(() => nodes.History.SkipLostEvents(nodes.Deadline));
+        await AwaitVersion(nodes);
+        await nodes.Send("trimmed", new Book(-3));
+
+        var results = await Rebuild(nodes, 2, Writing with { AcceptUnverified = true });
+
+        Assert.Equal("forked Incomplete, trimmed Incomplete", Summary(results));
+        Assert.Contains("has other events", results.Single(static result => result.Id == "forked").Detail);
+        Assert.Contains("has 1 of the aggregate's 3 events", results.Single(static result => result.Id == "trimmed").Detail);
+        Assert.Equal([3, 0], await Balances(nodes, "forked trimmed"));
+    }
+
+    [Fact]
+    public async Task Held_level_and_replicated_commands_are_refused_and_their_aggregates_need_acceptance_later()
+    {
+        await using var nodes = new HistoryNodes(more: "shards = 1")
+        {
+            Aggregate = Props.Create<WrongAccount>(),
+            Overrides = "akka.smr-upgrade.hold-feature-level = 8",
+            Adjust = static settings => settings with { BootstrapsWithCommands = true },
+        }.Start();
+        await nodes.Send("old", new Book(-2));
+        foreach (var command in new object[] { new Book(100), new Close(), new Book(-3) })
+            await nodes.Send("reused", command);
+        Assert.Contains("hold-feature-level", (await Assert.ThrowsAsync<SmrRejectedException>(() => Rebuild(nodes, 1, null))).Message);
+
+        nodes.Overrides = "";
+        await Deploy(nodes);
+        Assert.Contains("ReplicateDecisions", (await Assert.ThrowsAsync<SmrRejectedException>(() => Rebuild(nodes, 2, null))).Message);
+        Assert.True((await nodes.Smr.Region(HistoryNodes.Region).ReplicateDecisions()).IsDone);
+        await Polling.Until("the switch", () => nodes.Smr.Status("notes.1"), static status => status.ReplicatesDecisions);
+        await nodes.Send("old", new Book(-1));
+
+        Assert.Equal("old Unverified, reused Incomplete", Summary(await Rebuild(nodes, 2, Writing)));
+        Assert.Equal([1, 3], await Balances(nodes, "old reused"));
+        Assert.Equal("old Rebuilt, reused Incomplete", Summary(await Rebuild(nodes, 2, Writing with { AcceptUnverified = true })));
+        Assert.Equal([-3, 3], await Balances(nodes, "old reused"));
+    }
+
+    private static string Summary(List<RebuildResult> results) =>
+        string.Join(", ", results.Select(static result => $"{result.Id} {result.Outcome}").Order(StringComparer.Ordinal));
+
+    private static async Task<List<RebuildResult>> Rebuild(HistoryNodes nodes, int version, RebuildOptions? options) =>
+        await nodes.History.Rebuild(version, options, nodes.Deadline).ToListAsync();
+
+    private static async Task<IEnumerable<int>> Balances(HistoryNodes nodes, string ids) =>
+        (await Task.WhenAll(ids.Split(' ').Select(id => nodes.Ask<Statement>(id, new Read())))).Select(static state => state.Balance);
+
+    private static Task<long> Import(HistoryNodes nodes, string id, ImportEvents import) =>
+        nodes.Retry(() => nodes.Ask<long>(id, new AdaptedImport(import)));
+
+    private static async Task Wipe(HistoryNodes nodes, params string[] wiped)
+    {
+        await nodes.StopAll();
+        Array.ForEach(wiped, nodes.Wipe);
+        nodes.Start();
+    }
+
+    /// <summary>Restarts the region from a snapshot, with version 2.</summary>
+    private static async Task Deploy(HistoryNodes nodes)
+    {
+        await nodes.Smr.Client("notes.1").TakeSnapshot();
+        await nodes.Stop("n1");
+        nodes.Aggregate = Props.Create<Account>();
+        nodes.Start("n1");
+        await AwaitVersion(nodes);
+    }
+
+    private static async Task AwaitVersion(HistoryNodes nodes)
+    {
+        await nodes.Retry(() => nodes.Ask<Statement>("any", new Read()));
+        await Polling.Until(
+            "version 2", () => nodes.Smr.Status("notes.1"), static status => status is { StateMachineVersion: 2, FeatureLevel: >= 9 });
+    }
+}
