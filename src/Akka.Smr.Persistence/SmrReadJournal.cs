@@ -122,7 +122,11 @@ public sealed class SmrReadJournal :
 
         var (envelopes, offset) = (new List<EventEnvelope>(1), new Sequence(stored.Offset));
         foreach (var adapted in _adapters.Get(value.GetType()).FromJournal(value, row.AdapterManifest).Events)
-            envelopes.Add(new EventEnvelope(offset, row.PersistenceId, row.SequenceNr, adapted, row.Timestamp, [.. row.Tags]));
+        {
+            string[] tags = [.. row.Tags, .. row.Notes];
+            envelopes.Add(new EventEnvelope(offset, row.PersistenceId, row.SequenceNr, adapted, row.Timestamp, tags));
+        }
+
         return envelopes;
     }
 }

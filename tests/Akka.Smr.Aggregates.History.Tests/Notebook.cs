@@ -24,6 +24,9 @@ internal sealed record Quote;
 /// <summary>Is refused, with the last text as the reason.</summary>
 internal sealed record Complain;
 
+/// <summary>Is refused, with the text in the refusal's value.</summary>
+internal sealed record ComplainOf(string Text);
+
 /// <summary>Both a command and the message of its effect, which no worker answers.</summary>
 internal sealed record Mail(string Text);
 
@@ -47,6 +50,7 @@ internal sealed class Notebook : Aggregate<Pages>
         });
         Command<Quote>((state, _) => Reply(state.Last));
         Command<Complain>((state, _) => Refuse(state.Last));
+        Command<ComplainOf>((_, complaint) => Refuse(new Written(complaint.Text)));
         Command<Mail>((_, mail) =>
         {
             Effects.Run(mail);

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Persistence.Query;
+using Akka.Smr.Calls;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.History.Tests;
@@ -67,6 +68,30 @@ public class PurgedCopiesTests
             Assert.Equal("kept", await nodes.Retry(() => nodes.Ask<string>("john", quote)));
             Assert.Equal("kept", await nodes.Retry(() => nodes.Ask<string>("john", keyed)));
         }
+    }
+
+    [Fact]
+    public async Task Metadata_reaches_the_history_and_a_purge_removes_it_with_the_values_of_refusals()
+    {
+        await using var nodes = new HistoryNodes(1, "shards = 1").Start();
+        await nodes.Send("john", new Write("plain"));
+        var notes = nodes.Smr.Aggregates(HistoryNodes.Region);
+        var metadata = new Dictionary<string, string> { ["user"] = Secret, ["a=b"] = "c=d", ["none"] = "" };
+        Assert.Equal(1, (await notes.Execute<int>("jane", new Write("text", "tag"), new() { Metadata = metadata })).ValueOrThrow());
+        Task<AggregateResult<object?>> Complain() => notes.Execute("jane", new ComplainOf(Secret), new() { Key = "key" });
+        Assert.Equal(new Written(Secret), (await Complain()).RefusalValue);
+        await nodes.Current();
+        Assert.Equal(metadata, Assert.Single(await nodes.EventsOf("jane")).Metadata().ToDictionary());
+        Assert.Empty(Assert.Single(await nodes.EventsOf("john")).Tags);
+        Assert.Empty(await nodes.All(nodes.History.ReadJournal.CurrentEventsByTag($"smr-metadata:user={Secret}", Offset.NoOffset())));
+        Assert.NotEmpty(nodes.FilesWith(Secret));
+        await nodes.History.Erase("jane", nodes.Deadline);
+
+        var report = await nodes.Retry(() => nodes.History.Purge(nodes.Deadline));
+
+        Assert.Empty(report.Remaining);
+        Assert.Empty(nodes.FilesWith(Secret));
+        Assert.True(await Complain() is { Failure: SmrFailure.Refused, RefusalValue: null });
     }
 
     [Fact]

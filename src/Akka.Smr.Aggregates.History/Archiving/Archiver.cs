@@ -2,6 +2,7 @@ using Akka.Event;
 using Akka.Smr.Aggregates.Events;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Serialization;
+using Akka.Smr.Calls;
 using Akka.Smr.Events;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Persistence.Protos;
@@ -74,7 +75,7 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
     private static bool IsErasure(RegionEvent read, byte[] erased) => read.Happened.IsLast && BodyOf(read).AsSpan().SequenceEqual(erased);
 
     private static long SizeOf(RegionEvent read) => BytesPerEvent + BodyOf(read).Length + (3 * read.Happened.AggregateId.Length)
-        + TagsOf(read.Happened).Sum(static tag => 3 * (tag.Length + 1));
+        + TagsOf(read.Happened).Concat(HistoryMetadata.NotesOf(read.Happened)).Sum(static tag => 3 * (tag.Length + 1));
 
     private static IEnumerable<string> TagsOf(AggregateEvent happened) =>
         HistoryTransactions.TagsOf(happened).Concat(HistoryEventGaps.TagsOf(happened));
@@ -149,6 +150,9 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
         SequenceNr = happened.Sequence,
         Timestamp = happened.At.UtcTicks,
         Tags = { TagsOf(happened).Select(RegionArchive.Storable) },
+        Notes = { HistoryMetadata.NotesOf(happened) },
+        IsLast = happened.IsLast,
+        SourceSequenceNr = happened.Sequence,
         Payload = new Payload
         {
             Serializer = AggregateSerializer.Id,

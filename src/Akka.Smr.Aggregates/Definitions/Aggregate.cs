@@ -69,7 +69,7 @@ public abstract class Aggregate<TState> : AggregateBase
     }
 
     /// <summary>
-    /// Declares the handler for commands of this type. It returns <see cref="Persist"/>, <see cref="Refuse"/> or <see cref="Reply"/>.
+    /// Declares the handler for commands of this type. It returns <see cref="Persist"/>, <c>Refuse</c> or <see cref="Reply"/>.
     /// Command and query handlers are matched by type in declaration order, and the first match is used.
     /// </summary>
     protected void Command<T>(Func<TState, T, Decision<TState>> decide)
@@ -154,8 +154,16 @@ public abstract class Aggregate<TState> : AggregateBase
     protected static Decision<TState> Refuse(string reason)
     {
         ArgumentException.ThrowIfNullOrEmpty(reason);
-        return new Decision<TState> { Refusal = reason };
+        return new Decision<TState> { Refusal = new CommandFailure(reason) };
     }
+
+    /// <summary>
+    /// Refuses the command with an object that the caller gets as <c>RefusalValue</c>. It is serialized like a reply, to at most 12 KiB.
+    /// A query handler may return this too.
+    /// </summary>
+    /// <param name="value">Describes the refusal, such as a record or an enum value.</param>
+    /// <param name="reason">The message for the caller. By default, the name of the value's type, or of the enum value.</param>
+    protected static Decision<TState> Refuse(object value, string? reason = null) => new() { Refusal = CommandFailure.Of(value, reason) };
 
     /// <summary>
     /// Declares the previous version of the aggregate and how to convert its state. This class must have a

@@ -1,3 +1,5 @@
+using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Calls;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Scheduling;
 
@@ -15,6 +17,12 @@ internal sealed class AggregateContext(AggregateDefinition definition)
     public string Id => TurnFor("An aggregate's Id is available").Id;
 
     public ApplyContext Apply => TurnFor("Apply can be used").Apply;
+
+    public CurrentAggregate Current => TurnFor("Current() can be used") is { Sequence: { } sequence } turn
+        ? new CurrentAggregate(turn.Metadata.VersionAt(sequence), turn.CommandMetadata ?? CallMetadata.None)
+        : throw new InvalidOperationException(
+            "An event handler cannot use Current(), because a state must depend on its events alone. Read it in the command handler, and "
+            + "put the value into the event.");
 
     private AggregateTurn Turn => TurnFor("Timers and Effects can be used");
 

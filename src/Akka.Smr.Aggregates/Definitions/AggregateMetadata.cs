@@ -47,6 +47,11 @@ internal readonly record struct AggregateMetadata(long CreatedAtIndex, int Pendi
     public AggregateMetadata AfterEvent(long fork, ulong eventHash = Definitions.EventHash.None) =>
         this with { Fork = fork == 0 ? Fork : fork, EventHash = eventHash };
 
+    /// <summary>
+    /// Returns the version at an event. A fork issues the lost sequence numbers again, so the first event after it changes the incarnation.
+    /// </summary>
+    public AggregateVersion VersionAt(long sequence) => sequence > 0 ? new(CreatedAtIndex + Fork, sequence) : AggregateVersion.None;
+
     /// <summary>Returns a copy with the given timer.</summary>
     public AggregateMetadata With(string timer) => this with { Timers = Add(Timers, timer) };
 

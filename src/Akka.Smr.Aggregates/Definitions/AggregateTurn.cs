@@ -18,6 +18,12 @@ internal class AggregateTurn(string id, AggregateMetadata metadata, ApplyContext
     /// <summary>The aggregate's pending timers and effects, with the changes of this turn.</summary>
     public AggregateMetadata Metadata { get; protected set; } = metadata;
 
+    /// <summary>The number of the aggregate's last event before this turn. Null for event handlers, which must not depend on it.</summary>
+    public long? Sequence { get; set; }
+
+    /// <summary>The metadata of the command; null for none.</summary>
+    public IReadOnlyDictionary<string, string>? CommandMetadata { get; init; }
+
     /// <summary>True once an asynchronous handler has returned. Work that it has left running must not use the turn.</summary>
     public bool HasEnded { get; set; }
 

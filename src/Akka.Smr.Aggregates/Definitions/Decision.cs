@@ -1,4 +1,5 @@
 using Akka.Smr.Aggregates.Definitions;
+using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates;
 
@@ -18,7 +19,7 @@ public sealed record Decision<TState> : IDecision
 
     internal IReadOnlyList<object> Events { get; init; } = [];
 
-    internal string? Refusal { get; init; }
+    internal CommandFailure? Refusal { get; init; }
 
     internal bool IsEnd { get; init; }
 
@@ -26,7 +27,7 @@ public sealed record Decision<TState> : IDecision
 
     IReadOnlyList<object> IDecision.Events => Events;
 
-    string? IDecision.Refusal => Refusal;
+    CommandFailure? IDecision.Refusal => Refusal;
 
     bool IDecision.IsEnd => IsEnd;
 
@@ -63,5 +64,5 @@ public sealed record Decision<TState> : IDecision
     object? IDecision.ReplyTo(object? state) => _reply is null ? _constant : _reply((TState)state!);
 
     private static InvalidOperationException Refused() =>
-        new("Reply cannot be combined with Refuse: the caller of a refused command receives only the reason.");
+        new("Reply cannot be combined with Refuse: the caller of a refused command receives only the refusal.");
 }

@@ -1,3 +1,5 @@
+using Akka.Smr.StateMachines;
+
 namespace Akka.Smr.Aggregates.Definitions;
 
 /// <summary>The non-generic view of a <see cref="Decision{TState}"/>.</summary>
@@ -7,7 +9,7 @@ internal interface IDecision
     IReadOnlyList<object> Events { get; }
 
     /// <summary>The reason for refusing the command; null if it is accepted.</summary>
-    string? Refusal { get; }
+    CommandFailure? Refusal { get; }
 
     /// <summary>True if the aggregate ends after these events.</summary>
     bool IsEnd { get; }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Akka.Smr.Aggregates.Model;
 
 namespace Akka.Smr.Aggregates;
@@ -18,6 +19,12 @@ public sealed record AggregateEvent(string AggregateId, long Sequence, object Ev
     /// True if the aggregate ended with this event. A new aggregate may reuse the id; its events are numbered from 1 again.
     /// </summary>
     public bool IsLast { get; init; }
+
+    /// <summary>
+    /// The metadata of the call or transaction that has persisted the event, such as the user and the trace; empty if it had none. The
+    /// event of a timer or of an effect's result has the <c>correlation</c> and <c>causation</c> that those have inherited.
+    /// </summary>
+    public IReadOnlyDictionary<string, string> Metadata { get; init; } = ImmutableDictionary<string, string>.Empty;
 
     /// <summary>The id of the transaction that has persisted the event; null for the event of a single command.</summary>
     public string? TransactionId { get; init; }

@@ -17,5 +17,16 @@ internal sealed record AggregateCommand(string Id, object Message) : AggregateEn
     /// </summary>
     public long? RouteIndex { get; init; }
 
-    Feature? IVersionedCommand.RequiredFeature => Message is RebuildAggregate ? Feature.Rebuilds : null;
+    /// <summary>Null unless it is a typed call, whose reply is a <see cref="Transactions.TransactionReply"/> with the version.</summary>
+    public TypedCall? Call { get; init; }
+
+    Feature? IVersionedCommand.RequiredFeature =>
+        Call is not null ? Feature.TypedCalls : Message is RebuildAggregate ? Feature.Rebuilds : null;
+}
+
+/// <summary>Marks a request whose caller gets the aggregate's version.</summary>
+/// <param name="IfVersion">The version that the aggregate must have before a command; null for any.</param>
+internal sealed record TypedCall(AggregateVersion? IfVersion)
+{
+    public static TypedCall Unconditional { get; } = new(IfVersion: null);
 }

@@ -10,4 +10,7 @@ internal sealed record AggregateEffect(string Id, object Message, long CreatedAt
     /// The idempotency key from a transaction, or from before the aggregate moved; empty if the key is that of the shard's entry.
     /// </summary>
     public string Key { get; init; } = "";
+
+    /// <summary>Returns the command that delivers the effect's reply to its aggregate.</summary>
+    public AggregateEffectResult ResultOf(object reply) => new(Id, reply, CreatedAtIndex) { Metadata = CallMetadata.Inherited(Metadata) };
 }

@@ -9,4 +9,7 @@ internal abstract record AggregateEnvelope(string Id, object Message) : ICommand
 {
     /// <inheritdoc />
     public ReadOnlyMemory<byte> Payload { get; init; }
+
+    /// <summary>The <see cref="CallMetadata"/> of a command, timer, effect or result; null for none.</summary>
+    public IReadOnlyDictionary<string, string>? Metadata { get; init; }
 }

@@ -13,6 +13,12 @@ internal sealed record AggregateMessage(string Id, object Message) : IEntityMess
     /// <summary>The idempotency key of a command; null for none.</summary>
     public RequestKey? Key { get; init; }
 
+    /// <summary>Null unless the caller gets the aggregate's version.</summary>
+    public TypedCall? Call { get; init; }
+
+    /// <summary>The metadata of a typed command; null for none.</summary>
+    public IReadOnlyDictionary<string, string>? Metadata { get; init; }
+
     /// <inheritdoc cref="AggregateCommand.RouteIndex" />
     public long? RouteIndex { get; set; }
 
@@ -20,6 +26,6 @@ internal sealed record AggregateMessage(string Id, object Message) : IEntityMess
 
     /// <inheritdoc />
     public object For(MessageKind kind) => kind == MessageKind.Query
-        ? new AggregateQuery(Id, Message)
-        : new AggregateCommand(Id, Message) { Key = Key, RouteIndex = RouteIndex };
+        ? new AggregateQuery(Id, Message) { WantsVersion = Call is not null }
+        : new AggregateCommand(Id, Message) { Key = Key, RouteIndex = RouteIndex, Call = Call, Metadata = Metadata };
 }

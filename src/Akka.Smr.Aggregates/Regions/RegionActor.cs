@@ -3,6 +3,7 @@ using Akka.Event;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Protocol.Transactions;
+using Akka.Smr.Aggregates.Regions.Calls;
 using Akka.Smr.Aggregates.Regions.Transactions;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
@@ -169,6 +170,9 @@ internal sealed class RegionActor : TimerActor
                 break;
             case RouteUnordered route:
                 _router.Route(route.Slice, route.Message, route.Completion, isUnordered: true);
+                break;
+            case RouteCall call:
+                _router.Route(call.Slice, call.Message, call.Completion, isUnordered: false);
                 break;
             case OverdueTransactions overdue:
                 RegionExtension.Of(Context.System).TransactionDriverFor(_settings.Name)

@@ -28,6 +28,9 @@ internal sealed class RoutedRequest(IActorRef region, RequestCompletion? complet
     /// <summary>The message for the shard.</summary>
     public required object Message { get; set; }
 
+    /// <summary>The kind of a message without a wrapper, if its caller has stated one.</summary>
+    public MessageKind Intent => Message is AggregateMessage { Call: not null } ? MessageKind.Command : MessageKind.None;
+
     /// <summary>The deadline for finding the request's shard.</summary>
     public required TimeSpan Deadline { get; init; }
 

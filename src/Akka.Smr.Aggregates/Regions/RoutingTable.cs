@@ -70,7 +70,7 @@ internal sealed class RoutingTable(
         if (!_open.HasAnyFor(request.Slice))
             route.Index = _lookedUpAt.GetValueOrDefault(route.Shard);
         request.EnterRoute(route.Index, _open);
-        ShardOf(route.Shard).Submit(request.Message, MessageKind.None, request, request.Span);
+        ShardOf(route.Shard).Submit(request.Message, request.Intent, request, request.Span);
         return true;
     }
 

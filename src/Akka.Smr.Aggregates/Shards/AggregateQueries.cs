@@ -1,6 +1,7 @@
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Shards.Transactions;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Fidelity;
@@ -8,7 +9,7 @@ using Akka.Smr.StateMachines.Fidelity;
 namespace Akka.Smr.Aggregates.Shards;
 
 /// <summary>Answers the queries for one aggregate: those of the user, of an operator and of a migration.</summary>
-internal sealed class AggregateQueries(ShardContext shard)
+internal sealed class AggregateQueries(ShardContext shard, Akka.Serialization.Serialization serialization)
 {
     public object? Run(AggregateQuery query, bool ignoresLock)
     {
@@ -22,17 +23,18 @@ internal sealed class AggregateQueries(ShardContext shard)
         if (record is { HasPendingChanges: true } && !ignoresLock)
             return Locked(query.Id);
         record = record?.WithoutTransactions();
-        shard.EnterAggregate(record, new DirectTurn(query.Id, record?.Metadata ?? default, shard.Apply, shard.Api));
+        var turn = new DirectTurn(query.Id, record?.Metadata ?? default, shard.Apply, shard.Api) { Sequence = record?.Sequence ?? 0 };
+        shard.EnterAggregate(record, turn);
         if (record is not null)
             shard.Aggregate.State = StateCopy.Of(shard.Aggregate.State);
         try
         {
             return shard.Definition.Handlers.Find(query.Message.GetType())!.Run(query.Message) switch
             {
-                IDecision { Refusal: { } refusal } => StateMachineApi.Fail(refusal),
+                IDecision { Refusal: { } refusal } => refusal,
                 IDecision => throw new InvalidOperationException(
                     $"The query {query.Message.GetType().Name} returned a Decision. Return the reply itself, or Refuse."),
-                var answer => answer,
+                var answer => query.WantsVersion ? StepRunner.WithVersion(serialization, shard.Api, answer, record) : answer,
             };
         }
         finally

@@ -26,6 +26,9 @@ internal sealed class ChangeWriter(
 
     public AggregateChange Change => change;
 
+    /// <summary>The metadata of the command, which its events get; null for none.</summary>
+    public IReadOnlyDictionary<string, string>? Metadata { get; init; }
+
     /// <summary>Returns the <see cref="DecisionDraft.Required"/> of the complete change.</summary>
     public List<RequiredMessage> Required()
     {
@@ -57,6 +60,7 @@ internal sealed class ChangeWriter(
                 Tags = tags,
                 IsLast = isLast,
                 MissingBefore = change.Unpublished,
+                Metadata = Metadata ?? CallMetadata.None,
                 Follows = offsets.PreviousFeedOffsets,
             }));
         change.Events.Add(published);
@@ -75,7 +79,7 @@ internal sealed class ChangeWriter(
         _events.Add((type, read, question is not null));
     }
 
-    public void AddWork(RecordingTurn turn, (AttemptId Attempt, int Index)? lockedStep)
+    public void AddWork(RecordingTurn turn, (AttemptId Attempt, int Index)? lockedStep, IReadOnlyDictionary<string, string>? metadata)
     {
         foreach (var (key, message, delay, interval) in CollectionsMarshal.AsSpan(turn.Timers))
         {
@@ -83,7 +87,10 @@ internal sealed class ChangeWriter(
             byte[] command = [];
             if (message is not null)
             {
-                var timer = new AggregateTimer(change.Id, message, key, interval > TimeSpan.Zero);
+                var timer = new AggregateTimer(change.Id, message, key, interval > TimeSpan.Zero)
+                {
+                    Metadata = CallMetadata.Inherited(metadata),
+                };
                 command = Encode(timer);
                 if (ReadBack(timer, command, "timer message").GetType() is var read && !definition.IsCommand(read))
                     throw new InvalidOperationException(
@@ -99,6 +106,7 @@ internal sealed class ChangeWriter(
             var effect = new AggregateEffect(change.Id, message, turn.Metadata.CreatedAtIndex)
             {
                 Key = lockedStep is var (attempt, step) ? $"{attempt.ToHex()}-{step}-{change.Effects.Count}" : "",
+                Metadata = metadata,
             };
             change.Effects.Add(Encode(effect));
             ReadBack(effect, change.Effects[^1], "effect");

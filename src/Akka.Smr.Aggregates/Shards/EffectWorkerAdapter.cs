@@ -19,8 +19,12 @@ internal sealed class EffectWorkerAdapter(Props worker) : UntypedActor
         {
             case EffectCall { Message: AggregateEffect effect } request when _effect is null:
                 (_group, _effect) = (Sender, effect);
-                Context.Watch(Context.ActorOf(worker, "worker")).Tell(
-                    request with { Message = effect.Message, Key = effect.Key.Length > 0 ? effect.Key : request.Key });
+                Context.Watch(Context.ActorOf(worker, "worker")).Tell(request with
+                {
+                    Message = effect.Message,
+                    Key = effect.Key.Length > 0 ? effect.Key : request.Key,
+                    Metadata = effect.Metadata ?? CallMetadata.None,
+                });
                 break;
             case Terminated:
                 Context.Stop(Self);
@@ -29,7 +33,7 @@ internal sealed class EffectWorkerAdapter(Props worker) : UntypedActor
                 _group.Tell(failure);
                 break;
             default:
-                _group.Tell(_effect is null ? message : new AggregateEffectResult(_effect.Id, message, _effect.CreatedAtIndex));
+                _group.Tell(_effect is null ? message : _effect.ResultOf(message));
                 break;
         }
     }

@@ -25,7 +25,9 @@ internal sealed class LoggedCommands(ShardContext shard, Action<AggregateEvent> 
     public object? RunCommand(AggregateCommand command)
     {
         shard.Pending.Clear();
-        return command.Key is null ? Run(command.Id, command.Message) : RunUndecided(command.Id, attempt: default, "idempotency keys");
+        return command is { Key: null, Call: null }
+            ? Run(command.Id, command.Message)
+            : RunUndecided(command.Id, attempt: default, command.Call is null ? "idempotency keys" : "typed commands");
     }
 
     /// <summary>Returns the reply to a message that needs decisions.</summary>
@@ -99,7 +101,7 @@ internal sealed class LoggedCommands(ShardContext shard, Action<AggregateEvent> 
         if (record is { Metadata.IsImporting: true })
             return StateMachineApi.Fail(ImportBatch.StillImporting(id));
         var metadata = record?.Metadata ?? new AggregateMetadata(shard.Apply.Index, 0, null);
-        var turn = new DirectTurn(id, metadata, shard.Apply, shard.Api);
+        var turn = new DirectTurn(id, metadata, shard.Apply, shard.Api) { Sequence = record?.Sequence ?? 0 };
         shard.EnterAggregate(record, turn);
         try
         {
@@ -107,19 +109,21 @@ internal sealed class LoggedCommands(ShardContext shard, Action<AggregateEvent> 
             var decision = shard.Definition.Handlers.Find(message.GetType())!.Run(message) as IDecision
                 ?? throw new InvalidOperationException(AggregateDefinition.NullDecision(message));
             if (decision.Refusal is { } refusal)
-                return StateMachineApi.Fail(refusal);
+                return refusal;
             if (decision.IsEmptyPersist && !shard.Api.Has(Feature.EmptyDecisions))
-                return StateMachineApi.Fail(EmptyPersist);
+                return CommandFailure.Error(EmptyPersist);
             if (before is not null && _repeats.FindRefusal(before, decision.Events, turn) is { } repetition)
             {
                 if (record is not null)
                     shard.Store.Put(id, record with { State = before });
-                return StateMachineApi.Fail(repetition);
+                return CommandFailure.Error(repetition);
             }
 
             var (sequence, last) = (record?.Sequence ?? 0, decision.Events.Count - 1);
+            turn.Sequence = null;
             for (var i = 0; i < decision.Events.Count; i++)
                 ApplyAndPublish(id, ++sequence, decision.Events[i], shard.Apply.UtcNow, isLast: decision.IsEnd && i == last);
+            turn.Sequence = record?.Sequence ?? 0;
             var reply = decision.ReplyTo(shard.Aggregate.State);
             if (decision.IsEnd)
                 EndAggregate(turn);

@@ -70,7 +70,7 @@ internal sealed class ShardActor : StateMachineBase
         api.DeclareSize("aggregates and their keys", "Set state = disk for the region, or add nodes.", () => store.BytesInMemory);
         api.DeclareSourceCheck(() => Shard.Handovers.IsSourceChecked);
         _commands = new LoggedCommands(Shard, Publish);
-        var queries = new AggregateQueries(Shard);
+        var queries = new AggregateQueries(Shard, system.Serialization);
         var (changes, steps) = DeclareDecider(system);
         var transactions = new TransactionHandlers(Shard, steps, system);
 
@@ -140,6 +140,7 @@ internal sealed class ShardActor : StateMachineBase
         var commands = new ShardDecider(aggregate, states, api, Apply, store, slices, serialization, samples)
         {
             Rebuilds = new Rebuilds.RebuildDecider(Shard, states, system),
+            Region = Shard.Options.Region,
         };
         var changes = new ChangeApplier(
             aggregate, states, api, Apply, store, slices, serialization, samples, warning => WarnOnce(aggregate, Shard.Options, warning));

@@ -20,6 +20,9 @@ internal sealed class ShardDecider(
 
     public required RebuildDecider Rebuilds { get; init; }
 
+    /// <inheritdoc cref="ShardOptions.Region" />
+    public string Region { get; init; } = "";
+
     public static CommandTarget? TargetOf(object command) => command switch
     {
         AggregateEnvelope envelope => new CommandTarget(envelope.Id, Slices.Of(envelope.Id)),
@@ -48,7 +51,11 @@ internal sealed class ShardDecider(
         context.Shift = (offsets.Index, offsets.Ticks);
         if (message is RebuildAggregate rebuild)
             return Rebuilds.Start(id, rebuild, record, IsCurrent);
-        var turn = new RecordingTurn(id, record?.Metadata ?? default, context);
+        var turn = new RecordingTurn(id, record?.Metadata ?? default, context)
+        {
+            Sequence = record?.Sequence ?? 0,
+            CommandMetadata = MetadataOf(command),
+        };
         var state = states.PrivateState(record);
         var decision = ((Prepared)prepared).IsForEnded || record is { Metadata.IsImporting: true }
             ? Task.FromResult<IDecision?>(null)
@@ -60,9 +67,9 @@ internal sealed class ShardDecider(
             context.ActiveVersion == shard.ActiveVersion && slices.Serves(slice) && ReferenceEquals(slices.OffsetsOf(slice), offsets);
     }
 
-    public DecisionDraft? Decide(object command, object prepared, IAsyncDecision? started, out string refusal)
+    public DecisionDraft? Decide(object command, object prepared, IAsyncDecision? started, out CommandFailure? refusal)
     {
-        refusal = "";
+        refusal = null;
         var (change, message, (before, record)) = (NewChange(command), MessageOf(command), (Prepared)prepared);
         if (((Prepared)prepared).IsForEnded)
             return new DecisionDraft([], Reply: null, prepared);
@@ -75,7 +82,7 @@ internal sealed class ShardDecider(
         change.Fork = fork == metadata.Fork ? 0 : fork;
         change.Unpublished = metadata.Unpublished;
         change.EventHash = record?.Sequence > 0 ? metadata.EventHash : shard.Has(Feature.Rebuilds) ? EventHash.Empty : EventHash.None;
-        var writer = new ChangeWriter(change, serialization, offsets, _definition, shard, samples);
+        var writer = new ChangeWriter(change, serialization, offsets, _definition, shard, samples) { Metadata = MetadataOf(command) };
         if (ImportBatch.Of(message) is { } import)
             return DecideImport(writer, import, record, out refusal);
         if (message is ResolveSetAsideWork resolve)
@@ -88,17 +95,17 @@ internal sealed class ShardDecider(
 
         if (record is { Metadata.IsImporting: true })
         {
-            refusal = ImportBatch.StillImporting(change.Id);
+            refusal = new CommandFailure(ImportBatch.StillImporting(change.Id));
             return null;
         }
 
-        var turn = new RecordingTurn(change.Id, metadata, apply);
+        var turn = new RecordingTurn(change.Id, metadata, apply) { Sequence = record?.Sequence ?? 0, CommandMetadata = writer.Metadata };
         aggregate.AggregateContext.Enter(turn);
         try
         {
             var handled = RunHandler(message, record, turn, (StartedHandler?)started);
-            refusal = handled.Decision.Refusal ?? "";
-            return handled.Decision.Refusal is null ? Complete(writer, handled, (Prepared)prepared, turn) : null;
+            refusal = handled.Decision.Refusal;
+            return refusal is null ? Complete(writer, handled, (Prepared)prepared, turn) : null;
         }
         finally
         {
@@ -123,6 +130,14 @@ internal sealed class ShardDecider(
         EffectGivenUp { Message: AggregateEffect effect } givenUp => givenUp with { Message = effect.Message },
         AggregateTimer { Message: EffectGivenUp { Message: AggregateEffect } retried } => MessageOf(retried),
         _ => ((AggregateEnvelope)command).Message,
+    };
+
+    private static IReadOnlyDictionary<string, string>? MetadataOf(object command) => command switch
+    {
+        AggregateCommand call => call.Metadata,
+        EffectGivenUp { Message: AggregateEffect effect } => CallMetadata.Inherited(effect.Metadata),
+        AggregateTimer { Message: EffectGivenUp { Message: AggregateEffect } retried } => MetadataOf(retried),
+        _ => ((AggregateEnvelope)command).Metadata,
     };
 
     private static long CreatorOf(object result) => result is EffectGivenUp { Message: AggregateEffect effect }
@@ -165,7 +180,9 @@ internal sealed class ShardDecider(
                 (bodies[i], events[i]) = writer.RoundTrip(decision.Events[i]);
             turn.Answers = [];
             change.StartState = record?.Sequence > 0 ? default : states.Initial.BytesFor(shard);
+            turn.Sequence = null;
             state = states.DecideEvents(change, record, events, turn);
+            turn.Sequence = record?.Sequence ?? 0;
             (change.TimerAnswers, turn.Answers) = (turn.Answers.ToArray(), null);
             (change.Sequence, change.IsEnd) = (record?.Sequence ?? 0, decision.IsEnd);
             for (var i = 0; i < events.Length; i++)
@@ -178,11 +195,23 @@ internal sealed class ShardDecider(
         var reply = decision.ReplyTo(decision.ReadsState ? StateCopy.Of(state) : null);
         if (decision.IsEnd)
             turn.End();
-        writer.AddWork(turn, prepared.LockedStep);
+        writer.AddWork(turn, prepared.LockedStep, writer.Metadata is { } metadata ? MetadataOfWork(metadata, change, turn) : null);
         return Draft(writer, reply, prepared.Before, state, turn);
     }
 
-    private DecisionDraft? DecideImport(ChangeWriter writer, ImportEvents import, AggregateRecord? record, out string refusal)
+    /// <summary>Returns a command's metadata for its timers and effects, whose cause is the version that the command leaves.</summary>
+    private IReadOnlyDictionary<string, string> MetadataOfWork(
+        IReadOnlyDictionary<string, string> metadata, AggregateChange change, RecordingTurn turn)
+    {
+        if (turn is { Timers: null, Effects: null })
+            return metadata;
+        var version = change.Sequence > 0
+            ? turn.Metadata.AfterEvent(change.Fork).VersionAt(change.Sequence)
+            : turn.Metadata.VersionAt(turn.Sequence ?? 0);
+        return CallMetadata.CausedBy(metadata, $"{Region}/{change.Id}/{version}");
+    }
+
+    private DecisionDraft? DecideImport(ChangeWriter writer, ImportEvents import, AggregateRecord? record, out CommandFailure? refusal)
     {
         var change = writer.Change;
 
@@ -191,7 +220,7 @@ internal sealed class ShardDecider(
         var batch = ended > 0
             ? ImportBatch.Duplicate(change.Id, import, ended) with { Sequence = import.After + import.Events.Count }
             : ImportBatch.For(change.Id, import, record, aggregate);
-        refusal = batch.Refusal ?? "";
+        refusal = batch.Refusal is null ? null : new CommandFailure(batch.Refusal);
         if (batch.Refusal is not null)
             return null;
         if (!batch.IsStored)
@@ -214,7 +243,7 @@ internal sealed class ShardDecider(
             var state = states.DecideEvents(change, record, [.. events.Select(static one => one.Read.Event)], turn);
             if (import.RefusesTimers && turn.Refusal is { } pendingTimer)
             {
-                refusal = pendingTimer;
+                refusal = new CommandFailure(pendingTimer);
                 return null;
             }
 

@@ -7,6 +7,7 @@ using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Aggregates.Shards.Keys;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.StateMachines;
 
@@ -26,17 +27,18 @@ internal static class ShardPurge
     public static string? RedactReplies(PurgeReplies command, StateMachineApi shard, ShardKeys keys)
     {
         var erased = command.Erased.ToHashSet();
+        var keepsKinds = shard.Has(Feature.TypedCalls);
         foreach (var (count, row) in keys.Scan(Enumerable.Range(0, Slices.Count), KeyRow.At(command.From)).Index())
         {
             if (count == KeysPerStep)
                 return row.Cursor;
             if (row.Kind != KeyRowKind.Key || KeyEntry.Read(row.Body) is not { Subjects: { } subjects } entry || !erased.Overlaps(subjects))
                 continue;
-            keys.Put(row.WithBody((entry with { Subjects = null, Outcome = RedactOutcome(entry.Outcome) }).Write()));
+            keys.Put(row.WithBody((entry with { Subjects = null, Outcome = RedactOutcome(entry.Outcome, keepsKinds) }).Write()));
         }
 
         shard.InvalidateDecisions();
-        shard.RedactReplies(name => MayConcern(Encoding.UTF8.GetString(name), command.Region, erased), Redact);
+        shard.RedactReplies(name => MayConcern(Encoding.UTF8.GetString(name), command.Region, erased), reply => Redact(reply, keepsKinds));
         return null;
     }
 
@@ -48,7 +50,7 @@ internal static class ShardPurge
     });
 
     /// <summary>Returns a serialized reply without the application's data; empty if nothing else is left.</summary>
-    public static ReadOnlyMemory<byte> Redact(ReadOnlyMemory<byte> reply)
+    public static ReadOnlyMemory<byte> Redact(ReadOnlyMemory<byte> reply, bool keepsKinds)
     {
         // The first byte is the payload format, and the serializer's id follows it.
         var head = UserPayload.HeadOf(reply.Span);
@@ -58,7 +60,7 @@ internal static class ShardPurge
             return default;
 
         // An evicted reply would count as done, although it may record a refusal or an attempt without an outcome.
-        return (byte[])[.. head, .. RedactOutcome(reply[head.Length..])];
+        return (byte[])[.. head, .. RedactOutcome(reply[head.Length..], keepsKinds)];
     }
 
     /// <summary>The session of a proxy, and that of a transaction of version 1.1.0, do not show which aggregates have replied.</summary>
@@ -66,12 +68,14 @@ internal static class ShardPurge
         session.Length == 0 || session.Contains(RequestKey.NumberSeparator, StringComparison.Ordinal)
         || SessionNames.IdsIn(session).Any(id => erased.Contains(RequestKey.SubjectOf(region, id)));
 
-    private static byte[] RedactOutcome(ReadOnlyMemory<byte> outcome)
+    /// <summary>Version 1.3.0 drops the whole cause of a refusal, so only a shard without that version keeps its kind.</summary>
+    private static byte[] RedactOutcome(ReadOnlyMemory<byte> outcome, bool keepsKinds)
     {
         var recorded = TransactionReplyCodec.Read(outcome);
         return TransactionReplyCodec.Write(recorded with
         {
             Detail = recorded.Status == ReplyStatus.Refused ? RemovedReason : recorded.Detail,
+            Cause = keepsKinds ? FailureCause.KindOnly(recorded.Cause) : null,
             Results = [.. recorded.Results.Select(static step => step.Reply.Length == 0 || IsNull(step.Reply) ? step : step.Purged())],
         });
     }

@@ -23,7 +23,8 @@ internal sealed class TransactionHandlers(ShardContext shard, StepRunner steps, 
         shard.Api.Declare(new Handler<ReadSteps>(
             read => shard.Enter(read.Id) is { } redirect ? redirect with { IsQuery = true } : Read(read), isQuery: true));
         shard.Api.Declare(new Handler<QueryDespiteLock>(
-            query => queries.Run(new AggregateQuery(query.Id, query.Query), ignoresLock: true), isQuery: true));
+            query => queries.Run(new AggregateQuery(query.Id, query.Query) { WantsVersion = query.WantsVersion }, ignoresLock: true),
+            isQuery: true));
         shard.DeclareCommand<TransactionMessage>(message => commands.RunUndecided(message.Id, message.Attempt, "transactions"));
         shard.Api.Declare(new Handler<GetTransactions>(query => ListTransactions(query.SharedWith), isQuery: true));
         shard.Api.Declare(new Handler<GetHoldings>(

@@ -2,8 +2,12 @@ using System.ComponentModel;
 using Akka.Actor;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Transactions;
+using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Aggregates.Regions.Calls;
 using Akka.Smr.Aggregates.Regions.Transactions;
 using Akka.Smr.Aggregates.Shards;
+using Akka.Smr.Calls;
+using Akka.Smr.Clients;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Fidelity;
@@ -108,6 +112,24 @@ public sealed class AggregateTest
             : (null, rejection.Detail));
     }
 
+    /// <summary>Runs a command as <c>AggregateClient</c> sends it, with an expected version, a key or metadata.</summary>
+    /// <inheritdoc cref="When(object)" />
+    public AggregateOutcome When(object command, AggregateCallOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(command);
+        ArgumentNullException.ThrowIfNull(options);
+        var caller = new LastResult();
+        if (TypedCalls.Command(_system, region: "", _id, command, options, caller) is { Message: AggregateMessage message } call)
+        {
+            call.Completion.Answer(_shard.TryEncode(message.For(MessageKind.Command), region: null, out var bytes, out var rejection)
+                ? _shard.ResultOf(_shard.Deliver(Verified(() => _shard.Run(bytes))))
+                : Results.Rejected(rejection.Reason, rejection.Detail!));
+        }
+
+        var result = TypedCalls.ResultOf<object?>(caller.Result, _system.Serialization);
+        return Outcome(result.Value, result.Detail, result.Failure, result.RefusalValue);
+    }
+
     /// <summary>Runs a query. The outcome contains the reply or refusal, and no events.</summary>
     public AggregateOutcome Ask(object query)
     {
@@ -137,7 +159,7 @@ public sealed class AggregateTest
     public AggregateOutcome Answer(object answer)
     {
         ArgumentNullException.ThrowIfNull(answer);
-        return Outcome(Verified(() => _shard.Answer(call => new AggregateEffectResult(call.Id, answer, call.CreatedAtIndex))));
+        return Outcome(Verified(() => _shard.Answer(call => call.ResultOf(answer))));
     }
 
     /// <summary>Returns the aggregate's state.</summary>
@@ -164,11 +186,21 @@ public sealed class AggregateTest
         }
     }
 
-    private AggregateOutcome Outcome((object? Reply, string? WhyNot) result)
+    private AggregateOutcome Outcome((object? Reply, string? WhyNot) run)
+    {
+        var result = _shard.ResultOf(run);
+        return Outcome(result.Value, result.Detail, result.Failure, result.RefusalValue);
+    }
+
+    private AggregateOutcome Outcome(object? reply, string? refusal, SmrFailure failure, object? value)
     {
         Check();
         var events = _shard.TakeEvents(_history.AddPublished);
-        return new AggregateOutcome([.. events.Select(static happened => happened.Event)], result.Reply, result.WhyNot);
+        return new AggregateOutcome([.. events.Select(static happened => happened.Event)], reply, refusal)
+        {
+            Failure = failure,
+            RefusalValue = value,
+        };
     }
 
     private void Check()
@@ -218,5 +250,12 @@ public sealed class AggregateTest
         }
 
         return new AggregateTransaction(new TransactionRequest([]), (request, _) => Task.FromResult(Commit(request, tests)));
+    }
+
+    private sealed class LastResult : RequestCompletion
+    {
+        public SmrResult<object?> Result { get; private set; }
+
+        public override void Answer(in SmrResult<object?> result) => Result = result;
     }
 }

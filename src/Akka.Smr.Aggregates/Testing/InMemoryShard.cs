@@ -78,6 +78,10 @@ internal sealed class InMemoryShard
             ? (null, error)
             : result;
 
+    /// <summary>Converts the reply or failure text of the last request to its caller's result.</summary>
+    public SmrResult<object?> ResultOf((object? Reply, string? WhyNot) run) =>
+        run.WhyNot is { } text ? Runner.TakeFailure(text) : new SmrResult<object?> { Value = run.Reply };
+
     /// <summary>Runs a command and returns its reply or failure.</summary>
     public (object? Reply, string? WhyNot) Run(object command) => Run(Encode(command));
 

@@ -43,10 +43,10 @@ internal sealed class InMemoryTransactionHost(
             return;
         }
 
-        var (value, whyNot) = shard.Run(bytes);
-        if (value is TransactionReply reply)
+        var result = shard.ResultOf(shard.Run(bytes));
+        if (result.Value is TransactionReply reply)
             (LastStamp, _fence) = (Math.Max(LastStamp, reply.Stamp), Math.Max(_fence, reply.Fence));
-        onResult(new SmrResult<object?> { Outcome = whyNot is null ? SmrOutcome.Done : SmrOutcome.Failed, Value = value, Detail = whyNot });
+        onResult(result);
     }
 
     public void Forget(AggregateAddress home, AttemptId attempt, IReadOnlyList<Dependency> receipts) =>

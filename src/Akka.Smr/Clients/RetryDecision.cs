@@ -63,7 +63,7 @@ internal static class RetryDecision
                 result = request.Kind == RequestKind.Opening ? Results.Done(null, reply.At) : Done(reply, request.Caller?.Expected, decode);
                 return NextStep.Finish;
             case ReplyKind.Failed:
-                result = Results.Failed(Text(reply), reply.At);
+                result = Failed(reply, decode);
                 return NextStep.Finish;
             case ReplyKind.ReplyTooLarge or ReplyKind.ReplyForgotten:
                 result = Results.Unknown(UnknownReason.UnreadableReply, Text(reply)) with
@@ -180,6 +180,13 @@ internal static class RetryDecision
         }
     }
 
+    private static SmrResult<object?> Failed(in Reply reply, Func<ReadOnlyMemory<byte>, Type?, object?> decode) =>
+        FailureCause.ToResult(reply.Cause, Text(reply), value => decode(value, null)) with
+        {
+            Index = reply.At.Index.Value,
+            Term = reply.At.Term.Value,
+        };
+
     private static SmrKeyOutcome FirstOutcome(in Reply reply, Func<ReadOnlyMemory<byte>, Type?, object?> decode)
     {
         if (KeyReply.Decode(reply.Payload) is not { } recorded)
@@ -189,7 +196,7 @@ internal static class RetryDecision
         {
             ReplyKind.Done => Done(first, expected: null, decode),
             ReplyKind.ReplyTooLarge or ReplyKind.ReplyForgotten => Results.Unknown(UnknownReason.UnreadableReply, Text(first)),
-            _ => Results.Failed(Text(first), first.At),
+            _ => Failed(first, decode),
         };
         return SmrKeyOutcome.Of(result with { Index = recorded.Index });
     }

@@ -41,6 +41,8 @@ internal sealed class TaskRequestCompletion<T>(TaskCreationOptions continuations
             Value = result.Value is T value ? value : default!,
             Index = result.Index,
             Term = result.Term,
+            Failure = result.Failure,
+            RefusalValue = result.RefusalValue,
             Rejection = result.Rejection,
             Unknown = result.Unknown,
             Detail = result.Detail,

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Akka.Actor;
 
 namespace Akka.Smr.StateMachines;
@@ -12,7 +13,14 @@ namespace Akka.Smr.StateMachines;
 /// The idempotency key: unique to this effect and the same in every attempt. Pass it to the external system for deduplication.
 /// </param>
 /// <param name="Attempt">The number of this attempt on the current leader, starting at 1.</param>
-public sealed record EffectCall(object Message, string Key, int Attempt) : INoSerializationVerificationNeeded;
+public sealed record EffectCall(object Message, string Key, int Attempt) : INoSerializationVerificationNeeded
+{
+    /// <summary>
+    /// For an aggregate's effect, the metadata of the command that has started it, with that command's region, id and version as
+    /// <c>causation</c>. Empty if the command had none, and for the effect of a replicated actor.
+    /// </summary>
+    public IReadOnlyDictionary<string, string> Metadata { get; init; } = ImmutableDictionary<string, string>.Empty;
+}
 
 /// <summary>
 /// A command to a state machine that uses <see cref="ReplicatedEffects.Run"/>: all attempts of an effect have failed, and it will not be

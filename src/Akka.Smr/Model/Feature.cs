@@ -123,4 +123,7 @@ internal sealed record Feature(string Name, int Level)
 
     /// <summary>The hash of an aggregate's events, and the command and the event that rebuild its state.</summary>
     public static Feature Rebuilds { get; } = new("Rebuilding a state from its events", 9);
+
+    /// <summary>An aggregate's command with a version or metadata, and the cause of a failure in sessions and keys.</summary>
+    public static Feature TypedCalls { get; } = new("A typed call, or a transaction with metadata,", 9);
 }

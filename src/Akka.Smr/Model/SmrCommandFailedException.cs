@@ -1,5 +1,6 @@
 using System.Runtime.Serialization;
 using Akka.Actor;
+using Akka.Smr.Calls;
 
 namespace Akka.Smr;
 
@@ -21,6 +22,7 @@ public sealed class SmrCommandFailedException : AkkaException
         : base(info, context)
     {
         Index = info.GetInt64(nameof(Index));
+        Failure = FailureIn(info);
     }
 
     /// <inheritdoc />
@@ -28,9 +30,31 @@ public sealed class SmrCommandFailedException : AkkaException
     {
         base.GetObjectData(info, context);
         info.AddValue(nameof(Index), Index);
+        info.AddValue(nameof(Failure), (int)Failure);
     }
 #pragma warning restore SYSLIB0051, CS0672
 
     /// <summary>The log index of the command, or the applied index at which a query was served.</summary>
     public long Index { get; }
+
+    /// <summary>Tells a refusal from an exception of the handler.</summary>
+    public SmrFailure Failure { get; init; }
+
+    /// <summary>
+    /// The value with which the handler has refused the request; null if it gave none. An exception that is sent to another node loses it,
+    /// so ask through a proxy on the caller's own node.
+    /// </summary>
+    public object? RefusalValue { get; init; }
+
+    /// <summary>Reads the kind from a serialized exception. An earlier release writes none.</summary>
+    internal static SmrFailure FailureIn(SerializationInfo info)
+    {
+        foreach (var entry in info)
+        {
+            if (entry.Name == nameof(Failure))
+                return (SmrFailure)info.GetInt32(nameof(Failure));
+        }
+
+        return SmrFailure.Unspecified;
+    }
 }

@@ -7,8 +7,8 @@ public enum SmrOutcome : byte
     Done = 0,
 
     /// <summary>
-    /// The handler called <c>Fail</c> or threw. <see cref="SmrResult{T}.Detail"/> has the reason or the exception's message. A failed
-    /// command is committed, but leaves the state unchanged on every replica.
+    /// The handler called <c>Fail</c> or threw; see <see cref="SmrResult{T}.Failure"/>. <see cref="SmrResult{T}.Detail"/> has the reason or
+    /// the exception's message. A failed command is committed, but leaves the state unchanged on every replica.
     /// </summary>
     Failed = 1,
 

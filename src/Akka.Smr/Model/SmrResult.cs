@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
+using Akka.Smr.Calls;
 
 namespace Akka.Smr;
 
@@ -24,6 +25,12 @@ public readonly record struct SmrResult<T>
 
     /// <summary>The term of the entry at <see cref="Index"/>.</summary>
     public long Term { get; init; }
+
+    /// <summary>Tells a refusal from an exception, if the outcome is <see cref="SmrOutcome.Failed"/>.</summary>
+    public SmrFailure Failure { get; init; }
+
+    /// <summary>The value with which the handler has refused the request; null if it gave none.</summary>
+    public object? RefusalValue { get; init; }
 
     /// <summary>The reason, if the outcome is <see cref="SmrOutcome.Rejected"/>.</summary>
     public SmrRejection Rejection { get; init; }
@@ -61,6 +68,7 @@ public readonly record struct SmrResult<T>
         var builder = new StringBuilder("SmrResult { Outcome = ").Append(Outcome).Append(Outcome switch
         {
             SmrOutcome.Done => $", Value = {Value}",
+            SmrOutcome.Failed when Failure != SmrFailure.Unspecified => $", Failure = {Failure}",
             SmrOutcome.Rejected => $", Rejection = {Rejection}",
             SmrOutcome.Unknown => $", Unknown = {Unknown}",
             _ => "",

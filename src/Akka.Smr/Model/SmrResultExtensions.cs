@@ -32,7 +32,8 @@ public static class SmrResultExtensions
             SmrOutcome.Rejected when result.FirstOutcome is { } first => new SmrKeyReusedException(detail, first),
             SmrOutcome.Rejected =>
                 new SmrRejectedException(result.Rejection, detail, result.Leader, result.RetryAfter) { Code = result.Code },
-            SmrOutcome.Failed => new SmrCommandFailedException(detail, result.Index),
+            SmrOutcome.Failed =>
+                new SmrCommandFailedException(detail, result.Index) { Failure = result.Failure, RefusalValue = result.RefusalValue },
             _ => new SmrUnknownOutcomeException(result.Unknown, detail),
         };
     }

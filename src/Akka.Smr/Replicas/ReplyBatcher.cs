@@ -59,7 +59,7 @@ internal sealed class ReplyBatcher(int maxBatchBytes, MessageBatcher batcher)
         var bytes = 0L;
         for (var i = 0; i < replies.Count; i++)
         {
-            var size = ReplyOverheadBytes + replies[i].Payload.Length;
+            var size = ReplyOverheadBytes + replies[i].Payload.Length + (replies[i].Cause?.Length ?? 0);
             if (i > first && bytes + size > maxBatchBytes)
             {
                 batcher.Tell(page.Proxy, header.ToBatch(replies.GetRange(first, i - first)), self);

@@ -55,6 +55,9 @@ internal sealed class ReplySender(ReplicaContext host)
         Answer(waiter, new Reply(waiter.Request, kind, outcome.At, RefusalReason.None, payload)
         {
             Code = outcome is { Kind: ReplyKind.Invalid, Code: ReasonCode.None } ? ReasonCode.Other : outcome.Code,
+            Cause = payload.Length + outcome.Cause?.Length > host.Settings.MaxCommandBytes
+                ? FailureCause.KindOnly(outcome.Cause)
+                : outcome.Cause,
 
             // A client that does not know the cause learns from this flag that the command may be accepted later.
             IsUnsupportedByMember = outcome.Code is ReasonCode.UnsupportedByMember or ReasonCode.LowFeatureLevel

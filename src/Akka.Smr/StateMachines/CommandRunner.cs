@@ -65,12 +65,13 @@ internal sealed class CommandRunner(
         {
             var reply = early is null ? handler.Run(command) : ((SplitHandler)handler).Apply(command, early.Value);
             definition.Rows?.ThrowIfFaulted();
+            var format = RulesFor.ReplyFormatOf(payload, entry.Kind);
+            var replyRules = RulesFor.Reply(entry.Kind, format, definition.Losses.RepliesTo(entry.Kind));
             if (reply is CommandFailure refused)
-                return TextOutcome(ReplyKind.Failed, entry.Id, refused.Reason);
+                return Refusal(refused, entry.Id, replyRules);
 
             var streamed = reply as IStreamedReply;
-            var format = RulesFor.ReplyFormatOf(payload, entry.Kind);
-            var bytes = Encode(streamed?.Empty ?? reply, RulesFor.Reply(entry.Kind, format, definition.Losses.RepliesTo(entry.Kind)));
+            var bytes = Encode(streamed?.Empty ?? reply, replyRules);
             var third = entry.Kind.IsChecked && UserPayload.IsAkkaJson(bytes) ? TryEncodeInThirdFormat(reply) : null;
             var sorted = ignoresOrder && streamed is null
                 ? SortedForm.Of(serialization, reply, third ?? bytes, PayloadUse.Reply, third is null ? format : PayloadFormatVersion.Third)
@@ -88,7 +89,7 @@ internal sealed class CommandRunner(
             definition.Rows?.ThrowIfFaulted();
             (NeedsRollback, Thrown) = (definition.Accept is null, thrown);
             HandlerExceptionLog.Report(serialization.System, command, thrown);
-            return TextOutcome(ReplyKind.Failed, entry.Id, MessageOf(thrown));
+            return Failure(entry.Id, MessageOf(thrown), FailureCause.Threw);
         }
         finally
         {
@@ -155,19 +156,16 @@ internal sealed class CommandRunner(
         {
             var answer = handler.Run(query);
             definition.Rows?.ThrowIfFaulted();
-            return answer switch
-            {
-                CommandFailure refused => TextOutcome(ReplyKind.Failed, position.At, refused.Reason),
-                var reply => new Outcome(
-                    ReplyKind.Done, position.At,
-                    Encode(reply, RulesFor.LocalReply(UserPayload.FormatOf(payload), definition.Losses.Replies))),
-            };
+            var rules = RulesFor.LocalReply(UserPayload.FormatOf(payload), definition.Losses.Replies);
+            return answer is CommandFailure refused
+                ? Refusal(refused, position.At, rules)
+                : new Outcome(ReplyKind.Done, position.At, Encode(answer, rules));
         }
         catch (Exception thrown) when (!NonDeterministicFailure.OutsideLog(thrown))
         {
             definition.Rows?.ThrowIfFaulted();
             HandlerExceptionLog.Report(serialization.System, query, thrown);
-            return TextOutcome(ReplyKind.Failed, position.At, MessageOf(thrown));
+            return Failure(position.At, MessageOf(thrown), FailureCause.Threw);
         }
         finally
         {
@@ -224,6 +222,12 @@ internal sealed class CommandRunner(
 
     // A state machine without a log, as in a test, has every feature.
     private int LevelAt(Entry entry) => definition.Runner?.Level.At(entry.Index.Value) ?? FeatureLevels.Newest;
+
+    private static Outcome Failure(EntryId at, string text, byte[]? cause) =>
+        TextOutcome(ReplyKind.Failed, at, text) with { Cause = cause };
+
+    private Outcome Refusal(CommandFailure refusal, EntryId at, PayloadRules rules) =>
+        Failure(at, refusal.Reason, refusal.CauseWith(refusal.Value is { } value ? Encode(value, rules) : null));
 
     private byte[] Encode(object? reply, PayloadRules rules) => UserPayload.Encode(serialization, ThrowIfTask(reply), rules);
 

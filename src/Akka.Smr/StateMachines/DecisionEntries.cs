@@ -43,19 +43,21 @@ internal sealed class DecisionEntries(StateMachineVersions versions)
     /// <param name="entry">An entry of one of the kinds for decisions.</param>
     /// <param name="staged">The result of a decision that this replica has made; null otherwise.</param>
     /// <param name="sessions">The group's sessions.</param>
+    /// <param name="level">The group's feature level.</param>
     /// <param name="verifies">False if an operator has accepted that results differ from the recorded ones.</param>
-    public Outcome Run(Entry entry, object? staged, SessionTable sessions, bool verifies)
+    public Outcome Run(Entry entry, object? staged, SessionTable sessions, AppliedLevel level, bool verifies)
     {
         if (entry.Kind == EntryKind.DecisionsOn || entry.Kind == EntryKind.AllUpgraded)
             Decisions.Switch(entry.Index);
         else if (entry.Kind == EntryKind.DecisionPart)
             Decisions.AddPart(entry.Payload.Span);
         else
-            return ApplyDecision(entry, Decisions.Complete(entry.Payload), staged, sessions, verifies);
+            return ApplyDecision(entry, Decisions.Complete(entry.Payload), staged, sessions, level, verifies);
         return new Outcome(ReplyKind.Done, entry.Id, UserPayload.NullPayload);
     }
 
-    private Outcome ApplyDecision(Entry entry, in LoggedDecision decision, object? staged, SessionTable sessions, bool verifies)
+    private Outcome ApplyDecision(
+        Entry entry, in LoggedDecision decision, object? staged, SessionTable sessions, AppliedLevel level, bool verifies)
     {
         var runner = versions.Current.Decisions
             ?? throw new UnknownCommandException("It is a decision of an aggregate, but this state machine is not a shard.");
@@ -91,7 +93,7 @@ internal sealed class DecisionEntries(StateMachineVersions versions)
 
         var outcome = decision.Outcome;
         if (isInSession)
-            sessions.Record(command, RecordedOutcome.Encode(outcome), decision.HasFailed);
+            sessions.Record(command, RecordedOutcome.Encode(RecordedOutcome.Storable(outcome, entry, level)), decision.HasFailed);
         if (order == OrderVerdict.InOrder)
             sessions.Senders.Advance(command.Order, entry.ClusterTimeTicks);
         return outcome;

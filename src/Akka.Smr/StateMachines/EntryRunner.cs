@@ -160,7 +160,7 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
         if (kind == EntryKind.Command || kind == EntryKind.VettedCommand)
             return RunWithoutSession(entry, read);
         if (kind == EntryKind.Decision || kind == EntryKind.DecisionPart || kind == EntryKind.DecisionsOn || kind == EntryKind.AllUpgraded)
-            return _decisions.Run(entry, read, Sessions, verifies: Results.PendingAcceptance is null);
+            return _decisions.Run(entry, read, Sessions, Level, verifies: Results.PendingAcceptance is null);
         if (kind == EntryKind.TimeDue)
             return FireTimer(entry);
         if (kind == EntryKind.EffectAnswer)
@@ -195,7 +195,7 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
         if (Sessions.Remembers(keyed.SessionHash))
             return new Outcome(ReplyKind.KeyRecord, entry.Id, default);
         var outcome = RunHandler(entry, keyed.Command, read);
-        Keys.Record(keyed, entry, outcome, versions.Current.Commands.Unbuilt);
+        Keys.Record(keyed, entry, RecordedOutcome.Storable(outcome, entry, Level), versions.Current.Commands.Unbuilt);
         return outcome;
     }
 
@@ -331,7 +331,11 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
 
         // Only an idempotency key gives these answers. Nothing has run, and the key answers a duplicate in the same way.
         if (outcome.Kind is not (ReplyKind.KeyRecord or ReplyKind.ReplyForgotten))
-            Sessions.Record(command, RecordedOutcome.Encode(outcome), hasFailed: redirect is not null || outcome.Kind != ReplyKind.Done);
+        {
+            var stored = RecordedOutcome.Encode(RecordedOutcome.Storable(outcome, entry, Level));
+            Sessions.Record(command, stored, hasFailed: redirect is not null || outcome.Kind != ReplyKind.Done);
+        }
+
         return outcome;
     }
 }

@@ -101,6 +101,9 @@ internal readonly record struct Outcome(ReplyKind Kind, EntryId At, ReadOnlyMemo
 {
     /// <summary>See <see cref="Reply.Code"/>. Sessions and keys do not record it, so set it only in an outcome that they omit.</summary>
     public ReasonCode Code { get; init; }
+
+    /// <inheritdoc cref="Reply.Cause" />
+    public byte[]? Cause { get; init; }
 }
 
 /// <summary>To the state machine: run these queries against the current state, which is at least as recent as they require.</summary>

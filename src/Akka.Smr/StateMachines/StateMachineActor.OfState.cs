@@ -45,7 +45,7 @@ public abstract class StateMachineActor<TState> : StateMachineBase
 
     /// <summary>
     /// Declares the handler of a command type. It returns the next state and the reply, which may be null. If the reply is
-    /// <see cref="StateMachineBase.Fail"/>, the state is unchanged.
+    /// <see cref="StateMachineBase.Fail(string)"/>, the state is unchanged.
     /// </summary>
     protected void Command<T>(Func<TState, T, (TState Next, object? Reply)> handler)
         where T : notnull

@@ -31,7 +31,7 @@ namespace Akka.Smr.StateMachines;
 /// <para>
 /// Checkpoints of up to <c>rollback-checkpoint-bytes</c> are kept in memory. One is taken after every <c>rollback-log-bytes</c> of
 /// commands, and the group waits for it. A larger state is read from its last stored snapshot, and all commands since are replayed. Such a
-/// state machine should reject commands with <see cref="StateMachineBase.Fail"/> or derive from <see cref="StateMachineActor{TState}"/>.
+/// state machine should reject commands with <c>Fail</c> or derive from <see cref="StateMachineActor{TState}"/>.
 /// Neither needs a rollback.
 /// </para>
 /// <para>

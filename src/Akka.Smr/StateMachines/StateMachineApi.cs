@@ -30,6 +30,9 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     /// <summary>The group's client sessions. Available once the state machine has started.</summary>
     public SessionTable Sessions => _definition.Runner!.Sessions;
 
+    /// <summary>Returns true if a named session is open or has expired lately. False without a log, as in a test.</summary>
+    public bool RemembersSession(UInt128 hash) => _definition.Runner?.Sessions.Remembers(hash) == true;
+
     /// <summary>The active version of the state machine.</summary>
     public int ActiveVersion => _definition.Runner?.ActiveVersion ?? machine.Apply.ActiveVersion;
 

@@ -19,6 +19,7 @@ internal sealed class UnreplicatedMachine
 {
     private readonly Akka.Serialization.Serialization _serialization;
     private long _lastTakenEvent;
+    private byte[]? _cause;
 
     /// <summary>Creates the state machine in all its versions. Call it inside an actor: Akka.NET constructs actors nowhere else.</summary>
     public UnreplicatedMachine(Props machine, Akka.Serialization.Serialization serialization)
@@ -75,6 +76,7 @@ internal sealed class UnreplicatedMachine
         }
         catch (Exception thrown) when (!NonDeterministicFailure.OutsideLog(thrown))
         {
+            _cause = FailureCause.Threw;
             return (null, CommandRunner.MessageOf(thrown));
         }
 
@@ -96,6 +98,14 @@ internal sealed class UnreplicatedMachine
     /// <summary>Runs a query as of an entry and its times.</summary>
     public (object? Reply, string? WhyNot) RunQuery(ReadOnlyMemory<byte> query, EntryId at, long clusterTimeTicks, long utcTicks) =>
         Decode(Versions.Current.Commands.Query(query, new Position(at, clusterTimeTicks, utcTicks)));
+
+    /// <summary>Returns the result that a caller gets for a failure text, with the last run's cause. It reports each cause once.</summary>
+    public SmrResult<object?> TakeFailure(string text)
+    {
+        var result = FailureCause.ToResult(_cause, text, Decode);
+        _cause = null;
+        return result;
+    }
 
     /// <summary>Fires the first timer, which must be due, and returns its serialized command for the caller to run.</summary>
     public ReadOnlyMemory<byte> FireTimer(long clusterTimeTicks) => ScheduledWork.TakeDue(clusterTimeTicks, isChecked: true)!.Command;
@@ -153,6 +163,7 @@ internal sealed class UnreplicatedMachine
     private (object? Reply, string? WhyNot) Decode(in Outcome outcome)
     {
         LastReplyBytes = outcome.Payload.Length;
+        _cause = outcome.Cause;
         return outcome.Kind == ReplyKind.Done ? (Decode(outcome.Payload), null) : (null, Encoding.UTF8.GetString(outcome.Payload.Span));
     }
 }

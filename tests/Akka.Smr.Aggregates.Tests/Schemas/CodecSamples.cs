@@ -31,6 +31,7 @@ internal sealed class CodecSamples(ActorSystem system)
         $"'attempt': {AttemptJson}, 'transaction': 't', 'ticket': 28, 'home': {HomeJson}, 'results': {ResultsJson}";
     private const string ChangeJson = "{ 'id': 'a', 'sequence': 29 }";
     private const string ReplyJson = "{ 'status': 1, 'attempt': {} }";
+    private const string MetadataJson = "{ 'entries': [{ 'key': 'a' }, { 'key': 'user', 'value': 'ann' }] }";
     private const string FingerprintJson = "'AQAAAAIAAAAAAAAAAwAAAAAAAAA='";
 
     private static readonly AttemptId Attempt = new(21, 22);
@@ -44,6 +45,7 @@ internal sealed class CodecSamples(ActorSystem system)
     private static readonly RequestFingerprint Fingerprint = new(1, 2, 3);
     private static readonly KeyRow Row = KeyRow.StartOf(1);
     private static readonly byte[] Body = Bytes("body");
+    private static readonly Dictionary<string, string> Metadata = new() { ["user"] = "ann", ["a"] = "" };
 
     private readonly AggregateSerializer _serializer = new((ExtendedActorSystem)system);
     private readonly string _body = Json(UserPayload.Encode(system.Serialization, Body, PayloadUse.Request, PayloadFormatVersion.Second));
@@ -60,6 +62,19 @@ internal sealed class CodecSamples(ActorSystem system)
             "AggregateEnvelope", new EventSample("a", Body) { Outline = Bytes("line"), Doubts = Bytes("bits"), StartState = Bytes("init") },
             $"'id': 'a', 'message': {_body}, 'outline': 'line', 'doubts': 'bits', 'start_state': 'init'");
         yield return Sent("AggregateEnvelope", new AggregateEffect("a", Body, 1), $"'id': 'a', 'message': {_body}, 'created_at_index': 1");
+        yield return Sent(
+            "AggregateEnvelope", new AggregateCommand("a", Body) { Call = new(new(1, 2)), Metadata = Metadata },
+            $"'id': 'a', 'message': {_body}, 'metadata': {MetadataJson}, 'if_version': {{ 'incarnation': 1, 'sequence': 2 }}");
+        yield return Sent(
+            "AggregateEnvelope", new AggregateCommand("a", Body) { Call = new(AggregateVersion.None) },
+            $"'id': 'a', 'message': {_body}, 'if_version': {{}}");
+        yield return Sent(
+            "AggregateEnvelope", new AggregateQuery("a", Body) { WantsVersion = true },
+            $"'id': 'a', 'message': {_body}, 'wants_version': true");
+        yield return CodecSample.Of(
+            "AggregateEvent", new AggregateEvent("a", 1, new SerializedEvent(Body)) { Metadata = Metadata },
+            value => EventCodec.Write(value, system.Serialization), bytes => EventCodec.Read(bytes, null),
+            $"'aggregate_id': 'a', 'sequence': 1, 'event': 'body', 'metadata': {MetadataJson}");
         yield return CodecSample.Of(
             "AggregateEvent",
             new AggregateEvent("a", 1, new SerializedEvent(Body))
@@ -107,11 +122,15 @@ internal sealed class CodecSamples(ActorSystem system)
             new CommitSteps(participants) { Tickets = Tickets, Results = Results, Stamp = 1, Fingerprint = -2 },
             $"'participants': {json}, 'tickets': {TicketsJson}, 'results': {ResultsJson}, 'stamp': 1, 'fingerprint': -2");
         yield return OfTransaction(new QueryAfterLock("a", Body), $"'query': {_body}");
+        yield return OfTransaction(new QueryDespiteLock("a", Body) { WantsVersion = true }, $"'query': {_body}, 'wants_version': true");
+        yield return OfTransaction(
+            new CommitSteps([participants[0] with { Metadata = Metadata }]), $"'participants': {json}, 'metadata': {MetadataJson}");
     }
 
     private IEnumerable<CodecSample> Outcomes()
     {
         yield return OfTransaction(new RecordOutcome("a", Reply), $"'outcome': {ReplyJson}");
+        yield return Sent("TransactionReply", Reply with { Cause = Body }, "'status': 1, 'attempt': {}, 'cause': 'body'");
         yield return OfTransaction(new ForgetCommits([("a", Attempt)]), "'commits': [{ 'begun': 21, 'nonce': 22, 'home': 'a' }]");
         yield return OfTransaction(
             new FinishLock("a", 1, IsCommitted: true) { Dependencies = [new("g", 2)] },
@@ -154,11 +173,12 @@ internal sealed class CodecSamples(ActorSystem system)
                 HasFailed = true,
                 Reply = Bytes("done"),
                 Change = Body,
+                Cause = Bytes("kind"),
             },
             value => value.Encode(), bytes => LoggedDecision.Decode(bytes),
             """
             'index': 9, 'term': 2, 'base': 3, 'cluster_ticks': 4, 'utc_ticks': 5, 'seed': 6, 'session': 'name', 'timer': 'k',
-            'effect_index': 7, 'effect_ordinal': 8, 'has_failed': true, 'reply': 'done', 'change': 'body'
+            'effect_index': 7, 'effect_ordinal': 8, 'has_failed': true, 'reply': 'done', 'change': 'body', 'cause': 'kind'
             """);
 
         var state = new DecisionState();

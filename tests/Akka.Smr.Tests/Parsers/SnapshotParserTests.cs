@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Runtime.Serialization;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
+using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Tests.Parsers;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Scheduling;
@@ -32,7 +33,7 @@ public sealed class SnapshotParserTests
         });
 
     private static readonly Gen<Outcome> Outcomes =
-        Gen.Select(Gen.Enum<ReplyKind>(), CoreValues.EntryIds, Bytes, static (kind, at, payload) => new Outcome(kind, at, payload));
+        Gen.Select(Gen.Enum<ReplyKind>(), CoreValues.EntryIds, Bytes, OutcomeOf);
 
     private static readonly Gen<(bool IsResting, PendingTimer[] Timers, PendingEffect[] Calls)> ScheduledWorkStates =
         from isResting in Gen.Bool
@@ -166,4 +167,9 @@ public sealed class SnapshotParserTests
     }
 
     private static FeedState? ReadFeed(ReadOnlyMemory<byte> bytes) => ScheduledWorkCodec.ReadFeed(ref bytes);
+
+    // The payload of a failure is a text, and its cause may have any bytes.
+    private static Outcome OutcomeOf(ReplyKind kind, EntryId at, byte[] payload) => kind != ReplyKind.Failed
+        ? new Outcome(kind, at, payload)
+        : CommandRunner.TextOutcome(kind, at, Convert.ToHexString(payload)) with { Cause = payload.Length % 2 == 0 ? null : payload };
 }

@@ -3,6 +3,7 @@ using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Remote.Serialization;
 using Akka.Serialization;
+using Akka.Smr.Calls;
 using Akka.Smr.StateMachines;
 using Xunit;
 
@@ -54,6 +55,7 @@ public sealed class RemoteFailureTests : RemotingTest
         Assert.IsType(hasPackage ? typeof(SmrCommandFailedException) : typeof(InvalidOperationException), failure);
         Assert.StartsWith(hasPackage ? "" : "SmrCommandFailedException: ", failure.Message, StringComparison.Ordinal);
         Assert.Contains($"Cannot add {amount}.", failure.Message, StringComparison.Ordinal);
+        Assert.Equal(hasPackage ? SmrFailure.Threw : null, (failure as SmrCommandFailedException)?.Failure);
     }
 
     private string StartGroup(out ExtendedActorSystem server)

@@ -109,6 +109,7 @@ internal static class Samples
             "akka.tcp://s@h:1", "n1", TimeSpan.FromMilliseconds(20)),
         new ReplyBatch([], null, null, TimeSpan.Zero),
         new ReplyBatch([new Reply { Code = ReasonCode.FullDisk }], null, null, TimeSpan.Zero) { FaultCode = ReasonCode.NoSiteLease },
+        new ReplyBatch([new Reply { Kind = ReplyKind.Failed, Cause = [1, 0] }], null, null, TimeSpan.Zero),
         new AdministrationDone(false, false, "no", null) { Code = ReasonCode.NoLiveMajority },
         new StatusReport(new GroupStatus { Group = "", Node = "", Role = "", Members = [], FaultCode = ReasonCode.StuckHistoricalQuery }),
         new ReplyBatch([], "", "", TimeSpan.Zero) { Fault = "out of order", PayloadFormat = PayloadFormatVersion.Second },

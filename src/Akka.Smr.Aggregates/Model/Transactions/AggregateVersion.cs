@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Akka.Smr.Aggregates;
 
 /// <summary>
@@ -13,6 +15,31 @@ public readonly record struct AggregateVersion(long Incarnation, long Sequence)
 {
     /// <summary>The version of an aggregate that has no events yet, or that has ended.</summary>
     public static AggregateVersion None => default;
+
+    /// <summary>Reads the result of <see cref="ToString"/>. It may be in double quotes, as in an HTTP <c>If-Match</c> header.</summary>
+    /// <exception cref="FormatException">The text is not a version.</exception>
+    public static AggregateVersion Parse(string text)
+    {
+        ArgumentNullException.ThrowIfNull(text);
+        return TryParse(text, out var version)
+            ? version
+            : throw new FormatException($"'{text}' is not the version of an aggregate. Pass a text such as '12.3' or 'none'.");
+    }
+
+    /// <summary>Like <see cref="Parse"/>, but returns false if the text is not a version.</summary>
+    public static bool TryParse(string? text, out AggregateVersion version)
+    {
+        version = None;
+        var bare = text.AsSpan() is ['"', .. var quoted, '"'] ? quoted : text.AsSpan();
+        var dot = bare.IndexOf('.');
+        if (dot < 0)
+            return bare is "none";
+        if (!long.TryParse(bare[..dot], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var incarnation)
+            || !long.TryParse(bare[(dot + 1)..], NumberStyles.None, CultureInfo.InvariantCulture, out var sequence) || sequence == 0)
+            return false;
+        version = new AggregateVersion(incarnation, sequence);
+        return true;
+    }
 
     /// <inheritdoc />
     public override string ToString() => this == None ? "none" : FormattableString.Invariant($"{Incarnation}.{Sequence}");

@@ -1,3 +1,5 @@
+using Akka.Smr.Calls;
+
 namespace Akka.Smr.Aggregates;
 
 /// <summary>The result of a transaction, or of a read of several aggregates. Expected failures are returned as values.</summary>
@@ -30,6 +32,12 @@ public sealed record TransactionResult
 
     /// <summary>True if it has failed because an aggregate no longer has the expected version.</summary>
     public bool IsConflict { get; init; }
+
+    /// <summary>Tells a refusal, a conflict and an exception apart, if the outcome is <see cref="SmrOutcome.Failed"/>.</summary>
+    public SmrFailure Failure { get; init; }
+
+    /// <summary>The value with which a step's handler has refused; null if it gave none.</summary>
+    public object? RefusalValue { get; init; }
 
     /// <summary>The reason, if the outcome is <see cref="SmrOutcome.Rejected"/>.</summary>
     public SmrRejection Rejection { get; init; }
@@ -71,7 +79,7 @@ public sealed record TransactionResult
     public override string ToString() => $"TransactionResult {{ Outcome = {Outcome}, Id = {Id}, " + Outcome switch
     {
         SmrOutcome.Done => $"Stamp = {Stamp}, Replies = [{string.Join(", ", Replies)}] }}",
-        SmrOutcome.Failed => $"FailedStep = {FailedStep}, IsConflict = {IsConflict}, Detail = {Detail} }}",
+        SmrOutcome.Failed => $"FailedStep = {FailedStep}, IsConflict = {IsConflict}, Failure = {Failure}, Detail = {Detail} }}",
         SmrOutcome.Rejected => $"Rejection = {Rejection}, Detail = {Detail} }}",
         _ => $"Unknown = {Unknown}, Detail = {Detail} }}",
     };

@@ -53,6 +53,15 @@ internal readonly struct AggregateEnvelopeCodec
                 case 822:
                     StartState = reader.Bytes();
                     break;
+                case CallMetadata.Field:
+                    Metadata = CallMetadata.Read(reader.Bytes());
+                    break;
+                case 1101:
+                    IfVersion = ReadVersion(reader.Message());
+                    break;
+                case 1102:
+                    WantsVersion = reader.Bool();
+                    break;
             }
         }
 
@@ -83,6 +92,12 @@ internal readonly struct AggregateEnvelopeCodec
 
     public ReadOnlyMemory<byte> StartState { get; }
 
+    public IReadOnlyDictionary<string, string>? Metadata { get; }
+
+    public AggregateVersion? IfVersion { get; }
+
+    public bool WantsVersion { get; }
+
     public static byte[] Write(AggregateEnvelope envelope, Akka.Serialization.Serialization serialization)
     {
         var message = EntityMessages.EncodeNested(serialization, envelope.Message);
@@ -107,6 +122,16 @@ internal readonly struct AggregateEnvelopeCodec
             writer.Bytes(822, sample.StartState.Span);
         }
 
+        CallMetadata.Write(ref writer, envelope.Metadata);
+        if (envelope is AggregateCommand { Call.IfVersion: { } expected })
+        {
+            var start = writer.Begin(1101);
+            writer.Int64(1, expected.Incarnation);
+            writer.Int64(2, expected.Sequence);
+            writer.End(start);
+        }
+
+        writer.Bool(1102, envelope is AggregateQuery { WantsVersion: true });
         return writer.ToArray();
     }
 
@@ -179,5 +204,19 @@ internal readonly struct AggregateEnvelopeCodec
         }
 
         return default;
+    }
+
+    private static AggregateVersion ReadVersion(ProtoReader reader)
+    {
+        var version = AggregateVersion.None;
+        while (reader.Next())
+        {
+            if (reader.Field == 1)
+                version = version with { Incarnation = reader.Int64() };
+            else if (reader.Field == 2)
+                version = version with { Sequence = reader.Int64() };
+        }
+
+        return version;
     }
 }

@@ -33,6 +33,7 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
     private const string AdaptedImportManifest = "h2";
     private const string EndedImportQuery = "i1";
     private const string KeyedCommand = "k1";
+    private const string TypedCommand = "c2";
     private const string Keys = "K1";
     private const string QueryAtStamp = "Sq1";
     private const string PageAtStamp = "Sp1";
@@ -62,7 +63,7 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
     /// <inheritdoc />
     public override string Manifest(object o) => o switch
     {
-        AggregateCommand command => command.Key is null ? Command : KeyedCommand,
+        AggregateCommand command => command.Call is not null ? TypedCommand : command.Key is null ? Command : KeyedCommand,
         AggregateQuery => Query,
         AggregateTimer => Timer,
         AggregateEffect => Effect,
@@ -115,7 +116,7 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
         {
             return manifest switch
             {
-                Command or KeyedCommand or Query or Timer or Effect or EffectResultManifest or Sample =>
+                Command or KeyedCommand or TypedCommand or Query or Timer or Effect or EffectResultManifest or Sample =>
                     Read(new AggregateEnvelopeCodec(bytes, system.Serialization), manifest),
                 Event => EventCodec.Read(bytes, system.Serialization),
                 [TransactionMessageCodec.ManifestPrefix, ..]
@@ -145,13 +146,19 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
         {
             Command => new AggregateCommand(read.Id, read.Message) { RouteIndex = read.RouteIndex },
             KeyedCommand => new AggregateCommand(read.Id, read.Message) { Key = read.RequestKey, RouteIndex = read.RouteIndex },
-            Query => new AggregateQuery(read.Id, read.Message),
+            TypedCommand => new AggregateCommand(read.Id, read.Message)
+            {
+                Key = read.RequestKey,
+                RouteIndex = read.RouteIndex,
+                Call = new TypedCall(read.IfVersion),
+            },
+            Query => new AggregateQuery(read.Id, read.Message) { WantsVersion = read.WantsVersion },
             Timer => new AggregateTimer(read.Id, read.Message, read.Key, read.IsPeriodic),
             Sample => new EventSample(read.Id, read.Message) { Outline = read.Outline, Doubts = read.Doubts, StartState = read.StartState },
             Effect => new AggregateEffect(read.Id, read.Message, read.CreatedAtIndex) { Key = read.Key },
             _ => new AggregateEffectResult(read.Id, read.Message, read.CreatedAtIndex),
         };
-        return envelope with { Payload = manifest == KeyedCommand ? KeyedHead : read.Payload };
+        return envelope with { Payload = manifest == KeyedCommand ? KeyedHead : read.Payload, Metadata = read.Metadata };
     }
 
     private static SerializationException Unknown(object message) =>

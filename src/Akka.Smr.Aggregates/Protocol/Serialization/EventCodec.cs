@@ -36,20 +36,22 @@ internal static class EventCodec
         writer.String(14, @event.TransactionId);
         writer.Fixed64(15, @event.Stamp);
         writer.Int64(420, @event.MissingBefore);
+        CallMetadata.Write(ref writer, @event.Metadata);
         byte[] bytes = [.. head, .. writer.Written];
         writer.ReleaseBuffer();
         return bytes;
     }
 
     /// <summary>Returns a published event with the id and stamp of its transaction, and with other positions in earlier feeds.</summary>
+    /// <remarks>A lock may have moved to a shard below <see cref="Feature.TypedCalls"/>, where version 1.3.0 drops metadata.</remarks>
     public static byte[] InTransaction(
-        ReadOnlyMemory<byte> published, string transaction, long stamp, IReadOnlyList<ShardFeedOffset> follows)
+        ReadOnlyMemory<byte> published, string transaction, long stamp, IReadOnlyList<ShardFeedOffset> follows, bool keepsMetadata)
     {
         var head = UserPayload.HeadOf(published.Span);
         var writer = new ProtoWriter(ExpectedHeaderBytes + published.Length);
         for (var reader = new ProtoReader(published[head.Length..]); reader.Next();)
         {
-            if (reader.Field is 1 or 3 or 5)
+            if (reader.Field is 1 or 3 or 5 || (reader.Field == CallMetadata.Field && keepsMetadata))
                 writer.Bytes(reader.Field, reader.Bytes().Span);
             else if (reader.Field is 2 or 6 or 420)
                 writer.UInt64(reader.Field, reader.UInt64());
@@ -81,6 +83,7 @@ internal static class EventCodec
     {
         var (id, sequence, body, utcTicks, isLast) = ("", 0L, ReadOnlyMemory<byte>.Empty, 0UL, false);
         var (transaction, stamp, missing) = ((string?)null, 0L, 0L);
+        var metadata = CallMetadata.None;
         List<string>? tags = null;
         List<ShardFeedOffset>? follows = null;
         var reader = new ProtoReader(bytes);
@@ -118,6 +121,9 @@ internal static class EventCodec
                 case 420:
                     missing = reader.Count();
                     break;
+                case CallMetadata.Field:
+                    metadata = CallMetadata.Read(reader.Bytes());
+                    break;
             }
         }
 
@@ -132,6 +138,7 @@ internal static class EventCodec
             TransactionId = transaction,
             Stamp = stamp,
             MissingBefore = missing,
+            Metadata = metadata,
             Follows = follows?.ToArray() ?? [],
         };
     }

@@ -20,6 +20,9 @@ internal sealed record FailedWorkCodec
 
     public ReadOnlyMemory<byte> Message { get; init; }
 
+    /// <summary>The serialized <see cref="CallMetadata"/>.</summary>
+    public ReadOnlyMemory<byte> Metadata { get; init; }
+
     /// <summary>The number of failures so far.</summary>
     public int Attempts { get; init; }
 
@@ -44,6 +47,7 @@ internal sealed record FailedWorkCodec
                 1031 => work with { MessageType = reader.String() },
                 1032 => work with { Failure = reader.String() },
                 1033 => work with { FailedAtTicks = (long)reader.Fixed64() },
+                CallMetadata.Field => work with { Metadata = reader.Bytes() },
                 _ => work,
             };
         }
@@ -61,6 +65,7 @@ internal sealed record FailedWorkCodec
         writer.String(1031, MessageType);
         writer.String(1032, Failure);
         writer.Fixed64(1033, FailedAtTicks);
+        writer.Bytes(CallMetadata.Field, Metadata.Span);
         return [.. TimerHead, .. writer.ToArray()];
     }
 }

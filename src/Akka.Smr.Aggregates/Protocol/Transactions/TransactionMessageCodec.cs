@@ -32,19 +32,24 @@ internal sealed class TransactionMessageCodec
     private object? _query;
     private RequestKey? _key;
     private RequestFingerprint? _content;
+    private IReadOnlyDictionary<string, string>? _metadata;
     private long _stamp;
     private long _ticket;
     private long _fingerprint;
     private TimeSpan _wait;
     private TimeSpan _resolveAfter;
     private bool _flag;
+    private bool _wantsVersion;
 
     private TransactionMessageCodec(Akka.Serialization.Serialization serialization) => _serialization = serialization;
 
-    // Manifests are stored in logs and timers. Never reuse one. A version that would ignore a key does not know its manifests.
+    // Manifests are stored in logs and timers. Never reuse one. A version that would ignore a key or metadata does not know their
+    // manifests.
     public static string ManifestOf(TransactionMessage message) => message switch
     {
+        PrepareSteps { Metadata: not null } => "Tp2",
         PrepareSteps => "Tp1",
+        CommitSteps { Metadata: not null } => message.Key is null ? "Tc2" : "TC2",
         CommitSteps => message.Key is null ? "Tc1" : "TC1",
         ReadSteps => "Tr1",
         RecordOutcome => message.Key is null ? "To1" : "TO1",
@@ -74,6 +79,7 @@ internal sealed class TransactionMessageCodec
                 Write(ref writer, participant, serialization);
             writer.String(6, steps.Transaction);
             writer.Int64(7, steps.Wait.Ticks);
+            CallMetadata.Write(ref writer, steps.Metadata);
         }
 
         switch (message)
@@ -103,8 +109,9 @@ internal sealed class TransactionMessageCodec
                 foreach (var (home, attempt) in forget.Commits)
                     TransactionFields.Write(ref writer, 15, attempt, home);
                 break;
-            case QueryAfterLock or QueryDespiteLock:
-                writer.Bytes(16, Encode((message as QueryAfterLock)?.Query ?? ((QueryDespiteLock)message).Query, serialization));
+            case LockedAggregateQuery query:
+                writer.Bytes(16, Encode(query.Query, serialization));
+                writer.Bool(1102, query.WantsVersion);
                 break;
         }
 
@@ -129,7 +136,7 @@ internal sealed class TransactionMessageCodec
                 Dependencies = fields._dependencies,
                 Fingerprint = fields._fingerprint,
                 Content = fields._content,
-                Key = manifest is "TC1" or "TO1" or "TK1" ? Required(fields._key) : null,
+                Key = manifest is "TC1" or "TC2" or "TO1" or "TK1" ? Required(fields._key) : null,
             }
             : throw ProtoReader.Malformed("a transaction names no aggregate, or another one than its steps");
     }
@@ -161,8 +168,8 @@ internal sealed class TransactionMessageCodec
 
     private TransactionMessage? Create(string manifest) => manifest switch
     {
-        "Tp1" => new PrepareSteps(Participants(max: 1), _home, _resolveAfter) { Transaction = _transaction, Wait = _wait },
-        "Tc1" or "TC1" => new CommitSteps(Participants(int.MaxValue))
+        "Tp1" or "Tp2" => new PrepareSteps(Participants(max: 1), _home, _resolveAfter) { Transaction = _transaction, Wait = _wait },
+        "Tc1" or "TC1" or "Tc2" or "TC2" => new CommitSteps(Participants(int.MaxValue))
         {
             Transaction = _transaction,
             Wait = _wait,
@@ -176,15 +183,15 @@ internal sealed class TransactionMessageCodec
         "Ts1" => new ResolveAttempt(_id),
         "Tg1" => new ForgetCommits(Required(_commits.Count > 0 ? _commits : null)),
         "Tt1" => new TransactionTimer(_id, _flag),
-        "Tq1" => new QueryAfterLock(_id, Required(_query)),
-        "Td1" => new QueryDespiteLock(_id, Required(_query)),
+        "Tq1" => new QueryAfterLock(_id, Required(_query)) { WantsVersion = _wantsVersion },
+        "Td1" => new QueryDespiteLock(_id, Required(_query)) { WantsVersion = _wantsVersion },
         _ => null,
     };
 
     private List<Participant> Participants(int max) =>
         _participants.Count > 0 && _participants.Count <= max
         && (_participants.Count == 1 || _participants.DistinctBy(static one => one.Id).Count() == _participants.Count)
-            ? _participants
+            ? _metadata is null ? _participants : _participants.ConvertAll(one => one with { Metadata = _metadata })
             : throw ProtoReader.Malformed("a transaction has a wrong list of aggregates");
 
     private void ReadField(ref ProtoReader reader)
@@ -247,6 +254,12 @@ internal sealed class TransactionMessageCodec
                 break;
             case 421:
                 _content = TransactionFields.ReadContent(reader.Bytes());
+                break;
+            case CallMetadata.Field:
+                _metadata = CallMetadata.Read(reader.Bytes());
+                break;
+            case 1102:
+                _wantsVersion = reader.Bool();
                 break;
         }
     }

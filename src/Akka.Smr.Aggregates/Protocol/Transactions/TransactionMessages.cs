@@ -43,9 +43,15 @@ internal abstract record TransactionMessage(string Id) : IEntityMessage
 
 /// <summary>A message with steps, which the aggregates' handlers run.</summary>
 /// <param name="Participants">The steps by aggregate. The message addresses the last one.</param>
-internal abstract record StepsMessage(IReadOnlyList<Participant> Participants) : TransactionMessage(Participants[^1].Id), IReserveUser
+internal abstract record StepsMessage(IReadOnlyList<Participant> Participants)
+    : TransactionMessage(Participants[^1].Id), IReserveUser, IVersionedCommand
 {
     bool IReserveUser.MayUseReserve => false;
+
+    Feature? IVersionedCommand.RequiredFeature => Metadata is null ? null : Feature.TypedCalls;
+
+    /// <inheritdoc cref="Participant.Metadata" />
+    public IReadOnlyDictionary<string, string>? Metadata => Participants[0].Metadata;
 
     /// <summary>The transaction's id.</summary>
     public string Transaction { get; init; } = "";
@@ -96,8 +102,15 @@ internal sealed record ForgetCommits(IReadOnlyList<(string Home, AttemptId Attem
 /// <summary>The command of the timer that runs while an aggregate is locked, or has records of commits.</summary>
 internal sealed record TransactionTimer(string Id, bool IsOfLock) : TransactionMessage(Id);
 
+/// <summary>A query that has met a lock.</summary>
+internal abstract record LockedAggregateQuery(string Id, object Query) : TransactionMessage(Id)
+{
+    /// <inheritdoc cref="AggregateQuery.WantsVersion" />
+    public bool WantsVersion { get; init; }
+}
+
 /// <summary>Runs a query like a command, so that it waits for a lock in the order of arrival. The reply is that of the query.</summary>
-internal sealed record QueryAfterLock(string Id, object Query) : TransactionMessage(Id);
+internal sealed record QueryAfterLock(string Id, object Query) : LockedAggregateQuery(Id, Query);
 
 /// <summary>Runs a query on the state from before the aggregate was locked. The reply is that of the query.</summary>
-internal sealed record QueryDespiteLock(string Id, object Query) : TransactionMessage(Id);
+internal sealed record QueryDespiteLock(string Id, object Query) : LockedAggregateQuery(Id, Query);

@@ -34,7 +34,11 @@ internal enum StepKind
 internal sealed record Step(int Index, StepKind Kind, object? Message = null, AggregateVersion Expected = default);
 
 /// <summary>All steps of a transaction for one aggregate, in order.</summary>
-internal sealed record Participant(string Id, IReadOnlyList<Step> Steps);
+internal sealed record Participant(string Id, IReadOnlyList<Step> Steps)
+{
+    /// <summary>The transaction's <see cref="CallMetadata"/>, which is the same for all its aggregates; null for none.</summary>
+    public IReadOnlyDictionary<string, string>? Metadata { get; init; }
+}
 
 /// <summary>The result of a step.</summary>
 /// <param name="Index">The step's position.</param>

@@ -53,6 +53,9 @@ internal sealed record TransactionReply(ReplyStatus Status)
 
     public string Detail { get; init; } = "";
 
+    /// <summary>The <c>FailureCause</c> of <see cref="ReplyStatus.Refused"/>; null if it is unknown.</summary>
+    public byte[]? Cause { get; init; }
+
     /// <summary>
     /// The cause of <see cref="ReplyStatus.Unavailable"/> in a decoded reply. It is not written: decisions and sessions store replies, and
     /// every replica encodes them again in a purge, where an earlier release would drop a new field and diverge.
@@ -75,6 +78,10 @@ internal sealed record TransactionReply(ReplyStatus Status)
 
     /// <summary>True if the shard takes the message only after its region was compared with the regions that the message names.</summary>
     public bool AwaitsComparison => Status == ReplyStatus.Unavailable && Code == ReasonCode.RegionNotCompared;
+
+    /// <summary>Creates the reply to a single command or query that is done.</summary>
+    public static TransactionReply Done(byte[] reply, AggregateVersion version) =>
+        new(ReplyStatus.Done) { Results = [new StepResult(0, reply, version)] };
 
     /// <summary>Creates a reply without an outcome.</summary>
     public static TransactionReply Of(KeyVerdict verdict) => new(ReplyStatus.Unavailable) { Verdict = verdict };

@@ -25,6 +25,7 @@ internal static class TransactionReplyCodec
         writer.Int64(11, reply.Fingerprint);
         writer.Int64(330, (int)reply.Verdict);
         TransactionFields.WriteContent(ref writer, 421, reply.Content);
+        writer.Bytes(1100, reply.Cause);
         return writer.ToArray();
     }
 
@@ -60,6 +61,7 @@ internal static class TransactionReplyCodec
         11 => reply with { Fingerprint = reader.Int64() },
         330 => reply with { Verdict = (KeyVerdict)reader.Small((int)KeyVerdict.WasKey) },
         421 => reply with { Content = TransactionFields.ReadContent(reader.Bytes()) },
+        1100 => reply with { Cause = reader.Bytes().ToArray() },
         _ => reply,
     };
 }

@@ -14,6 +14,9 @@ internal sealed class KeyedCall(ActorSystem system, UInt128 key, bool isLookup, 
     // True once the home of the transaction that has the key was asked.
     private bool _hasAskedHome;
 
+    /// <summary>True if the caller converts the shard's reply itself, because it needs the version.</summary>
+    private bool IsTyped { get; init; }
+
     /// <summary>Prepares an extracted message that has a key, and leaves any other as it is. Returns null, or else its rejection.</summary>
     public static SmrResult<object?>? Prepare(ActorSystem system, string region, ref object message, ref RequestCompletion? caller)
     {
@@ -46,7 +49,7 @@ internal sealed class KeyedCall(ActorSystem system, UInt128 key, bool isLookup, 
             return Results.Rejected(SmrRejection.NotSerializable, $"{target.Message.GetType()} can't be serialized: {thrown.Message}");
         }
 
-        caller = caller is null ? null : new KeyedCall(system, id, isLookup, caller);
+        caller = caller is null ? null : new KeyedCall(system, id, isLookup, caller) { IsTyped = target.Call is not null };
         return null;
     }
 
@@ -81,7 +84,8 @@ internal sealed class KeyedCall(ActorSystem system, UInt128 key, bool isLookup, 
         }
         else
         {
-            caller.Answer(reply is null ? Explain(result) : ResultOf(reply) with { Index = result.Index, Term = result.Term });
+            caller.Answer(
+                reply is null ? Explain(result) : IsTyped ? result : ResultOf(reply) with { Index = result.Index, Term = result.Term });
         }
     }
 
@@ -119,6 +123,6 @@ internal sealed class KeyedCall(ActorSystem system, UInt128 key, bool isLookup, 
         var steps = TransactionResults.Of(reply, reply.Results.Count, system.Serialization);
         return steps.IsDone
             ? new() { Value = reply.Stamp == 0 ? steps.Replies[0] : steps with { Id = TransactionRequest.IdOf(key) } }
-            : new() { Outcome = steps.Outcome, Rejection = steps.Rejection, Unknown = steps.Unknown, Detail = steps.Detail };
+            : TransactionResults.AsSingle(steps);
     }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Aggregates.Regions.Transactions;
 using Akka.Smr.Runtime;
@@ -84,6 +85,22 @@ public sealed class AggregateTransaction
     }
 
     /// <summary>
+    /// Adds an entry to the metadata that the handlers, events and effects of all steps get. A transaction with metadata also gets the
+    /// <c>traceparent</c> of the activity in which it is committed. Keys and values may have 1,024 bytes in all.
+    /// </summary>
+    /// <param name="key">The entry's name, such as <c>user</c> or <c>correlation</c>. It replaces an earlier entry of that name.</param>
+    /// <param name="value">The entry's value.</param>
+    public AggregateTransaction WithMetadata(string key, string value) => WithMetadata([KeyValuePair.Create(key, value)]);
+
+    /// <summary>Adds several entries, as <see cref="WithMetadata(string, string)"/> does. With none, it adds only the trace.</summary>
+    /// <param name="entries">The entries, such as the metadata of an event or of an effect.</param>
+    public AggregateTransaction WithMetadata(IEnumerable<KeyValuePair<string, string>> entries)
+    {
+        ArgumentNullException.ThrowIfNull(entries);
+        return new AggregateTransaction(_request with { Metadata = CallMetadata.Merge(_request.Metadata, entries) }, _commit);
+    }
+
+    /// <summary>
     /// Runs all steps as if nothing else ran meanwhile, or none of them. With a key or a session it may be called again after any result,
     /// on any node: the transaction takes effect once.
     /// </summary>
@@ -92,7 +109,7 @@ public sealed class AggregateTransaction
     public Task<TransactionResult> Commit(CancellationToken cancellationToken = default) =>
         _request.Steps.Count == 0 ? throw new InvalidOperationException("The transaction has no steps. Add one with Execute first.")
         : _request.Validate() is { } rejection ? Task.FromResult(rejection with { Id = _request.Id ?? "" })
-        : _commit(_request, cancellationToken);
+        : _commit(_request.Metadata is { } own ? _request with { Metadata = CallMetadata.WithTrace(own) } : _request, cancellationToken);
 
     /// <summary>Adds a step that reads only the version.</summary>
     internal AggregateTransaction Version(string region, string id) => With(region, id, StepKind.Version, message: null);

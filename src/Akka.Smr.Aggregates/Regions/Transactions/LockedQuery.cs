@@ -16,9 +16,10 @@ internal static class LockedQuery
             var bare => (bare, byDefault == ReadConsistency.Local),
         };
         var (id, inner) = (AggregateMessage)message;
+        var wantsVersion = message is AggregateMessage { Call: not null };
         request.IsQueryAfterLock = !isLocal;
         request.Message = isLocal
-            ? new SmrQuery(new QueryDespiteLock(id, inner), ReadConsistency.Local)
-            : ProxyApi.Idempotent(new QueryAfterLock(id, inner));
+            ? new SmrQuery(new QueryDespiteLock(id, inner) { WantsVersion = wantsVersion }, ReadConsistency.Local)
+            : ProxyApi.Idempotent(new QueryAfterLock(id, inner) { WantsVersion = wantsVersion });
     }
 }

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Clients;
@@ -33,6 +34,9 @@ internal sealed record TransactionRequest(IReadOnlyList<(AggregateAddress Aggreg
 
     /// <summary>Replaces <see cref="TransactionSettings.LockTimeout"/> unless it is null.</summary>
     public TimeSpan? LockTimeout { get; init; }
+
+    /// <summary>The <see cref="CallMetadata"/>; null for none.</summary>
+    public IReadOnlyDictionary<string, string>? Metadata { get; init; }
 
     public bool IsReadOnly => Steps.All(static step => step.Step.Kind != StepKind.Command);
 
@@ -86,14 +90,18 @@ internal sealed record TransactionRequest(IReadOnlyList<(AggregateAddress Aggreg
     /// Groups the steps by aggregate, in the order in which all transactions take their locks. The order never changes, because it does not
     /// depend on the shards. The last aggregate is the home.
     /// </summary>
-    public List<(string Region, Participant Steps)> InLockOrder() =>
-    [
-        .. Steps.GroupBy(static step => step.Aggregate, static step => step.Step)
-            .OrderBy(static group => group.Key.Region, StringComparer.Ordinal)
-            .ThenBy(static group => Slices.Of(group.Key.Id))
-            .ThenBy(static group => group.Key.Id, StringComparer.Ordinal)
-            .Select(static group => (group.Key.Region, new Participant(group.Key.Id, [.. group]))),
-    ];
+    public List<(string Region, Participant Steps)> InLockOrder()
+    {
+        List<(string Region, Participant Steps)> parts =
+        [
+            .. Steps.GroupBy(static step => step.Aggregate, static step => step.Step)
+                .OrderBy(static group => group.Key.Region, StringComparer.Ordinal)
+                .ThenBy(static group => Slices.Of(group.Key.Id))
+                .ThenBy(static group => group.Key.Id, StringComparer.Ordinal)
+                .Select(static group => (group.Key.Region, new Participant(group.Key.Id, [.. group]))),
+        ];
+        return Metadata is null ? parts : parts.ConvertAll(part => (part.Region, part.Steps with { Metadata = Metadata }));
+    }
 
     /// <summary>Returns the rejection of a request that exceeds a limit; null if it is valid.</summary>
     public TransactionResult? Validate() =>
@@ -110,6 +118,7 @@ internal sealed record TransactionRequest(IReadOnlyList<(AggregateAddress Aggreg
                 SmrRejection.InvalidSession, $"A session's sequence number must be at least 1, but was {Sequence}.")
         : IdempotencyKey is var (_, text) && KeyText.Problem(text) is { } invalid
             ? TransactionResults.Rejected(SmrRejection.InvalidKey, invalid)
+        : Metadata is not null && CallMetadata.ProblemOf(Metadata) is var (reason, detail) ? TransactionResults.Rejected(reason, detail)
         : null;
 
     private string DescribeSteps() => string.Concat(Steps.Select(static step => string.Create(

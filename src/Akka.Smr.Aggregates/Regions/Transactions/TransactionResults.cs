@@ -1,5 +1,7 @@
 using Akka.Smr.Aggregates.Protocol.Transactions;
+using Akka.Smr.Calls;
 using Akka.Smr.Clients;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
 
 namespace Akka.Smr.Aggregates.Regions.Transactions;
@@ -17,8 +19,25 @@ internal static class TransactionResults
         Rejection = result.Rejection,
         Unknown = result.Unknown,
         Detail = result.Detail,
+        Failure = result.Failure,
+        RefusalValue = result.RefusalValue,
         FailedStep = result.Outcome == SmrOutcome.Unknown ? null : step,
     };
+
+    /// <summary>Converts a result that is not done to that of a single request.</summary>
+    public static SmrResult<object?> AsSingle(TransactionResult result) => new()
+    {
+        Outcome = result.Outcome,
+        Rejection = result.Rejection,
+        Unknown = result.Unknown,
+        Detail = result.Detail,
+        Failure = result.Failure,
+        RefusalValue = result.RefusalValue,
+    };
+
+    /// <summary>Returns the reply that records the failure of a step, for which the shard has given none.</summary>
+    public static TransactionReply AsRefusal(TransactionResult failed) =>
+        new(ReplyStatus.Refused) { Step = failed.FailedStep, Detail = failed.Detail ?? "", Cause = FailureCause.Of(failed.Failure) };
 
     /// <summary>Converts the result of a request that cannot have committed anything, so that its outcome is never unknown.</summary>
     public static TransactionResult OfHarmless(in SmrResult<object?> result, int? step) => result.Outcome == SmrOutcome.Unknown
@@ -35,11 +54,13 @@ internal static class TransactionResults
         reply.Status switch
         {
             ReplyStatus.Done => Done(reply, steps, serialization),
-            ReplyStatus.Refused or ReplyStatus.Conflict => new TransactionResult
+            ReplyStatus.Refused => Refused(reply, serialization),
+            ReplyStatus.Conflict => new TransactionResult
             {
                 Outcome = SmrOutcome.Failed,
                 FailedStep = reply.Step,
-                IsConflict = reply.Status == ReplyStatus.Conflict,
+                IsConflict = true,
+                Failure = SmrFailure.Conflict,
                 Detail = reply.Detail,
             },
             ReplyStatus.Locked => Rejected(SmrRejection.Overloaded, reply.Detail, reply.Step),
@@ -82,6 +103,9 @@ internal static class TransactionResults
             FirstOutcome = first.IsFinal ? Of(first, first.Results.Count, serialization) with { Id = request.Id! } : null,
         };
     }
+
+    private static TransactionResult Refused(TransactionReply reply, Akka.Serialization.Serialization serialization) =>
+        Of(FailureCause.ToResult(reply.Cause, reply.Detail, value => UserPayload.Decode(serialization, value)), reply.Step);
 
     private static TransactionResult Done(TransactionReply reply, int steps, Akka.Serialization.Serialization serialization)
     {

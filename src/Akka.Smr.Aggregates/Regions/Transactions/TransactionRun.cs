@@ -109,7 +109,8 @@ internal sealed class TransactionRun(
                 GiveUp(ResultOf(reply), reply);
                 break;
             case null when result.Outcome == SmrOutcome.Failed:
-                GiveUp(TransactionResults.Of(result, step), new(ReplyStatus.Refused) { Step = step, Detail = result.Detail ?? "" });
+                var failed = TransactionResults.Of(result, step);
+                GiveUp(failed, TransactionResults.AsRefusal(failed));
                 break;
             default:
                 if (result.Outcome == SmrOutcome.Unknown)
@@ -151,7 +152,7 @@ internal sealed class TransactionRun(
         var own = TransactionResults.Of(result, _firstAtHome == _parts.Count - 1 ? _parts[^1].Steps.Steps[0].Index : null);
         if (result.Outcome == SmrOutcome.Failed && Channel.UsesKey)
         {
-            GiveUp(own, new TransactionReply(ReplyStatus.Refused) { Step = own.FailedStep, Detail = own.Detail ?? "" });
+            GiveUp(own, TransactionResults.AsRefusal(own));
             return;
         }
 

@@ -151,7 +151,7 @@ internal sealed class KeyCheck(KeyContext context, RequestKey key, AggregateAddr
 
     private bool WasSession()
     {
-        if (context.Shard.Sessions.Remembers(key.SessionHash))
+        if (context.Shard.RemembersSession(key.SessionHash))
             return true;
         return key.NumberId == 0
             ? IsPendingInSession(key.Id)

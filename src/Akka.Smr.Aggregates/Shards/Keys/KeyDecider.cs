@@ -3,7 +3,6 @@ using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Protocol.Transactions;
-using Akka.Smr.Aggregates.Shards.Transactions;
 using Akka.Smr.Protocol.Keys;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Decisions;
@@ -17,6 +16,9 @@ namespace Akka.Smr.Aggregates.Shards.Keys;
 internal sealed class KeyDecider(
     ICommandDecider inner, KeyContext shard, ApplyContext apply, Akka.Serialization.Serialization serialization) : ICommandDecider
 {
+    private static readonly CommandFailure WasKey = new(KeyText.WasKey);
+
+    private readonly CallRunner _calls = new(inner, shard, serialization);
     private int _sweptSlice;
 
     public bool MustDecide(ReadOnlyMemory<byte> command) => inner.MustDecide(command);
@@ -56,15 +58,17 @@ internal sealed class KeyDecider(
     public bool IsAsync(object command) => inner.IsAsync(command);
 
     public IAsyncDecision Start(object command, object prepared, ApplyContext context, CancellationToken cancellationToken) =>
-        IsAnsweredByKey(command, prepared, context.ClusterTime.Ticks)
+        IsAnsweredByKey(command, prepared, context.ClusterTime.Ticks) || _calls.ConflictOf(command, prepared) is not null
             ? new SkippedHandler(context.ClusterTime.Ticks)
             : inner.Start(command, prepared, context, cancellationToken);
 
-    public DecisionDraft? Decide(object command, object prepared, IAsyncDecision? started, out string refusal)
+    public DecisionDraft? Decide(object command, object prepared, IAsyncDecision? started, out CommandFailure? refusal)
     {
-        refusal = "";
+        refusal = null;
         if (SessionAsKey(command, prepared) is { } named)
             return DecideInNamedSession((AggregateCommand)command, named, prepared, started, out refusal);
+        if (command is AggregateCommand { Key: null, Call: not null } call)
+            return _calls.Decide(call, prepared, started, out refusal);
         if (KeyOf(command) is not { } key)
         {
             return IsInClientSession(command)
@@ -77,7 +81,9 @@ internal sealed class KeyDecider(
         if ((command is ClaimKey ? check.Claim(utc) : check.Check()) is { } reply)
             return WithRows(new DecisionDraft([], reply, prepared), check, time);
 
-        var draft = command is AggregateCommand ? Run(command, prepared, started) : inner.Decide(command, prepared, started, out refusal)!;
+        var draft = command is AggregateCommand single
+            ? _calls.DecideForKey(single, prepared, started)
+            : inner.Decide(command, prepared, started, out refusal)!;
 
         // A conflict leaves an idempotency key unused, so that its caller can read again and still use the key.
         if (draft.Reply is TransactionReply { IsFinal: true } outcome && (outcome.Status != ReplyStatus.Conflict || key.Number > 0))
@@ -168,34 +174,14 @@ internal sealed class KeyDecider(
 
     /// <summary>Decides a command in a named session. While an application switches to keys, its other calls may have a key.</summary>
     private DecisionDraft? DecideInNamedSession(
-        AggregateCommand command, RequestKey key, object prepared, IAsyncDecision? started, out string refusal)
+        AggregateCommand command, RequestKey key, object prepared, IAsyncDecision? started, out CommandFailure? refusal)
     {
-        refusal = KeyText.WasKey;
+        refusal = WasKey;
         if (started is SkippedHandler || CheckOf(command, key, prepared, apply.ClusterTime.Ticks).Outcome() is not null)
             return null;
         return inner.Decide(command, prepared, started, out refusal) is { } draft
             ? draft with { Others = [.. draft.Others ?? [], (KeyCheck.SessionTargetOf(Slices.Of(command.Id), key.Id), command)] }
             : null;
-    }
-
-    /// <summary>Decides a single command. Its refusal becomes a reply, because a failed decision could not store the key.</summary>
-    private DecisionDraft Run(object command, object prepared, IAsyncDecision? started)
-    {
-        string refusal;
-        try
-        {
-            if (inner.Decide(command, prepared, started, out refusal) is { } draft)
-            {
-                var result = new StepResult(0, StepRunner.EncodeReply(serialization, shard.Shard, draft.Reply), default);
-                return draft with { Reply = new TransactionReply(ReplyStatus.Done) { Results = [result] } };
-            }
-        }
-        catch (Exception thrown) when (!StateMachineApi.IsNonDeterministic(thrown))
-        {
-            refusal = (string?)thrown.Message ?? thrown.GetType().Name;
-        }
-
-        return new DecisionDraft([], StepRunner.Failure(ReplyStatus.Refused, 0, refusal), prepared);
     }
 
     private DecisionDraft WithRows(DecisionDraft draft, KeyCheck check, long time)
@@ -218,7 +204,7 @@ internal sealed class KeyDecider(
         return draft with { Change = change.Encode(), Staged = change, Others = others };
     }
 
-    /// <summary>Stands for the asynchronous handler of a request whose key did not let it run at the given time.</summary>
+    /// <summary>Stands for the asynchronous handler of a request whose key or version did not let it run at the given time.</summary>
     private sealed record SkippedHandler(long Time) : IAsyncDecision
     {
         public Task Completion => Task.CompletedTask;

@@ -38,9 +38,9 @@ internal sealed class StampDecider(ICommandDecider inner, ShardContext shard) : 
     public IAsyncDecision Start(object command, object prepared, ApplyContext context, CancellationToken cancellationToken) =>
         inner.Start(command, prepared, context, cancellationToken);
 
-    public DecisionDraft? Decide(object command, object prepared, IAsyncDecision? started, out string refusal)
+    public DecisionDraft? Decide(object command, object prepared, IAsyncDecision? started, out CommandFailure? refusal)
     {
-        refusal = "";
+        refusal = null;
         if (command is CloseStamp close)
             return Close(close);
         var issued = Clock.LastIssued;

@@ -188,7 +188,9 @@ internal sealed class StampQueries(ShardContext shard, StepRunner steps, Transac
         string? refusal;
         try
         {
-            if (steps.Query(id, query, record, out refusal) is var answer && refusal is null)
+            var answer = steps.Query(id, query, record, out var failure);
+            refusal = failure?.Reason;
+            if (refusal is null)
                 reply = StepRunner.EncodeReply(system.Serialization, shard.Api, answer);
         }
         catch (Exception thrown) when (!StateMachineApi.IsFaultOutsideLog(thrown))

@@ -102,7 +102,7 @@ internal sealed class TransactionApplier(
         foreach (var change in changes)
         {
             for (var i = 0; i < change.Events.Count; i++)
-                change.Events[i] = EventCodec.InTransaction(change.Events[i], transaction, stamp, follows);
+                change.Events[i] = EventCodec.InTransaction(change.Events[i], transaction, stamp, follows, shard.Has(Feature.TypedCalls));
             commands.Commit(new Staged(change, part.After, lastImported) { Before = part.Replaced, CommittedAt = stamp });
             lastImported = change.IsEnd ? 0 : lastImported;
         }

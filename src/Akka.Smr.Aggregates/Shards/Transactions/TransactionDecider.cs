@@ -61,7 +61,7 @@ internal sealed class TransactionDecider(
                 steps.AsyncCommandOf(message.Participants[^1])!, WithoutTransactions((Prepared)prepared), context, cancellationToken);
     }
 
-    public DecisionDraft? Decide(object command, object prepared, IAsyncDecision? started, out string refusal)
+    public DecisionDraft? Decide(object command, object prepared, IAsyncDecision? started, out CommandFailure? refusal)
     {
         var known = (Prepared)prepared;
         if (command is TransactionMessage message)

@@ -21,14 +21,13 @@ internal sealed class TransactionProtocol(
     public AggregateRecord? RecordOf(string id, object? speculation) =>
         speculation is Prepared { IsUnread: false } known ? known.After : store.Find(id);
 
-    public DecisionDraft? Decide(TransactionMessage message, Prepared prepared, IAsyncDecision? started, out string refusal)
+    public DecisionDraft? Decide(TransactionMessage message, Prepared prepared, IAsyncDecision? started, out CommandFailure? refusal)
     {
-        refusal = "";
+        refusal = null;
         if (message is QueryAfterLock query)
         {
-            var reply = steps.Query(query.Id, query.Query, prepared.After?.WithoutTransactions(), out var reason);
-            refusal = reason ?? "";
-            return reason is null ? new DecisionDraft([], reply, prepared) : null;
+            var reply = steps.Query(query, prepared.After?.WithoutTransactions(), out refusal);
+            return refusal is null ? new DecisionDraft([], reply, prepared) : null;
         }
 
         return message switch

@@ -1,3 +1,5 @@
+using Akka.Smr.Calls;
+
 namespace Akka.Smr;
 
 /// <summary>The state of an idempotency key.</summary>
@@ -31,6 +33,12 @@ public sealed record SmrKeyOutcome
     /// <summary>The reason for the failure, or the reason why the reply is not available.</summary>
     public string? Detail { get; init; }
 
+    /// <summary>Tells a refusal from an exception, if the request has failed.</summary>
+    public SmrFailure Failure { get; init; }
+
+    /// <summary>The value with which the handler has refused the request; null if it gave none.</summary>
+    public object? RefusalValue { get; init; }
+
     /// <summary>The log index of the request.</summary>
     public long Index { get; init; }
 
@@ -46,6 +54,8 @@ public sealed record SmrKeyOutcome
         HasReply = first.IsDone,
         Reply = first.Value,
         Detail = first.Detail,
+        Failure = first.Failure,
+        RefusalValue = first.RefusalValue,
         Index = first.Index,
     };
 }

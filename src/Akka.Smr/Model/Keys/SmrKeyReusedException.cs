@@ -24,6 +24,7 @@ public sealed class SmrKeyReusedException : AkkaException
             State = (SmrKeyState)info.GetByte(nameof(FirstOutcome.State)),
             Detail = info.GetString(nameof(FirstOutcome.Detail)),
             Index = info.GetInt64(nameof(FirstOutcome.Index)),
+            Failure = SmrCommandFailedException.FailureIn(info),
         };
     }
 
@@ -35,6 +36,7 @@ public sealed class SmrKeyReusedException : AkkaException
         info.AddValue(nameof(FirstOutcome.State), (byte)FirstOutcome.State);
         info.AddValue(nameof(FirstOutcome.Detail), FirstOutcome.Detail ?? "An exception from another node has no reply. Look up the key.");
         info.AddValue(nameof(FirstOutcome.Index), FirstOutcome.Index);
+        info.AddValue(nameof(FirstOutcome.Failure), (int)FirstOutcome.Failure);
     }
 #pragma warning restore SYSLIB0051, CS0672
 

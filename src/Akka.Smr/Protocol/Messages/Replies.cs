@@ -86,6 +86,9 @@ internal readonly record struct Reply(long Id, ReplyKind Kind, EntryId At, Refus
     /// <summary>For <see cref="ReplyKind.Invalid"/>: the cause that the payload describes.</summary>
     public ReasonCode Code { get; init; }
 
+    /// <summary>The <see cref="FailureCause"/> of a failure, also inside a <see cref="ReplyKind.KeyRecord"/>.</summary>
+    public byte[]? Cause { get; init; }
+
     /// <summary>Returns the epoch in a reply of the kind <see cref="ReplyKind.OutOfOrder"/>; otherwise null.</summary>
     public long? ReadEpoch() =>
         Kind == ReplyKind.OutOfOrder && BinaryPrimitives.TryReadInt64LittleEndian(Payload.Span, out var epoch) ? epoch : null;

@@ -109,6 +109,7 @@ internal static class RequestCodec
             writer.Bytes(6, reply.Payload.Span);
             writer.Bool(7, reply.IsUnsupportedByMember);
             writer.Int64(810, (int)reply.Code);
+            writer.Bytes(1100, reply.Cause);
             writer.End(start);
         }
 
@@ -325,6 +326,9 @@ internal static class RequestCodec
                     break;
                 case 810:
                     reply = reply with { Code = (ReasonCode)reader.Small(int.MaxValue) };
+                    break;
+                case 1100:
+                    reply = reply with { Cause = reader.Bytes().ToArray() };
                     break;
             }
         }

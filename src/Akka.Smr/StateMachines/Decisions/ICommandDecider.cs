@@ -45,7 +45,7 @@ internal interface ICommandDecider
     /// <summary>
     /// Decides a command, or completes the decision of an asynchronous handler. Returns null and a reason if it is refused.
     /// </summary>
-    DecisionDraft? Decide(object command, object prepared, IAsyncDecision? started, out string refusal);
+    DecisionDraft? Decide(object command, object prepared, IAsyncDecision? started, out CommandFailure? refusal);
 
     /// <summary>Returns the change that a failed command makes. It is thread-safe and runs no user code.</summary>
     byte[] ChangeOfFailure(object command);

@@ -27,12 +27,18 @@ internal readonly record struct LoggedDecision
 
     public ReadOnlyMemory<byte> Change { get; init; }
 
+    /// <summary>The <see cref="FailureCause"/> of a decision that has failed.</summary>
+    public byte[]? Cause { get; init; }
+
     /// <summary>The outcome for the caller and the session.</summary>
-    public Outcome Outcome => new(HasFailed ? ReplyKind.Failed : ReplyKind.Done, At, Reply);
+    public Outcome Outcome => new(HasFailed ? ReplyKind.Failed : ReplyKind.Done, At, Reply) { Cause = Cause };
+
+    /// <summary>Returns this decision as a failure that the handler has not intended.</summary>
+    public LoggedDecision Failed(string reason) => Failed(reason, FailureCause.Threw);
 
     /// <summary>Returns this decision as a failure.</summary>
-    public LoggedDecision Failed(string reason) =>
-        this with { HasFailed = true, Reply = CommandRunner.TextOutcome(ReplyKind.Failed, At, reason).Payload };
+    public LoggedDecision Failed(string reason, byte[]? cause) =>
+        this with { HasFailed = true, Reply = CommandRunner.TextOutcome(ReplyKind.Failed, At, reason).Payload, Cause = cause };
 
     public byte[] Encode() => EncodeAfter([]);
 
@@ -53,6 +59,7 @@ internal readonly record struct LoggedDecision
         writer.Bool(11, HasFailed);
         writer.Bytes(12, Reply.Span);
         writer.Bytes(13, Change.Span);
+        writer.Bytes(1100, Cause);
         byte[] bytes = [.. prefix, .. writer.Written];
         writer.ReleaseBuffer();
         return bytes;
@@ -63,6 +70,7 @@ internal readonly record struct LoggedDecision
         var (index, term, applied, clusterTicks, utcTicks, seed) = (0L, 0L, 0L, 0L, 0L, 0UL);
         var (timer, effect, hasFailed) = ((string?)null, default(WorkId), false);
         ReadOnlyMemory<byte> session = default, reply = default, change = default;
+        byte[]? cause = null;
         for (var reader = new ProtoReader(bytes); reader.Next();)
         {
             switch (reader.Field)
@@ -106,6 +114,9 @@ internal readonly record struct LoggedDecision
                 case 13:
                     change = reader.Bytes();
                     break;
+                case 1100:
+                    cause = reader.Bytes().ToArray();
+                    break;
             }
         }
 
@@ -120,6 +131,7 @@ internal readonly record struct LoggedDecision
             HasFailed = hasFailed,
             Reply = reply,
             Change = change,
+            Cause = cause,
         };
     }
 }

@@ -165,7 +165,10 @@ internal sealed class GroupKeys(StateMachineVersions versions, MemoryKeys inMemo
     private static Outcome Report(KeyRecord record, EntryId at)
     {
         var first = record.Outcome;
-        return new Outcome(ReplyKind.KeyRecord, at, new KeyReply(first.Kind, first.At.Index.Value, first.Payload).Encode());
+        return new Outcome(ReplyKind.KeyRecord, at, new KeyReply(first.Kind, first.At.Index.Value, first.Payload).Encode())
+        {
+            Cause = first.Cause,
+        };
     }
 
     /// <summary>Runs work whose time grows with the keys, so that the watchdog does not take it for a stuck handler.</summary>

@@ -35,30 +35,31 @@ internal sealed class DecisionRunner(MachineDefinition definition, ApplyContext 
     public (LoggedDecision Decision, DecisionDraft? Draft) Decide(
         object command, object prepared, IAsyncDecision? started, in LoggedDecision head, PayloadFormatVersion format)
     {
-        string refusal;
+        LoggedDecision failed;
         Thrown = null;
         using var level = EnterLevelAt(head.At.Index);
         context.EnterDecision(head.At, head.ClusterTimeTicks, head.UtcTicks, head.Seed);
         definition.Rows?.IsReadOnly = true;
         try
         {
-            if (Decider.Decide(command, prepared, started, out refusal) is { } draft)
+            var draft = Decider.Decide(command, prepared, started, out var refusal);
+            definition.Rows?.ThrowIfFaulted();
+            var rules = RulesFor.LocalReply(format, definition.Losses.Replies) with
             {
-                definition.Rows?.ThrowIfFaulted();
-                var rules = RulesFor.LocalReply(format, definition.Losses.Replies) with
-                {
-                    Command = (command as ICommandEnvelope)?.Message ?? command,
-                };
-                var reply = UserPayload.Encode(serialization, CommandRunner.ThrowIfTask(draft.Reply), rules);
+                Command = (command as ICommandEnvelope)?.Message ?? command,
+            };
+            var answer = CommandRunner.ThrowIfTask(draft is null ? refusal!.Value : draft.Reply);
+            var reply = UserPayload.Encode(serialization, answer, rules);
+            if (draft is not null)
                 return (head with { Reply = reply, Change = draft.Change }, draft);
-            }
+            failed = head.Failed(refusal!.Reason, refusal.CauseWith(answer is null ? null : reply));
         }
         catch (Exception thrown)
         {
             definition.Rows?.ThrowIfFaulted();
             HandlerExceptionLog.Report(serialization.System, command, thrown);
-            refusal = CommandRunner.MessageOf(thrown);
-            Thrown = $"{thrown.GetType().Name}: {refusal}";
+            failed = head.Failed(CommandRunner.MessageOf(thrown));
+            Thrown = $"{thrown.GetType().Name}: {CommandRunner.MessageOf(thrown)}";
         }
         finally
         {
@@ -66,8 +67,7 @@ internal sealed class DecisionRunner(MachineDefinition definition, ApplyContext 
             context.Leave();
         }
 
-        definition.Rows?.ThrowIfFaulted();
-        return (head.Failed(refusal), null);
+        return (failed, null);
     }
 
     /// <inheritdoc cref="ICommandDecider.Stage" />

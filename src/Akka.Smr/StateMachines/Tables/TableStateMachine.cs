@@ -19,7 +19,7 @@ namespace Akka.Smr.StateMachines;
 /// </summary>
 /// <remarks>
 /// The tables are the whole state: fields and captured variables are neither saved nor rolled back. A command that throws or returns
-/// <see cref="StateMachineBase.Fail"/> leaves the tables unchanged. Nodes need the Akka.Smr.Sqlite package, which Akka.Smr.Hosting
+/// <see cref="StateMachineBase.Fail(string)"/> leaves the tables unchanged. Nodes need the Akka.Smr.Sqlite package, which Akka.Smr.Hosting
 /// includes.
 /// </remarks>
 public abstract class TableStateMachine : StateMachineBase

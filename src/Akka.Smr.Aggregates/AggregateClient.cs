@@ -1,0 +1,79 @@
+using Akka.Actor;
+using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Aggregates.Regions.Calls;
+using Akka.Smr.Aggregates.Routing;
+using Akka.Smr.Clients;
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Calls;
+
+/// <summary>
+/// Sends commands and queries to the aggregates of a region, and returns their replies with the aggregate's version. Every call ends with
+/// the outcome as far as it is known. Commands to one aggregate keep the order of the calls. Thread-safe.
+/// </summary>
+/// <remarks>
+/// The region must have been started on this node, at least as a proxy. Commands need feature level 9, and a region that replicates
+/// decisions.
+/// </remarks>
+public sealed class AggregateClient
+{
+    private readonly Smr _smr;
+
+    internal AggregateClient(Smr smr, string region)
+    {
+        _smr = smr;
+        Region = region;
+    }
+
+    /// <summary>The region's name.</summary>
+    public string Region { get; }
+
+    /// <summary>Runs a command. It takes effect at most once. Only a key makes it safe to call again after an unknown outcome.</summary>
+    /// <typeparam name="T">The type of the reply.</typeparam>
+    /// <param name="id">The aggregate's id.</param>
+    /// <param name="command">A command of the aggregate, without an envelope.</param>
+    /// <param name="options">The expected version, the idempotency key and the metadata; null for none.</param>
+    /// <param name="cancellationToken">Cancels the wait, not the command. The outcome is then unknown.</param>
+    /// <exception cref="InvalidOperationException">The region was not started on this node.</exception>
+    public Task<AggregateResult<T>> Execute<T>(
+        string id, object command, AggregateCallOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(command);
+        return Send<T>(id, (_, caller) => TypedCalls.Command(_smr.System, Region, id, command, options, caller), cancellationToken);
+    }
+
+    /// <summary>Runs a command whose reply has any type, or is null.</summary>
+    /// <inheritdoc cref="Execute{T}" />
+    public Task<AggregateResult<object?>> Execute(
+        string id, object command, AggregateCallOptions? options = null, CancellationToken cancellationToken = default) =>
+        Execute<object?>(id, command, options, cancellationToken);
+
+    /// <summary>Runs a query. The result has the version of the state that the handler has read.</summary>
+    /// <typeparam name="T">The type of the reply.</typeparam>
+    /// <param name="id">The aggregate's id.</param>
+    /// <param name="query">A query of the aggregate, without an envelope.</param>
+    /// <param name="consistency">Null for the region's <c>group.read</c>.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="InvalidOperationException">The region was not started on this node.</exception>
+    public Task<AggregateResult<T>> Query<T>(
+        string id, object query, ReadConsistency? consistency = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(query);
+        return Send<T>(id, (byDefault, caller) => TypedCalls.Query(id, query, consistency ?? byDefault, caller), cancellationToken);
+    }
+
+    private Task<AggregateResult<T>> Send<T>(
+        string id, Func<ReadConsistency, RequestCompletion, RouteCall?> prepare, CancellationToken cancellationToken)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(id);
+        Identifiers.ThrowIfMalformed(id, "aggregate id");
+        var running = RegionExtension.Of(_smr.System).Find(Region)
+            ?? throw new InvalidOperationException(RegionExtension.NotStarted(Region));
+        var (_, caller, result) = _smr.Client(RegionGroups.NameOf(Region, 0)).NewCall<object?>(cancellationToken);
+        if (!result.IsCompleted && prepare(running.Settings.Group.Read, caller) is { } call)
+            running.Region.Tell(call, ActorRefs.NoSender);
+        return Convert();
+
+        async Task<AggregateResult<T>> Convert() => TypedCalls.ResultOf<T>(await result.ConfigureAwait(false), _smr.System.Serialization);
+    }
+}
