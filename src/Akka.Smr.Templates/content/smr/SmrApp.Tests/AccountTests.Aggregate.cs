@@ -12,7 +12,7 @@ public sealed class AccountTests
     {
         var account = AggregateTest.Of<Account>("ann").Given(new Deposited(10));
 
-        Assert.NotNull(account.When(new Withdraw(11)).Refusal);
+        Assert.Equal(new InsufficientFunds(10), account.When(new Withdraw(11)).RefusalValue);
         Assert.Equal([new Withdrawn(4)], account.When(new Withdraw(4)).Events);
         Assert.Equal(new Balance(6), account.State<Balance>());
     }
@@ -22,5 +22,6 @@ public sealed class AccountTests
     /// the types of replies under <c>results</c>, because handlers do not declare them.
     /// </summary>
     [Fact]
-    public void Stored_types_have_no_breaking_change() => StoredTypesCheck.Of<Account>("Account.types", results: [typeof(Balance)]);
+    public void Stored_types_have_no_breaking_change() =>
+        StoredTypesCheck.Of<Account>("Account.types", results: [typeof(Balance), typeof(InsufficientFunds)]);
 }

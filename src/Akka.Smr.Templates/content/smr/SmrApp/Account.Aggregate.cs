@@ -8,6 +8,7 @@ public sealed record GetBalance;
 public sealed record Deposited(decimal Amount);
 public sealed record Withdrawn(decimal Amount);
 public sealed record Balance(decimal Value);
+public sealed record InsufficientFunds(decimal Available);
 
 /// <summary>
 /// The behavior of all accounts. Each account has an id and its own state, and is replicated on three nodes. A command handler decides
@@ -20,7 +21,7 @@ public sealed class Account : Aggregate<Balance>
         Command<Deposit>((_, deposit) => Persist(new Deposited(deposit.Amount)).Reply(balance => balance));
         Command<Withdraw>((before, withdraw) => withdraw.Amount <= before.Value
             ? Persist(new Withdrawn(withdraw.Amount)).Reply(balance => balance)
-            : Refuse($"There are only {before.Value} in the account."));
+            : Refuse(new InsufficientFunds(before.Value), $"There are only {before.Value} in the account."));
         Event<Deposited>((balance, deposited) => new Balance(balance.Value + deposited.Amount));
         Event<Withdrawn>((balance, withdrawn) => new Balance(balance.Value - withdrawn.Amount));
         Query<GetBalance>(balance => balance);

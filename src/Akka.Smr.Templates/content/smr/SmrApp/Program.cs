@@ -1,7 +1,4 @@
 using Akka.Actor;
-#if (aggregates)
-using Akka.Cluster.Sharding;
-#endif
 using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Remote.Hosting;
@@ -10,6 +7,7 @@ using Akka.Smr;
 using Akka.Smr.Aggregates;
 using Akka.Smr.Aggregates.Hosting;
 #endif
+using Akka.Smr.Calls;
 using Akka.Smr.Hosting;
 using OpenTelemetry;
 using OpenTelemetry.Metrics;
@@ -74,12 +72,10 @@ if (builder.Configuration["OTEL_EXPORTER_OTLP_ENDPOINT"] is { Length: > 0 })
 var app = builder.Build();
 
 #if (aggregates)
-app.MapGet("/accounts/{id}", (string id, IRequiredActor<Account> accounts, HttpContext http) =>
-    Ask(accounts, new ShardingEnvelope(id, new GetBalance()), http));
-app.MapPost("/accounts/{id}/deposit/{amount}", (string id, decimal amount, IRequiredActor<Account> accounts, HttpContext http) =>
-    Ask(accounts, new ShardingEnvelope(id, WithKey(new Deposit(amount), http)), http));
-app.MapPost("/accounts/{id}/withdraw/{amount}", (string id, decimal amount, IRequiredActor<Account> accounts, HttpContext http) =>
-    Ask(accounts, new ShardingEnvelope(id, WithKey(new Withdraw(amount), http)), http));
+app.MapGet("/accounts/{id}", async (string id, HttpContext http) =>
+    Respond(await Accounts().Query<Balance>(id, new GetBalance(), cancellationToken: http.RequestAborted), http));
+app.MapPost("/accounts/{id}/deposit/{amount}", (string id, decimal amount, HttpContext http) => Execute(id, new Deposit(amount), http));
+app.MapPost("/accounts/{id}/withdraw/{amount}", (string id, decimal amount, HttpContext http) => Execute(id, new Withdraw(amount), http));
 #else
 app.MapGet("/", (IRequiredActor<Account> account, HttpContext http) => Ask(account, new GetBalance(), http));
 app.MapPost("/deposit/{amount}", (decimal amount, IRequiredActor<Account> account, HttpContext http) =>
@@ -107,6 +103,60 @@ app.Run();
 
 Config ReadHocon(string file) => SmrConfig.Parse(File.ReadAllText(Path.Combine(builder.Environment.ContentRootPath, file)));
 
+#if (aggregates)
+AggregateClient Accounts() => Smr.Get(app.Services.GetRequiredService<ActorSystem>()).Aggregates("accounts");
+
+async Task<IResult> Execute(string id, object command, HttpContext http)
+{
+    // With an If-Match header, the command runs only if the account still has the ETag of an earlier response.
+    var (ifMatch, version) = (http.Request.Headers.IfMatch.ToString(), AggregateVersion.None);
+    if (ifMatch.Length > 0 && !AggregateVersion.TryParse(ifMatch, out version))
+        return Results.Problem("If-Match must have one ETag of this account.", statusCode: StatusCodes.Status400BadRequest);
+    var options = new AggregateCallOptions
+    {
+        IfVersion = ifMatch.Length > 0 ? version : null,
+
+        // With an Idempotency-Key header, a command is applied once. For 24 hours, a retry through any node gets the first response.
+        Key = http.Request.Headers["Idempotency-Key"].ToString() is { Length: > 0 } key ? key : null,
+
+        // The command's events carry this, and the trace of the request.
+        Metadata = { ["user"] = http.User.Identity?.Name ?? "anonymous" },
+    };
+    return Respond(await Accounts().Execute<Balance>(id, command, options, http.RequestAborted), http);
+}
+
+// Only the reason of a refusal is meant for the client. Any other detail may quote an exception, so it goes to the log.
+IResult Respond(AggregateResult<Balance> result, HttpContext http)
+{
+    if (result.IsDone)
+    {
+        http.Response.Headers.ETag = $"\"{result.Version}\"";
+        return Results.Ok(result.Value);
+    }
+
+    var (status, detail) = result switch
+    {
+        { Failure: SmrFailure.Refused } => (StatusCodes.Status409Conflict, result.Detail),
+        { Failure: SmrFailure.Conflict } => (StatusCodes.Status412PreconditionFailed, "The account has changed. Read it again."),
+        { Outcome: SmrOutcome.Failed } => (StatusCodes.Status500InternalServerError, "The request has failed, and had no effect."),
+        { Outcome: SmrOutcome.Unknown } =>
+            (StatusCodes.Status504GatewayTimeout, "The outcome is unknown. Retry only with the same Idempotency-Key."),
+        { Rejection: SmrRejection.KeyReused } =>
+            (StatusCodes.Status422UnprocessableEntity, "The Idempotency-Key was first used for a different request."),
+        { Rejection: SmrRejection.TooLarge or SmrRejection.NotSerializable or SmrRejection.InvalidKey } =>
+            (StatusCodes.Status400BadRequest, $"The request is invalid: {result.Rejection}."),
+        _ => (StatusCodes.Status503ServiceUnavailable, $"The request had no effect: {result.Rejection}. Try again."),
+    };
+
+    // An overloaded node rejects many requests, and must not spend its time on their log lines.
+    if (status >= StatusCodes.Status500InternalServerError && result.Rejection != SmrRejection.Overloaded)
+        app.Logger.LogWarning("A request has ended with status {Status}: {Detail}", status, result.Detail);
+    var extensions = new Dictionary<string, object?>();
+    if (result.RefusalValue is InsufficientFunds funds)
+        extensions["available"] = funds.Available;
+    return Results.Problem(detail, statusCode: status, extensions: extensions);
+}
+#else
 // With an Idempotency-Key header, a command is applied once. For 24 hours, a retry through any node gets the first response.
 static object WithKey(object command, HttpContext http) =>
     http.Request.Headers["Idempotency-Key"].ToString() is { Length: > 0 } key ? new SmrKeyedCommand(command, key) : command;
@@ -117,9 +167,14 @@ static async Task<IResult> Ask(IRequiredActor<Account> account, object message, 
     {
         return Results.Ok(await account.ActorRef.Ask<Balance>(message, http.RequestAborted));
     }
-    catch (SmrCommandFailedException refused)
+    catch (SmrCommandFailedException refused) when (refused.Failure == SmrFailure.Refused)
     {
         return Results.Conflict(refused.Message);
+    }
+    catch (SmrCommandFailedException)
+    {
+        // The handler has thrown. The log has that exception, whose text is not meant for the client.
+        return Results.Problem("The request has failed, and had no effect.");
     }
     catch (SmrKeyReusedException reused)
     {
@@ -140,3 +195,4 @@ static async Task<IResult> Ask(IRequiredActor<Account> account, object message, 
         return Results.Problem(rejected.Message, statusCode: StatusCodes.Status503ServiceUnavailable);
     }
 }
+#endif
