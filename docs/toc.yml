@@ -28,6 +28,8 @@
 - name: Aggregates
   items:
     - href: guides/aggregates.md
+    - href: guides/typed-calls.md
+    - href: guides/aggregate-recipes.md
     - href: guides/regions.md
     - href: guides/split-and-merge.md
     - href: guides/transactions.md
