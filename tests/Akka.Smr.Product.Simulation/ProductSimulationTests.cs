@@ -80,6 +80,16 @@ public sealed class ProductSimulationTests(ITestOutputHelper output)
     ]);
 
     [Fact]
+    public void Typed_calls_keep_their_versions_failures_and_metadata_through_a_split_a_failover_and_a_restore()
+    {
+        var outcomes = AssertPass([Plan.Parse("1401/3/calls/split:1,kill:2,restore:3")]).Outcomes;
+
+        Assert.All(
+            ["in conflict", "typed failure: Refused", "metadata of a command", "metadata of a transaction", "metadata of a follow-up"],
+            outcome => Assert.Contains(outcome, outcomes, StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void Deployments_that_add_a_property_lose_no_value()
     {
         var outcomes = AssertPass([Plan.Parse("1201/3/fares/deploy:1"), Plan.Parse("1202/4/fares/deploy:2")]).Outcomes;

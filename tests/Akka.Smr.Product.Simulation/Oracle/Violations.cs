@@ -13,6 +13,8 @@ internal static class Violations
     public const string Token = "token has changed its meaning";
     public const string ScheduledWork = "timer or effect is lost or has no cause";
     public const string Reader = "reader missed or repeated events";
+    public const string Metadata = "event has the wrong metadata";
+    public const string Failure = "failure has the wrong kind or value";
     public const string Order = "requests were reordered";
     public const string Erasure = "erased data remains";
     public const string Rebuild = "rebuild is wrong";

@@ -26,6 +26,7 @@ internal static class WorkloadCatalog
         ("exports", static run => new ExportWorkload(run)),
         ("stamps", static run => new StampWorkload(run)),
         ("rebuilds", static run => new RebuildWorkload(run)),
+        ("calls", static run => new CallWorkload(run)),
     ];
 
     /// <summary>A workload with nodes and faults of its own. It is paired with no action, so it takes no turn among the others.</summary>

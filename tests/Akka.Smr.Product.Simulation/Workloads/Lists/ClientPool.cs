@@ -29,6 +29,9 @@ internal sealed class ClientPool
 
     public ExternalSystem External { get; }
 
+    /// <summary>The values whose timers a command has tried to cancel.</summary>
+    public HashSet<int> CancelledTimers { get; } = [];
+
     public TimeSpan Now => Run.World.Now;
 
     /// <summary>True once no further write may be sent.</summary>
@@ -60,6 +63,8 @@ internal sealed class ClientPool
             _ => AppendKind.Plain,
         };
         var append = new Append(list.Name, Random.Chance(0.2) ? [NextValue(), NextValue()] : [NextValue()], kind) { Target = _lastTimer };
+        if (kind == AppendKind.CancelsTimer)
+            CancelledTimers.Add(_lastTimer);
         _lastTimer = kind == AppendKind.StartsTimer ? append.Values[0] : _lastTimer;
         return append;
     }

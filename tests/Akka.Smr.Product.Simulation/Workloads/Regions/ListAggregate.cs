@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Aggregates;
+using Akka.Smr.Calls;
 using Akka.Smr.Product.Simulation.Workloads.Lists;
 using Akka.Smr.StateMachines;
 
@@ -85,7 +86,9 @@ internal abstract class ListAggregate<TState> : Aggregate<TState>
         if (isRefused)
         {
             var refusal = Numbers.Of(state.Values).Refusal();
-            return append.Kind == AppendKind.MayRefuse ? Refuse(refusal) : throw new InvalidOperationException(refusal);
+            return append.Kind != AppendKind.MayRefuse ? throw new InvalidOperationException(refusal)
+                : this.Current().Metadata.ContainsKey(CallWorkload.User) ? Refuse(Numbers.Of(state.Values), refusal)
+                : Refuse(refusal);
         }
 
         var id = _release.Entropy is { } entropy ? new Guid(entropy.Next(int.MaxValue), 0, 0, new byte[8]) : Apply.NewGuid();
