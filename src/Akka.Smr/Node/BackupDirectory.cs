@@ -1,5 +1,7 @@
 using System.Globalization;
+using System.Security.Cryptography;
 using Akka.Actor;
+using Akka.Shared;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Backups.Stores;
@@ -23,6 +25,8 @@ internal sealed class BackupDirectory(string name, bool isRegion, BackupSettings
 
     // The last backup that the store has accepted, and then refused to return.
     private string? _unverified;
+
+    private string LockFile => _store.LocationOf($"{name}.lock");
 
     /// <summary>
     /// Takes a backup if one is due and no other node is taking it, verifies it, and deletes the oldest ones. Returns the number of files
@@ -82,6 +86,33 @@ internal sealed class BackupDirectory(string name, bool isRegion, BackupSettings
         catch (Exception failure) when (BackupStores.IsUnusableFile(failure))
         {
             return failure is FileNotFoundException ? null : failure;
+        }
+    }
+
+    /// <summary>Throws if no backup can be written. It leaves nothing behind, and creates no folder.</summary>
+    /// <param name="isPrimary">False while the site may be a standby, which need not have the right to write objects.</param>
+    public async Task CheckWritable(bool isPrimary)
+    {
+        if (_store is not FolderStore)
+        {
+            if (isPrimary && await new ScheduleLease(_store, name, clock).TryAcquire().ConfigureAwait(false) is { } lease)
+                await lease.DisposeAsync().ConfigureAwait(false);
+            return;
+        }
+
+        if (Paths.Exists(LockFile) && TryLock() is { } held)
+            await held.DisposeAsync().ConfigureAwait(false);
+        var folder = Path.GetFullPath(ValueText.ExpandHome(settings.Directory));
+        while (!Paths.Exists(folder) && Path.GetDirectoryName(folder) is { } parent)
+            folder = parent;
+        if (!Paths.IsFolder(folder))
+            throw new IOException($"\"{folder}\" is not a folder.");
+        WriteProbe(Path.Combine(folder, $".{name}.probe-{RandomNumberGenerator.GetHexString(16)}"));
+
+        static void WriteProbe(string path)
+        {
+            using var file = File.OpenHandle(path, FileMode.CreateNew, FileAccess.Write, FileShare.None, FileOptions.DeleteOnClose);
+            RandomAccess.Write(file, [0], 0);
         }
     }
 
@@ -178,7 +209,7 @@ internal sealed class BackupDirectory(string name, bool isRegion, BackupSettings
         var isHeld = OperatingSystem.IsLinux() ? 11 : OperatingSystem.IsWindows() ? unchecked((int)0x80070020) : 35;
         try
         {
-            return new FileStream(_store.LocationOf($"{name}.lock"), FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
+            return new FileStream(LockFile, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
         }
         catch (IOException failure) when (failure.HResult == isHeld)
         {

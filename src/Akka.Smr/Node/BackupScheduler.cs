@@ -86,7 +86,7 @@ internal sealed class BackupScheduler : TimerActor, IDisposable
         _stopped.Dispose();
     }
 
-    protected override void PreStart() => _ = Check(Self, _clock.Now, mayBackUp: false, _stopped.Token);
+    protected override void PreStart() => _ = Check(Self, _clock.Now, mayBackUp: false, isFirst: true, _stopped.Token);
 
     protected override void PostStop()
     {
@@ -100,7 +100,7 @@ internal sealed class BackupScheduler : TimerActor, IDisposable
         {
             case Signal.CheckDue:
                 var isForeign = ArchiveContext.Of(Context.System).IsForeign(RestoreTarget.Of(_settings));
-                _ = Check(Self, _clock.Now, mayBackUp: IsPrimary && !isForeign, _stopped.Token);
+                _ = Check(Self, _clock.Now, mayBackUp: IsPrimary && !isForeign, isFirst: false, _stopped.Token);
                 break;
             case Checked result:
                 OnChecked(result);
@@ -139,7 +139,7 @@ internal sealed class BackupScheduler : TimerActor, IDisposable
     }
 
     // Runs outside the actor after its first await, so it changes no field. Checks do not overlap.
-    private async Task Check(IActorRef self, DateTimeOffset now, bool mayBackUp, CancellationToken stopped)
+    private async Task Check(IActorRef self, DateTimeOffset now, bool mayBackUp, bool isFirst, CancellationToken stopped)
     {
         // A store that does not answer must not keep the actor from stopping.
         if (BackupUrl.IsUrl(_settings.Backup.Directory))
@@ -152,8 +152,13 @@ internal sealed class BackupScheduler : TimerActor, IDisposable
             // A store that refuses all its backups is not an empty one. It may still accept a new backup.
             var refusal = newest is null ? _directory.FindRefusal() : null;
             result = new Checked(refusal is null ? result.Health.OnRead(newest) : result.Health.OnFailed(refusal), newest);
-            if (mayBackUp && !(now - newest < _settings.Backup.Interval))
+            var isDue = !(now - newest < _settings.Backup.Interval);
+
+            // The first attempt is a minute away, and a restart must not hide until then that the due backup cannot be written.
+            if (mayBackUp && isDue)
                 result = await BackUp(result, now, stopped).ConfigureAwait(false);
+            else if (refusal is null && isFirst && isDue)
+                await _directory.CheckWritable(IsPrimary).ConfigureAwait(false);
             else if (refusal is null)
                 result = result with { Health = result.Health.OnSucceeded() };
         }

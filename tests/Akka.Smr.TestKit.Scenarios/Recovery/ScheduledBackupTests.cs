@@ -71,6 +71,20 @@ public sealed class ScheduledBackupTests : IDisposable
     });
 
     [Fact]
+    public void Unusable_directory_shows_as_failing_from_the_start_of_a_node() => SimulatedWorld.Run(6, world =>
+    {
+        var mount = Path.Combine(_folder.FullName, "mount").Replace('\\', '/');
+        File.WriteAllText(mount, "");
+        var paper = new BackupWorld(world, $"backup {{ directory = \"{mount}/backups\", interval = 1 h }}");
+
+        Assert.Contains("is not a folder", paper.Await(paper["n1"].Status()).BackupWarning, StringComparison.Ordinal);
+
+        File.Delete(mount);
+        world.RunFor(TimeSpan.FromSeconds(65));
+        Assert.Null(paper.Await(paper["n1"].Status()).BackupWarning);
+    });
+
+    [Fact]
     public void Overdue_backup_is_a_warning_from_the_start_of_a_node_until_the_next_backup() => SimulatedWorld.Run(5, world =>
     {
         var paper = new BackupWorld(world, Schedule);
