@@ -53,6 +53,9 @@ internal static class ServerHost
                 + "client can administer this node. Set a token of at least 16 characters, or remove the option or variable.");
         }
 
+        foreach (var warning in SharedAuthorities.Warnings(server, config))
+            Warn(warning);
+
         // Unlike the listener's certificates, these include the authorities that its clients trust.
         peers?.PublishExpiry(app.Services, "http");
         MapRoutes(app, server);

@@ -10,6 +10,10 @@ server:
   journals: [journal]
   # Lets the server run without tlsSecret. Every client that reaches it can then read and change its data.
   allowUnauthenticated: false
+  # Existing Secrets whose key "ca.crt" has the authority of etcd's clients, and that of Kafka's. Give each port an authority of its own.
+  # Without one, that port's clients need a certificate from tlsSecret's authority, which also opens the peer port, and with it all data.
+  etcdClientsSecret: ""
+  kafkaClientsSecret: ""
 
 # With an image here, the pods run your application instead of the server. It must read the settings that "dotnet new smr" reads.
 application:

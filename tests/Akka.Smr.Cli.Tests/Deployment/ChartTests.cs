@@ -64,6 +64,24 @@ public sealed class ChartTests(ITestOutputHelper output) : IDisposable
     }
 
     [NeedsFact("helm")]
+    public async Task Each_client_port_trusts_only_the_authority_in_its_own_Secret()
+    {
+        var objects = await _bench.Render("ports.kafka=9092,server.etcdClientsSecret=etcd-ca,server.kafkaClientsSecret=kafka-ca");
+
+        var settings = SmrConfig.Parse(objects["ConfigMap"].Single()["data"].Text("node.conf")!);
+        var pod = objects["StatefulSet"].Single()["spec"]!["template"]!["spec"];
+        Assert.Equal("etcd-ca", SecretOf("coordination.etcd"));
+        Assert.Equal("kafka-ca", SecretOf("topics.kafka"));
+
+        string? SecretOf(string listener)
+        {
+            var file = settings.GetString($"akka.smr.{listener}.tls.client-authorities");
+            var mount = pod.Items("containers").Single().Items("volumeMounts").Single(one => $"{one.Text("mountPath")}/ca.crt" == file);
+            return pod.Items("volumes").Single(volume => volume.Text("name") == mount.Text("name"))["secret"].Text("secretName");
+        }
+    }
+
+    [NeedsFact("helm")]
     public async Task Invalid_values_are_refused()
     {
         foreach (var value in "replicas=2 members=8 toolImage= tokenSecret= tlsSecret= antiAffinity=soft".Split(' '))

@@ -11,6 +11,11 @@
 {{- if not (has .Values.antiAffinity (list "required" "preferred")) }}
 {{- fail (printf "antiAffinity is %v, but must be required or preferred." .Values.antiAffinity) }}
 {{- end }}
+{{- range $port, $_ := include "smr.clientSecrets" . | fromYaml }}
+{{- if or $.Values.application.image (not $.Values.tlsSecret) }}
+{{- fail (printf "server.%sClientsSecret is only for the server with TLS. Set tlsSecret and no application.image, or remove it." $port) }}
+{{- end }}
+{{- end }}
 {{- $name := printf "%s-%v.%s:%v" (include "smr.baseName" .) .Values.replicas (include "smr.podDomain" .) .Values.ports.akka }}
 {{- if gt (len $name) 128 }}
 {{- fail (printf "The node name %s has more than 128 characters. Choose a shorter release name or baseName." $name) }}

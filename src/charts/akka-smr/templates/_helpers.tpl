@@ -30,7 +30,20 @@ labels: {{- include "smr.selector" . | nindent 2 }}
 { name: {{ .Values.tokenSecret | quote }}, key: token }
 {{- end }}
 
+{{/* The Secrets with the authorities of the server's clients, by port. */}}
+{{- define "smr.clientSecrets" -}}
+{{- with (.Values.server | default dict).etcdClientsSecret }}
+etcd: {{ quote . }}
+{{- end }}
+{{- with (.Values.server | default dict).kafkaClientsSecret }}
+kafka: {{ quote . }}
+{{- end }}
+{{- end }}
+
 {{- define "smr.hocon" -}}
+{{- range $port, $_ := include "smr.clientSecrets" . | fromYaml -}}
+akka.smr.{{ eq $port "etcd" | ternary "coordination" "topics" }}.{{ $port }}.tls.client-authorities = "/etc/smr/{{ $port }}-clients/ca.crt"
+{{ end }}
 {{- if and .Values.tlsSecret .Values.application.image -}}
 akka.remote.dot-netty.tcp {
   transport-class = "Akka.Remote.Sockets.SocketTransport, Akka.Remote.Sockets"

@@ -79,6 +79,9 @@ spec:
             {{- if .Values.tlsSecret }}
             - { name: tls, mountPath: /etc/smr/tls, readOnly: true }
             {{- end }}
+            {{- range $port, $_ := include "smr.clientSecrets" . | fromYaml }}
+            - { name: {{ $port }}-clients, mountPath: /etc/smr/{{ $port }}-clients, readOnly: true }
+            {{- end }}
             {{- range .Values.volumeMounts }}
             - {{ toJson . }}
             {{- end }}
@@ -87,6 +90,10 @@ spec:
         - { name: settings, configMap: { name: {{ include "smr.baseName" . | quote }} } }
         {{- with .Values.tlsSecret }}
         - { name: tls, secret: { secretName: {{ quote . }} } }
+        {{- end }}
+        {{- /* A Secret from cert-manager also has the authority's private key, which the pods must not get. */}}
+        {{- range $port, $secret := include "smr.clientSecrets" . | fromYaml }}
+        - { name: {{ $port }}-clients, secret: { secretName: {{ quote $secret }}, items: [{ key: ca.crt, path: ca.crt }] } }
         {{- end }}
         {{- range .Values.volumes }}
         - {{ toJson . }}
