@@ -4,6 +4,7 @@ using Akka.Smr.Coordination.Etcd.Members;
 using Akka.Smr.Coordination.Etcd.Services;
 using Akka.Smr.Coordination.Etcd.Settings;
 using Akka.Smr.Coordination.Protos;
+using Akka.Smr.Observability;
 
 namespace Akka.Smr.Coordination.Etcd;
 
@@ -18,6 +19,8 @@ namespace Akka.Smr.Coordination.Etcd;
 internal sealed record EtcdServiceContext(EtcdSettings Settings, GroupStore Store, GroupMembers Members, Users Users, AccessStore Access,
     ILoggingAdapter Log, CancellationToken Stopping) : IDisposable
 {
+    public required AuditTrail Audit { get; init; }
+
     /// <summary>Creates a header with the current revision, for a response that took several steps.</summary>
     public async Task<ResponseHeader> HeaderNow(CancellationToken cancellationToken) =>
         await Members.CompleteHeader(new ResponseHeader { Revision = await Store.Revision(cancellationToken).ConfigureAwait(false) })

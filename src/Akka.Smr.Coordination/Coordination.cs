@@ -10,6 +10,7 @@ using Akka.Smr.Coordination.Leases;
 using Akka.Smr.Coordination.Locks;
 using Akka.Smr.Coordination.Model;
 using Akka.Smr.Coordination.Queues;
+using Akka.Smr.Coordination.Serialization;
 using Akka.Smr.Coordination.Services;
 using Akka.Smr.Coordination.Sessions;
 using Akka.Smr.Coordination.Store;
@@ -180,7 +181,11 @@ public sealed class Coordination : IExtension
         // A watch or a lock's waiter on a follower sees a change only when it learns of the commit. Without any delay, a caller that writes
         // continuously would cause further messages for each write.
         var group = new PackageGroup(system, settings.Group, configured =>
-            PackageGroup.LimitCommitNewsDelay(system, configured, TimeSpan.FromMilliseconds(1)) with { Zone = settings.Zone });
+            PackageGroup.LimitCommitNewsDelay(system, configured, TimeSpan.FromMilliseconds(1)) with
+            {
+                Zone = settings.Zone,
+                AccessChanges = StoreSerializer.AccessChanges,
+            });
         isMember = group.Start(Props.Create<CoordinationMachine>(), CoordinationSettings.HostedAs, settings.HasReplica);
 
         // A reply has the same size limit as a command.

@@ -1,4 +1,5 @@
 using Akka.IO;
+using Akka.Remote.Sockets.Tls;
 using Akka.Remote.Transport;
 using Akka.Remote.Transport.DotNetty;
 
@@ -31,9 +32,13 @@ public sealed class TlsTests : IDisposable
     {
         await using var server = await Start(_certificate.Settings + ofServer);
         await using var client = await Start(_certificate.Settings + ofClient);
+        var audited = new TaskCompletionSource<(bool HasCertificate, string Address)>();
+        RefusedPeers.Of(server.Transport.System).Report =
+            (presented, address) => audited.TrySetResult((presented is not null, address));
 
         await AssertRefused(client, server);
 
+        Assert.Equal((ofClient == "", "127.0.0.1"), await audited.Task.WaitAsync(Polling.DefaultTimeout));
         Assert.Contains(reason, await server.Warnings.Next());
         Assert.Contains("Refused the connection from 127.0.0.1:", await server.Warnings.Next());
         Assert.False(server.HasAccepted);

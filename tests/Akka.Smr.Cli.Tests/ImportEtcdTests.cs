@@ -122,9 +122,28 @@ public sealed class ImportEtcdTests : IAsyncLifetime, IDisposable
         Assert.Single((await Target.RangeAsync(new RangeRequest { Key = Bytes("shop/open") }, ann)).Kvs);
         var denied = await Assert.ThrowsAsync<RpcException>(async () => await Target.RangeAsync(All, ann));
         Assert.Equal(StatusCode.PermissionDenied, denied.StatusCode);
+    }
 
-        static async Task<Metadata> LogIn(Auth.AuthClient server, string name, string password) =>
-            [new("token", (await server.AuthenticateAsync(new AuthenticateRequest { Name = name, Password = password })).Token)];
+    [EtcdFact]
+    public async Task Import_logs_in_again_when_etcd_has_ended_its_token()
+    {
+        var (etcd, store) = (new Auth.AuthClient(_source), new Auth.AuthClient(_target));
+        await etcd.UserAddAsync(new UserAddRequest { Name = "root", Password = "old" });
+        await etcd.UserGrantRoleAsync(new GrantRoleRequest { User = "root", Role = "root" });
+        await etcd.AuthEnableAsync(new());
+        using var interruption = new CancellationTokenSource();
+        var following = Tool.Run($"{Import} --etcd-user root".Split(' '), new StringWriter(), interruption.Token);
+        await Polling.Until("root logs in", () => Record.ExceptionAsync(() => LogIn(store, "root", "old")), static error => error is null);
+
+        await etcd.UserChangePasswordAsync(new() { Name = "root", Password = "old" }, await LogIn(etcd, "root", "old"));
+        await Source.PutAsync(new PutRequest { Key = Bytes("later") }, await LogIn(etcd, "root", "old"));
+
+        // Each copy of the users ends root's tokens at the store.
+        await Polling.Until("the key arrives", () => Record.ExceptionAsync(ReadKey), static error => error is null);
+        await interruption.CancelAsync();
+        (await following).Expect(ExitCode.Interrupted, "asks for a new login");
+
+        async Task ReadKey() => Assert.Single((await Target.RangeAsync(All, await LogIn(store, "root", "old"))).Kvs);
     }
 
     public async Task InitializeAsync()
@@ -169,6 +188,9 @@ public sealed class ImportEtcdTests : IAsyncLifetime, IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     private static ByteString Bytes(string text) => ByteString.CopyFromUtf8(text);
+
+    private static async Task<Metadata> LogIn(Auth.AuthClient server, string name, string password) =>
+        [new("token", (await server.AuthenticateAsync(new AuthenticateRequest { Name = name, Password = password })).Token)];
 
     private async Task<PutResponse> Put(string key, int bytes = 1) =>
         await Source.PutAsync(new PutRequest { Key = Bytes(key), Value = Bytes(new string('v', bytes)) });

@@ -22,6 +22,7 @@ internal sealed class ConnectionManager
     private readonly TransportSettings _settings;
     private readonly TcpSockets _sockets;
     private readonly TlsAuthenticator? _tls;
+    private readonly RefusedPeers _refused;
     private readonly ILoggingAdapter _log;
     private readonly List<EventLoop> _loops = [];
     private readonly CancellationTokenSource _stopping = new();
@@ -29,9 +30,10 @@ internal sealed class ConnectionManager
     private int _inboundConnections;
     private DueTime _nextLimitWarning;
 
-    private ConnectionManager(string systemName, TransportSettings settings, TlsAuthenticator? tls, ILoggingAdapter log)
+    private ConnectionManager(ActorSystem system, TransportSettings settings, TlsAuthenticator? tls, ILoggingAdapter log)
     {
-        (_systemName, _settings, _sockets, _tls, _log) = (systemName, settings, new TcpSockets(settings), tls, log);
+        (_systemName, _settings, _sockets, _tls, _log) = (system.Name, settings, new TcpSockets(settings), tls, log);
+        _refused = RefusedPeers.Of(system);
         PublicAddress = AddressOf(settings.PublicHost, settings.PublicPort);
     }
 
@@ -45,7 +47,7 @@ internal sealed class ConnectionManager
         var (setup, issuers) = settings.UsesTls ? TlsSettings.Read(system, settings.Section) : default;
         var authorities = TrustedAuthorities.Read(settings.Section, validatesPeers: setup is { SuppressValidation: false }, log);
         var tls = setup is null ? null : await TlsAuthenticator.Start(setup, issuers, authorities, log).ConfigureAwait(false);
-        var manager = new ConnectionManager(system.Name, settings, tls, log);
+        var manager = new ConnectionManager(system, settings, tls, log);
         try
         {
             manager.Listen(listener);
@@ -184,7 +186,7 @@ internal sealed class ConnectionManager
                 return;
             Interlocked.Increment(ref _inboundConnections);
             if (connection is TlsConnection secure)
-                _ = Task.Run(() => AuthenticateInbound(secure, peer.ToString(), listener));
+                _ = Task.Run(() => AuthenticateInbound(secure, peer, listener));
             else
                 listener.Notify(new InboundAssociation(connection));
         }
@@ -216,11 +218,12 @@ internal sealed class ConnectionManager
         return true;
     }
 
-    private async Task AuthenticateInbound(TlsConnection connection, string peer, IAssociationEventListener listener)
+    private async Task AuthenticateInbound(TlsConnection connection, IPEndPoint peer, IAssociationEventListener listener)
     {
         try
         {
-            await connection.Authenticate(stream => _tls!.AuthenticateAsServer(stream, peer)).ConfigureAwait(false);
+            await connection.Authenticate(stream => _tls!.AuthenticateAsServer(
+                stream, peer.ToString(), presented => _refused.Report?.Invoke(presented, peer.Address.ToString()))).ConfigureAwait(false);
         }
         catch (Exception failure)
         {

@@ -85,7 +85,7 @@ internal sealed class TlsAuthenticator : IDisposable
         });
     }
 
-    public Task AuthenticateAsServer(SslStream stream, string client)
+    public Task AuthenticateAsServer(SslStream stream, string client, Action<X509Certificate?> refused)
     {
         var certificate = CurrentCertificate();
         var withIssuers = _issuers?.ChainOf(certificate);
@@ -94,13 +94,19 @@ internal sealed class TlsAuthenticator : IDisposable
             ServerCertificateContext = withIssuers,
             ServerCertificate = withIssuers is null ? certificate : null,
             ClientCertificateRequired = _setup.RequireMutualAuthentication,
-            RemoteCertificateValidationCallback = _setup.RequireMutualAuthentication
-                ? (_, presented, chain, errors) => IsValid(presented, chain, client, errors)
-                : null,
+            RemoteCertificateValidationCallback = _setup.RequireMutualAuthentication ? Admits : null,
             CertificateChainPolicy = _authorities?.NewPolicy(),
             AllowRenegotiation = false,
             AllowTlsResume = false,
         });
+
+        bool Admits(object sender, X509Certificate? presented, X509Chain? chain, SslPolicyErrors errors)
+        {
+            var isValid = IsValid(presented, chain, client, errors);
+            if (!isValid)
+                refused(presented);
+            return isValid;
+        }
     }
 
     public void Dispose()

@@ -50,6 +50,11 @@ internal sealed class EtcdImport(EtcdSource source, ImportTarget target, Invocat
                 call.Printer.Note("etcd has compacted the changes that the copy needs. Copying the keys that differ.");
                 _mustCopyAgain = true;
             }
+            catch (RpcException expired) when (EtcdSource.NeedsNewLogin(expired))
+            {
+                var cause = $"etcd at {source.Url} asks for a new login: {expired.Status.Detail}.";
+                await BeforeRetry(new CommandException(ExitCode.Unavailable, cause), mayRetry: true);
+            }
             catch (RpcException failure)
             {
                 await BeforeRetry(Describe(failure), mayRetry: target.HasBegun || !source.HasTriedAllUrls);
@@ -108,6 +113,13 @@ internal sealed class EtcdImport(EtcdSource source, ImportTarget target, Invocat
         _withoutPassword = [.. target.Status.UsersWithoutPassword];
         call.Printer.Note(
             $"Copied {access.Users.Count} users and {access.Roles.Count} roles{(access.Enabled ? ", and enabled authentication" : "")}.");
+        if (!target.Status.ReplacesPasswords && access.Users.FirstOrDefault(static user => !user.Password.Hash.IsEmpty) is { } own)
+        {
+            call.Printer.Warn(
+                $"The store is below feature level {Feature.ImportedPasswords.Level}, so {own.Name} keeps the password of the first run. "
+                + $"If you have changed it in etcd since, run this at the new store: etcdctl user passwd {own.Name}");
+        }
+
         if (_withoutPassword.Length > 0)
         {
             call.Printer.Warn(

@@ -35,6 +35,10 @@ internal sealed class EtcdSource(IReadOnlyList<Uri> urls, SslClientAuthenticatio
 
     private CallOptions Options => new(_headers, DateTime.UtcNow + CallTimeout, call.Cancellation);
 
+    /// <summary>Returns true if a token has expired. Any change of etcd's users or roles outdates all JWT tokens.</summary>
+    public static bool NeedsNewLogin(RpcException failure) => failure.StatusCode == StatusCode.Unauthenticated
+        || failure.Status.Detail.Contains("revision of auth store is old", StringComparison.Ordinal);
+
     /// <summary>Connects to the next URL, and logs in.</summary>
     public async Task Connect()
     {

@@ -1,3 +1,4 @@
+using Akka.Smr.Coordination.Clients;
 using Akka.Smr.Coordination.Etcd.Members;
 using Akka.Smr.Coordination.Protos;
 
@@ -9,14 +10,17 @@ internal sealed class AccessStore(Coordination coordination, GroupMembers member
     // One change makes every watch of the node ask again, which must not overload the group.
     private readonly SemaphoreSlim _rechecks = new(32);
 
-    /// <inheritdoc cref="Clients.AccessChanges.Next" />
+    /// <inheritdoc cref="AccessChanges.Next" />
     public Task NextChange => coordination.Store.AccessChanges.Next;
 
     /// <summary>Reads the current state, or at a standby site its copy.</summary>
     public Task<AccessStatus> Read(Principal? principal, AccessQuery query, CancellationToken cancellationToken) =>
         Query(principal, query, coordination.Store.WatchConsistency, cancellationToken);
 
-    /// <summary>Reads the local state while there is no leader, so that an operator can still log in and inspect the node.</summary>
+    /// <summary>
+    /// Reads the local state while there is no leader, so that an operator can still log in and inspect the node. That state does not count
+    /// if its permissions may be outdated; see <see cref="GuardedReads"/>.
+    /// </summary>
     public async Task<AccessStatus> ReadAvailable(Principal? principal, AccessQuery query, CancellationToken cancellationToken) =>
         await (await members.HasLeader(cancellationToken).ConfigureAwait(false)
             ? Read(principal, query, cancellationToken)
@@ -38,9 +42,11 @@ internal sealed class AccessStore(Coordination coordination, GroupMembers member
 
     public void Dispose() => _rechecks.Dispose();
 
-    private Task<AccessStatus> Query(
-        Principal? principal, AccessQuery query, ReadConsistency consistency, CancellationToken cancellationToken) =>
-        coordination.Store.Query<StoreStatus, AccessStatus>(
-            new GetStoreStatus { Principal = principal, Access = query }, static status => status.Access ?? new AccessStatus(), consistency,
-            cancellationToken);
+    private async Task<AccessStatus> Query(
+        Principal? principal, AccessQuery query, ReadConsistency consistency, CancellationToken cancellationToken)
+    {
+        var request = new GetStoreStatus { Principal = principal, Access = query };
+        var status = await coordination.Store.Guarded<StoreStatus>(request, consistency, cancellationToken).ConfigureAwait(false);
+        return status.Access ?? new AccessStatus();
+    }
 }

@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Akka.Smr.Coordination.Etcd.Authentication;
 
-/// <summary>Intercepts every call: applies <see cref="MethodRules"/> and maps failures to etcd's errors.</summary>
+/// <summary>Intercepts every call: applies <see cref="MethodRules"/>, audits it, and maps failures to etcd's errors.</summary>
 internal sealed class AuthInterceptor(EtcdServiceContext front) : Interceptor
 {
     /// <summary>Returns the principal that a method must pass to the store; null for a trusted client.</summary>
@@ -49,18 +49,40 @@ internal sealed class AuthInterceptor(EtcdServiceContext front) : Interceptor
 
     private async Task<T> Intercept<T>(ServerCallContext context, object? request, Func<Task<T>> work)
     {
+        var call = new AuditedCall(front.Audit, context, request);
+        var hasBegun = false;
         try
         {
-            await Authorize(context, request).ConfigureAwait(false);
-            return await work().ConfigureAwait(false);
+            RequirePolicy(context);
+            if (NeedsLeader(context))
+                await front.Members.RequireLeader(context.CancellationToken).ConfigureAwait(false);
+            if (!MethodRules.IsOpen(context.Method))
+            {
+                var principal = await front.Users.Identify(Credentials.Of(context), context.CancellationToken).ConfigureAwait(false);
+                call = call.As(principal);
+                await Authorize(context, request, principal).ConfigureAwait(false);
+            }
+
+            hasBegun = call.IsRecorded;
+            if (hasBegun)
+                call.Begin();
+            var response = await work().ConfigureAwait(false);
+            if (hasBegun)
+                call.End(Status.DefaultSuccess);
+            return response;
         }
         catch (Exception failure)
         {
-            throw new RpcException(StatusOf(failure, context));
+            var status = StatusOf(failure, context);
+            if (hasBegun)
+                call.End(status);
+            else
+                call.OnFailed(status);
+            throw new RpcException(status);
         }
     }
 
-    private async Task Authorize(ServerCallContext context, object? request)
+    private static void RequirePolicy(ServerCallContext context)
     {
         var metadata = context.GetHttpContext().GetEndpoint()?.Metadata;
         var hasPolicy = metadata is not null && (metadata.GetMetadata<IAllowAnonymous>() ?? metadata.GetMetadata<IAuthorizeData>()
@@ -72,13 +94,10 @@ internal sealed class AuthInterceptor(EtcdServiceContext front) : Interceptor
                 $"No authorization is configured for the etcd API. Call {nameof(EtcdEndpointExtensions.MapEtcd)}().RequireAuthorization() "
                 + "in the application, or .AllowAnonymous() to leave access to etcd's users, if any. The same applies to the gateway."));
         }
+    }
 
-        if (NeedsLeader(context))
-            await front.Members.RequireLeader(context.CancellationToken).ConfigureAwait(false);
-        if (MethodRules.IsOpen(context.Method))
-            return;
-        var principal = await front.Users.Identify(Credentials.Of(context), context.CancellationToken).ConfigureAwait(false);
-
+    private async Task Authorize(ServerCallContext context, object? request, Principal? principal)
+    {
         // This also replaces a principal that the client has sent.
         if (request is IGuardedRequest guarded)
             guarded.Principal = principal;

@@ -20,10 +20,17 @@ namespace Akka.Smr.Coordination.Etcd.Authentication;
 internal sealed class Users(EtcdSettings settings, Func<string, CancellationToken, Task<AccessStatus>> readUser, Func<DateTimeOffset> now)
     : IDisposable
 {
+    private const int KeyIterations = 100_000;
+
     private static readonly Principal Anonymous = new();
     private static readonly Principal WithInvalidToken = new() { HasInvalidToken = true };
 
-    private readonly Passwords _configured = new(settings);
+    // The keys that sign the tokens of the users in the settings. Their derivation slows guessing from a captured token.
+    private readonly Dictionary<string, byte[]> _keys =
+        settings.Users.ToDictionary(static user => user.Key, static user => KeyOf(user.Key, user.Value), StringComparer.Ordinal);
+
+    // A wrong password costs one hash, as it does for a stored user.
+    private readonly Passwords _configured = new(settings, static () => Task.Run(static () => KeyOf("", "")), now);
     private readonly TokenLifetimes _lifetimes = new(settings.TokenTimeToLive, now);
 
     // An outdated entry does no harm, because the store compares the password's id.
@@ -36,13 +43,13 @@ internal sealed class Users(EtcdSettings settings, Func<string, CancellationToke
     public StoredPasswords Passwords { get; } = new();
 
     /// <summary>Issues a token. Throws <see cref="RpcException"/> if the name or password is wrong.</summary>
-    public async Task<string> Authenticate(string name, string password, CancellationToken cancellationToken)
+    public async Task<string> Authenticate(string name, string password, string address, CancellationToken cancellationToken)
     {
         if (AreConfigured && name.Length == 0)
             throw new RpcException(EtcdError.UserEmpty);
         var token = _lifetimes.Start(name);
-        if (_configured.Keys.TryGetValue(name, out var key)
-            && await _configured.IsCorrect(name, password, cancellationToken).ConfigureAwait(false))
+        if (_keys.TryGetValue(name, out var key)
+            && await _configured.IsCorrect(name, password, address, cancellationToken).ConfigureAwait(false))
             return (token with { Proof = token.Signature(key) }).Text;
         var stored = await Read(name, cancellationToken).ConfigureAwait(false);
 
@@ -83,11 +90,14 @@ internal sealed class Users(EtcdSettings settings, Func<string, CancellationToke
         Passwords.Dispose();
     }
 
+    private static byte[] KeyOf(string name, string password) => Rfc2898DeriveBytes.Pbkdf2(
+        password, Encoding.UTF8.GetBytes($"{EtcdSettings.Path}.users.{name}"), KeyIterations, HashAlgorithmName.SHA256, 32);
+
     private async ValueTask<Principal?> PrincipalOf(string text, bool mayBeExpired, CancellationToken cancellationToken)
     {
         if (Token.Parse(text) is not { } token)
             return WithInvalidToken;
-        if (_configured.Keys.TryGetValue(token.User, out var key)
+        if (_keys.TryGetValue(token.User, out var key)
             && CryptographicOperations.FixedTimeEquals(token.Proof, token.Signature(key)))
             return IsLive() ? null : WithInvalidToken;
         if (!_known.TryGetValue(token.User, out var password) || !StoredPasswords.Proves(token, password))

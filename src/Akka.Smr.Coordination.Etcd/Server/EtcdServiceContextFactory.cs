@@ -4,6 +4,7 @@ using Akka.Smr.Coordination.Etcd.Authentication;
 using Akka.Smr.Coordination.Etcd.Members;
 using Akka.Smr.Coordination.Etcd.Services;
 using Akka.Smr.Coordination.Etcd.Settings;
+using Akka.Smr.Observability;
 
 namespace Akka.Smr.Coordination.Etcd.Server;
 
@@ -29,6 +30,9 @@ internal static class EtcdServiceContextFactory
             new Users(settings, (name, ended) => access.ReadAvailable(null, new() { User = name }, ended), () => system.Scheduler.Now),
             access,
             Logging.GetLogger(system, typeof(EtcdServer)),
-            stopping);
+            stopping)
+        {
+            Audit = AuditTrail.Of(system),
+        };
     }
 }

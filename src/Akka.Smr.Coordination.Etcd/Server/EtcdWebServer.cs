@@ -6,6 +6,7 @@ using Akka.Event;
 using Akka.Shared.Listeners;
 using Akka.Smr.Coordination.Etcd.Authentication;
 using Akka.Smr.Coordination.Etcd.Settings;
+using Akka.Smr.Observability;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -89,6 +90,8 @@ internal sealed class EtcdWebServer
                     listen.Use(next => connection => CleartextHttp2.Detect(connection, next, server.Limits.KeepAliveTimeout));
                 var certificates = settings.Tls.IsOn ? new Certificates(settings.Tls, $"{EtcdSettings.Path}.tls") : null;
                 certificates?.Warn = warning => system.Log.Warning("{0}", warning);
+                certificates?.Refused = (caller, address) =>
+                    AuditTrail.Of(system).Refuse(caller, address, "etcd's port: it needs a certificate from tls.client-authorities");
                 certificates?.Secure(listen);
                 certificates?.PublishExpiry(listen.ApplicationServices, "etcd");
             });

@@ -13,7 +13,8 @@ internal sealed class AuthService(EtcdServiceContext etcd) : Auth.AuthBase
 {
     public override async Task<AuthenticateResponse> Authenticate(AuthenticateRequest request, ServerCallContext context) => new()
     {
-        Token = await etcd.Users.Authenticate(request.Name, request.Password, context.CancellationToken).ConfigureAwait(false),
+        Token = await etcd.Users.Authenticate(request.Name, request.Password, AuditedCall.AddressOf(context), context.CancellationToken)
+            .ConfigureAwait(false),
         Header = await etcd.Members.CompleteHeader(null).ConfigureAwait(false),
     };
 
@@ -46,6 +47,14 @@ internal sealed class AuthService(EtcdServiceContext etcd) : Auth.AuthBase
 
     public override async Task<AuthChangeResponse> UserChangePassword(ChangePasswordRequest request, ServerCallContext context)
     {
+        // As in etcd, this succeeds for a user that was added without a password, and gives it none.
+        if ((await Read(new() { User = request.Name }, context).ConfigureAwait(false)).User is { Password: null })
+        {
+            AuditedCall.Of(etcd.Audit, context, request)
+                .Warn("has no effect, because the user was added without a password. Delete it, and add it with one.");
+            return new AuthChangeResponse { Header = await Header(context).ConfigureAwait(false) };
+        }
+
         var password = await Hash(request.Password, request.HashedPassword, context).ConfigureAwait(false);
         return await Change(new() { Kind = Kind.SetPassword, User = request.Name, Password = password }, context).ConfigureAwait(false);
     }

@@ -68,6 +68,6 @@ internal sealed class KeyRequests(StoreClient store, CommandAdmission commands, 
     // An etcd member replies after it has applied a write, so clients expect a serializable read there to include that write.
     private Task<T> Read<T>(IMessage query, bool isSerializable)
         where T : class, IMessage => isSerializable
-        ? store.QueryMonotonic<T>(query, cancellationToken)
+        ? store.GuardedMonotonic<T>(query, cancellationToken)
         : store.Query<T>(query, ReadConsistency.Linearizable, cancellationToken);
 }

@@ -1,3 +1,4 @@
+using Akka.Smr.Coordination.Etcd.Authentication;
 using Akka.Smr.Coordination.Etcd.Errors;
 using Akka.Smr.Coordination.Etcd.Members;
 using Akka.Smr.Coordination.Etcd.Protos;
@@ -81,9 +82,16 @@ internal sealed class MaintenanceService(EtcdServiceContext etcd) : Maintenance.
         };
     }
 
-    public override Task Snapshot(
-        SnapshotRequest request, IServerStreamWriter<SnapshotResponse> responseStream, ServerCallContext context) =>
-        SnapshotDownload.Send(etcd.Members.Group, responseStream, context.CancellationToken);
+    /// <summary>As in etcd, it needs no leader, so that the data of a last member can be saved.</summary>
+    public override async Task Snapshot(
+        SnapshotRequest request, IServerStreamWriter<SnapshotResponse> responseStream, ServerCallContext context)
+    {
+        if (await SnapshotDownload.Send(etcd.Members.Group, responseStream, context.CancellationToken).ConfigureAwait(false))
+            return;
+        AuditedCall.Of(etcd.Audit, context, request).Warn(
+            "was taken without a leader. It may lack acknowledged writes, and may have entries that were never committed. Take another "
+            + "when the group has a leader.");
+    }
 
     public override async Task<MoveLeaderResponse> MoveLeader(MoveLeaderRequest request, ServerCallContext context)
     {

@@ -14,7 +14,9 @@ internal static class SnapshotDownload
     private const int SectorBytes = 512;
     private const int HashBytes = 32;
 
-    public static async Task Send(SmrClient group, IServerStreamWriter<SnapshotResponse> responses, CancellationToken cancellationToken)
+    /// <summary>Returns false if no leader has confirmed the backup.</summary>
+    public static async Task<bool> Send(
+        SmrClient group, IServerStreamWriter<SnapshotResponse> responses, CancellationToken cancellationToken)
     {
         var pipe = new Pipe();
         var writing = Write(group, pipe.Writer, cancellationToken);
@@ -28,25 +30,28 @@ internal static class SnapshotDownload
             length += count;
         }
 
-        await writing.ConfigureAwait(false);
+        var isConfirmed = await writing.ConfigureAwait(false);
 
         // A reader finds the manifest through the last bytes of a backup, so the padding ends with a copy of them.
         await SendBlob(ByteString.CopyFrom([.. new byte[SectorBytes - (length % SectorBytes)], .. tail])).ConfigureAwait(false);
+        return isConfirmed;
 
         Task SendBlob(ByteString blob) => responses.WriteAsync(new SnapshotResponse { Blob = blob }, cancellationToken);
     }
 
     // The reader of the pipe gets any failure.
-    private static async Task Write(SmrClient group, PipeWriter destination, CancellationToken cancellationToken)
+    private static async Task<bool> Write(SmrClient group, PipeWriter destination, CancellationToken cancellationToken)
     {
         try
         {
-            await group.Backup(destination.AsStream(), null, cancellationToken).ConfigureAwait(false);
+            var written = await group.Backup(destination.AsStream(), null, cancellationToken).ConfigureAwait(false);
             await destination.CompleteAsync().ConfigureAwait(false);
+            return written.Groups[0].IsConfirmed;
         }
         catch (Exception failure)
         {
             await destination.CompleteAsync(failure).ConfigureAwait(false);
+            return false;
         }
     }
 }

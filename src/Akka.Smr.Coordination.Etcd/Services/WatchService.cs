@@ -11,7 +11,10 @@ internal sealed class WatchService(EtcdServiceContext etcd) : Watch.WatchBase
     public override async Task Watch(
         IAsyncStreamReader<WatchRequest> requestStream, IServerStreamWriter<WatchResponse> responseStream, ServerCallContext context)
     {
-        using var stream = new WatchStream(etcd, AuthInterceptor.PrincipalOf(context), responseStream);
+        using var stream = new WatchStream(etcd, AuthInterceptor.PrincipalOf(context), responseStream)
+        {
+            OnDenied = AuditedCall.Of(etcd.Audit, context, null).OnFailed,
+        };
         await stream.Run(requestStream, AuthInterceptor.NeedsLeader(context), context.CancellationToken).ConfigureAwait(false);
     }
 }

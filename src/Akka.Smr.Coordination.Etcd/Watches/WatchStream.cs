@@ -23,6 +23,9 @@ internal sealed class WatchStream(EtcdServiceContext etcd, Principal? principal,
     private long _lastId = -1;
     private volatile bool _hasAllRequests;
 
+    /// <summary>Receives the error of each watch that is refused. The stream itself continues.</summary>
+    public Action<Status>? OnDenied { get; init; }
+
     /// <summary>
     /// Runs the stream. A client that has finished sending still receives events, until its last watch has ended.
     /// </summary>
@@ -112,7 +115,7 @@ internal sealed class WatchStream(EtcdServiceContext etcd, Principal? principal,
         watch.Start(check);
     }
 
-    private static async Task<string?> Denial(AccessCheck check, CancellationToken cancellationToken)
+    private async Task<string?> Denial(AccessCheck check, CancellationToken cancellationToken)
     {
         try
         {
@@ -121,7 +124,9 @@ internal sealed class WatchStream(EtcdServiceContext etcd, Principal? principal,
         }
         catch (StoreRefusedException refused)
         {
-            return AccessFailures.CancelReasonOf(Failures.StatusOf(refused));
+            var status = Failures.StatusOf(refused);
+            OnDenied?.Invoke(status);
+            return AccessFailures.CancelReasonOf(status);
         }
     }
 

@@ -34,7 +34,8 @@ internal static class LargeCommands
         {
             foreach (var parts in Enumerable.Range(1, (bytes.Length - 1) / store.MaxReplyBytes).Chunk(PartsInFlight))
                 await Task.WhenAll(parts.Select(part => Stage(id, part * store.MaxReplyBytes))).ConfigureAwait(false);
-            return await store.Run<T>(new RunStaged { Id = id, Length = bytes.Length }, command, cancellationToken).ConfigureAwait(false);
+            var run = new RunStaged { Id = id, Length = bytes.Length, ChangesAccess = command is ImportStep { Access: not null } };
+            return await store.Run<T>(run, command, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception)
         {

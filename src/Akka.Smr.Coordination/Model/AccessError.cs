@@ -6,6 +6,7 @@ internal static class AccessError
     public static readonly StoreError Anonymous = new("anonymous", "The request names no user.");
     public static readonly StoreError InvalidToken = new("invalid-token", "The token is not valid.");
     public static readonly StoreError Denied = new("denied", "The user lacks a permission.");
+    public static readonly StoreError Outdated = new("outdated-access", "The replica's users and roles may be outdated. Retry.");
     public static readonly StoreError UserExists = new("user-exists", "The user already exists.");
     public static readonly StoreError UserNotFound = new("user-not-found", "The user does not exist.");
     public static readonly StoreError RoleEmpty = new("role-empty", "The request names no role.");

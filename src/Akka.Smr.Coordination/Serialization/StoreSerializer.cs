@@ -4,6 +4,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Serialization;
 using Akka.Smr.Coordination.Protos;
+using Akka.Smr.Model.Settings;
 using Google.Protobuf;
 
 namespace Akka.Smr.Coordination.Serialization;
@@ -14,6 +15,8 @@ namespace Akka.Smr.Coordination.Serialization;
 /// </summary>
 internal sealed class StoreSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
+    private const int Id = 4120;
+
     private static readonly (string Manifest, MessageParser Parser, Type Type)[] Registrations =
     [
         Register("r", RangeRequest.Parser),
@@ -78,8 +81,23 @@ internal sealed class StoreSerializer(ExtendedActorSystem system) : SerializerWi
         }
         """);
 
+    /// <summary>The commands that may change users or roles. One that cannot be parsed changes nothing.</summary>
+    public static AccessChangeFilter AccessChanges { get; } = new(Id, static (manifest, bytes) =>
+    {
+        try
+        {
+            return manifest == Manifests[typeof(ChangeAccess)]
+                || (manifest == Manifests[typeof(ImportStep)] && ImportStep.Parser.ParseFrom(bytes.Span).Access is not null)
+                || (manifest == Manifests[typeof(RunStaged)] && RunStaged.Parser.ParseFrom(bytes.Span).ChangesAccess);
+        }
+        catch (InvalidProtocolBufferException)
+        {
+            return false;
+        }
+    });
+
     /// <summary>Stored in every log. Must never change.</summary>
-    public override int Identifier => 4120;
+    public override int Identifier => Id;
 
     /// <inheritdoc />
     public override string Manifest(object o) =>

@@ -10,10 +10,13 @@ internal static class AccessImport
     private const int MaxListedUsers = 100;
 
     /// <summary>Returns the next table or an error.</summary>
-    public static object Replace(AccessTable table, ImportedAccess imported)
+    /// <param name="table">The store's users and roles.</param>
+    /// <param name="imported">Those of etcd.</param>
+    /// <param name="replacesPasswords">False below <see cref="Feature.ImportedPasswords"/>.</param>
+    public static object Replace(AccessTable table, ImportedAccess imported, bool replacesPasswords)
     {
         var next = AccessTable.Empty with { Revision = table.Revision + 1 };
-        foreach (var change in ChangesOf(table, imported))
+        foreach (var change in ChangesOf(table, imported, replacesPasswords))
         {
             var result = AccessCommands.Apply(next, change);
 
@@ -31,7 +34,7 @@ internal static class AccessImport
         table.Users.Values.Where(static user => user.Password is { Hash.IsEmpty: true }).Select(static user => user.Name)
             .Take(MaxListedUsers);
 
-    private static IEnumerable<ChangeAccess> ChangesOf(AccessTable table, ImportedAccess imported)
+    private static IEnumerable<ChangeAccess> ChangesOf(AccessTable table, ImportedAccess imported, bool replacesPasswords)
     {
         foreach (var role in imported.Roles)
         {
@@ -45,7 +48,14 @@ internal static class AccessImport
         foreach (var user in imported.Users.Concat(root))
         {
             var own = table.Users.GetValueOrDefault(user.Name)?.Password;
-            var password = own is { Hash.IsEmpty: false } ? own : user.Password ?? own;
+            var password = (user.Password, own) switch
+            {
+                ({ Hash.IsEmpty: false } verified, _) when replacesPasswords => new StoredPassword(verified) { IsImported = true },
+
+                // The password of an earlier run may have been changed in etcd since, so only one that was set in the store stays.
+                (_, { Hash.IsEmpty: false, IsImported: false }) => own,
+                _ => user.Password ?? own,
+            };
             yield return new() { Kind = Kind.AddUser, User = user.Name, Password = password };
             foreach (var role in user.Roles)
                 yield return new() { Kind = Kind.GrantRole, User = user.Name, Role = role };

@@ -11,10 +11,14 @@ internal sealed class AccessRules(StoreState state, StoredUser user)
 {
     private bool IsRoot => user.Roles.Contains(AccessTable.Root);
 
+    /// <summary>Returns true if the users and roles decide about a query: it has a principal, or reads a user for a login.</summary>
+    public static bool Govern(object query) =>
+        RequestIn(query) is { Principal: not null } or GetStoreStatus { Access.SubjectCase: Subject.User };
+
     /// <summary>Returns the reason why a request's principal may not make it; null if it may.</summary>
     public static StoreError? Check(StoreState state, object message)
     {
-        if ((message is ReadTxn read ? read.Txn : message) is not IGuardedRequest { Principal: { } principal } request)
+        if (RequestIn(message) is not { Principal: { } principal } request)
             return null;
         if (!state.Access.IsEnabled && !principal.NeedsAuthentication)
             return null;
@@ -35,6 +39,8 @@ internal sealed class AccessRules(StoreState state, StoredUser user)
         var rules = new AccessRules(state, state.Access.Users[principal.User]);
         return rules.IsRoot || session.Keys.Any(key => rules.Has(Kind.Write, key, ByteString.Empty));
     }
+
+    private static IGuardedRequest? RequestIn(object message) => (message is ReadTxn read ? read.Txn : message) as IGuardedRequest;
 
     private static Kind ToWrite(bool returnsPrevious) => returnsPrevious ? Kind.Readwrite : Kind.Write;
 

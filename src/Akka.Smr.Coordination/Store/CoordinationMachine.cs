@@ -25,7 +25,7 @@ internal sealed class CoordinationMachine : StateMachineActor<StoreState>
         Change<TxnRequest>(Transact);
         Change<PutNext>(KeyCommands.PutNext);
         Change<CompactionRequest>(KeyCommands.Compact);
-        Change<ChangeAccess>(AccessCommands.Change);
+        Change<ChangeAccess>(ChangeAccess);
         Change<OpenSession>(SessionCommands.Open);
         Change<KeepAlive>(SessionCommands.KeepAlive);
         Change<CloseSession>(SessionCommands.Close);
@@ -36,7 +36,7 @@ internal sealed class CoordinationMachine : StateMachineActor<StoreState>
         Change<StagePart>(StagedParts.Stage);
         Change<DropStaged>(StagedParts.Drop);
         Change<RunStaged>(RunStaged);
-        Change<ImportStep>(ImportCommands.Step);
+        Change<ImportStep>(Import);
         Command<EndSessions>((state, _) => (WithTimer(SessionCommands.EndDue(state with { TimerAt = 0 }, Now)), null));
 
         Read<RangeRequest>(LargeValues.Range);
@@ -61,11 +61,23 @@ internal sealed class CoordinationMachine : StateMachineActor<StoreState>
 
     private delegate object QueryHandler<in T>(StoreState state, T query, in CommandContext now);
 
+    private StateMachineApi Api => new(this);
+
     private CommandContext Now => new(Apply.ClusterTime.Ticks, Apply.Index, Apply.Term);
 
     // Members that run version 1 do not know the limits, so no member applies them before version 2 is active.
     private (StoreState Next, object Reply) Transact(StoreState state, TxnRequest request, in CommandContext now) =>
         KeyCommands.Transact(state, Apply.Version >= 2 ? request : new TxnRequest(request) { Limits = null }, now);
+
+    private (StoreState Next, object Reply) ChangeAccess(StoreState state, ChangeAccess request, in CommandContext now)
+    {
+        var (next, reply) = AccessCommands.Change(state, request, now);
+        var enables = next.Access.IsEnabled && !state.Access.IsEnabled;
+        return (enables && Api.CommandHas(Feature.LeaseGrace) ? LeaseGrace.Start(next, now.Ticks) : next, reply);
+    }
+
+    private (StoreState Next, object Reply) Import(StoreState state, ImportStep step, in CommandContext now) =>
+        ImportCommands.Step(state, step, now, replacesPasswords: Api.CommandHas(Feature.ImportedPasswords));
 
     private (StoreState Next, object Reply) RunStaged(StoreState state, RunStaged request, in CommandContext now)
     {
@@ -74,7 +86,7 @@ internal sealed class CoordinationMachine : StateMachineActor<StoreState>
         {
             { Put: { } put } => Run(rest, put, KeyCommands.Put),
             { Txn: { } transaction } => Run(rest, transaction, Transact),
-            { Import: { } step } => Run(rest, step, ImportCommands.Step),
+            { Import: { } step } => Run(rest, step, Import),
             _ => (state, new StoreError(StoreError.TooMany, "The request was not applied, because its first parts have expired. Retry.")),
         };
     }
@@ -82,7 +94,8 @@ internal sealed class CoordinationMachine : StateMachineActor<StoreState>
     private (StoreState Next, object Reply) Run<T>(StoreState state, T message, CommandHandler<T> command)
         where T : IStoreMessage
     {
-        if (AccessRules.Check(state, message) is { } denied && new StateMachineApi(this).CommandHas(Feature.StoredUsers))
+        var isExempt = message is KeepAlive renewal && LeaseGrace.Covers(state, renewal, Apply.ClusterTime.Ticks);
+        if (!isExempt && AccessRules.Check(state, message) is { } denied && Api.CommandHas(Feature.StoredUsers))
             return (state, denied);
         return ImportCommands.Check(state, message) is { } importing ? (state, importing) : command(state, message, Now);
     }
@@ -97,6 +110,8 @@ internal sealed class CoordinationMachine : StateMachineActor<StoreState>
     private void Read<T>(QueryHandler<T> query)
         where T : IStoreMessage => Query<T>((state, message) =>
     {
+        if (Api.MayHaveOutdatedAccess && AccessRules.Govern(message))
+            return Fail(AccessError.Outdated.ToString());
         var reply = AccessRules.Check(state, message) ?? ImportCommands.Check(state, message) ?? query(state, message, Now);
         return reply is StoreError error ? Fail(error.ToString()) : reply;
     });

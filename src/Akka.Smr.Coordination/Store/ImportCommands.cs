@@ -27,7 +27,7 @@ internal static class ImportCommands
         _ => null,
     };
 
-    public static (StoreState Next, object Reply) Step(StoreState state, ImportStep step, in CommandContext now)
+    public static (StoreState Next, object Reply) Step(StoreState state, ImportStep step, in CommandContext now, bool replacesPasswords)
     {
         if (ObjectionTo(state, step) is { } objection)
             return (state, new StoreError(StoreError.Invalid, objection));
@@ -52,10 +52,11 @@ internal static class ImportCommands
         };
         if (step.Access is null || ReferenceEquals(next, state))
             return (next, Describe(next));
-        var result = AccessImport.Replace(next.Access, step.Access);
+        var result = AccessImport.Replace(next.Access, step.Access, replacesPasswords);
         if (result is not AccessTable access)
             return (state, result);
         var status = Describe(next);
+        status.ReplacesPasswords = replacesPasswords;
         status.UsersWithoutPassword.Add(AccessImport.UsersWithoutPassword(access));
         return (next with { Access = access }, status);
     }

@@ -47,8 +47,9 @@ internal static class SessionCommands
         var renewed = new List<StoreSession>();
         foreach (var id in request.Ids)
         {
-            if (sessions.Find(id) is not { } session || !session.IsAliveAt(now.Ticks)
-                || !AccessRules.MayRenew(state, request.Principal, session))
+            if (sessions.Find(id) is not { } session || !session.IsAliveAt(now.Ticks))
+                continue;
+            if (!LeaseGrace.Covers(request.Principal, session, now.Ticks) && !AccessRules.MayRenew(state, request.Principal, session))
                 continue;
             session = session.RenewedAt(now.Ticks);
             sessions = sessions.Set(session);

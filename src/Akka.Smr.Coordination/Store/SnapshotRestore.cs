@@ -15,7 +15,10 @@ internal sealed class SnapshotRestore(StoreState state)
     /// <summary>Adds a session, without its keys.</summary>
     public void Add(StoredSession session) =>
         _sessions = _sessions.Set(
-            new StoreSession(session.Id, session.TimeToLiveMs, session.LockDelayMs, session.DiesAt, session.EndsAt, StoreSession.NoKeys));
+            new StoreSession(session.Id, session.TimeToLiveMs, session.LockDelayMs, session.DiesAt, session.EndsAt, StoreSession.NoKeys)
+            {
+                GraceEndsAt = session.GraceEndsAt,
+            });
 
     /// <summary>Adds a span that a session has cached.</summary>
     public void Add(StoredCache cache) => _caches = _caches.Add(cache.Session, KeyBounds.Of(cache.Span));

@@ -101,6 +101,7 @@ internal static class StoreParts
                 LockDelayMs = session.LockDelayMs,
                 DiesAt = session.ExpiresAt,
                 EndsAt = session.EndsAt,
+                GraceEndsAt = session.GraceEndsAt,
             };
         }
 

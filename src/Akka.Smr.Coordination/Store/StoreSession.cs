@@ -17,6 +17,9 @@ internal sealed record StoreSession(
     public static ImmutableSortedSet<ByteString> NoKeys { get; } = ImmutableSortedSet.Create<ByteString>(
         Comparer<ByteString>.Create(KeyBounds.Compare));
 
+    /// <summary>The end of its <see cref="LeaseGrace"/>; zero for none.</summary>
+    public long GraceEndsAt { get; init; }
+
     /// <summary>Returns true if the session has not expired at the given time.</summary>
     public bool IsAliveAt(long ticks) => ticks < ExpiresAt;
 

@@ -1,6 +1,7 @@
 using System.Security.Claims;
 using System.Text;
 using Akka.Smr.Hosting.Dashboard.Api;
+using Akka.Smr.Observability;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 
@@ -9,11 +10,9 @@ namespace Akka.Smr.Hosting.Dashboard;
 /// <summary>Logs each request for a change or for the application's data, with its caller and its outcome.</summary>
 internal sealed class AuditLog(ILogger log)
 {
-    public const string Category = "Akka.Smr.Audit";
-
     private const int MaxBodyBytes = 2048;
 
-    private static readonly object LateStatus = new(), BodyIsData = new();
+    private static readonly object LateStatus = new(), BodySummary = new();
 
     private static readonly Action<ILogger, string, string, Exception?> Requested =
         LoggerMessage.Define<string, string>(LogLevel.Information, new(1, nameof(Requested)), "{Caller} requests {Action}");
@@ -29,13 +28,20 @@ internal sealed class AuditLog(ILogger log)
     public static void SetStatus(HttpContext http, int status) => http.Items[LateStatus] = status;
 
     /// <summary>Keeps a request's body out of the log, because it is the application's data.</summary>
-    public static HttpContext OmitBody(HttpContext http)
+    /// <param name="http">The request.</param>
+    /// <param name="summary">The text to log instead.</param>
+    public static HttpContext OmitBody(HttpContext http, string summary = "")
     {
-        http.Items[BodyIsData] = true;
+        http.Items[BodySummary] = summary;
         return http;
     }
 
-    public void Deny(HttpContext http) => Denied(log, CallerOf(http), ActionOf(http.Request), null);
+    /// <summary>Logs a denied request, within the node's limit on refusals.</summary>
+    public void Deny(HttpContext http, AuditTrail node)
+    {
+        if (node.CountRefusal($"{http.Connection.RemoteIpAddress}"))
+            Denied(log, CallerOf(http), ActionOf(http.Request), null);
+    }
 
     /// <summary>Serves a request. The first line precedes the action, which may outlast the process.</summary>
     public async Task Record(HttpContext http, Func<Task> serve)
@@ -52,7 +58,7 @@ internal sealed class AuditLog(ILogger log)
         }
         finally
         {
-            var body = http.Items.ContainsKey(BodyIsData) ? "" : await ConsumedPartOf(http.Request.Body).ConfigureAwait(false);
+            var body = http.Items[BodySummary] as string ?? await ConsumedPartOf(http.Request.Body).ConfigureAwait(false);
             Ended(log, caller, action, status, body, null);
         }
     }
@@ -80,5 +86,5 @@ internal sealed class AuditLog(ILogger log)
         return OnOneLine($"{string.Join(", ", names.DefaultIfEmpty("anonymous"))} at {http.Connection.RemoteIpAddress}");
     }
 
-    private static string OnOneLine(string text) => string.Concat(text.Select(static one => char.IsControl(one) ? ' ' : one));
+    private static string OnOneLine(string text) => AuditTrail.OnOneLine(text);
 }

@@ -1,3 +1,4 @@
+using Akka.Smr.Observability;
 using Microsoft.AspNetCore.Http;
 
 namespace Akka.Smr.Hosting.Dashboard;
@@ -25,8 +26,9 @@ internal sealed class JsonResponder(AccessFilter accessFilter, AuditLog audit, N
         var isAudited = isProtected || AccessFilter.IsChange(http.Request);
         if (await accessFilter.Check(http, isProtected).ConfigureAwait(false) is { } denial)
         {
-            if (isAudited)
-                audit.Deny(http);
+            // A token can also be guessed at the status. A browser's first request has no token yet.
+            if (isAudited || http.Request.Headers.Authorization.Count > 0)
+                audit.Deny(http, AuditTrail.Of(node.System));
             await Send(http, denial).ConfigureAwait(false);
             return;
         }

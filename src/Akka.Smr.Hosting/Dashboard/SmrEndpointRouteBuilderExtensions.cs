@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Smr.Hosting.Dashboard;
 using Akka.Smr.Hosting.Dashboard.Api;
 using Akka.Smr.Hosting.Sites;
+using Akka.Smr.Observability;
 using Microsoft.AspNetCore.Antiforgery;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
@@ -103,7 +104,7 @@ public static class SmrEndpointRouteBuilderExtensions
         var routes = endpoints.MapGroup(pattern);
         ((IEndpointConventionBuilder)routes).Add(RemoveInheritedAllowAnonymous);
         routes.WithMetadata(new OperatorRoute());
-        var audit = new AuditLog(services.GetRequiredService<ILoggerFactory>().CreateLogger(AuditLog.Category));
+        var audit = new AuditLog(services.GetRequiredService<ILoggerFactory>().CreateLogger(AuditTrail.Category));
         return (routes, new JsonResponder(new AccessFilter(antiforgery, header, mapMethod), audit, NodeMonitor.In(services)));
     }
 

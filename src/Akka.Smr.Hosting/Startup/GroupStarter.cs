@@ -33,6 +33,7 @@ internal sealed class GroupStarter(string group, ReplicatedActorProxyOptions opt
     public async Task<(GroupSettings Settings, bool HasReplica)> Prepare(ExtendedActorSystem system, GroupSettings settings, bool mayHost)
     {
         CheckOwnAddress(system.Provider.DefaultAddress);
+        AuditCategory.UseFor(system);
         if (options is ReplicatedActorOptions { NodeName: { } name })
             settings = settings with { NodeName = name };
         if (options.ServiceName is not null)

@@ -29,13 +29,13 @@ internal sealed class ClientConnection : IDisposable
     private readonly CancellationTokenSource _disconnected;
 
     public ClientConnection(
-        Stream stream, ListenerContext listener, Passwords passwords, ConcurrencyLimiter memory, string host, CancellationToken stopping)
+        Stream stream, ListenerContext listener, Passwords passwords, ConcurrencyLimiter memory, string address, CancellationToken stopping)
     {
         (_stream, _queue) = (stream, new RequestQueue(listener.Settings, memory));
         _grouper = new RequestGrouper(_queue.Requests, GroupingWait);
         _closing = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         _disconnected = CancellationTokenSource.CreateLinkedTokenSource(_closing.Token);
-        _session = new ClientSession(listener, passwords, host, _disconnected.Token);
+        _session = new ClientSession(listener, passwords, new ClientPeer(address, stream as SslStream), _disconnected.Token);
     }
 
     /// <summary>Serves requests, and throws the reason why the connection must close.</summary>

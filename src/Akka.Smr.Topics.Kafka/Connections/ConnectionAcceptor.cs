@@ -15,6 +15,7 @@ namespace Akka.Smr.Topics.Kafka.Connections;
 internal sealed class ConnectionAcceptor : IDisposable
 {
     private static readonly TimeSpan AcceptRetryDelay = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan LoginPenalty = TimeSpan.FromMilliseconds(100);
 
     private readonly CancellationTokenSource _stopping = new();
     private readonly TcpListener _socket;
@@ -27,7 +28,10 @@ internal sealed class ConnectionAcceptor : IDisposable
 
     public ConnectionAcceptor(TcpListener socket, Certificates? certificates, ListenerContext context, string name)
     {
-        (_socket, _certificates, _context, _passwords) = (socket, certificates, context, new Passwords(context.Settings));
+        (_socket, _certificates, _context) = (socket, certificates, context);
+        _passwords = new Passwords(context.Settings, static () => Task.Delay(LoginPenalty), TimeProvider.System.GetUtcNow);
+        certificates?.Refused = (caller, address) =>
+            context.Audit.Refuse(caller, address, "Kafka's port: it needs a certificate from tls.client-authorities");
         _memory = RequestQueue.Budget(context.Settings.MaxBufferedBytes);
         _expiryGauge = certificates is null ? null : CertificateExpiry.Publish(name, certificates.Expiry);
         _ = Task.Run(Accept);
@@ -68,8 +72,9 @@ internal sealed class ConnectionAcceptor : IDisposable
                 throw new InvalidDataException($"{KafkaSettings.Path}.max-connections = {_context.Settings.MaxConnections} is reached.");
             client.NoDelay = true;
             using Stream stream = _certificates is null ? new NetworkStream(client) : new SslStream(new NetworkStream(client));
-            using var connection = new ClientConnection(stream, _context, _passwords, _memory, $"/{peer?.Address}", _stopping.Token);
-            await connection.Run(_certificates?.Current()).ConfigureAwait(false);
+            var address = $"{peer?.Address}";
+            using var connection = new ClientConnection(stream, _context, _passwords, _memory, address, _stopping.Token);
+            await connection.Run(_certificates?.For(address)).ConfigureAwait(false);
         }
         catch (Exception failure) when (failure is InvalidDataException or AuthenticationException || GroupFailures.Includes(failure))
         {

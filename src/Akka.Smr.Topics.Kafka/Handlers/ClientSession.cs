@@ -8,14 +8,16 @@ internal sealed class ClientSession
 {
     private readonly ListenerContext _listener;
     private readonly ConnectionOrigin _origin;
+    private readonly ClientPeer _peer;
     private bool _hasServed;
 
-    public ClientSession(ListenerContext listener, Passwords passwords, string host, CancellationToken disconnected)
+    public ClientSession(ListenerContext listener, Passwords passwords, ClientPeer peer, CancellationToken disconnected)
     {
-        (_listener, _origin) = (listener, new(listener));
-        (Sasl, Metadata, Admin, Configs) = (new(passwords, disconnected), new(listener), new(listener), new(listener));
+        (_listener, _origin, _peer) = (listener, new(listener), peer);
+        Sasl = new(passwords, peer, listener.Audit, disconnected);
+        (Metadata, Admin, Configs) = (new(listener), new(listener), new(listener));
         (Producer, Reader, Positions) = (new(listener, _origin, disconnected), new(listener, disconnected), new(listener, disconnected));
-        (Transactions, Groups) = (new(listener, _origin), new(listener, _origin, host, disconnected));
+        (Transactions, Groups) = (new(listener, _origin), new(listener, _origin, peer.Host, disconnected));
     }
 
     public SaslHandler Sasl { get; }
@@ -53,7 +55,11 @@ internal sealed class ClientSession
 
         var key = (ApiKey)new WireReader(requests[0]).Int16();
         if (!Sasl.IsAuthenticated && key is not (ApiKey.ApiVersions or ApiKey.SaslHandshake or ApiKey.SaslAuthenticate))
+        {
+            _peer.Refuse(_listener.Audit, $"Kafka's {key}: it has not logged in");
             throw new InvalidDataException($"The client sent {key} before it authenticated. Configure it for SASL PLAIN.");
+        }
+
         if (!_hasServed && key == ApiKey.ApiVersions)
             await _origin.Update().ConfigureAwait(false);
         _hasServed = true;

@@ -1,5 +1,6 @@
 using Akka.Event;
 using Akka.Smr.Model.Health;
+using Akka.Smr.Observability;
 using Akka.Smr.Topics.Clients;
 using Akka.Smr.Topics.Kafka.Configs;
 using Akka.Smr.Topics.Kafka.Settings;
@@ -12,7 +13,12 @@ namespace Akka.Smr.Topics.Kafka.Handlers;
 /// <summary>The services that all connections of a listener share.</summary>
 internal sealed record ListenerContext(KafkaSettings Settings, TopicsGateway Topics, BrokerDirectory Brokers, ILoggingAdapter Log)
 {
+    private const int MaxUnknownTopics = 1000;
+
+    private readonly HashSet<string> _unknownTopics = new(StringComparer.Ordinal);
     private long _warnedInSecond;
+
+    public AuditTrail Audit => field ??= AuditTrail.Of(Topics.Group.System);
 
     /// <summary>Tells this listener's commands from those of others.</summary>
     public long Id { get; } = Random.Shared.NextInt64();
@@ -29,6 +35,20 @@ internal sealed record ListenerContext(KafkaSettings Settings, TopicsGateway Top
         return (
             new TopicConfigs(Settings.MaxMessageBytes, status.CommitQuorum > 0 ? status.CommitQuorum : majority),
             status.Members.Count(static member => member.Kind != MemberKinds.Witness));
+    }
+
+    /// <summary>Logs once for each of the first names that a topic which Kafka would have created does not exist.</summary>
+    public void OnUnknownTopic(string name)
+    {
+        lock (_unknownTopics)
+        {
+            if (_unknownTopics.Count == MaxUnknownTopics || !_unknownTopics.Add(name))
+                return;
+        }
+
+        Log.Warning(
+            "A Kafka client asks for the topic \"{0}\", which does not exist. Create it, or set {1}.auto-create-topics = on.",
+            name, KafkaSettings.Path);
     }
 
     /// <summary>Logs at most one warning a second, because a misconfigured client retries often. Others have the level Debug.</summary>

@@ -43,7 +43,7 @@ internal sealed class MetadataHandler(ListenerContext listener)
         {
             var error = known.TryGetValue(name, out var topic) ? KafkaError.None
                 : !Limits.IsTopicName(name) ? KafkaError.InvalidTopic
-                : request.AllowsCreation && listener.Settings.CreatesTopics ? await Create(name).ConfigureAwait(false)
+                : request.AllowsCreation ? await Create(name).ConfigureAwait(false)
                 : KafkaError.UnknownTopicOrPartition;
             return new MetadataTopic(
                 error, name, Uuid.OfTopic(topic?.Id ?? 0), IsInternal: false,
@@ -90,6 +90,12 @@ internal sealed class MetadataHandler(ListenerContext listener)
     /// <summary>As in Kafka, the request that creates a topic gets an error that makes the client ask again.</summary>
     private async Task<KafkaError> Create(string name)
     {
+        if (!listener.Settings.CreatesTopics)
+        {
+            listener.OnUnknownTopic(name);
+            return KafkaError.UnknownTopicOrPartition;
+        }
+
         var created = await listener.Topics.Execute<Ack>(new CreateTopic { Name = name, Partitions = 1 }).ConfigureAwait(false);
         return created.Error is ErrorCode.None or ErrorCode.TopicAlreadyExists ? KafkaError.LeaderNotAvailable : (KafkaError)created.Error;
     }

@@ -1,5 +1,6 @@
 using System.Text;
 using Akka.Shared.Listeners;
+using Akka.Smr.Observability;
 using Akka.Smr.Topics.Kafka.Messages;
 using Akka.Smr.Topics.Kafka.Settings;
 using Akka.Smr.Topics.Kafka.Wire;
@@ -7,11 +8,12 @@ using Akka.Smr.Topics.Kafka.Wire;
 namespace Akka.Smr.Topics.Kafka.Handlers;
 
 /// <summary>Authenticates a connection with SASL PLAIN (RFC 4616). A connection has one attempt.</summary>
-internal sealed class SaslHandler(Passwords passwords, CancellationToken disconnected)
+internal sealed class SaslHandler(Passwords passwords, ClientPeer peer, AuditTrail audit, CancellationToken disconnected)
 {
     private const string Plain = "PLAIN";
+    private const int MaxLoggedName = 256;
 
-    private volatile bool _isAuthenticated = passwords.Keys.Count == 0;
+    private volatile bool _isAuthenticated = !passwords.AreRequired;
     private short? _handshakeVersion;
 
     public bool IsAuthenticated => _isAuthenticated;
@@ -50,8 +52,20 @@ internal sealed class SaslHandler(Passwords passwords, CancellationToken disconn
     private async Task<bool> Check(Memory<byte> token)
     {
         _handshakeVersion = null;
-        _isAuthenticated = Encoding.UTF8.GetString(token.Span).Split('\0', 3) is [var actsAs, var name, var password]
-            && (actsAs.Length == 0 || actsAs == name) && await passwords.IsCorrect(name, password, disconnected).ConfigureAwait(false);
+        var parts = Encoding.UTF8.GetString(token.Span).Split('\0', 3);
+        var name = parts.Length == 3 ? parts[1] : "";
+        try
+        {
+            _isAuthenticated = parts is [var actsAs, _, var password] && (actsAs.Length == 0 || actsAs == name)
+                && await passwords.IsCorrect(name, password, peer.Address, disconnected).ConfigureAwait(false);
+        }
+        finally
+        {
+            // A client that guesses need not wait for its refusal.
+            if (!_isAuthenticated)
+                peer.Refuse(audit, $"Kafka's login as \"{name[..Math.Min(name.Length, MaxLoggedName)]}\"");
+        }
+
         Failure = _isAuthenticated ? null : "Authentication failed: the user name or the password is wrong.";
         return _isAuthenticated;
     }

@@ -94,6 +94,15 @@ internal sealed record Feature(string Name, int Level)
     public static Feature DomainValues { get; } = new(
         "Storing a value without a usable constructor, an IP or mail address, a time zone or a ReadOnlyMemory<byte>", 9);
 
+    /// <summary>The leases that exist when authentication is enabled can be renewed without a token for some minutes.</summary>
+    public static Feature LeaseGrace { get; } = new("Renewing earlier leases after authentication is enabled", 9);
+
+    /// <summary>The coordination store marks the password that an import has verified, and the next run replaces or removes it.</summary>
+    public static Feature ImportedPasswords { get; } = new("Replacing the passwords of an earlier import", 9);
+
+    /// <summary>A topic with records can become compacted, so the compactor also reads compressed and keyless records.</summary>
+    public static Feature LateCompaction { get; } = new("Enabling compaction for a topic that has records", 9);
+
     /// <summary>Members move between folders, under names that the previous release does not find there.</summary>
     public static Feature MovingMembers { get; } = new("Moving members with follow-cluster", 9);
 

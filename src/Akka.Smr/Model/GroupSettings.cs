@@ -366,6 +366,9 @@ public sealed record GroupSettings
     /// <summary>The messages that may exceed <see cref="MaxCommandBytes"/>; null for none.</summary>
     internal ExemptMessages? ExemptMessages { get; init; }
 
+    /// <summary>The commands that change permissions; null if the state has none.</summary>
+    internal AccessChangeFilter? AccessChanges { get; init; }
+
     /// <summary>The name of the group's region; empty for a group outside regions.</summary>
     internal string Region { get; init; } = "";
 

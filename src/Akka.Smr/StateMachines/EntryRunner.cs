@@ -23,6 +23,9 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
     /// <summary>The position of the last applied entry.</summary>
     public Position Position { get; private set; }
 
+    /// <inheritdoc cref="StateMachineApi.MayHaveOutdatedAccess" />
+    public bool MayHaveOutdatedAccess { get; set; }
+
     public SessionTable Sessions { get; private set; } = new(proposed);
 
     public GroupKeys Keys { get; set; } = new(versions);

@@ -107,7 +107,11 @@ internal readonly record struct Outcome(ReplyKind Kind, EntryId At, ReadOnlyMemo
 }
 
 /// <summary>To the state machine: run these queries against the current state, which is at least as recent as they require.</summary>
-internal sealed record RunQueries(ReadOnlyMemory<PendingQuery> Queries) : ILocalMessage;
+internal sealed record RunQueries(ReadOnlyMemory<PendingQuery> Queries) : ILocalMessage
+{
+    /// <inheritdoc cref="StateMachineApi.MayHaveOutdatedAccess" />
+    public bool MayHaveOutdatedAccess { get; init; }
+}
 
 /// <summary>A query to run. <paramref name="Waiter"/> is the replica's id for the waiting request.</summary>
 internal readonly record struct PendingQuery(long Waiter, ReadOnlyMemory<byte> Payload)

@@ -49,6 +49,12 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     public bool CommandHas(Feature feature) =>
         _definition.Runner is not { } runner || runner.Level.At(machine.Apply.Index) >= feature.Level;
 
+    /// <summary>
+    /// True in a query that no leader has confirmed, while the replica has no state yet, or its log holds one of the
+    /// <see cref="GroupSettings.AccessChanges"/> that is not applied.
+    /// </summary>
+    public bool MayHaveOutdatedAccess => _definition.Runner?.MayHaveOutdatedAccess == true;
+
     /// <summary>True if no replica before 1.2.0 can apply the running command. A replay of the command gets the same value.</summary>
     public bool IsStrictCommand => machine.Apply.IsStrictEntry;
 

@@ -1,7 +1,9 @@
+using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Configuration;
+using Akka.Smr.Observability;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
@@ -37,9 +39,32 @@ internal sealed class Certificates
     /// <summary>Receives a warning when changed files are unusable, once for each cause.</summary>
     public Action<string>? Warn { get; set; }
 
+    /// <summary>Receives the description and the address of a client whose certificate is missing or not trusted.</summary>
+    public Action<string, string>? Refused { get; set; }
+
     /// <summary>Makes a listener use these certificates.</summary>
-    public void Secure(ListenOptions listener) =>
-        listener.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = _ => ValueTask.FromResult(Current()) });
+    public void Secure(ListenOptions listener) => listener.UseHttps(new TlsHandshakeCallbackOptions
+    {
+        OnConnection = context => ValueTask.FromResult(For($"{(context.Connection.RemoteEndPoint as IPEndPoint)?.Address}")),
+    });
+
+    /// <summary>Returns the options for a connection from an address.</summary>
+    public SslServerAuthenticationOptions For(string address)
+    {
+        var shared = Current();
+        return new SslServerAuthenticationOptions
+        {
+            ServerCertificateContext = shared.ServerCertificateContext,
+            ClientCertificateRequired = shared.ClientCertificateRequired,
+            RemoteCertificateValidationCallback = (sender, presented, chain, errors) =>
+            {
+                var isTrusted = shared.RemoteCertificateValidationCallback!(sender, presented, chain, errors);
+                if (!isTrusted)
+                    Refused?.Invoke(AuditTrail.CallerOf(presented), address);
+                return isTrusted;
+            },
+        };
+    }
 
     /// <summary>Publishes <see cref="Expiry"/> under a listener's name while the application runs.</summary>
     public void PublishExpiry(IServiceProvider application, string name)
@@ -48,7 +73,7 @@ internal sealed class Certificates
         lifetime.ApplicationStarted.Register(() => lifetime.ApplicationStopping.Register(CertificateExpiry.Publish(name, Expiry).Dispose));
     }
 
-    /// <summary>Returns the options for a new connection.</summary>
+    /// <summary>Returns the options that follow from the current files.</summary>
     public SslServerAuthenticationOptions Current()
     {
         lock (_reading)

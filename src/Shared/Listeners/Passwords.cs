@@ -3,36 +3,62 @@ using System.Text;
 
 namespace Akka.Shared.Listeners;
 
-/// <summary>Checks the passwords of a listener's users, and derives a key from each.</summary>
-internal sealed class Passwords(IListenerSettings settings) : IDisposable
+/// <summary>Checks the passwords of the users in a listener's settings. Thread-safe.</summary>
+/// <remarks>
+/// A correct password is accepted at once, so that all clients can reconnect together. Delaying only the refusals would not slow guessing,
+/// because a client need not wait for them. So after a failure, further attempts for that user from that address are compared in turn, and
+/// each failure holds up that queue.
+/// </remarks>
+/// <param name="settings">The listener's settings.</param>
+/// <param name="penalty">Takes as long as a failure holds up the queue.</param>
+/// <param name="now">The clock.</param>
+internal sealed class Passwords(IListenerSettings settings, Func<Task> penalty, Func<DateTimeOffset> now) : IDisposable
 {
-    // The PBKDF2 iteration count. It makes password guessing expensive, including offline guessing from a captured token.
-    private const int Pbkdf2Iterations = 100_000;
+    // Sources share a slot by their hash, which bounds both the memory and the guesses that a client with many addresses has outside the
+    // queue.
+    private const int Slots = 4096;
 
-    // Limits password checks to one core.
-    private readonly SemaphoreSlim _check = new(1);
+    private static readonly TimeSpan FailureMemory = TimeSpan.FromMinutes(1);
 
-    /// <summary>The keys, by user name.</summary>
-    public Dictionary<string, byte[]> Keys { get; } =
-        settings.Users.ToDictionary(static user => user.Key, user => KeyOf(settings, user.Key, user.Value), StringComparer.Ordinal);
+    private readonly SemaphoreSlim _queue = new(1);
+    private readonly DateTimeOffset[] _queuedUntil = new DateTimeOffset[Slots];
 
-    public async Task<bool> IsCorrect(string name, string password, CancellationToken cancellationToken)
+    // Hashes have equal lengths, so the time of a comparison reveals nothing about a password.
+    private readonly Dictionary<string, byte[]> _hashes =
+        settings.Users.ToDictionary(static user => user.Key, static user => HashOf(user.Value), StringComparer.Ordinal);
+
+    private readonly byte[] _hashOfUnknown = RandomNumberGenerator.GetBytes(SHA256.HashSizeInBytes);
+
+    public bool AreRequired => _hashes.Count > 0;
+
+    public async Task<bool> IsCorrect(string name, string password, string address, CancellationToken cancellationToken)
     {
-        await _check.WaitAsync(cancellationToken).ConfigureAwait(false);
+        var isKnown = _hashes.TryGetValue(name, out var expected);
+        var isCorrect = CryptographicOperations.FixedTimeEquals(HashOf(password), expected ?? _hashOfUnknown);
+        var slot = (int)((uint)HashCode.Combine(address, isKnown ? name : null) % Slots);
+        lock (_queuedUntil)
+        {
+            if (!isCorrect)
+                _queuedUntil[slot] = now() + FailureMemory;
+            else if (_queuedUntil[slot] <= now())
+                return true;
+        }
+
+        // A client that gives up here has learned nothing. One that has had its turn cannot shorten the penalty.
+        await _queue.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            // Derive the key first, so that an unknown user takes as long as a known one.
-            var given = KeyOf(settings, name, password);
-            return Keys.TryGetValue(name, out var key) && CryptographicOperations.FixedTimeEquals(given, key);
+            if (!isCorrect)
+                await penalty().ConfigureAwait(false);
+            return isCorrect;
         }
         finally
         {
-            _check.Release();
+            _queue.Release();
         }
     }
 
-    public void Dispose() => _check.Dispose();
+    public void Dispose() => _queue.Dispose();
 
-    private static byte[] KeyOf(IListenerSettings settings, string name, string password) => Rfc2898DeriveBytes.Pbkdf2(
-        password, Encoding.UTF8.GetBytes($"{settings.SectionPath}.users.{name}"), Pbkdf2Iterations, HashAlgorithmName.SHA256, 32);
+    private static byte[] HashOf(string password) => SHA256.HashData(Encoding.UTF8.GetBytes(password));
 }

@@ -133,6 +133,56 @@ public sealed class PermissionTableTests
         await Check(node, client, isEnabled: false, new("after disabling", null, "open", NoUser), new("root", root, "open", BadToken));
     }
 
+    [Fact]
+    public async Task Member_whose_permissions_may_be_outdated_serves_only_open_calls_and_users_in_the_settings()
+    {
+        const string Impatient = "groups.coordination.request-timeout = 1 s\n";
+        await using var pair = new DurablePair();
+        var (first, _) = (pair.Start(0), pair.Start(1));
+        var group = Coordination.Get(first).Store.Group;
+        await Polling.Until("a member leads", () => group.Status(), static status => status.Leader is { Length: > 0 });
+        using var before = new ApiClient(EtcdServer.Get(first).Address);
+        await before.AddUser("revoked");
+        await before.Run("maintenance/defragment {}");
+        await Polling.Until("a snapshot exists", () => group.Status(), static own => own.SnapshotIndex > 0);
+        var root = await before.Enable();
+        string?[] tokens = [null, "garbage", root, await before.LogIn("revoked")];
+        await before.Run("auth/role/delete {'role':'revoked'}", root);
+        await group.Backup(pair.PathOf("backup"));
+
+        await CheckClosed("after a crash", Impatient, disk: "first", hasState: true);
+        await CheckClosed("as a new member", $"{Impatient}node-name = n1\ngroups.coordination.bootstrap = join", disk: "new");
+        await CheckClosed("during a restore", $"{Impatient}groups.coordination.restore-from = \"{pair.PathOf("backup")}\"", disk: "other");
+
+        await pair.Crash();
+        using var client = new ApiClient(EtcdServer.Get(pair.Start(0, $"{Impatient}coordination.etcd.users.admin = secret")).Address);
+        await Polling.Until("it is live", () => client.Http.GetAsync("livez"), static reply => reply.IsSuccessStatusCode);
+        var admin = await client.LogIn("admin", "secret");
+        await client.Run("kv/range {'key':`a`,'serializable':true}\nauth/status {}\nmaintenance/snapshot {}", admin);
+
+        async Task CheckClosed(string state, string settings, string disk, bool hasState = false)
+        {
+            await pair.Crash();
+            using var alone = new ApiClient(EtcdServer.Get(pair.Start(0, settings, disk)).Address);
+            if (hasState)
+            {
+                await Polling.Until("it is live", () => alone.Http.GetAsync("livez"), static reply => reply.IsSuccessStatusCode);
+                await alone.Run("cluster/member/list {}\nmaintenance/status {}");
+            }
+
+            var replies = await Task.WhenAll(
+                from row in Rows().Append((Need: "user", Call: "auth/authenticate {'name':'revoked','password':'open sesame'}"))
+                where row.Need != "open"
+                from token in tokens
+                from send in new Func<string, string?, Task<string>>[] { alone.Call, alone.Post }
+                select Describe(row.Call, token, send));
+            Assert.All(replies, static reply => Assert.Matches("etcdserver: (no leader|request timed out)", reply));
+
+            async Task<string> Describe(string call, string? token, Func<string, string?, Task<string>> send) =>
+                $"{state}, {token}: {send.Method.Name} {call} returned {await send(call, token)}";
+        }
+    }
+
     /// <summary>The table's rows, and one that needs root for each method that it lacks.</summary>
     private static IEnumerable<(string Need, string Call)> Rows()
     {
@@ -172,8 +222,9 @@ public sealed class PermissionTableTests
             await store.Execute<StoreStatus>(new ChangeAccess { Kind = ChangeAccess.Types.Kind.Enable });
         foreach (var (lease, key) in new[] { (1, "a/vote/1"), (2, "b/vote/2") })
         {
+            // A lease from before authentication was enabled could be renewed without a token.
             if ((await store.Query<SessionList>(new GetSessions { Ids = { lease } })).Sessions_.Count > 0)
-                continue;
+                await store.Execute<SessionList>(new CloseSession { Id = lease });
             await store.Execute<SessionList>(new OpenSession { Id = lease, TimeToLiveMs = 6_000_000 });
             await store.Execute<PutResponse>(new PutRequest { Key = ByteString.CopyFromUtf8(key), Lease = lease });
         }

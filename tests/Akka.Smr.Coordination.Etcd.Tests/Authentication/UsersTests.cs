@@ -20,7 +20,7 @@ public class UsersTests
     {
         using var here = Make("shop = secret, audit = other");
         using var there = Make("shop = secret");
-        var token = await here.Authenticate("shop", "secret", CancellationToken.None);
+        var token = await here.Authenticate("shop", "secret", "", CancellationToken.None);
 
         Identify(there, token);
         _now += TimeSpan.FromMinutes(6);
@@ -31,7 +31,7 @@ public class UsersTests
     public async Task Token_is_renewed_by_each_use_and_expires_when_idle()
     {
         using var users = Make("shop = secret");
-        var token = await users.Authenticate("shop", "secret", CancellationToken.None);
+        var token = await users.Authenticate("shop", "secret", "", CancellationToken.None);
         for (var use = 0; use < 5; use++)
         {
             _now += TimeSpan.FromMinutes(4);
@@ -47,7 +47,7 @@ public class UsersTests
     {
         using var before = Make("shop = secret");
         using var after = Make("shop = changed");
-        var token = await before.Authenticate("shop", "secret", CancellationToken.None);
+        var token = await before.Authenticate("shop", "secret", "", CancellationToken.None);
         Assert.Equal("etcdserver: invalid auth token", Refusal(after, token).Detail);
     }
 
@@ -58,7 +58,7 @@ public class UsersTests
     public async Task Wrong_credentials_get_no_token(string name, string password, string expectedError)
     {
         using var users = Make("shop = secret");
-        var refused = await Assert.ThrowsAsync<RpcException>(() => users.Authenticate(name, password, CancellationToken.None));
+        var refused = await Assert.ThrowsAsync<RpcException>(() => users.Authenticate(name, password, "", CancellationToken.None));
         Assert.Equal(new Status(StatusCode.InvalidArgument, expectedError), refused.Status);
     }
 
@@ -66,9 +66,9 @@ public class UsersTests
     public async Task Missing_malformed_or_forged_token_is_rejected()
     {
         using var users = Make("shop = secret, audit = other");
-        var token = await users.Authenticate("shop", "secret", CancellationToken.None);
+        var token = await users.Authenticate("shop", "secret", "", CancellationToken.None);
         var parts = token.Split('.');
-        var audit = (await users.Authenticate("audit", "other", CancellationToken.None)).Split('.');
+        var audit = (await users.Authenticate("audit", "other", "", CancellationToken.None)).Split('.');
 
         Assert.Equal("etcdserver: user name is empty", Refusal(users, null).Detail);
         string[] made = ["x", "..", token + "x", $"{parts[0]}.{parts[1]}", $"{parts[0]}.9999999999.{parts[2]}",
@@ -83,7 +83,7 @@ public class UsersTests
     {
         using var users = Make("shop = secret");
         await Store(users, "secret");
-        var token = await users.Authenticate(name, "secret", CancellationToken.None);
+        var token = await users.Authenticate(name, "secret", "", CancellationToken.None);
 
         Identify(users, token);
         ParserCheck.DetectsDamage(

@@ -43,7 +43,7 @@ public sealed class ImportTests
     [Fact]
     public void Imported_users_never_disable_authentication_or_remove_its_root()
     {
-        var root = new StoredUser { Name = "root", Roles = { "root" }, Password = new() { Hash = Bytes("known") } };
+        var root = new StoredUser { Name = "root", Roles = { "root" }, Password = new() { Hash = Bytes("known"), IsImported = true } };
         _store.Execute(new ImportStep { Run = 1, Sequence = 1, Access = new() { Enabled = true, Users = { root } } });
         var other = new StoredUser { Name = "ann", Roles = { "deleted" }, Password = new() };
         _store.Execute(new ImportStep { Run = 1, Sequence = 1, Access = new() { Users = { other } } });
@@ -53,6 +53,28 @@ public sealed class ImportTests
         Assert.Equal(["ann"], status.UsersWithoutPassword);
         Assert.Equal([new StoredUser { Name = "ann", Password = new() }, root], _store.State.Access.Users.Values);
         Assert.True(_store.State.Access.IsEnabled);
+    }
+
+    [Theory]
+    [InlineData(true, "ann= bob=set root=second")]
+    [InlineData(false, "ann=first bob=set root=first")]
+    public void Later_run_replaces_or_removes_the_passwords_of_an_earlier_one_but_keeps_those_set_in_the_store(bool isLevel9, string left)
+    {
+        _store.ReplacesPasswords = isLevel9;
+        _store.State = _store.State with { Access = _store.State.Access.With(User("bob", "set")) };
+        Copy(1, User("ann", "first"), User("bob", ""), User("root", "first"));
+        _store.Restore();
+
+        var status = Copy(2, User("ann", ""), User("bob", ""), User("root", "second"));
+
+        var passwords = _store.State.Access.Users.Values.Select(static user => $"{user.Name}={user.Password.Hash.ToStringUtf8()}");
+        Assert.Equal(left, string.Join(' ', passwords));
+        Assert.Equal((isLevel9, isLevel9 ? "ann" : ""), (status.ReplacesPasswords, string.Concat(status.UsersWithoutPassword)));
+
+        static StoredUser User(string name, string hash) => new() { Name = name, Password = new() { Hash = Bytes(hash) } };
+
+        ImportStatus Copy(int sequence, params StoredUser[] users) =>
+            _store.Execute<ImportStatus>(new ImportStep { Run = 1, Sequence = sequence, Access = new() { Users = { users } } });
     }
 
     private static KeyValue Entry(string key, long lease = 0) =>

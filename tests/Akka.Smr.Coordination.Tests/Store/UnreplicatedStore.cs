@@ -15,6 +15,9 @@ internal sealed class UnreplicatedStore
 
     public TimeSpan Time { get; set; }
 
+    /// <summary>False for a group below feature level 9.</summary>
+    public bool ReplacesPasswords { get; set; } = true;
+
     public CommandContext Now => new(Time.Ticks, _index, 1);
 
     public static ByteString Bytes(string text) => ByteString.CopyFromUtf8(text);
@@ -40,7 +43,7 @@ internal sealed class UnreplicatedStore
             ReturnCache giveBack => CacheCommands.Return(State, giveBack, Now),
             LimitHistory limit => StoreCommands.Limit(State, limit, Now),
             StagePart part => StagedParts.Stage(State, part, Now),
-            ImportStep step => ImportCommands.Step(State, step, Now),
+            ImportStep step => ImportCommands.Step(State, step, Now, ReplacesPasswords),
             EndSessions => (SessionCommands.EndDue(State, Now), Now),
             GetCacheHolders holders => (State, CacheCommands.List(State, holders, Now)),
             GetStoreStatus status => (State, StoreCommands.Status(State, status, Now)),

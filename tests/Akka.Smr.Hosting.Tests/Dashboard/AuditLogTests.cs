@@ -41,11 +41,14 @@ public sealed class AuditLogTests(GroupOfOne group) : IClassFixture<GroupOfOne>
             services => services.AddLogging(logging => logging.AddProvider(log).AddFilter(static (name, _) => name == "Akka.Smr.Audit")));
 
         await site.Http.GetAsync("smr/store/events?id=ann");
+        site.Http.DefaultRequestHeaders.Authorization = new("Bearer", "a guess");
+        await site.Http.GetAsync("smr/groups");
         site.Http.DefaultRequestHeaders.Authorization = new("Bearer", Token);
         await site.Get("smr/store/status");
         await site.Post("smr/store/admin/members", "{\"remove\":\n{}}");
 
         Assert.Equal("anonymous at 127.0.0.1 was denied GET /smr/store/events", await log.Next());
+        Assert.Equal("anonymous at 127.0.0.1 was denied GET /smr/groups", await log.Next());
         Assert.Equal("token 9f9f5111 at 127.0.0.1 requests POST /smr/store/admin/members", await log.Next());
         Assert.Equal(
             """token 9f9f5111 at 127.0.0.1: POST /smr/store/admin/members ended with status 400. Arguments: [{"remove": {}}]""",

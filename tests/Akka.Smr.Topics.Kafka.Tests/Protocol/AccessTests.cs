@@ -1,4 +1,8 @@
+using System.Collections.Concurrent;
 using Akka.Configuration;
+using Akka.Event;
+using Akka.Smr.Observability;
+using Akka.Smr.Topics.Kafka.Handlers;
 using Akka.Smr.Topics.Kafka.Settings;
 using Akka.Smr.Topics.Kafka.Tests.Support;
 using Akka.Smr.Topics.Kafka.Wire;
@@ -43,9 +47,13 @@ public sealed class AccessTests(KafkaNode node) : IClassFixture<KafkaNode>, IDis
     }
 
     [Fact]
-    public void Requests_are_served_only_after_authentication_which_may_use_a_bare_token()
+    public async Task Requests_are_served_only_after_authentication_which_may_use_a_bare_token_and_refusals_are_audited()
     {
-        var (server, list) = (node.Listen("users.ann = secret"), Request(ApiKey.ListGroups, 0));
+        var audit = new ConcurrentQueue<string>();
+        await using var own = new KafkaNode("smr.topics.kafka.users.ann = secret");
+        AuditTrail.Of(own.System).Write = (_, line) => audit.Enqueue(line);
+        await own.InitializeAsync();
+        var (server, list) = (own.Server, Request(ApiKey.ListGroups, 0));
         using RawClient anonymous = new(server), wrong = new(server), right = new(server);
         anonymous.Send(list).AssertClosed();
         foreach (var client in new[] { wrong, right })
@@ -54,6 +62,28 @@ public sealed class AccessTests(KafkaNode node) : IClassFixture<KafkaNode>, IDis
         wrong.Send([0, 0, 0, 14, .. "bob\0ann\0secret"u8, .. list]).AssertClosed();
         Assert.Empty(right.Send([0, 0, 0, 11, .. "\0ann\0secret"u8]).ReadFrame());
         Assert.Equal(0, right.Send(list).Response().Int16());
+        Assert.Equal(
+            [
+                "anonymous at 127.0.0.1 was denied Kafka's ListGroups: it has not logged in",
+                "anonymous at 127.0.0.1 was denied Kafka's login as \"ann\"",
+            ],
+            audit);
+    }
+
+    [Fact]
+    public async Task Unknown_topic_that_Kafka_would_create_is_logged_once_with_the_setting()
+    {
+        var log = new WarningLog();
+        var brokers = new BrokerDirectory(node.System, node.Gateway, "smr-kafka%40topics", new Uri($"kafka://{node.Server}"));
+        var handler = new MetadataHandler(new(new KafkaSettings(node.System.Settings.Config), node.Gateway, brokers, log));
+
+        foreach (var (name, creates) in new[] { ("probed", false), ("missing", true), ("missing", true) })
+        {
+            var reply = await handler.Describe(new([new(default, name)], creates), new(ApiKey.Metadata, 4, 0, ""));
+            Assert.Equal(KafkaError.UnknownTopicOrPartition, Assert.Single(reply.Topics).Error);
+        }
+
+        Assert.Matches("missing.*auto-create-topics", Assert.Single(log.Lines));
     }
 
     [Theory]
@@ -100,5 +130,20 @@ public sealed class AccessTests(KafkaNode node) : IClassFixture<KafkaNode>, IDis
         using var producer = Producer(server, settings);
         await producer.Send(topic, "key", value);
         Assert.Equal(value, Assert.Single(ReadToEnd(server, topic, 0, settings)).Message.Value);
+    }
+
+    private sealed class WarningLog() : LoggingAdapterBase(DefaultLogMessageFormatter.Instance)
+    {
+        public List<string> Lines { get; } = [];
+
+        public override bool IsDebugEnabled => false;
+
+        public override bool IsInfoEnabled => false;
+
+        public override bool IsWarningEnabled => true;
+
+        public override bool IsErrorEnabled => false;
+
+        protected override void NotifyLog(LogLevel logLevel, object message, Exception? cause = null) => Lines.Add($"{message}");
     }
 }

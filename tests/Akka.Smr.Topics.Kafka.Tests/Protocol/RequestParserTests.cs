@@ -30,7 +30,7 @@ public sealed class RequestParserTests(KafkaNode node) : IClassFixture<KafkaNode
         var settings = new KafkaSettings(node.System.Settings.Config);
         var brokers = new BrokerDirectory(node.System, node.Gateway, "smr-kafka%40topics", new Uri($"kafka://{node.Server}"));
         var listener = new ListenerContext(settings, node.Gateway, brokers, NoLogger.Instance);
-        using var passwords = new Passwords(settings);
+        using var passwords = new Passwords(settings, static () => Task.CompletedTask, static () => default);
         var requests = new List<byte[]>(Samples);
         ParserCheck.ForAll(Sample.SelectMany(ByteDamage.Of), requests.Add);
 
@@ -39,7 +39,7 @@ public sealed class RequestParserTests(KafkaNode node) : IClassFixture<KafkaNode
             // A fetch or a join may wait, so its client disconnects.
             using var disconnected = new CancellationTokenSource(TimeSpan.FromMilliseconds(20));
             using var response = new WireWriter();
-            var session = new ClientSession(listener, passwords, "", disconnected.Token);
+            var session = new ClientSession(listener, passwords, new ClientPeer(""), disconnected.Token);
             var failure = await Record.ExceptionAsync(() => session.Serve([request], response));
             Assert.True(failure is null or InvalidDataException or OperationCanceledException, $"{Convert.ToHexString(request)} {failure}");
             Assert.DoesNotContain("Cannot append", session.CloseReason ?? "", StringComparison.Ordinal);

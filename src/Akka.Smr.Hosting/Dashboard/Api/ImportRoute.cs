@@ -18,8 +18,7 @@ internal static class ImportRoute
         {
             var status = request switch
             {
-                { Step: { } step } =>
-                    coordination.Store.ExecuteAnySize<ImportStatus>(ImportStep.Parser.ParseFrom(step), http.RequestAborted),
+                { Step: { } step } => coordination.Store.ExecuteAnySize<ImportStatus>(Parse(step, http), http.RequestAborted),
                 { Compare: { } span } =>
                     coordination.Store.Query<ImportStatus>(CompareImport.Parser.ParseFrom(span), cancellationToken: http.RequestAborted),
                 _ => throw new BadRequestException("step or compare is required"),
@@ -35,5 +34,17 @@ internal static class ImportRoute
         {
             return Json.Failed(StatusCodes.Status409Conflict, "failed", refused.Message);
         }
+    }
+
+    private static ImportStep Parse(byte[] bytes, HttpContext http)
+    {
+        var step = ImportStep.Parser.ParseFrom(bytes);
+        if (step.Access is { } access)
+        {
+            var enabling = access.Enabled ? ", and enable authentication" : "";
+            AuditLog.OmitBody(http, $"replace all users and roles with {access.Users.Count} and {access.Roles.Count}{enabling}");
+        }
+
+        return step;
     }
 }

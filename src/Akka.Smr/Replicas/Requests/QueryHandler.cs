@@ -26,6 +26,7 @@ internal sealed class QueryHandler
     // Queries that only require a minimum index, ordered by that index and their id.
     private readonly SortedSet<(long Index, long Number)> _awaiting = [];
     private readonly StalenessTracker _staleness = new();
+    private readonly AccessChangeScanner? _access;
 
     // Callbacks that run no query, but wait until this replica is up to date.
     private readonly Dictionary<long, Action<LogIndex?>> _upToDateCallbacks = [];
@@ -43,6 +44,7 @@ internal sealed class QueryHandler
         _replies = incarnation.Host.Replies;
         _dispatchedIndex = incarnation.Core.SnapshotId.Index;
         _staleness.OnApplied(_dispatchedIndex);
+        _access = _host.Settings.AccessChanges is { } filter ? new AccessChangeScanner(incarnation, filter) : null;
         Progress = new AppliedIndexWaiters(incarnation, _dispatchedIndex);
         Unconfirmed = new UnconfirmedAnswers(incarnation, Send);
     }
@@ -102,7 +104,7 @@ internal sealed class QueryHandler
             var queries = new PendingQuery[batch.Requests.Count];
             for (var i = 0; i < queries.Length; i++)
                 queries[i] = Pending(Register(batch.Requests[i], isLocal: true), batch.Requests[i]);
-            Run(queries);
+            RunWithoutLeader(queries);
             return;
         }
 
@@ -119,7 +121,7 @@ internal sealed class QueryHandler
         }
 
         if (answerable.Count > 0)
-            Run(answerable.ToArray());
+            RunWithoutLeader(answerable.ToArray());
         if (answerable.Count < batch.Requests.Count)
             _requests.FlushLater();
     }
@@ -349,8 +351,11 @@ internal sealed class QueryHandler
         }
 
         if (reached.Count > 0)
-            Run(reached.ToArray());
+            RunWithoutLeader(reached.ToArray());
     }
 
     private void Run(PendingQuery[] queries) => _machine.Tell(new RunQueries(queries), _host.Me);
+
+    private void RunWithoutLeader(PendingQuery[] queries) =>
+        _machine.Tell(new RunQueries(queries) { MayHaveOutdatedAccess = _access?.MayBeOutdated(_dispatchedIndex) == true }, _host.Me);
 }

@@ -16,8 +16,10 @@ internal sealed class QueryRunner(MachineContext context)
     public void Run(RunQueries request)
     {
         var outcomes = new Outcome[request.Queries.Length];
+        _entries.MayHaveOutdatedAccess = request.MayHaveOutdatedAccess;
         for (var i = 0; i < outcomes.Length; i++)
             outcomes[i] = Answer(request.Queries.Span[i]);
+        _entries.MayHaveOutdatedAccess = false;
         context.Report(new QueriesRun(request.Queries, outcomes));
     }
 

@@ -1,4 +1,5 @@
 using Akka.Smr.Coordination;
+using Akka.Smr.Coordination.Clients;
 using Akka.Smr.Coordination.Model;
 using Akka.Smr.Coordination.Protos;
 using Akka.Smr.Product.Simulation.Oracle;
@@ -75,12 +76,20 @@ internal sealed class StoreUsers(ClientPool clients)
         Task request = clients.Random.Chance(0.5)
             ? store.Execute<DeleteRangeResponse>(new DeleteRangeRequest { Key = Key, Principal = principal })
             : store.Query<RangeResponse>(new RangeRequest { Key = Key, Principal = principal });
-        var isPermitted = await Succeeds(request, AccessError.Denied);
-        if (!IsKept(user) || clients.HasForkedSince(sentAt))
-            return;
-        clients.Run.Count("permission checked");
-        if (isPermitted != user.IsPermitted)
-            clients.Run.Fail(Violations.Coordination, $"{host.Name} has {(isPermitted ? "admitted" : "refused")} {user}.");
+        await Judge(request);
+
+        // A serializable read reflects that answer, also on a replica that has just restarted or has a later change in its log.
+        await Judge(store.GuardedMonotonic<RangeResponse>(new RangeRequest { Key = Key, Serializable = true, Principal = principal }));
+
+        async Task Judge(Task sent)
+        {
+            var isPermitted = await Succeeds(sent, AccessError.Denied);
+            if (!IsKept(user) || clients.HasForkedSince(sentAt))
+                return;
+            clients.Run.Count("permission checked");
+            if (isPermitted != user.IsPermitted)
+                clients.Run.Fail(Violations.Coordination, $"{host.Name} has {(isPermitted ? "admitted" : "refused")} {user}.");
+        }
     }
 
     private sealed record User(string Name, bool IsPermitted, TimeSpan StartedAt, TimeSpan DoneAt);
