@@ -60,7 +60,7 @@ public sealed class TopicsClient
     /// <summary>Raises the number of a topic's partitions, which moves keys to other partitions, or replaces its options.</summary>
     public Task Alter(string topic, int? partitions = null, TopicOptions? options = null, CancellationToken cancellationToken = default)
     {
-        var command = new AlterTopic { Name = topic, Config = options?.ToConfig() };
+        var command = new AlterTopic { Name = topic, Config = options?.ToConfig(), MaxBatchBytes = Gateway.MaxBatchBytes };
         if (partitions is { } count)
             command.Partitions = count;
         return Change(topic, command, cancellationToken);

@@ -107,7 +107,6 @@ public sealed class ReaderTests
         Assert.Equal(TopicError.InvalidPartitions, topics.ErrorOf(client.Create("u", 1025)));
         Assert.Equal(TopicError.InvalidPartitions, topics.ErrorOf(client.Alter("t", 1)));
         Assert.Equal(TopicError.InvalidConfig, topics.ErrorOf(client.Create("u", 1, new() { RetentionBytes = -2 })));
-        Assert.Equal(TopicError.InvalidConfig, topics.ErrorOf(client.Alter("t", options: new() { Compact = true })));
         Assert.Equal(TopicError.OffsetOutOfRange, topics.ErrorOf(client.DeleteRecords("t", 0, 2)));
         Assert.Equal(TopicError.OffsetOutOfRange, topics.ErrorOf(client.SetOffsets("t", "g", new Dictionary<int, long> { [0] = 2 })));
         Assert.Equal(TopicError.UnknownTopicOrPartition, topics.ErrorOf(client.Delete("u")));

@@ -104,6 +104,7 @@ internal sealed class ConfigHandler(ListenerContext listener)
                 ExpectedConfig = found.Topic.Config,
                 ExpectedStated = found.Stated,
                 ValidateOnly = validateOnly,
+                MaxBatchBytes = listener.Topics.MaxBatchBytes,
             }).ConfigureAwait(false);
             if (result.Error != ErrorCode.PositionMoved)
                 return result;

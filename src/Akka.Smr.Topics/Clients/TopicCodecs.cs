@@ -7,7 +7,7 @@ using Google.Protobuf;
 namespace Akka.Smr.Topics.Clients;
 
 /// <summary>
-/// Applies Kafka's compression.type before an append, because no codec may run in a handler. The state machine corrects a missing or
+/// Applies Kafka's compression.type before an append, because no handler may compress. The state machine corrects a missing or
 /// outdated entry by refusing one command. Thread-safe.
 /// </summary>
 internal sealed class TopicCodecs

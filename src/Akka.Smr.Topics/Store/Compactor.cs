@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Akka.Event;
 using Akka.Smr.Topics.Batches;
 using Akka.Smr.Topics.Model;
 using Akka.Smr.Topics.Protos.Rows;
@@ -13,13 +14,23 @@ namespace Akka.Smr.Topics.Store;
 /// </summary>
 /// <param name="tables">The tables.</param>
 /// <param name="keepsLast">Returns true from <see cref="Feature.KeptLastRecord"/> on.</param>
-internal sealed class Compactor(TopicTables tables, Func<bool> keepsLast)
+/// <param name="log">Returns the log.</param>
+/// <remarks>
+/// A topic may have batches from before it became compacted. As in Kafka, their records without a key are removed: they count as tombstones
+/// of one common key. Their records are stored decompressed, because only decompression gives the same bytes on every replica.
+/// </remarks>
+internal sealed class Compactor(TopicTables tables, Func<bool> keepsLast, Func<ILoggingAdapter> log)
 {
     /// <summary>The size of the written rows at which a step ends.</summary>
     public const int StepBytes = 256 << 10;
 
     // The memory of a record's rows beside its content.
     private const int BytesPerRecord = 400;
+
+    private const long StoppedRetryMs = TimeSpan.MillisecondsPerMinute;
+
+    // The batches at which compaction has stopped. Only warnings depend on them.
+    private readonly HashSet<(long, int, long)> _reported = [];
 
     /// <summary>Compacts some records, and removes some tombstones. Returns the time at which more work is due.</summary>
     /// <param name="partition">The partition, which the caller saves.</param>
@@ -32,12 +43,38 @@ internal sealed class Compactor(TopicTables tables, Func<bool> keepsLast)
     {
         var record = batch.Header.Records()[0];
         tables.Keys.Remove(KeyOf(partition, record));
-        if (record.Value is null)
+        if (IsTombstone(record))
             tables.Tombstones.Remove(partition.At(record.Offset));
     }
 
     private static (long, int, byte[]) KeyOf(Partition partition, BatchRecord record) =>
-        (partition.Topic.Id, partition.Number, SHA256.HashData(record.Key.AsSpan()));
+        (partition.Topic.Id, partition.Number, record.Key is { } key ? SHA256.HashData(key) : []);
+
+    private static bool IsTombstone(BatchRecord record) => record.Value is null || record.Key is null;
+
+    /// <summary>Divides decompressed records into parts that each fit a reply; null if one record does not.</summary>
+    private static List<BatchRecord[]>? Split(List<BatchRecord> records, int maxBytes)
+    {
+        var (parts, part, room) = (new List<BatchRecord[]>(), new List<BatchRecord>(), maxBytes - RecordBatch.HeaderBytes);
+        var left = room;
+        foreach (var record in records)
+        {
+            var size = BatchWriter.MaxSize(record);
+            if (size > room)
+                return null;
+            if (size > left || part.Count == Limits.StepRows)
+            {
+                parts.Add([.. part]);
+                part.Clear();
+                left = room;
+            }
+
+            part.Add(record);
+            left -= size;
+        }
+
+        return [.. parts, [.. part]];
+    }
 
     /// <summary>Kafka's clients know that they have reached the end only from the batch before it, so that batch stays.</summary>
     private static bool IsLast(Partition partition, long offset) => offset + 1 >= partition.BeforeGaps(partition.Stable);
@@ -65,20 +102,39 @@ internal sealed class Compactor(TopicTables tables, Func<bool> keepsLast)
             }
 
             // The new row of the last record replaces the batch's row. A long batch is split, so that it is decoded only twice.
-            var parts = batch.Header.Records().Chunk(Limits.StepRows).ToList();
             var keepsRow = batch.Header is { Count: 1, IsTransactional: false };
+            var (records, isCompressed) = (batch.Header.Records(), batch.Header.Codec != BatchCodec.None);
+            var parts = isCompressed && !keepsRow ? Split(records, row.MaxUnpackedBytes) : [.. records.Chunk(Limits.StepRows)];
+            if (parts is null)
+                return StopAt(partition, batch);
             row.Bytes -= keepsRow ? 0 : batch.Data.Length;
             foreach (var record in parts[0])
                 Supersede(partition, record, keepsRow ? batch.Data.Length : Store(partition, [record], batch));
             foreach (var part in parts.Skip(1))
                 Store(partition, part, batch);
             (row.CompactedTo, rows) = (parts[0][^1].Offset + 1, rows + parts[0].Length);
-            var written = batch.Data.Length + (parts[0].Length * BytesPerRecord);
+            var content = isCompressed ? records.Sum(static record => BatchWriter.MaxSize(record)) : batch.Data.Length;
+            var written = content + (parts[0].Length * BytesPerRecord);
             bytes += written;
             work.AddCompacted(parts[0].Length, written);
         }
 
         return tables.Now;
+    }
+
+    /// <summary>Skipping the batch would bring its values back when the tombstones after it expire.</summary>
+    private long StopAt(Partition partition, StoredBatch batch)
+    {
+        var end = batch.Header.LastOffset + 1;
+        if (_reported.Count < Limits.Partitions && _reported.Add(partition.At(end)))
+        {
+            log().Warning(
+                "The compaction of partition {0} of the topic \"{1}\" waits for a compressed batch with a record of more than {2} bytes. "
+                + "Delete the records before offset {3}, or copy them to a new topic.",
+                partition.Number, partition.Topic.Name, partition.Row.MaxUnpackedBytes, end);
+        }
+
+        return Cleaner.After(tables.Now, StoppedRetryMs);
     }
 
     /// <summary>
@@ -136,8 +192,8 @@ internal sealed class Compactor(TopicTables tables, Func<bool> keepsLast)
                 tables.Tombstones.Remove(partition.At(earlier.Offset));
         }
 
-        tables.Keys[key] = new KeyRow { Offset = record.Offset, Bytes = bytes, IsTombstone = record.Value is null }.ToByteArray();
-        if (record.Value is null)
+        tables.Keys[key] = new KeyRow { Offset = record.Offset, Bytes = bytes, IsTombstone = IsTombstone(record) }.ToByteArray();
+        if (IsTombstone(record))
             tables.Tombstones[partition.At(record.Offset)] = tables.Now;
     }
 

@@ -7,7 +7,7 @@ using Google.Protobuf;
 namespace Akka.Smr.Topics.Store;
 
 /// <summary>Creates, changes, deletes and describes topics.</summary>
-internal sealed class TopicCatalog(TopicTables tables, ApplyContext apply, Cleaner cleaner, SettingsTable settings)
+internal sealed class TopicCatalog(TopicTables tables, ApplyContext apply, Cleaner cleaner, SettingsTable settings, StateMachineApi api)
 {
     public Ack Create(CreateTopic command)
     {
@@ -37,10 +37,11 @@ internal sealed class TopicCatalog(TopicTables tables, ApplyContext apply, Clean
             return new Ack { Error = ErrorCode.PositionMoved };
         var config = command.Config ?? topic.Config;
         var refusal = (command.HasPartitions ? CheckPartitions(topic.Partitions, command.Partitions) : null) ?? CheckConfig(config);
-
-        // Stored batches may be compressed or lack keys, and no codec may run in a handler.
         var filled = tables.PartitionsOf(topic).Where(static partition => partition.Row.Bytes > 0).ToList();
-        if (config.Compact && !topic.Config.Compact && filled.Count > 0)
+        var startsCompaction = config.Compact && !topic.Config.Compact;
+
+        // The reply is part of the replicated state, so its text stays that of the previous release.
+        if (startsCompaction && filled.Count > 0 && !(command.MaxBatchBytes > 0 && api.CommandHas(Feature.LateCompaction)))
             refusal ??= Refuse(ErrorCode.InvalidConfig, "Cannot enable compaction for a topic that has records. Copy them to a new topic.");
         if (command.HasPartitions && filled.Count > 0
             && (config.Compact || tables.Sources.Scan((topic.Id, ""), (topic.Id + 1, ""), 1).Count > 0))
@@ -56,6 +57,8 @@ internal sealed class TopicCatalog(TopicTables tables, ApplyContext apply, Clean
         topic.Config = config;
         foreach (var partition in filled)
         {
+            if (startsCompaction)
+                partition.Row.MaxUnpackedBytes = command.MaxBatchBytes;
             cleaner.Schedule(partition, tables.Now);
             tables.Save(partition);
         }

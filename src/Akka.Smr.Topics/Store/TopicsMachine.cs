@@ -23,9 +23,10 @@ internal sealed class TopicsMachine : TableStateMachine
         var api = new StateMachineApi(this);
         var tables = DeclareTables(new RecentChanges(Apply, api));
         var producers = new ProducerTable(tables, Apply);
-        var cleaner = new Cleaner(tables, Timers, new Compactor(tables, () => api.CommandHas(Feature.KeptLastRecord)), producers);
+        var compactor = new Compactor(tables, () => api.CommandHas(Feature.KeptLastRecord), () => Log);
+        var cleaner = new Cleaner(tables, Timers, compactor, producers);
         var settings = new SettingsTable(tables, api);
-        var catalog = new TopicCatalog(tables, Apply, cleaner, settings);
+        var catalog = new TopicCatalog(tables, Apply, cleaner, settings, api);
         Command<CreateTopic>(catalog.Create);
         Command<AlterTopic>(catalog.Alter);
         Command<DeleteTopic>(catalog.Delete);

@@ -11,12 +11,15 @@ namespace Akka.Smr.Product.Simulation.Workloads.Topics;
 
 /// <summary>
 /// Stores each list as the records of a key. Several nodes process those records into a copy, which a projection reads, and into a
-/// compacted topic, which must end with the last value of each list. Some records are written in transactions.
+/// compacted topic, which must end with the last value of each list. Its compaction is turned off and on again. Some records are
+/// written in transactions.
 /// </summary>
 internal sealed class TopicWorkload : ListWorkload
 {
     private const string Input = "lists", Copy = "copy", Latest = "latest";
     private const int Partitions = 3;
+
+    private static readonly TopicOptions Compacted = new() { Compact = true, CompactionLag = TimeSpan.Zero };
 
     private readonly Dictionary<Host, (int Starts, Task Run)> _processors = [];
 
@@ -35,6 +38,8 @@ internal sealed class TopicWorkload : ListWorkload
     {
         if (Random.Chance(0.1))
             Process(host);
+        if (Random.Chance(0.05))
+            Clients.Watch(SetCompaction(ClientOf(host), isOn: Random.Chance(0.5)));
         return Random.Next(10) switch
         {
             < 3 => Read(host, list),
@@ -69,6 +74,7 @@ internal sealed class TopicWorkload : ListWorkload
     protected override (string Check, string Detail)? Unsettled(IReadOnlyDictionary<ListId, int[]> final)
     {
         Process(Server);
+        Await(SetCompaction(ClientOf(Server), isOn: true));
         return base.Unsettled(final) ?? Problem(
             Violations.Reader,
             from list in final
@@ -97,9 +103,25 @@ internal sealed class TopicWorkload : ListWorkload
     {
         try
         {
-            await client.Create(Latest, Partitions, new TopicOptions { Compact = true, CompactionLag = TimeSpan.Zero });
+            await client.Create(Latest, Partitions, Compacted);
             await client.Create(Copy, Partitions);
             await client.Create(Input, Partitions);
+            return true;
+        }
+        catch (AkkaException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Returns false if it has failed. Compaction is turned off only where it can return, and once all topics exist.</summary>
+    private static async Task<bool> SetCompaction(TopicsClient client, bool isOn)
+    {
+        try
+        {
+            await client.Describe(Input);
+            if ((await client.Group.Status()).FeatureLevel >= Feature.LateCompaction.Level)
+                await client.Alter(Latest, options: Compacted with { Compact = isOn });
             return true;
         }
         catch (AkkaException)
