@@ -25,4 +25,7 @@ public sealed record EventStreamOptions
 
     /// <summary>Decodes the payloads instead of their serializers; null to use those.</summary>
     internal Func<ReadOnlyMemory<byte>, object?>? Decode { get; init; }
+
+    /// <summary>Shared with a consumer that collects batches, so that the lag includes them; null for any other consumer.</summary>
+    internal ReaderBacklog? Backlog { get; init; }
 }

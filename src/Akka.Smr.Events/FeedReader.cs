@@ -15,7 +15,7 @@ namespace Akka.Smr.Events;
 /// A failed stream discards the elements in its buffers. A failure therefore travels as the last entry, and <see cref="Deliver"/> throws it
 /// in the last stage, after all earlier events.
 /// </remarks>
-internal sealed class FeedReader(SmrClient client, EventStreamOptions options, FeedOutages? outages = null)
+internal sealed class FeedReader(SmrClient client, EventStreamOptions options, ReaderBacklog? backlog = null)
 {
     public Source<FeedEntry, NotUsed> From(FeedPosition start) => Source
         .FromGraph(new UnfoldStage<FeedPosition?, List<FeedEntry>>(start, Next))
@@ -47,14 +47,14 @@ internal sealed class FeedReader(SmrClient client, EventStreamOptions options, F
             if (position is { After: > 0 and { } after, Timestamp: { } timestamp })
                 return (await Verify(after, timestamp).ConfigureAwait(false) ? new FeedPosition(after) : position, []);
             var (page, origin) = await client.Feed.ReadPage(position.After, options.Decode).ConfigureAwait(false);
-            outages?.End(client.Group);
+            backlog?.EndOutage(client.Group);
 
             // A reader that has passed no event loses nothing in a new bootstrap.
             return CutAtUnreadable(page, origin != 0 && (page.Count > 0 || position.After > 0) ? WithOrigin(position, origin) : position);
         }
         catch (SmrRejectedException rejected) when (rejected.IsTransient() || rejected.Reason == SmrRejection.NodeLeaving)
         {
-            outages?.Begin(client.Group, client.System.Scheduler.Now.UtcTicks);
+            backlog?.BeginOutage(client.Group, client.System.Scheduler.Now.UtcTicks);
 
             // On a node that is leaving, the stream retries until its materializer shuts down.
             await new TaskClock(client.System).Delay(SmrEvents.RetryDelay).ConfigureAwait(false);

@@ -11,8 +11,8 @@ namespace Akka.Smr.Events;
 /// <param name="startedGroup">A group on this node, from which the node's name is taken.</param>
 /// <param name="name">The stream's name.</param>
 /// <param name="publishedAt">Returns an event's publication time in UTC ticks.</param>
-/// <param name="outages">Written by the stream's readers.</param>
-internal sealed class LagStage<T>(Smr smr, string group, string startedGroup, string name, Func<T, long> publishedAt, FeedOutages outages)
+/// <param name="backlog">Written by the stream's readers, and by a consumer that collects batches.</param>
+internal sealed class LagStage<T>(Smr smr, string group, string startedGroup, string name, Func<T, long> publishedAt, ReaderBacklog backlog)
     : GraphStage<FlowShape<(T? Event, Exception? Failure), (T? Event, Exception? Failure)>>
     where T : class
 {
@@ -22,7 +22,7 @@ internal sealed class LagStage<T>(Smr smr, string group, string startedGroup, st
     protected override GraphStageLogic CreateLogic(Attributes inheritedAttributes) => new Logic(this, publishedAt);
 
     private ProjectionMetrics StartMetrics() =>
-        new(group, smr.Groups.First(started => started.Name == startedGroup).Node, name, smr.System.Scheduler, outages);
+        new(group, smr.Groups.First(started => started.Name == startedGroup).Node, name, smr.System.Scheduler, () => backlog.Since);
 
     private sealed class Logic : InAndOutGraphStageLogic
     {

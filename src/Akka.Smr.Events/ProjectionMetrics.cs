@@ -14,7 +14,7 @@ internal sealed class ProjectionMetrics : IDisposable
 
     private readonly (string Group, string Node, string Name) _tags;
     private readonly ITimeProvider _clock;
-    private readonly FeedOutages _outages;
+    private readonly Func<long> _behindSince;
 
     // The publication time of the event that waits for the consumer; zero if there is none.
     private long _waiting;
@@ -30,10 +30,10 @@ internal sealed class ProjectionMetrics : IDisposable
             new KeyValuePair<string, object?>("smr.node", same.Key.Node),
             new KeyValuePair<string, object?>("smr.projection", same.Key.Name))));
 
-    /// <summary>Reports the stream until it is disposed.</summary>
-    public ProjectionMetrics(string group, string node, string name, ITimeProvider clock, FeedOutages outages)
+    /// <summary>Reports the stream until it is disposed. The function returns a time like <see cref="ReaderBacklog.Since"/>.</summary>
+    public ProjectionMetrics(string group, string node, string name, ITimeProvider clock, Func<long> behindSince)
     {
-        (_tags, _clock, _outages) = ((group, node, name), clock, outages);
+        (_tags, _clock, _behindSince) = ((group, node, name), clock, behindSince);
         Gauges.Add(this);
     }
 
@@ -45,7 +45,7 @@ internal sealed class ProjectionMetrics : IDisposable
             var lag = Volatile.Read(ref _waiting) is > 0 and var publishedAt ? now - publishedAt
                 : now - Volatile.Read(ref _deliveredAt) < IdleAfterTicks ? Volatile.Read(ref _lastLag)
                 : 0;
-            return new TimeSpan(Math.Max(0, Math.Max(lag, now - _outages.Since)));
+            return new TimeSpan(Math.Max(0, Math.Max(lag, now - _behindSince())));
         }
     }
 

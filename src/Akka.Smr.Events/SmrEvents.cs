@@ -99,13 +99,13 @@ public static class SmrEvents
 
     private static Source<EventEnvelope, NotUsed> From(SmrClient client, FeedPosition start, EventStreamOptions options)
     {
-        var outages = new FeedOutages();
-        return new FeedReader(client, options, outages).From(start)
+        var backlog = options.Backlog ?? new ReaderBacklog();
+        return new FeedReader(client, options, backlog).From(start)
             .Where(static entry => entry.Event is not null || entry.Failure is not null)
             .Select(entry => (Envelope(client.Group, entry), entry.Failure))
             .Via(new LagStage<EventEnvelope>(
                 Smr.Get(client.System), client.Group, client.Group, options.Name ?? start.Subscription ?? "",
-                static read => read.Timestamp, outages))
+                static read => read.Timestamp, backlog))
             .Via(FeedReader.Deliver<EventEnvelope>());
     }
 

@@ -86,11 +86,12 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
     {
         var (system, positions) = (archive.Smr.System, _state.Positions);
         var erased = EntityMessages.Encode(system.Serialization, new AggregateErased());
+        var backlog = new ReaderBacklog();
         var reader = new RegionReader(
             archive.Smr,
             archive.Settings.Name,
             positions.ToDictionary(static one => one.Feed, static one => one.Offset),
-            Options,
+            Options with { Backlog = backlog },
             positions.Where(static one => one.Timestamp != 0).ToDictionary(static one => one.Feed, static one => one.Timestamp));
         var copied = new TaskCompletionSource(Continuations.In(system));
         var isStoring = true;
@@ -112,6 +113,7 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
         // before it stops, and that batch must not follow a missing one.
         async Task<bool> StoreNext(List<RegionEvent> batch)
         {
+            backlog.SetUnstored(RegionReader.PublishedAt(batch[0]));
             try
             {
                 isStoring = isStoring && await Store(batch, erased, cancellation).ConfigureAwait(false);
@@ -122,6 +124,7 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
                 copied.TrySetException(failure);
             }
 
+            backlog.SetUnstored(ReaderBacklog.None);
             return isStoring;
         }
     }

@@ -1,5 +1,6 @@
 using Akka.Event;
 using Akka.Smr.Clients;
+using Akka.Smr.Events;
 using Akka.Smr.Retries;
 using Akka.Smr.Runtime;
 using Akka.Streams;
@@ -125,7 +126,8 @@ internal sealed class EventExport(ExportSource source, string subscription, IExp
         while (!await subscriptions.Advance([], cancellation).ConfigureAwait(false))
             await _clock.Delay(Interval, cancellation).ConfigureAwait(false);
         var state = _state;
-        source.After(marks)
+        var backlog = new ReaderBacklog();
+        (source with { Options = source.Options with { Backlog = backlog } }).After(marks)
             .Via(cancellation.AsFlow<ExportedEvent>(cancelGracefully: true))
             .Batch(BatchEvents, static first => new List<ExportedEvent> { first }, static (batch, next) =>
             {
@@ -136,6 +138,7 @@ internal sealed class EventExport(ExportSource source, string subscription, IExp
             {
                 // After a refused or failed append, no later batch may follow.
                 (var expected, state) = (state, null);
+                backlog.SetUnstored(batch[0].PublishedAt);
                 try
                 {
                     state = expected is null ? null : await sink.Append(expected, batch, cancellation).ConfigureAwait(false);
@@ -147,6 +150,7 @@ internal sealed class EventExport(ExportSource source, string subscription, IExp
                         copied.TrySetException(failure);
                 }
 
+                backlog.SetUnstored(ReaderBacklog.None);
                 _state = state ?? _state;
                 return state is not null;
             })

@@ -40,11 +40,13 @@ internal sealed record ExportSource(Smr Smr, string Name, bool IsRegion)
         {
             var events = new RegionReader(Smr, Name, positions, Options, timestamps).Read(static _ => true);
             return events.Select(static read => new ExportedEvent(
-                read, read.Places.Select(at => new ExportMark(at.Key, at.Value, read.PlaceTimestamps.GetValueOrDefault(at.Key)))));
+                read,
+                RegionReader.PublishedAt(read),
+                read.Places.Select(at => new ExportMark(at.Key, at.Value, read.PlaceTimestamps.GetValueOrDefault(at.Key)))));
         }
 
         var after = marks.Count > 0 ? Offset.Sequence(positions[0]) : null;
         return Smr.Events(Name, after, Options, timestamps.Count > 0 ? timestamps[0] : null)
-            .Select(static read => new ExportedEvent(read, [new ExportMark(0, read.SequenceNr, read.Timestamp)]));
+            .Select(static read => new ExportedEvent(read, read.Timestamp, [new ExportMark(0, read.SequenceNr, read.Timestamp)]));
     }
 }

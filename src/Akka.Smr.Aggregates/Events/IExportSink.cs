@@ -8,8 +8,9 @@ internal record ExportState(IReadOnlyList<ExportMark> Marks);
 
 /// <summary>An event with the marks of all feeds after it, which are computed on demand.</summary>
 /// <param name="Envelope">The <c>EventEnvelope</c> of a group's event, or a <see cref="RegionEvent"/>.</param>
+/// <param name="PublishedAt">The UTC ticks at which the event has entered its feed.</param>
 /// <param name="Marks">The marks to store with this event.</param>
-internal readonly record struct ExportedEvent(object Envelope, IEnumerable<ExportMark> Marks);
+internal readonly record struct ExportedEvent(object Envelope, long PublishedAt, IEnumerable<ExportMark> Marks);
 
 /// <summary>A store that takes events together with their position. Its calls retry while the store is unavailable.</summary>
 internal interface IExportSink

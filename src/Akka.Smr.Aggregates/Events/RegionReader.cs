@@ -17,7 +17,7 @@ internal sealed class RegionReader
     private readonly EventStreamOptions _options;
     private readonly Dictionary<int, long> _after;
     private readonly Dictionary<int, long> _timestamps;
-    private readonly FeedOutages _outages = new();
+    private readonly ReaderBacklog _backlog;
 
     public RegionReader(
         Smr smr,
@@ -30,6 +30,7 @@ internal sealed class RegionReader
         ArgumentException.ThrowIfNullOrEmpty(region);
         ArgumentNullException.ThrowIfNull(options);
         (_smr, _region, _shards, _options) = (smr, region, new ShardsOfRegion(smr, region), options);
+        _backlog = options.Backlog ?? new ReaderBacklog();
         _after = after?.ToDictionary() ?? [];
         _timestamps = timestamps?.Where(pair => _after.ContainsKey(pair.Key)).ToDictionary() ?? [];
         foreach (var position in _after.Values)
@@ -44,11 +45,11 @@ internal sealed class RegionReader
     public Source<RegionEvent, NotUsed> Read(Predicate<RegionEvent> isWanted) => Source
         .Lazily(() => ReadOnce(isWanted))
         .MapMaterializedValue(static _ => NotUsed.Instance)
-        .Via(new LagStage<RegionEvent>(_smr, _region, _shards.NameOf(0), _options.Name ?? "", PublishedAt, _outages))
+        .Via(new LagStage<RegionEvent>(_smr, _region, _shards.NameOf(0), _options.Name ?? "", PublishedAt, _backlog))
         .Via(FeedReader.Deliver<RegionEvent>());
 
-    // The event's own time is older than its place in the feed if it was imported.
-    private static long PublishedAt(RegionEvent read) => read.PlaceTimestamps.GetValueOrDefault(read.Shard, read.Happened.At.UtcTicks);
+    /// <summary>Returns the UTC ticks at which an event has entered its feed. An imported event's own time is older.</summary>
+    public static long PublishedAt(RegionEvent read) => read.PlaceTimestamps.GetValueOrDefault(read.Shard, read.Happened.At.UtcTicks);
 
     private Source<(RegionEvent?, Exception?), NotUsed> ReadOnce(Predicate<RegionEvent> isWanted)
     {
@@ -58,7 +59,7 @@ internal sealed class RegionReader
             .SelectAsync(1, async changes =>
             {
                 foreach (var shard in changes.Abandoned)
-                    _outages.Ignore(_shards.NameOf(shard));
+                    _backlog.Ignore(_shards.NameOf(shard));
                 var (numbers, abandoned) = (changes.Added, changes.Abandoned.Select(shard => AbandonedShard(shard, merger)));
                 if (merger is not null)
                     return numbers.Select(number => Feed(number, acceptsTrimmed: false)).Concat(abandoned);
@@ -117,7 +118,7 @@ internal sealed class RegionReader
         {
             Timestamp = _timestamps.TryGetValue(shard, out var timestamp) ? timestamp : null,
         };
-        return Pages(shard, new FeedReader(ClientOf(shard), _options, _outages).From(start));
+        return Pages(shard, new FeedReader(ClientOf(shard), _options, _backlog).From(start));
     }
 
     private Source<FeedPage, NotUsed> UnknownShard(int shard, long position)

@@ -1,0 +1,29 @@
+using System.Collections.Concurrent;
+
+namespace Akka.Smr.Events;
+
+/// <summary>
+/// The parts of a stream's lag that its last stage cannot see: groups that it cannot read, and events that its consumer has taken but not
+/// stored. Thread-safe.
+/// </summary>
+internal sealed class ReaderBacklog
+{
+    /// <summary>The time of a backlog that does not exist.</summary>
+    public const long None = long.MaxValue;
+
+    private readonly ConcurrentDictionary<string, long> _outages = new();
+    private long _unstored = None;
+
+    /// <summary>The time in UTC ticks from which the consumer may lack events.</summary>
+    public long Since => Math.Min(Volatile.Read(ref _unstored), _outages.Values.DefaultIfEmpty(None).Min());
+
+    public void BeginOutage(string group, long utcTicks) => _outages.TryAdd(group, utcTicks);
+
+    public void EndOutage(string group) => _outages.TryRemove(group, out _);
+
+    /// <summary>Excludes a group that will never answer again.</summary>
+    public void Ignore(string group) => _outages[group] = None;
+
+    /// <summary>Records the publication time of the oldest event that the consumer is storing, or <see cref="None"/>.</summary>
+    public void SetUnstored(long utcTicks) => Volatile.Write(ref _unstored, utcTicks);
+}
