@@ -64,6 +64,10 @@ internal sealed class LongPollClient(GroupSettings settings) : TimerActor
         }
     }
 
+    /// <summary>A shard's proxy starts before this node's replica, so a poll may have been routed before that actor existed.</summary>
+    private static IActorRef? Resolve(IActorRef? replica) =>
+        replica is EmptyLocalActorRef missing ? missing.Provider.ResolveActorRef(missing.Path) : replica;
+
     private void StartPoll(LongPollRequest request)
     {
         // A local or nearby replica is first in the list, and is the cheapest to ask.
@@ -98,7 +102,7 @@ internal sealed class LongPollClient(GroupSettings settings) : TimerActor
             return;
         }
 
-        replicas.Current.Replica?.Tell(poll.Request.CreateMessage(poll.Number, MaxWait), Self);
+        Resolve(replicas.Current.Replica)?.Tell(poll.Request.CreateMessage(poll.Number, MaxWait), Self);
         Timers.StartSingleTimer(poll.Number, new PollTimeout(poll.Number), MaxWait + settings.RetryInterval);
     }
 

@@ -30,6 +30,19 @@ public sealed class LongPollClientTests : ActorSystemTest
     }
 
     [Fact]
+    public void Local_replica_that_starts_during_a_poll_is_asked()
+    {
+        var missing = ((ExtendedActorSystem)Sys).Provider.ResolveActorRef($"akka://{Sys.Name}/user/late");
+        var caller = CreateTestProbe();
+        Open().Tell(new EventsRequest(0, new ProbeCompletion(caller.Ref)) { Replicas = [("akka://s@first:1", missing)] });
+
+        Sys.ActorOf(Akka.TestKit.TestActors.ForwardActor.Props(_first.Ref), "late");
+
+        Serve(_first, first: 1);
+        caller.ExpectMsg<EventsPage>();
+    }
+
+    [Fact]
     public void Last_serving_replica_is_tried_first_unless_there_is_a_local_replica()
     {
         Clock.Pause();
