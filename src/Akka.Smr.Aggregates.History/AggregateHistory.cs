@@ -1,5 +1,6 @@
 using Akka.Cluster.Sharding;
 using Akka.Persistence.Query;
+using Akka.Smr.Aggregates.Events;
 using Akka.Smr.Aggregates.History.Archiving;
 using Akka.Smr.Aggregates.History.Erasure;
 using Akka.Smr.Aggregates.Protocol;
@@ -55,11 +56,15 @@ public sealed class AggregateHistory
         return _archive.WhenAvailable(() => _archive.WaitFor(positions, cancellationToken), limit: null, cancellationToken);
     }
 
-    /// <summary>Waits until the history has the events of all commands that were acknowledged before the call.</summary>
+    /// <summary>Waits until the history has the events of all commands and transactions that were acknowledged before the call.</summary>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="SmrInvalidPositionException">The history has stopped; see <see cref="SkipLostEvents"/>.</exception>
-    public Task WaitUntilCurrent(CancellationToken cancellationToken = default) =>
-        _archive.WhenAvailable(() => CatchUp(cancellationToken), limit: null, cancellationToken);
+    public async Task WaitUntilCurrent(CancellationToken cancellationToken = default)
+    {
+        var locks = new RegionLocks(_archive.Smr, _archive.Settings.Name);
+        await _archive.WhenAvailable(() => locks.WaitForEarlier(cancellationToken), limit: null, cancellationToken).ConfigureAwait(false);
+        await _archive.WhenAvailable(() => CatchUp(cancellationToken), limit: null, cancellationToken).ConfigureAwait(false);
+    }
 
     /// <summary>
     /// Returns how many of an aggregate's last events the history lacks, because a migration has imported a snapshot in their place. A
