@@ -37,6 +37,7 @@
     - href: guides/aggregate-keys.md
     - href: guides/aggregate-history.md
     - href: guides/rebuilding.md
+    - href: guides/projections.md
     - href: guides/migration.md
 - name: Persistent actors
   items:
@@ -102,6 +103,7 @@
     - href: reference/testkit.md
     - href: reference/aggregates.md
     - href: reference/aggregate-history.md
+    - href: reference/projections.md
     - href: reference/replicated-journal.md
     - href: reference/topics.md
     - href: reference/kafka.md

@@ -6,8 +6,8 @@ namespace Akka.Smr.Aggregates.Tests;
 public sealed class LayerTests
 {
     private static readonly string[] BottomUp =
-        ["Model", "Plans", "Protocol", "Definitions", "Placement", "Routing", "Shards", "Handovers", "Regions", "Events", "Testing",
-            Layering.Root];
+        ["Model", "Plans", "Protocol", "Definitions", "Placement", "Routing", "Shards", "Handovers", "Regions", "Events", "Projections",
+            "Testing", Layering.Root];
 
     private static readonly Layering Layering = new(typeof(RegionClient).Assembly);
 

@@ -51,6 +51,15 @@ public sealed class ProductSimulationTests(ITestOutputHelper output)
     ]);
 
     [Fact]
+    public void Projections_get_each_event_once_through_splits_and_faults_and_stop_after_a_lossy_promotion()
+    {
+        var outcomes = AssertPass([Plan.Parse("1401/1+1/projections/split:1,crash:2,merge:3,cut-sites:4,promote:5")]).Outcomes;
+
+        Assert.Contains("wait for a projection checked", outcomes, StringComparison.Ordinal);
+        Assert.Contains("projection stopped by a fork", outcomes, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Held_level_survives_forks_and_rises_after_its_release() => AssertPass(
     [
         Plan.Parse("801/3+held/table/restore:801,recover:801,isolate:801,release-hold:801"),

@@ -3,6 +3,7 @@ using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Hosting.Dashboard;
 using Akka.Smr.Hosting.Dashboard.Api;
+using Akka.Smr.Projections;
 using Microsoft.AspNetCore.Routing;
 
 namespace Akka.Smr.Aggregates.Hosting.Endpoints;
@@ -12,6 +13,13 @@ internal sealed class RegionEndpoints : IRegionEndpoints
 {
     public IReadOnlyList<RegionSummary> List(Smr smr) =>
         [.. RegionInspector.NamesOn(smr).Select(name => new RegionSummary(name, new RegionInspector(smr, name).Node))];
+
+    public IReadOnlyList<ProjectionView> Projections(Smr smr) =>
+    [
+        .. smr.Projections().Select(static one => new ProjectionView(
+            one.Name, one.Version, one.Source, $"{one.State}".ToLowerInvariant(), one.Runner, one.Lag.TotalSeconds, one.Problem,
+            one.IsDegraded)),
+    ];
 
     public void ConnectToShard(ActorSystem system, string group)
     {

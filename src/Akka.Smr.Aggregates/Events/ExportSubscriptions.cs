@@ -8,6 +8,9 @@ internal sealed class ExportSubscriptions(ExportSource source, string name)
 {
     private readonly ConcurrentDictionary<int, long> _committed = [];
 
+    /// <summary>True to move back a subscription that the first call finds after its mark, as after a rebuild of the sink.</summary>
+    public bool Rewinds { get; init; }
+
     /// <summary>Creates the missing subscriptions, and commits the marks. Returns false if no feed is available.</summary>
     public async Task<bool> Advance(IReadOnlyList<ExportMark> marks, CancellationToken cancellation)
     {
@@ -29,12 +32,21 @@ internal sealed class ExportSubscriptions(ExportSource source, string name)
     private async Task Advance(int number, SmrClient feed, ExportMark mark, CancellationToken cancellation)
     {
         if (!_committed.TryGetValue(number, out var committed))
-            _committed[number] = committed = (await feed.Subscribe(name, cancellation).ConfigureAwait(false)).ValueOrThrow();
+            _committed[number] = committed = await Subscribe(feed, mark, cancellation).ConfigureAwait(false);
 
         // The mark may belong to a lost history, or to an earlier source of the same name.
         if (mark.Sequence > committed
             && await feed.NearestPosition(mark.Sequence, mark.Timestamp, cancellation).ConfigureAwait(false) == mark.Sequence
             && await feed.CommitEvents(name, mark.Sequence, cancellation).ConfigureAwait(false) is { IsDone: true } done)
             _committed[number] = done.Value;
+    }
+
+    private async Task<long> Subscribe(SmrClient feed, ExportMark mark, CancellationToken cancellation)
+    {
+        var committed = (await feed.Subscribe(name, cancellation).ConfigureAwait(false)).ValueOrThrow();
+        if (!Rewinds || committed <= mark.Sequence)
+            return committed;
+        (await feed.Unsubscribe(name, cancellation).ConfigureAwait(false)).ValueOrThrow();
+        return (await feed.Subscribe(name, cancellation).ConfigureAwait(false)).ValueOrThrow();
     }
 }

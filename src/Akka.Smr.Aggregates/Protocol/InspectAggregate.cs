@@ -4,7 +4,12 @@ using Akka.Smr.Aggregates.Model;
 namespace Akka.Smr.Aggregates.Protocol;
 
 /// <summary>An operator's query for an aggregate, which the shard answers for every type of aggregate.</summary>
-internal sealed record InspectAggregate : IRegionMessage;
+internal sealed record InspectAggregate : IRegionMessage
+{
+    /// <summary>Asks for nothing but <see cref="AggregateReport.Location"/>. Version 1.3.0 ignores it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool OnlyLocation { get; init; }
+}
 
 /// <summary>The reply to <see cref="InspectAggregate"/>.</summary>
 /// <param name="Exists">False if the shard has no record of the aggregate. The state is then the initial one.</param>
@@ -21,7 +26,16 @@ internal sealed record AggregateReport(
     /// <summary>The number of the aggregate's last events that an imported snapshot has replaced.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long Unpublished { get; init; }
+
+    /// <summary>Null unless <see cref="InspectAggregate.OnlyLocation"/> has asked for it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public EventLocation? Location { get; init; }
 }
+
+/// <summary>The parts of the feeds that may have events of an aggregate.</summary>
+/// <param name="Ends">The end of its shard's feed, and the ends that the feeds of earlier shards had when its slice left them.</param>
+/// <param name="Lock">The ticket of a lock whose changes are not published yet; zero for none.</param>
+internal sealed record EventLocation(IReadOnlyList<ShardFeedOffset> Ends, long Lock);
 
 /// <summary>A pending timer of an aggregate.</summary>
 /// <param name="Key">The name of the timer within the aggregate.</param>

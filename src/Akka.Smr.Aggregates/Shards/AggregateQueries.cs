@@ -17,8 +17,8 @@ internal sealed class AggregateQueries(ShardContext shard, Akka.Serialization.Se
             return redirect with { IsQuery = true };
         if (query.Message is GetEndedImport)
             return shard.Store.EndedImports.Find(query.Id);
-        if (query.Message is InspectAggregate)
-            return Inspect(query.Id);
+        if (query.Message is InspectAggregate inspection)
+            return inspection.OnlyLocation ? Locate(query.Id) : Inspect(query.Id);
         var record = shard.Store.Find(query.Id);
         if (record is { HasPendingChanges: true } && !ignoresLock)
             return Locked(query.Id);
@@ -45,6 +45,13 @@ internal sealed class AggregateQueries(ShardContext shard, Akka.Serialization.Se
 
     /// <summary>The reply to a query for an aggregate whose transaction may have committed.</summary>
     private WrongShard Locked(string id) => new(shard.Handovers.ShardOf(Slices.Of(id)), IsQuery: true) { IsLocked = true };
+
+    private AggregateReport Locate(string id) => new(Exists: false, 0, "", "", [], 0, IsImporting: false)
+    {
+        Location = new EventLocation(
+            [.. shard.Handovers.OffsetsOf(Slices.Of(id)).PreviousFeedOffsets, new(shard.Options.Number, shard.Api.LastEvent)],
+            shard.Store.TransactionsOf(id)?.Lock is { HasChanges: true } held ? held.Ticket : 0),
+    };
 
     private AggregateReport Inspect(string id)
     {

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Akka.Smr.Hosting.Dashboard.Api;
 using Akka.Smr.Hosting.Sites;
 using Microsoft.AspNetCore.Http;
@@ -12,12 +13,17 @@ internal sealed record Overview(IReadOnlyList<RegionSummary> Regions, IReadOnlyL
     /// <summary>The role of this node's site; null if there are no sites.</summary>
     public SiteSummary? Site { get; init; }
 
+    /// <summary>The projections that were started on this node; null if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ProjectionView>? Projections { get; init; }
+
     public static async Task<IResult> Serve(NodeMonitor node, IRegionEndpoints? endpoints)
     {
         var smr = Smr.Get(node.System);
         var regions = endpoints?.List(smr) ?? [];
         var groups = smr.Groups.Where(group => !regions.Any(region => region.Name == smr.Names.RegionOf(group.Name)));
         var views = await Task.WhenAll(groups.Select(group => node.Of(group).Poll())).ConfigureAwait(false);
-        return Json.Of(new Overview(regions, views) { Site = SiteSummary.Of(node.System) });
+        var projections = endpoints?.Projections(smr) is [_, ..] started ? started : null;
+        return Json.Of(new Overview(regions, views) { Site = SiteSummary.Of(node.System), Projections = projections });
     }
 }

@@ -168,6 +168,11 @@ public sealed class StoredPlanRules
         ("inspect-1", "{}", new InspectAggregate()),
         ("inspected-1", """{"Exists":true,"Sequence":2,"StateType":"T","State":"5","Timers":[],"PendingEffects":1,"IsImporting":false}""",
             new AggregateReport(true, 2, "T", "5", [], 1, false)),
+        ("inspect-1", """{"OnlyLocation":true}""", new InspectAggregate { OnlyLocation = true }),
+        ("inspected-1",
+            """{"Exists":false,"Sequence":0,"StateType":"","State":"","Timers":[],"PendingEffects":0,"IsImporting":false,"Location":"""
+            + """{"Ends":[{"Shard":1,"Offset":2}],"Lock":3}}""",
+            new AggregateReport(false, 0, "", "", [], 0, false) { Location = new EventLocation([new(1, 2)], 3) }),
         ("begin-recovery-1", "{}", new BeginRecovery()),
         ("begin-recovery-1", """{"PreparedIn":0}""", new BeginRecovery { PreparedIn = 0 }),
         ("begin-recovery-1", """{"IsRelease":true}""", new BeginRecovery { IsRelease = true }),

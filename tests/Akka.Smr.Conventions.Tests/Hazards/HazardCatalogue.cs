@@ -129,5 +129,7 @@ internal static class HazardCatalogue
         ("113", "a stopped incarnation's queued snapshot replaces its successor's under the same number"),
         ("114", "a user's name looks like a name that the product derives, such as a shard's"),
         ("115", "a state is rebuilt from an archive that lacks events, or that keeps those of a lost history"),
+        ("116", "a read model counts an event twice after a commit with an unknown outcome, or after a restore of its database"),
+        ("117", "a wait for the ends of the feeds misses a transaction that is acknowledged, but not yet published by all its shards"),
     ];
 }

@@ -2,6 +2,7 @@ using Akka.Smr.Product.Simulation.Workloads.Groups;
 using Akka.Smr.Product.Simulation.Workloads.Journals;
 using Akka.Smr.Product.Simulation.Workloads.Ledgers;
 using Akka.Smr.Product.Simulation.Workloads.Locks;
+using Akka.Smr.Product.Simulation.Workloads.Projections;
 using Akka.Smr.Product.Simulation.Workloads.Regions;
 using Akka.Smr.Product.Simulation.Workloads.Topics;
 using Akka.Smr.Product.Simulation.Workloads.Validators;
@@ -23,6 +24,7 @@ internal static class WorkloadCatalog
         ("locks", static run => new LockWorkload(run)),
         ("topics", static run => new TopicWorkload(run)),
         ("ledger", static run => new LedgerWorkload(run)),
+        ("projections", static run => new ProjectionWorkload(run)),
         ("exports", static run => new ExportWorkload(run)),
         ("stamps", static run => new StampWorkload(run)),
         ("rebuilds", static run => new RebuildWorkload(run)),

@@ -17,6 +17,9 @@ internal interface IRegionEndpoints
     /// <summary>Lists the regions that were started on a node, sorted by name.</summary>
     IReadOnlyList<RegionSummary> List(Smr smr);
 
+    /// <summary>Lists the projections that were started on a node, sorted by name.</summary>
+    IReadOnlyList<ProjectionView> Projections(Smr smr);
+
     /// <summary>Starts or updates this node's proxy of a shard. Does nothing if the name is not that of a shard.</summary>
     void ConnectToShard(ActorSystem system, string group);
 
@@ -32,3 +35,7 @@ internal sealed record RegionsView(IReadOnlyList<RegionSummary> Regions);
 
 /// <summary>A region, and this node's name in it.</summary>
 internal sealed record RegionSummary(string Name, string Node);
+
+/// <summary>A projection into SQL, as this node sees it.</summary>
+internal sealed record ProjectionView(
+    string Name, int Version, string Source, string State, string? Runner, double LagSeconds, string? Problem, bool Degraded);

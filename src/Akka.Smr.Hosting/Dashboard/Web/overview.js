@@ -49,7 +49,7 @@ function nodesOf({ regions, groups, site }) {
 }
 
 /** Returns the overview's headline, the line below it, and their mood. */
-function summarizeAll({ regions, groups, site }, nodes) {
+function summarizeAll({ regions, groups, site, projections }, nodes) {
   const isStandby = isAtStandby({ site });
   if (site?.detail && !isStandby) return ["This site takes no commands.", site.detail, "bad"];
   if (!regions.length && !groups.length) return ["No group was started here.", "Groups and regions appear here as soon as they start.", ""];
@@ -71,6 +71,8 @@ function summarizeAll({ regions, groups, site }, nodes) {
   const unknown = regions.find(region => region.failure);
   if (unknown) return [`The state of ${unknown.region} is unknown.`, unknown.failure, "bad"];
   if (waiting.length) return [`${list(waiting)} ${waiting.length === 1 ? "has" : "have"} not started.`, regions.find(region => region.detail)?.detail ?? "A region starts when all of its first nodes are up.", "warn"];
+  const late = projections?.find(projection => projection.degraded);
+  if (late && !weak.text) return [`The projection ${late.name} ${late.state === "stopped" ? "has stopped" : `lags by ${duration(1000 * late.lag_seconds)}`}.`, late.problem ?? "", "warn"];
   if (weak.text || cause) return [cause || "The cluster needs attention.", exposed, "warn"];
   if (isStandby) return ["All replicas of the standby are healthy.", site.detail, ""];
   const suspended = regions.find(region => region.plan.suspended)?.region
@@ -125,6 +127,7 @@ function showOverview(overview) {
   byId("nodes").parentNode.hidden = !nodes.length;
   byId("groups").parentNode.hidden = !overview.groups.length;
   showSites(overview.site);
+  showProjections(overview.projections);
   keep(byId("nodes"), nodes, node => node.address, nodeCard);
   keep(byId("regions"), overview.regions, region => region.region, regionSection);
   keep(byId("groups"), overview.groups, group => group.group, groupRow);

@@ -25,8 +25,8 @@ const getRegion = name => getJson(`regions/${name}/shards`)
   .catch(failure => ({ region: name, health: "unavailable", failure: failure.message, plan: { handovers: [] }, nodes: [], shards: [] }));
 
 async function getOverview() {
-  const { regions, groups, site } = await getJson("overview");
-  return { groups, site, regions: await Promise.all(regions.map(async ({ name, node }) => ({ ...(await getRegion(name)), node }))) };
+  const { regions, groups, site, projections } = await getJson("overview");
+  return { groups, site, projections, regions: await Promise.all(regions.map(async ({ name, node }) => ({ ...(await getRegion(name)), node }))) };
 }
 
 async function poll() {

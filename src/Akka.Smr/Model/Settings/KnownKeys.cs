@@ -23,7 +23,7 @@ internal static class KnownKeys
     // Dependent packages check their own sections, with the overload that takes a reference configuration.
     public static readonly string[] SectionsOfOtherPackages =
     [
-        "akka.smr.ledger", "akka.smr.ledgers",
+        "akka.smr.ledger", "akka.smr.ledgers", "akka.smr.projections",
         "akka.smr.aggregates", "akka.smr.coordination", "akka.smr.coordination.etcd", "akka.smr.persistence", "akka.smr.region",
         "akka.smr.regions", "akka.smr.topics", "akka.smr.topics.kafka",
     ];

@@ -12,8 +12,8 @@ internal class TransactionWorkload : RegionWorkload
     private readonly List<(Attempt Attempt, ListId List, int Length)> _conflicts = [];
     private long _sequence;
 
-    public TransactionWorkload(IRun run, string first, string second)
-        : base(run, listsPerPart: 3, new Part(first, IsRegion: true), new Part(second, IsRegion: true)) =>
+    public TransactionWorkload(IRun run, string first, string second, params Part[] groups)
+        : base(run, listsPerPart: 3, [new Part(first, IsRegion: true), new Part(second, IsRegion: true), .. groups]) =>
         Project(first, stored => _events[((Appended)stored.Event).Value] = stored);
 
     private ClientLinks Links => field ??= new ClientLinks(Clients, TimeSpan.FromSeconds(2.5));

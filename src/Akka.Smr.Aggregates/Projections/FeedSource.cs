@@ -1,0 +1,74 @@
+using Akka.Persistence.Query;
+using Akka.Smr.Aggregates.Events;
+using Akka.Smr.Aggregates.Protocol.Serialization;
+using Akka.Smr.Aggregates.Routing;
+using Akka.Smr.Events;
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Streams.Dsl;
+
+namespace Akka.Smr.Aggregates.Projections;
+
+/// <summary>The feeds of a region, or the feed of a group, as the source of a projection.</summary>
+internal sealed class FeedSource(ExportSource feeds, string projection) : IProjectionSource
+{
+    public string Key { get; } = $"the {(feeds.IsRegion ? "feeds of the region" : "feed of the group")} {feeds.Name}";
+
+    public Task Probe(CancellationToken cancellation) =>
+        feeds.IsRegion ? feeds.Feeds(cancellation) : feeds.Smr.Client(feeds.Name).FeedRange(count: 0, cancellation);
+
+    public async Task<IReadOnlyList<ExportMark>> Beginning(CancellationToken cancellation)
+    {
+        var marks = new List<ExportMark>();
+        foreach (var (number, feed) in await feeds.Feeds(cancellation).ConfigureAwait(false))
+        {
+            if ((await feed.ProbeFeed(cancellationToken: cancellation).ConfigureAwait(false)).First is > 1 and var first)
+                marks.Add(new ExportMark(number, first - 1, 0));
+        }
+
+        return marks;
+    }
+
+    public Source<ProjectedEvent, NotUsed> After(IReadOnlyList<ExportMark> marks, ReaderBacklog backlog, CancellationToken cancellation)
+    {
+        var options = new EventStreamOptions { Name = projection, FailIfTrimmed = true, Decode = Decode, Backlog = backlog };
+        return (feeds with { Options = options }).After(marks).Select(read => feeds.IsRegion ? OfRegion(read) : OfGroup(read));
+    }
+
+    /// <summary>An unreadable event keeps its place in the stream, so that the projection can skip it like any other.</summary>
+    private object? Decode(ReadOnlyMemory<byte> payload)
+    {
+        try
+        {
+            return UserPayload.Decode(feeds.Smr.System.Serialization, payload);
+        }
+        catch (Exception cause) when (cause is not OutOfMemoryException)
+        {
+            var unreadable = new Unreadable(EventTypeName.Of(payload, cause), cause);
+            return feeds.IsRegion
+                ? EventCodec.Read(payload[UserPayload.HeadOf(payload.Span).Length..], serialization: null) with { Event = unreadable }
+                : unreadable;
+        }
+    }
+
+    private ProjectedEvent OfRegion(ExportedEvent exported)
+    {
+        var (shard, offset, happened) = (RegionEvent)exported.Envelope;
+        if (happened.Event is Unreadable unreadable)
+            happened = happened with { Event = unreadable.At(RegionGroups.NameOf(feeds.Name, shard), offset) };
+        return new ProjectedEvent(happened, new ExportMark(shard, offset, exported.PublishedAt), exported.Marks);
+    }
+
+    private ProjectedEvent OfGroup(ExportedEvent exported)
+    {
+        var read = (EventEnvelope)exported.Envelope;
+        var content = read.Event is Unreadable unreadable ? unreadable.At(feeds.Name, read.SequenceNr) : read.Event;
+        var published = new PublishedEvent(read.SequenceNr, new DateTimeOffset(read.Timestamp, TimeSpan.Zero), content);
+        return new ProjectedEvent(published, new ExportMark(0, read.SequenceNr, read.Timestamp), exported.Marks);
+    }
+
+    private sealed record Unreadable(string Type, Exception Cause)
+    {
+        public SmrUnreadableEventException At(string group, long offset) => new(group, offset, Type, Cause);
+    }
+}

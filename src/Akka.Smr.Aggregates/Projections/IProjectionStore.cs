@@ -1,0 +1,56 @@
+using Akka.Smr.Aggregates.Events;
+using Akka.Smr.Projections;
+
+namespace Akka.Smr.Aggregates.Projections;
+
+/// <summary>The stored state of a projection.</summary>
+/// <param name="Version">The version of the code that has filled the tables; zero before the first reset.</param>
+/// <param name="Source">The <see cref="IProjectionSource.Key"/> of the source that has issued the marks.</param>
+/// <param name="Token">A random number that each write replaces. A counter would repeat after a restore of the database.</param>
+/// <param name="Marks">The last applied event of each feed.</param>
+internal sealed record ProjectionRow(int Version, string Source, long Token, IReadOnlyList<ExportMark> Marks)
+{
+    public static ProjectionRow Unused { get; } = new(0, "", 0, []);
+
+    /// <summary>The active runner's address, a space and a random id. If it is empty, any runner may take over at once.</summary>
+    public string Runner { get; init; } = "";
+
+    /// <summary>The lag at the time of the write, for the other nodes.</summary>
+    public TimeSpan Lag { get; init; }
+
+    /// <summary>See <see cref="ProjectionStatus.Problem"/>; empty for none.</summary>
+    public string Problem { get; init; } = "";
+
+    /// <summary>True if the last runner has found that the marks are lost.</summary>
+    public bool IsStopped { get; init; }
+}
+
+/// <summary>An event on its way to a projection.</summary>
+/// <param name="Event">An <see cref="AggregateEvent"/> or a <see cref="PublishedEvent"/>; null if only the position advances.</param>
+/// <param name="At">The event's feed and offset, and the time at which it was published.</param>
+/// <param name="Marks">The marks of all feeds after it, which are computed on demand.</param>
+internal readonly record struct ProjectedEvent(object? Event, ExportMark At, IEnumerable<ExportMark> Marks)
+{
+    /// <summary>The application's event, or the <see cref="SmrUnreadableEventException"/> in its place.</summary>
+    public object? Content => Event is AggregateEvent happened ? happened.Event : (Event as PublishedEvent)?.Event;
+}
+
+/// <summary>The database of one projection, with the application's code. Each write is one transaction. No call is retried.</summary>
+internal interface IProjectionStore
+{
+    /// <summary>Reads the row, and creates it if it is missing. It may run during a write.</summary>
+    Task<ProjectionRow> Load(CancellationToken cancellation);
+
+    /// <summary>Replaces the row and resets the application's tables, if the row has a lower version.</summary>
+    Task Reset(ProjectionRow next, CancellationToken cancellation);
+
+    /// <summary>Replaces the row and applies any number of events. Returns false, and does neither, if the row has another token.</summary>
+    /// <exception cref="EventFailedException">The failure may be caused by one of the events.</exception>
+    Task<bool> Apply(long token, ProjectionRow next, IReadOnlyList<object> events, CancellationToken cancellation);
+
+    /// <summary>Asks the application whether to skip an event.</summary>
+    Task<bool> MaySkip(object failed, Exception failure);
+
+    /// <summary>Like <see cref="Apply"/>, but records that an event was skipped.</summary>
+    Task<bool> Skip(long token, ProjectionRow next, ProjectedEvent failed, Exception failure, CancellationToken cancellation);
+}

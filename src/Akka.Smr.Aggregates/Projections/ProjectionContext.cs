@@ -1,0 +1,29 @@
+using Akka.Actor;
+using Akka.Event;
+using Akka.Smr.Projections;
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Aggregates.Projections;
+
+/// <summary>The parts that the runner of one projection shares with the callers that wait for it.</summary>
+internal sealed class ProjectionContext(Smr smr, ProjectionIdentity projection, IProjectionStore store, ProjectionSettings settings)
+{
+    public ActorSystem System => smr.System;
+
+    public ProjectionIdentity Projection => projection;
+
+    public IProjectionStore Store => store;
+
+    public ProjectionSettings Settings => settings;
+
+    public ProjectionSources Sources { get; } = new(smr, projection);
+
+    public ProjectionMonitor Monitor { get; } = new(projection, settings, smr.System.Scheduler);
+
+    public TaskClock Clock { get; } = new(smr.System);
+
+    public ILoggingAdapter Log { get; } = Logging.GetLogger(smr.System, typeof(SqlProjection));
+
+    /// <summary>Draws the tokens. Only the runner uses it.</summary>
+    public RandomSource Random { get; } = RandomSource.For(smr.System, $"projection {projection.Name}");
+}

@@ -1,0 +1,78 @@
+using System.Data.Common;
+using Akka.Smr.Aggregates.Events;
+using Akka.Smr.Aggregates.Projections;
+using Akka.Smr.Aggregates.Regions;
+
+namespace Akka.Smr.Projections;
+
+/// <summary>Runs projections into SQL, and waits for them: <c>Smr.Get(system).Projection("balances").WaitFor(id)</c>.</summary>
+public static class SmrProjectionExtensions
+{
+    /// <summary>
+    /// Starts a projection on this node. Make the same call on any number of nodes: one of them applies the events, and another takes over
+    /// if it fails. Failures of the source, the database or an event are retried.
+    /// </summary>
+    /// <param name="smr">The actor system's extension.</param>
+    /// <param name="source">The name of a region or a replicated actor that was started on this node, if only as a proxy.</param>
+    /// <param name="projection">The projection. Its methods are called one at a time.</param>
+    /// <param name="database">
+    /// The database: an <c>NpgsqlDataSource</c>, or the result of <c>SqliteFactory.Instance.CreateDataSource</c>. The caller disposes it.
+    /// </param>
+    /// <param name="cancellationToken">Stops the projection on this node.</param>
+    /// <returns>
+    /// A task that completes when the actor system shuts down. It fails with an <see cref="InvalidOperationException"/> if the projection
+    /// needs a rebuild, or cannot be rebuilt. That is also logged and shown in the status, so the task need not be awaited.
+    /// </returns>
+    /// <exception cref="InvalidOperationException">The source was not started on this node, or the projection already runs.</exception>
+    public static Task RunProjection(
+        this Smr smr, string source, SqlProjectionBase projection, DbDataSource database, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(smr);
+        ArgumentException.ThrowIfNullOrEmpty(source);
+        ArgumentNullException.ThrowIfNull(projection);
+        ArgumentNullException.ThrowIfNull(database);
+        var store = new SqlProjectionStore(database, projection.Name, use => use(projection));
+        return ProjectionRegistry.Of(smr.System).Start(ProjectionIdentity.Of(projection, source), store, cancellationToken);
+    }
+
+    /// <summary>Returns a projection that was started on this node.</summary>
+    /// <param name="smr">The actor system's extension.</param>
+    /// <param name="name">The projection's name.</param>
+    /// <exception cref="InvalidOperationException">The projection was not started on this node.</exception>
+    public static ProjectionClient Projection(this Smr smr, string name)
+    {
+        ArgumentNullException.ThrowIfNull(smr);
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        return ProjectionRegistry.Of(smr.System).Find(name) ?? throw new InvalidOperationException(
+            $"The projection \"{name}\" was not started on this node. Call WithProjection or RunProjection first. This node has "
+            + $"[{string.Join(", ", smr.Projections().Select(static status => status.Name))}].");
+    }
+
+    /// <summary>Returns the status of each projection that was started on this node, sorted by name.</summary>
+    /// <param name="smr">The actor system's extension.</param>
+    public static IReadOnlyList<ProjectionStatus> Projections(this Smr smr)
+    {
+        ArgumentNullException.ThrowIfNull(smr);
+        return ProjectionRegistry.StatusesOn(smr.System);
+    }
+
+    /// <summary>
+    /// Lets the feeds delete the events that they retain for a projection. Call it once, after the projection was removed from all nodes.
+    /// It does not change the database.
+    /// </summary>
+    /// <param name="smr">The actor system's extension.</param>
+    /// <param name="source">The name of the region or the replicated actor.</param>
+    /// <param name="name">The projection's name.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="InvalidOperationException">The source was not started on this node, or the projection runs here.</exception>
+    public static Task RetireProjection(this Smr smr, string source, string name, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(smr);
+        ArgumentException.ThrowIfNullOrEmpty(source);
+        ProjectionIdentity.CheckName(name);
+        var projection = new ProjectionIdentity(name, 0, source, RegionExtension.Of(smr.System).Find(source) is not null);
+        return ProjectionRegistry.Of(smr.System).RemoveIfEnded(projection)
+            ? EventExport.Unsubscribe(new ExportSource(smr, source, projection.IsOfRegion), projection.Subscription, cancellationToken)
+            : throw new InvalidOperationException($"{projection.Subject} still runs on this node. Remove it from all nodes first.");
+    }
+}
