@@ -62,6 +62,17 @@ public sealed class AggregateClient
         return Send<T>(id, (byDefault, caller) => TypedCalls.Query(id, query, consistency ?? byDefault, caller), cancellationToken);
     }
 
+    /// <summary>
+    /// Lists the ids of the aggregates that have events. Each one that exists throughout the enumeration appears once, also across splits
+    /// and merges. The order is not alphabetical, but is always the same. It reads a page only when the caller has taken the previous one.
+    /// </summary>
+    /// <param name="after">The id after which to resume, whose aggregate need not exist; null to start at the beginning.</param>
+    /// <param name="cancellationToken">Ends the enumeration with an <see cref="OperationCanceledException"/>.</param>
+    /// <exception cref="SmrRejectedException">During the enumeration: a shard cannot be read. Resume after the last id.</exception>
+    /// <exception cref="InvalidOperationException">During the enumeration: the region was not started on this node.</exception>
+    public IAsyncEnumerable<string> Ids(string? after = null, CancellationToken cancellationToken = default) =>
+        new AggregateIds(_smr, Region).List(after, cancellationToken);
+
     private Task<AggregateResult<T>> Send<T>(
         string id, Func<ReadConsistency, RequestCompletion, RouteCall?> prepare, CancellationToken cancellationToken)
     {

@@ -37,6 +37,10 @@ internal sealed class AggregateIds(Smr smr, string region)
                 .ConfigureAwait(false);
             if (result is { Outcome: SmrOutcome.Rejected, Rejection: SmrRejection.NotHandled or SmrRejection.NotYetHandled })
                 result = result with { Detail = $"Listing aggregates needs version 1.4.0 on all nodes of the region. {result.Detail}" };
+
+            // A query has no effect, so an unknown outcome would only mislead the caller.
+            if (result.Outcome == SmrOutcome.Unknown)
+                result = result with { Outcome = SmrOutcome.Rejected, Rejection = SmrRejection.Unavailable };
             var page = result.ValueOrThrow();
             if (!page.IsLocked || page.Next != query)
                 return page;

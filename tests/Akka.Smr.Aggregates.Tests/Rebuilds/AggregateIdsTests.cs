@@ -1,7 +1,7 @@
 using Akka.Smr.Aggregates.Protocol;
-using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Aggregates.Tests.Regions;
 using Akka.Smr.Aggregates.Tests.Transactions;
+using Akka.Smr.Calls;
 using Akka.Smr.TestKit;
 using Xunit;
 
@@ -21,7 +21,7 @@ public sealed class AggregateIdsTests
         var smr = Smr.Get(world["n2"].System);
         List<string> listed = [];
 
-        var reader = new AggregateIds(smr, "orders").List(null, default).GetAsyncEnumerator();
+        var reader = smr.Aggregates("orders").Ids().GetAsyncEnumerator();
         while (world.RunUntil(reader.MoveNextAsync().AsTask(), TimeSpan.FromMinutes(1)))
         {
             listed.Add(reader.Current);
@@ -34,7 +34,7 @@ public sealed class AggregateIdsTests
 
         Assert.Equal(ids.Order(StringComparer.Ordinal), listed.Order(StringComparer.Ordinal));
         region.Ask<bool>(listed[40], new EraseAggregate());
-        var rest = new AggregateIds(smr, "orders").List(listed[40], default).ToListAsync().AsTask();
+        var rest = smr.Aggregates("orders").Ids(after: listed[40]).ToListAsync().AsTask();
         Assert.Equal(listed[41..], world.RunUntil(rest, TimeSpan.FromMinutes(1)));
     });
 
@@ -44,7 +44,7 @@ public sealed class AggregateIdsTests
         var bank = new AccountRegions(world);
         bank.Lock(AccountRegions.Ann, new Examples.Deposit(10), home: AccountRegions.Bob).Commit(new Examples.Deposit(10));
 
-        var listed = bank.Await(new AggregateIds(bank.On(), AccountRegions.Orders).List(null, default).ToListAsync().AsTask());
+        var listed = bank.Await(bank.On().Aggregates(AccountRegions.Orders).Ids().ToListAsync().AsTask());
 
         Assert.Equivalent(new[] { AccountRegions.Ann, AccountRegions.Bob }, listed, strict: true);
     });
