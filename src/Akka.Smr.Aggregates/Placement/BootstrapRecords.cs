@@ -57,15 +57,16 @@ internal static class BootstrapRecords
         };
     }
 
-    /// <summary>Explains why a region whose group 0 was bootstrapped again serves nothing, with the remedy; null for any other.</summary>
-    public static string? LossIn(RegionPlan plan, string region) => plan.NodesWithOtherPlan.Count == 0 ? null
+    /// <summary>
+    /// Explains why a region whose group 0 was bootstrapped again serves nothing, with the remedy; null for any other. A restore replaces
+    /// the earlier region on purpose, so it stops only the nodes that have the earlier plan.
+    /// </summary>
+    public static string? LossIn(RegionPlan plan, string region) => plan.NodesWithOtherPlan.Count == 0 || plan.RestoredFrom is not null
+        ? null
         : $"The region \"{region}\" serves nothing, because group 0 was bootstrapped again while these nodes had an earlier plan: "
-            + $"{string.Join(", ", plan.NodesWithOtherPlan)}. "
-            + (plan.RestoredFrom is null
-                ? "The new shards lack the earlier data. Those nodes may have its last copy, so copy their storage first. Stop and wipe "
-                    + "all nodes, and restore a backup. To keep the new shards instead, "
-                : "The shards were restored from a backup, and lack any later data of those nodes. To keep the restored shards, ")
-            + "stop and wipe those nodes, and drain each with \"smr region drain\" or RegionClient.Drain.";
+            + $"{string.Join(", ", plan.NodesWithOtherPlan)}. The new shards lack the earlier data. Those nodes may have its last copy, so "
+            + "copy their storage first. Stop and wipe all nodes, and restore a backup. To keep the new shards instead, stop and wipe "
+            + "those nodes, and drain each with \"smr region drain\" or RegionClient.Drain.";
 
     /// <summary>Explains why a node that has the shards of an earlier region takes no part in the restored one, with the remedy.</summary>
     public static string DescribeOutdatedNode(string region) =>

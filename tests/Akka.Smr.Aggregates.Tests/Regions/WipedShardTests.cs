@@ -235,15 +235,17 @@ public sealed class WipedShardTests : IDisposable
         Assert.Contains("from before the region was restored", refused.Message, StringComparison.Ordinal);
     });
 
-    /// <summary>A forgotten <c>restore-from</c> must not silently replace the newer data of a node that never stopped.</summary>
-    [Fact]
-    public void Node_that_runs_while_group_0_is_restored_stops_the_restored_region() => SimulatedWorld.Run(12, world =>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Node_that_runs_with_old_storage_during_a_restore_stops_only_itself(bool isPaused) => SimulatedWorld.Run(12, world =>
     {
         var file = Path.Combine(_folder.FullName, "orders.backup").Replace('\\', '/');
         var region = new SimulatedRegion(world, 4, Unmeasured).StartAll();
         region.Until(static plan => plan is { Nodes.Count: 4, IsMoving: false }, Long);
         world.RunUntil(region.Operator("n1").Backup(file), Long);
-        world["n4"].Pause();
+        if (isPaused)
+            world["n4"].Pause();
         region.Nodes.Take(3).ToList().ForEach(region.Kill);
         foreach (var node in region.Nodes.Take(3))
         {
@@ -252,12 +254,14 @@ public sealed class WipedShardTests : IDisposable
         }
 
         region.Until(static plan => plan.IsFounded, Long);
-        world["n4"].Resume();
+        if (isPaused)
+            world["n4"].Resume();
         region.Until(static plan => plan.NodesWithOtherPlan.Count > 0, Long);
         world.RunFor(TimeSpan.FromSeconds(5));
 
-        var refused = Assert.Throws<SmrRejectedException>(() => region.Ask<History>(InSecondShard, new GetHistory(), "n1"));
-        Assert.Contains("an earlier plan: n4. The shards were restored from a backup", refused.Message, StringComparison.Ordinal);
+        Assert.Equal(1, region.Ask<int>(InSecondShard, new Add(1), "n1"));
+        var refused = Assert.Throws<SmrRejectedException>(() => region.Ask<History>(InSecondShard, new GetHistory(), "n4"));
+        Assert.Contains("from before the region was restored", refused.Message, StringComparison.Ordinal);
     });
 
     private static string Listing(int nodes) =>
