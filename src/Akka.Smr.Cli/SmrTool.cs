@@ -59,6 +59,7 @@ internal static class SmrTool
             ArchiveCommand.Define(verbs),
             RecoveryCommands.Survivors(verbs),
             RecoveryCommands.Recover(verbs),
+            DiscardCommands.Define(verbs),
             RestoredCommand.Define(verbs),
             RecoveryCommands.Resume(verbs),
             SiteCommands.Define(verbs),

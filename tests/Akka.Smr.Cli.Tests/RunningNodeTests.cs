@@ -96,6 +96,18 @@ public sealed class RunningNodeTests(ThreeNodes nodes) : IClassFixture<ThreeNode
     }
 
     [Fact]
+    public async Task Working_replica_is_not_discarded_and_has_no_lost_events()
+    {
+        var members = (await _smr.Json("members list accounts")).Items("members");
+        var command = $"discard replica accounts {members[1].Text("address")}";
+
+        (await _smr.Run(command)).Expect(ExitCode.NotConfirmed, "Copy its storage first");
+        (await _smr.Run($"{command} --yes")).Expect(ExitCode.Refused, "no recovery or promotion has superseded it");
+        await Polling.Until(
+            "all members answer", () => _smr.Run("discard lost-events accounts --yes"), static run => run.Code == ExitCode.Success);
+    }
+
+    [Fact]
     public async Task Member_is_added_and_promoted_and_is_removed_only_after_confirmation()
     {
         await _cluster.StartHost(4, "akka.smr.groups.accounts.bootstrap = join");

@@ -10,6 +10,8 @@ internal static partial class Remedies
         ["InspectSurvivors"] = "smr survivors",
         ["Recover"] = "smr recover",
         ["ResumeAfterRestore"] = "smr resume",
+        ["DiscardSupersededReplica"] = "smr discard replica",
+        ["DiscardLostEvents"] = "smr discard lost-events",
         ["ReplaceDivergedState"] = "smr diverged replace-state",
         ["AcceptChangedResults"] = "smr diverged accept-results",
         ["ReplicateDecisions"] = "smr region replicate-decisions",
@@ -35,7 +37,7 @@ internal static partial class Remedies
     [GeneratedRegex(
         @"\b((Region|Smr)Client\.)?(?<name>InspectSurvivors|(?<=InspectSurvivors and )Recover|ResumeAfterRestore|ReplaceDivergedState"
         + @"|AcceptChangedResults|ReplicateDecisions|turning off BackupOptions\.RequireLeader|setting BackupOptions\.WithoutEvents"
-        + @"|BackupOptions\.Except|RetireRegion|setting acceptOpenTransactions"
+        + @"|BackupOptions\.Except|RetireRegion|setting acceptOpenTransactions|DiscardSupersededReplica|DiscardLostEvents"
         + @"|SiteClient\.(Status|Promote|Resume|SwitchOver|Rejoin)|RecoveryOptions\.Revision or PromotionOptions\.Revision"
         + @"|PromotionOptions\.(OtherSiteIsStopped|AcceptInconsistentCut|AcceptLossOfShards))\b")]
     private static partial Regex Method();

@@ -42,6 +42,8 @@ internal static class GroupRoutes
             "/admin/recover", Protected((client, http) => RecoveryRoutes.Recover<RecoveryPlan, RecoveryReport>(http, client.Recover)));
         added.MapPost("/admin/replace-state", With(static (client, http) => OnMember(client, http, client.ReplaceDivergedState)));
         added.MapPost("/admin/accept-results", Protected(static (client, http) => OnMember(client, http, client.AcceptChangedResults)));
+        added.MapPost("/admin/discard-replica", Protected(DiscardRoutes.Replica));
+        added.MapPost("/admin/discard-lost-events", Protected(DiscardRoutes.LostEvents));
         added.MapPost("/admin/resume", Protected(ResumeRoute.Serve));
         added.MapPost("/admin/import-etcd", Protected(ImportRoute.Serve));
         added.MapGet("/ledger", Protected(ILedgerEndpoint.Handle));

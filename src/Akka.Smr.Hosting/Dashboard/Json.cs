@@ -75,6 +75,7 @@ internal static class Json
 [JsonSerializable(typeof(TransferRequest))]
 [JsonSerializable(typeof(MembersRequest))]
 [JsonSerializable(typeof(NamedMember))]
+[JsonSerializable(typeof(DiscardReplicaRequest))]
 [JsonSerializable(typeof(LeaseRequest))]
 [JsonSerializable(typeof(CommitQuorumRequest))]
 [JsonSerializable(typeof(SessionsRequest))]

@@ -20,6 +20,9 @@ internal sealed record PrioritizedMember(string? Name, long? Priority);
 
 internal sealed record NamedMember(string? Name);
 
+internal sealed record DiscardReplicaRequest(
+    string? Address, [property: JsonConverter(typeof(StrictBooleanConverter))] bool? DiscardLostCommands);
+
 internal sealed record LeaseRequest(long? DurationMs, long? MaxDriftMs);
 
 /// <summary>The number of voters that must store a command; zero for a majority.</summary>

@@ -50,6 +50,20 @@ public sealed partial class SmrClient
     }
 
     /// <summary>
+    /// Makes a replica give up its data from before a recovery or a promotion, so that it can be added again. <b>The commands and events
+    /// that only this replica has are lost</b>, so copy its storage first. Other groups on its node are not affected. The call is rejected
+    /// unless the replica is <see cref="ReplicaFault.Superseded"/> or corrupt, and the successor has a leader.
+    /// </summary>
+    /// <param name="address">The address of the replica's node, which its fault names.</param>
+    /// <param name="discardLostCommands">The operator's confirmation. It must be true.</param>
+    /// <param name="cancellationToken">Stops the call with an <see cref="OperationCanceledException"/>. It undoes nothing.</param>
+    /// <returns>True if the data was discarded; false if the replica had none.</returns>
+    /// <exception cref="ArgumentException">The address is malformed, or the confirmation is missing.</exception>
+    public Task<SmrResult<bool>> DiscardSupersededReplica(
+        string address, bool discardLostCommands, CancellationToken cancellationToken = default) =>
+        new SupersededReplicas(this, cancellationToken).Discard(address, discardLostCommands);
+
+    /// <summary>
     /// Replaces the state of a diverged member with the leader's, which keeps all acknowledged results. The member diverges again if its
     /// code computes other results for later commands. It also succeeds if the member has not diverged, and is rejected without a leader.
     /// </summary>

@@ -27,7 +27,7 @@ internal sealed class FormerReplica(IActorContext owner, string group)
     /// <summary>Asks the members for the leader's report. Pass the result to <see cref="TryTakeReport"/>.</summary>
     public void AskLeader(IActorRef proxy, IReadOnlyList<string> members, RequestCompletion caller)
     {
-        var inspect = new RecoveryRequest(group, RecoveryStep.Inspect);
+        var inspect = new RecoveryRequest(group, RecoveryStep.Inspect) { WantsAncestry = true };
         proxy.Tell(new SurveyRequest(inspect, members, IsLeader, caller) { NeedsOnlyOne = true }, ActorRefs.NoSender);
     }
 

@@ -118,6 +118,9 @@ internal sealed record Feature(string Name, int Level)
     /// <summary>The plan of a region that is bootstrapped on disk records that its shards split at a larger size.</summary>
     public static Feature LargeShards { get; } = new("The default size of shards on disk", 9);
 
+    /// <summary>A recovery or a promotion records the terms of the log that it keeps, so that other logs can be compared with it.</summary>
+    public static Feature ComparableForks { get; } = new("Recording the terms of a fork", 9);
+
     /// <summary><c>Persist</c> without events succeeds in a shard that replicates commands.</summary>
     public static Feature EmptyDecisions { get; } = new("Persisting no events", 9);
 

@@ -353,7 +353,7 @@ public enum ReplicaFault : byte
     /// <summary>The replica has stopped for a recovery of its group that has not finished.</summary>
     Fenced = 20,
 
-    /// <summary>The group was recovered without this replica. It keeps its data, and never takes part again.</summary>
+    /// <summary>The group was recovered without this replica. It keeps its data until that is known to be safe to drop.</summary>
     Superseded = 21,
 
     /// <summary>The replica cannot found its group from the backup that <c>restore-from</c> names. It keeps trying.</summary>

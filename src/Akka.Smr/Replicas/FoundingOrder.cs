@@ -23,6 +23,9 @@ internal sealed record FoundingOrder(GroupId Group, Raft.Membership.Configuratio
     /// <inheritdoc cref="Protocol.Messages.RecoveryRequest.KeepsMissingEvents" />
     public bool KeepsMissingEvents { get; init; }
 
+    /// <inheritdoc cref="KeptLog.PromotedSite" />
+    public string PromotedSite { get; init; } = "";
+
     /// <summary>For a restore: the member with the lowest feature level, which must be able to read the restored state.</summary>
     public (string Name, int Level)? OldestMember { get; init; }
 }

@@ -42,6 +42,9 @@ internal interface IReplicaIncarnation
     /// <summary>The group's forks. The state machine reports them before any result that comes from a snapshot.</summary>
     ForkHistory Forks { get; }
 
+    /// <summary>The forks and the state of the events, by which a replica of an earlier epoch decides whether to drop its log.</summary>
+    LogAncestry Ancestry { get; }
+
     /// <summary>Whether this replica copies a log that is ordered elsewhere: at the primary site, or by validators.</summary>
     bool IsCopy { get; }
 

@@ -230,8 +230,8 @@ internal sealed class PromotionRules
             yield return $"Only the replicas that are running become members, so {SitePicture.List(few)} will tolerate fewer failures.";
         if (LackingEvents is [_, ..] incomplete)
         {
-            yield return $"Some published events of {SitePicture.List(incomplete)} may not have been copied, and may be lost with all "
-                + "older ones. If their readers wait after the promotion, fail back or call SmrClient.DiscardLostEvents.";
+            yield return $"Some published events of {SitePicture.List(incomplete)} may not have been copied. All copied events are "
+                + "kept, but readers wait at the first missing one. In that case, fail back or call SmrClient.DiscardLostEvents.";
         }
 
         foreach (var problem in _picture.Own.Select(static report => report.Problem).OfType<string>().Distinct())

@@ -17,6 +17,9 @@ internal sealed record PrepareSuccessor(
 {
     /// <summary>The index of the snapshot on which the earlier group's log builds, if that log has no commands; otherwise null.</summary>
     public LogIndex? UnchangedSince { get; init; }
+
+    /// <summary>The survivor's whole log, of which the fork records the part that it keeps; null for a restore.</summary>
+    public KeptLog? Survivor { get; init; }
 }
 
 /// <summary>The reply to <see cref="PrepareSuccessor"/>.</summary>

@@ -16,7 +16,7 @@ public sealed class RouteAccessTests : IAsyncLifetime
 {
     private static readonly string[] Protected =
     [
-        "admin/import-etcd", "admin/ledger", "ledger",
+        "admin/discard-lost-events", "admin/discard-replica", "admin/import-etcd", "admin/ledger", "ledger",
         "admin/accept-results", "admin/recover", "admin/replicate-decisions", "admin/resume", "admin/retire", "aggregate", "backup",
         "admin/discard-work", "admin/rebuild", "admin/retry-work", "set-aside",
         "events", "journal", "survivors", "transactions", "site/promote", "site/rejoin", "site/resume", "site/switch-over",

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Aggregates;
 using Akka.Smr.Aggregates.Placement;
-using Akka.Smr.Product.Simulation.Checks;
 using Akka.Smr.Product.Simulation.Runner;
 
 namespace Akka.Smr.Product.Simulation.Actions;
@@ -12,9 +11,6 @@ internal sealed class Administrator(ProductRun run)
     private const int PatienceSeconds = 45;
 
     private readonly SeededRandom _random = run.World.RandomOf("administrator");
-
-    // The additions that were left out because the server's replica was superseded.
-    private readonly HashSet<(string Node, string Group)> _postponed = [];
 
     /// <summary>Makes one call. Returns null, or the reason why it has no result.</summary>
     public string? Try<T>(Host host, Func<Host, Task<T>> call, out T result)
@@ -73,24 +69,19 @@ internal sealed class Administrator(ProductRun run)
 
     public RegionPlan PlanOf(string region) => Done("read the plan", host => host.Smr.Region(region).Plan());
 
-    /// <summary>Adds a server to each group outside regions of which it is no working voter, unless it must be wiped first.</summary>
+    /// <summary>Adds a server to each group outside regions of which it is no working voter, and discards old data if advised.</summary>
     public void AddToGroups(Host server)
     {
         var (isWitness, address) = (run.Fleet[server].IsWitness, run.Fleet.AddressOf(server));
         foreach (var group in run.Groups)
         {
-            _postponed.Remove((server.Name, group));
             Until("add a member", () =>
             {
                 if (Try(server, host => host.Smr.Status(group), out var own) is null && own is { IsHealthy: true, Leader: not null }
                     && own.Members.Any(member => member.Name == server.Name && member.Kind == (isWitness ? "witness" : "voter")))
                     return null;
-                if (own is not null && SupersededNodes.MustBeWiped(run, own))
-                {
-                    _postponed.Add((server.Name, group));
-                    return null;
-                }
-
+                if (own is not null && SupersededNodes.MustBeDiscarded(run, own) && SupersededNodes.TryDiscard(run, own) is { } refusal)
+                    return refusal;
                 return Try(Any(), host => Add(host.Smr.Client(group)), out var added)
                     ?? (added.IsDone ? null : $"{group}, {server}: {added.Detail} Its status: {own?.Role} {own?.Fault}");
             });
@@ -99,11 +90,6 @@ internal sealed class Administrator(ProductRun run)
         Task<SmrResult<bool>> Add(SmrClient group) =>
             isWitness ? group.AddWitness(server.Name, address) : group.AddMember(server.Name, address);
     }
-
-    /// <summary>Returns a server that was superseded until it learned of its site's promotion, and now asks to be added.</summary>
-    public Host? FindAddable(SurveyedGroup[] groups) => groups.SelectMany(static group => group.Seen.Statuses)
-        .Where(status => status.FaultKind == ReplicaFault.NotAMember && _postponed.Contains((status.Node, status.Group)))
-        .Select(status => run.Hosts.First(host => host.Name == status.Node)).FirstOrDefault();
 
     /// <summary>Resumes all timers and effects. The operator sometimes forgets that for a while, or does it twice.</summary>
     public void Resume(SeededRandom random)

@@ -32,6 +32,7 @@ internal static class LostMajority
         run.Wait(random.Seconds(0, 0.6));
         var fork = run.BeginFork(ForkKind.Recovery, keptBefore);
         fleet.Stop(lost);
+        run.Logs.Record(fork);
         links.Reset().Heal();
 
         // A site needs a majority of its nodes.
@@ -116,19 +117,14 @@ internal static class LostMajority
         run.Faults.AwaitEnd();
     }
 
-    /// <summary>Lets one old member return with its data, which must halt it. Then wipes the old members, and adds all nodes.</summary>
+    /// <summary>Lets one old member return with its data, which must halt it. Wipes the other old members, and adds all nodes.</summary>
     private static void Readmit(ProductRun run, SeededRandom random, List<Host> old)
     {
         if (old.Count > 0 && random.Chance(0.6))
         {
             run.Fleet.Start(old[0]);
             run.Groups.ForEach(group => run.Health.AwaitFault(old[..1], group, ReplicaFault.Superseded));
-
-            // A region may meanwhile place a shard on this node.
-            run.Fleet.Wipe(old[1..]);
-            run.Fleet.Start(old[1..]);
-            old = old[..1];
-            run.Admin.Call("spare the old member", run.Health.Survey, groups => SupersededNodes.WhyNeeded(old[0], groups));
+            old = old[1..];
         }
 
         run.Fleet.Wipe(old);

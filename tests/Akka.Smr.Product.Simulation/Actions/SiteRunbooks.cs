@@ -157,6 +157,7 @@ internal static class SiteRunbooks
             var problems = string.Join(' ', status.Problems);
             if (!problems.Contains(nameof(SiteClient.Rejoin), StringComparison.Ordinal))
                 return run.Health.IsFollowing(status, since) ? null : $"{status.Role}. {problems}";
+            run.Logs.GiveUp(standbys);
             run.Admin.Do("rejoin", static host => host.Smr.Site.Rejoin(discardLostCommands: true), standbys);
             return problems;
         });

@@ -43,15 +43,18 @@ internal sealed class HealthWatch(ProductRun run)
     {
         run.Faults.AwaitEnd();
         var groups = run.Admin.Call("become healthy", Survey, Problem);
-        if (SupersededNodes.FindWipeable(run, groups) is { } superseded)
-            SupersededNodes.Replace(run, superseded);
-        else if (run.Admin.FindAddable(groups) is { } waiting)
-            run.Admin.AddToGroups(waiting);
+        run.Logs.Verify();
+        if (SupersededNodes.FindWaiting(run, groups) is { } superseded)
+            SupersededNodes.Readmit(run, superseded);
+        else if (FindLostEvents(groups) is { } group)
+            run.Admin.Done("discard lost events", host => host.Smr.Client(group.Group).DiscardLostEvents(), [LeaderOf(group)]);
         else
             return groups;
         return AwaitPrimary();
 
-        string? Problem(SurveyedGroup[] seen) => (SupersededNodes.FindWipeable(run, seen) ?? run.Admin.FindAddable(seen)) is null
+        Host LeaderOf(GroupStatus leader) => run.Hosts.First(host => host.Name == leader.Node);
+
+        string? Problem(SurveyedGroup[] seen) => (SupersededNodes.FindWaiting(run, seen) ?? FindLostEvents(seen)) is null
             ? seen.Select(ProblemOf).FirstOrDefault(static problem => problem is not null)
             : null;
     }
@@ -143,6 +146,11 @@ internal sealed class HealthWatch(ProductRun run)
             return new SurveyedGroup(part, client.Group, seen);
         })).ConfigureAwait(false);
     }
+
+    /// <summary>Returns the leader of a group in which all members lack events, after a promotion that has warned of that.</summary>
+    private GroupStatus? FindLostEvents(SurveyedGroup[] groups) => groups
+        .Where(group => run.Forks.Exists(fork => fork.MayLackEvents.Contains(group.Name)) && group.Seen.Leader is not null)
+        .FirstOrDefault(static group => group.Seen.Statuses.All(status => status.MissingEvents > 0))?.Seen.Leader;
 
     /// <summary>A warning is no problem here, because it can outlast its cause, such as a copy that has been stopped.</summary>
     private string? ProblemOf(SurveyedGroup group)

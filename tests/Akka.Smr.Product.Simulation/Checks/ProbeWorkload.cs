@@ -16,6 +16,8 @@ internal sealed class ProbeWorkload(ProductRun run) : IWorkload
 
     public IReadOnlyList<Part> Parts { get; } = run.Plan.Layout.HasStandby ? [new(Group), new("probe2")] : [new(Group)];
 
+    public IReadOnlyList<ProbeWrite> Writes => _history.Writes;
+
     public long Acknowledged { get; private set; }
 
     public string Settings(Host host) => $$"""

@@ -21,6 +21,7 @@ internal sealed class ProductRun : IRun
         (Plan, World, Folder, _log, _ticks) = (plan, world, folder, log, world.RandomOf("ticks"));
         Result = new RunResult(plan);
         (Fleet, Faults, Admin, Health) = (new Fleet(this), new FaultInjector(this), new Administrator(this), new HealthWatch(this));
+        Logs = new DroppedLogs(this);
         Cluster = plan.Layout.IsInCluster ? new ClusterKeeper(this) : null;
         Workloads[ProbeWorkload.Group] = Probe = new ProbeWorkload(this);
         foreach (var name in plan.Workloads)
@@ -58,6 +59,8 @@ internal sealed class ProductRun : IRun
     public Administrator Admin { get; }
 
     public HealthWatch Health { get; }
+
+    public DroppedLogs Logs { get; }
 
     public ProbeWorkload Probe { get; }
 
@@ -166,6 +169,7 @@ internal sealed class ProductRun : IRun
         Note($"{fork.Kind} has kept {string.Join(", ", fork.Kept)}; damaged: {string.Join(", ", fork.Damaged)}");
         Count($"fork: {fork.Kind}");
         Health.Settle();
+        Logs.GiveUp(Hosts);
         foreach (var workload in Workloads.Values)
             workload.Forked(fork);
     }

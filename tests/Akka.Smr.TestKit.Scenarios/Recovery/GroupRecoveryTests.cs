@@ -133,7 +133,7 @@ public sealed class GroupRecoveryTests
         group.Write("n1", 5, 1);
         Assert.Equal([1, 2, 5], group.Read("n2"));
         var refused = group.Await(group["n3"].AddMember("n1", SimulatedGroup.AddressOf("n1")));
-        Assert.Contains("wipe its disk", refused.Detail, StringComparison.Ordinal);
+        Assert.Contains("DiscardSupersededReplica", refused.Detail, StringComparison.Ordinal);
 
         // Without the successor, only their own storage can tell them.
         group.Crash("n1", "n2", "n3");

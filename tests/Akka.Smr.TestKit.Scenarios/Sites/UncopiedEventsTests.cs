@@ -6,6 +6,36 @@ namespace Akka.Smr.TestKit.Scenarios.Sites;
 /// <summary>One replica of a standby has the primary's snapshot, but not the events before it.</summary>
 public sealed class UncopiedEventsTests
 {
+    private const string Settings =
+        $"{Alone}\n" + "akka.smr { site.retain-for = 0 s, group.raft { snapshot-after-entries = 20, trailing-entries = 5 } }";
+
+    private static readonly PromotionOptions Forced = Confirmed with { AcceptInconsistentCut = true };
+
+    [Fact]
+    public void Promotion_keeps_the_events_that_the_only_replica_has_copied() => RunStopped(5, sites =>
+    {
+        var missing = StartCopying(sites);
+        sites.Until(() => sites["w1"].Status(), status => status.MissingEvents < missing - 2);
+        sites.Crash(East);
+        sites.Start("w2");
+        sites.AwaitRole(["w1", "w2"], SiteRole.Standby);
+
+        Assert.Equal([Notes], sites.Await(sites.Site("w1").Promote(Forced)).GroupsLackingEvents);
+
+        Assert.Equal(1, ((Recovery.Note)sites.Await(sites["w1"].ReadEvents(0))[0].Event).Number);
+    }, Settings);
+
+    [Fact]
+    public void Promotion_waits_for_the_events_while_the_primary_answers() => RunStopped(5, sites =>
+    {
+        StartCopying(sites);
+        sites.Start("w2");
+
+        Assert.Empty(sites.Await(sites.Site("w1").Promote(Forced)).GroupsLackingEvents);
+
+        sites.Until(() => sites["w1"].Status(), static status => status is { IsCountingEvents: false, MissingEvents: 0 });
+    }, Settings);
+
     [Theory]
     [InlineData("restart")]
     [InlineData("empty second replica")]
@@ -13,11 +43,7 @@ public sealed class UncopiedEventsTests
         5,
         sites =>
         {
-            sites.Start(East);
-            sites.Write("e1", 1, 70, padding: 30_000);
-            sites.Link.Delay(Latency.Of(TimeSpan.FromMilliseconds(150)));
-            sites.Start("w1");
-            sites.Until(() => sites["w1"].Status(), static status => status.MissingEvents > 0);
+            StartCopying(sites);
             sites.Crash(East);
             sites.World.RunFor(TimeSpan.FromSeconds(2));
 
@@ -40,8 +66,17 @@ public sealed class UncopiedEventsTests
                 return;
 
             sites.World["w1"].Disk.ReadLatency = Latency.Of(TimeSpan.FromMilliseconds(1));
-            var options = new PromotionOptions { OtherSiteIsStopped = true, AcceptInconsistentCut = true };
-            Assert.Contains("published events", string.Join(' ', sites.Await(sites.Site("w1").Promote(options)).Warnings));
+            Assert.Contains("published events", string.Join(' ', sites.Await(sites.Site("w1").Promote(Forced)).Warnings));
         },
-        $"{Alone}\n" + "akka.smr { site.retain-for = 0 s, group.raft { snapshot-after-entries = 20, trailing-entries = 5 } }");
+        Settings);
+
+    /// <summary>Returns the number of events that w1 lacks.</summary>
+    private static long StartCopying(SiteWorld sites)
+    {
+        sites.Start(East);
+        sites.Write("e1", 1, 70, padding: 30_000);
+        sites.Link.Delay(Latency.Of(TimeSpan.FromMilliseconds(150)));
+        sites.Start("w1");
+        return sites.Until(() => sites["w1"].Status(), static status => status.MissingEvents > 0).MissingEvents;
+    }
 }

@@ -1,3 +1,4 @@
+using Akka.Smr.Protocol.Discarding;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Sites;
@@ -19,6 +20,13 @@ internal static class HistorySamples
         var lineage = LogLineage.TryCreate([new EntryFingerprint(new EntryId(new LogIndex(7), new Term(2)), 0), start])!;
         var record = new StorageRecord(12, null, null, null, default) { Committed = snapshot.Id.Index, Conflict = "two" };
         var discard = StorageRecord.Discarding(11, new HardState(term, member), new LogPromises(snapshot.Id, start, new(5), false));
+        var gap = new RestoreIndexGap(3, 6) { AfterTerm = 1 };
+        var kept = new KeptLog(lineage, 2) { PromotedSite = "west", HasLostEvents = true };
+        var ancestry = new LogAncestry(LogLineage.Unknown, [new(group, gap) { IsMerged = true }, new(group, gap) { Kept = kept }])
+        {
+            Events = EventCoverage.Complete,
+        };
+        var waivers = new SiteWaivers("west", 5, [new Waiver(group, [1000])]);
         return
         [
             new Envelope(group, member, member, term, new AppendEntries(1, snapshot.Id, default, default) { PreviousTermHash = 9 })
@@ -57,11 +65,18 @@ internal static class HistorySamples
             new SurvivorReport(snapshot.Configuration.Members[0], SurvivorStage.Running) { DiscardEpoch = 4000 },
             new StatusReport(new GroupStatus { Group = "", Node = "", Role = "", Members = [], LacksSiteLease = true }),
             new ReadBackup(default) { Archived = new ArchivePosition(7, group, snapshot.Id, 9, 8, start.TermHash) },
-            new BackupPart(default, default, "there", 3) { Ancestry = new LogAncestry(lineage, [new(3, 6) { AfterTerm = 1 }]).Encode() },
+            new BackupPart(default, default, "there", 3) { Ancestry = new LogAncestry(lineage, [new(default, gap)]).Encode() },
             new SiteReport(1, "w1", "there", new SiteState(SiteRecord.Initial("east")))
             {
                 Replicas = [new ReplicaProgress("a", "a") { HasOtherHistory = true }],
             },
+            new GroupExists("bank", group, default) { Ancestry = ancestry },
+            new RecoveryRequest("bank", RecoveryStep.Discard) { WantsAncestry = true },
+            new SurvivorReport(snapshot.Configuration.Members[0], SurvivorStage.Running) { Ancestry = ancestry },
+            new FetchEntries(0, member, false) { Holds = group },
+            new FetchedEntries(0, FetchAnswer.Described, group) { Ancestry = ancestry },
+            new SiteState(SiteRecord.Initial("east")) { Waivers = waivers },
+            new SiteHello("west", SiteRecord.Initial("east"), [], []) { WaiversNumber = 5, Waivers = waivers },
         ];
     }
 }

@@ -72,7 +72,7 @@ public sealed class WireFormatTests : ActorSystemTest
         var manifest = BackupManifest.Decode(Encoding.UTF8.GetBytes(approved));
 
         var ancestry = LogAncestry.Read(manifest.Groups[0].Ancestry);
-        Assert.True(ancestry.Lineage.StartAt(new(7)).TermHash == 9 && ancestry.Gaps is [{ After: 3, UpTo: 6, AfterTerm: 1 }]);
+        Assert.True(ancestry.Lineage.StartAt(new(7)).TermHash == 9 && ancestry.Forks is [{ Gap: { After: 3, UpTo: 6, AfterTerm: 1 } }]);
         Assert.Equal(approved, Encoding.UTF8.GetString(manifest.Encode()));
     }
 

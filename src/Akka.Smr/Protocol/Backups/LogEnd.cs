@@ -1,3 +1,4 @@
+using Akka.Smr.Protocol.Discarding;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
@@ -16,7 +17,7 @@ internal sealed record LogEnd(GroupId Group, EntryId Last, LogAncestry Ancestry,
     /// <summary>Returns false if another log is known to lack an entry of this one.</summary>
     public bool IsPrefixOf(LogEnd later) => Group == later.Group
         ? Last.Index <= later.Last.Index && !later.Ancestry.Lineage.Contradicts(Fingerprint)
-        : later.Group.Succeeds(Group) && !later.Ancestry.Gaps.Any(IsAbandonedBy);
+        : later.Group.Succeeds(Group) && !IsAbandonedBy(later.Ancestry);
 
     /// <summary>
     /// Returns true if this term still ran after a later one had begun. An idle group's log stays a prefix of its copy's, so only the time
@@ -24,6 +25,7 @@ internal sealed record LogEnd(GroupId Group, EntryId Last, LogAncestry Ancestry,
     /// </summary>
     public bool Outlasts(LogEnd other) => Group.Id == other.Group.Id && Last.Term < other.Last.Term && UtcTicks > other.UtcTicks;
 
-    private bool IsAbandonedBy(RestoreIndexGap gap) =>
-        gap.Contains(Last.Index.Value) || (Last.Index.Value <= gap.After && gap.AfterTerm > 0 && Last.Term.Value > gap.AfterTerm);
+    private bool IsAbandonedBy(LogAncestry successor) =>
+        LogComparison.Compare(new LocalLog(Group, Last) { Committed = Last.Index, Terms = Ancestry.Lineage }, successor)
+            is LogRelation.Diverged or LogRelation.Rival;
 }

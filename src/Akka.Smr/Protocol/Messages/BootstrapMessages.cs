@@ -1,3 +1,4 @@
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
@@ -77,7 +78,10 @@ internal sealed record GroupExists(string GroupName, GroupId Group, LogIndex Rem
     /// <summary>For a former member: the terms of the sender's log, with which it compares its own.</summary>
     public LogLineage Lineage { get; init; } = LogLineage.Unknown;
 
-    /// <summary>For a replica of an earlier epoch that is being added: the last entry of that epoch that the group has kept.</summary>
+    /// <summary>For a replica of an earlier epoch that is being added: the group's forks. Otherwise null.</summary>
+    public LogAncestry? Ancestry { get; init; }
+
+    /// <summary>For version 1.3.0, in place of <see cref="Ancestry"/>: the last entry of that epoch that the group has kept.</summary>
     public EntryId Kept { get; init; }
 }
 

@@ -21,6 +21,9 @@ internal enum RecoveryStep : byte
 
     /// <summary>For a switch-over: makes the leader change the group's members to those of the request. No successor is founded.</summary>
     Move = 4,
+
+    /// <summary>Makes a superseded or corrupt replica give up its log for the successor. Version 1.3.0 cannot read it.</summary>
+    Discard = 5,
 }
 
 /// <summary>
@@ -55,6 +58,9 @@ internal sealed record RecoveryRequest(string GroupName, RecoveryStep Step) : IS
 
     /// <summary>The storage id in whose place the leader is to put <see cref="Repairing"/>; the default for none.</summary>
     public StorageId Replaces { get; init; }
+
+    /// <summary>True to request <see cref="SurvivorReport.Ancestry"/>.</summary>
+    public bool WantsAncestry { get; init; }
 }
 
 /// <summary>The stages of a replica that matter to a recovery.</summary>
@@ -116,6 +122,9 @@ internal sealed record SurvivorReport(Member Self, SurvivorStage Stage) : ISmrMe
 
     /// <summary>The indexes that the group's last restore or recovery skipped, once the state machine has reported them.</summary>
     public RestoreIndexGap Gap { get; init; }
+
+    /// <summary>The forks of a running replica, if they were requested; null from version 1.3.0.</summary>
+    public LogAncestry? Ancestry { get; init; }
 
     public string? Fault { get; init; }
 

@@ -12,4 +12,7 @@ internal sealed record Fork(GroupId Earlier, RestoreIndexGap Gap)
 
     /// <summary>True if this record replaces several, so that its gap also covers indexes that were not lost.</summary>
     public bool IsMerged { get; init; }
+
+    /// <summary>The kept log; null for a restore, for a merged record, and below <see cref="Feature.ComparableForks"/>.</summary>
+    public KeptLog? Kept { get; init; }
 }

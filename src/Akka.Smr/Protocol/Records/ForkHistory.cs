@@ -16,6 +16,9 @@ internal sealed class ForkHistory(IReadOnlyList<Fork> forks)
     /// <summary>The number of forks above which the oldest are merged. It affects replicated state, so it is not a setting.</summary>
     public const int MaxForks = 64;
 
+    /// <summary>The number of the newest forks that keep all their terms. The others keep only the last.</summary>
+    public const int MaxForksWithTerms = 4;
+
     /// <summary>The history of a group that was bootstrapped empty.</summary>
     public static ForkHistory None { get; } = new([]);
 
@@ -48,6 +51,8 @@ internal sealed class ForkHistory(IReadOnlyList<Fork> forks)
     public ForkHistory Add(Fork fork, IReadOnlyCollection<long> pendingEffects)
     {
         List<Fork> all = [.. forks, fork];
+        for (var i = 0; i < all.Count - MaxForksWithTerms; i++)
+            all[i] = all[i] with { Kept = all[i].Kept?.WithNewestTerms(1) };
         for (var i = 0; all.Count > MaxForks && i < all.Count - 2;)
         {
             var (older, newer) = (all[i], all[i + 1]);

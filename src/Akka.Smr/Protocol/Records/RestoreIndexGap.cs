@@ -31,11 +31,5 @@ internal readonly record struct RestoreIndexGap(long After, long UpTo)
     public static long StartAfter(long last, long utcMicroseconds) =>
         Math.Max(utcMicroseconds, StartIndexAfter(last) + (utcMicroseconds & ((1L << GapBits) - 1)));
 
-    /// <summary>
-    /// Returns true if the restored log includes a committed entry of the old group. An entry of an older group does not count.
-    /// </summary>
-    public bool Includes(Raft.Log.EntryId entry) =>
-        entry.Index.Value <= After && entry.Term.Value <= AfterTerm && entry.Term.Value / TermGap == AfterTerm / TermGap;
-
     public bool Contains(long index) => index > After && index <= UpTo;
 }

@@ -27,6 +27,8 @@ internal static class FetchCodec
         if (request.Cut.Id != default)
             writer.Position(180, request.Cut.Id);
         writer.Fixed64(181, request.Cut.TermHash);
+        if (request.Holds != default)
+            writer.Group(1150, request.Holds);
         return writer.ToArray();
     }
 
@@ -48,6 +50,7 @@ internal static class FetchCodec
                 9 => request with { AfterTime = (long)reader.Fixed64() },
                 180 => request with { Cut = request.Cut with { Id = reader.Position() } },
                 181 => request with { Cut = request.Cut with { TermHash = reader.Fixed64() } },
+                1150 => request with { Holds = reader.Group() },
                 _ => request,
             };
         }
@@ -81,6 +84,7 @@ internal static class FetchCodec
             writer.Position(15, answer.Committed.Id);
         writer.Fixed64(16, answer.Committed.TermHash);
         writer.Int64(180, answer.Term.Value);
+        writer.Bytes(1150, answer.Ancestry?.Encode());
         return writer.ToArray();
     }
 
@@ -117,6 +121,7 @@ internal static class FetchCodec
         15 => answer with { Committed = answer.Committed with { Id = reader.Position() } },
         16 => answer with { Committed = answer.Committed with { TermHash = reader.Fixed64() } },
         180 => answer with { Term = new Term(reader.Count()) },
+        1150 => answer with { Ancestry = AncestryCodec.Read(reader.Bytes()) },
         _ => answer,
     };
 }

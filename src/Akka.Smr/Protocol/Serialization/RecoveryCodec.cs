@@ -22,6 +22,7 @@ internal static class RecoveryCodec
         Attempt = request.Attempt,
         Repairing = request.Repairing is { } member ? BootstrapCodec.ToProto(member) : null,
         Replaces = request.Replaces.Value,
+        WantsAncestry = request.WantsAncestry,
         UpToIndex = request.UpTo?.Index.Value ?? 0,
         UpToTerm = request.UpTo?.Term.Value ?? 0,
     }.ToByteArray();
@@ -29,7 +30,7 @@ internal static class RecoveryCodec
     public static RecoveryRequest ReadRequest(ReadOnlyMemory<byte> bytes)
     {
         var message = Proto.RecoveryRequest.Parser.Read(bytes);
-        return new RecoveryRequest(message.GroupName, (RecoveryStep)Small(message.Step, (int)RecoveryStep.Move))
+        return new RecoveryRequest(message.GroupName, (RecoveryStep)Small(message.Step, (int)RecoveryStep.Discard))
         {
             Successor = message.Successor.ToCore(),
             Round = message.Round,
@@ -39,6 +40,7 @@ internal static class RecoveryCodec
             Attempt = message.Attempt,
             Repairing = message.Repairing is { } member ? BootstrapCodec.ToCore(member) : null,
             Replaces = new StorageId(message.Replaces),
+            WantsAncestry = message.WantsAncestry,
             UpTo = message.UpToIndex == 0 ? null : new EntryId(new LogIndex(Count(message.UpToIndex)), new Term(Count(message.UpToTerm))),
         };
     }
@@ -72,6 +74,7 @@ internal static class RecoveryCodec
             SupportedLevel = (uint)report.SupportedLevel,
             LoggedLevel = (uint)report.LoggedLevel,
             DiscardEpoch = report.DiscardEpoch,
+            Ancestry = report.Ancestry is { } ancestry ? AncestryCodec.ToProto(ancestry) : null,
         };
         if (report.Fault is { } fault)
             message.Fault = fault;
@@ -102,6 +105,7 @@ internal static class RecoveryCodec
             SupportedLevel = Small(message.SupportedLevel, int.MaxValue),
             LoggedLevel = Small(message.LoggedLevel, int.MaxValue),
             DiscardEpoch = Count(message.DiscardEpoch),
+            Ancestry = message.Ancestry is { } ancestry ? AncestryCodec.ToCore(ancestry) : null,
         };
     }
 

@@ -19,6 +19,9 @@ internal sealed record FetchEntries(long Id, Identity From, bool IsSibling) : IS
     /// <summary>The group whose log the requester has. The default makes the request a probe, which is answered at once.</summary>
     public GroupId Group { get; init; }
 
+    /// <summary>In a probe: the group whose log the requester has; the default for none.</summary>
+    public GroupId Holds { get; init; }
+
     /// <summary>The requester's last entry.</summary>
     public EntryId After { get; init; }
 
@@ -99,4 +102,7 @@ internal sealed record FetchedEntries(long Id, FetchAnswer Kind, GroupId Group) 
 
     /// <summary>For <see cref="FetchAnswer.Described"/>: where the log of the group's predecessor has ended.</summary>
     public RestoreIndexGap Gap { get; init; }
+
+    /// <summary>Replaces <see cref="Gap"/> from version 1.4.0 on. It has forks only for a requester of an earlier epoch.</summary>
+    public LogAncestry? Ancestry { get; init; }
 }

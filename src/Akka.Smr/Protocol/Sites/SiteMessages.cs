@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Akka.Event;
+using Akka.Smr.Protocol.Discarding;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Protocol.Sites;
@@ -38,6 +39,10 @@ internal sealed record SiteState(SiteRecord Record) : ISmrMessage
     /// <summary>The third site's high-water mark; null until this node has read one under agreed terms.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public ThirdSiteMark? ThirdSite { get; init; }
+
+    /// <summary>The logs that this site's last rejoin has given up; null if the node knows of none, and before version 1.4.0.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public SiteWaivers? Waivers { get; init; }
 
     [JsonIgnore]
     public LeaseAgreement Agreement => Lease?.Agreement ?? LeaseAgreement.None;
@@ -105,6 +110,14 @@ internal sealed record SiteHello(string Site, SiteRecord Record, IReadOnlyList<s
     /// <summary>The agreement that the sender has stored; null if it has none, or if the receiver has it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public LeaseAgreement? Agreement { get; init; }
+
+    /// <summary>The number of the sender's <see cref="SiteState.Waivers"/>; zero for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long WaiversNumber { get; init; }
+
+    /// <summary>Those waivers, for a node of the same site that has announced a lower number. Otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public SiteWaivers? Waivers { get; init; }
 }
 
 /// <summary>The things that a node does besides merging the record of a <see cref="SiteRequest"/>.</summary>
@@ -144,6 +157,10 @@ internal sealed record SiteRequest(long Id, SiteStep Step, SiteRecord Record) : 
 
     /// <summary>A decision, which the node stores unless it knows of a later term.</summary>
     public SiteDecision? Decision { get; init; }
+
+    /// <summary>The waivers of a rejoin, which the nodes of that site store.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public SiteWaivers? Waivers { get; init; }
 
     /// <summary>For <see cref="SiteStep.TakeCut"/>: the groups outside regions that the cut needs, even if no node lists them.</summary>
     public IReadOnlyList<string> Groups { get; init; } = [];

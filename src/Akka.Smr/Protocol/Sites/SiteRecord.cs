@@ -38,7 +38,7 @@ internal sealed record SiteRecord(long Term, string Primary, SiteChange Change)
     /// <summary>True once the operator has made the old primary the standby, after a promotion.</summary>
     public bool IsRejoined { get; init; }
 
-    /// <summary>A standby replica may discard entries that a successor lacks if that successor's epoch is at most this.</summary>
+    /// <summary>The primary's highest epoch at a rejoin of the standby. It counts as consent only for a fork without terms.</summary>
     public long DiscardEpoch { get; init; }
 
     /// <summary>The same for the primary site, from its time as a standby. A region may start one of its old replicas only now.</summary>

@@ -1,3 +1,4 @@
+using Akka.Smr.Protocol.Discarding;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Protocol.Sites;
@@ -19,6 +20,9 @@ internal sealed record SiteView(SiteRole Role, SiteRecord Record) : ILocalMessag
 
     /// <summary>The cut from which a promotion has continued, while its site is the primary; otherwise null.</summary>
     public SiteCut? PromotedFrom { get; init; }
+
+    /// <inheritdoc cref="SiteState.Waivers" />
+    public SiteWaivers? Waivers { get; init; }
 
     /// <inheritdoc cref="SiteState.Inventory" />
     public SiteInventory? Inventory { get; init; }

@@ -24,7 +24,7 @@ internal sealed class BackupPins(IReplicaIncarnation incarnation, ReplicaSnapsho
     /// <summary>True if a backup would include tables.</summary>
     public bool HasTables => snapshots.Latest is { } latest && TableMarker.Is(latest);
 
-    public LogAncestry Ancestry => new(incarnation.Core.Lineage, [.. incarnation.Forks.Forks.Select(static fork => fork.Gap)]);
+    public LogAncestry Ancestry => new(incarnation.Core.Lineage, incarnation.Forks.Forks);
 
     /// <summary>Returns the pin of a caller; null if it has none, or sends no id.</summary>
     public BackupPin? OfCaller(long id) => id == 0 ? null : _pins.Find(pin => pin.Caller == id);
@@ -66,7 +66,7 @@ internal sealed class BackupPins(IReplicaIncarnation incarnation, ReplicaSnapsho
             LastEvent = feed.State.LastPublished,
             Archive = end.Archive,
             IsIncrement = true,
-            Ancestry = new LogAncestry(LineageSince(end.Last.Term), Gaps: []).Encode(),
+            Ancestry = new LogAncestry(LineageSince(end.Last.Term), Forks: []).Encode(),
         };
         _pins.Add(pin);
         Renew(pin);

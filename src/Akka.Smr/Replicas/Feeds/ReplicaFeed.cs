@@ -53,6 +53,11 @@ internal sealed class ReplicaFeed(
     /// <summary>True while it is not yet known which events of the last snapshot are missing on this replica.</summary>
     public bool IsCounting => _uncounted > 0 || (!incarnation.IsWitness && _appliedUpTo < incarnation.Core.SnapshotId.Index);
 
+    /// <summary>Tells whether this replica has all events. A witness has none.</summary>
+    public EventCoverage Coverage => IsCounting || incarnation.IsWitness ? EventCoverage.Counting
+        : _host.Health.MissingEvents > 0 ? EventCoverage.Missing
+        : EventCoverage.Complete;
+
     /// <summary>The feed's state at the last applied index that the state machine has reported.</summary>
     public FeedState State => _state;
 

@@ -61,7 +61,7 @@ internal sealed class ReplicaComponents
         if (awaitsRecord)
             Writer.AfterNextWrite(() => store.Tell(new FirstRecordWritten(), host.Me));
         AdminRequests = new AdminRequests(incarnation);
-        MemberChanges = new MemberChanges(incarnation, AdminRequests, Membership, () => Feed!.IsCounting);
+        MemberChanges = new MemberChanges(incarnation, AdminRequests, Membership);
         Quiescence = new QuiescenceHandler(incarnation);
         var stuckHandlers = new StuckHandlerMonitor(incarnation, Machine, Requests.Switch);
         ScheduledWork = new ScheduledWorkDriver(incarnation, Machine, Requests.Switch, Versions);

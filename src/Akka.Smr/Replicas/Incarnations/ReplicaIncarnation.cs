@@ -72,6 +72,8 @@ internal sealed class ReplicaIncarnation : IReplicaIncarnation
 
     public ForkHistory Forks { get; set; } = ForkHistory.None;
 
+    public LogAncestry Ancestry => new(LogLineage.Unknown, Forks.Forks) { Events = _components.Feed.Coverage };
+
     public bool IsCopy => _components.Follower.IsCopy || _components.External is not null;
 
     public bool IsWriting => _components.Writer.IsWriting;

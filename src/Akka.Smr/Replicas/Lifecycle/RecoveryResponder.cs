@@ -1,4 +1,5 @@
 using Akka.Smr.Model.Health;
+using Akka.Smr.Protocol.Discarding;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Sites;
@@ -27,15 +28,21 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
 
     private bool IsStopped => replica.Phase.Stage == RoleNames.Stopped;
 
+    private bool IsDormantAtStandby => replica.Dormant is { Report.Fence.IsSet: true } && Host.Site.Role == SiteRole.Standby;
+
     public void Register(MessageRoutes routes)
     {
         routes.On<RecoveryRequest>(request => OnRecoveryRequest(request, IsStopped), when: request => IsOurs(request.GroupName));
         routes.On<Envelope>(envelope => OnEnvelope(envelope, IsStopped));
-        routes.On<GroupExists>(exists => OnGroupSeen(exists.Group, IsStopped, exists.Kept), when: exists => IsOurs(exists.GroupName));
+        routes.On<GroupExists>(OnGroupExists, when: exists => IsOurs(exists.GroupName));
         routes.On<GetIdentity>(_ => AnswerIfFenced(), when: request => IsOurs(request.GroupName));
         routes.On<FollowSuccessor>(
             follow => Require(new StorageChange(StorageChangeKind.Join, follow.Successor), isStopped: false),
             when: _ => Host.Site.Role == SiteRole.Standby);
+        routes.On<Signal>(_ => AskPrimaryIfDormant());
+        routes.On<FetchedEntries>(
+            answer => OnGroupSeen(answer.Group, ancestry: answer.Ancestry ?? EarlierForks.OfGap(answer.Gap)),
+            when: answer => answer.Kind == FetchAnswer.Described && IsDormantAtStandby);
     }
 
     /// <summary>Drops a pending change that does not apply to the journal. Returns true if no core may run on that journal.</summary>
@@ -56,7 +63,7 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
         else if (_change is { } change)
             dormant.Write(change);
         else
-            RejoinIfDormant();
+            AskPrimaryIfDormant();
     }
 
     public void OnRecordWritten(bool hasMoved)
@@ -67,38 +74,35 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
             && change.AppliesTo(report.Group, report.Fence))
             dormant.Write(change);
         else
-            RejoinIfDormant();
+            AskPrimaryIfDormant();
     }
 
-    /// <summary>Stops permanently if the group is a successor, unless the <see cref="DiscardRules"/> let the replica join.</summary>
-    public void OnGroupSeen(GroupId group, bool isStopped = false, EntryId kept = default)
+    /// <summary>If the group is a successor, joins it if <see cref="DiscardRule"/> allows that, and otherwise stops durably.</summary>
+    public void OnGroupSeen(
+        GroupId group, bool isStopped = false, LogAncestry? ancestry = null, bool isMember = false, bool isNamed = false)
     {
-        if (Describe(isStopped) is var own && group.Succeeds(own.Group))
+        var own = Describe(isStopped);
+        if (!group.Succeeds(own.Group))
+            return;
+        var consent = DiscardFacts.ConsentFor(Host, own.Group, own) with { IsMember = isMember, IsNamed = isNamed };
+        var verdict = DiscardRule.Decide(replica.Dormant?.Log ?? DiscardFacts.LogOf(Host, own), group, ancestry, consent);
+        if (verdict.Explanation is { } reason && replica.Dormant is { } dormant)
         {
-            var rules = new DiscardRules(Host.Settings.Name, Host.Settings.Region.Length > 0, Host.Site, Host.SiteSettings);
-
-            // The indexes and terms of another history say nothing about its entries.
-            var comparable = replica.Dormant is { HasOtherHistory: false } ? kept : default;
-            var kind = rules.MayDiscard(own, group, comparable) ? StorageChangeKind.Join : StorageChangeKind.Supersede;
-            Require(new StorageChange(kind, group), isStopped);
+            dormant.Explain(reason);
+            replica.Site.ReportStoredLog(dormant.Report);
         }
+
+        Require(new StorageChange(verdict.Discards ? StorageChangeKind.Join : StorageChangeKind.Supersede, group), isStopped);
     }
 
-    /// <summary>
-    /// A replica that has stopped for a successor runs no core, and so would never ask the primary. It joins that successor once the
-    /// operator has given up its log.
-    /// </summary>
-    public void RejoinIfDormant()
+    /// <summary>A standby's replica that has stopped for a successor runs no core, and so must ask for the primary's forks here.</summary>
+    public void AskPrimaryIfDormant()
     {
-        var discardEpoch = Host.Site.Record.DiscardEpochOf(Host.SiteSettings.Name);
-        if (replica.Dormant is { Report: { Fence.IsSet: true } log } && discardEpoch > log.Group.Epoch
-            && (Host.Site.Role == SiteRole.Standby || (Host.Site.Role == SiteRole.Primary && log.Fence.IsSuperseded)))
-        {
-            // The successor of an unfinished promotion may never have been founded.
-            var epoch = log.Fence.IsSuperseded ? log.Fence.Epoch : Host.Site.NextCut?.Find(Host.Settings.Name)?.Group.Epoch ?? 0;
-            if (epoch <= discardEpoch)
-                Require(new StorageChange(StorageChangeKind.Join, log.Group with { Epoch = epoch }), isStopped: false);
-        }
+        if (!IsDormantAtStandby)
+            return;
+        var own = replica.Dormant!.Report;
+        SourceSelector.ProbePrimary(Host, own.Self.Identity, asksAll: true, own.Group);
+        Host.Timers.StartSingleTimer(Signal.AskPrimary, Host.SiteSettings.HeartbeatInterval);
     }
 
     /// <summary>Describes the replica's log. That of an ended incarnation counts only if the caller regards it as stopped.</summary>
@@ -127,6 +131,9 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
     // An outdated caller that repeats an interrupted switch-over skips the step at which this site would refuse it.
     private bool HasOutdatedNode(Raft.Membership.Configuration target) =>
         target.Members.ToArray().Select(MemberNames.AddressOf).Any(SiteContext.Of(Host.Context.System).IsOutdated);
+
+    private void OnGroupExists(GroupExists exists) =>
+        OnGroupSeen(exists.Group, IsStopped, exists.Ancestry ?? EarlierForks.OfKeptEntry(Describe(IsStopped).Group, exists.Kept));
 
     private void AnswerIfFenced()
     {
@@ -159,6 +166,8 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
             Supersede(request, isStopped);
         else if (request.Step == RecoveryStep.Found)
             replica.Dormant?.Found(request);
+        else if (request.Step == RecoveryStep.Discard)
+            Discard(request.Successor);
         else if (request is { Step: RecoveryStep.Move, Configuration: { } target } && Host.Site.Record.AllowsMove((long)request.Round)
             && !HasOutdatedNode(target))
             replica.Incarnation?.MoveTo(target);
@@ -167,7 +176,11 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
             running.AssistRepair(repairing, request.Replaces);
 
         var discardEpoch = Host.Site.Record.HighestDiscardEpoch();
-        var report = Describe(isStopped) with { DiscardEpoch = discardEpoch };
+        var report = Describe(isStopped) with
+        {
+            DiscardEpoch = discardEpoch,
+            Ancestry = request.WantsAncestry ? replica.Incarnation?.Ancestry : null,
+        };
 
         // A deactivated replica does not run on this node, and so does not answer.
         if (report.Stage == SurvivorStage.Unusable && Host.Health.Fault == ReplicaFault.None)
@@ -175,6 +188,13 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
         if (request.Step == RecoveryStep.Fence && (replica.Phase as ReplicaPhase.Corrupt)?.Replica.Fence(request.Successor) == false)
             report = report with { Stage = SurvivorStage.Starting };
         Host.Sender.Tell(report with { Fault = report.Fault ?? Host.Health.Detail, MissingEvents = Host.Health.MissingEvents }, Host.Me);
+    }
+
+    private void Discard(GroupId successor)
+    {
+        if (replica.Dormant is { Report.Fence.IsSuperseded: true })
+            OnGroupSeen(successor, isNamed: true);
+        (replica.Phase as ReplicaPhase.Corrupt)?.Replica.GiveUpFor(successor);
     }
 
     /// <summary>Also tells this node's proxy where the successor runs, because all the members that it knows may be lost.</summary>
@@ -203,7 +223,7 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
         else if (envelope.Group.Succeeds(own.Group) && envelope.To == own.Self.Identity)
         {
             InvitedBy = envelope.Group;
-            Require(new StorageChange(StorageChangeKind.Join, envelope.Group), isStopped);
+            OnGroupSeen(envelope.Group, isStopped, isMember: true);
         }
         else if ((own.Fence.IsSuperseded ? own.Group with { Epoch = own.Fence.Epoch } : own.Group) is var newest
             && newest.Succeeds(envelope.Group))
@@ -229,5 +249,10 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
             replica.Restart(own.HasData ? Host.Settings.JournalRestartInterval : Host.Settings.IntroductionInterval);
         else if (replica.Dormant is { IsWriting: false } dormant)
             dormant.Write(change);
+    }
+
+    private enum Signal
+    {
+        AskPrimary,
     }
 }

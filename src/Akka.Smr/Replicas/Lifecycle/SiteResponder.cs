@@ -56,6 +56,10 @@ internal sealed class SiteResponder(ReplicaLifecycle replica)
         else if (replica.Incarnation is { } incarnation)
             incarnation.OnSiteChanged(hasChanged);
         else
-            replica.Recovery.RejoinIfDormant();
+            replica.Recovery.AskPrimaryIfDormant();
+
+        // The remedy depends on the role.
+        if (hasChanged)
+            replica.Dormant?.ReportFence();
     }
 }

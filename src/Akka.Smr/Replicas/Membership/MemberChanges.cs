@@ -3,7 +3,6 @@ using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft;
-using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Runtime;
@@ -15,8 +14,7 @@ namespace Akka.Smr.Replicas.Membership;
 /// a complete target membership, which the core then carries out. Every change starts from the current target, so that it cannot
 /// accidentally undo another change.
 /// </summary>
-internal sealed class MemberChanges(
-    IReplicaIncarnation incarnation, AdminRequests adminRequests, MembershipStatus membership, Func<bool> isCountingEvents)
+internal sealed class MemberChanges(IReplicaIncarnation incarnation, AdminRequests adminRequests, MembershipStatus membership)
     : ReplicaComponent
 {
     private readonly ReplicaContext _host = incarnation.Host;
@@ -205,35 +203,23 @@ internal sealed class MemberChanges(
     /// <summary>Handles a hello to the leader, which may come from a member that is being added.</summary>
     private void OnHello(BootstrapHello hello)
     {
-        membership.OnHello(hello);
         var name = MemberNames.NameOf(hello.Self);
+        var earlier = incarnation.Core.Group.Succeeds(hello.Group) ? _adding.GetValueOrDefault(name) : null;
 
-        // An empty replica of an earlier epoch follows the successor that it has just been told of. It is asked again.
-        if (incarnation.Core.Group.Succeeds(hello.Group) && _adding.TryGetValue(name, out var pending))
-        {
-            TellKeptEntry(hello.Group);
-            if (pending.Deadline > _host.Clock + (2 * _host.Settings.IntroductionInterval))
-                return;
-        }
+        // This comes first, because a replica that hears of a successor without its ancestry stops and restarts.
+        if (earlier is not null)
+            _host.Sender.Tell(SuccessorNotice.For(hello.Group, incarnation), _host.Me);
+        membership.OnHello(hello);
 
+        // A replica of an earlier epoch may drop its log now. It is asked again.
+        if (earlier?.Deadline > _host.Clock + (2 * _host.Settings.IntroductionInterval))
+            return;
         if (!_adding.Remove(name, out var adding))
             ReplaceWipedLearner(hello);
         else if ((Validate(hello, adding.Change.Step) ?? ForeignStorageError(hello)) is { } error)
             Refuse(adding.ReplyTo, error);
         else
             RequestChange(adding.Change, hello.Self, adding.ReplyTo);
-    }
-
-    /// <summary>Tells a replica how much of its epoch this group has kept. While events are missing, it must keep its data.</summary>
-    private void TellKeptEntry(GroupId earlier)
-    {
-        if (_host.Health.MissingEvents > 0 || isCountingEvents())
-            return;
-        foreach (var fork in incarnation.Forks.Forks.Where(fork => fork.Earlier == earlier && !fork.IsMerged))
-        {
-            var kept = new EntryId(new LogIndex(fork.Gap.After), new Term(fork.Gap.AfterTerm));
-            _host.Sender.Tell(new GroupExists(_host.Settings.Name, incarnation.Core.Group, LogIndex.Zero) { Kept = kept }, _host.Me);
-        }
     }
 
     /// <summary>Continues an addition with the node's new storage. The lost storage has never belonged to a voter.</summary>
@@ -380,6 +366,7 @@ internal sealed class MemberChanges(
     /// <summary>A node with another group's storage would ignore all messages of this group, and neither side would notice.</summary>
     private string? ForeignStorageError(BootstrapHello hello) => hello.Group == default || hello.Group == incarnation.Core.Group
         ? null
+        : incarnation.Core.Group.Succeeds(hello.Group) ? SuccessorNotice.DescribeRefusal(hello)
         : $"The storage of {MemberNames.NameOf(hello.Self)} belongs to another group of this name, {hello.Group}, but this group is "
             + $"{incarnation.Core.Group}. If you no longer need the other group's data, stop that node, wipe its disk, start it with "
             + "bootstrap = join, and add it again. In a shared database, delete only that member's rows.";

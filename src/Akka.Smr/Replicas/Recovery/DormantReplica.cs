@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Model.Health;
+using Akka.Smr.Protocol.Discarding;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Membership;
@@ -30,13 +31,13 @@ internal sealed class DormantReplica(
     private IActorRef? _builder;
     private ulong _attempt;
     private string? _failure;
+    private string? _keptBecause;
 
     public bool IsWriting => _writing is not null;
 
     public bool IsBuilding => _builder is not null;
 
-    /// <summary>True if the replica has stopped with <see cref="ReplicaFault.TwoHistories"/> since it joined its group.</summary>
-    public bool HasOtherHistory => stored.State.Conflict is not null;
+    public LocalLog Log => field ??= LocalLog.Of(stored.Group, stored.State);
 
     public SurvivorReport Report => _report with
     {
@@ -59,8 +60,8 @@ internal sealed class DormantReplica(
             host.Health.Report(
                 ReplicaFault.Superseded,
                 $"The group was recovered without this member, and continues as {group with { Epoch = fence.Epoch }}. This replica keeps "
-                + $"the data of {group} up to index {_report.Last.Index}, which may include commands that the successor lacks. Copy its "
-                + $"storage if you need them. {DescribeRemedy()}");
+                + $"the data of {group} up to index {_report.Last.Index}, which may include commands that the successor lacks. "
+                + DescribeRemedy());
         }
         else if (fence.IsSet)
         {
@@ -70,6 +71,13 @@ internal sealed class DormantReplica(
                 + "again.",
                 isRunning: true);
         }
+    }
+
+    /// <summary>Adds the reason why the log is kept to the replica's fault.</summary>
+    public void Explain(string reason)
+    {
+        _keptBecause = reason;
+        ReportFence();
     }
 
     public void Write(StorageChange change)
@@ -93,11 +101,16 @@ internal sealed class DormantReplica(
             || !request.Successor.Succeeds(stored.Group) || request.Configuration?.Find(stored.Self) is not { IsWitness: false })
             return;
         _attempt = request.Attempt;
+        var isPromotion = host.Site.Role == SiteRole.Promoting;
+        var isCopy = DiscardFacts.IsCopy(host, stored.Self, _report.Configuration);
         Build(new FoundingOrder(request.Successor, request.Configuration, request.Revision)
         {
             Survivor = (stored.Group, stored.State),
-            KeepsMissingEvents = request.KeepsMissingEvents,
             UpTo = request.UpTo,
+            PromotedSite = isPromotion && isCopy ? host.SiteSettings.Name : "",
+
+            // Trimming the missing events would also trim all older ones, and the other site may return with them.
+            KeepsMissingEvents = request.KeepsMissingEvents || isPromotion,
         });
     }
 
@@ -142,10 +155,18 @@ internal sealed class DormantReplica(
 
     private string DescribeRemedy()
     {
-        const string Wipe = "stop the node, wipe its storage, start it, and add it as a new member.";
-        return stored.State.Conflict is { } conflict ? $"Then {Wipe} It had stopped with {ReplicaFault.TwoHistories}: {conflict}"
-            : host.Settings.Region.Length == 0 ? $"Then {Wipe}"
-            : $"The region replaces this data when it needs the node, unless this log is ahead of the recovered one. In that case, {Wipe}";
+        var conflict = stored.State.Conflict is { } evidence ? $" It had stopped with {ReplicaFault.TwoHistories}: {evidence}" : "";
+        if (host.Site.Role == SiteRole.Standby)
+        {
+            return _keptBecause is null
+                ? $"It waits for the primary, to compare their logs.{conflict}"
+                : $"{_keptBecause} Copy its storage if you need that data. Then call SiteClient.Rejoin, which discards it.{conflict}";
+        }
+
+        var adding = host.Settings.Region.Length == 0 ? "Add it as a member again. It then" : "When the region adds it again, it";
+        var outlook = _keptBecause ?? $"{adding} drops that data if the successor has all of it.";
+        return $"{outlook} To give that data up, copy its storage if you need it, and call SmrClient.DiscardSupersededReplica with "
+            + $"{host.Address}.{conflict}";
     }
 
     private void Write(GroupId group, HardState hard, SnapshotMeta? snapshot, RecoveryFence fence)

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Protocol.Backups;
+using Akka.Smr.Protocol.Discarding;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
@@ -283,8 +284,14 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
         HashSet<long>? restored = source.Backup is null ? null : [.. _restoredChunks];
         return new PrepareSuccessor(
             new EntryId(new LogIndex(index), new Term(term)), order.Configuration, succession,
-            chunk => restored?.Contains(chunk.Number) ?? !missing.Contains(chunk.Number));
+            chunk => restored?.Contains(chunk.Number) ?? !missing.Contains(chunk.Number))
+        {
+            Survivor = order.Survivor is var (group, state) ? Describe(LocalLog.Of(group, state)) : null,
+        };
     }
+
+    private KeptLog Describe(LocalLog log) =>
+        new(log.Terms, LogIndex.Max(log.Committed, order.UpTo?.Index ?? default).Value) { PromotedSite = order.PromotedSite };
 
     private void Put(IReadOnlyList<FilledChunk> chunks)
     {

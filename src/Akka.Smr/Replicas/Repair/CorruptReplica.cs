@@ -1,9 +1,9 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
+using Akka.Smr.Replicas.Recovery;
 using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Repair;
 
@@ -28,6 +28,7 @@ internal sealed class CorruptReplica
 
     // The epoch of the latest recovery. It is stored, or this replica could revive the earlier group while the successor is unreachable.
     private long _latestEpoch;
+    private GroupId? _givenUpFor;
 
     /// <param name="host">The replica.</param>
     /// <param name="cause">The description of the corruption.</param>
@@ -48,10 +49,6 @@ internal sealed class CorruptReplica
     private bool MustStoreFence => _found is { IsIdentityIntact: true, Group: { } group } && !_host.Site.HasCopies
         && _latestEpoch > Math.Max(group.Epoch, _found.FenceEpoch);
 
-    private GroupId? PromotedFrom => _host.Site is { Role: SiteRole.Primary, Record: { Change: SiteChange.Promotion, HaltedEpoch: null } }
-        ? SiteContext.Of(_host.Context.System).Stored?.Decision?.Cut?.Find(_host.Settings.Name)?.Group
-        : null;
-
     /// <summary>Returns the fault's description for as long as no obstacle is known.</summary>
     public static string Describe(string cause) => $"An automatic repair has started, so act only if this fault lasts. {cause}";
 
@@ -64,6 +61,9 @@ internal sealed class CorruptReplica
         Learn(successor);
         return _found is not null && _worker is null;
     }
+
+    /// <summary>Records the operator's consent to replace a log of an earlier epoch with this successor's.</summary>
+    public void GiveUpFor(GroupId successor) => _givenUpFor = successor;
 
     /// <summary>Handles a message of the repair. Returns false for any other message.</summary>
     public bool Receive(object message)
@@ -102,7 +102,7 @@ internal sealed class CorruptReplica
 
     private void Ask()
     {
-        _survey.Ask(new RecoveryRequest(_host.Settings.Name, RecoveryStep.Inspect));
+        _survey.Ask(new RecoveryRequest(_host.Settings.Name, RecoveryStep.Inspect) { WantsAncestry = true });
         _host.Timers.StartSingleTimer(Signal.Tick, _survey.Interval);
     }
 
@@ -129,8 +129,8 @@ internal sealed class CorruptReplica
         var found = _found with { FenceEpoch = Math.Max(_found.FenceEpoch, _latestEpoch) };
         var rules = new RepairRules(found, _host.MemberEntryOf(new Identity(_host.Member, default)), _host.Site.Role == SiteRole.Standby)
         {
-            DiscardEpoch = _host.Site.Role == SiteRole.Standby ? _host.Site.Record.DiscardEpochOf(_host.SiteSettings.Name) : 0,
-            PromotedFrom = PromotedFrom,
+            Consent = DiscardFacts.ConsentFor(_host, found.Group ?? default, own: null),
+            GivenUpFor = _givenUpFor,
         };
         var decision = _host.Site.Role is SiteRole.Halted or SiteRole.Promoting
             ? new RepairDecision.Refuse("Its site has halted, or is being promoted.")

@@ -1,3 +1,4 @@
+using Akka.Smr.Protocol.Discarding;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Membership;
@@ -30,11 +31,11 @@ internal abstract record RepairDecision
 /// <param name="isStandby">True at a standby site, whose replicas have promised nothing.</param>
 internal sealed class RepairRules(Salvage found, Member own, bool isStandby)
 {
-    /// <summary>The epoch up to which the operator has told this site to give up its logs for a successor's.</summary>
-    public long DiscardEpoch { get; init; }
+    /// <summary>The consent that the replica's site has stored.</summary>
+    public Consent Consent { get; init; } = new();
 
-    /// <summary>The group that this site followed until its promotion, which gave up all entries after the cut; or null.</summary>
-    public GroupId? PromotedFrom { get; init; }
+    /// <summary>The successor for which the operator has given up this replica's log; null for none.</summary>
+    public GroupId? GivenUpFor { get; init; }
 
     public RepairDecision Decide(IReadOnlyList<SurvivorReport> reports)
     {
@@ -97,9 +98,14 @@ internal sealed class RepairRules(Salvage found, Member own, bool isStandby)
     {
         if (found.Group is { } group && group != source.Group)
         {
-            return isMember || source.Group.Epoch <= DiscardEpoch || group == PromotedFrom
+            var isComparable = source.SupportedLevel >= Feature.ComparableForks.Level;
+            var ancestry = isComparable ? source.Ancestry : EarlierForks.OfGap(source.Gap);
+            var consent = Consent with { IsMember = isMember, IsNamed = GivenUpFor == source.Group };
+            var call = isStandby ? "SiteClient.Rejoin" : $"SmrClient.DiscardSupersededReplica with {MemberNames.AddressOf(own)}";
+            return DiscardRule.Decide(new LocalLog(group, Last: null), source.Group, ancestry, consent).Discards
                 ? null
-                : $"The group continues as {source.Group} without this replica, which may have commands that it lacks.";
+                : $"The group continues as {source.Group} without this replica, which may have commands that it lacks. Copy its storage if "
+                    + $"you need them. Then call {call}.";
         }
 
         if (found.Last?.Promises is not { Committed: { Id.Index.Value: > 0 } committed } promises)

@@ -69,7 +69,8 @@ internal sealed class FetchServer(
         if (!isAvailable || request.Group != incarnation.Core.Group || Find(request) is not { } requester)
         {
             var kind = isAvailable && request.Group != incarnation.Core.Group ? FetchAnswer.Described : FetchAnswer.Unavailable;
-            _host.Sender.Tell(Describe(request.Id, kind, _host.Clock) with { Gap = queries.IndexGap }, _host.Me);
+            var answer = Describe(request.Id, kind, _host.Clock) with { Gap = queries.IndexGap };
+            _host.Sender.Tell(answer with { Ancestry = kind == FetchAnswer.Described ? AncestryFor(request) : null }, _host.Me);
             return;
         }
 
@@ -91,6 +92,13 @@ internal sealed class FetchServer(
         return _site.AwaitsLevelOf(node)
             ? request.Cut != default || (request.Group == default && incarnation.Core.Group.Epoch == 0)
             : !_site.CannotRead(node, incarnation.RequiredLevel);
+    }
+
+    /// <summary>Never returns null, or the requester would judge by the last gap alone.</summary>
+    private LogAncestry AncestryFor(FetchEntries request)
+    {
+        var held = request.Group == default ? request.Holds : request.Group;
+        return incarnation.Core.Group.Succeeds(held) ? incarnation.Ancestry.For(held) : incarnation.Ancestry with { Forks = [] };
     }
 
     private string? DescribeRefusedStandby() =>

@@ -9,7 +9,7 @@ namespace Akka.Smr.Replicas.Standby;
 /// Chooses the replica from which a standby replica copies. An earlier replica of its own site is best, so that each entry crosses the link
 /// once. Next is any member at the primary. An earlier replica without a connection comes last: it may still have more entries.
 /// </summary>
-internal sealed class SourceSelector(ReplicaContext host, Identity self)
+internal sealed class SourceSelector(ReplicaContext host, Identity self, GroupId group)
 {
     /// <summary>The id of all probes. A fetch has a higher one.</summary>
     public const long ProbeId = 0;
@@ -52,14 +52,16 @@ internal sealed class SourceSelector(ReplicaContext host, Identity self)
     /// <param name="host">The replica.</param>
     /// <param name="self">Its identity.</param>
     /// <param name="asksAll">True to ask all nodes of the primary, and not only those that are known to be members.</param>
-    public static void ProbePrimary(ReplicaContext host, Identity self, bool asksAll)
+    /// <param name="holds">The group whose log it has; the default for none.</param>
+    public static void ProbePrimary(ReplicaContext host, Identity self, bool asksAll, GroupId holds = default)
     {
         var listed = host.SiteSettings.OtherNodes.Select(static node => node.Address).ToList();
 
         // A stored cut without any listed node is that of another primary: this storage was copied from its standby.
         var stored = host.Site.Cut is { } cut && cut.Groups.Any(group => group.Addresses.Any(listed.Contains)) ? cut : null;
         var known = (host.Site.NextCut?.Find(host.Settings.Name) ?? stored?.Find(host.Settings.Name))?.Addresses ?? [];
-        Probe(host, known.Count > 0 && !asksAll ? known : known.Union(listed), new FetchEntries(ProbeId, self, IsSibling: false));
+        var probe = new FetchEntries(ProbeId, self, IsSibling: false) { Holds = holds };
+        Probe(host, known.Count > 0 && !asksAll ? known : known.Union(listed), probe);
     }
 
     /// <summary>Looks for a better source than the current one, at most twice in a heartbeat interval.</summary>
@@ -68,11 +70,11 @@ internal sealed class SourceSelector(ReplicaContext host, Identity self)
         if (_preference == Preference.Sibling || host.Clock - _probedAt < host.SiteSettings.HeartbeatInterval / 2)
             return;
         _probedAt = host.Clock;
-        Probe(host, Siblings, new FetchEntries(ProbeId, self, IsSibling: true));
+        Probe(host, Siblings, new FetchEntries(ProbeId, self, IsSibling: true) { Holds = group });
 
         // Siblings that start together get a moment to connect, or each would start to copy over the link.
         if (_preference < Preference.Primary && (host.Clock - _startedAt >= host.SiteSettings.HeartbeatInterval || !Siblings.Any()))
-            ProbePrimary(host, self, asksAll: IsCutOff);
+            ProbePrimary(host, self, asksAll: IsCutOff, group);
     }
 
     /// <summary>Records an answer from the current sender. Returns true if the sender has become the source.</summary>

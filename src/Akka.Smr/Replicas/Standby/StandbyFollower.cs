@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Observability;
+using Akka.Smr.Protocol.Discarding;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft;
@@ -8,6 +9,7 @@ using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Replicas.Membership;
+using Akka.Smr.Replicas.Recovery;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Replicas.Standby;
@@ -28,7 +30,7 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
     private static readonly TimeSpan MinFetchInterval = TimeSpan.FromMilliseconds(25);
 
     private readonly ReplicaContext _host = incarnation.Host;
-    private readonly SourceSelector _sources = new(incarnation.Host, incarnation.Self);
+    private readonly SourceSelector _sources = new(incarnation.Host, incarnation.Self, incarnation.Core.Group);
     private readonly TimeSpan _startedAt = incarnation.Host.Clock;
     private int _window = incarnation.Host.SiteSettings.WindowBytes;
     private bool _isFetching;
@@ -37,6 +39,7 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
     private string? _conflict;
     private bool _hasOtherHistory;
     private EntryId _released;
+    private TimeSpan? _awaitsEventsSince;
 
     // The request in flight, and the last time at which its source was heard from.
     private (long Id, TimeSpan SentAt)? _request;
@@ -265,43 +268,51 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
     /// <summary>Handles an answer from another group or epoch. Returns true if its sender is worth asking again.</summary>
     private bool OnOtherGroup(FetchedEntries answer)
     {
-        var (own, last) = (Core.Group, Core.LastEntry);
-        if (answer.Group.Id != own.Id)
+        var (own, ancestry) = (Core.Group, answer.Ancestry ?? EarlierForks.OfGap(answer.Gap));
+        var report = SurvivorReports.Of(Core, _host) with { CommitIndex = LogIndex.Max(Core.CopiedIndex, stateAt() ?? default).Value };
+        var consent = DiscardFacts.ConsentFor(_host, own, report);
+        var verdict = DiscardRule.Decide(DiscardFacts.LogOf(_host, report), answer.Group, ancestry, consent);
+        if (verdict.Reason == DiscardReason.OtherGroup)
         {
             OnConflict(
                 $"The primary's group is {answer.Group}, but this replica has the data of {own}. The primary was bootstrapped again or "
                 + "restored. If that was a mistake, this site has the data: promote it. Otherwise wipe this node's storage.");
         }
-        else if (own.Succeeds(answer.Group))
+        else if (verdict.Reason == DiscardReason.NoSuccessor)
         {
-            if (!_sources.IsFromSibling)
+            if (own.Succeeds(answer.Group) && !_sources.IsFromSibling)
             {
                 OnConflict(
                     $"The primary's group is {answer.Group}, but this replica has the data of its successor {own}, perhaps the last copy. "
                     + "Copy its storage if you need that data. Then wipe this node.");
             }
         }
-        else if (answer.Group.Succeeds(own) && MustKeepState(snapshot: null))
+        else if (MustKeepState(snapshot: null))
         {
             _isHolding = true;
             return true;
         }
-        else if (answer.Group.Succeeds(own))
+        else if (verdict.Discards)
         {
-            if (last == EntryId.Zero || answer.Group.Epoch <= _host.Site.Record.DiscardEpoch || answer.Gap.Includes(last))
-            {
-                _host.Me.Tell(new FollowSuccessor(answer.Group), _host.Me);
-            }
-            else if (answer.Gap != default)
-            {
-                OnConflict(
-                    $"The primary's group was recovered up to index {answer.Gap.After}, but this replica has entries up to {last.Index}. "
-                    + "Copy its storage if you need those commands. Then call SiteClient.Rejoin, which discards them.");
-            }
+            // No answer that is already in the mailbox may extend the log that was compared.
+            _request = null;
+            _sources.Drop();
+            _host.Me.Tell(new FollowSuccessor(answer.Group), _host.Me);
+        }
+        else if (verdict.Explanation is { } reason && !MayGetEventsSoon(verdict))
+        {
+            OnConflict(
+                $"The primary's group was recovered up to index {ancestry!.NearestFork(own)!.Gap.After}, and this replica keeps its "
+                + $"entries up to {Core.LastEntry.Index}. {reason} Copy its storage if you need that data. Then call SiteClient.Rejoin, "
+                + "which discards it.");
         }
 
         return false;
     }
+
+    /// <summary>A new member of the successor lacks events while it copies them, and another member may answer that has all.</summary>
+    private bool MayGetEventsSoon(DiscardVerdict verdict) =>
+        verdict.Reason == DiscardReason.AwaitsEvents && _host.Clock - (_awaitsEventsSince ??= _host.Clock) < _host.SiteSettings.Timeout;
 
     /// <summary>True if the answer's sender lacks entries that this replica has copied. Its snapshot would overwrite them.</summary>
     private bool RejectsHistoryOf(FetchedEntries answer)

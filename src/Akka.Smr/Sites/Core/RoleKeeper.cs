@@ -1,4 +1,5 @@
 using Akka.Event;
+using Akka.Smr.Protocol.Discarding;
 using Akka.Smr.Protocol.Sites;
 
 namespace Akka.Smr.Sites.Core;
@@ -183,11 +184,12 @@ internal sealed class RoleKeeper
         var isSettled = !hello.IsStarting || _peers.HaveAllAnswered;
         if (isSettled && record.Term == 0 && (hello.Site != Settings.Name || _peers.HaveAllAnswered))
             record = record with { IsAgreed = true };
-        Update(_agreement.OnHello(_lists.OnHello(State with { Record = record }, address, hello), address, hello));
+        var state = State with { Record = record, Waivers = SiteWaivers.Merge(Settings.Name, State.Waivers, hello.Waivers) };
+        Update(_agreement.OnHello(_lists.OnHello(state, address, hello), address, hello));
         if (isSettled && _peers.Confirms(address, record) && !AgreementKeeper.IsBehind(State, hello))
             ConfirmRole();
         if (!hello.IsReply && (hello.IsStarting || !_peers.Listed.Contains(address)))
-            _node.Emit(new SiteEffect.Reply(from, _agreement.Complete(CreateHello() with { IsReply = true }, address)));
+            _node.Emit(new SiteEffect.Reply(from, Complete(CreateHello() with { IsReply = true }, address)));
     }
 
     private void OnRequest(SiteInput.Request input)
@@ -197,6 +199,7 @@ internal sealed class RoleKeeper
         if (reserved > State.ReservedTerm)
             _preparation.OnReserved();
         var state = State with { Record = record, ReservedTerm = Math.Max(State.ReservedTerm, reserved) };
+        state = state with { Waivers = SiteWaivers.Merge(Settings.Name, state.Waivers, request.Waivers) };
         if (record.Term == request.Record.Term && record.Primary == Settings.Name && !record.IsComplete)
             state = state with { Decision = request.Decision ?? state.Decision };
 
@@ -287,6 +290,8 @@ internal sealed class RoleKeeper
 
     private SiteReport ReportFor(SiteRequest request) => new(request.Id, _node.Setup.Name, _peers.OwnAddress, _writer.Stored!)
     {
+        // Only an operator's call needs the waivers, and the standby polls many times a second.
+        State = request.WantsSettings ? _writer.Stored! : _writer.Stored! with { Waivers = null },
         LeaseDuration = Settings.Lease.IsEnabled ? Settings.Lease.Duration : TimeSpan.Zero,
         Settings = request.WantsSettings ? SettingsComparison.ValuesOf(Settings) : null,
         HasLostData = request.Step == SiteStep.Update && _inventory.Lost.Count > 0,
@@ -304,7 +309,7 @@ internal sealed class RoleKeeper
 
         if (state.Record.Merge(before.Record) != state.Record && before.Role != SiteRole.Starting)
             return;
-        var view = new SiteView(role, state.Record) { Cut = state.Cut, Inventory = state.Inventory };
+        var view = new SiteView(role, state.Record) { Cut = state.Cut, Inventory = state.Inventory, Waivers = state.Waivers };
         _nextCut = view.HasCopies ? _nextCut : null;
         var isPromoted = role == SiteRole.Primary && state.Decision is { KeepsWholeLogs: false };
         view = view with { NextCut = _nextCut, PromotedFrom = isPromoted ? state.Decision!.Cut : null };
@@ -360,8 +365,11 @@ internal sealed class RoleKeeper
     {
         var hello = CreateHello();
         foreach (var address in _peers.Listed)
-            _node.Emit(new SiteEffect.Send(address, _agreement.Complete(hello, address)));
+            _node.Emit(new SiteEffect.Send(address, Complete(hello, address)));
     }
+
+    private SiteHello Complete(SiteHello hello, string address) =>
+        _agreement.Complete(_peers.LacksWaivers(address, hello.WaiversNumber) ? hello with { Waivers = State.Waivers } : hello, address);
 
     private SiteHello CreateHello()
     {
@@ -371,6 +379,7 @@ internal sealed class RoleKeeper
             EntryVersion = _node.Setup.Level,
             SupportedLevel = _node.Setup.Level < FeatureLevels.Newest ? FeatureLevels.Newest : null,
             SentAt = State.Record.HasNoStandby ? UtcNow : null,
+            WaiversNumber = State.Waivers?.Number ?? 0,
             IsStarting = !_isRoleKnown || _writer.HasFailed,
             Held = State.Record.RoleOf(Settings.Name) == SiteRole.Primary ? State.Inventory?.Held : null,
         };

@@ -1,4 +1,5 @@
 using Akka.Smr.Protocol.Records;
+using Akka.Smr.Raft.Log;
 
 namespace Akka.Smr.StateMachines.Hosting;
 
@@ -37,7 +38,20 @@ internal sealed class SuccessorPreparation(MachineContext context, TableCheckpoi
         // A successor that is replaced before it has run a command has nothing to add to the position that it had recovered.
         var isIdle = before.Forks.Count > 0 && request.UnchangedSince?.Value == before.LastGap.UpTo + 1;
         return before.Add(
-            new Fork(_entries.Group, gap) { IsAfterIdleGroup = isIdle },
+            new Fork(_entries.Group, gap) { IsAfterIdleGroup = isIdle, Kept = KeptUpTo(last, request) },
             [.. _entries.ScheduledWork.Effects.Select(static effect => effect.Id.Index)]);
+    }
+
+    private KeptLog? KeptUpTo(EntryId last, PrepareSuccessor request)
+    {
+        if (request.Survivor is not { } log || !_entries.Level.Has(Feature.ComparableForks))
+            return null;
+        var kept = log with
+        {
+            Terms = LogTerms.EndingAt(log.Terms, last),
+            Committed = Math.Min(log.Committed, last.Index.Value),
+            HasLostEvents = !_entries.ScheduledWork.Feed.State.Closed.All(request.IsAvailable),
+        };
+        return kept.WithNewestTerms(LogLineage.MaxTerms);
     }
 }

@@ -3,9 +3,11 @@ using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence;
+using Akka.Smr.Protocol.Discarding;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Feeds;
@@ -112,7 +114,7 @@ internal sealed class EraserActor(GroupSettings settings, SurvivorReport? leader
             "Group {0}: erased the data of member {1} with storage id {2}.", Settings.Name, Settings.NodeName, storage);
     }
 
-    /// <summary>Fails if the member has halted with <see cref="ReplicaFault.TwoHistories"/>, or would if it met the leader.</summary>
+    /// <summary>Fails if the member has halted with <see cref="ReplicaFault.TwoHistories"/>, or would stop if it met the leader.</summary>
     private IEnumerable<Action> KeepIfInConflict(StorageId storage)
     {
         var id = JournalIds.Records(Settings, storage);
@@ -134,6 +136,12 @@ internal sealed class EraserActor(GroupSettings settings, SurvivorReport? leader
             }
 
             conflict = history.FindConflict(leader);
+            if (!onlyReplaced && history.FindLoss(leader, ConsentFor(leader.Group)) is { } loss)
+            {
+                throw new IOException(
+                    $"it is from before a recovery or promotion, and may be the only copy of acknowledged data. {loss} Copy this node's "
+                    + "storage if you need that data. Then move the shard to this node, and call SmrClient.DiscardSupersededReplica");
+            }
         }
 
         if (conflict is not null)
@@ -142,6 +150,12 @@ internal sealed class EraserActor(GroupSettings settings, SurvivorReport? leader
                 $"it may be the only copy of acknowledged commands ({ReplicaFault.TwoHistories}). {conflict} Copy this node's storage if "
                 + "you need them, and then wipe it");
         }
+    }
+
+    private Consent ConsentFor(GroupId group)
+    {
+        var site = SiteContext.Of(Context.System);
+        return Consent.Of(site.ViewFor(Settings.Owner), site.Settings.Name, group);
     }
 
     private static StoredRecord? ReadableRecordIn(IPersistentRepresentation? stored)

@@ -1,3 +1,4 @@
+using Akka.Smr.Protocol.Discarding;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
@@ -17,6 +18,7 @@ internal sealed class StoredHistory
     private readonly Dictionary<Term, ulong> _termHashes = [];
     private GroupId _group;
     private EntryId _committed;
+    private EntryId? _floor;
 
     /// <summary>Adds the next record; null for records that cannot be read, and may have truncated the log.</summary>
     public void Add(StoredRecord? stored)
@@ -28,9 +30,11 @@ internal sealed class StoredHistory
         if (stored.Group != _group)
         {
             (_group, _committed) = (stored.Group, default);
+            _floor = null;
             _termHashes.Clear();
         }
 
+        _floor = stored.Promises?.Floor ?? _floor;
         var record = CommitEvidence.Complete(stored.Record);
         if (record.Snapshot is { } snapshot)
         {
@@ -62,6 +66,24 @@ internal sealed class StoredHistory
             : own.Id.Term == other.Id.Term ? own.TermHash != 0 && other.TermHash != 0 && own.TermHash != other.TermHash
             : own.Id.Term < other.Id.Term;
         return isLost ? $"This member has committed the entry {_committed}, which its group lacks." : null;
+    }
+
+    /// <summary>
+    /// Explains why a log of an earlier epoch must be kept; null if it need not. After a fork that records no terms, it is erased as in
+    /// version 1.3.0.
+    /// </summary>
+    public string? FindLoss(SurvivorReport leader, Consent consent)
+    {
+        if (!leader.Group.Succeeds(_group) || leader.Ancestry is not { } ancestry || EarlierForks.HaveEnded(_group, ancestry))
+            return null;
+        var last = _floor ?? (_pending.Count > 0 ? _pending[^1] : _committed);
+        var own = new LocalLog(_group, last)
+        {
+            Committed = _committed.Index,
+            Terms = LogLineage.TryCreate([new EntryFingerprint(last, _termHashes.GetValueOrDefault(last.Term))])!,
+        };
+        var verdict = DiscardRule.Decide(own, leader.Group, ancestry, consent) with { FirstMissing = 0 };
+        return verdict.Discards ? null : verdict.Explanation ?? "The successor is still counting its events.";
     }
 
     private void Commit(EntryId id) => _committed = id.Index > _committed.Index ? id : _committed;

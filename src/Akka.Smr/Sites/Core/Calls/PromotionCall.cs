@@ -21,6 +21,9 @@ internal sealed class PromotionCall(NodeContext node, PromotionOptions options) 
     private LeaseFence? _fence;
     private Guid _claim;
 
+    // The last number of missing events that the call has seen, and the time at which that number last fell.
+    private (long Missing, TimeSpan Since)? _copied;
+
     protected override bool IsReadOnly => Phase == CallPhase.ReadingForks;
 
     private PromotionReport Result => new()
@@ -101,10 +104,25 @@ internal sealed class PromotionCall(NodeContext node, PromotionOptions options) 
             return ContinueAlone(_plan = alone);
         if (Checked().IsDone)
             return Complete();
+        if (AwaitsEvents())
+            return Inspect(PollInterval);
         if (Options.OtherSiteIsStopped)
             return StopFollowing();
         _fence = new LeaseFence(Settings, Picture, Node.Facts.ThirdSiteTerms);
         return _fence.Terms is { } terms ? Enter(CallPhase.ReadingLease, new CallWork.AskThirdSite(terms)) : OnLeaseRead(null);
+    }
+
+    /// <summary>A promotion ends the copy of events. So it waits while the primary answers and the copy makes progress.</summary>
+    private bool AwaitsEvents()
+    {
+        if (Picture.Role != SiteRole.Standby || Picture.Others.Count == 0 || _plan.GroupsLackingEvents.Count == 0)
+            return false;
+        if (_copied is null)
+            Report($"waiting for the events of {SitePicture.List(_plan.GroupsLackingEvents)}, which are still being copied.");
+        var missing = _plan.GroupsLackingEvents.SelectMany(Picture.ReplicasOf).Sum(static replica => replica.MissingEvents);
+        var since = _copied is { } seen && missing >= seen.Missing ? seen.Since : Node.Facts.Now;
+        _copied = (missing, since);
+        return Node.Facts.Now - since < Patience;
     }
 
     private CallWork ContinueAlone(PromotionPlan plan)

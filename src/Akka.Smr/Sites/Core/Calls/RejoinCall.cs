@@ -1,3 +1,4 @@
+using Akka.Smr.Protocol.Discarding;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Sites;
 
@@ -82,7 +83,11 @@ internal sealed class RejoinCall(NodeContext node, bool isConfirmed) : SiteCall(
                 + $"{Own}, wipe their storage, start them, and call again.");
         }
 
-        var stuck = cut.Groups.SelectMany(position => Picture.Replicas[position.Name].Where(one => !CanFollow(one.Replica, position)))
+        var waivers = cut.Groups.ToDictionary(
+            static position => position.Name,
+            position => Waiver.For(position.Group, Picture.ReplicasOf(position.Name).Select(static replica => replica.Group)));
+        var stuck = cut.Groups
+            .SelectMany(position => Picture.Replicas[position.Name].Where(one => !Follows(one.Replica, position, waivers[position.Name])))
             .ToList();
         if (stuck.Count > 0)
         {
@@ -99,7 +104,15 @@ internal sealed class RejoinCall(NodeContext node, bool isConfirmed) : SiteCall(
             IsRejoined = true,
             DiscardEpoch = cut.Groups.Select(static position => position.Group.Epoch).Append(Picture.Record.DiscardEpoch).Max(),
         };
-        return Update(CallPhase.Finishing, UpdateOf(record), Picture.Addresses);
+        var forked = cut.Groups.Where(static one => GroupEpochs.IsRecovered(one.Group.Epoch)).Select(one => waivers[one.Name]).ToList();
+        return Update(CallPhase.Finishing, UpdateOf(record) with { Waivers = Numbered(forked) }, Picture.Addresses);
+    }
+
+    /// <summary>The clock orders this call after one that only nodes have stored that are down now.</summary>
+    private SiteWaivers? Numbered(List<Waiver> waivers)
+    {
+        var last = Picture.Own.Select(static report => report.State.Waivers?.Number ?? 0).DefaultIfEmpty().Max();
+        return waivers.Count == 0 ? null : new SiteWaivers(Own, Math.Max(last + 1, Node.Facts.UtcNow.ToUnixTimeMilliseconds()), waivers);
     }
 
     private static bool IsUnread(SiteReport report, ReplicaProgress replica) => replica is { IsLoading: true, Problem: null }
@@ -109,10 +122,14 @@ internal sealed class RejoinCall(NodeContext node, bool isConfirmed) : SiteCall(
     /// A replica gives up its log only for a successor. Its report is older than the cut, so it can have committed more of the same group
     /// only if the primary has lost entries. The origin of a region is judged as a whole.
     /// </summary>
-    private static bool CanFollow(ReplicaProgress replica, CutPosition position) =>
-        replica.Group == position.Group ? !replica.HasOtherHistory && replica.Floor <= position.Index
-        : replica.Group.Id == position.Group.Id ? position.Group.Succeeds(replica.Group)
-        : replica.Group == default || position.Name != position.Owner;
+    private static bool Follows(ReplicaProgress replica, CutPosition position, Waiver waiver)
+    {
+        if (replica.Group == position.Group)
+            return !replica.HasOtherHistory && replica.Floor <= position.Index;
+        var consent = new Consent { Waiver = waiver };
+        var verdict = DiscardRule.Decide(new LocalLog(replica.Group, Last: null), position.Group, ancestry: null, consent);
+        return verdict.Reason == DiscardReason.OtherGroup ? replica.Group == default || position.Name != position.Owner : verdict.Discards;
+    }
 
     /// <summary>Returns the groups and regions of which this site has data, and none that has a common origin with the primary's.</summary>
     private List<string> Unrelated(SiteCut cut) =>

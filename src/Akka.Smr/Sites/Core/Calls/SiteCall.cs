@@ -63,8 +63,9 @@ internal abstract class SiteCall(NodeContext node)
     /// <summary>Handles a result that has arrived after a later call's record.</summary>
     protected virtual CallWork OnSuperseded(SiteRecord seen, SitePicture? answers) => throw SiteErrors.Superseded();
 
-    protected CallWork Inspect() => Node.View is { Role: not SiteRole.Starting, Record: var record }
-        ? Update(CallPhase.Inspecting, UpdateOf(record), Settings.Nodes.Concat(Settings.OtherNodes).Select(static one => one.Address))
+    protected CallWork Inspect(TimeSpan delay = default) => Node.View is { Role: not SiteRole.Starting, Record: var record }
+        ? Update(
+            CallPhase.Inspecting, UpdateOf(record), Settings.Nodes.Concat(Settings.OtherNodes).Select(static one => one.Address), delay)
         : throw SiteErrors.RoleUnknown();
 
     protected static SiteRequest UpdateOf(SiteRecord record) => new(1, SiteStep.Update, record) { WantsSettings = true };

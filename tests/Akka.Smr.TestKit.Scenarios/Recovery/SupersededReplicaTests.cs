@@ -1,0 +1,130 @@
+using Xunit;
+using static Akka.Smr.TestKit.Scenarios.Recovery.RecoveryWorld;
+
+namespace Akka.Smr.TestKit.Scenarios.Recovery;
+
+/// <summary>n3 is recovered alone, and then the old member n1 returns with its data.</summary>
+[Hazard(95)]
+public sealed class SupersededReplicaTests
+{
+    private static readonly string Old = SimulatedGroup.AddressOf("n1");
+
+    [Fact]
+    public void Old_member_whose_log_the_successor_has_is_added_again_without_a_wipe() => Run(1, 3, group =>
+    {
+        RecoverWithoutN1(group, losesCommands: false);
+
+        Assert.True(group.Await(group["n3"].AddMember("n1", Old)).IsDone);
+
+        group.Until(() => group["n1"].Query<int[]>(new GetNotes(), ReadConsistency.Local), static read => read.Value is [1, 2, 5]);
+    });
+
+    [Fact]
+    public void Old_member_with_lost_commands_keeps_them_until_the_operator_names_it() => Run(2, 3, group =>
+    {
+        var kept = RecoverWithoutN1(group, losesCommands: true);
+
+        Assert.Contains("keeps its data", group.Await(group["n3"].AddMember("n1", Old)).Detail, StringComparison.Ordinal);
+        var fault = group.Await(group["n1"].Status()).Fault;
+        Assert.Contains($"lacks its entries from index {kept + 1} on", fault, StringComparison.Ordinal);
+        Assert.EndsWith($"DiscardSupersededReplica with {Old}.", fault, StringComparison.Ordinal);
+
+        Assert.True(group.Await(group["n3"].DiscardSupersededReplica(Old, discardLostCommands: true)).Value);
+        Assert.True(group.Await(group["n3"].DiscardSupersededReplica(Old, discardLostCommands: true)) is { IsDone: true, Value: false });
+        Assert.True(group.Until(() => group["n3"].AddMember("n1", Old), static added => added.IsDone).Value);
+        Assert.Equal([1, 2, 5], group.Read("n1"));
+    });
+
+    [Fact]
+    public void Discarding_is_refused_for_a_working_replica_and_while_the_successor_is_down() => Run(3, 3, group =>
+    {
+        RecoverWithoutN1(group, losesCommands: true);
+        Assert.Throws<ArgumentException>(() => { _ = group["n3"].DiscardSupersededReplica(Old, discardLostCommands: false); });
+        Assert.Throws<ArgumentException>(() => { _ = group["n3"].DiscardSupersededReplica("n1", discardLostCommands: true); });
+        Assert.Equal(SmrRejection.InvalidChange, Discard("n3", "n3").Rejection);
+        Assert.Equal(SmrRejection.Unavailable, Discard("n3", "n2").Rejection);
+
+        group.Crash("n3");
+
+        Assert.Equal(SmrRejection.NoLeader, Discard("n1", "n1").Rejection);
+        Assert.Equal(ReplicaFault.Superseded, group.Await(group["n1"].Status()).FaultKind);
+
+        SmrResult<bool> Discard(string caller, string node) =>
+            group.Await(group[caller].DiscardSupersededReplica(SimulatedGroup.AddressOf(node), discardLostCommands: true));
+    });
+
+    [Fact]
+    public void Old_member_keeps_its_log_after_a_fork_that_records_no_terms() => Run(4, 3, group =>
+    {
+        RecoverWithoutN1(group, losesCommands: false);
+
+        Assert.False(group.Await(group["n3"].AddMember("n1", Old)).IsDone);
+
+        Assert.Contains("cannot show that it has all", group.Await(group["n1"].Status()).Fault, StringComparison.Ordinal);
+        Assert.True(group.Await(group["n3"].DiscardSupersededReplica(Old, discardLostCommands: true)).Value);
+    }, "akka.smr-upgrade.hold-feature-level = 8");
+
+    [Fact]
+    public void Old_member_keeps_events_that_the_recovery_has_trimmed() => Run(5, 3, group =>
+    {
+        group.Write("n1", 1, 3, padding: 40_000);
+        group.World.RunFor(TimeSpan.FromSeconds(2));
+        group.Crash("n1");
+        group.World.RunFor(TimeSpan.FromSeconds(3));
+        Assert.True(group.Await(group["n3"].TakeSnapshotOn(new GroupMember("n3", SimulatedGroup.AddressOf("n3"), ""))).IsDone);
+        group.World.RunFor(TimeSpan.FromSeconds(1));
+        group.Crash("n2", "n3");
+        var rows = group.World["n3"].Disk.Snapshots.Rows;
+        var events = rows.Keys.Single(static id => id.EndsWith("-events", StringComparison.Ordinal));
+        rows.Of(events).Select(static row => row.Key).ToList().ForEach(number => rows.Set(events, number, null));
+        group.Start("n3");
+        group.Recover("n3");
+        Return(group);
+
+        Assert.False(group.Await(group["n3"].AddMember("n1", Old)).IsDone);
+
+        Assert.Contains("has lost published events", group.Await(group["n1"].Status()).Fault, StringComparison.Ordinal);
+    });
+
+    [Fact]
+    public void Corrupt_old_member_is_repaired_only_after_the_operator_names_it() => Run(6, 3, group =>
+    {
+        RecoverWithoutN1(group, losesCommands: true);
+        group.Crash("n1");
+        var disk = group.World["n1"].Disk;
+        var records = disk.PersistenceIds.Single(static id => id.StartsWith($"smr:{Name}:n1:", StringComparison.Ordinal));
+        disk.Damage(records, disk.EventsOf(records)[2]);
+        group.Start("n1");
+        group.AwaitStatus("n1", static status => status.Fault?.Contains("DiscardSupersededReplica", StringComparison.Ordinal) == true);
+
+        Assert.True(group.Await(group["n3"].DiscardSupersededReplica(Old, discardLostCommands: true)).Value);
+
+        group.Until(() => group["n3"].AddMember("n1", Old), static added => added.IsDone);
+    });
+
+    /// <summary>Returns the last index that the recovery has kept.</summary>
+    private static long RecoverWithoutN1(RecoveryWorld group, bool losesCommands)
+    {
+        group.Write("n1", 1, 2);
+        group.World.RunFor(TimeSpan.FromSeconds(2));
+        if (losesCommands)
+        {
+            group.Crash("n3");
+            group.Write("n1", 3, 2);
+        }
+
+        group.Crash("n1", "n2");
+        if (losesCommands)
+            group.Start("n3");
+        var kept = group.Recover("n3").RecoveredIndex;
+        group.Write("n3", 5, 1);
+        Return(group);
+        return kept;
+    }
+
+    private static void Return(RecoveryWorld group)
+    {
+        group.Start("n1");
+        group.AwaitStatus("n1", static status => status.FaultKind == ReplicaFault.Superseded);
+    }
+}
