@@ -1,8 +1,6 @@
 using System.Globalization;
 using Akka.Smr;
-using Akka.Smr.Events;
-using Akka.Streams;
-using Akka.Streams.Dsl;
+using Akka.Smr.Projections;
 using Statements;
 
 int[] ports = [.. (Environment.GetEnvironmentVariable("PORTS") ?? "4061 4062 4063").Split(' ').Select(
@@ -17,12 +15,8 @@ switch (args)
         break;
 
     case ["read"]:
-        using (var statements = new ReadModel(file))
-        {
-            var system = Node.StartOutside(ports);
-            await Smr.Get(system).Events(Node.Group, from: statements.Place).RunForeach(statements.Take, system.Materializer());
-        }
-
+        using (var database = ReadModel.Open(file))
+            await Smr.Get(Node.StartOutside(ports)).RunProjection(Node.Group, new ReadModel(), database);
         break;
 
     case ["pay", var from, var to, var cents]:
@@ -32,9 +26,9 @@ switch (args)
         break;
 
     case ["show"]:
-        using (var statements = new ReadModel(file))
+        using (var database = ReadModel.Open(file))
         {
-            foreach (var (account, lines, sum) in statements.Sums())
+            foreach (var (account, lines, sum) in ReadModel.Sums(database))
                 Console.WriteLine($"{account} {sum} cents, from {lines} payments");
         }
 

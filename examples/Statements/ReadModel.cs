@@ -1,65 +1,56 @@
-using Akka.Persistence.Query;
+using System.Data.Common;
+using Akka.Smr;
+using Akka.Smr.Projections;
 using Microsoft.Data.Sqlite;
 
 namespace Statements;
 
 /// <summary>
-/// Account statements in SQLite, for queries that the till cannot answer. The feed offset is stored in the same transaction as the
+/// Account statements in SQLite, for queries that the till cannot answer. The runner stores its position in the same transaction as the
 /// statement lines, so each event is counted exactly once, even if this process is killed.
 /// </summary>
-public sealed class ReadModel : IDisposable
+public sealed class ReadModel() : ActorSqlProjection("statements", version: 1)
 {
-    private readonly SqliteConnection _database;
-
     /// <summary>Opens or creates the database file.</summary>
-    public ReadModel(string file)
+    public static DbDataSource Open(string file)
     {
-        _database = new SqliteConnection($"Data Source={file}");
-        _database.Open();
-        Execute(null, "PRAGMA journal_mode = WAL");
-        Execute(null, "CREATE TABLE IF NOT EXISTS lines (account TEXT, cents INTEGER, at TEXT)");
-        Execute(null, "CREATE TABLE IF NOT EXISTS place (one INTEGER PRIMARY KEY CHECK (one = 1), sequence INTEGER)");
-        Execute(null, "INSERT OR IGNORE INTO place VALUES (1, 0)");
-    }
-
-    /// <summary>The offset of the last processed event.</summary>
-    public Offset Place => Offset.Sequence((long)Execute(null, "SELECT sequence FROM place")!);
-
-    /// <summary>Applies an event.</summary>
-    public void Take(EventEnvelope happened)
-    {
-        ArgumentNullException.ThrowIfNull(happened);
-        var at = new DateTime(happened.Timestamp, DateTimeKind.Utc);
-        using var transaction = _database.BeginTransaction();
-        if (happened.Event is MoneyMoved moved)
-        {
-            Execute(transaction, "INSERT INTO lines VALUES ($1, $2, $3)", moved.From, -moved.Cents, at);
-            Execute(transaction, "INSERT INTO lines VALUES ($1, $2, $3)", moved.To, moved.Cents, at);
-        }
-
-        Execute(transaction, "UPDATE place SET sequence = $1", happened.SequenceNr);
-        transaction.Commit();
+        var database = SqliteFactory.Instance.CreateDataSource($"Data Source={file}");
+        using var command = database.CreateCommand(
+            "PRAGMA journal_mode = WAL; CREATE TABLE IF NOT EXISTS lines (account TEXT, cents INTEGER, at TEXT)");
+        command.ExecuteNonQuery();
+        return database;
     }
 
     /// <summary>Returns the number of statement lines and their total for each account.</summary>
-    public IEnumerable<(string Account, long Lines, long Cents)> Sums()
+    public static IEnumerable<(string Account, long Lines, long Cents)> Sums(DbDataSource database)
     {
-        using var command = _database.CreateCommand();
-        command.CommandText = "SELECT account, COUNT(*), SUM(cents) FROM lines GROUP BY account ORDER BY account";
+        ArgumentNullException.ThrowIfNull(database);
+        using var command = database.CreateCommand("SELECT account, COUNT(*), SUM(cents) FROM lines GROUP BY account ORDER BY account");
         using var rows = command.ExecuteReader();
         while (rows.Read())
             yield return (rows.GetString(0), rows.GetInt64(1), rows.GetInt64(2));
     }
 
     /// <inheritdoc />
-    public void Dispose() => _database.Dispose();
+    public override Task Reset(DbTransaction transaction, CancellationToken cancellationToken) => Execute(transaction, "DELETE FROM lines");
 
-    private object? Execute(SqliteTransaction? transaction, string sql, params object[] values)
+    /// <inheritdoc />
+    public override async Task Apply(IReadOnlyList<PublishedEvent> events, DbTransaction transaction, CancellationToken cancellationToken)
     {
-        using var command = _database.CreateCommand();
-        (command.Transaction, command.CommandText) = (transaction, sql);
+        ArgumentNullException.ThrowIfNull(events);
+        foreach (var (_, at, happened) in events)
+        {
+            if (happened is MoneyMoved moved)
+                await Execute(transaction, "INSERT INTO lines VALUES ($1, -$3, $4), ($2, $3, $4)", moved.From, moved.To, moved.Cents, at);
+        }
+    }
+
+    private static async Task Execute(DbTransaction transaction, string sql, params object[] values)
+    {
+        await using var command = (SqliteCommand)transaction.Connection!.CreateCommand();
+        command.CommandText = sql;
         for (var i = 0; i < values.Length; i++)
             command.Parameters.AddWithValue($"${i + 1}", values[i]);
-        return command.ExecuteScalar();
+        await command.ExecuteNonQueryAsync();
     }
 }

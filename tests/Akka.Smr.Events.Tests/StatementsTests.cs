@@ -119,8 +119,8 @@ public sealed class StatementsTests : IAsyncLifetime
 
     private List<(string Account, long Lines, long Cents)> Sums()
     {
-        using var statements = new ReadModel(File);
-        return [.. statements.Sums()];
+        using var database = ReadModel.Open(File);
+        return [.. ReadModel.Sums(database)];
     }
 
     private async Task Until(Func<bool> condition)
