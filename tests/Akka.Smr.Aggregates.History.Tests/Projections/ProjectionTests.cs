@@ -1,3 +1,4 @@
+using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Calls;
 using Akka.Smr.Projections;
 using Xunit;
@@ -59,6 +60,28 @@ public sealed class ProjectionTests
             await database.Query<(string, long, string)>(
                 "select aggregate_id, event_number, iif(error like '%Unreadable%', 'unreadable', event_type) from smr_skipped order by 2"));
         await Polling.Until("it is superseded", () => old.Status is { State: ProjectionState.Superseded, IsDegraded: false });
+    }
+
+    [Fact]
+    public async Task Subscription_returns_to_the_stored_position_and_ends_with_the_retirement()
+    {
+        const string Subscription = "copy to projection texts";
+        await using var database = await TestDatabase.Sqlite();
+        await using var nodes = new HistoryNodes(more: $"{NoHistory}, shards = 1") { Overrides = Settings }.Start(withJournal: false);
+        foreach (var text in new[] { "a", Texts.Poison, "b" })
+            await nodes.Send("id", new Write(text));
+        var shard = nodes.Smr.Client($"{Region}.1");
+        Assert.Equal(3, (await shard.CommitEvents(Subscription, 3)).Value);
+        using var stop = new CancellationTokenSource();
+        var run = nodes.Smr.RunProjection(Region, new Texts("texts"), database.Source, stop.Token);
+
+        await Polling.Until("it is before the failing event", () => shard.Subscribe(Subscription), static position => position.Value == 1);
+        Assert.Equal(["projection texts"], (await shard.Query<Holdings>(new GetHoldings())).Value!.Copies);
+
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => run);
+        await nodes.Smr.RetireProjection(Region, "texts", nodes.Deadline);
+        Assert.Null((await shard.Query<Holdings>(new GetHoldings())).Value!.Copies);
     }
 
     [Fact]
