@@ -4,6 +4,7 @@ using Akka.Smr.Benchmarks.Endurance;
 using Akka.Smr.Benchmarks.Journals;
 using Akka.Smr.Benchmarks.Micro;
 using Akka.Smr.Benchmarks.Nodes;
+using Akka.Smr.Benchmarks.Projections;
 using Akka.Smr.Benchmarks.Repairs;
 using Akka.Smr.Benchmarks.Reports;
 using Akka.Smr.Benchmarks.Standby;
@@ -13,7 +14,7 @@ using Akka.Smr.Benchmarks.Transactions;
 // Each verb runs one benchmark, which prints a table and is documented in its own file. Findings collects the results that have a target.
 var verbs = new SortedDictionary<string, Func<string[], Task>>(StringComparer.Ordinal)
 {
-    ["aggregates"] = AggregatesBenchmark.Run,
+    ["aggregates"] = words => words.Contains("--projection") ? ProjectionBenchmark.Run(words) : AggregatesBenchmark.Run(words),
     ["aging"] = words => words.Contains("--published") ? WarmUpBenchmark.Run(words) : AgingBenchmark.Run(words),
     ["builds"] = BuildsBenchmark.Run,
     ["byzantine"] = ByzantineBenchmark.Run,

@@ -7,8 +7,8 @@ using Akka.Smr.Benchmarks.Nodes;
 namespace Akka.Smr.Benchmarks.Aggregates;
 
 /// <summary>A node of a region of aggregates.</summary>
-internal sealed class RegionNode(NodeOptions options)
-    : ShardedNode(options, static system => Smr.Get(system).StartAggregates(NodeConfiguration.Region, Props.Create<Slot>()))
+internal sealed class RegionNode(NodeOptions options, Props aggregate)
+    : ShardedNode(options, system => Smr.Get(system).StartAggregates(NodeConfiguration.Region, aggregate))
 {
     public override async Task<object> Answer(NodeRequest request)
     {

@@ -35,4 +35,7 @@ internal enum NodeKind
 
     /// <summary>A member of an actor, a region, a journal, the coordination store and topics.</summary>
     Endurance,
+
+    /// <summary>A node of a region whose events a projection reads.</summary>
+    Wallets,
 }

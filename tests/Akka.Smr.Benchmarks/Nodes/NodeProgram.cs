@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Akka.Actor;
 using Akka.Smr.Benchmarks.Aggregates;
 using Akka.Smr.Benchmarks.Comparisons;
 using Akka.Smr.Benchmarks.Transactions;
@@ -47,7 +48,8 @@ internal static class NodeProgram
     {
         NodeKind.Group => GroupNode.Start(options),
         NodeKind.Plain => new PlainNode(options),
-        NodeKind.Region => new RegionNode(options),
+        NodeKind.Region => new RegionNode(options, Props.Create<Slot>()),
+        NodeKind.Wallets => new RegionNode(options, Props.Create<Projections.Wallet>()),
         NodeKind.ClusterSharding => new ClusterShardingNode(options),
         NodeKind.Topics => new Topics.TopicsNode(options),
         NodeKind.Bank => new BankNode(options),

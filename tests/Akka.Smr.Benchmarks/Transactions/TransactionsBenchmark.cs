@@ -23,7 +23,7 @@ internal static class TransactionsBenchmark
         if (Math.Min(spread.Accounts, hot.Accounts) < 3)
             throw new ArgumentException("--accounts and --hot must be at least 3.");
         var silos = options.Text("postgres") is null ? [] : options.Numbers("silos", 3, 1);
-        var orleans = silos.Length > 0 ? FindOrleansNode() : null;
+        var orleans = silos.Length > 0 ? OtherPrograms.Find(OrleansProject) : null;
         var (banks, schemas) = (new List<Bank>(), new List<OrleansSchema>());
         try
         {
@@ -89,16 +89,5 @@ internal static class TransactionsBenchmark
         var (total, expected) = (await bank.Visit(load with { Work = BankWork.Audit }), load.Accounts * BankClients.OpeningBalance);
         if (total != expected)
             throw new InvalidOperationException($"The hot accounts of {bank.Name} hold {total} instead of {expected}.");
-    }
-
-    private static string FindOrleansNode()
-    {
-        var own = new DirectoryInfo(AppContext.BaseDirectory);
-        var tests = own.Parent!.Parent!.Parent!.Parent!.FullName;
-        var program = Path.Combine(tests, OrleansProject, "bin", own.Parent.Name, own.Name, $"{OrleansProject}.dll");
-        return File.Exists(program)
-            ? program
-            : throw new FileNotFoundException(
-                $"The Orleans node is not built. Run: dotnet build tests/{OrleansProject} -c {own.Parent.Name}");
     }
 }
