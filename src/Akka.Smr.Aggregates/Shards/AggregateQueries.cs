@@ -3,7 +3,6 @@ using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Shards.Transactions;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.Aggregates.Shards;
