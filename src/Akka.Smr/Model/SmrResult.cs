@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using Akka.Smr.Calls;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr;
 
@@ -10,6 +11,8 @@ namespace Akka.Smr;
 /// <typeparam name="T">The type of the reply.</typeparam>
 public readonly record struct SmrResult<T>
 {
+    private readonly Uncompared<SmrFailure> _failure;
+
     /// <summary>The outcome, as far as it is known.</summary>
     public SmrOutcome Outcome { get; init; }
 
@@ -27,7 +30,8 @@ public readonly record struct SmrResult<T>
     public long Term { get; init; }
 
     /// <summary>Tells a refusal from an exception, if the outcome is <see cref="SmrOutcome.Failed"/>.</summary>
-    public SmrFailure Failure { get; init; }
+    /// <remarks>Equality ignores it.</remarks>
+    public SmrFailure Failure { get => _failure.Value; init => _failure = new(value); }
 
     /// <summary>The value with which the handler has refused the request; null if it gave none.</summary>
     public object? RefusalValue { get; init; }

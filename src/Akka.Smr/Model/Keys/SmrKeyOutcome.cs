@@ -1,4 +1,5 @@
 using Akka.Smr.Calls;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr;
 
@@ -18,6 +19,8 @@ public enum SmrKeyState : byte
 /// <summary>The recorded outcome of the first request with an idempotency key.</summary>
 public sealed record SmrKeyOutcome
 {
+    private readonly Uncompared<SmrFailure> _failure;
+
     /// <summary>The outcome of a key that has no record.</summary>
     public static SmrKeyOutcome NotFound { get; } = new();
 
@@ -34,7 +37,8 @@ public sealed record SmrKeyOutcome
     public string? Detail { get; init; }
 
     /// <summary>Tells a refusal from an exception, if the request has failed.</summary>
-    public SmrFailure Failure { get; init; }
+    /// <remarks>Equality ignores it.</remarks>
+    public SmrFailure Failure { get => _failure.Value; init => _failure = new(value); }
 
     /// <summary>The value with which the handler has refused the request; null if it gave none.</summary>
     public object? RefusalValue { get; init; }
