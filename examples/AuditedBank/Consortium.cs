@@ -50,12 +50,13 @@ internal sealed class Consortium : IAsyncDisposable
             .WithLedger<Bank>("bank", options =>
             {
                 options.Group.Members = [.. Names.Select((member, i) => $"{member}=akka.tcp://bank@127.0.0.1:{_ports[i]}")];
-                (options.Group.DataFolder, options.Group.RequestTimeout) = (PathOf(name), TimeSpan.FromSeconds(60));
+                options.Group.DataFolder = PathOf(name);
                 (options.PolicyFile, options.KeyFiles) = (PathOf("policy.txt"), [PathOf($"{name}.key")]);
             }));
         var app = _running[name] = builder.Build();
         app.MapLedger("/bank", "bank");
         await app.StartAsync();
+        await Smr.Get(SystemOf(name)).WaitUntilServing();
     }
 
     /// <summary>Stops a member with all entries in its table file, runs an action on its folder, and waits until it serves again.</summary>

@@ -7,6 +7,7 @@ using Akka.Smr.StateMachines;
 // Three nodes in one process, for demonstration. Every node gets the same member list.
 ActorSystem[] nodes = [Start(4051), Start(4052), Start(4053)];
 IActorRef[] accounts = [.. nodes.Select(node => Smr.Get(node).Start("accounts", Props.Create<Account>()))];
+await Task.WhenAll(nodes.Select(node => Smr.Get(node).WaitUntilServing()));
 
 Console.WriteLine(await accounts[0].Ask<Balance>(new Deposit(10), TimeSpan.FromSeconds(30)));
 await nodes[0].Terminate();
@@ -26,7 +27,6 @@ static Config ConfigOf(int port) => ConfigurationFactory.ParseString($$"""
       persistence.journal.plugin = "akka.persistence.journal.inmem"
       persistence.snapshot-store.plugin = "akka.persistence.snapshot-store.inmem"
       smr.group.allow-volatile-journal = on    # the state is lost when all three nodes stop
-      smr.group.request-timeout = 20 s         # the first request waits until the group is bootstrapped
       smr.groups.accounts.members = [
         "n1=akka.tcp://bank@127.0.0.1:4051", "n2=akka.tcp://bank@127.0.0.1:4052", "n3=akka.tcp://bank@127.0.0.1:4053"
       ]

@@ -55,7 +55,6 @@ internal static class Node
           smr.regions.{{Region}} {
             members = [{{string.Join(", ", ports.Take(InitialMembers).Select((member, i) => $"\"n{i + 1}=akka.tcp://shop@127.0.0.1:{member}\""))}}]
             shards = {{Shards}}
-            group.request-timeout = 20 s       # the first orders wait until the region has bootstrapped
           }
         }
         {{more}}

@@ -34,6 +34,7 @@ internal sealed class Story(IReadOnlyList<int> ports, string folder, int total)
         var customers = new Customers(orders);
         try
         {
+            await Smr.Get(system).WaitUntilServing();
             return await RunStep(1, "three nodes", () => Task.CompletedTask)
                 && await RunStep(2, "n2 is killed", () => nodes["n2"].Kill())
                 && await RunStep(3, "n2 is back, and n4 joins", () =>

@@ -44,7 +44,6 @@ public static class Node
           remote.dot-netty.tcp.transport-class = "Akka.Remote.Sockets.SocketTransport, Akka.Remote.Sockets"
           smr.low-latency-gc = on
           smr.projections.takeover-after = 2 s
-          smr.group.request-timeout = 20 s    # the first request waits until the group has bootstrapped
           smr.groups.{{Group}}.members = [{{string.Join(", ", ports.Select((member, i) => $"\"n{i + 1}=akka.tcp://bank@127.0.0.1:{member}\""))}}]
         }
         {{more}}

@@ -20,8 +20,9 @@ switch (args)
         break;
 
     case ["pay", var from, var to, var cents]:
-        var paid = await Smr.Get(Node.StartOutside(ports)).Client(Node.Group).Execute<long>(
-            new Pay(from, to, long.Parse(cents, CultureInfo.InvariantCulture)));
+        var smr = Smr.Get(Node.StartOutside(ports));
+        await smr.WaitUntilServing();
+        var paid = await smr.Client(Node.Group).Execute<long>(new Pay(from, to, long.Parse(cents, CultureInfo.InvariantCulture)));
         Console.WriteLine(paid.IsDone ? $"{from} has {paid.Value} cents." : paid.Detail);
         break;
 

@@ -147,6 +147,7 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
         if (actors is not null)
             history?.StartArchiver();
         var running = new Running(region, requested, groups, isProxy, metrics) { History = history };
+        groups.Node.ProbeServiceWith(new ServiceProbe(smr, running).FindObstacle);
         if (actors is not null && settings.Group.FollowCluster)
             groups.Node.GateReadiness(groups.ForCoordinator(), settings.ExpectNodes, running.FirstReadiness.ListVoters);
         return running;

@@ -119,6 +119,9 @@ internal sealed class RegionApi(Smr smr, string region)
             : null;
     }
 
+    /// <inheritdoc cref="ServiceWait.AddRegion" />
+    public void ProbeServiceWith(Func<CancellationToken, Task<string?>> probe) => smr.Service.AddRegion(region, probe);
+
     /// <inheritdoc cref="Rollout.AddGate" />
     public void GateReadiness(GroupSettings coordinator, int size, Func<PlannedVoters?> plan) =>
         smr.Rollout.AddGate(new RestoreTarget(region, IsRegion: true), coordinator, size, plan);

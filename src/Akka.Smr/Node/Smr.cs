@@ -41,6 +41,7 @@ public sealed class Smr : IExtension
         PublishingCheck.Run();
         _system = system;
         Rollout = new Rollout(this);
+        Service = new ServiceWait(this);
 
         // The calling thread determines the culture.
         _ = HandlerCulture.Of(system);
@@ -161,6 +162,33 @@ public sealed class Smr : IExtension
     public Task<GroupStatus> Status(string group) => Client(group).Status();
 
     /// <summary>
+    /// Waits until a group or region serves this node: its leader, or that of each shard, has answered a read and has a majority. Use it
+    /// before the first request of a program or a test, which could otherwise time out during the bootstrap. A standby site does not serve.
+    /// </summary>
+    /// <param name="name">The name of a group or region that was started on this node, at least as a proxy.</param>
+    /// <param name="timeout">The longest wait; null for one minute, or <see cref="Timeout.InfiniteTimeSpan"/>.</param>
+    /// <param name="cancellationToken">Cancels the wait with an <see cref="OperationCanceledException"/>.</param>
+    /// <exception cref="TimeoutException">It does not serve in time. The message has the reason.</exception>
+    /// <exception cref="InvalidOperationException">It was not started on this node.</exception>
+    /// <exception cref="SmrRejectedException">The actor system has terminated.</exception>
+    public Task WaitUntilServing(string name, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        return Service.For([name], timeout, cancellationToken);
+    }
+
+    /// <summary>Waits until all groups and regions that were started on this node so far serve it.</summary>
+    /// <param name="timeout">The longest wait; null for one minute, or <see cref="Timeout.InfiniteTimeSpan"/>.</param>
+    /// <param name="cancellationToken">Cancels the wait with an <see cref="OperationCanceledException"/>.</param>
+    /// <exception cref="TimeoutException">One of them does not serve in time. The message has its name and the reason.</exception>
+    /// <exception cref="InvalidOperationException">Nothing was started on this node.</exception>
+    /// <exception cref="SmrRejectedException">The actor system has terminated.</exception>
+    public Task WaitUntilServing(TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        Service.Names is [_, ..] names
+            ? Service.For(names, timeout, cancellationToken)
+            : throw new InvalidOperationException("No group or region was started on this node. Start them before you wait for them.");
+
+    /// <summary>
     /// Returns the reason why a rollout must not stop another node yet, for a readiness check of your own. It covers the groups and regions
     /// with <see cref="GroupSettings.FollowCluster"/> that this node may host. Once each has all its voters, the result is null for good.
     /// It is also null while they wait for further nodes to start. The health checks of Akka.Smr.Hosting include it.
@@ -215,6 +243,9 @@ public sealed class Smr : IExtension
 
     /// <summary>Finds the groups and regions that a rolling update is adding or removing.</summary>
     internal Rollout Rollout { get; }
+
+    /// <summary>Waits for the groups and regions of this node.</summary>
+    internal ServiceWait Service { get; }
 
     /// <summary>The owners of the group names on this node.</summary>
     internal GroupNames Names { get; } = new();
