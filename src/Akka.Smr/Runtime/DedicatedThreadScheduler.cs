@@ -9,8 +9,8 @@ namespace Akka.Smr.Runtime;
 
 /// <summary>
 /// Runs the timers of replicas and proxies on a dedicated thread. Akka.NET's default scheduler depends on the .NET thread pool: while the
-/// application blocks the pool, no timer fires and a leader would lose leadership. If the actor system has any other scheduler, as in a
-/// test or a simulation, that scheduler is used instead.
+/// application blocks the pool, no timer fires and a leader would lose leadership. Akka's <c>TestScheduler</c> is replaced too: its
+/// timers stand still while its monotonic clock runs, so no leader would be elected. Any other scheduler, as in a simulation, is used.
 /// </summary>
 internal sealed class DedicatedThreadScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider
 {
@@ -170,7 +170,19 @@ internal sealed class DedicatedThreadScheduler : SchedulerBase, IDateTimeOffsetN
 
     private sealed class Provider : ExtensionIdProvider<Holder>
     {
-        public override Holder CreateExtension(ExtendedActorSystem system) =>
-            new(system.Scheduler is HashedWheelTimerScheduler ? new DedicatedThreadScheduler(system) : system.Scheduler);
+        public override Holder CreateExtension(ExtendedActorSystem system)
+        {
+            var isTestScheduler = system.Scheduler.GetType().FullName == "Akka.TestKit.TestScheduler";
+            if (isTestScheduler)
+            {
+                system.Log.Info(
+                    "Akka.Smr runs in real time under TestScheduler, so Advance fires no replicated timer. To test such timers in "
+                    + "virtual time, use SimulatedCluster or AggregateTest.");
+            }
+
+            return new(isTestScheduler || system.Scheduler is HashedWheelTimerScheduler
+                ? new DedicatedThreadScheduler(system)
+                : system.Scheduler);
+        }
     }
 }

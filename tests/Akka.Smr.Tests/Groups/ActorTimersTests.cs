@@ -8,7 +8,7 @@ namespace Akka.Smr.Tests.Groups;
 
 /// <summary>Tests the per-actor timers.</summary>
 public sealed class ActorTimersTests() : ActorSystemTest(
-    $"akka {{ loglevel = WARNING, scheduler.implementation = \"{typeof(TestScheduler).AssemblyQualifiedName}\" }}")
+    $"akka {{ loglevel = WARNING, scheduler.implementation = \"{typeof(ManualScheduler).AssemblyQualifiedName}\" }}")
 {
     private const string End = "end";
 

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Smr.Runtime;
-using Akka.TestKit;
 using Xunit;
 
 namespace Akka.Smr.Tests.Groups;
@@ -69,10 +68,10 @@ public sealed class DedicatedThreadSchedulerTests() : ActorSystemTest("akka.logl
     }
 
     [Fact]
-    public async Task Configured_test_scheduler_is_not_replaced()
+    public async Task Configured_custom_scheduler_is_not_replaced()
     {
         using var system = ActorSystem.Create(
-            "chosen", $"akka.scheduler.implementation = \"{typeof(TestScheduler).AssemblyQualifiedName}\"");
+            "chosen", $"akka.scheduler.implementation = \"{typeof(ManualScheduler).AssemblyQualifiedName}\"");
 
         Assert.Same(system.Scheduler, DedicatedThreadScheduler.Of(system));
 

@@ -14,7 +14,7 @@ public sealed class SettingsWarningTests() : ActorSystemTest(Settings)
 
     private static readonly Config Settings = ConfigurationFactory.ParseString("""
         akka.loglevel = WARNING
-        akka.scheduler.implementation = "Akka.TestKit.TestScheduler, Akka.TestKit"
+        akka.scheduler.implementation = "Akka.Smr.Tests.Groups.ManualScheduler, Akka.Smr.Tests"
         akka.smr {
           pulse-timeout = 2000
           group { raft.sleep-after = 0, trim-records = 500, max-batch-bytes = 4096 }
