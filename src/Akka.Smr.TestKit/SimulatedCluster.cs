@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Smr.StateMachines;
 using Akka.Smr.TestKit.Clusters;
+using Akka.Smr.TestKit.Regions;
 
 namespace Akka.Smr.TestKit;
 
@@ -17,27 +18,15 @@ namespace Akka.Smr.TestKit;
 ///     cluster.RunFor(TimeSpan.FromSeconds(20));
 /// });
 /// </code>
-/// The simulation advances only during <see cref="RunFor"/>, <see cref="RunUntil"/>, <see cref="Ask{T}"/> and <see cref="Leader"/>.
+/// The simulation advances only during calls that wait, such as <see cref="SimulatedNodes.RunFor"/> and <see cref="Ask{T}"/>. For
+/// aggregates, use <see cref="RunRegions"/>.
 /// </summary>
-public sealed class SimulatedCluster
+public sealed class SimulatedCluster : SimulatedNodes
 {
     private readonly ClusterParts _parts;
 
-    private static readonly TimeSpan RolloutTimeout = TimeSpan.FromMinutes(5);
-
-    internal SimulatedCluster(ClusterParts parts) => _parts = parts;
-
-    /// <summary>The seed that determines the whole run.</summary>
-    public ulong Seed => World.Seed;
-
-    /// <summary>A random generator for the test's own choices, derived from the seed.</summary>
-    public SeededRandom Chance => _parts.Random;
-
-    /// <summary>The names of the nodes: <c>n1</c>, <c>n2</c> and so on.</summary>
-    public IReadOnlyList<string> Nodes => _parts.Group.Members;
-
-    /// <summary>The underlying simulated world, which offers every kind of fault.</summary>
-    public SimulatedWorld World => _parts.World;
+    internal SimulatedCluster(ClusterParts parts)
+        : base(parts) => _parts = parts;
 
     /// <summary>
     /// Runs a script under many seeds, each in its own cluster, one per processor at a time. If the environment variable <c>SMR_SEED</c> is
@@ -55,24 +44,40 @@ public sealed class SimulatedCluster
         where TMachine : StateMachineBase
     {
         settings ??= new SimulatedClusterSettings();
-        return new SeedRuns(settings with { StateMachine = settings.StateMachine ?? Props.Create<TMachine>() }, script, test).Run(seeds);
+        settings = settings with { StateMachine = settings.StateMachine ?? Props.Create<TMachine>() };
+        SeedRuns.Check(settings, script);
+        return new SeedRuns(settings.StateMachine.Type.Name, test, seed => new ClusterParts(seed, settings, script))
+            .Run(settings.FirstSeed, seeds);
     }
 
-    /// <summary>Advances virtual time by the given duration.</summary>
-    public void RunFor(TimeSpan duration)
+    /// <summary>Like <see cref="Run{TMachine}"/>, for regions of aggregates. Every node runs all of them.</summary>
+    /// <param name="seeds">The number of seeds. More seeds find more bugs.</param>
+    /// <param name="regions">The regions, each from <c>AggregateTest.Region</c> of Akka.Smr.Aggregates.</param>
+    /// <param name="script">The test script. It must not be <c>async</c> or share mutable state between seeds.</param>
+    /// <param name="settings">The cluster's settings, or null for three nodes.</param>
+    /// <param name="test">The name of the test, which a failure message uses in its command to reproduce the failure.</param>
+    /// <returns>The number of completed calls and operations, and of the faults that took effect.</returns>
+    /// <exception cref="SimulationException">A seed failed. The message describes the failure and how to rerun that seed.</exception>
+    public static SimulatedClusterReport RunRegions(
+        int seeds,
+        IReadOnlyList<TestedRegion> regions,
+        Action<SimulatedRegions> script,
+        SimulatedClusterSettings? settings = null,
+        [CallerMemberName] string test = "")
     {
-        World.RunFor(duration);
-        _parts.ThrowIfFailed();
-    }
+        settings ??= new SimulatedClusterSettings();
+        var first = SimulatedRelease.OfRegions(regions);
+        SeedRuns.Check(settings, script);
+        if (settings is not { StateMachine: null, Effects: null, Model: null })
+        {
+            throw new ArgumentException(
+                "StateMachine, Effects and Model are settings of a replicated actor. Pass the Props of an aggregate and of its effects to "
+                + "AggregateTest.Region, and check its rules with Always and Eventually.",
+                nameof(settings));
+        }
 
-    /// <summary>Runs until the condition is true. The condition is evaluated after every step and must have no side effects.</summary>
-    /// <param name="condition">The condition.</param>
-    /// <param name="within">The limit in virtual time, or null for one minute.</param>
-    /// <exception cref="SimulationException">The condition did not become true in time.</exception>
-    public void RunUntil(Func<bool> condition, TimeSpan? within = null)
-    {
-        World.RunUntil(condition, within ?? ClusterParts.DefaultTimeout);
-        _parts.ThrowIfFailed();
+        var name = string.Join(" with ", regions.Select(static region => region.Aggregate.Type.Name).Distinct());
+        return new SeedRuns(name, test, seed => new RegionParts(seed, first, settings, script)).Run(settings.FirstSeed, seeds);
     }
 
     /// <summary>
@@ -101,8 +106,8 @@ public sealed class SimulatedCluster
     public void Send(object message) => _parts.Clients.Send(message);
 
     /// <summary>
-    /// Starts clients that keep sending calls until <see cref="StopClients"/> or the end of the script. Each client makes one call at a
-    /// time, a few per second.
+    /// Starts clients that keep sending calls until <see cref="SimulatedNodes.StopClients"/> or the end of the script. Each client makes
+    /// one call at a time, a few per second.
     /// </summary>
     /// <param name="count">The number of clients.</param>
     /// <param name="next">Returns a client's next message. It must depend only on the random generator that it receives.</param>
@@ -130,16 +135,6 @@ public sealed class SimulatedCluster
         }
     }
 
-    /// <summary>Stops the clients from sending new calls. Pending calls are answered as the cluster keeps running.</summary>
-    public void StopClients() => _parts.Clients.Stop();
-
-    /// <summary>Starts injecting a fault about once per second, until <see cref="StopNemesis"/> or the end of the script.</summary>
-    /// <exception cref="InvalidOperationException">Only deployments are requested, but there are no releases.</exception>
-    public void StartNemesis(Troubles troubles = Troubles.All) => _parts.Nemesis.Start(troubles);
-
-    /// <summary>Stops injecting faults. Active faults end by themselves or through <see cref="Heal"/>.</summary>
-    public void StopNemesis() => _parts.Nemesis.Stop();
-
     /// <summary>Runs until a node is the leader, and returns its name. The leader may change soon afterwards.</summary>
     /// <exception cref="SimulationException">No leader was elected within a minute of virtual time.</exception>
     public string Leader()
@@ -148,100 +143,4 @@ public sealed class SimulatedCluster
         RunUntil(() => (leader = _parts.Operator.Leader) is not null);
         return leader!;
     }
-
-    /// <summary>Kills the node's process, like <c>kill -9</c>. The data that it wrote stays on its disk.</summary>
-    public void Kill(string node) => World[node].Kill();
-
-    /// <summary>Cuts the power of the node's machine. Its disk loses unflushed writes.</summary>
-    public void CutPower(string node) => World[node].Crash();
-
-    /// <summary>Restarts the node, killing it first if it is running.</summary>
-    public void Restart(string node) => _parts.Operator.Start(World[node]);
-
-    /// <summary>Suspends the node's process until <see cref="Resume"/>.</summary>
-    public void Pause(string node) => World[node].Pause();
-
-    /// <summary>Resumes the node's process.</summary>
-    public void Resume(string node) => World[node].Resume();
-
-    /// <summary>Partitions the given nodes from all others. They stay connected to each other.</summary>
-    public void Partition(params string[] nodes)
-    {
-        ArgumentNullException.ThrowIfNull(nodes);
-        foreach (var node in nodes)
-            _ = World[node];
-        World.Network.Across([.. nodes], [.. Nodes.Except(nodes)]).Partition();
-    }
-
-    /// <summary>
-    /// Destroys the node's disk and restarts the node with an empty one. The cluster then adds it back, as an operator would. A group
-    /// tolerates the loss of one disk at a time, so this method first runs until the previously lost disk has been replaced.
-    /// </summary>
-    /// <exception cref="InvalidOperationException">The cluster has fewer than three nodes and would lose acknowledged data.</exception>
-    public void LoseDisk(string node)
-    {
-        if (Nodes.Count < 3)
-            throw new InvalidOperationException(
-                $"A cluster of {Nodes.Count} nodes cannot lose a disk without losing acknowledged data. Use at least three nodes.");
-        RunUntil(() => _parts.Operator.MayLoseDisk);
-        _parts.Operator.LoseDisk(World[node]);
-    }
-
-    /// <summary>Ends all faults of nodes, network, disks and clocks, and starts every node that is not running.</summary>
-    public void Heal() => _parts.Operator.Heal();
-
-    /// <summary>
-    /// Restarts the nodes with other code or settings, and runs until all of them are healthy again. Clients and the nemesis continue
-    /// meanwhile. At the end of the script, the release that is deployed then must reproduce every reply and event of the whole run.
-    /// </summary>
-    /// <param name="release">The code and settings.</param>
-    /// <param name="restarts">The way in which the nodes are restarted.</param>
-    /// <exception cref="SimulationException">A replica has stopped, or a node did not become healthy.</exception>
-    public void Deploy(SimulatedRelease release, SimulatedRestarts restarts = SimulatedRestarts.OrderlyOneByOne) =>
-        Deploy(release, restarts, mayFail: false);
-
-    /// <summary>
-    /// Deploys a release that may be incompatible. The deployment stops at the first replica that reports so, and the script should then
-    /// call <see cref="RollBack"/>.
-    /// </summary>
-    /// <param name="release">The code and settings.</param>
-    /// <param name="restarts">The way in which the nodes are restarted.</param>
-    /// <returns>The fault that has stopped the deployment, or null if it has reached all nodes.</returns>
-    /// <exception cref="SimulationException">A node neither became healthy nor reported a fault.</exception>
-    public string? TryDeploy(SimulatedRelease release, SimulatedRestarts restarts = SimulatedRestarts.OrderlyOneByOne) =>
-        Deploy(release, restarts, mayFail: true);
-
-    /// <summary>Undoes the last deployment on the nodes that it has reached, and runs until they are healthy again.</summary>
-    /// <param name="restarts">The way in which the nodes are restarted.</param>
-    /// <exception cref="InvalidOperationException">There is no deployment to undo.</exception>
-    /// <exception cref="SimulationException">A replica cannot run the previous release, or a node did not become healthy.</exception>
-    public void RollBack(SimulatedRestarts restarts = SimulatedRestarts.OrderlyOneByOne)
-    {
-        ThrowIfUndefined(restarts);
-        AwaitRollout();
-        if (!_parts.Deployer.CanRollBack)
-            throw new InvalidOperationException("There is no deployment to roll back. Call Deploy or TryDeploy first.");
-        _parts.Deployer.RollBack(restarts);
-        AwaitRollout();
-        if (_parts.Deployer.Fault is { } fault)
-            throw new SimulationException($"the rollback has failed: {fault}");
-    }
-
-    private static void ThrowIfUndefined(SimulatedRestarts restarts)
-    {
-        if (!Enum.IsDefined(restarts))
-            throw new ArgumentOutOfRangeException(nameof(restarts), restarts, $"Pass one of the values of {nameof(SimulatedRestarts)}.");
-    }
-
-    private string? Deploy(SimulatedRelease release, SimulatedRestarts restarts, bool mayFail)
-    {
-        ArgumentNullException.ThrowIfNull(release);
-        ThrowIfUndefined(restarts);
-        AwaitRollout();
-        _parts.Deployer.Deploy(release, restarts, mayFail);
-        AwaitRollout();
-        return _parts.Deployer.Fault;
-    }
-
-    private void AwaitRollout() => RunUntil(() => !_parts.Deployer.IsBusy, RolloutTimeout);
 }

@@ -17,6 +17,18 @@ public sealed record SimulatedRelease(Props StateMachine)
     /// <summary>The stored type that each type of this release stands for.</summary>
     internal ImmutableDictionary<Type, Type> ReplacedTypes { get; private init; } = ImmutableDictionary<Type, Type>.Empty;
 
+    /// <summary>The regions that the release runs; empty for a release of a replicated actor.</summary>
+    internal ImmutableArray<TestedRegion> Regions { get; private init; } = [];
+
+    /// <summary>Creates a release for <see cref="SimulatedCluster.RunRegions"/>.</summary>
+    /// <param name="regions">All regions of the cluster, changed or not, each with the aggregate and the effects of this release.</param>
+    /// <exception cref="ArgumentException">There is no region, or two have the same name.</exception>
+    public static SimulatedRelease OfRegions(params IReadOnlyList<TestedRegion> regions)
+    {
+        RegionList.Check(regions);
+        return new SimulatedRelease(regions[0].Aggregate) { Regions = [.. regions] };
+    }
+
     /// <summary>
     /// Returns this release with a changed type of its state, events or replies. One process cannot have two definitions of a type, so the
     /// test gives the changed one another name. The nodes of this release write it under the original name, and read that name as it.

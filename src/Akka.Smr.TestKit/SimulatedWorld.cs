@@ -176,6 +176,9 @@ public sealed class SimulatedWorld
 
     internal SharedDatabase Database { get; } = new();
 
+    /// <summary>Runs until the condition is true or the time is up. Returns true in the first case.</summary>
+    internal bool TryRunUntil(Func<bool> condition, TimeSpan within) => Drive(condition, _loop.Now + within.Ticks);
+
     /// <summary>Adds one to a count in <see cref="Faults"/>.</summary>
     internal void CountFault(string kind) => _loop.CountFault(kind);
 

@@ -31,7 +31,7 @@ public enum Troubles
     /// <summary>Wall clocks jump, and clocks run fast or slow.</summary>
     Clocks = 1 << 7,
 
-    /// <summary>Leadership transfers and snapshots are requested at random moments.</summary>
+    /// <summary>Leadership transfers and snapshots are requested at random moments, and so are splits and merges of regions.</summary>
     Operators = 1 << 8,
 
     /// <summary>
@@ -44,7 +44,7 @@ public enum Troubles
 
     /// <summary>
     /// Stored records and snapshots are corrupted while their node is down, one node of at least three at a time. No operator acts. Name it
-    /// explicitly: neither <see cref="All"/> nor a complement such as <c>~Kills</c> includes it.
+    /// explicitly: neither <see cref="All"/> nor a complement such as <c>~Kills</c> includes it. It is not available for regions.
     /// </summary>
     Corruption = 1 << 10,
 }

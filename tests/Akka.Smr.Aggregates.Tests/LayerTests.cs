@@ -7,7 +7,7 @@ public sealed class LayerTests
 {
     private static readonly string[] BottomUp =
         ["Model", "Plans", "Protocol", "Definitions", "Placement", "Routing", "Shards", "Handovers", "Regions", "Events", "Projections",
-            "Testing", Layering.Root];
+            Layering.Root, "Testing"];
 
     private static readonly Layering Layering = new(typeof(RegionClient).Assembly);
 

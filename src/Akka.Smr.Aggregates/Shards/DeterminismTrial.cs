@@ -10,7 +10,18 @@ namespace Akka.Smr.Aggregates.Shards;
 /// </summary>
 internal sealed class DeterminismTrial(TrialRuns runs, StateHasher hasher)
 {
+    private const string Subject = "The handler of ";
+
+    private const string Failure =
+        " gives another state each time that it runs, so the replicas would diverge. Event handlers must be deterministic, and so must the "
+        + "constructors that they call. Put a new id, a time or a random number into the event.";
+
     private readonly TrialSchedule _schedule = new();
+
+    /// <summary>Returns the message of a failed trial if a text contains one; otherwise null.</summary>
+    public static string? FindFailureIn(string text) => text.IndexOf(Failure, StringComparison.Ordinal) is var end and > 0
+        ? text[Math.Max(0, text.LastIndexOf(Subject, end, StringComparison.Ordinal))..end] + Failure
+        : null;
 
     /// <inheritdoc cref="TrialSchedule.AreDue" />
     public bool AreDue(object[] events) => _schedule.AreDue(events);
@@ -32,8 +43,6 @@ internal sealed class DeterminismTrial(TrialRuns runs, StateHasher hasher)
 
         _schedule.OnFailed(events);
         var names = string.Join(" or ", events.Select(static one => one.GetType().Name).Distinct());
-        throw new InvalidOperationException(
-            $"The handler of {names} gives another state each time that it runs, so the replicas would diverge. Event handlers must be "
-            + "deterministic, and so must the constructors that they call. Put a new id, a time or a random number into the event.");
+        throw new InvalidOperationException(Subject + names + Failure);
     }
 }

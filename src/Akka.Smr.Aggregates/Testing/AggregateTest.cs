@@ -1,5 +1,7 @@
 using System.ComponentModel;
 using Akka.Actor;
+using Akka.Cluster.Sharding;
+using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Aggregates.Regions;
@@ -85,6 +87,29 @@ public sealed class AggregateTest
         ArgumentException.ThrowIfNullOrEmpty(id);
         Identifiers.ThrowIfMalformed(id, "aggregate id");
         return new AggregateTest(system ?? Shared.Value, aggregate, id);
+    }
+
+    /// <summary>
+    /// Describes a region for a test on several nodes, with <c>SimulatedCluster.RunRegions</c> or <c>ReplicatedSystems.StartRegions</c> of
+    /// the package Akka.Smr.TestKit. The region's settings come from the configuration of that test.
+    /// </summary>
+    /// <typeparam name="TAggregate">The aggregate's class, with a parameterless constructor.</typeparam>
+    /// <param name="name">The region's name.</param>
+    /// <param name="extractor">Extracts the aggregate id from a message without an envelope; null for none.</param>
+    /// <param name="effects">Creates the actor that executes effects; null for none. In a simulation, it must do no I/O.</param>
+    public static TestedRegion Region<TAggregate>(string name, IMessageExtractor? extractor = null, Props? effects = null)
+        where TAggregate : AggregateBase =>
+        Region(name, Props.Create<TAggregate>(), extractor, effects);
+
+    /// <summary>Like <see cref="Region{TAggregate}"/>, for an aggregate whose constructor needs arguments.</summary>
+    /// <exception cref="ArgumentException">The Props do not create an aggregate.</exception>
+    public static TestedRegion Region(string name, Props aggregate, IMessageExtractor? extractor = null, Props? effects = null)
+    {
+        ArgumentNullException.ThrowIfNull(aggregate);
+        RegionSettingsValidator.CheckName(name);
+        return aggregate.Type.IsAssignableTo(typeof(AggregateBase))
+            ? new RegionUnderTest(name, aggregate, extractor, effects)
+            : throw new ArgumentException($"{aggregate.Type} is not an aggregate: derive it from Aggregate<TState>.", nameof(aggregate));
     }
 
     /// <summary>Applies past events to the aggregate. Timers and effects that their handlers request are not started.</summary>

@@ -1,6 +1,3 @@
-using Akka.Actor;
-using Akka.Smr.Protocol.Messages;
-
 namespace Akka.Smr.TestKit.Clusters;
 
 /// <summary>
@@ -8,8 +5,7 @@ namespace Akka.Smr.TestKit.Clusters;
 /// first replica that cannot run the release.
 /// </summary>
 internal sealed class ClusterDeployer(
-    SimulatedWorld world, SimulatedGroup group, ClusterOperator @operator, ClusterReleases releases,
-    IReadOnlyList<SimulatedRelease> planned)
+    SimulatedWorld world, NodeOperator @operator, NodeReleases releases, IReadOnlyList<SimulatedRelease> planned)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan MaxDowntime = TimeSpan.FromSeconds(1);
@@ -34,7 +30,7 @@ internal sealed class ClusterDeployer(
 
     public void Deploy(SimulatedRelease release, SimulatedRestarts restarts, bool mayFail)
     {
-        releases.ReferenceOf(release);
+        releases.Check(release);
         _earlier.Push(releases.Target);
         IsFaultExpected = mayFail;
         RollOut(release, restarts, "deployment", isRollback: false);
@@ -52,7 +48,7 @@ internal sealed class ClusterDeployer(
             return;
         var restarts = _random.Pick(Enum.GetValues<SimulatedRestarts>());
         var mayRollBack = _nextPlanned > 0 && ReferenceEquals(releases.Target, planned[_nextPlanned - 1])
-            && releases.ReferenceOf(_earlier.Peek()).Version == releases.ReferenceOf(releases.Target).Version;
+            && releases.HaveSameVersion(_earlier.Peek(), releases.Target);
         if (mayRollBack && (_nextPlanned == planned.Count || _random.Chance(0.25)))
         {
             _nextPlanned--;
@@ -69,6 +65,7 @@ internal sealed class ClusterDeployer(
         var isAfterFault = isRollback && Fault is not null;
         (releases.Target, IsBusy, Fault) = (release, true, null);
         world.Note($"{name} {restarts}");
+        @operator.Timeline.Add($"a {name} begins ({restarts})");
         var outdated = world.Nodes.Where(node => !releases.IsInstalled(node)).OrderBy(_ => _random.NextUInt64()).ToList();
         var isOneByOne = restarts is SimulatedRestarts.OrderlyOneByOne or SimulatedRestarts.UncleanOneByOne;
         var batches = new Queue<SimulatedNode[]>(outdated.Chunk(isOneByOne ? 1 : world.Nodes.Count));
@@ -113,6 +110,7 @@ internal sealed class ClusterDeployer(
                 else
                     node.Kill();
                 releases.Install(node);
+                @operator.Timeline.Add($"{node.Name} stops for the rollout");
             }
 
             world.After(_random.Next(TimeSpan.Zero, MaxDowntime), "deployer", () =>
@@ -126,7 +124,7 @@ internal sealed class ClusterDeployer(
 
     private void AwaitReady(SimulatedNode[] nodes, Action ready)
     {
-        var probes = nodes.Select(node => new ReadinessProbe(node, group)).ToList();
+        var probes = nodes.Select(node => new ReadinessProbe(node, @operator)).ToList();
         When(
             () =>
             {
@@ -149,34 +147,5 @@ internal sealed class ClusterDeployer(
             action();
         else
             world.After(PollInterval, "deployer", () => When(condition, action));
-    }
-
-    /// <summary>Polls a replica until it is healthy and has applied the log that it had when it first knew a leader.</summary>
-    private sealed class ReadinessProbe(SimulatedNode node, SimulatedGroup group)
-    {
-        private (ActorSystem System, Task<StatusReport> Report)? _asked;
-        private long _target = long.MaxValue;
-
-        public bool IsReady { get; private set; }
-
-        public string? Fault { get; private set; }
-
-        public void Poll()
-        {
-            if (_asked is { Report.IsCompletedSuccessfully: true } answered)
-                Evaluate(answered.Report.Result.Status);
-            if (node.State == NodeState.Running && (_asked is not { Report.IsCompleted: false } open || open.System != node.System))
-                _asked = (node.System, group.Replica(node.Name).Ask<StatusReport>(GetStatus.Instance, Timeout.InfiniteTimeSpan));
-        }
-
-        private void Evaluate(GroupStatus status)
-        {
-            if (status.FaultKind is ReplicaFault.Diverged or ReplicaFault.MachineFailed)
-                Fault = $"the replica on {node.Name} has stopped ({status.FaultKind}): {status.Fault}";
-            if (status is not { IsHealthy: true, Leader: not null })
-                return;
-            _target = Math.Min(_target, status.LastLogIndex);
-            IsReady |= status.AppliedIndex >= _target;
-        }
     }
 }

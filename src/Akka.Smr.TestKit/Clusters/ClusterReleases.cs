@@ -5,27 +5,32 @@ using Akka.Smr.TestKit.StateMachines;
 
 namespace Akka.Smr.TestKit.Clusters;
 
-/// <summary>Tracks the release that is installed on each node, and the release that the cluster is meant to run.</summary>
-internal sealed class ClusterReleases
+/// <summary>The releases of a replicated actor, each with an unreplicated copy of its state machine.</summary>
+internal sealed class ClusterReleases : NodeReleases
 {
     private readonly SimulatedClusterSettings _settings;
     private readonly ExecutionRecorder _recorder;
-    private readonly Dictionary<string, SimulatedRelease> _installed = new(StringComparer.Ordinal);
     private readonly Dictionary<SimulatedRelease, InMemoryStateMachine> _references = new(ReferenceEqualityComparer.Instance);
-    private readonly SimulatedRelease _first;
 
     public ClusterReleases(SimulatedClusterSettings settings, ExecutionRecorder recorder)
+        : base(new SimulatedRelease(settings.StateMachine!))
     {
         (_settings, _recorder) = (settings, recorder);
-        Target = _first = new SimulatedRelease(settings.StateMachine!);
 
         // A state machine that cannot be created fails here, before the simulation starts.
-        foreach (var release in settings.Releases.Prepend(_first))
-            ReferenceOf(release);
+        foreach (var release in settings.Releases.Prepend(Target))
+            Check(release);
     }
 
-    /// <summary>The release of the last deployment or rollback, whether or not it has reached all nodes.</summary>
-    public SimulatedRelease Target { get; set; }
+    public override void Check(SimulatedRelease release)
+    {
+        if (!release.Regions.IsEmpty)
+            throw new ArgumentException("A release of regions needs SimulatedCluster.RunRegions. Pass the Props of a state machine.");
+        ReferenceOf(release);
+    }
+
+    public override bool HaveSameVersion(SimulatedRelease one, SimulatedRelease other) =>
+        ReferenceOf(one).Version == ReferenceOf(other).Version;
 
     /// <summary>Returns the unreplicated copy of a release's state machine.</summary>
     public InMemoryStateMachine ReferenceOf(SimulatedRelease release)
@@ -49,15 +54,6 @@ internal sealed class ClusterReleases
             Convert.ToHexString(UserPayload.Encode(reference.System.Serialization, value, PayloadUse.Reply, PayloadFormatVersion.Third)));
     }
 
-    public bool IsInstalled(SimulatedNode node) => ReferenceEquals(ReleaseOf(node), Target);
-
-    /// <summary>Installs <see cref="Target"/> on a node, from its next start on.</summary>
-    public void Install(SimulatedNode node)
-    {
-        _installed[node.Name] = Target;
-        node.Install(Target.Config, ChangedTypeBinder.SetupFor(Target));
-    }
-
     /// <summary>Starts a node with its release.</summary>
     public void Start(SimulatedNode node, SimulatedGroup group)
     {
@@ -68,6 +64,4 @@ internal sealed class ClusterReleases
     // Akka.NET refuses a configuration as its own fallback.
     private static Config? Merge(Config? first, Config? second) =>
         first is null || second is null || ReferenceEquals(first, second) ? first ?? second : first.WithFallback(second);
-
-    private SimulatedRelease ReleaseOf(SimulatedNode node) => _installed.GetValueOrDefault(node.Name, _first);
 }

@@ -62,7 +62,7 @@ internal sealed class FeedChecker(ClusterParts parts, InMemoryStateMachine refer
 
     private EventsPage Ask(string member, long after) =>
         parts.World.RunUntil(
-            parts.Group.Replica(member).Ask<EventsPage>(new ReadEvents(1, after, TimeSpan.Zero)), ClusterParts.DefaultTimeout);
+            parts.Group.Replica(member).Ask<EventsPage>(new ReadEvents(1, after, TimeSpan.Zero)), NodeParts.DefaultTimeout);
 
     private void Compare(string source, long sequence, ReadOnlySpan<byte> read)
     {

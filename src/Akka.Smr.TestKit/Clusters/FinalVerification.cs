@@ -67,7 +67,7 @@ internal sealed class FinalVerification(ClusterParts parts)
         [.. parts.Group.Members.Select(name => AskReplica<StatusReport>(name, GetStatus.Instance).Status)];
 
     private T AskReplica<T>(string node, object request) =>
-        _world.RunUntil(parts.Group.Replica(node).Ask<T>(request), ClusterParts.DefaultTimeout);
+        _world.RunUntil(parts.Group.Replica(node).Ask<T>(request), NodeParts.DefaultTimeout);
 
     private string Describe()
     {

@@ -7,17 +7,17 @@ using Akka.Configuration;
 namespace Akka.Smr.TestKit.Clusters;
 
 /// <summary>Runs a script under many seeds, one per processor at a time, and reports how to reproduce the first one that fails.</summary>
-internal sealed class SeedRuns
+/// <param name="name">The name of the tested code.</param>
+/// <param name="test">The name of the test.</param>
+/// <param name="create">Creates the cluster and its script for a seed.</param>
+internal sealed class SeedRuns(string name, string test, Func<ulong, NodeParts> create)
 {
     private const string SeedVariable = "SMR_SEED";
 
-    private readonly SimulatedClusterSettings _settings;
-    private readonly Action<SimulatedCluster> _script;
-    private readonly string _test;
     private readonly SortedDictionary<string, long> _faults = new(StringComparer.Ordinal);
     private long _answered;
 
-    public SeedRuns(SimulatedClusterSettings settings, Action<SimulatedCluster> script, string test)
+    public static void Check(SimulatedClusterSettings settings, Delegate script)
     {
         ArgumentNullException.ThrowIfNull(script);
         if (settings.Nodes is < 1 or > 9)
@@ -26,13 +26,11 @@ internal sealed class SeedRuns
             throw new ArgumentException(
                 "The script of a simulated cluster must not be async: its time is virtual. "
                 + "Use cluster.Ask, RunFor and RunUntil, which block until they complete.");
-        (_settings, _script, _test) = (settings, script, test);
     }
 
-    public SimulatedClusterReport Run(int seeds)
+    public SimulatedClusterReport Run(ulong first, int seeds)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(seeds);
-        var first = _settings.FirstSeed;
         if (Environment.GetEnvironmentVariable(SeedVariable) is { Length: > 0 } wanted)
         {
             first = ulong.TryParse(wanted, CultureInfo.InvariantCulture, out var seed)
@@ -47,14 +45,12 @@ internal sealed class SeedRuns
         if (_answered == 0)
         {
             throw new SimulationException(
-                $"No call to {Name} was answered under any of {seeds} seeds, so the test proves nothing. "
+                $"No call to {name} was answered under any of {seeds} seeds, so the test proves nothing. "
                 + $"Call Ask, Send or StartClients in the script, and RunFor after StartClients.");
         }
 
         return new SimulatedClusterReport(seeds, _answered, _faults);
     }
-
-    private string Name => _settings.StateMachine!.Type.Name;
 
     /// <summary>Uses dedicated threads, because other tests may be waiting for those of the thread pool.</summary>
     private void RunAll(ulong first, int seeds)
@@ -87,10 +83,10 @@ internal sealed class SeedRuns
     private void Run(ulong seed) => SimulatedWorld.Run(() =>
     {
         // Outside the try block: a construction failure is the same for every seed.
-        var parts = new ClusterParts(seed, _settings);
+        var parts = create(seed);
         try
         {
-            var answered = Run(parts);
+            var answered = parts.Run();
             lock (_faults)
             {
                 _answered += answered;
@@ -102,24 +98,16 @@ internal sealed class SeedRuns
         }
         catch (Exception failure) when (failure is not ConfigurationException)
         {
-            throw new SimulationException(Report(seed, failure), failure) { Trace = parts.World.Trace };
+            throw new SimulationException(Report(parts, failure), failure) { Trace = parts.World.Trace };
         }
     });
 
-    private long Run(ClusterParts parts)
+    private string Report(NodeParts parts, Exception failure)
     {
-        foreach (var node in parts.World.Nodes)
-            parts.Operator.Start(node);
-        _script(new SimulatedCluster(parts));
-        return new FinalVerification(parts).Verify(_settings.Model);
-    }
-
-    private string Report(ulong seed, Exception failure)
-    {
-        var test = _test.Length > 0 ? $" --filter FullyQualifiedName~{_test}" : "";
+        var filter = test.Length > 0 ? $" --filter FullyQualifiedName~{test}" : "";
         return $"""
-            {Name} fails under seed {seed}: {failure.Message}
-            To play this seed again: dotnet test -e {SeedVariable}={seed}{test}
+            {name} fails under seed {parts.World.Seed}: {failure.Message}{parts.Account}
+            To play this seed again: dotnet test -e {SeedVariable}={parts.World.Seed}{filter}
             """;
     }
 }

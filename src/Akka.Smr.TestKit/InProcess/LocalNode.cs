@@ -1,6 +1,8 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Shared;
 using Akka.Smr.Storage.Tables;
+using Akka.Smr.Transport.Isolation;
 
 namespace Akka.Smr.TestKit.InProcess;
 
@@ -12,19 +14,26 @@ internal sealed class LocalNode : IDisposable
     private readonly ReplicatedSystemsSettings _settings;
     private readonly string _disk = KeptStorage.NewDisk();
     private readonly MemoryTableStorage _tables = new();
+    private readonly TestNetwork _network;
     private ActorSystem? _system;
-    private IActorRef? _group;
+    private Dictionary<string, IActorRef>? _refs;
     private int _port;
 
-    public LocalNode(string name, ReplicatedSystemsSettings settings) => (Name, _settings) = (name, settings);
+    public LocalNode(string name, ReplicatedSystemsSettings settings, TestNetwork network)
+    {
+        Name = name;
+        _settings = settings;
+        _network = network;
+    }
 
     public string Name { get; }
 
-    public bool IsRunning => _group is not null;
+    public bool IsRunning => _refs is not null;
+
+    /// <summary>True if the node is running and not isolated.</summary>
+    public bool IsReachable => IsRunning && !_network.IsIsolated(Name);
 
     public ActorSystem System => _system ?? throw NotRunning();
-
-    public IActorRef Group => _group ?? throw NotRunning();
 
     private MemberAddress Address => new(Name, $"akka.tcp://{SystemName}@127.0.0.1:{_port}");
 
@@ -44,13 +53,22 @@ internal sealed class LocalNode : IDisposable
         _port = ((ExtendedActorSystem)_system).Provider.DefaultAddress.Port!.Value;
     }
 
-    /// <summary>Starts the replica.</summary>
-    public void StartGroup(IEnumerable<LocalNode> members)
+    /// <summary>Returns the ref of the group, or of a region.</summary>
+    public IActorRef RefOf(string name) => (_refs ?? throw NotRunning())[name];
+
+    /// <summary>Starts the regions, or the group's replica if there are none.</summary>
+    public void StartReplicas(IEnumerable<LocalNode> nodes, IReadOnlyList<TestedRegion> regions)
     {
-        var settings = GroupSettings.Create(
-            _settings.Group, System.Settings.Config) with
-        { Members = [.. members.Select(static member => member.Address)] };
-        _group = Smr.Get(System).Start(settings, _settings.StateMachine!);
+        var smr = Smr.Get(System);
+        MemberAddress[] members = [.. nodes.Select(static node => node.Address)];
+        var refs = regions.ToDictionary(static region => region.Name, region => region.Start(smr, members), StringComparer.Ordinal);
+        if (regions.Count == 0)
+        {
+            var settings = GroupSettings.Create(_settings.Group, System.Settings.Config) with { Members = members };
+            refs.Add(_settings.Group, smr.Start(settings, _settings.StateMachine!));
+        }
+
+        _refs = refs;
     }
 
     /// <summary>Returns the replica's status of the group, or null if the request is rejected.</summary>
@@ -80,14 +98,19 @@ internal sealed class LocalNode : IDisposable
     {
         if (_system is not { } system)
             return;
-        (_system, _group) = (null, null);
+        _system = null;
+        _refs = null;
         await end(system).ConfigureAwait(false);
     }
 
     private InvalidOperationException NotRunning() => new($"{Name} is not running: call Restart first.");
 
-    private ActorSystem Create(int port) =>
-        ActorSystem.Create(SystemName, BootstrapSetup.Create().WithConfig(ConfigFor(port)).And(new TableStorageSetup(_tables)));
+    private ActorSystem Create(int port)
+    {
+        var config = ConfigFor(port);
+        var setup = BootstrapSetup.Create().WithConfig(TestNetwork.AdapterFor(config).WithFallback(config));
+        return ActorSystem.Create(SystemName, setup.And(new TableStorageSetup(_tables)).And(_network.SetupOf(Name)));
+    }
 
     private Config ConfigFor(int port) =>
         (_settings.Config ?? Config.Empty).WithFallback(ConfigurationFactory.ParseString($$"""

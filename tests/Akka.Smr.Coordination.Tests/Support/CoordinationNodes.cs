@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Smr.TestKit.InProcess;
+using Akka.Shared;
 using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Support;

@@ -25,6 +25,24 @@ public sealed class ReplicatedSystemsTests
     }
 
     [Fact]
+    public async Task Isolated_leader_is_replaced_and_serves_again_after_the_heal()
+    {
+        await using var bank = await ReplicatedSystems.Start<Account>();
+        var leader = await bank.Leader();
+
+        bank.Isolate(leader);
+        Assert.NotEqual(leader, await bank.Leader());
+        Assert.Equal(new Balance(10), await bank.Ask<Balance>(new Deposit(10)));
+        var cutOff = Smr.Get(bank.System(leader));
+        var timeout = await Assert.ThrowsAsync<TimeoutException>(() => cutOff.WaitUntilServing(TimeSpan.FromMilliseconds(300)));
+        Assert.StartsWith("\"replicated\" does not serve after 0.3 s: ", timeout.Message, StringComparison.Ordinal);
+
+        bank.Heal();
+        await bank.WaitUntilServing();
+        Assert.Equal(new Balance(10), await bank[leader].Ask<Balance>(new GetBalance()));
+    }
+
+    [Fact]
     public async Task Stored_state_survives_killing_all_nodes()
     {
         await using var bank = await ReplicatedSystems.Start<Account>();

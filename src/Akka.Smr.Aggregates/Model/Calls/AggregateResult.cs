@@ -63,7 +63,7 @@ public sealed record AggregateResult<T>
         _ => $"Unknown = {Unknown}, Detail = {Detail} }}",
     };
 
-    private SmrResult<T> WithoutVersion() => new()
+    internal SmrResult<T> WithoutVersion() => new()
     {
         Outcome = Outcome,
         Value = Value!,

@@ -3,7 +3,7 @@ using Akka.Configuration;
 using Akka.Persistence.Journal;
 using Akka.Persistence.Snapshot;
 
-namespace Akka.Smr.TestKit.InProcess;
+namespace Akka.Shared;
 
 /// <summary>The in-memory storage of the nodes in this process. It outlives their actor systems.</summary>
 internal static class KeptStorage
