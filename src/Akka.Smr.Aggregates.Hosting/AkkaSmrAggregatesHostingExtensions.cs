@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
-using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Smr.Aggregates.Hosting.Health;
 using Akka.Smr.Aggregates.Model;
@@ -79,7 +78,7 @@ public static class AkkaSmrAggregatesHostingExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         RegionSettingsValidator.CheckName(region);
-        PortCheck.Check(builder.Configuration.GetOrElse(Config.Empty));
+        PortCheck.Check(builder);
         builder.AddHocon(options.ToConfig(region), HoconAddMode.Prepend);
         FallbackConfig.AddTo(builder);
         DepartureNotice.AddTo(builder);

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Hosting.Defaults;
@@ -17,7 +16,7 @@ internal static class GroupRegistration
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(options);
         GroupSettingsValidator.CheckName(name);
-        PortCheck.Check(builder.Configuration.GetOrElse(Config.Empty));
+        PortCheck.Check(builder);
         Configure(builder, name, options, _ => name);
     }
 

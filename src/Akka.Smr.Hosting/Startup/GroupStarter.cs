@@ -34,9 +34,10 @@ internal sealed class GroupStarter(string group, ReplicatedActorProxyOptions opt
     {
         CheckOwnAddress(system.Provider.DefaultAddress);
         AuditCategory.UseFor(system);
-        if (options is ReplicatedActorOptions { NodeName: { } name })
+        var isTest = TestNodeSetup.IsIn(system);
+        if (!isTest && options is ReplicatedActorOptions { NodeName: { } name })
             settings = settings with { NodeName = name };
-        if (options.ServiceName is not null)
+        if (!isTest && options.ServiceName is not null)
             settings =
                 settings with
                 {

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Akka.Configuration;
+using Akka.Hosting;
 using Akka.Shared;
 
 namespace Akka.Smr.Hosting.Startup;
@@ -13,9 +14,12 @@ internal static class PortCheck
     /// <summary>
     /// Throws a <see cref="ConfigurationException"/> that states the remedy if the port is in use. A DNS host name is not checked.
     /// </summary>
-    /// <param name="config">The application's configuration so far.</param>
-    public static void Check(Config config)
+    /// <param name="builder">The builder, with the application's configuration so far.</param>
+    public static void Check(AkkaConfigurationBuilder builder)
     {
+        if (TestNodeSetup.IsIn(builder))
+            return;
+        var config = builder.Configuration.GetOrElse(Config.Empty);
         var port = config.GetInt($"{Section}.port");
         if (port == 0 || AddressOf(config.GetString($"{Section}.hostname", "")) is not { } address)
             return;

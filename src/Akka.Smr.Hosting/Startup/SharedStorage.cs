@@ -20,7 +20,7 @@ internal static class SharedStorage
     /// </summary>
     public static void ApplyDataFolder(ExtendedActorSystem system, GroupSettings settings, string? dataFolder)
     {
-        if (dataFolder is null || settings.StorageName.Length == 0 || settings.StorageName == settings.Name)
+        if (dataFolder is null || settings.StorageName.Length == 0 || settings.StorageName == settings.Name || TestNodeSetup.IsIn(system))
             return;
 
         // A missing plugin is reported when the replica starts.

@@ -24,7 +24,7 @@ internal static class StorageCheck
         }
 
         if (options.DataFolder is { } folder)
-            Create($"The replicated actor \"{settings.Name}\"", folder);
+            Create(system, $"The replicated actor \"{settings.Name}\"", folder);
     }
 
     /// <summary>Checks the <c>DataFolder</c> of a region or of the leases. An empty one is valid if the common folder is set.</summary>
@@ -32,7 +32,7 @@ internal static class StorageCheck
     {
         var common = system.Settings.Config.GetString("akka.persistence.log.folder", "");
         if (folder is not null && (!string.IsNullOrWhiteSpace(folder) || string.IsNullOrWhiteSpace(common)))
-            Create(owner, folder);
+            Create(system, owner, folder);
     }
 
     /// <summary>Checks the storage of the site's role. The groups' own folders and plugins do not apply to it.</summary>
@@ -51,8 +51,10 @@ internal static class StorageCheck
         }
     }
 
-    private static void Create(string owner, string folder)
+    private static void Create(ActorSystem system, string owner, string folder)
     {
+        if (TestNodeSetup.IsIn(system))
+            return;
         try
         {
             Directory.CreateDirectory(ValueText.ExpandHome(folder.Trim()));

@@ -1,0 +1,106 @@
+using System.Net;
+using System.Net.Sockets;
+using Akka.Actor;
+using Akka.Cluster.Hosting;
+using Akka.Cluster.Sharding;
+using Akka.Configuration;
+using Akka.Hosting;
+using Akka.Remote.Hosting;
+using Akka.Smr.Aggregates;
+using Akka.Smr.Aggregates.Hosting;
+using Akka.Smr.Hosting.Testing;
+using Akka.Smr.Hosting.Tests.ExistingCluster;
+using Microsoft.Extensions.DependencyInjection;
+using Xunit;
+
+namespace Akka.Smr.Hosting.Tests;
+
+[Trait("Category", "Slow")]
+public sealed class HostedClusterTests
+{
+    private static readonly HostedClusterSettings WithFees = new() { Services = static services => services.AddSingleton(new Fees(1)) };
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task Set_up_of_production_runs_without_its_port_folder_and_journal_and_survives_faults()
+    {
+        using var folder = new TemporaryFolder();
+        using var production = new TcpListener(IPAddress.Loopback, 0);
+        production.Start();
+        var data = Path.Combine(folder.Path, "data");
+        var port = ((IPEndPoint)production.LocalEndpoint).Port;
+        string temporary;
+        await using (var shop = await HostedCluster.Start(akka => AddShop(akka, port, data), WithFees))
+        {
+            temporary = shop.Services("n2").GetRequiredService<HostedNode>().DataFolder;
+            await AssertCalls(shop, round: 1, "tea");
+
+            shop.Isolate("n1");
+            var cutOff = Smr.Get(shop.System("n1"));
+            await Assert.ThrowsAsync<TimeoutException>(() => cutOff.WaitUntilServing("wallets", TimeSpan.FromMilliseconds(300)));
+            shop.Heal();
+
+            await shop.Leave("n3");
+            await shop.Kill("n1");
+            await shop.Kill("n2");
+            Assert.Throws<InvalidOperationException>(() => shop.Get<Account>("n1"));
+            foreach (var node in Enumerable.Reverse(shop.Nodes))
+                await shop.Restart(node);
+            await shop.WaitUntilServing();
+            await AssertCalls(shop, round: 2, "tea milk");
+            Assert.True(Directory.Exists(temporary));
+        }
+
+        Assert.False(production.Pending());
+        Assert.False(Directory.Exists(data));
+        Assert.False(Directory.Exists(temporary));
+    }
+
+    [Fact]
+    public async Task Set_up_with_two_sites_is_refused() => Assert.Contains(
+        "Leave out WithSite",
+        (await Assert.ThrowsAsync<ConfigurationException>(
+            static () => HostedCluster.Start(static akka => akka.WithSite(static site => site.Name = "west")))).Message,
+        StringComparison.Ordinal);
+
+    private static async Task AssertCalls(HostedCluster shop, int round, string cart)
+    {
+        var timeout = Polling.DefaultTimeout;
+        Assert.Equal(new Balance(9 * round), await shop.Get<Account>("n3").Ask<Balance>(new Deposit(10), timeout));
+        Assert.Equal(new Balance(5 * round), await shop.Get<Wallet>().Ask<Balance>(new ShardingEnvelope("ann", new Deposit(5)), timeout));
+        Assert.Equal(cart, await shop.Get<Cart>().Ask<string>(new ShardingEnvelope("ann", new AddItem(cart.Split(' ')[^1])), timeout));
+    }
+
+    /// <summary>Every address is that of the test's listener, and the journal's class does not exist.</summary>
+    private static void AddShop(AkkaConfigurationBuilder akka, int port, string data)
+    {
+        var activity = new ShopActivity();
+        var address = $"akka.tcp://shop@127.0.0.1:{port}";
+        akka.WithRemoting("127.0.0.1", port)
+            .WithSocketTransport()
+            .WithClustering(new ClusterOptions { SeedNodes = [address] })
+            .AddHocon(
+                """
+                akka { loglevel = OFF, stdout-loglevel = OFF, cluster.sharding.retry-interval = 200 ms }
+                akka.persistence.journal { plugin = akka.persistence.journal.database, database.class = "Missing.Journal, Missing" }
+                """,
+                HoconAddMode.Prepend)
+            .WithShardRegion<Cart>(
+                "carts", id => Props.Create(() => new Cart(id, activity)), HashCodeMessageExtractor.Create(1, static _ => null), new())
+            .WithReplicatedActor<Account>("accounts", options =>
+            {
+                options.Members = ["shop-0", "shop-1", "shop-2"];
+                options.ServiceName = "shop";
+                options.NodeName = "shop-0";
+                options.DataFolder = data;
+            })
+            .WithReplicatedActorProxy<Fees>("elsewhere", options => options.Members = [$"other={address}"])
+            .WithAggregates<Wallet>("wallets", configure: options =>
+            {
+                options.ExpectNodes = 5;
+                options.Shards = 1;
+                options.State = AggregateStorage.Disk;
+                options.DataFolder = data;
+            });
+    }
+}
