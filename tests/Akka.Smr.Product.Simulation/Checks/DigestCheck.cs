@@ -1,4 +1,5 @@
 using Akka.Smr.Product.Simulation.Runner;
+using Akka.Smr.TestKit.Regions;
 
 namespace Akka.Smr.Product.Simulation.Checks;
 
@@ -19,11 +20,8 @@ internal static class DigestCheck
             var digests = run.Admin.Call(
                 "read digests",
                 _ => Task.WhenAll(hosts.Select(host => host.Smr.Client(group.Name).Digest())),
-                read => read.Length < 3 || read.DistinctBy(static digest => digest.AppliedIndex).Count() < read.Length
-                    ? null
-                    : $"No two replicas of {group.Name} are at one index.");
-            var agree = digests.GroupBy(static digest => digest.AppliedIndex).All(static same => same.Distinct().Count() == 1);
-            run.Require(agree, "digests differ", $"{group.Name}: {string.Join("; ", hosts.Zip(digests))}");
+                read => Digests.AreComparable(read) ? null : $"No two replicas of {group.Name} are at one index.");
+            run.Require(Digests.Agree(digests), "digests differ", $"{group.Name}: {string.Join("; ", hosts.Zip(digests))}");
         }
     }
 }

@@ -1,5 +1,6 @@
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Aggregates.Testing;
 using Akka.Smr.Product.Simulation.Runner;
 
 namespace Akka.Smr.Product.Simulation.Checks;
@@ -13,8 +14,8 @@ internal static class SliceCheck
     private static string? ProblemOf(ProductRun run, string region)
     {
         var plan = run.Admin.PlanOf(region);
-        if (plan.IsMoving || plan.IsRecovering || plan.IsSuspended)
-            return $"{region} is not at rest: {string.Join(", ", plan.Handovers)} {plan}";
+        if (SettledRegion.FindUnrest(region, plan) is { } unrest)
+            return unrest;
         if (run.Fleet.Standbys.Find(host => plan.Find(host.Name) is not null) is { } foreign)
             return $"The plan of {region} lists {foreign}.";
         foreach (var shard in plan.Shards.Where(static group => !group.IsUnused).Select(static group => group.Number))
@@ -22,8 +23,8 @@ internal static class SliceCheck
             var held = run.Admin.Done(
                 "read a shard's slices",
                 host => RegionExtension.Of(host.System).GroupsOf(region).ClientOf(shard, plan).Query<Holdings>(new GetHoldings()));
-            if (held.IsUnconfirmed || plan.Slices.Where((owner, slice) => (owner == shard) != (held.Owners[slice] == shard)).Any())
-                return $"{region}.{shard} serves other slices than the plan names.";
+            if (SettledRegion.FindWrongSlices(region, plan, shard, held) is { } wrong)
+                return wrong;
         }
 
         return null;
