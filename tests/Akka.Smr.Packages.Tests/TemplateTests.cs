@@ -7,10 +7,10 @@ namespace Akka.Smr.Packages.Tests;
 public sealed class TemplateTests(Feed feed)
 {
     [Theory]
-    [InlineData("Shop.Orders", "false", "StateMachineActor")]
-    [InlineData("Shop.Accounts", "true", "Aggregate<Balance>")]
+    [InlineData("Shop.Orders", "false", "StateMachineActor", 2)]
+    [InlineData("Shop.Accounts", "true", "Aggregate<Balance>", 3)]
     [Trait("Category", "Long")]
-    public async Task A_new_project_passes_its_own_test(string name, string aggregates, string baseClass)
+    public async Task A_new_project_passes_its_own_test(string name, string aggregates, string baseClass, int tests)
     {
         var folder = feed.NewFolder(name);
         // A separate template hive leaves the user's installed templates untouched.
@@ -21,7 +21,7 @@ public sealed class TemplateTests(Feed feed)
 
         var output = await Cli.Run(folder, "test", "-warnaserror");
 
-        Assert.Contains("Passed:     2", output, StringComparison.Ordinal);
+        Assert.Contains($"Passed:     {tests}", output, StringComparison.Ordinal);
         Assert.Contains($"state json {name}.Balance", await File.ReadAllLinesAsync(Path.Combine(folder, $"{name}.Tests", "Account.types")));
         Assert.Contains(
             "\"System.Threading.ThreadPool.UnfairSemaphoreSpinLimit\": 0",

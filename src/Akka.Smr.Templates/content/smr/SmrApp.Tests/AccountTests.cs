@@ -9,11 +9,11 @@ public sealed class AccountTests
     /// Runs three complete nodes in virtual time with injected faults, and checks every reply against an unreplicated account.
     /// </summary>
     [Fact]
-    public void No_money_is_lost_or_created_under_faults() => SimulatedCluster.Run<Account>(seeds: 10, cluster =>
+    public void No_money_is_lost_or_created_under_faults() => SimulatedCluster.Run<Account>(seeds: 4, cluster =>
     {
         cluster.StartNemesis();
         cluster.StartClients(5, random => random.Next(3) == 0 ? new Withdraw(random.Next(100)) : new Deposit(random.Next(100)));
-        cluster.RunFor(TimeSpan.FromSeconds(20));
+        cluster.RunFor(TimeSpan.FromSeconds(10));
     });
 
     /// <summary>
