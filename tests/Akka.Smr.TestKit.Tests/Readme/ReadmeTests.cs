@@ -4,10 +4,13 @@ using Xunit;
 
 namespace Akka.Smr.TestKit.Tests.Readme;
 
-/// <summary>The examples in the testing guide are the files that are compiled and run here.</summary>
+/// <summary>The examples in the testing guide are the files that are compiled and run in these folders.</summary>
 public sealed partial class ReadmeTests
 {
     private const string LinkedExample = "WorldTests.cs";
+
+    private static readonly string[] Folders =
+        ["Akka.Smr.TestKit.Tests/Readme", "Akka.Smr.Aggregates.Tests/Manual/Savings", "Akka.Smr.Hosting.Tests/Manual"];
 
     [Fact]
     [Trait("Category", "Quick")]
@@ -15,7 +18,7 @@ public sealed partial class ReadmeTests
     {
         var page = File.ReadAllText(Path.Combine(Folder(), "..", "..", "..", "docs", "guides", "testing.md"));
         var shown = Example().Matches(page).Select(static example => example.Groups[1].Value);
-        var compiled = Directory.EnumerateFiles(Folder(), "*.cs")
+        var compiled = Folders.SelectMany(static folder => Directory.EnumerateFiles(Path.Combine(Folder(), "..", "..", folder), "*.cs"))
             .Where(static file => Path.GetFileName(file) is not ("ReadmeTests.cs" or LinkedExample))
             .Select(File.ReadAllText);
         Assert.Equal(compiled.Order(StringComparer.Ordinal), shown.Order(StringComparer.Ordinal));
