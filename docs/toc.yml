@@ -1,12 +1,22 @@
 - { name: Overview, href: index.md }
 - href: getting-started.md
-- href: guides/existing-cluster.md
 - href: tutorial.md
+- name: To production
+  items:
+    - href: guides/existing-cluster.md
+    - href: guides/aggregates.md
+    - href: guides/retries.md
+    - href: guides/projections.md
+    - href: guides/testing.md
+    - href: operations/follow-cluster.md
+    - href: operations/monitoring.md
+    - href: guides/changing-your-application.md
+    - href: guides/rebuilding.md
+    - href: operations/production-checklist.md
 - name: Concepts
   items:
     - href: concepts/replication.md
     - href: concepts/guarantees.md
-    - href: concepts/sessions.md
     - href: concepts/reads.md
     - href: concepts/forks.md
     - href: concepts/protocols.md
@@ -17,27 +27,22 @@
     - href: guides/hosting.md
     - href: guides/timers-and-effects.md
     - href: guides/events.md
-    - href: guides/idempotency-keys.md
     - href: guides/state-on-disk.md
     - href: guides/ledger.md
-    - href: guides/testing.md
+    - href: guides/test-tools.md
     - href: guides/byzantine.md
-    - href: guides/changing-your-application.md
     - href: guides/versioning.md
     - href: guides/serialization.md
 - name: Aggregates
   items:
-    - href: guides/aggregates.md
     - href: guides/typed-calls.md
     - href: guides/aggregate-recipes.md
     - href: guides/regions.md
     - href: guides/split-and-merge.md
     - href: guides/transactions.md
     - href: guides/reads-at-a-stamp.md
-    - href: guides/aggregate-keys.md
+    - href: guides/aggregate-events.md
     - href: guides/aggregate-history.md
-    - href: guides/rebuilding.md
-    - href: guides/projections.md
     - href: guides/migration.md
 - name: Persistent actors
   items:
@@ -64,8 +69,6 @@
     - href: operations/server.md
     - href: operations/moving-from-etcd.md
     - href: operations/deployment.md
-    - href: operations/follow-cluster.md
-    - href: operations/production-checklist.md
     - href: operations/platforms.md
     - href: operations/adding-and-removing-groups.md
     - href: operations/storage.md
@@ -73,7 +76,6 @@
     - href: operations/security.md
     - href: operations/zones.md
     - href: operations/quorums.md
-    - href: operations/monitoring.md
     - href: operations/membership.md
     - href: operations/backup-and-restore.md
     - href: operations/restore-to-a-time.md
@@ -93,6 +95,7 @@
     - href: reference/analyzer-rules.md
     - href: reference/cli.md
     - href: reference/http-api.md
+    - href: reference/health.md
     - href: reference/metrics.md
     - href: reference/hosting.md
     - href: reference/state-machines.md

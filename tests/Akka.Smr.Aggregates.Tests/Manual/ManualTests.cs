@@ -1,12 +1,10 @@
 using System.Runtime.CompilerServices;
-using Akka.Smr.Aggregates.Protocol;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Manual;
 
 /// <summary>What the package's manual shows is compiled and run here.</summary>
-[Collection(nameof(OneSystem))]
-public sealed class ManualTests(OneSystem one)
+public sealed class ManualTests
 {
     private const string Namespace = "namespace Akka.Smr.Aggregates.Tests.Manual;\n\n";
 
@@ -15,7 +13,6 @@ public sealed class ManualTests(OneSystem one)
     [InlineData("Loan.cs")]
     [InlineData("Seat.cs")]
     [InlineData("SeatTests.cs")]
-    [InlineData("Tills.cs")]
     [InlineData("TransferTests.cs")]
     public void The_manual_shows_the_code_that_is_run(string file)
     {
@@ -27,23 +24,11 @@ public sealed class ManualTests(OneSystem one)
     [Theory]
     [InlineData("transactions.md", "Account.cs")]
     [InlineData("events.md", "Bank.cs")]
-    [InlineData("idempotency-keys.md", "Payments.cs")]
-    [InlineData("aggregate-keys.md", "Teller.cs")]
     public void Guide_opens_with_a_compiled_example(string guide, string file)
     {
         var page = File.ReadAllText(Path.Combine(Folder(), "..", "..", "..", "docs", "guides", guide));
         var code = File.ReadAllText(Path.Combine(Folder(), "Banking", file));
         Assert.StartsWith($"{code.Split("Banking;\n\n")[1]}```", page.Split("```csharp\n")[1], StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void A_till_goes_on_in_its_next_version()
-    {
-        var shard = one.Shard<Till>();
-        shard.Restore(1);
-        Assert.Equal(5m, shard.Run(new AggregateCommand("a", new Sell(5))).Reply);
-        shard.SwitchTo(2);
-        Assert.Equal(7m, shard.Run(new AggregateCommand("a", new Sell(2))).Reply);
     }
 
     [Theory]

@@ -40,6 +40,14 @@ public sealed partial class LinkTests
     }
 
     [Fact]
+    public void Only_the_upgrade_guide_and_its_notes_link_to_the_pages_of_old_versions()
+    {
+        var linking = Pages.Except(PagesOfOldVersions).Except(["CHANGELOG.md", "docs/reference/upgrade-notes-1-3.md"])
+            .Where(page => LinksOf(page).Any(link => PagesOfOldVersions.Contains(TargetOf(page, link))));
+        Assert.Equal(["docs/operations/upgrading.md"], linking);
+    }
+
+    [Fact]
     public void Package_readmes_have_no_relative_links()
     {
         Assert.Contains("src/Akka.Smr/README.md", PackageReadmes);
@@ -66,7 +74,7 @@ public sealed partial class LinkTests
     [InlineData("Akka.Smr.Coordination", "coordination/locks.md")]
     [InlineData("Akka.Smr.Events", "events.md")]
     [InlineData("Akka.Smr.Hosting", "hosting.md")]
-    [InlineData("Akka.Smr.TestKit", "testing.md")]
+    [InlineData("Akka.Smr.TestKit", "test-tools.md")]
     public void Example_in_a_package_readme_is_taken_from_its_guide(string package, string guide)
     {
         var example = Assert.Single(MarkdownPage.Read($"src/{package}/README.md").CSharpBlocks);

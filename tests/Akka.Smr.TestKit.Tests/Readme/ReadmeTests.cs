@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.TestKit.Tests.Readme;
 
-/// <summary>The examples in the testing guide are the files that are compiled and run in these folders.</summary>
+/// <summary>The examples in the testing guides are the files that are compiled and run in these folders.</summary>
 public sealed partial class ReadmeTests
 {
     private const string LinkedExample = "WorldTests.cs";
@@ -16,7 +16,8 @@ public sealed partial class ReadmeTests
     [Trait("Category", "Quick")]
     public void Every_example_is_a_file_that_is_compiled_and_run()
     {
-        var page = File.ReadAllText(Path.Combine(Folder(), "..", "..", "..", "docs", "guides", "testing.md"));
+        string[] guides = ["testing.md", "test-tools.md"];
+        var page = string.Concat(guides.Select(static guide => File.ReadAllText(Repository.PathOf($"docs/guides/{guide}"))));
         var shown = Example().Matches(page).Select(static example => example.Groups[1].Value);
         var compiled = Folders.SelectMany(static folder => Directory.EnumerateFiles(Path.Combine(Folder(), "..", "..", folder), "*.cs"))
             .Where(static file => Path.GetFileName(file) is not ("ReadmeTests.cs" or LinkedExample))
