@@ -91,6 +91,7 @@
 - name: Reference
   items:
     - href: reference/configuration.md
+    - href: reference/settings.md
     - href: reference/errors.md
     - href: reference/analyzer-rules.md
     - href: reference/cli.md
@@ -124,14 +125,3 @@
     - href: reference/upgrade-notes-1-2.md
     - href: reference/upgrade-notes-1-1.md
     - href: reference/earlier-data.md
-- name: Internals
-  items:
-    - href: internals/architecture.md
-    - href: internals/raft.md
-    - href: internals/specification.md
-    - href: internals/sites.md
-    - href: internals/site-lease.md
-    - href: internals/byzantine.md
-    - href: internals/formats.md
-    - href: internals/testing.md
-    - href: internals/contributing.md

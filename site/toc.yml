@@ -2,5 +2,7 @@
   href: ../docs/
 - name: API reference
   href: ../artifacts/api/
+- name: Internals
+  href: ../docs/internals/
 - name: Changelog
   href: ../CHANGELOG.md

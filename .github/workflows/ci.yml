@@ -69,12 +69,27 @@ jobs:
       - run: >-
           dotnet pack Akka.Smr.sln -o artifacts/packages -p:ContinuousIntegrationBuild=true
           -p:EnableSourceLink=true -p:PublishRepositoryUrl=true -p:PackageProjectUrl="$PROJECT_URL"
-      - run: dotnet tool restore && dotnet docfx site/docfx.json
+      - run: dotnet build tests/Akka.Smr.Site.Tests -c Release
+      - run: dotnet tool restore && dotnet docfx site/docfx.json --warningsAsErrors
       - uses: actions/upload-artifact@v4
         with:
           name: packages
           path: artifacts/packages
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-pages-artifact@v3
         with:
-          name: site
           path: artifacts/site
+
+  publish-site:
+    if: github.event_name == 'push'
+    needs: [all-tests, packages-and-site]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    permissions:
+      pages: write
+      id-token: write
+    environment:
+      name: github-pages
+      url: ${{ steps.deployment.outputs.page_url }}
+    steps:
+      - id: deployment
+        uses: actions/deploy-pages@v4

@@ -19,6 +19,13 @@ namespace Akka.Smr.Aggregates;
 /// which its move has started; the move is complete when no group has a joining or leaving node. A plan that is too large for one reply is
 /// read afterwards in pages, each with its own timeout, and may include later changes.
 /// </remarks>
+/// <example>
+/// <code>
+/// var plan = await Smr.Get(system).Region("accounts").Plan();
+/// foreach (var group in plan.Value!.Groups)
+///     Console.WriteLine($"{group.Number}: {string.Join(", ", group.Members)}");
+/// </code>
+/// </example>
 public sealed class RegionClient
 {
     private const int ShardsAskedAtOnce = 32;

@@ -19,6 +19,12 @@ namespace Akka.Smr;
 /// key, or the same session and sequence number; see <see cref="ExecuteWithKey"/>.
 /// </para>
 /// </summary>
+/// <example>
+/// <code>
+/// var result = await Smr.Get(system).Client("accounts").Execute&lt;Balance&gt;(new Deposit(10));
+/// Console.WriteLine(result.IsDone ? $"{result.Value}" : $"{result.Outcome}: {result.Detail}");
+/// </code>
+/// </example>
 public sealed partial class SmrClient
 {
     internal SmrClient(string group, IActorRef proxy, ActorSystem system)

@@ -25,10 +25,15 @@ using Akka.Smr.Transport.Liveness;
 namespace Akka.Smr;
 
 /// <summary>
-/// The entry point of the plugin, with one instance per actor system. <c>Smr.Get(system).Start("accounts",
-/// Props.Create&lt;Account&gt;())</c> runs a replica of a group on this node and returns the group's ref. <see cref="StartProxy(string)"/>
-/// returns the ref without running a replica. All members are thread-safe.
+/// The entry point of the plugin, with one instance per actor system. <c>Start</c> runs a replica of a group on this node and returns the
+/// group's ref. <see cref="StartProxy(string)"/> returns the ref without running a replica. All members are thread-safe.
 /// </summary>
+/// <example>
+/// <code>
+/// var accounts = Smr.Get(system).Start("accounts", Props.Create&lt;Account&gt;());
+/// var balance = await accounts.Ask&lt;Balance&gt;(new Deposit(10), TimeSpan.FromSeconds(30));
+/// </code>
+/// </example>
 public sealed class Smr : IExtension
 {
     private readonly ExtendedActorSystem _system;

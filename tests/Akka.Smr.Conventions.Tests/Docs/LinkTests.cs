@@ -34,9 +34,10 @@ public sealed partial class LinkTests
     [Fact]
     public void Navigation_of_the_site_lists_every_page_of_the_manual()
     {
-        var navigation = File.ReadAllText(Path.Combine(Repository.Root, "docs", "toc.yml"));
-        AssertNone("Not in docs/toc.yml", Pages.Where(page =>
-            page.Split('/', 2) is ["docs", var path] && !navigation.Contains($"href: {path}", StringComparison.Ordinal)));
+        string[] sections = ["docs/", "docs/internals/"];
+        AssertNone("Not in a toc.yml", Pages.Where(page => sections.LastOrDefault(page.StartsWith) is { } section
+            && !File.ReadAllText(Repository.PathOf($"{section}toc.yml"))
+                .Contains($"href: {page[section.Length..]}", StringComparison.Ordinal)));
     }
 
     [Fact]

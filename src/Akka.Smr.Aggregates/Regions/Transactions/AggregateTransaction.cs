@@ -14,6 +14,14 @@ namespace Akka.Smr.Aggregates;
 /// The steps of one aggregate run in the order in which they were added, and each sees the changes of the earlier ones. A transaction has
 /// at most 64 steps.
 /// </remarks>
+/// <example>
+/// <code>
+/// var result = await smr.Transaction().WithIdempotencyKey("accounts", owner: "ann", key: "transfer-17")
+///     .Execute("accounts", "ann", new Withdraw(10))
+///     .Execute("accounts", "bob", new Deposit(10))
+///     .Commit();
+/// </code>
+/// </example>
 public sealed class AggregateTransaction
 {
     private readonly TransactionRequest _request;

@@ -1,0 +1,9 @@
+- href: architecture.md
+- href: raft.md
+- href: specification.md
+- href: sites.md
+- href: site-lease.md
+- href: byzantine.md
+- href: formats.md
+- href: testing.md
+- href: contributing.md
