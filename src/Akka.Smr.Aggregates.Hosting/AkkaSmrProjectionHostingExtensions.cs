@@ -32,7 +32,7 @@ public static class AkkaSmrProjectionHostingExtensions
                 $"The projection {typeof(TProjection).Name} has no database. Pass a DbDataSource to WithProjection, or add one to the "
                 + "services, as AddNpgsqlDataSource does."));
 
-    /// <inheritdoc cref="WithProjection{TProjection}(AkkaConfigurationBuilder, string, DbDataSource?)" />
+    /// <inheritdoc cref="WithProjection{TProjection}(AkkaConfigurationBuilder, string, DbDataSource?)" path="/*[not(self::param)]" />
     /// <param name="builder">The builder.</param>
     /// <param name="source">The name of a region or a replicated actor that this node starts, if only as a proxy.</param>
     /// <param name="database">Returns the database, such as a keyed service. It is called once.</param>

@@ -24,7 +24,7 @@ public static class SmrStampExtensions
     public static Task<SmrResult<long>> CurrentStamp(this Smr smr, params string[] regions) =>
         smr.CurrentStamp(regions, CancellationToken.None);
 
-    /// <inheritdoc cref="CurrentStamp(Smr, string[])" />
+    /// <inheritdoc cref="CurrentStamp(Smr, string[])" path="/*[not(self::param)]" />
     /// <param name="smr">The plugin.</param>
     /// <param name="regions">The names of all regions that will be read.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
@@ -63,7 +63,7 @@ public static class SmrStampExtensions
         this Smr smr, long stamp, params (string Region, string Id, object Query)[] reads) =>
         smr.ReadTogetherAt(stamp, reads, CancellationToken.None);
 
-    /// <inheritdoc cref="ReadTogetherAt(Smr, long, ValueTuple{string, string, object}[])" />
+    /// <inheritdoc cref="ReadTogetherAt(Smr, long, ValueTuple{string, string, object}[])" path="/*[not(self::param)]" />
     /// <param name="smr">The plugin.</param>
     /// <param name="stamp">A <see cref="TransactionResult.Stamp"/>, or the result of <c>CurrentStamp</c>.</param>
     /// <param name="reads">The region, id and query of each read.</param>

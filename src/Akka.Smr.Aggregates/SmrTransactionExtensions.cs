@@ -46,7 +46,7 @@ public static class SmrTransactionExtensions
     public static Task<TransactionResult> ReadTogether(this Smr smr, params (string Region, string Id, object Query)[] reads) =>
         smr.ReadTogether(reads, CancellationToken.None);
 
-    /// <inheritdoc cref="ReadTogether(Smr, ValueTuple{string, string, object}[])" />
+    /// <inheritdoc cref="ReadTogether(Smr, ValueTuple{string, string, object}[])" path="/*[not(self::param)]" />
     /// <param name="smr">The plugin.</param>
     /// <param name="reads">The region, id and query of each read.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>

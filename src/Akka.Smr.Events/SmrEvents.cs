@@ -29,7 +29,7 @@ public static class SmrEvents
     public static Source<EventEnvelope, NotUsed> Events(this Smr smr, string group, Offset? from = null) =>
         Events(smr, group, from, EventStreamOptions.Default);
 
-    /// <inheritdoc cref="Events(Smr, string, Offset?)" />
+    /// <inheritdoc cref="Events(Smr, string, Offset?)" path="/*[not(self::param)]" />
     /// <param name="smr">The extension of an actor system on which the group was started, if only as a proxy.</param>
     /// <param name="group">The group's name.</param>
     /// <param name="from">The offset of the reader's last event; null or <see cref="NoOffset"/> to start from the beginning.</param>
@@ -59,7 +59,7 @@ public static class SmrEvents
     public static Source<EventEnvelope, NotUsed> EventsFor(this Smr smr, string group, string subscription) =>
         EventsFor(smr, group, subscription, EventStreamOptions.Default);
 
-    /// <inheritdoc cref="EventsFor(Smr, string, string)" />
+    /// <inheritdoc cref="EventsFor(Smr, string, string)" path="/*[not(self::param)]" />
     /// <param name="smr">The extension of an actor system on which the group was started, if only as a proxy.</param>
     /// <param name="group">The group's name.</param>
     /// <param name="subscription">The subscription's name, of at most 256 bytes.</param>

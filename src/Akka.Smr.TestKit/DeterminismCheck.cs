@@ -9,12 +9,14 @@ namespace Akka.Smr.TestKit;
 /// Checks that a state machine depends only on its commands, as replication requires. The same commands run on several copies: at different
 /// times, under another culture, in another process with different hash codes and another time zone, and with the state saved and restored
 /// in between. Replies and states must be equal after each command.
-/// <code>
-/// DeterminismCheck.Of&lt;Account&gt;(new Deposit(10), new Withdraw(3), new GetBalance());
-/// </code>
 /// It also fails if a command, event, timer message, effect or state differs from its own deserialized copy.
 /// The check finds only what the commands expose, so pass commands that use all of the state.
 /// </summary>
+/// <example>
+/// <code>
+/// DeterminismCheck.Of&lt;Account&gt;(new Deposit(10), new Withdraw(3), new GetBalance());
+/// </code>
+/// </example>
 /// <remarks>
 /// Replies must be equal apart from the order of hashed sets and dictionaries, as replicas compare them. In states, the order within all
 /// collections is ignored, because it may be that of a set. The check detects clocks with a resolution of one second or finer, and time

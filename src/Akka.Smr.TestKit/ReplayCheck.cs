@@ -8,11 +8,13 @@ namespace Akka.Smr.TestKit;
 /// <summary>
 /// Checks the current code against a backup from production, before it is deployed. It decodes the stored state, replays the log after it,
 /// and compares each command's result with the leader's recorded result.
+/// No timers fire and no effects run. The check finds only the changes that affect the commands in the backup.
+/// </summary>
+/// <example>
 /// <code>
 /// ReplayCheck.Of&lt;Account&gt;("backups/accounts.backup");
 /// </code>
-/// No timers fire and no effects run. The check finds only the changes that affect the commands in the backup.
-/// </summary>
+/// </example>
 public static class ReplayCheck
 {
     /// <summary>Replays a backup with the current code.</summary>

@@ -9,15 +9,17 @@ namespace Akka.Smr.TestKit;
 /// <summary>
 /// An in-process cluster: a state machine, or regions of aggregates, on several actor systems in real time. Akka.Remote uses free ports on
 /// 127.0.0.1. A node's storage is kept in memory until the test ends, even while the node is down.
+/// Use it to test the actors around a state machine. For the state machine itself, a <see cref="SimulatedCluster"/> finds more bugs in less
+/// time.
+/// </summary>
+/// <example>
 /// <code>
 /// await using var bank = await ReplicatedSystems.Start&lt;Account&gt;();
 /// await bank.Ask&lt;Balance&gt;(new Deposit(10));
 /// await bank.Kill(await bank.Leader());
 /// Assert.Equal(new Balance(15), await bank.Ask&lt;Balance&gt;(new Deposit(5)));
 /// </code>
-/// Use it to test the actors around a state machine. For the state machine itself, a <see cref="SimulatedCluster"/> finds more bugs in less
-/// time.
-/// </summary>
+/// </example>
 public sealed class ReplicatedSystems : IAsyncDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);

@@ -10,6 +10,10 @@ namespace Akka.Smr.TestKit;
 /// Replicates your state machine on complete simulated nodes in virtual time, with one seed that determines everything. A test script
 /// specifies the clients' calls and the faults to inject. When the script ends, all faults are healed, and every reply is compared with
 /// that of an unreplicated copy of the state machine that executes each of the same commands once.
+/// The simulation advances only during calls that wait, such as <see cref="SimulatedNodes.RunFor"/> and <see cref="Ask{T}"/>. For
+/// aggregates, use <see cref="RunRegions"/>.
+/// </summary>
+/// <example>
 /// <code>
 /// SimulatedCluster.Run&lt;Account&gt;(seeds: 100, cluster =>
 /// {
@@ -18,9 +22,7 @@ namespace Akka.Smr.TestKit;
 ///     cluster.RunFor(TimeSpan.FromSeconds(20));
 /// });
 /// </code>
-/// The simulation advances only during calls that wait, such as <see cref="SimulatedNodes.RunFor"/> and <see cref="Ask{T}"/>. For
-/// aggregates, use <see cref="RunRegions"/>.
-/// </summary>
+/// </example>
 public sealed class SimulatedCluster : SimulatedNodes
 {
     private readonly ClusterParts _parts;

@@ -12,11 +12,13 @@ namespace Akka.Smr.TestKit;
 /// <summary>
 /// Finds a breaking change before it is deployed. It compares the types that a replicated actor or an aggregate stores with a text file
 /// in your repository.
+/// The first run creates the file, and a safe change updates it. An unsafe change fails the check, and leaves the file as it is.
+/// </summary>
+/// <example>
 /// <code>
 /// StoredTypesCheck.Of&lt;Account&gt;("Account.types", results: [typeof(Balance)]);
 /// </code>
-/// The first run creates the file, and a safe change updates it. An unsafe change fails the check, and leaves the file as it is.
-/// </summary>
+/// </example>
 public static class StoredTypesCheck
 {
     /// <summary>Compares the commands, queries, events, states and rows of all versions, and the types in them, with a file.</summary>

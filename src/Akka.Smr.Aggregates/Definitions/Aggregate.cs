@@ -7,7 +7,9 @@ namespace Akka.Smr.Aggregates;
 
 /// <summary>
 /// An event-sourced aggregate, such as an order, an account or a game. One exists for each id that receives a message, replicated on
-/// several nodes. Declare its handlers in the constructor:
+/// several nodes. Declare its handlers in the constructor.
+/// </summary>
+/// <example>
 /// <code>
 /// public sealed class Order : Aggregate&lt;OrderState&gt;
 /// {
@@ -21,7 +23,7 @@ namespace Akka.Smr.Aggregates;
 ///     }
 /// }
 /// </code>
-/// </summary>
+/// </example>
 /// <remarks>
 /// <para>
 /// The shard's leader runs a command handler, and replicates its decision: events, timers, effects and reply. A command handler may

@@ -40,7 +40,7 @@ public sealed class AggregateEffects
         _context.Tell(new PendingTell(target, null, message));
     }
 
-    /// <inheritdoc cref="Tell(IActorRef, object)" />
+    /// <inheritdoc cref="Tell(IActorRef, object)" path="/*[not(self::param)]" />
     /// <param name="path">The actor's path, either local to the leader, such as <c>/user/mailer</c>, or with an address.</param>
     /// <param name="message">The message. It must not be mutated afterwards.</param>
     public void Tell(string path, object message)

@@ -17,13 +17,15 @@ using Akka.Smr.StateMachines.Fidelity;
 namespace Akka.Smr.Aggregates.Testing;
 
 /// <summary>
-/// Tests one aggregate synchronously, without a cluster:
+/// Tests one aggregate synchronously, without a cluster.
+/// </summary>
+/// <example>
 /// <code>
 /// var order = AggregateTest.Of&lt;Order&gt;();
 /// order.Given(new Placed(lines));
 /// Assert.Equal("placed already", order.When(new Place(lines)).Refusal);
 /// </code>
-/// </summary>
+/// </example>
 /// <remarks>
 /// All commands, states, events and replies are serialized and deserialized as in a cluster, so serialization problems show up in the test.
 /// Time advances only when the test advances it. Not thread-safe.

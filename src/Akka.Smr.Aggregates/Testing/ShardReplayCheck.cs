@@ -11,10 +11,12 @@ namespace Akka.Smr.Aggregates.Testing;
 /// <summary>
 /// Checks the current code of an aggregate against the backup of a region from production, before it is deployed. It decodes the state of
 /// every aggregate, passivated or not, replays the log after the snapshot, and compares the results with the recorded ones.
+/// </summary>
+/// <example>
 /// <code>
 /// ShardReplayCheck.OfRegion&lt;Order&gt;("backups/orders.backup");
 /// </code>
-/// </summary>
+/// </example>
 public static class ShardReplayCheck
 {
     private static readonly Config Quiet = ConfigurationFactory.ParseString(

@@ -12,16 +12,18 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Akka.Smr.Hosting.Testing;
 
 /// <summary>
-/// Runs an application's own Akka.Hosting set-up on several nodes in a test's process, in real time:
+/// Runs an application's own Akka.Hosting set-up on several nodes in a test's process, in real time.
+/// It replaces the set-up's addresses, seed nodes, member lists and storage with free loopback ports and temporary folders. The nodes form
+/// an Akka cluster, unless the set-up selects remoting alone. Call its methods one at a time.
+/// </summary>
+/// <example>
 /// <code>
 /// await using var bank = await HostedCluster.Start(akka => akka.WithBank());
 /// await bank.Kill("n1");
 /// await bank.WaitUntilServing();
 /// Assert.Equal(new Balance(10), await bank.Get&lt;Account&gt;().Ask&lt;Balance&gt;(new Deposit(10)));
 /// </code>
-/// It replaces the set-up's addresses, seed nodes, member lists and storage with free loopback ports and temporary folders. The nodes form
-/// an Akka cluster, unless the set-up selects remoting alone. Call its methods one at a time.
-/// </summary>
+/// </example>
 public sealed class HostedCluster : IAsyncDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);

@@ -7,7 +7,10 @@ namespace Akka.Smr.TestKit.Regions;
 
 /// <summary>
 /// Runs your aggregates on complete simulated nodes in virtual time, with one seed that determines everything. A test script specifies the
-/// clients, the faults and the rules that all aggregates must keep:
+/// clients, the faults and the rules that all aggregates must keep.
+/// When the script ends, all faults are healed. The replicas must then agree, and the events must match the replies of all calls.
+/// </summary>
+/// <example>
 /// <code>
 /// SimulatedCluster.RunRegions(seeds: 5, [AggregateTest.Region&lt;Account&gt;("accounts")], cluster =>
 /// {
@@ -17,8 +20,7 @@ namespace Akka.Smr.TestKit.Regions;
 ///     cluster.RunFor(TimeSpan.FromSeconds(10));
 /// });
 /// </code>
-/// When the script ends, all faults are healed. The replicas must then agree, and the events must match the replies of all calls.
-/// </summary>
+/// </example>
 public sealed class SimulatedRegions : SimulatedNodes
 {
     private readonly RegionParts _parts;

@@ -37,7 +37,7 @@ public sealed class ReplicatedEffects
         _machine.WorkOfHandler.Tell(new PendingTell(target, null, message));
     }
 
-    /// <inheritdoc cref="Tell(IActorRef, object)" />
+    /// <inheritdoc cref="Tell(IActorRef, object)" path="/*[not(self::param)]" />
     /// <param name="path">The recipient's path: either local to the leader's node, such as <c>/user/mailer</c>, or with an address.</param>
     /// <param name="message">The message. It must not be modified afterwards.</param>
     public void Tell(string path, object message)

@@ -5,7 +5,9 @@ using Akka.Smr.Protocol.Records;
 namespace Akka.Smr.StateMachines;
 
 /// <summary>
-/// A replicated actor like <see cref="StateMachineActor"/>, whose handlers return a new state instead of mutating it:
+/// A replicated actor like <see cref="StateMachineActor"/>, whose handlers return a new state instead of mutating it.
+/// </summary>
+/// <example>
 /// <code>
 /// public sealed class Counter : StateMachineActor&lt;long&gt;
 /// {
@@ -17,7 +19,7 @@ namespace Akka.Smr.StateMachines;
 ///     }
 /// }
 /// </code>
-/// </summary>
+/// </example>
 /// <remarks>
 /// An exception in a handler needs no rollback, because the new state is simply never adopted. This holds only if no part of a state is
 /// ever mutated, so build states from records and immutable collections.

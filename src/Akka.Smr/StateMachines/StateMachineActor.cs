@@ -6,7 +6,9 @@ namespace Akka.Smr.StateMachines;
 
 /// <summary>
 /// A replicated actor. Each member of a group runs one instance, and all instances apply the same commands in the same order, exactly once.
-/// Declare the handlers in the constructor:
+/// Declare the handlers in the constructor.
+/// </summary>
+/// <example>
 /// <code>
 /// public sealed class Account : StateMachineActor
 /// {
@@ -20,7 +22,7 @@ namespace Akka.Smr.StateMachines;
 ///     }
 /// }
 /// </code>
-/// </summary>
+/// </example>
 /// <remarks>
 /// <para>
 /// Exceptions. If a handler throws, every replica rolls the state back to before the command, and the caller gets the failure. A rollback

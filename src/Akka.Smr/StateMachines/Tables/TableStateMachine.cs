@@ -4,7 +4,9 @@ using Akka.Smr.Protocol.Records;
 namespace Akka.Smr.StateMachines;
 
 /// <summary>
-/// A replicated actor like <see cref="StateMachineActor"/>, whose state is in ordered tables on disk and may be larger than memory:
+/// A replicated actor like <see cref="StateMachineActor"/>, whose state is in ordered tables on disk and may be larger than memory.
+/// </summary>
+/// <example>
 /// <code>
 /// public sealed class Shop : TableStateMachine
 /// {
@@ -16,7 +18,7 @@ namespace Akka.Smr.StateMachines;
 ///     }
 /// }
 /// </code>
-/// </summary>
+/// </example>
 /// <remarks>
 /// The tables are the whole state: fields and captured variables are neither saved nor rolled back. A command that throws or returns
 /// <see cref="StateMachineBase.Fail(string)"/> leaves the tables unchanged. Nodes need the Akka.Smr.Sqlite package, which Akka.Smr.Hosting
