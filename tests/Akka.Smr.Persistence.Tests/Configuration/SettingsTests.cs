@@ -25,7 +25,7 @@ public sealed class SettingsTests
     {
         using var folder = new TemporaryFolder();
         var config = ConfigurationFactory.ParseString($"{setting}\nakka.extensions = []")
-            .WithFallback(SmrTestConfigs.SingleNodeuration(folder.Path));
+            .WithFallback(SingleNode.Configuration(folder.Path));
         var system = ActorSystem.Create("invalid", config);
         var failure = Record.Exception(() => ReplicatedJournal.Get(system));
         await system.Terminate();

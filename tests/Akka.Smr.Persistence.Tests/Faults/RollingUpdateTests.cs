@@ -101,7 +101,7 @@ public sealed class RollingUpdateTests : IDisposable
               }
             }
             """)
-            .WithFallback(SmrTestConfigs.SingleNodeuration(Path.Combine(_folder.Path, $"n{node}")))
+            .WithFallback(SingleNode.Configuration(Path.Combine(_folder.Path, $"n{node}")))
             .WithFallback(SmrDefaults.Config).WithFallback(ClusterSharding.DefaultConfig()));
         var sharding = ClusterSharding.Get(system);
         var settings = ClusterShardingSettings.Create(system);

@@ -41,7 +41,7 @@ public sealed class ManualTests
     [InlineData("src/Akka.Smr.Persistence/README.md")]
     public void Configuration_selects_the_plugins_that_the_tests_use(string page)
     {
-        var (shown, tested) = (ConfigurationFactory.ParseString(Blocks(page, "hocon")[0]), (Config)SmrTestConfigs.SingleNodeuration("data"));
+        var (shown, tested) = (ConfigurationFactory.ParseString(Blocks(page, "hocon")[0]), (Config)SingleNode.Configuration("data"));
         Assert.Equal(tested.GetStringList("akka.extensions"), shown.GetStringList("akka.extensions"));
         foreach (var key in new[] { "journal.plugin", "snapshot-store.plugin", "log.folder" })
             Assert.Equal(tested.GetString($"akka.persistence.{key}"), shown.GetString($"akka.persistence.{key}"));
