@@ -7,7 +7,6 @@ using Akka.Shared;
 using Akka.Smr.Hosting.Defaults;
 using Akka.Smr.Hosting.Startup;
 using Akka.Smr.Transport.Isolation;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Akka.Smr.Hosting.Testing;
 

@@ -1,5 +1,4 @@
 using Akka.Smr.Extensibility;
-using Akka.Smr.TestKit.Clusters;
 
 namespace Akka.Smr.TestKit.Regions;
 

@@ -69,7 +69,7 @@ internal sealed class ProjectionBenchmark(Options options, Deployment region, Sm
         return await command.ExecuteScalarAsync();
     }
 
-    private static double Median(IReadOnlyCollection<double> values) =>
+    private static double Median(List<double> values) =>
         (values.Order().ElementAt(values.Count / 2) + values.Order().ElementAt((values.Count - 1) / 2)) / 2;
 
     private async Task Measure(string? marten, string connection, string[] variants)

@@ -155,7 +155,7 @@ public sealed class AccessTests
             await store.Execute<StoreStatus>(new ChangeAccess { Kind = kind, User = "root", Role = "root" });
     }
 
-    private static Task Enable(StoreClient store) => store.Execute<StoreStatus>(new ChangeAccess { Kind = Kind.Enable });
+    private static Task<StoreStatus> Enable(StoreClient store) => store.Execute<StoreStatus>(new ChangeAccess { Kind = Kind.Enable });
 
     private static async Task Import(StoreClient store, int roles)
     {

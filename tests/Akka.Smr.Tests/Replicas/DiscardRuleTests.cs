@@ -88,7 +88,8 @@ public sealed class DiscardRuleTests
         Assert.Equal([null, 1, 2, 2, 2, 2], read.Select(static fork => fork.Kept?.Terms.Starts.Length));
         Assert.Equal(promoted, read[^1]);
         Assert.All(
-            Enumerable.Range(0, bytes.Length), length => Assert.Throws<InvalidDataException>(() => SnapshotHeader.Decode(bytes[..length])));
+            Enumerable.Range(0, bytes.Length),
+            length => Assert.Throws<InvalidDataException>(() => SnapshotHeader.Decode(bytes.AsSpan(0, length))));
     }
 
     private static DiscardVerdict Decide(LocalLog own, Fork fork, Consent? consent = null) => DiscardRule.Decide(
