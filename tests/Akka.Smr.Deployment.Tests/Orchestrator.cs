@@ -161,7 +161,6 @@ internal sealed class Orchestrator(Database? database) : IDisposable
     {
         ["HOCON"] = $"""
             {Settings}
-            akka.remote.dot-netty.tcp.port = {pod.RemotingPort}
             akka.management.http.port = {pod.ManagementPort}
             akka.discovery.config.services.kiosk.endpoints = [{Endpoints}]
             {Storage}

@@ -57,7 +57,7 @@ internal sealed class Pod(string name, string folder) : IDisposable
             Folder = Directory.CreateDirectory(folder).FullName,
             IsShortRun = true,
             OnLine = (_, line) => log($"{name} {line.Text}"),
-            Environment = { ["POD_IP"] = "127.0.0.1", ["SMR_TOKEN"] = Token },
+            Environment = { ["POD_IP"] = "127.0.0.1", ["REMOTING_PORT"] = $"{RemotingPort}", ["SMR_TOKEN"] = Token },
         };
         foreach (var (variable, value) in variables)
             launcher.Environment[variable] = value;

@@ -18,7 +18,7 @@ var builder = WebApplication.CreateBuilder(args);
 var settings = builder.Configuration;
 
 builder.Services.AddAkka("kiosk", akka => akka
-    .WithRemoting(settings["POD_IP"], 4053)
+    .WithRemoting(settings["POD_IP"], settings.GetValue("REMOTING_PORT", 4053))
     .WithClustering(new ClusterOptions { SplitBrainResolver = SplitBrainResolverOption.Default })
     .WithAkkaManagement(settings["POD_IP"], 8558)
     .WithTestBootstrap(serviceName: "kiosk", requiredContactPoints: 3)
