@@ -7,7 +7,7 @@ namespace Akka.Smr.Product.Simulation;
 [Trait("Category", "Quick")]
 public sealed class PlanTests
 {
-    private static readonly List<Plan> Drawn = [.. Enumerable.Range(1, 800).Select(static seed => Plan.Draw((ulong)seed))];
+    private static readonly List<Plan> Drawn = [.. Enumerable.Range(1, 1000).Select(static seed => Plan.Draw((ulong)seed))];
     private static readonly List<Plan> InCluster =
         [.. Enumerable.Range(1, 200).Select(static seed => ClusterPlanDrawer.Draw((ulong)seed, ["folders", "slots"]))];
 
@@ -21,7 +21,7 @@ public sealed class PlanTests
     });
 
     [Fact]
-    public void Eight_hundred_seeds_plan_every_pair() => Assert.Empty(Campaign.AllPairs.Except(
+    public void Thousand_seeds_plan_every_pair() => Assert.Empty(Campaign.AllPairs.Except(
         from plan in Drawn from workload in plan.Workloads from action in plan.Actions select (workload, action.Name)));
 
     [Fact]
