@@ -7,7 +7,8 @@ namespace Akka.Shared.Listeners;
 /// <remarks>
 /// A correct password is accepted at once, so that all clients can reconnect together. Delaying only the refusals would not slow guessing,
 /// because a client need not wait for them. So after a failure, further attempts for that user from that address are compared in turn, and
-/// each failure holds up that queue.
+/// each new guess holds up that queue. A repeated wrong password reveals nothing new, so it waits apart. Otherwise the clients that retry
+/// with an outdated password would keep out the others at their address.
 /// </remarks>
 /// <param name="settings">The listener's settings.</param>
 /// <param name="penalty">Takes as long as a failure holds up the queue.</param>
@@ -17,11 +18,16 @@ internal sealed class Passwords(IListenerSettings settings, Func<Task> penalty, 
     // Sources share a slot by their hash, which bounds both the memory and the guesses that a client with many addresses has outside the
     // queue.
     private const int Slots = 4096;
+    private const int MaxRefusedGuesses = 4096;
 
     private static readonly TimeSpan FailureMemory = TimeSpan.FromMinutes(1);
 
     private readonly SemaphoreSlim _queue = new(1);
+    private readonly SemaphoreSlim _repetitions = new(1);
     private readonly DateTimeOffset[] _queuedUntil = new DateTimeOffset[Slots];
+
+    // The hashes of the guesses that have had their turn. Only the login at the head of the queue uses them.
+    private readonly HashSet<string> _refusedGuesses = new(StringComparer.Ordinal);
 
     // Hashes have equal lengths, so the time of a comparison reveals nothing about a password.
     private readonly Dictionary<string, byte[]> _hashes =
@@ -48,17 +54,50 @@ internal sealed class Passwords(IListenerSettings settings, Func<Task> penalty, 
         await _queue.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            if (!isCorrect)
+            if (isCorrect)
+                return true;
+            if (RecordGuess(name, password))
+            {
                 await penalty().ConfigureAwait(false);
-            return isCorrect;
+                return false;
+            }
         }
         finally
         {
             _queue.Release();
         }
+
+        await DelayRepetition(cancellationToken).ConfigureAwait(false);
+        return false;
     }
 
-    public void Dispose() => _queue.Dispose();
+    public void Dispose()
+    {
+        _queue.Dispose();
+        _repetitions.Dispose();
+    }
 
     private static byte[] HashOf(string password) => SHA256.HashData(Encoding.UTF8.GetBytes(password));
+
+    /// <summary>Returns false if the same name and password have already been refused.</summary>
+    private bool RecordGuess(string name, string password)
+    {
+        if (_refusedGuesses.Count == MaxRefusedGuesses)
+            _refusedGuesses.Clear();
+        return _refusedGuesses.Add(Convert.ToHexString([.. HashOf(name), .. HashOf(password)]));
+    }
+
+    // A penalty may use a processor, so these also run one at a time.
+    private async Task DelayRepetition(CancellationToken cancellationToken)
+    {
+        await _repetitions.WaitAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await penalty().ConfigureAwait(false);
+        }
+        finally
+        {
+            _repetitions.Release();
+        }
+    }
 }

@@ -38,6 +38,21 @@ public sealed class PasswordsTests : IDisposable
     }
 
     [Fact]
+    public async Task Clients_that_repeat_an_outdated_password_delay_a_correct_login_at_their_address_only_once()
+    {
+        var outdated = Enumerable.Range(0, 400).Select(_ => LogIn("outdated", "gateway")).ToList();
+        var correct = LogIn("secret", "gateway");
+
+        (await _penalties.Reader.ReadAsync()).SetResult();
+
+        Assert.True(await correct.WaitAsync(Polling.DefaultTimeout));
+        Assert.DoesNotContain(outdated.Skip(1), static login => login.IsCompleted);
+        for (var i = 1; i < outdated.Count; i++)
+            (await _penalties.Reader.ReadAsync()).SetResult();
+        Assert.DoesNotContain(true, await Task.WhenAll(outdated));
+    }
+
+    [Fact]
     public async Task Address_logs_in_at_once_again_a_minute_after_its_failure()
     {
         var failure = LogIn("wrong", "client");
