@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Smr.Aggregates.Model;
+using Newtonsoft.Json;
 
 namespace Akka.Smr.Aggregates;
 
@@ -9,6 +10,10 @@ namespace Akka.Smr.Aggregates;
 /// <param name="Event">The event. An event of an older type is converted to the current type; see <see cref="IFormerEvent"/>.</param>
 public sealed record AggregateEvent(string AggregateId, long Sequence, object Event)
 {
+    // Akka's JSON serializer cannot read an immutable dictionary that has a reference id. Without metadata, the JSON is that of 1.3.0.
+    [JsonProperty(NullValueHandling = NullValueHandling.Ignore, TypeNameHandling = TypeNameHandling.None, IsReference = false)]
+    private readonly IReadOnlyDictionary<string, string>? _metadata;
+
     /// <summary>The wall clock of the leader that logged the command: for information only, since it may jump.</summary>
     public DateTimeOffset At { get; init; }
 
@@ -24,7 +29,12 @@ public sealed record AggregateEvent(string AggregateId, long Sequence, object Ev
     /// The metadata of the call or transaction that has persisted the event, such as the user and the trace; empty if it had none. The
     /// event of a timer or of an effect's result has the <c>correlation</c> and <c>causation</c> that those have inherited.
     /// </summary>
-    public IReadOnlyDictionary<string, string> Metadata { get; init; } = ImmutableDictionary<string, string>.Empty;
+    [JsonIgnore]
+    public IReadOnlyDictionary<string, string> Metadata
+    {
+        get => _metadata ?? ImmutableDictionary<string, string>.Empty;
+        init => _metadata = value is { Count: > 0 } ? value : null;
+    }
 
     /// <summary>The id of the transaction that has persisted the event; null for the event of a single command.</summary>
     public string? TransactionId { get; init; }

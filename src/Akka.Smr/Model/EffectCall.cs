@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using Newtonsoft.Json;
 
 namespace Akka.Smr.StateMachines;
 
@@ -15,11 +16,20 @@ namespace Akka.Smr.StateMachines;
 /// <param name="Attempt">The number of this attempt on the current leader, starting at 1.</param>
 public sealed record EffectCall(object Message, string Key, int Attempt) : INoSerializationVerificationNeeded
 {
+    // Akka's JSON serializer cannot read an immutable dictionary that has a reference id. Without metadata, the JSON is that of 1.3.0.
+    [JsonProperty(NullValueHandling = NullValueHandling.Ignore, TypeNameHandling = TypeNameHandling.None, IsReference = false)]
+    private readonly IReadOnlyDictionary<string, string>? _metadata;
+
     /// <summary>
     /// For an aggregate's effect, the metadata of the command that has started it, with that command's region, id and version as
     /// <c>causation</c>. Empty if the command had none, and for the effect of a replicated actor.
     /// </summary>
-    public IReadOnlyDictionary<string, string> Metadata { get; init; } = ImmutableDictionary<string, string>.Empty;
+    [JsonIgnore]
+    public IReadOnlyDictionary<string, string> Metadata
+    {
+        get => _metadata ?? ImmutableDictionary<string, string>.Empty;
+        init => _metadata = value is { Count: > 0 } ? value : null;
+    }
 }
 
 /// <summary>
