@@ -44,7 +44,10 @@ internal interface IProjectionStore
     /// <summary>Replaces the row and resets the application's tables, if the row has a lower version.</summary>
     Task Reset(ProjectionRow next, CancellationToken cancellation);
 
-    /// <summary>Replaces the row and applies any number of events. Returns false, and does neither, if the row has another token.</summary>
+    /// <summary>
+    /// Replaces the row and applies any number of events. Returns false, and does neither, if the row has another token. It may also do so
+    /// while another runner's transaction is open.
+    /// </summary>
     /// <exception cref="EventFailedException">The failure may be caused by one of the events.</exception>
     Task<bool> Apply(long token, ProjectionRow next, IReadOnlyList<object> events, CancellationToken cancellation);
 

@@ -16,6 +16,7 @@ internal sealed class ProjectionRunner(ProjectionContext context)
     private readonly ProjectionRetention _retention = new(context);
     private readonly BatchLimit _limit = new();
     private (long Token, TimeSpan Since)? _seen;
+    private long? _triedToken;
     private TimeSpan _retryAfter;
     private string? _logged;
 
@@ -99,7 +100,11 @@ internal sealed class ProjectionRunner(ProjectionContext context)
             + "name. To rebuild this one from the other source, raise its version.");
         await source.Probe(cancellation).ConfigureAwait(false);
         await TakeTurn(new ProjectionTurn(context, source, row, _limit), cancellation).ConfigureAwait(false);
-        return FirstPause;
+
+        // A turn replaces the token, and so does a runner that comes first. The same token therefore means that the row is locked.
+        var isLocked = _triedToken == row.Token;
+        _triedToken = row.Token;
+        return isLocked ? context.Settings.PollInterval : FirstPause;
     }
 
     /// <summary>Also shows the row in the status.</summary>

@@ -23,6 +23,10 @@ internal sealed class ProjectionTables(string name)
         where current_setting('idle_in_transaction_session_timeout') = '0';
         """;
 
+    // A node that waited for the lock of a slow batch would get the token at its rollback, before the failing event is found.
+    private const string UnlessLocked =
+        " and name in (select name from smr_projections where name = @name and token = @expected for update skip locked)";
+
     private const string Update = """
         update smr_projections set version = @version, source = @source, token = @token, positions = @positions, runner = @runner,
           lag_ms = @lag, problem = @problem, is_stopped = @stopped where name = @name and
@@ -51,14 +55,18 @@ internal sealed class ProjectionTables(string name)
         }
     }
 
-    /// <summary>Replaces the row if it has a token or, for null, a lower version. Returns false if it does not.</summary>
+    /// <summary>
+    /// Replaces the row if it has a token or, for null, a lower version. Returns false if it does not. In PostgreSQL, a write with a token
+    /// also returns false while another transaction has locked the row.
+    /// </summary>
     public async Task<bool> Replace(DbTransaction transaction, long? token, ProjectionRow next, CancellationToken cancellation)
     {
         var isPostgreSql = transaction.GetType().Namespace == "Npgsql";
+        var condition = token is null ? "version < @version" : $"token = @expected{(isPostgreSql ? UnlessLocked : "")}";
         var changed = await Execute(
             transaction.Connection!,
             transaction,
-            $"{(isPostgreSql ? LimitIdleTime : "")}{Update} {(token is null ? "version < @version" : "token = @expected")}",
+            $"{(isPostgreSql ? LimitIdleTime : "")}{Update} {condition}",
             cancellation,
             ("version", next.Version),
             ("source", next.Source),

@@ -80,6 +80,23 @@ public sealed class ProjectionStoreTests
     }
 
     [PostgreSqlFact]
+    public async Task Runner_keeps_its_token_if_another_node_tries_to_take_over_during_a_batch_that_fails()
+    {
+        await using var database = await TestDatabase.PostgreSql();
+        var (store, isTaken) = (await Start(database), (bool?)null);
+        _texts.Faults.Enqueue(async _ =>
+        {
+            isTaken = await store.Apply(First.Token, First with { Token = 3 }, [], default);
+            throw new FormatException();
+        });
+
+        await Assert.ThrowsAsync<EventFailedException>(() => store.Apply(First.Token, Second, [EventOf("a"), EventOf("b")], default));
+
+        Assert.False(isTaken);
+        Assert.True(await store.Apply(First.Token, Second, [EventOf("a")], default));
+    }
+
+    [PostgreSqlFact]
     public async Task Transaction_limits_its_idle_time_unless_the_server_does()
     {
         await using var database = await TestDatabase.PostgreSql();
