@@ -16,7 +16,8 @@ public static class SmrAggregateHistoryExtensions
         return archive.Settings.History.Length > 0
             ? new AggregateHistory(archive)
             : throw new InvalidOperationException(
-                $"The region \"{region}\" has no history. Set akka.smr.regions.{region}.history to the name of a replicated journal.");
+                $"The region \"{region}\" has no history. Set akka.smr.regions.{region}.history to the name of a replicated journal. "
+                + "The journal needs a DataFolder, but the region can stay in PostgreSQL, as docs/operations/follow-cluster.md shows.");
     }
 
     /// <summary>

@@ -207,5 +207,6 @@ internal sealed class RegionRebuild
 
     private string NoHistory(string node) =>
         $"The region \"{Name}\" cannot be rebuilt, because it has no history on {node}. Set akka.smr.regions.{Name}.history to the name of "
-        + "a replicated journal on all nodes. The history then copies the events that the shards have retained.";
+        + "a replicated journal on all nodes. The history then copies the events that the shards have retained. The journal needs a "
+        + "DataFolder, but the region can stay in PostgreSQL, as docs/operations/follow-cluster.md shows.";
 }
