@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
+using Akka.Cluster;
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
 using Akka.Configuration;
@@ -11,6 +12,7 @@ using Akka.Smr.Aggregates.Hosting;
 using Akka.Smr.Hosting.Testing;
 using Akka.Smr.Hosting.Tests.ExistingCluster;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Xunit;
 
 namespace Akka.Smr.Hosting.Tests;
@@ -54,6 +56,49 @@ public sealed class HostedClusterTests
         Assert.False(production.Pending());
         Assert.False(Directory.Exists(data));
         Assert.False(Directory.Exists(temporary));
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task Akka_cluster_forms_again_after_its_nodes_have_crashed_in_turn()
+    {
+        await using var shop = await HostedCluster.Start(static akka => akka.AddHocon("akka.loglevel = OFF", HoconAddMode.Prepend));
+        await shop.Restart("n1");
+        await AssertAllAreUp();
+
+        // The first of these nodes has no seed left that is a member.
+        await shop.Kill("n2");
+        await shop.Restart("n1");
+        await shop.Restart("n3");
+        await shop.Restart("n2");
+        await AssertAllAreUp();
+
+        async Task AssertAllAreUp()
+        {
+            await shop.WaitUntilServing();
+            Assert.All(shop.Nodes, node => Assert.Equal(MemberStatus.Up, Akka.Cluster.Cluster.Get(shop.System(node)).SelfMember.Status));
+        }
+    }
+
+    [Fact]
+    public async Task Hosted_service_starts_after_the_actors_and_no_journal_keeps_its_class()
+    {
+        var settings = new HostedClusterSettings { Nodes = 1, Services = static services => services.AddHostedService<NeedsActor>() };
+        await using var shop = await HostedCluster.Start(
+            static akka => akka
+                .AddHocon(
+                    """
+                    akka.loglevel = OFF
+                    akka.persistence.journal { plugin = shop-journal, sql.connection-string = "The extension adds the class." }
+                    shop-journal.class = "Missing.Journal, Missing"
+                    """,
+                    HoconAddMode.Prepend)
+                .StartActors(static (system, registry) => registry.Register<NeedsActor>(system.DeadLetters)),
+            settings);
+
+        var config = shop.System().Settings.Config;
+        Assert.Contains("KeptJournal", config.GetString("shop-journal.class"), StringComparison.Ordinal);
+        Assert.Contains("KeptJournal", config.GetString("akka.persistence.journal.sql.class"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -102,5 +147,12 @@ public sealed class HostedClusterTests
                 options.State = AggregateStorage.Disk;
                 options.DataFolder = data;
             });
+    }
+
+    public sealed class NeedsActor(ActorRegistry registry) : IHostedService
+    {
+        public Task StartAsync(CancellationToken cancellationToken) => Task.FromResult(registry.Get<NeedsActor>());
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
     }
 }

@@ -7,6 +7,7 @@ using Akka.Shared;
 using Akka.Smr.Hosting.Defaults;
 using Akka.Smr.Hosting.Startup;
 using Akka.Smr.Transport.Isolation;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Akka.Smr.Hosting.Testing;
 
@@ -97,14 +98,19 @@ public sealed class HostedCluster : IAsyncDisposable
     /// <exception cref="InvalidOperationException">The node is not running.</exception>
     public IServiceProvider Services(string? node = null) => FindOrAny(node).Services;
 
-    /// <summary>Waits until all groups and regions serve each node that is running and not isolated.</summary>
+    /// <summary>
+    /// Waits until all groups and regions serve each node that is running and not isolated. If those are all nodes, it also waits until
+    /// they are up in the Akka cluster.
+    /// </summary>
     /// <exception cref="TimeoutException">They do not serve in time. The message has the reason.</exception>
-    public Task WaitUntilServing()
+    public async Task WaitUntilServing()
     {
+        await WaitUntilAllAreUp().ConfigureAwait(false);
         var waits = Reachable.Where(static host => host.System.HasExtension<Smr>()).Select(static host => Smr.Get(host.System).Service)
             .ToList();
         _hosted.UnionWith(waits.SelectMany(static wait => wait.HostedNames));
-        return Task.WhenAll(waits.Select(wait => wait.For([.. wait.Names.Where(_hosted.Contains)], _settings.Timeout, default)));
+        await Task.WhenAll(waits.Select(wait => wait.For([.. wait.Names.Where(_hosted.Contains)], _settings.Timeout, default)))
+            .ConfigureAwait(false);
     }
 
     /// <summary>Ends a node at once, as a crash does. Akka.Cluster finds it unreachable, until it is downed or restarted.</summary>
@@ -118,7 +124,9 @@ public sealed class HostedCluster : IAsyncDisposable
     {
         await Kill(node).ConfigureAwait(false);
         var host = Find(node);
-        Create(host, _nodes.FindAll(static other => other.IsRunning) is [_, ..] others ? others : [host]);
+
+        // Nodes that still wait to join cannot admit another one.
+        Create(host, _nodes.Exists(static other => other.CanAdmit) ? _nodes.FindAll(other => other != host) : [host]);
         await Start([host]).ConfigureAwait(false);
     }
 
@@ -148,8 +156,6 @@ public sealed class HostedCluster : IAsyncDisposable
         }
     }
 
-    private static bool IsInCluster(NodeHost host) => host.System.Settings.ProviderSelectionType is ProviderSelection.Cluster;
-
     private static int CountUp(Cluster.Cluster seen) => seen.State.Members.Count(static member => member.Status == MemberStatus.Up);
 
     private async Task StartNodes()
@@ -165,8 +171,9 @@ public sealed class HostedCluster : IAsyncDisposable
         foreach (var host in _nodes)
             Create(host, [_nodes[0]]);
         await Start(_nodes).ConfigureAwait(false);
-        await WaitUntilAllAreUp().ConfigureAwait(false);
         await WaitUntilServing().ConfigureAwait(false);
+        if (_nodes.Find(static host => !host.IsRunning) is { } stopped)
+            throw new InvalidOperationException($"The actor system of {stopped.Node.Name} has terminated during its start. See its log.");
     }
 
     private async Task Start(List<NodeHost> hosts)
@@ -187,9 +194,11 @@ public sealed class HostedCluster : IAsyncDisposable
 
     private async Task WaitUntilAllAreUp()
     {
-        var clusters = _nodes.Where(IsInCluster).Select(static host => Cluster.Cluster.Get(host.System)).ToList();
+        var clusters = _nodes.Select(static host => host.Cluster).OfType<Cluster.Cluster>().ToList();
         var started = Stopwatch.GetTimestamp();
-        while (clusters.Find(one => CountUp(one) < clusters.Count) is { } late)
+
+        // A node that is down or cut off keeps others from coming up, until the split brain resolver has decided.
+        while (Reachable.Count == _nodes.Count && clusters.Find(one => CountUp(one) < clusters.Count) is { } late)
         {
             if (Stopwatch.GetElapsedTime(started) > _settings.Timeout)
             {
@@ -202,8 +211,10 @@ public sealed class HostedCluster : IAsyncDisposable
         }
     }
 
-    private void Create(NodeHost host, List<NodeHost> seeds) => host.Create(services =>
+    private void Create(NodeHost host, List<NodeHost> seeds) => host.Create(isFirstSeed: seeds[0] == host, services =>
     {
+        // Hosted services start in the order of their registration, and those of the test may need the actors.
+        services.AddHostedService<AkkaHostedService>();
         _settings.Services?.Invoke(services);
         services.AddAkka(_settings.SystemName, (akka, provider) =>
         {

@@ -14,7 +14,7 @@ public sealed record HostedClusterSettings
 
     /// <summary>
     /// Registers the services that the actors need, and any logging. It runs at each start of a node, so register an instance to share it
-    /// between the nodes and the test. <see cref="HostedNode"/> is always registered.
+    /// between the nodes and the test. <see cref="HostedNode"/> is always registered. Hosted services start after the actors.
     /// </summary>
     public Action<IServiceCollection>? Services { get; init; }
 

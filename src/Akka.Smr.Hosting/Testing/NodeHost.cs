@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Cluster;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -10,6 +11,7 @@ internal sealed class NodeHost(HostedNode node, ReservedPorts ports)
 {
     private IHost? _host;
     private ActorSystem? _system;
+    private bool _isFirstSeed;
 
     public HostedNode Node => node;
 
@@ -22,9 +24,23 @@ internal sealed class NodeHost(HostedNode node, ReservedPorts ports)
 
     public ActorSystem System => IsRunning ? _system! : throw NotRunning();
 
-    /// <summary>Creates the host and its actor system, which then listens.</summary>
-    public void Create(Action<IServiceCollection> configure)
+    /// <summary>The node's view of the Akka cluster; null if it is not running, or has only remoting.</summary>
+    public Akka.Cluster.Cluster? Cluster => IsRunning && _system!.Settings.ProviderSelectionType is ProviderSelection.Cluster
+        ? Akka.Cluster.Cluster.Get(_system)
+        : null;
+
+    /// <summary>True if other nodes can join the Akka cluster through this one, now or once it has joined itself.</summary>
+    public bool CanAdmit => Cluster?.SelfMember.Status switch
     {
+        MemberStatus.Joining or MemberStatus.WeaklyUp or MemberStatus.Up => true,
+        MemberStatus.Removed => _isFirstSeed,
+        _ => false,
+    };
+
+    /// <summary>Creates the host and its actor system, which then listens.</summary>
+    public void Create(bool isFirstSeed, Action<IServiceCollection> configure)
+    {
+        _isFirstSeed = isFirstSeed;
         _host = new HostBuilder().ConfigureServices(services =>
         {
             services.AddSingleton<IHostLifetime, TestLifetime>().AddSingleton(node);

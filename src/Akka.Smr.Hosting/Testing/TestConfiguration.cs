@@ -40,13 +40,10 @@ internal sealed class TestConfiguration(Config application, HostedNode node, IRe
         AddFolders();
         AddSections("group", "groups", expectKey: "bootstrap-expect", groupPrefix: "");
         AddSections("region", "regions", expectKey: "expect-nodes", groupPrefix: "group.");
-        if (disk is not null)
-        {
-            ReplacePlugins("journal", KeptJournal.TypeName, disk);
-            ReplacePlugins("snapshot-store", KeptSnapshotStore.TypeName, disk);
-        }
-
-        return _akka.ToConfig();
+        return disk is null
+            ? _akka.ToConfig()
+            : _akka.ToConfig().WithFallback(ReplacePlugins("journal", KeptJournal.TypeName, disk))
+                .WithFallback(ReplacePlugins("snapshot-store", KeptSnapshotStore.TypeName, disk));
     }
 
     private void AddNetwork(ReservedPorts ports, IEnumerable<HostedNode> seeds)
@@ -122,20 +119,30 @@ internal sealed class TestConfiguration(Config application, HostedNode node, IRe
     }
 
     /// <summary>Replaces only the classes of the plugins, so that their event adapters stay.</summary>
-    private void ReplacePlugins(string kind, string type, string disk)
+    private Config ReplacePlugins(string kind, string type, string disk) => ReplacedPlugins(kind).Aggregate(Config.Empty, (all, plugin) =>
     {
-        foreach (var plugin in ReplacedPlugins(kind))
-        {
-            _akka.Add($"persistence.{kind}.{plugin}.class", type);
-            _akka.Add($"persistence.{kind}.{plugin}.disk", $"{disk} {plugin}");
-        }
+        var section = new HoconSection(plugin);
+        section.Add("class", type);
+        section.Add("disk", $"{disk} {plugin}");
+        return all.WithFallback(section.ToConfig());
+    });
+
+    /// <summary>Returns the paths of the plugins that could reach a database. The default plugin may have any path.</summary>
+    private IEnumerable<string> ReplacedPlugins(string kind)
+    {
+        var parent = $"akka.persistence.{kind}.";
+        var names = KeysOf(parent.TrimEnd('.')).Union([HoconSection.Quote(kind == "journal" ? "inmem" : "local")]);
+        var paths = names.Select(name => parent + name);
+        if (application.GetString($"{parent}plugin", "") is { Length: > 0 } chosen && !chosen.StartsWith(parent, StringComparison.Ordinal))
+            paths = paths.Append(chosen);
+        return paths.Where(path => !IsOwnPlugin(path));
     }
 
-    private IEnumerable<string> ReplacedPlugins(string kind) => KeysOf($"akka.persistence.{kind}")
-        .Where(plugin => application.GetValue($"akka.persistence.{kind}.{plugin}").GetChildObject("class")?.GetString() is { } type
-            && !type.StartsWith("Akka.Persistence.Log.", StringComparison.Ordinal)
-            && !type.StartsWith("Akka.Smr.Persistence.", StringComparison.Ordinal))
-        .Union([HoconSection.Quote(kind == "journal" ? "inmem" : "local")]);
+    /// <summary>A section has no class yet if the plugin's extension adds its defaults after the start.</summary>
+    private bool IsOwnPlugin(string path) => application.GetValue(path)?.GetChildObject("class")?.GetString() is { } type
+        ? type.StartsWith("Akka.Persistence.Log.", StringComparison.Ordinal)
+            || type.StartsWith("Akka.Smr.Persistence.", StringComparison.Ordinal)
+        : path.EndsWith(".\"smr\"", StringComparison.Ordinal);
 
     private bool HasEntries(string path) => application.GetValue(path) is { } list && list.IsArray() && list.GetArray().Count > 0;
 
