@@ -18,8 +18,10 @@ internal static class CallMetadata
     /// <summary>The limit of a caller's keys and values in UTF-8. Every event of the command repeats them.</summary>
     public const int MaxBytes = 1024;
 
+    /// <summary>The key of the entry that names the command which has started a timer or an effect.</summary>
+    public const string Causation = "causation";
+
     private const string Correlation = "correlation";
-    private const string Causation = "causation";
     private const string TraceParent = "traceparent";
 
     private static readonly ImmutableSortedDictionary<string, string> Empty =

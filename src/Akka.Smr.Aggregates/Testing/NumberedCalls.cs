@@ -1,4 +1,5 @@
 using System.Globalization;
+using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Calls;
 using Akka.Smr.Extensibility;
 
@@ -29,7 +30,9 @@ internal static class NumberedCalls
 
     public static NumberedEvent Identify(AggregateEvent happened)
     {
-        return new NumberedEvent(happened.AggregateId, happened.Sequence, NumberIn(CallKey), NumberIn(AttemptKey) ?? 0, happened.IsLast);
+        // An effect may pass the metadata of its call on to further commands, as a saga does.
+        var call = happened.Metadata.ContainsKey(CallMetadata.Causation) ? null : NumberIn(CallKey);
+        return new NumberedEvent(happened.AggregateId, happened.Sequence, call, NumberIn(AttemptKey) ?? 0, happened.IsLast);
 
         long? NumberIn(string key) =>
             long.TryParse(happened.Metadata.GetValueOrDefault(key), CultureInfo.InvariantCulture, out var number) ? number : null;

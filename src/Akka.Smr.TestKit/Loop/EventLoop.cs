@@ -116,7 +116,8 @@ internal sealed class EventLoop(ulong seed, bool keepsText)
         _wrongThreadError = new SimulationException(string.Create(
             CultureInfo.InvariantCulture,
             $"seed {seed}, step {Steps}: the simulated world was accessed from a thread other than the one that created "
-            + $"it:\n{Environment.StackTrace}"));
+            + $"it. Look for Task.Delay, Task.Yield, Task.Run or I/O, also in the substitutes of services. These must return completed "
+            + $"tasks. The access came from:\n{Environment.StackTrace}"));
         throw _wrongThreadError;
     }
 

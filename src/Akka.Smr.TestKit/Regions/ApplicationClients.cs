@@ -96,6 +96,10 @@ internal sealed class ApplicationClients(RegionParts parts)
         return task;
     }
 
+    /// <summary>In production, such an exception ends one request, and is no mistake of the application.</summary>
+    private static bool IsDueToFault(Exception? thrown) =>
+        thrown is SmrUnknownOutcomeException || (thrown is SmrRejectedException rejected && !ClientProgress.IsPermanent(rejected.Reason));
+
     private void Measure(Task operation)
     {
         _started++;
@@ -110,9 +114,17 @@ internal sealed class ApplicationClients(RegionParts parts)
     private void OnEnded(string name, SimulatedNode node, Task task)
     {
         _running.Remove(name);
+        if (IsDueToFault(task.Exception?.InnerException))
+        {
+            parts.World.CountFault("operation failed");
+            parts.Timeline.Add($"an operation of {name} ends with {task.Exception!.InnerException!.GetType().Name}");
+            return;
+        }
+
         if (task.IsCompleted)
         {
             task.GetAwaiter().GetResult();
+            parts.Progress.Note(task);
             Completed++;
             return;
         }

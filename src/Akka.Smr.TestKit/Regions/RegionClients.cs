@@ -69,8 +69,7 @@ internal sealed class RegionClients(RegionParts parts)
 
     private static bool IsFinal(SmrResult<object?> result) => result.Outcome switch
     {
-        SmrOutcome.Rejected =>
-            result.Rejection is SmrRejection.TooLarge or SmrRejection.NotSerializable or SmrRejection.NotHandled or SmrRejection.KeyReused,
+        SmrOutcome.Rejected => ClientProgress.IsPermanent(result.Rejection),
         SmrOutcome.Unknown => result.Unknown == UnknownReason.UnreadableReply,
         _ => true,
     };
@@ -102,7 +101,10 @@ internal sealed class RegionClients(RegionParts parts)
             else
             {
                 Finish(region, call, found);
-                ended?.Invoke();
+                if (ended is null)
+                    return;
+                parts.Progress.Note(found.Result);
+                ended();
             }
         }
 

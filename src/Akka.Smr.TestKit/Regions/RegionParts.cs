@@ -8,7 +8,7 @@ namespace Akka.Smr.TestKit.Regions;
 internal sealed class RegionParts : NodeParts
 {
     public const string AwaitAdvice =
-        "It may await only calls of the Smr that it gets, and not Ask, Task.Delay or Task.Run, which use real time and threads.";
+        "It may await only calls of its Smr and the cluster's Delay, and not Ask, Task.Delay or Task.Run, which use real time and threads.";
 
     /// <summary>The virtual time in which a cluster without faults must recover from any earlier ones.</summary>
     public static readonly TimeSpan RecoveryTimeout = TimeSpan.FromMinutes(2);
@@ -49,6 +49,7 @@ internal sealed class RegionParts : NodeParts
         Clients = new RegionClients(this);
         Applications = new ApplicationClients(this);
         Invariants = new Invariants(this);
+        Progress = new ClientProgress(this);
 
         // The commands of transactions, timers and effects fail without a client of the simulator seeing it.
         World.Trace.Logged = (node, text) =>
@@ -72,6 +73,8 @@ internal sealed class RegionParts : NodeParts
 
     public Invariants Invariants { get; }
 
+    public ClientProgress Progress { get; }
+
     public override string Account => $"\n{Timeline}";
 
     public override string Hint => Deployer.CanRollBack
@@ -88,6 +91,7 @@ internal sealed class RegionParts : NodeParts
         Timeline.Add("the regions serve, and the script starts");
         _script(new SimulatedRegions(this));
         new RegionVerification(this).Verify();
+        Progress.Check();
         var answered = Clients.Answered + Applications.Completed;
         return answered > 0 || Clients.LastRejection is not { } rejection
             ? answered

@@ -1,7 +1,9 @@
 using System.Runtime.CompilerServices;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Retries;
+using Akka.Smr.Runtime;
 using Akka.Smr.TestKit.Clusters;
+using Akka.Smr.TestKit.Loop;
 
 namespace Akka.Smr.TestKit.Regions;
 
@@ -73,11 +75,13 @@ public sealed class SimulatedRegions : SimulatedNodes
 
     /// <summary>
     /// Starts clients that keep running your application's code, such as a transaction. Each operation runs on some node, and ends
-    /// unfinished if that node stops. It is not repeated. An exception fails the test.
+    /// unfinished if that node stops. It is not repeated. An exception fails the test, unless it reports an unknown outcome or a
+    /// rejection that a fault can cause.
     /// </summary>
     /// <param name="count">The number of clients.</param>
     /// <param name="operation">
-    /// One operation. It may await only calls of the <see cref="Smr"/> that it receives, and take random values only from the generator.
+    /// One operation. It may await only <see cref="Delay"/> and calls of the <see cref="Smr"/> that it receives, and take random values
+    /// only from the generator.
     /// </param>
     public void StartClients(int count, Func<Smr, SeededRandom, Task> operation)
     {
@@ -101,6 +105,19 @@ public sealed class SimulatedRegions : SimulatedNodes
     {
         ArgumentNullException.ThrowIfNull(operation);
         _parts.Applications.Await(operation).GetAwaiter().GetResult();
+    }
+
+    /// <summary>Replaces <c>Task.Delay</c> in an operation, for example between retries. It waits in virtual time.</summary>
+    /// <param name="smr">The <see cref="Smr"/> that the operation has received. If its node stops, the wait never ends.</param>
+    /// <param name="time">The time to wait.</param>
+    /// <exception cref="ArgumentException">The <see cref="Smr"/> does not belong to a node of this cluster.</exception>
+    public Task Delay(Smr smr, TimeSpan time)
+    {
+        ArgumentNullException.ThrowIfNull(smr);
+        ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
+        return smr.System.Scheduler is SimulatedScheduler scheduler && World.Nodes.Contains(scheduler.Process.Node)
+            ? new TaskClock(smr.System).Delay(time)
+            : throw new ArgumentException("Pass the Smr that the operation has received from this cluster.", nameof(smr));
     }
 
     /// <summary>
