@@ -36,10 +36,17 @@ internal sealed class EraserActor(GroupSettings settings, SurvivorReport? leader
     // The number of records read at a time.
     private const int StepRecords = 128;
 
+    // At a standby: the report of the primary's leader, once a log has needed it.
+    private SurvivorReport? _primaryLeader;
+    private bool _awaitsPrimary;
+
+    private SiteView Site => SiteContext.Of(Context.System).ViewFor(Settings.Owner);
+
     /// <summary>Creates the props for a group that has, or may have, run on this node with these settings.</summary>
     /// <param name="system">The node.</param>
     /// <param name="requested">The settings.</param>
-    /// <param name="leader">The report of the group's leader. The data is kept if it has committed entries that the leader lacks.</param>
+    /// <param name="leader">The report of the group's leader. The data is kept if it has committed entries that the leader lacks.
+    /// A standby passes null, and the eraser asks the primary if a log is of another epoch.</param>
     public static Props Props(ExtendedActorSystem system, GroupSettings requested, SurvivorReport? leader = null)
     {
         var settings = PluginInstances.DeclareAndValidate(
@@ -52,6 +59,20 @@ internal sealed class EraserActor(GroupSettings settings, SurvivorReport? leader
         Actor.Props.Create(() => new EraserActor(settings, repaired, true));
 
     protected override ILocalMessage ResultOf(string? failure) => new Erased(failure);
+
+    protected override void OnReceive(object message)
+    {
+        if (message is not SurvivorReport report)
+        {
+            base.OnReceive(message);
+        }
+        else if (_awaitsPrimary && report.IsLeader)
+        {
+            _primaryLeader = report;
+            _awaitsPrimary = false;
+            Next();
+        }
+    }
 
     protected override IEnumerable<Action> Steps()
     {
@@ -124,7 +145,9 @@ internal sealed class EraserActor(GroupSettings settings, SurvivorReport? leader
         var conflict = onlyReplaced && last is not null && last.Group.Id != leader!.Group.Id
             ? $"It belongs to another group of this name, {last.Group}."
             : last?.Record.Conflict;
-        if (conflict is null && leader is not null)
+        if (conflict is null && leader is null && last is not null && FindForkedCut(last.Group) is { } cut)
+            yield return () => AskPrimary(cut);
+        if (conflict is null && (leader ?? _primaryLeader) is { } report)
         {
             var history = new StoredHistory();
             for (var from = Math.Max(1, last?.NeededFrom ?? end - StepRecords); from <= end; from += StepRecords)
@@ -135,12 +158,15 @@ internal sealed class EraserActor(GroupSettings settings, SurvivorReport? leader
                     history.Add(null);
             }
 
-            conflict = history.FindConflict(leader);
-            if (!onlyReplaced && history.FindLoss(leader, ConsentFor(leader.Group)) is { } loss)
+            conflict = history.FindConflict(report);
+            if (!onlyReplaced && history.FindLoss(report, ConsentFor(report.Group)) is { } loss)
             {
+                var remedy = Site.Role == SiteRole.Standby
+                    ? "call SiteClient.Rejoin"
+                    : "move the shard to this node, and call SmrClient.DiscardSupersededReplica";
                 throw new IOException(
                     $"it is from before a recovery or promotion, and may be the only copy of acknowledged data. {loss} Copy this node's "
-                    + "storage if you need that data. Then move the shard to this node, and call SmrClient.DiscardSupersededReplica");
+                    + $"storage if you need that data. Then {remedy}");
             }
         }
 
@@ -152,11 +178,30 @@ internal sealed class EraserActor(GroupSettings settings, SurvivorReport? leader
         }
     }
 
-    private Consent ConsentFor(GroupId group)
+    /// <summary>Returns a standby's position of the group if a log is of another epoch, and no rejoin has named that epoch.</summary>
+    private CutPosition? FindForkedCut(GroupId own)
     {
-        var site = SiteContext.Of(Context.System);
-        return Consent.Of(site.ViewFor(Settings.Owner), site.Settings.Name, group);
+        if (Site.Cut?.Find(Settings.Name) is not { } cut || cut.Group.Id != own.Id || cut.Group == own)
+            return null;
+        return DiscardRule.Decide(new LocalLog(own, Last: null), cut.Group, ancestry: null, ConsentFor(own)).Discards ? null : cut;
     }
+
+    private void AskPrimary(CutPosition cut)
+    {
+        var inspect = new RecoveryRequest(Settings.Name, RecoveryStep.Inspect) { WantsAncestry = true };
+        var provider = ((ExtendedActorSystem)Context.System).Provider;
+        foreach (var address in cut.Addresses)
+        {
+            if (AddressCache.TryParse(address, out var node))
+                provider.ResolveActorRef(GroupPaths.ReplicaAt(node, Settings.Name)).Tell(inspect, Self);
+        }
+
+        _awaitsPrimary = true;
+        var silence = new IOException("it is from before a recovery or promotion, and the primary's leader has not answered to compare it");
+        Timers.StartSingleTimer(nameof(AskPrimary), new Status.Failure(silence), Settings.RequestTimeout);
+    }
+
+    private Consent ConsentFor(GroupId group) => Consent.Of(Site, SiteContext.Of(Context.System).Settings.Name, group);
 
     private static StoredRecord? ReadableRecordIn(IPersistentRepresentation? stored)
     {

@@ -59,6 +59,8 @@ internal sealed class StoredHistory
     /// <summary>Describes how the group's leader contradicts the records; null if it does not.</summary>
     public string? FindConflict(SurvivorReport leader)
     {
+        if (_group.Succeeds(leader.Group))
+            return $"This member has the data of {_group}, from a later recovery or promotion than its group, {leader.Group}.";
         if (leader.Group != _group || _committed == default)
             return null;
         var (own, other) = (new EntryFingerprint(_committed, _termHashes.GetValueOrDefault(_committed.Term)), leader.LastCommitted);
