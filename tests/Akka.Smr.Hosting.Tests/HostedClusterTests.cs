@@ -60,6 +60,31 @@ public sealed class HostedClusterTests
 
     [Fact]
     [Trait("Category", "Long")]
+    public async Task Shards_answer_after_their_coordinator_has_moved_from_a_crashed_node()
+    {
+        var activity = new ShopActivity();
+        await using var shop = await HostedCluster.Start(akka => akka
+            .WithClustering()
+            .AddHocon("akka { loglevel = OFF, cluster.down-removal-margin = 1 s }", HoconAddMode.Prepend)
+            .AddHocon("akka.cluster.sharding.retry-interval = 200 ms", HoconAddMode.Prepend)
+            .WithShardRegion<Cart>(
+                "carts", id => Props.Create(() => new Cart(id, activity)), HashCodeMessageExtractor.Create(3, static _ => null), new()));
+        Assert.Equal("tea", await Add("tea"));
+
+        foreach (var node in shop.Nodes)
+        {
+            await shop.Restart(node);
+            await shop.WaitUntilServing();
+        }
+
+        Assert.Equal("tea milk", await Add("milk"));
+
+        Task<string> Add(string item) =>
+            shop.Get<Cart>().Ask<string>(new ShardingEnvelope("ann", new AddItem(item)), Polling.DefaultTimeout);
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
     public async Task Akka_cluster_forms_again_after_its_nodes_have_crashed_in_turn()
     {
         await using var shop = await HostedCluster.Start(static akka => akka.AddHocon("akka.loglevel = OFF", HoconAddMode.Prepend));
@@ -97,8 +122,8 @@ public sealed class HostedClusterTests
             settings);
 
         var config = shop.System().Settings.Config;
-        Assert.Contains("KeptJournal", config.GetString("shop-journal.class"), StringComparison.Ordinal);
-        Assert.Contains("KeptJournal", config.GetString("akka.persistence.journal.sql.class"), StringComparison.Ordinal);
+        Assert.Contains("HostedJournal", config.GetString("shop-journal.class"), StringComparison.Ordinal);
+        Assert.Contains("HostedJournal", config.GetString("akka.persistence.journal.sql.class"), StringComparison.Ordinal);
     }
 
     [Fact]

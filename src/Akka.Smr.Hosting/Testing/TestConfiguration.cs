@@ -42,8 +42,8 @@ internal sealed class TestConfiguration(Config application, HostedNode node, IRe
         AddSections("region", "regions", expectKey: "expect-nodes", groupPrefix: "group.");
         return disk is null
             ? _akka.ToConfig()
-            : _akka.ToConfig().WithFallback(ReplacePlugins("journal", KeptJournal.TypeName, disk))
-                .WithFallback(ReplacePlugins("snapshot-store", KeptSnapshotStore.TypeName, disk));
+            : _akka.ToConfig().WithFallback(ReplacePlugins("journal", HostedJournal.TypeName, disk))
+                .WithFallback(ReplacePlugins("snapshot-store", HostedSnapshotStore.TypeName, disk));
     }
 
     private void AddNetwork(ReservedPorts ports, IEnumerable<HostedNode> seeds)
