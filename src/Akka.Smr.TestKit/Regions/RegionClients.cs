@@ -57,6 +57,13 @@ internal sealed class RegionClients(RegionParts parts)
     {
         ArgumentException.ThrowIfNullOrEmpty(id);
         ArgumentNullException.ThrowIfNull(message);
+        if (message is SmrKeyedCommand or SmrCommand or SmrQuery)
+        {
+            throw new ArgumentException(
+                $"Pass the message without its {message.GetType().Name}, because these calls have keys of their own and read linearizably. "
+                + "To choose a key or a consistency, call smr.Aggregates(region) inside Await.", nameof(message));
+        }
+
         var call = new TestedCall(_calls.Count + 1, id, message, ++_events);
         _calls.Add((region.Name, call));
         _open[call.Number] = (call, null);

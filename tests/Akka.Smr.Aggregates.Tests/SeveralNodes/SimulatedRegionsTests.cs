@@ -82,6 +82,8 @@ public sealed class SimulatedRegionsTests(ITestOutputHelper output)
         Assert.Throws<SmrRejectedException>(() => cluster.Ask<int>("accounts", "ann", new Book()));
         var unknown = Assert.Throws<ArgumentException>(() => cluster.Send("acounts", "ann", new Book()));
         Assert.Contains("This test runs [accounts]", unknown.Message, StringComparison.Ordinal);
+        var keyed = Assert.Throws<ArgumentException>(() => cluster.Send("accounts", "ann", new SmrKeyedCommand(new Deposit(1), "key")));
+        Assert.Contains("inside Await", keyed.Message, StringComparison.Ordinal);
         Assert.Throws<ArgumentException>(() => cluster.Deploy(new SimulatedRelease(Props.Create<Booking>())));
         Assert.Throws<NotSupportedException>(() => cluster.StartNemesis(Troubles.Corruption));
     });
