@@ -19,8 +19,8 @@ internal static class LeaseGrace
     };
 
     /// <summary>
-    /// Returns true if a keep-alive needs no user. One that also names a later lease does, so that its client is told to log in, and not
-    /// that this lease has expired.
+    /// Returns true if a keep-alive needs no user. A keep-alive that also names a later lease needs a user. Its client is then told to
+    /// log in, instead of being told that the later lease has expired.
     /// </summary>
     public static bool Covers(StoreState state, KeepAlive request, long ticks)
     {

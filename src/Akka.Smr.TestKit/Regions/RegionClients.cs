@@ -31,7 +31,7 @@ internal sealed class RegionClients(RegionParts parts)
     /// <summary>Describes the oldest call without a final outcome; null if there is none.</summary>
     public string? OldestOpen => _open.Count > 0 ? Describe(_open.Values.First().Call) : null;
 
-    /// <summary>The reason for the last call that was rejected for good; null if there was none.</summary>
+    /// <summary>The reason for the last call that was permanently rejected; null if there was none.</summary>
     public string? LastRejection { get; private set; }
 
     public IReadOnlyList<TestedCall> CallsTo(string region) =>
