@@ -15,12 +15,13 @@ public sealed class LayerTests
         ["Observability"] = Shared,
         ["Storage"] = Shared,
         ["Transport"] = Shared,
-        ["StateMachines"] = [.. Shared, "Observability", "Storage"],
-        ["Clients"] = [.. Shared, "Observability", "Transport", "StateMachines"],
-        ["Replicas"] = [.. Shared, "Observability", "Storage", "Transport", "StateMachines"],
+        ["Fidelity"] = Shared,
+        ["StateMachines"] = [.. Shared, "Observability", "Storage", "Fidelity"],
+        ["Clients"] = [.. Shared, "Observability", "Transport", "Fidelity"],
+        ["Replicas"] = [.. Shared, "Observability", "Storage", "Transport", "Fidelity", "StateMachines"],
         ["Sites"] = [.. Shared, "Observability", "Storage", "StateMachines", "Clients"],
-        ["Node"] = [.. Shared, "Observability", "Storage", "Transport", "StateMachines", "Clients", "Replicas", "Sites"],
-        ["Extensibility"] = [.. Shared, "Observability", "Storage", "StateMachines", "Clients", "Node"],
+        ["Node"] = [.. Shared, "Observability", "Storage", "Transport", "Fidelity", "StateMachines", "Clients", "Replicas", "Sites"],
+        ["Extensibility"] = [.. Shared, "Observability", "Storage", "Fidelity", "StateMachines", "Clients", "Node"],
     };
 
     // Subfolders from the bottom up. Each may use those before it.
@@ -33,8 +34,7 @@ public sealed class LayerTests
 
     private static readonly string[] StateMachineFolders =
     [
-        Layering.Root, "Watchdog", "Fidelity", "Decisions", "Scheduling", "Tables", "Schema", "Keys", "Snapshots", "Pipeline",
-        "Speculation", "Hosting",
+        Layering.Root, "Watchdog", "Decisions", "Scheduling", "Tables", "Schema", "Keys", "Snapshots", "Pipeline", "Speculation", "Hosting",
     ];
 
     private static readonly Layering Layering = new(typeof(SmrClient).Assembly);
@@ -42,11 +42,6 @@ public sealed class LayerTests
     [Fact]
     public void No_layer_references_a_layer_above_it() =>
         Assert.Empty(Layering.Violations((layer, used) => Allowed[layer].Contains(used)));
-
-    [Fact]
-    public void Clients_use_only_the_loss_check_of_the_state_machines() => Assert.All(
-        Layering.Violations((layer, used) => (layer, used) != ("Clients", "StateMachines")),
-        violation => Assert.Contains("Akka.Smr.StateMachines.Fidelity.", violation, StringComparison.Ordinal));
 
     [Fact]
     public void Folders_of_the_replicas_have_no_cycle()

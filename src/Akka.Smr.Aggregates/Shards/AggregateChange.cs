@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Smr.Aggregates.Definitions;
+using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.Aggregates.Shards;
 

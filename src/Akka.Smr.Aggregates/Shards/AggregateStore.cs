@@ -2,7 +2,7 @@ using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Shards.Disk;
 using Akka.Smr.Aggregates.Shards.Keys;
 using Akka.Smr.Extensibility;
-using Akka.Smr.StateMachines.Fidelity;
+using Akka.Smr.Fidelity;
 
 namespace Akka.Smr.Aggregates.Shards;
 

@@ -1,5 +1,5 @@
 using Akka.Smr.Aggregates.Protocol;
-using Akka.Smr.StateMachines.Fidelity;
+using Akka.Smr.Fidelity;
 
 namespace Akka.Smr.Aggregates.Shards;
 

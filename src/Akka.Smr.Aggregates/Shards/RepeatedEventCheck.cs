@@ -1,7 +1,7 @@
 using System.Numerics;
 using Akka.Smr.Aggregates.Definitions;
+using Akka.Smr.Fidelity;
 using Akka.Smr.StateMachines;
-using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.Aggregates.Shards;
 

@@ -7,8 +7,8 @@ using Akka.Smr.Aggregates.Shards.Keys;
 using Akka.Smr.Aggregates.Shards.Stamps;
 using Akka.Smr.Aggregates.Shards.Transactions;
 using Akka.Smr.Extensibility;
+using Akka.Smr.Fidelity;
 using Akka.Smr.StateMachines;
-using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.StateMachines.Watchdog;
 
 namespace Akka.Smr.Aggregates.Shards;

@@ -2,9 +2,9 @@ using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Shards.Rebuilds;
+using Akka.Smr.Fidelity;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Decisions;
-using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.Aggregates.Shards;
 

@@ -10,9 +10,9 @@ using Akka.Smr.Aggregates.Regions.Transactions;
 using Akka.Smr.Aggregates.Shards;
 using Akka.Smr.Calls;
 using Akka.Smr.Clients;
+using Akka.Smr.Fidelity;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
-using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.Aggregates.Testing;
 

@@ -5,11 +5,11 @@ using Akka.Configuration;
 using Akka.Smr.Byzantine.Storage;
 using Akka.Smr.Byzantine.Transport;
 using Akka.Smr.Byzantine.Validators;
+using Akka.Smr.Fidelity;
 using Akka.Smr.Ledger.Verification;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Runtime;
-using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.Storage.Journal;
 
 namespace Akka.Smr.Byzantine;

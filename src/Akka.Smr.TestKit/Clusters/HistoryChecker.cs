@@ -1,6 +1,6 @@
+using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
-using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.TestKit.Linearizability;
 using Akka.Smr.TestKit.StateMachines;
 using Position = Akka.Smr.StateMachines.Position;

@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Clients;
 using Akka.Smr.Extensibility;
-using Akka.Smr.StateMachines.Fidelity;
+using Akka.Smr.Fidelity;
 using Akka.Smr.TestKit.StateMachines;
 
 namespace Akka.Smr.TestKit.Determinism;

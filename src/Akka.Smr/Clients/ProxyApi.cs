@@ -1,10 +1,10 @@
 using System.Diagnostics;
 using Akka.Actor;
+using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
-using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.Clients;
 

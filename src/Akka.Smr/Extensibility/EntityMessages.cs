@@ -2,12 +2,12 @@ using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using Akka.Serialization;
 using Akka.Smr.Clients;
+using Akka.Smr.Fidelity;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
-using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.Extensibility;
 

@@ -1,8 +1,8 @@
+using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
-using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.Extensibility;
 

@@ -1,7 +1,7 @@
+using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
-using Akka.Smr.StateMachines.Fidelity;
 using Newtonsoft.Json;
 
 namespace Akka.Smr.StateMachines;

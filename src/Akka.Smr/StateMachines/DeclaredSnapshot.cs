@@ -1,4 +1,4 @@
-using Akka.Smr.StateMachines.Fidelity;
+using Akka.Smr.Fidelity;
 
 namespace Akka.Smr.StateMachines;
 

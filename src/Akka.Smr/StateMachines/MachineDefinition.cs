@@ -1,6 +1,6 @@
 using System.Buffers;
+using Akka.Smr.Fidelity;
 using Akka.Smr.StateMachines.Decisions;
-using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.StateMachines.Scheduling;
 using Akka.Smr.StateMachines.Schema;
 using Akka.Smr.StateMachines.Tables;

@@ -1,8 +1,8 @@
 using System.Buffers.Binary;
+using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.StateMachines;
 

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using Akka.Serialization;
+using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
-using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.StateMachines;
 

@@ -1,10 +1,10 @@
 using System.Buffers;
 using Akka.Actor;
+using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines.Decisions;
-using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.StateMachines.Scheduling;
 using Akka.Smr.StateMachines.Schema;
 using Akka.Smr.StateMachines.Tables;

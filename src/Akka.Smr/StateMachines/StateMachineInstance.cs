@@ -1,7 +1,7 @@
+using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.StateMachines.Pipeline;
 using Akka.Smr.StateMachines.Schema;
 using Akka.Smr.StateMachines.Snapshots;

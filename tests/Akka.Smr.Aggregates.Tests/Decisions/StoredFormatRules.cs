@@ -2,9 +2,9 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Tests.Handovers;
+using Akka.Smr.Fidelity;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines;
-using Akka.Smr.StateMachines.Fidelity;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Decisions;

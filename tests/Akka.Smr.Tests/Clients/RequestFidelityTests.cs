@@ -1,5 +1,5 @@
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Tests.StateMachines.Fidelity;
+using Akka.Smr.Tests.Fidelity;
 using Xunit;
 
 namespace Akka.Smr.Tests.Clients;

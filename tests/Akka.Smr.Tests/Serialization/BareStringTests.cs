@@ -1,5 +1,5 @@
+using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.StateMachines.Fidelity;
 using Xunit;
 
 namespace Akka.Smr.Tests.Serialization;

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Serialization;
+using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.StateMachines.Fidelity;
 using Xunit;
 
 namespace Akka.Smr.Tests.Serialization;

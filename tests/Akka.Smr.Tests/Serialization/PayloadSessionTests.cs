@@ -1,8 +1,8 @@
 using Akka.Actor;
+using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines;
-using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.Tests.StateMachines;
 using Xunit;
 

@@ -5,10 +5,10 @@ using System.Globalization;
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Smr.Extensibility;
+using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.StateMachines;
-using Akka.Smr.StateMachines.Fidelity;
 using Xunit;
 
 namespace Akka.Smr.Tests.Serialization;

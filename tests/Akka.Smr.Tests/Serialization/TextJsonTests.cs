@@ -1,9 +1,9 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
+using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
-using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.StateMachines.Tables;
 using Xunit;
 

@@ -1,6 +1,6 @@
 using Akka.Actor;
+using Akka.Smr.Fidelity;
 using Akka.Smr.StateMachines;
-using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.Storage.Snapshots;
 using Akka.Smr.Tests.StateMachines;
 using Xunit;

@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Globalization;
 using Akka.Actor;
+using Akka.Smr.Fidelity;
 using Akka.Smr.StateMachines;
-using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.Storage.Snapshots;
 using Xunit;
 

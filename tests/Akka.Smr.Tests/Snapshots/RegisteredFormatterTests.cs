@@ -1,4 +1,4 @@
-using Akka.Smr.StateMachines.Fidelity;
+using Akka.Smr.Fidelity;
 using Akka.Smr.Tests.Snapshots;
 using MessagePack;
 using MessagePack.Formatters;

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Extensibility;
-using Akka.Smr.StateMachines.Fidelity;
+using Akka.Smr.Fidelity;
 
 namespace Akka.Smr.Aggregates.Shards.Disk;
 

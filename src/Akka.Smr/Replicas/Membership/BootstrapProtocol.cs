@@ -1,3 +1,4 @@
+using Akka.Smr.Fidelity;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
@@ -5,7 +6,6 @@ using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Runtime;
-using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.Replicas.Membership;
 

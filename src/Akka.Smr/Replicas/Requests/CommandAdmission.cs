@@ -1,3 +1,4 @@
+using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
@@ -7,7 +8,6 @@ using Akka.Smr.Raft.Membership;
 using Akka.Smr.Replicas.Upgrades;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Decisions;
-using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.Replicas.Requests;
 

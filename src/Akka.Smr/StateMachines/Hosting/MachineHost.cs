@@ -1,9 +1,9 @@
 using Akka.Actor;
 using Akka.Event;
+using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime;
-using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.StateMachines.Keys;
 using Akka.Smr.StateMachines.Pipeline;
 using Akka.Smr.StateMachines.Scheduling;

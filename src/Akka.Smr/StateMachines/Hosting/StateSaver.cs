@@ -1,8 +1,8 @@
 using Akka.Actor;
 using Akka.Event;
+using Akka.Smr.Fidelity;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
-using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.StateMachines.Snapshots;
 using Akka.Smr.Storage.Tables;
 

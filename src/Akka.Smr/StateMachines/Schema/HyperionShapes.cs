@@ -1,6 +1,6 @@
 using Akka.Serialization;
+using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.StateMachines.Schema;
 

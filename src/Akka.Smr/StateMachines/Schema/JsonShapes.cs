@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Serialization.Json;
-using Akka.Smr.StateMachines.Fidelity;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Converters;
 using Newtonsoft.Json.Serialization;

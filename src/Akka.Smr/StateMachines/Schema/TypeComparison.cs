@@ -1,5 +1,5 @@
+using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Serialization.Json;
-using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.StateMachines.Schema;
 

@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Reflection;
 using Akka.Serialization;
+using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
-using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.StateMachines.Schema;
 

@@ -1,9 +1,9 @@
 using System.Buffers;
 using Akka.Actor;
+using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
-using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.StateMachines.Keys;
 using Akka.Smr.StateMachines.Scheduling;
 using Akka.Smr.StateMachines.Tables;

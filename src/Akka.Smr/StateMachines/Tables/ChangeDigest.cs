@@ -1,5 +1,5 @@
+using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Serialization.Json;
-using Akka.Smr.StateMachines.Fidelity;
 using Akka.Smr.Storage.Tables;
 
 namespace Akka.Smr.StateMachines.Tables;

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
+using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
-using Akka.Smr.StateMachines.Fidelity;
 
 namespace Akka.Smr.StateMachines.Tables;
 

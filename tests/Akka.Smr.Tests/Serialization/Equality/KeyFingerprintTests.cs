@@ -2,9 +2,9 @@ using System.Collections.Frozen;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Akka.Smr.Clients;
+using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.StateMachines.Fidelity;
 using Newtonsoft.Json.Linq;
 using Xunit;
 

@@ -1,0 +1,10 @@
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Fidelity;
+
+/// <summary>The serialized form of a state or message lacks some of its content, and therefore must not replace it.</summary>
+[ExtensionApi]
+internal sealed class LossyStateException(StateLoss loss) : InvalidOperationException(loss.Message)
+{
+    public StateLoss Loss { get; } = loss;
+}
