@@ -3,7 +3,7 @@ using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Aggregates.Regions.Calls;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Calls;
 

@@ -1,7 +1,7 @@
 using Akka.Smr.Aggregates.Events;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Events;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 using Akka.Streams.Dsl;
 
 namespace Akka.Smr.Aggregates;

@@ -18,8 +18,8 @@ using Akka.Smr.Coordination.WaitQueues;
 using Akka.Smr.Coordination.Watches;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Model.Settings;
-using Akka.Smr.Node;
-using Akka.Smr.Runtime;
+using Akka.Smr.Node.Stopping;
+using Akka.Smr.Runtime.Dispatchers;
 
 namespace Akka.Smr.Coordination;
 

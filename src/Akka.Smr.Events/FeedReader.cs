@@ -2,7 +2,7 @@ using System.Runtime.ExceptionServices;
 using Akka.Event;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Retries;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 using Akka.Streams;
 using Akka.Streams.Dsl;
 using Akka.Streams.Supervision;

@@ -2,7 +2,7 @@ using Akka.Persistence.Query;
 using Akka.Smr.Clients;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Retries;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 using Akka.Streams.Dsl;
 
 namespace Akka.Smr.Events;

@@ -1,7 +1,7 @@
 using Akka.Smr.Byzantine;
 using Akka.Smr.Ledger.Clients;
 using Akka.Smr.Ledger.Protos;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 using Google.Protobuf;
 
 namespace Akka.Smr.Ledger.Byzantine;

@@ -1,4 +1,4 @@
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Randomness;
 using Akka.Smr.TestKit.Loop;
 
 namespace Akka.Smr.TestKit;

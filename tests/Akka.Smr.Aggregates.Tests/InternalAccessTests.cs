@@ -5,6 +5,7 @@ using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 using Akka.Smr.StateMachines;
 using Xunit;
 

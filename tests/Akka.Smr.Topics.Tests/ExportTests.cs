@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Smr.Aggregates;
 using Akka.Smr.Aggregates.History;
-using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Topics.Tests.Support;
 using Xunit;

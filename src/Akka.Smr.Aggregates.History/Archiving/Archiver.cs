@@ -7,7 +7,7 @@ using Akka.Smr.Events;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Persistence.Protos;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 using Akka.Streams;
 using Akka.Streams.Dsl;
 using Google.Protobuf;

@@ -9,7 +9,7 @@ using Akka.Smr.Persistence.Protos;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Retries;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Aggregates.History.Archiving;
 

@@ -1,7 +1,7 @@
 using Akka.Smr.Aggregates.History.Archiving;
 using Akka.Smr.Model.Health;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Aggregates.History.Erasure;
 

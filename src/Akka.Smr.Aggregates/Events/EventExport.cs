@@ -3,6 +3,8 @@ using Akka.Smr.Clients;
 using Akka.Smr.Events;
 using Akka.Smr.Retries;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
+using Akka.Smr.Runtime.Timers;
 using Akka.Streams;
 using Akka.Streams.Dsl;
 

@@ -4,7 +4,7 @@ using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
 using Akka.Smr.Events;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 using Akka.Streams.Dsl;
 using Akka.Util;
 

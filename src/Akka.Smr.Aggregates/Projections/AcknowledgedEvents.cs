@@ -2,7 +2,6 @@ using Akka.Cluster.Sharding;
 using Akka.Smr.Aggregates.Events;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Regions;
-using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates.Projections;
 

@@ -1,6 +1,7 @@
 using System.Runtime.ExceptionServices;
 using Akka.Actor;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
+using Akka.Smr.Runtime.Timers;
 using Akka.Streams;
 using Akka.Streams.Dsl;
 

@@ -1,5 +1,5 @@
 using Akka.Smr.Aggregates.Projections;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Projections;
 

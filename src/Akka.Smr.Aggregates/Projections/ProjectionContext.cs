@@ -1,7 +1,8 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Projections;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Randomness;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Aggregates.Projections;
 

@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Smr.Events;
 using Akka.Smr.Projections;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Aggregates.Projections;
 

@@ -4,6 +4,7 @@ using Akka.Smr.Aggregates.Events;
 using Akka.Smr.Clients;
 using Akka.Smr.Projections;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 
 namespace Akka.Smr.Aggregates.Projections;
 

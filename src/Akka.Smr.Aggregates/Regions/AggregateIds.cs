@@ -4,7 +4,7 @@ using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Regions.Stamps;
 using Akka.Smr.Clients;
 using Akka.Smr.Retries;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Aggregates.Regions;
 

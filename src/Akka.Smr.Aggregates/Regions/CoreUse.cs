@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Aggregates.Placement;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Aggregates.Regions;
 

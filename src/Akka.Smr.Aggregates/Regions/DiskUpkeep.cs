@@ -6,6 +6,7 @@ using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Aggregates.Shards.Disk;
 using Akka.Smr.Clients;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 
 namespace Akka.Smr.Aggregates.Regions;
 

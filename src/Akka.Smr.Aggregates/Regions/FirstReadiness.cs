@@ -1,5 +1,5 @@
 using Akka.Smr.Aggregates.Routing;
-using Akka.Smr.Node;
+using Akka.Smr.Node.Rollouts;
 
 namespace Akka.Smr.Aggregates.Regions;
 

@@ -8,7 +8,7 @@ using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Sites;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 
 namespace Akka.Smr.Aggregates.Regions;
 

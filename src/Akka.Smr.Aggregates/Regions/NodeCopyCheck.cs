@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Extensibility;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Aggregates.Regions;
 

@@ -5,6 +5,7 @@ using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Observability;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Aggregates.Regions;
 

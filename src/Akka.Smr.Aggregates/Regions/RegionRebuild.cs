@@ -3,7 +3,8 @@ using System.Text;
 using Akka.Cluster.Sharding;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Clients;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Aggregates.Regions;
 

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Node.Slots;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 
 namespace Akka.Smr.Aggregates.Regions;
 

@@ -5,7 +5,8 @@ using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Regions.Keys;
 using Akka.Smr.Clients;
 using Akka.Smr.Protocol.Sites;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Aggregates.Regions;
 

@@ -5,7 +5,7 @@ using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Regions.Transactions;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Aggregates.Regions;
 

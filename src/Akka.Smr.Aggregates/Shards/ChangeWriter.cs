@@ -4,7 +4,7 @@ using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Extensibility;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Decisions;
 

@@ -11,7 +11,7 @@ using Akka.Smr.Aggregates.Shards;
 using Akka.Smr.Calls;
 using Akka.Smr.Clients;
 using Akka.Smr.Fidelity;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Testing;

@@ -5,7 +5,7 @@ using Akka.Smr.Byzantine.Transport;
 using Akka.Smr.Clients;
 using Akka.Smr.Ledger.Verification;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 using Google.Protobuf;
 
 namespace Akka.Smr.Byzantine.Clients;

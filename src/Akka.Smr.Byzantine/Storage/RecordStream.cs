@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Persistence;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 using Google.Protobuf;
 
 namespace Akka.Smr.Byzantine.Storage;

@@ -10,6 +10,7 @@ using Akka.Smr.Ledger.Verification;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.Storage.Journal;
 
 namespace Akka.Smr.Byzantine;

@@ -6,7 +6,7 @@ using Akka.Smr.Byzantine.Storage;
 using Akka.Smr.Byzantine.Transport;
 using Akka.Smr.Ledger.Verification;
 using Akka.Smr.Replicas.Standby;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Byzantine.Validators;
 

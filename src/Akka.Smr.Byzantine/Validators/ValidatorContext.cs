@@ -6,7 +6,7 @@ using Akka.Smr.Byzantine.Transport;
 using Akka.Smr.Ledger.Verification;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Raft.Sessions;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Byzantine.Validators;
 

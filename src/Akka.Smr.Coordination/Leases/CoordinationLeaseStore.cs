@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Smr.Coordination.Keys;
 using Akka.Smr.Coordination.Model;
 using Akka.Smr.Coordination.Sessions;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Coordination.Leases;
 

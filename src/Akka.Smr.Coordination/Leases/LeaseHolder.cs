@@ -1,6 +1,6 @@
 using Akka.Configuration;
 using Akka.Coordination;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Coordination.Leases;
 

@@ -3,6 +3,8 @@ using Akka.Event;
 using Akka.Smr.Coordination.Clients;
 using Akka.Smr.Coordination.Model;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Randomness;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Coordination.Sessions;
 

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Coordination.Clients;
 using Akka.Smr.Coordination.Protos;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Coordination.Watches;
 

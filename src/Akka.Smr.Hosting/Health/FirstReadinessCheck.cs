@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Hosting;
-using Akka.Smr.Node;
+using Akka.Smr.Node.Rollouts;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Akka.Smr.Hosting.Health;

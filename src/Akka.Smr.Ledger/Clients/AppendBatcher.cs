@@ -1,6 +1,6 @@
 using Akka.Smr.Ledger.Protos;
 using Akka.Smr.Ledger.Verification;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 using Google.Protobuf;
 
 namespace Akka.Smr.Ledger.Clients;

@@ -4,6 +4,7 @@ using Akka.Smr.Ledger.Protos;
 using Akka.Smr.Ledger.Verification;
 using Akka.Smr.Ledger.Verification.Transactions;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Randomness;
 using Google.Protobuf;
 
 namespace Akka.Smr.Ledger.Clients;

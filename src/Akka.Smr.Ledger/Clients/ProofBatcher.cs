@@ -2,7 +2,7 @@ using Akka.Smr.Ledger.Protos;
 using Akka.Smr.Ledger.Verification;
 using Akka.Smr.Ledger.Verification.Trees;
 using Akka.Smr.Retries;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 
 namespace Akka.Smr.Ledger.Clients;
 

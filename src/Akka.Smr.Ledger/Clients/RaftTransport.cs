@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Smr.Ledger.Protos;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
+using Akka.Smr.Runtime.Randomness;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Ledger.Clients;
 

@@ -3,7 +3,7 @@ using Akka.Smr.Ledger.Clients;
 using Akka.Smr.Ledger.Protos;
 using Akka.Smr.Ledger.Store;
 using Akka.Smr.Ledger.Verification;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Randomness;
 using Google.Protobuf;
 
 namespace Akka.Smr.Ledger.Signing;

@@ -3,7 +3,7 @@ using System.Net;
 using System.Text;
 using Akka.Smr.Ledger.Verification;
 using Akka.Smr.Ledger.Verification.Formats;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Ledger.Witnessing;
 

@@ -3,7 +3,8 @@ using Akka.Smr.Extensibility;
 using Akka.Smr.Persistence.Model;
 using Akka.Smr.Persistence.Protos;
 using Akka.Smr.Retries;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
+using Akka.Smr.Runtime.Timers;
 using Google.Protobuf;
 
 namespace Akka.Smr.Persistence.Clients;

@@ -1,7 +1,8 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
+using Akka.Smr.Runtime.Reflection;
 
 namespace Akka.Smr.Persistence.Plugins;
 

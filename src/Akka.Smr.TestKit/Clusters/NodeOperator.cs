@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Remote;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.TestKit.Clusters;
 

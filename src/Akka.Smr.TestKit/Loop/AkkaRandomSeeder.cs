@@ -1,4 +1,4 @@
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Reflection;
 
 namespace Akka.Smr.TestKit.Loop;
 

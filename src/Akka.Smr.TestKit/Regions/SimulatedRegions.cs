@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Retries;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 using Akka.Smr.TestKit.Clusters;
 using Akka.Smr.TestKit.Loop;
 

@@ -53,7 +53,7 @@ internal sealed class TopicMetrics(TopicsGateway gateway)
     private IEnumerable<Measurement<long>> Observe(Reading read)
     {
         // A listener's thread must not enter a simulation.
-        if (gateway.System.Scheduler is not Runtime.ISimulatedScheduler
+        if (gateway.System.Scheduler is not Runtime.Timers.ISimulatedScheduler
             && Interlocked.Exchange(ref _refreshesLeft, RefreshesPerObservation) == 0)
             _ = Refresh();
         return _status is not { } status ? [] : read(status).Select(one =>

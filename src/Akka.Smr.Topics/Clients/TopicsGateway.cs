@@ -3,6 +3,7 @@ using Akka.Smr.Clients;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Retries;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 using Akka.Smr.Topics.Model;
 using Akka.Smr.Topics.Protos;
 using Google.Protobuf;

@@ -1,4 +1,4 @@
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.Topics.Clients;
 using Akka.Smr.Topics.Protos;
 

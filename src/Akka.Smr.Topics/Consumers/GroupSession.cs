@@ -1,5 +1,5 @@
 using Akka.Event;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.Topics.Clients;
 using Akka.Smr.Topics.Model;
 using Akka.Smr.Topics.Protos;

@@ -1,5 +1,5 @@
 using System.Text;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Topics.Model;
 

@@ -1,5 +1,5 @@
 using Akka.Smr.Clients;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.Topics.Batches;
 using Akka.Smr.Topics.Clients;
 using Akka.Smr.Topics.Model;

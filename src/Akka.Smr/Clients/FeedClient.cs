@@ -2,7 +2,7 @@ using Akka.Event;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Clients;
 

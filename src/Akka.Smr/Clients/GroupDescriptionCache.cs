@@ -1,5 +1,5 @@
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Clients;
 

@@ -5,6 +5,8 @@ using Akka.Smr.Clients.Recovery;
 using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
+using Akka.Smr.Runtime.Timers;
 using Akka.Smr.Transport.Batching;
 
 namespace Akka.Smr.Clients;

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Remote;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Clients;
 

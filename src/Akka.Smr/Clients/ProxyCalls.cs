@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 
 namespace Akka.Smr.Clients;
 

@@ -4,8 +4,9 @@ using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Protocol.Sites;
-using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Heaps;
+using Akka.Smr.Runtime.Randomness;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Clients;
 

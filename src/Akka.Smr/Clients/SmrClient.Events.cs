@@ -1,7 +1,7 @@
 using Akka.Smr.Clients;
 using Akka.Smr.Clients.Recovery;
 using Akka.Smr.Protocol.Records;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr;
 

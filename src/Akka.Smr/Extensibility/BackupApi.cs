@@ -1,7 +1,7 @@
 using Akka.Smr.Clients;
 using Akka.Smr.Clients.Backups;
 using Akka.Smr.Model.Settings;
-using Akka.Smr.Node;
+using Akka.Smr.Node.Backups;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Runtime;
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 
 #pragma warning disable RS0030 // Readers are tasks on several threads. In a simulation they all run on one.
 

@@ -4,6 +4,7 @@ using Akka.Smr.Clients;
 using Akka.Smr.Clients.Recovery;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.Storage.Cleanup;
 
 namespace Akka.Smr.Extensibility;

@@ -2,6 +2,8 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Extensibility;
 

@@ -5,7 +5,7 @@ using System.Reflection.Emit;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Runtime.Serialization;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Reflection;
 using Akka.Util;
 
 namespace Akka.Smr.Fidelity;

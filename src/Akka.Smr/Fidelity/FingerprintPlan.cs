@@ -1,7 +1,7 @@
 using System.Reflection;
 using System.Reflection.Emit;
 using System.Runtime.CompilerServices;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Reflection;
 
 namespace Akka.Smr.Fidelity;
 

@@ -2,7 +2,7 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Runtime.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Reflection;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Serialization;
 

@@ -1,7 +1,7 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Akka.Smr.Protocol.Serialization.Json;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Reflection;
 using Newtonsoft.Json;
 
 namespace Akka.Smr.Fidelity;

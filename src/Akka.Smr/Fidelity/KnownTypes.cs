@@ -9,7 +9,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Akka.Actor;
 using Akka.Event;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Reflection;
 using Akka.Util;
 
 namespace Akka.Smr.Fidelity;

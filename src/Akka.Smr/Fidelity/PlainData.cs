@@ -4,7 +4,7 @@ using System.Reflection;
 using System.Reflection.Emit;
 using System.Runtime.CompilerServices;
 using Akka.Actor;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Reflection;
 
 namespace Akka.Smr.Fidelity;
 

@@ -11,7 +11,7 @@ using System.Text.Json.Serialization;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Serialization;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Reflection;
 using Google.Protobuf;
 using AkkaSerialization = Akka.Serialization.Serialization;
 

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.CompilerServices;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Reflection;
 
 namespace Akka.Smr.Fidelity;
 

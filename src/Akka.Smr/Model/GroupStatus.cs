@@ -1,6 +1,6 @@
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Platforms;
 
 namespace Akka.Smr;
 

@@ -1,5 +1,5 @@
 using Akka.Configuration;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Platforms;
 
 namespace Akka.Smr;
 

@@ -2,7 +2,8 @@ using Akka.Actor;
 using Akka.Smr.Model.Health;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Node;
 

@@ -3,6 +3,8 @@ using Akka.Smr.Clients;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Retries;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
+using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Node;
 

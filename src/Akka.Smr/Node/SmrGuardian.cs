@@ -1,8 +1,14 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Model.Settings;
+using Akka.Smr.Node.Clustering;
+using Akka.Smr.Node.Rollouts;
+using Akka.Smr.Node.Stopping;
+using Akka.Smr.Node.Validation;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
+using Akka.Smr.Runtime.Timers;
 using Akka.Smr.Storage.Sqlite;
 
 namespace Akka.Smr.Node;

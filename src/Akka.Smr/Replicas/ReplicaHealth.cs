@@ -2,6 +2,7 @@ using Akka.Event;
 using Akka.Smr.Model;
 using Akka.Smr.Observability;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Platforms;
 
 namespace Akka.Smr.Replicas;
 

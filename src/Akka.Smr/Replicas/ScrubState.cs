@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 using Akka.Smr.Storage.Scrubbing;
 
 namespace Akka.Smr.Replicas;

@@ -2,6 +2,8 @@ using Akka.Actor;
 using Akka.Smr.Clients;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
+using Akka.Smr.Runtime.Timers;
 using Akka.Smr.Sites.Core;
 using Akka.Smr.Sites.Leases;
 

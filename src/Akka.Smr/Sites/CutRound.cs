@@ -4,6 +4,8 @@ using Akka.Smr.Clients.Backups;
 using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Randomness;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Sites;
 

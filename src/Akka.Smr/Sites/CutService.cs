@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Clients;
 using Akka.Smr.Protocol.Sites;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.Sites.Core;
 
 namespace Akka.Smr.Sites;

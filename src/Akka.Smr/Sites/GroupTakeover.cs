@@ -1,7 +1,7 @@
 using Akka.Smr.Clients.Recovery;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Membership;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 using Akka.Smr.Sites.Core;
 using Members = Akka.Smr.Raft.Membership.Configuration;
 

@@ -2,7 +2,8 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Sites;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
+using Akka.Smr.Runtime.Names;
 using Akka.Smr.Storage.Journal;
 
 namespace Akka.Smr.Sites;

@@ -5,7 +5,7 @@ using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Akka.Shared;
 using Akka.Smr.Model.Settings;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 using Akka.Smr.Storage.Journal;
 
 namespace Akka.Smr.Sites;

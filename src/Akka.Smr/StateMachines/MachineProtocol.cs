@@ -6,6 +6,7 @@ using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Platforms;
 using Akka.Smr.StateMachines.Pipeline;
 using Akka.Smr.StateMachines.Scheduling;
 

@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Randomness;
 
 namespace Akka.Smr.StateMachines;
 

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.ComponentModel;
 using Akka.Actor;
 using Akka.Event;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Platforms;
 using Akka.Smr.StateMachines.Hosting;
 using Akka.Smr.StateMachines.Watchdog;
 

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Aggregates.Testing;
 using Akka.Smr.Aggregates.Tests.Examples;
-using Akka.Smr.Node;
+using Akka.Smr.Node.Rollouts;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.TestKit;
 using Xunit;

@@ -7,7 +7,7 @@ using Akka.Smr.Events;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 using Akka.Smr.StateMachines.Snapshots;
 using Xunit;
 using static Akka.Smr.Aggregates.Tests.Forks.ForkWorld;

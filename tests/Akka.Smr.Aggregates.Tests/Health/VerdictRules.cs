@@ -1,5 +1,5 @@
 using Akka.Smr.Model.Health;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Platforms;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Health;

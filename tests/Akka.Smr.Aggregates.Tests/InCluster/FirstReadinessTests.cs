@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Aggregates.Tests.InCluster.Slots;
 using Akka.Smr.Aggregates.Tests.Regions;
-using Akka.Smr.Node;
+using Akka.Smr.Node.Rollouts;
 using Akka.Smr.TestKit;
 using Xunit;
 using static Akka.Smr.Aggregates.Tests.InCluster.Slots.SlotWorld;

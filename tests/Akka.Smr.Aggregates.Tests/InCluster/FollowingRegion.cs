@@ -4,7 +4,6 @@ using Akka.Configuration;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Aggregates.Tests.Regions;
-using Akka.Smr.Runtime;
 using Akka.Smr.TestKit;
 using Xunit;
 using static Akka.Smr.Aggregates.Tests.InCluster.ClusterWorld;

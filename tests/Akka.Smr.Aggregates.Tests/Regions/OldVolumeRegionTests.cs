@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 using Akka.Smr.TestKit;
 using Akka.Smr.TestKit.Scenarios.Recovery;
 using Xunit;

@@ -1,7 +1,7 @@
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Replicas;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 using Akka.Smr.TestKit;
 using Xunit;
 

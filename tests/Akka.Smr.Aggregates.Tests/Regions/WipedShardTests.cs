@@ -1,6 +1,6 @@
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Replicas;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 using Akka.Smr.TestKit;
 using Xunit;
 using static Akka.Smr.Aggregates.Tests.Regions.RecoverySteps;

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Clients.Backups;
-using Akka.Smr.Node;
+using Akka.Smr.Node.Backups;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Retries;
 using Akka.Smr.StateMachines;

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Smr.Model.Health;
-using Akka.Smr.Node;
+using Akka.Smr.Node.Backups;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Backups.Stores;
 using Xunit;

@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Smr.Node;
+using Akka.Smr.Node.Backups;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Backups.Stores;
 using Xunit;

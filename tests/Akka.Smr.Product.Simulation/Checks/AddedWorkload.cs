@@ -3,7 +3,6 @@ using Akka.Cluster.Sharding;
 using Akka.Smr.Aggregates;
 using Akka.Smr.Product.Simulation.Machines;
 using Akka.Smr.Product.Simulation.Runner;
-using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Product.Simulation.Checks;
 

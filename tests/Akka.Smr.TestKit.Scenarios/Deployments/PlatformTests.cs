@@ -1,7 +1,7 @@
 using System.Globalization;
 using Akka.Actor;
 using Akka.Actor.Setup;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Platforms;
 using Akka.Smr.StateMachines;
 using Xunit;
 

@@ -1,11 +1,12 @@
 using Akka.Actor;
 using Akka.Smr.Clients;
 using Akka.Smr.Clients.Backups;
-using Akka.Smr.Node;
+using Akka.Smr.Node.Rollouts;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Runtime;
 using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.TestKit.Scenarios.Zones;
 using Xunit;
 using static Akka.Smr.TestKit.Scenarios.Zones.ZoneWorld;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Akka.Actor.Setup;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Platforms;
 using Xunit;
 using static Akka.Smr.TestKit.Scenarios.Sites.SiteWorld;
 

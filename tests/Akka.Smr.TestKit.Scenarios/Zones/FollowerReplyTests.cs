@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Platforms;
 using Xunit;
 using Xunit.Abstractions;
 using static Akka.Smr.TestKit.Scenarios.Zones.ZoneWorld;

@@ -150,7 +150,7 @@ public sealed class CompressedGroupTests
     private List<string> EventsOf(string node, string? reader = null)
     {
         var replica = ((ExtendedActorSystem)_world[reader ?? node].System).Provider.ResolveActorRef(
-            $"{SimulatedGroup.AddressOf(node)}/system/{Akka.Smr.Runtime.GroupPaths.Replica(Name)}");
+            $"{SimulatedGroup.AddressOf(node)}/system/{Akka.Smr.Runtime.Names.GroupPaths.Replica(Name)}");
         List<string> events = [];
         while (Read(events.Count) is { IsEmpty: false } rest)
         {

@@ -4,7 +4,7 @@ using Akka.Configuration;
 using Akka.Smr.Protocol.Compressing;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 using Akka.Smr.Serialization;
 using Xunit;
 

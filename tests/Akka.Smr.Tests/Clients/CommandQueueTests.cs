@@ -1,5 +1,5 @@
 using Akka.Smr.Clients;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 using Xunit;
 
 namespace Akka.Smr.Tests.Clients;

@@ -3,6 +3,7 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 using Xunit;
 
 namespace Akka.Smr.Tests.Clients;

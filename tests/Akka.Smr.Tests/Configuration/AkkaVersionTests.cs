@@ -1,8 +1,8 @@
 using System.Reflection;
 using Akka.Actor;
 using Akka.Event;
-using Akka.Smr.Node;
-using Akka.Smr.Runtime;
+using Akka.Smr.Node.Validation;
+using Akka.Smr.Runtime.Reflection;
 using Akka.Smr.Tests.Remoting;
 using Xunit;
 

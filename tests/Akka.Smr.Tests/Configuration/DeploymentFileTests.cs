@@ -3,7 +3,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence.Sql;
 using Akka.Smr.Model.Settings;
-using Akka.Smr.Node;
+using Akka.Smr.Node.Validation;
 using Akka.Smr.Storage.Journal;
 using Xunit;
 

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 using Xunit;
 
 namespace Akka.Smr.Tests.Groups;

@@ -1,6 +1,6 @@
 using Akka.Dispatch;
 using Akka.Event;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 using Xunit;
 
 namespace Akka.Smr.Tests.Groups;

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
 using Akka.Smr.Node;
+using Akka.Smr.Node.Clustering;
 using Akka.Smr.Protocol.Messages;
 using Xunit;
 

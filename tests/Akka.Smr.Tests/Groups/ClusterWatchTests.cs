@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Clients;
 using Akka.Smr.Node;
+using Akka.Smr.Node.Clustering;
 using Akka.Smr.Replicas.Membership;
 using Xunit;
 

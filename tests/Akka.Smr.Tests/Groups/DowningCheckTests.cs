@@ -1,5 +1,5 @@
 using Akka.Configuration;
-using Akka.Smr.Node;
+using Akka.Smr.Node.Clustering;
 using Xunit;
 
 namespace Akka.Smr.Tests.Groups;

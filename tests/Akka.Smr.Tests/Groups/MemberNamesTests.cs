@@ -1,5 +1,5 @@
 using Akka.Smr.Raft.Membership;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 using Xunit;
 
 namespace Akka.Smr.Tests.Groups;

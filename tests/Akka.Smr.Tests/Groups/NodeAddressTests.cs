@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Model.Settings;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 using Xunit;
 
 namespace Akka.Smr.Tests.Groups;

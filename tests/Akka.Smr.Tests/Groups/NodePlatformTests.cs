@@ -1,5 +1,5 @@
 using System.Globalization;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Platforms;
 using Xunit;
 
 namespace Akka.Smr.Tests.Groups;

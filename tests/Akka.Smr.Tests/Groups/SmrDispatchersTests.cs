@@ -1,5 +1,6 @@
 using Akka.Actor;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
+using Akka.Smr.Runtime.Names;
 using Xunit;
 using static Akka.Smr.Tests.Groups.StartTests;
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Node;
+using Akka.Smr.Node.Stopping;
 using Akka.Smr.Protocol.Messages;
 using Akka.TestKit;
 using Xunit;

@@ -4,7 +4,7 @@ using Akka.Remote.Sockets.Loops;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Messages;
 using Akka.Smr.Replicas.Leadership;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 using Akka.Smr.Storage.Journal;
 using Xunit;
 

@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Akka.Event;
 using Akka.Persistence.Sql;
 using Akka.Smr.Node;
+using Akka.Smr.Node.Validation;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Sql;

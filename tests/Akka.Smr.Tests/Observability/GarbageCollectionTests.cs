@@ -1,7 +1,7 @@
 using System.Diagnostics.Metrics;
 using System.Runtime;
 using Akka.Smr.Observability;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Heaps;
 using Xunit;
 
 namespace Akka.Smr.Tests.Observability;

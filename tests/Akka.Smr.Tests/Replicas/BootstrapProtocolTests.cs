@@ -2,7 +2,7 @@ using Akka.Smr.Fidelity;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Replicas.Membership;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Replicas.Lifecycle;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 using Akka.Smr.StateMachines;
 using Xunit;
 

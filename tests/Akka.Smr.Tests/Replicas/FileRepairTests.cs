@@ -3,7 +3,7 @@ using Akka.Configuration;
 using Akka.Persistence.Log;
 using Akka.Persistence.Sql;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 using Microsoft.Data.Sqlite;
 using Xunit;
 

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Replicas.Lifecycle;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 using Akka.Smr.Tests.Support;
 using Xunit;
 

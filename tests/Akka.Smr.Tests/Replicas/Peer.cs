@@ -4,7 +4,7 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Messages;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 using Akka.TestKit;
 using Xunit;
 using Envelope = Akka.Smr.Raft.Messages.Envelope;

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Replicas;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;

@@ -1,4 +1,4 @@
-using Akka.Smr.Node;
+using Akka.Smr.Node.Rollouts;
 using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;

@@ -5,7 +5,7 @@ using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Raft.Storage;
 using Akka.Smr.Replicas.Repair;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 using Akka.Smr.Storage.Repair;
 using Xunit;
 

@@ -7,7 +7,7 @@ using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Replicas.Lifecycle;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 using Akka.Smr.Tests.Support;
 using Akka.TestKit;
 using Xunit;

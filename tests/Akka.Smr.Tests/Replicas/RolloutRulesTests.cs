@@ -1,4 +1,4 @@
-using Akka.Smr.Node;
+using Akka.Smr.Node.Rollouts;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
 using Xunit;

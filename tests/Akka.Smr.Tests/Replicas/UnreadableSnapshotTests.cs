@@ -3,7 +3,7 @@ using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
 using Akka.Smr.Replicas.Lifecycle;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Tests.Support;
 using Xunit;

@@ -1,5 +1,5 @@
 using Akka.Smr.Model.Settings;
-using Akka.Smr.Node;
+using Akka.Smr.Node.Validation;
 using Xunit;
 
 namespace Akka.Smr.Tests.Settings;

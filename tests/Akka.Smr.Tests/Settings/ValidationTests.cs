@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Model.Settings;
-using Akka.Smr.Node;
+using Akka.Smr.Node.Validation;
 using Xunit;
 
 namespace Akka.Smr.Tests.Settings;

@@ -2,7 +2,7 @@ using Akka.Configuration;
 using Akka.Event;
 using Akka.Persistence.Log;
 using Akka.Smr.Protocol.Sites;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 using Xunit;
 using Kit = Akka.TestKit.Xunit2.TestKit;
 

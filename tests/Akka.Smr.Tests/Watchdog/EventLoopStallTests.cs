@@ -4,7 +4,7 @@ using Akka.Configuration;
 using Akka.Persistence.Log;
 using Akka.Remote.Sockets;
 using Akka.Remote.Sockets.Loops;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Tests.Replicas;

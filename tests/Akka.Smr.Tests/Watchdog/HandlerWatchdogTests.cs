@@ -5,6 +5,7 @@ using Akka.Event;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Watchdog;
 using Akka.TestKit;

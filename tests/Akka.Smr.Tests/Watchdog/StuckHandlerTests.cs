@@ -5,7 +5,8 @@ using Akka.Smr.Observability;
 using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Replicas.Lifecycle;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
+using Akka.Smr.Runtime.Names;
 using Akka.Smr.Tests.Replicas;
 using Xunit;
 

@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Smr.Aggregates.Protocol.Stamps;
 using Akka.Smr.Aggregates.Regions.Transactions;
 using Akka.Smr.Clients;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Aggregates.Regions.Stamps;
 

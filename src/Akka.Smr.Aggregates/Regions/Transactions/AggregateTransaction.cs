@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Aggregates.Regions.Transactions;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Aggregates;
 

@@ -4,7 +4,8 @@ using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Randomness;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Aggregates.Regions.Transactions;
 

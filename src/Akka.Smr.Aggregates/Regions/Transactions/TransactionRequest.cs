@@ -8,7 +8,7 @@ using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Clients;
 using Akka.Smr.Protocol.Keys;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Aggregates.Regions.Transactions;
 

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Protocol;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Aggregates.Shards.Rebuilds;
 

@@ -5,7 +5,7 @@ using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Shards.Transactions;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 using Akka.Smr.StateMachines.Decisions;
 
 namespace Akka.Smr.Aggregates.Shards.Rebuilds;

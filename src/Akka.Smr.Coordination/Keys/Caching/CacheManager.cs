@@ -5,7 +5,7 @@ using Akka.Smr.Coordination.Model;
 using Akka.Smr.Coordination.Protos;
 using Akka.Smr.Coordination.Sessions;
 using Akka.Smr.Coordination.Watches;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Coordination.Keys.Caching;
 

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Randomness;
 
 namespace Akka.Smr.Clients.Backups;
 

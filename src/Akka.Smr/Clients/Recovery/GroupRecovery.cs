@@ -4,7 +4,7 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft.Snapshots;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Clients.Recovery;
 

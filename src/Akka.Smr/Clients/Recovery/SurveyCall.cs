@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Clients.Recovery;
 

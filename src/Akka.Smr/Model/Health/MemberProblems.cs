@@ -1,4 +1,4 @@
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Platforms;
 
 namespace Akka.Smr.Model.Health;
 

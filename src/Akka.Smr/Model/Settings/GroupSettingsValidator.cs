@@ -1,5 +1,5 @@
 using Akka.Configuration;
-using Akka.Smr.Node;
+using Akka.Smr.Node.Validation;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;

@@ -1,6 +1,6 @@
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 
 namespace Akka.Smr.Model.Settings;
 

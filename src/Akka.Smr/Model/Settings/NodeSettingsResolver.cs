@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Model.Settings;
 

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.Storage.Slots;
 using Akka.Smr.Storage.Snapshots;
 using Akka.Smr.Storage.Sqlite;

@@ -4,7 +4,7 @@ using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 using Akka.Smr.Serialization;
 
 namespace Akka.Smr.Protocol.Compressing;

@@ -1,5 +1,6 @@
 using Akka.Serialization;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Reflection;
 using AkkaSerialization = Akka.Serialization.Serialization;
 
 namespace Akka.Smr.Protocol.Serialization;

@@ -2,7 +2,7 @@ using System.Collections;
 using System.Reflection;
 using System.Runtime.Serialization;
 using Akka.Serialization;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Reflection;
 using Akka.Util;
 
 namespace Akka.Smr.Protocol.Serialization;

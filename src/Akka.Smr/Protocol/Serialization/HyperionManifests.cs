@@ -4,7 +4,7 @@ using System.Runtime.CompilerServices;
 using System.Runtime.Serialization;
 using System.Text;
 using Akka.Smr.Raft.Snapshots;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Reflection;
 using AkkaSerialization = Akka.Serialization.Serialization;
 
 namespace Akka.Smr.Protocol.Serialization;

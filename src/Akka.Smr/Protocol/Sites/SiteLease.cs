@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Raft;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Protocol.Sites;
 

@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
 using Akka.Event;
 using Akka.Smr.Protocol.Discarding;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Platforms;
 
 namespace Akka.Smr.Protocol.Sites;
 

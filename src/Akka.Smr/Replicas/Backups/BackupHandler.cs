@@ -11,7 +11,7 @@ using Akka.Smr.Replicas.Feeds;
 using Akka.Smr.Replicas.Receipts;
 using Akka.Smr.Replicas.Requests;
 using Akka.Smr.Replicas.Tables;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.Storage.Snapshots;
 using Akka.Smr.Storage.Tables;
 

@@ -3,7 +3,7 @@ using Akka.Event;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 using Akka.Smr.Storage.Snapshots;
 
 namespace Akka.Smr.Replicas.Copies;

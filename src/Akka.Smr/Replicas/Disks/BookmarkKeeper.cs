@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Persistence;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Scrubbing;
 using Akka.Smr.Storage.Sqlite;

@@ -8,7 +8,8 @@ using Akka.Smr.Replicas.Durability;
 using Akka.Smr.Replicas.Leadership;
 using Akka.Smr.Replicas.Receipts;
 using Akka.Smr.Replicas.Requests;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
+using Akka.Smr.Runtime.Timers;
 using Akka.Smr.Storage.Disks;
 
 namespace Akka.Smr.Replicas.Disks;

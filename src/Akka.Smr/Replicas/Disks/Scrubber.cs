@@ -2,7 +2,8 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
+using Akka.Smr.Runtime.Timers;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Scrubbing;
 

@@ -7,6 +7,9 @@ using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
+using Akka.Smr.Runtime.Randomness;
+using Akka.Smr.Runtime.Timers;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Scheduling;
 

@@ -7,6 +7,7 @@ using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Cleanup;
 using Akka.Smr.Storage.Feeds;

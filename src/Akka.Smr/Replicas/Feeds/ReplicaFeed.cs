@@ -9,7 +9,7 @@ using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Replicas.Durability;
 using Akka.Smr.Replicas.Requests;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Feeds;
 

@@ -8,7 +8,7 @@ using Akka.Smr.Replicas.Durability;
 using Akka.Smr.Replicas.Monitoring;
 using Akka.Smr.Replicas.Requests;
 using Akka.Smr.Replicas.Tables;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Keys;
 using Akka.Smr.StateMachines.Watchdog;

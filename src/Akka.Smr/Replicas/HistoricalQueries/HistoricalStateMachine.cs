@@ -3,6 +3,8 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
+using Akka.Smr.Runtime.Timers;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Keys;
 using Akka.Smr.StateMachines.Watchdog;

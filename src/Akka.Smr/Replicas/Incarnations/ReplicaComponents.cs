@@ -19,7 +19,7 @@ using Akka.Smr.Replicas.Standby;
 using Akka.Smr.Replicas.Tables;
 using Akka.Smr.Replicas.Upgrades;
 using Akka.Smr.Replicas.Zones;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Snapshots;
 

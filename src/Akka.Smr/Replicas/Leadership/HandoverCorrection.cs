@@ -1,6 +1,6 @@
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Replicas.Leadership;
 

@@ -6,7 +6,8 @@ using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Replicas.Receipts;
 using Akka.Smr.Replicas.Requests;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
+using Akka.Smr.Runtime.Platforms;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Replicas.Leadership;

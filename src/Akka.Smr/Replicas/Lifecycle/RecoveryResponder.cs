@@ -9,6 +9,7 @@ using Akka.Smr.Raft.Messages;
 using Akka.Smr.Replicas.Recovery;
 using Akka.Smr.Replicas.Standby;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Replicas.Lifecycle;
 

@@ -13,6 +13,7 @@ using Akka.Smr.Replicas.Membership;
 using Akka.Smr.Replicas.Recovery;
 using Akka.Smr.Replicas.Repair;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Replicas.Lifecycle;
 

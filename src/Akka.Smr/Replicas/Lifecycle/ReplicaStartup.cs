@@ -5,7 +5,7 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Storage;
 using Akka.Smr.Replicas.Membership;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Ownership;
 

@@ -1,5 +1,5 @@
 using Akka.Smr.Protocol.Sites;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Ownership;
 using Akka.Smr.Storage.Tables;

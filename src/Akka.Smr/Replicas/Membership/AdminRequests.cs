@@ -3,7 +3,7 @@ using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Replicas.Membership;
 

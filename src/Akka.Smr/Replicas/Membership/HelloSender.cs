@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Raft.Membership;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 using Akka.Smr.Transport.Batching;
 
 namespace Akka.Smr.Replicas.Membership;

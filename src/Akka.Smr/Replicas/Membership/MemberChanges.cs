@@ -6,6 +6,7 @@ using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Replicas.Membership;
 

@@ -1,5 +1,5 @@
 using Akka.Smr.Raft;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 using Akka.Smr.Transport.Liveness;
 
 namespace Akka.Smr.Replicas.Monitoring;

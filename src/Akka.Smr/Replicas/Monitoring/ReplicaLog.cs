@@ -5,6 +5,7 @@ using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Replicas.Membership;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Replicas.Monitoring;
 

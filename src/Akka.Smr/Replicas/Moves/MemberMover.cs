@@ -7,7 +7,7 @@ using Akka.Smr.Raft.Membership;
 using Akka.Smr.Replicas.Leadership;
 using Akka.Smr.Replicas.Membership;
 using Akka.Smr.Replicas.Upgrades;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Replicas.Moves;
 

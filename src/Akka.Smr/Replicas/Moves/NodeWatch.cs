@@ -2,7 +2,7 @@ using Akka.Smr.Model;
 using Akka.Smr.Model.Health;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Membership;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Replicas.Moves;
 

@@ -3,7 +3,7 @@ using Akka.Event;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Replicas.Receipts;

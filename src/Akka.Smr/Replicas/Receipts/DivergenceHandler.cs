@@ -7,7 +7,7 @@ using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Replicas.Membership;
 using Akka.Smr.Replicas.Requests;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Platforms;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Replicas.Receipts;

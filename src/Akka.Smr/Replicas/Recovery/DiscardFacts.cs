@@ -3,7 +3,7 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 using Members = Akka.Smr.Raft.Membership.Configuration;
 
 namespace Akka.Smr.Replicas.Recovery;

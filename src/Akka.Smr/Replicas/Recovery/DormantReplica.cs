@@ -7,7 +7,7 @@ using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Raft.Storage;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.Storage.Journal;
 
 namespace Akka.Smr.Replicas.Recovery;

@@ -8,6 +8,7 @@ using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Feeds;
 using Akka.Smr.Storage.Snapshots;

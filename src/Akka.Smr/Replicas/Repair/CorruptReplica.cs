@@ -4,7 +4,7 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Replicas.Recovery;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.Storage.Repair;
 
 namespace Akka.Smr.Replicas.Repair;

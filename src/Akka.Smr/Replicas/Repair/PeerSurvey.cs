@@ -1,6 +1,6 @@
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Membership;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Replicas.Repair;
 

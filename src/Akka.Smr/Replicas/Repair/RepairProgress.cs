@@ -8,7 +8,8 @@ using Akka.Smr.Raft.Membership;
 using Akka.Smr.Replicas.Durability;
 using Akka.Smr.Replicas.Membership;
 using Akka.Smr.Replicas.Recovery;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
+using Akka.Smr.Runtime.Names;
 using Akka.Smr.Storage.Cleanup;
 
 namespace Akka.Smr.Replicas.Repair;

@@ -2,7 +2,7 @@ using Akka.Smr.Protocol.Discarding;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Membership;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 using Akka.Smr.Storage.Repair;
 
 namespace Akka.Smr.Replicas.Repair;

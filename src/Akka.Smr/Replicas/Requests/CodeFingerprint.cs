@@ -5,7 +5,8 @@ using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
 using Akka.Actor;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Platforms;
+using Akka.Smr.Runtime.Reflection;
 
 namespace Akka.Smr.Replicas.Requests;
 

@@ -1,7 +1,7 @@
 using Akka.Event;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.StateMachines.Pipeline;
 

@@ -4,7 +4,7 @@ using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Replicas.Requests;
 

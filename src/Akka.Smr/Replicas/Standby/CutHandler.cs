@@ -1,7 +1,7 @@
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Replicas.Backups;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Replicas.Standby;
 

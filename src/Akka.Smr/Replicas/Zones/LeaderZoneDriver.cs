@@ -2,7 +2,8 @@ using Akka.Event;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Replicas.Zones;
 

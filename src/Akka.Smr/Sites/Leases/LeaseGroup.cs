@@ -3,7 +3,8 @@ using Akka.Configuration;
 using Akka.Smr.Clients;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Sites;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
+using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Sites.Leases;
 

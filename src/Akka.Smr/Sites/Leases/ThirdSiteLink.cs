@@ -5,6 +5,7 @@ using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Sites.Leases;
 

@@ -3,7 +3,7 @@ using Akka.Event;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Platforms;
 using Akka.Smr.StateMachines.Pipeline;
 
 namespace Akka.Smr.StateMachines.Hosting;

@@ -3,6 +3,7 @@ using Akka.Event;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Platforms;
 using Akka.Smr.StateMachines.Keys;
 using Akka.Smr.StateMachines.Snapshots;
 using Akka.Smr.StateMachines.Speculation;

@@ -1,6 +1,6 @@
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Randomness;
 using Akka.Smr.StateMachines.Decisions;
 
 namespace Akka.Smr.StateMachines.Pipeline;

@@ -4,6 +4,7 @@ using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 using Akka.Smr.StateMachines.Decisions;
 
 namespace Akka.Smr.StateMachines.Scheduling;

@@ -4,7 +4,7 @@ using System.Runtime.Serialization;
 using Akka.Serialization;
 using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Serialization.Json;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Reflection;
 
 namespace Akka.Smr.StateMachines.Schema;
 

@@ -1,4 +1,5 @@
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.Storage.Snapshots;
 
 namespace Akka.Smr.StateMachines.Watchdog;

@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 
 namespace Akka.Smr.StateMachines.Watchdog;
 

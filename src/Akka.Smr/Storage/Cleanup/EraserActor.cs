@@ -10,6 +10,7 @@ using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 using Akka.Smr.Storage.Feeds;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Ownership;

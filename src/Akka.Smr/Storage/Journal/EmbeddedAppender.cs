@@ -5,6 +5,7 @@ using Akka.Persistence.Journal;
 using Akka.Remote.Sockets.Loops;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 
 namespace Akka.Smr.Storage.Journal;
 

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 
 namespace Akka.Smr.Storage.Journal;
 

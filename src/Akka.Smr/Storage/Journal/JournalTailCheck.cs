@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 using Akka.Smr.Storage.Sql;
 
 namespace Akka.Smr.Storage.Journal;

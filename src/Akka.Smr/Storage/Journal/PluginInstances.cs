@@ -3,6 +3,8 @@ using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Akka.Persistence.Journal;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
+using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Storage.Journal;
 

@@ -7,6 +7,7 @@ using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Storage;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 using Akka.Smr.Storage.Cleanup;
 using Akka.Smr.Storage.Slots;
 using Akka.Smr.Storage.Sqlite;

@@ -5,6 +5,8 @@ using Akka.Persistence;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
+using Akka.Smr.Runtime.Timers;
 using Akka.Smr.Storage.Scrubbing;
 
 namespace Akka.Smr.Storage.Journal;

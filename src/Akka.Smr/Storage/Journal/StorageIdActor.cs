@@ -5,6 +5,9 @@ using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
+using Akka.Smr.Runtime.Randomness;
+using Akka.Smr.Runtime.Timers;
 using Akka.Smr.Storage.Sqlite;
 
 namespace Akka.Smr.Storage.Journal;

@@ -4,6 +4,7 @@ using Akka.Persistence;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 using Akka.Smr.Storage.Snapshots;
 using Akka.Smr.Storage.Sqlite;
 

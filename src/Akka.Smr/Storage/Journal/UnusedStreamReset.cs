@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.Storage.Ownership;
 
 namespace Akka.Smr.Storage.Journal;

@@ -7,6 +7,7 @@ using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Backups.Stores;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Randomness;
 using Akka.Smr.Storage.Journal;
 
 namespace Akka.Smr.Storage.Ownership;

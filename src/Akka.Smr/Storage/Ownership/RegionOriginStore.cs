@@ -7,6 +7,8 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
+using Akka.Smr.Runtime.Timers;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Scrubbing;
 using Akka.Smr.Storage.Sqlite;

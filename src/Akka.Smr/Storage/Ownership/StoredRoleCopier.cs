@@ -1,6 +1,6 @@
 using Akka.Event;
 using Akka.Smr.Protocol.Sites;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Scrubbing;
 using Akka.Smr.Storage.Snapshots;

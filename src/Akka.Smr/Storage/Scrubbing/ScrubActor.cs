@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 using Akka.Smr.Storage.Disks;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Snapshots;

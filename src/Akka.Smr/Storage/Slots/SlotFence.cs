@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Storage.Slots;
 

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Ownership;
 

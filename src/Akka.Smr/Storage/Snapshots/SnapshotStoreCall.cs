@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Persistence;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 using Akka.Smr.Storage.Ownership;
 
 namespace Akka.Smr.Storage.Snapshots;

@@ -7,6 +7,7 @@ using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 using Akka.Smr.StateMachines.Snapshots;
 using Akka.Smr.Storage.Cleanup;
 

@@ -3,6 +3,7 @@ using Akka.Smr.Protocol.Compressing;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Storage.Tables;
 

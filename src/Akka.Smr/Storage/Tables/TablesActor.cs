@@ -5,6 +5,8 @@ using Akka.Event;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
+using Akka.Smr.Runtime.Timers;
 using Akka.Smr.Storage.Cleanup;
 using Akka.Smr.Storage.Scrubbing;
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
+using Akka.Smr.Runtime.Reflection;
 using Google.Protobuf;
 
 namespace Akka.Smr.Transport.Addressing;

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Event;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Transport.Addressing;
 

@@ -2,7 +2,8 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Remote;
 using Akka.Remote.Transport;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Reflection;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Transport.Addressing;
 

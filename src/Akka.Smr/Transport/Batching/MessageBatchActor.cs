@@ -6,6 +6,7 @@ using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Compressing;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 using Akka.Smr.Serialization;
 
 namespace Akka.Smr.Transport.Batching;

@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Smr.Protocol.Compressing;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 using Akka.Smr.Transport.ShortPaths;
 
 namespace Akka.Smr.Transport.Batching;

@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 using Akka.Smr.Transport.Batching;
 
 namespace Akka.Smr.Transport.Liveness;

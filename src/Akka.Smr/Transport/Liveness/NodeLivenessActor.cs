@@ -1,7 +1,9 @@
 using Akka.Actor;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
+using Akka.Smr.Runtime.Randomness;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Transport.Liveness;
 

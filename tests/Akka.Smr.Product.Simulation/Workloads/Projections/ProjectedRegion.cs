@@ -3,7 +3,7 @@ using Akka.Smr.Aggregates.Projections;
 using Akka.Smr.Product.Simulation.Oracle;
 using Akka.Smr.Product.Simulation.Workloads.Lists;
 using Akka.Smr.Projections;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Product.Simulation.Workloads.Projections;
 

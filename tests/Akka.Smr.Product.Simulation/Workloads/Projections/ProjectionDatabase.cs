@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Akka.Smr.Aggregates;
 using Akka.Smr.Aggregates.Projections;
 using Akka.Smr.Product.Simulation.Workloads.Lists;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Product.Simulation.Workloads.Projections;
 

@@ -98,7 +98,7 @@ internal sealed class ErasureWorkload : RegionWorkload
 
         if (!Clients.HasForkedSince(start) && CopiesOf(secret).Count == 0)
             Run.Fail(Violations.Vacuous, $"The search does not find {secret} before its erasure.");
-        await new Runtime.TaskClock(host.System).Delay(TimeSpan.FromMilliseconds(Clients.IsStopped ? 0 : Random.Next(4000)));
+        await new Runtime.Timers.TaskClock(host.System).Delay(TimeSpan.FromMilliseconds(Clients.IsStopped ? 0 : Random.Next(4000)));
         await history.Erase(person.Name);
         var report = await history.Purge();
         Run.Note($"The purge of {secret} through {host} leaves [{string.Join(' ', report.Remaining)}].");

@@ -1,7 +1,7 @@
 using Akka.Actor.Internal;
 using Akka.Smr.Aggregates;
 using Akka.Smr.Product.Simulation.Workloads.Lists;
-using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Reflection;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Product.Simulation.Workloads.Regions;

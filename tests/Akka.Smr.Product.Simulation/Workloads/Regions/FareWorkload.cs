@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Cluster.Sharding;
 using Akka.Smr.Aggregates;
-using Akka.Smr.Runtime;
 using Akka.Smr.TestKit.Clusters;
 
 namespace Akka.Smr.Product.Simulation.Workloads.Regions;

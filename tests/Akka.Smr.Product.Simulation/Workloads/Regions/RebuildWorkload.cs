@@ -5,7 +5,6 @@ using Akka.Smr.Aggregates;
 using Akka.Smr.Aggregates.History;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Product.Simulation.Oracle;
-using Akka.Smr.Runtime;
 using Akka.Streams;
 using Akka.Streams.Dsl;
 

@@ -4,7 +4,6 @@ using Akka.Smr.Aggregates;
 using Akka.Smr.Events;
 using Akka.Smr.Product.Simulation.Oracle;
 using Akka.Smr.Product.Simulation.Workloads.Lists;
-using Akka.Smr.Runtime;
 using Akka.Streams.Dsl;
 
 namespace Akka.Smr.Product.Simulation.Workloads.Regions;

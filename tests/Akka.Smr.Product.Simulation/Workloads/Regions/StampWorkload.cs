@@ -3,7 +3,6 @@ using Akka.Smr.Aggregates;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Product.Simulation.Oracle;
 using Akka.Smr.Product.Simulation.Workloads.Lists;
-using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Product.Simulation.Workloads.Regions;
 

@@ -1,0 +1,227 @@
+using System.Runtime.CompilerServices;
+using Akka.Actor;
+using Akka.Event;
+using Akka.Smr.Clients.Backups;
+using Akka.Smr.Model.Settings;
+using Akka.Smr.Node.Stopping;
+using Akka.Smr.Observability;
+using Akka.Smr.Protocol.Backups;
+using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Runtime.Randomness;
+using Akka.Smr.Runtime.Timers;
+
+namespace Akka.Smr.Node.Backups;
+
+/// <summary>
+/// Appends a segment to an archive in each interval. The node that wrote the newest segment writes the next, and the others take over when
+/// that is overdue. They need no lock: each segment names its parent, so a race only leaves a file that nothing continues. A node that
+/// stops writes a final segment. No node writes to an archive that it knows to be another cluster's.
+/// </summary>
+internal sealed class ArchiveScheduler : TimerActor, IDisposable
+{
+    private const double TakeOverIntervals = 1.5;
+
+    // Within the default timeout of the shutdown's phase, which is 5 s.
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan StopRetryInterval = TimeSpan.FromMilliseconds(200);
+
+    private readonly ILoggingAdapter _log = Context.GetLogger();
+    private readonly IScheduler _clock = Context.System.Scheduler;
+    private readonly SiteContext _site = SiteContext.Of(Context.System);
+    private readonly ArchiveContext _archives = ArchiveContext.Of(Context.System);
+    private readonly CancellationTokenSource _stopped = new();
+    private readonly ArchiveSubject _subject;
+    private readonly BackupSettings _settings;
+    private readonly ArchiveMetrics _metrics;
+    private volatile ArchiveProgress _progress;
+    private TimeSpan _checkedAt;
+    private bool _isFailureLogged;
+    private IActorRef? _shutdown;
+    private bool _isFinalCheck;
+
+    public ArchiveScheduler(ArchiveSubject subject, BackupSettings settings, string node)
+    {
+        (_subject, _settings, _progress) = (subject, settings, new ArchiveProgress(null, _clock.MonotonicClock));
+        _metrics = new ArchiveMetrics(subject.Target.Name, subject.Kind, node, Interval, () => Lag);
+        _archives.ArchiveWarnings.Register(subject.Target, subject.Except, Warning);
+    }
+
+    private TimeSpan Interval => _settings.ArchiveInterval;
+
+    // Allows for a takeover and an election. The alert SmrArchiveLagging has the same limit.
+    private TimeSpan MaxLag => (3 * Interval) + TimeSpan.FromSeconds(30);
+
+    private bool IsPrimary => _site.ViewFor(_subject.Target.Name).TakesCommands;
+
+    private TimeSpan? Lag => IsPrimary ? _progress.LagAt(_clock) : null;
+
+    /// <summary>Starts to archive, if the settings ask for it.</summary>
+    public static void Start(ExtendedActorSystem system, IActorRef guardian, ArchiveSubject subject, BackupSettings settings, string node)
+    {
+        if (settings.ArchiveInterval <= TimeSpan.Zero)
+            return;
+        var name = $"smr-log-archive-{subject.Kind}-{subject.Target.Name}";
+        var scheduler = system.SystemActorOf(Props.Create(() => new ArchiveScheduler(subject, settings, node)), name);
+        ShutdownTasks.AskAfterProxiesClose(name, system, guardian, scheduler, Signal.NodeStops);
+    }
+
+    public void Dispose()
+    {
+        _metrics.Dispose();
+        _stopped.Dispose();
+    }
+
+    protected override void PreStart() =>
+        Timers.StartSingleTimer(Signal.CheckDue, (Interval + RandomSource.For(Context.System, "archive").Next(Interval)) / 2);
+
+    protected override void PostStop()
+    {
+        _stopped.Cancel();
+        Dispose();
+    }
+
+    protected override void OnReceive(object message)
+    {
+        switch (message)
+        {
+            case Signal.CheckDue:
+                (_checkedAt, _isFinalCheck) = (_clock.MonotonicClock, _shutdown is not null);
+                if (IsPrimary)
+                    _ = Check(Self, _progress with { Failure = null }, _isFinalCheck, _stopped.Token);
+                else
+                    OnChecked(new ArchiveProgress(null, _checkedAt));
+                break;
+            case ArchiveProgress progress:
+                OnChecked(progress);
+                break;
+            case Signal.NodeStops:
+                (_shutdown, _archives.IsStopping) = (Sender, true);
+                Timers.StartSingleTimer(Signal.StopTimedOut, StopTimeout);
+
+                // Otherwise a check is running, whose cut may precede the last commands.
+                if (Timers.IsTimerActive(Signal.CheckDue))
+                    Timers.StartSingleTimer(Signal.CheckDue, TimeSpan.Zero);
+                break;
+            case Signal.StopTimedOut:
+                _log.Warning(
+                    "This node has not archived the last commands of {0} within {1} s, and stops anyway. They are archived while a "
+                    + "majority runs. Before you delete the cluster's storage, check the archive's end with smr archive. {2}",
+                    _subject.Target.Name, StopTimeout.TotalSeconds, _progress.Failure);
+                Finish();
+                break;
+            default:
+                Unhandled(message);
+                break;
+        }
+    }
+
+    private void OnChecked(ArchiveProgress progress)
+    {
+        _progress = progress;
+        var (isOwn, isForeign) = (progress.Origin == SegmentOrigin.ThisNode, progress.Origin == SegmentOrigin.OtherCluster);
+        var warning = Warning();
+        if (warning is not null && (!_isFailureLogged || isForeign != _archives.IsForeign(_subject.Target)))
+            _log.Warning("{0}", warning);
+        _isFailureLogged = warning is not null;
+        _archives.SetForeign(_subject.Target, isForeign);
+
+        if (_shutdown is null)
+        {
+            // An early retry after a single failure avoids a gap between two cuts.
+            var period = progress.Failure is not null && isOwn && progress.LagAt(_clock) < 2 * Interval ? Interval / 4 : Interval;
+            var left = _checkedAt + period - _clock.MonotonicClock;
+            Timers.StartSingleTimer(Signal.CheckDue, left > Interval / 10 ? left : Interval / 10);
+        }
+        else if ((isOwn && progress.Head!.IsFinal) || isForeign || !IsPrimary)
+        {
+            Finish();
+        }
+        else
+        {
+            Timers.StartSingleTimer(Signal.CheckDue, _isFinalCheck ? StopRetryInterval : TimeSpan.Zero);
+        }
+    }
+
+    private void Finish()
+    {
+        _shutdown!.Tell(Done.Instance);
+        Context.Stop(Self);
+    }
+
+    private string? Warning() => (Lag, _progress) switch
+    {
+        (not null, { Origin: SegmentOrigin.OtherCluster }) =>
+            $"The archive of {_subject.Target.Name} in \"{_settings.Directory}\" has segments that this cluster has not written. This "
+            + "cluster or another runs on copied or older volumes. This one archives nothing and takes no scheduled backups there. Give "
+            + "it a new backup.directory.",
+        ({ } lag, var progress) when lag > MaxLag =>
+            $"The archive of {_subject.Target.Name} in \"{_settings.Directory}\" lags by {lag.TotalSeconds:F0} s, and the limit is "
+            + $"{MaxLag.TotalSeconds:F0} s. Later commands cannot be restored. "
+            + (progress.Failure ?? "Unless a whole state is being copied, check the speed of that storage and the nodes' clocks."),
+        _ => null,
+    };
+
+    /// <summary>A recent segment of unknown origin may be that of a running cluster, from which a copy must not take over.</summary>
+    private bool IsWriter(ArchiveProgress progress, bool isFinal) => progress switch
+    {
+        { Head: null } or { Origin: SegmentOrigin.ThisNode } => true,
+        { Origin: SegmentOrigin.OtherCluster } => false,
+        _ when progress.LagAt(_clock) > TakeOverIntervals * Interval => true,
+        { Origin: SegmentOrigin.ThisCluster } => isFinal || progress.Head.IsFinal,
+        _ => isFinal && progress.Head.IsFinal,
+    };
+
+    // Runs outside the actor after its first await, so it changes no field.
+    private async Task Check(IActorRef self, ArchiveProgress progress, bool isFinal, CancellationToken stopped)
+    {
+        try
+        {
+            var identity = await Identify(segment: null, stopped);
+            var folder = new ArchiveFolder(_settings.Directory, _subject.Target);
+            var head = folder.Newest(identity.History, progress.Head);
+            if (head != progress.Head)
+            {
+                progress = head is null
+                    ? new ArchiveProgress(null, _clock.MonotonicClock)
+                    : progress.OnFound(head, identity, await Identify(head, stopped), _clock.MonotonicClock);
+            }
+
+            if (IsWriter(progress, isFinal))
+            {
+                var segment = new SegmentWriter(folder, identity.History, head, Interval, stopped) { IsFinal = isFinal };
+                await _subject.Append(segment, stopped).ConfigureAwait(false);
+                progress = new ArchiveProgress(segment.Written, _clock.MonotonicClock, SegmentOrigin.ThisNode);
+                if (segment.Gap is { } cause)
+                {
+                    _log.Warning(
+                        "The archive of {0} cannot restore the times between {1} and {2} from its history {3}, because {4}.",
+                        _subject.Target.Name, Timestamps.Show(head!.Time), Timestamps.Show(segment.Written!.Time), $"{head.History:x8}",
+                        cause);
+                }
+            }
+        }
+        catch (ForeignArchiveException)
+        {
+            progress = progress with { Origin = SegmentOrigin.OtherCluster };
+        }
+        catch (Exception failure)
+        {
+            progress = progress with { Failure = failure.Message };
+        }
+
+        if (!stopped.IsCancellationRequested)
+            self.Tell(progress, ActorRefs.NoSender);
+    }
+
+    // The caller goes on to use the store. One that does not answer must not keep the actor from stopping.
+    private ConfiguredTaskAwaitable<ArchiveIdentity> Identify(ArchiveSegment? segment, CancellationToken stopped) =>
+        _subject.Identify(segment, stopped)
+            .ConfigureAwait(BackupUrl.IsUrl(_settings.Directory) ? ConfigureAwaitOptions.ForceYielding : ConfigureAwaitOptions.None);
+
+    private enum Signal
+    {
+        CheckDue,
+        NodeStops,
+        StopTimedOut,
+    }
+}

@@ -1,0 +1,114 @@
+using Akka.Smr.Model.Health;
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Node.Rollouts;
+
+/// <summary>The kinds of <see cref="ReadinessVerdict"/>.</summary>
+[ExtensionApi]
+internal enum ReadinessStep
+{
+    /// <summary>The node is not ready.</summary>
+    Wait,
+
+    /// <summary>The group needs further nodes, which an orchestrator may start only once this one is ready.</summary>
+    Excused,
+
+    /// <summary>An old node may stop. The ordinary readiness checks apply from now on.</summary>
+    Passed,
+}
+
+/// <summary>The result of <see cref="ReadinessRules.Decide"/>.</summary>
+/// <param name="Step">The decision.</param>
+/// <param name="Reason">Names what is awaited; null if the node has passed.</param>
+[ExtensionApi]
+internal sealed record ReadinessVerdict(ReadinessStep Step, string? Reason = null)
+{
+    public static ReadinessVerdict Passed { get; } = new(ReadinessStep.Passed);
+}
+
+/// <summary>
+/// Decides when a new node of a group or region that follows the cluster first becomes ready. An orchestrator then stops an old node, so
+/// every group must have all its voters. The node waits only for what the running nodes can achieve. It is a pure function.
+/// </summary>
+internal static class ReadinessRules
+{
+    /// <summary>
+    /// The time after which a node stops waiting for a repair that it cannot help with. A release that repairs the group could otherwise
+    /// never be deployed. It is half of the time that Kubernetes gives a rollout for each step by default.
+    /// </summary>
+    public static readonly TimeSpan MaxIdleWait = TimeSpan.FromMinutes(5);
+
+    public static ReadinessVerdict Decide(ReadinessFacts facts)
+    {
+        if (FindDelay(facts) is { } delay)
+            return new(ReadinessStep.Wait, delay);
+        var leaderless = facts.Groups.Where(static group => !group.Statuses.Any(RoleNames.IsLeader)).ToList();
+        if (leaderless.Count > 0 || facts.AwaitsPlan)
+            return DecideWithoutLeader(facts, leaderless);
+
+        // The orchestrator has already acted on this node's readiness.
+        if (facts.WasExcused)
+            return ReadinessVerdict.Passed;
+        return facts.Groups.Select(group => FindShortage(facts, group)).OfType<string>().FirstOrDefault() is { } shortage
+            ? new(ReadinessStep.Wait, $"{shortage} This new node is not ready until that ends, so that a rollout stops no further node.")
+            : ReadinessVerdict.Passed;
+    }
+
+    /// <summary>Returns the reason to wait that needs no survey. The previous node may not have begun to leave yet.</summary>
+    public static string? FindDelay(ReadinessFacts facts) =>
+        facts.UpFor is null ? $"This node is not up in the Akka cluster yet, which {facts.Name} follows."
+        : facts.UpFor < facts.ReadyAfter
+            ? FormattableString.Invariant(
+                $"{facts.Name} waits until this new node has been up in the cluster for ready-after, {facts.ReadyAfter.TotalSeconds} s.")
+        : null;
+
+    /// <summary>
+    /// A node with an empty folder is never excused from an existing group, because the next node to stop may have the only copy.
+    /// </summary>
+    private static ReadinessVerdict DecideWithoutLeader(ReadinessFacts facts, List<SurveyedGroup> leaderless)
+    {
+        var statuses = leaderless.SelectMany(static group => group.Statuses);
+        if (statuses.FirstOrDefault(static status => status.Fault is not null && !Smr.IsSpare(status)) is { } faulty)
+            return new(ReadinessStep.Wait, $"{faulty.Group} has no leader. {faulty.Node} reports: {faulty.Fault}");
+        var lacksNodes = facts.Hosts < facts.Size;
+        var count = lacksNodes ? $" It waits for further nodes: {facts.Hosts} of {facts.Size} are up and run it." : "";
+        var state = leaderless is [var first, ..] ? $"{first.Name} has no leader." : $"This node has no plan of {facts.Name} yet.";
+        if (facts is { IsNew: true, HasNodesWithoutIt: true })
+            return new(ReadinessStep.Excused, $"{facts.Name} is new, and starts when the nodes with its role run a release that has it.");
+        var isExcused = facts.WasExcused || (lacksNodes && (facts.IsNew || facts.HasStorage));
+        return new(isExcused ? ReadinessStep.Excused : ReadinessStep.Wait, state + count);
+    }
+
+    private static string? FindShortage(ReadinessFacts facts, SurveyedGroup group)
+    {
+        // A former holder of a slot answers under the name of its successor.
+        var seen = new GroupObservation([], [.. group.Statuses.OrderByDescending(static status => status.IsHealthy)]);
+        var problems = new MemberProblems(seen);
+        var voters = problems.Members.Where(MemberKinds.Votes).ToList();
+        if (voters.Find(voter => seen.StatusOf(voter) is { Following.IsLeaving: true }) is { } leaving)
+            return $"{leaving.Name} is leaving, and is still a voter of {group.Name}.";
+
+        // While the setting is added, removed or changed, the group may not grow to this node's size.
+        var answers = voters.Select(seen.StatusOf).OfType<GroupStatus>().ToList();
+        var size = answers.Select(static status => status.Following?.Size).Append(facts.Size).Min()!.Value;
+        var target = Math.Min(group.Size, answers.TrueForAll(static status => status.Following is not null) ? size : voters.Count);
+
+        // The replicas of absent nodes stay in their slots, or on folders that are being restarted. Otherwise they move to the others.
+        var needed = facts.HasStorage ? target - Math.Max(0, size - facts.Hosts) : Math.Min(target, facts.Hosts);
+        var current = voters.Count(IsCurrent);
+        if (current >= needed)
+            return null;
+
+        var isCopying = problems.Members.Any(member => !IsCurrent(member) && seen.StatusOf(member) is { FaultKind: ReplicaFault.None });
+        var mayFillVacancy = answers.Count < target && !voters.Exists(voter => voter.Address == facts.Address);
+        if (!isCopying && !mayFillVacancy && facts.UpFor >= facts.ReadyAfter + MaxIdleWait)
+            return null;
+        var causes = problems.List().Where(static problem => problem.Kind != ProblemKind.Warning).Select(static one => $" {one.Text}");
+        var lacksMembers = voters.Count < target && seen.Leader?.Following is { Mode: FollowMode.Slots, IsOfRegion: false };
+        var remedy = lacksMembers ? " After raising its size, add the member of each new slot with smr members add." : "";
+        return $"{group.Name} has {current} of {needed} voters that are live and current.{string.Concat(causes)}{remedy}";
+
+        bool IsCurrent(GroupMember member) =>
+            member.Votes() && problems.IsComplete(member) && seen.StatusOf(member) is { IsReplaying: false, IsCountingEvents: false };
+    }
+}

@@ -1,4 +1,0 @@
-namespace Akka.Smr.Runtime;
-
-/// <summary>Marks the scheduler of a simulated node, which has virtual time and one thread.</summary>
-internal interface ISimulatedScheduler;
