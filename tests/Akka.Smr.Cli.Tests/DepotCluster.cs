@@ -48,7 +48,7 @@ internal sealed class DepotCluster(string hocon = "") : IAsyncDisposable
     public void StartProcess(int node, string more = "")
     {
         var settings = JsonSerializer.Serialize(SettingsOf(node, more));
-        _processes[node] = new ProcessLauncher("dotnet", Tool.Built("tests", "Bank"), "depot", settings)
+        _processes[node] = new ProcessLauncher("dotnet", Tool.Built("tests/Applications", "Bank"), "depot", settings)
         {
             Folder = Folder,
             IsShortRun = true,

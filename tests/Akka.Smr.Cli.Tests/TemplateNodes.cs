@@ -44,7 +44,7 @@ internal sealed class TemplateNodes(bool hasAggregates, ITestOutputHelper output
         };
         await File.WriteAllTextAsync(Path.Combine(Folder, "appsettings.json"), JsonSerializer.Serialize(settings));
         await File.WriteAllTextAsync(Path.Combine(Folder, "app.conf"), await File.ReadAllTextAsync(AppConf) + shared);
-        var program = Tool.Built("tests", hasAggregates ? "TemplateAggregates" : "TemplateActor");
+        var program = Tool.Built("tests/Applications", hasAggregates ? "TemplateAggregates" : "TemplateActor");
         List<string> arguments = [program, $"--urls={UrlOf(node)}"];
         if (own is not null)
         {

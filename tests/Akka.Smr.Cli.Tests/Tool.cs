@@ -17,8 +17,8 @@ internal sealed record Tool(string? Url = null)
     /// <summary>The operator's answer to a prompt; null if there is no terminal.</summary>
     public string? Typed { get; init; }
 
-    /// <summary>Returns the path of a program with precompiled assemblies. Those in <c>tests</c> are built that way.</summary>
-    public static string Built(string folder, string project) => folder == "tests"
+    /// <summary>Returns the path of a program with precompiled assemblies. The tests' applications are built that way.</summary>
+    public static string Built(string folder, string project) => folder == "tests/Applications"
         ? Path.Combine(
             Repository.Root, folder, project, "bin", new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name, "net10.0", $"{project}.dll")
         : ExampleProgram.Install(folder, project);

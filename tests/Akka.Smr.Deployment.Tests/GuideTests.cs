@@ -11,7 +11,7 @@ public sealed class GuideTests
     [Fact]
     public void Program_is_the_tested_one_apart_from_its_discovery()
     {
-        var tested = Guide.Read("tests/Kiosk/Program.cs").Split('\n')
+        var tested = Guide.Read("tests/Applications/Kiosk/Program.cs").Split('\n')
             .Where(static line => !line.EndsWith("// Tests only.", StringComparison.Ordinal));
         var shown = Guide.Block("csharp").Split('\n')
             .Where(static line => !line.Contains("Kubernetes", StringComparison.Ordinal))

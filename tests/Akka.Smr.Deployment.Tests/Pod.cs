@@ -52,7 +52,8 @@ internal sealed class Pod(string name, string folder) : IDisposable
     public void Start(IReadOnlyDictionary<string, string?> variables, Action<string> log)
     {
         _process?.Dispose();
-        var launcher = new ProcessLauncher("dotnet", Built("tests", "Kiosk"), "--urls", Url, "--Logging:LogLevel:Default", "None")
+        var program = Built("tests/Applications", "Kiosk");
+        var launcher = new ProcessLauncher("dotnet", program, "--urls", Url, "--Logging:LogLevel:Default", "None")
         {
             Folder = Directory.CreateDirectory(folder).FullName,
             IsShortRun = true,

@@ -16,7 +16,7 @@ public sealed class TemplateTests
         using var http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{ports[1]}") };
         await using var node = new ProcessLauncher(
             "dotnet",
-            Repository.PathOf($"tests/TemplateAggregates/bin/{output.Parent!.Name}/{output.Name}/TemplateAggregates.dll"),
+            Repository.PathOf($"tests/Applications/TemplateAggregates/bin/{output.Parent!.Name}/{output.Name}/TemplateAggregates.dll"),
             $"--urls={http.BaseAddress}", $"--Members=n1=akka.tcp://bank@127.0.0.1:{ports[0]}",
             "--Node:Host=127.0.0.1", $"--Node:Port={ports[0]}", "--Node:DataFolder=data")
         {

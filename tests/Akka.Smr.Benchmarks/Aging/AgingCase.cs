@@ -7,7 +7,9 @@ namespace Akka.Smr.Benchmarks.Aging;
 /// <param name="Create">Creates the load inside that program.</param>
 internal sealed record AgingCase(string Name, string Project, int Size, Func<IServiceProvider, AgingLoad> Create)
 {
-    public const string Server = "src/Akka.Smr.Cli", Actor = "tests/TemplateActor", Aggregates = "tests/TemplateAggregates";
+    public const string Server = "src/Akka.Smr.Cli";
+    public const string Actor = "tests/Applications/TemplateActor";
+    public const string Aggregates = "tests/Applications/TemplateAggregates";
 
     private const int Accounts = 10_000;
 

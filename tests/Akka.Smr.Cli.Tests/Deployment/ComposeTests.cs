@@ -36,7 +36,7 @@ public sealed class ComposeTests(ITestOutputHelper output) : IDisposable
         foreach (var (name, service) in services)
         {
             var mounts = service.Items("volumes").ConvertAll(static volume => volume.Text("target")!);
-            containers.Start(name, ["dotnet", Tool.Built("tests", "TemplateActor")], VariablesOf(name), mounts);
+            containers.Start(name, ["dotnet", Tool.Built("tests/Applications", "TemplateActor")], VariablesOf(name), mounts);
         }
 
         foreach (var (name, _) in services)

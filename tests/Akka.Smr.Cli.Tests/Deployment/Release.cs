@@ -245,7 +245,7 @@ internal sealed class Release : IDisposable
             Mount(host, mount.Text("mountPath")!, pod.Items("volumes").Find(volume => volume.Text("name") == mount.Text("name")));
 
         var image = container.Text("image")!;
-        var program = image == "smr" ? Tool.Built("src", "Akka.Smr.Cli") : Tool.Built("tests", image);
+        var program = image == "smr" ? Tool.Built("src", "Akka.Smr.Cli") : Tool.Built("tests/Applications", image);
         return _containers.Start(
             host,
             ["dotnet", program, .. container.Texts("args").Select(Expand)],

@@ -61,7 +61,7 @@ internal sealed class DepotSites : IAsyncDisposable
               nodes { {{East}} = ["{{MembersOf(East)[0]}}"], {{West}} = ["{{MembersOf(West)[0]}}"] }
             }
             """);
-        _processes[site] = new ProcessLauncher("dotnet", Tool.Built("tests", "Bank"), "depot", JsonSerializer.Serialize(node))
+        _processes[site] = new ProcessLauncher("dotnet", Tool.Built("tests/Applications", "Bank"), "depot", JsonSerializer.Serialize(node))
         {
             Folder = Folder,
             IsShortRun = true,

@@ -20,7 +20,7 @@ internal static class StoreProcess
         return launcher.Start();
     }
 
-    /// <summary>Starts a node of <c>tests/Bank</c> with these configuration files.</summary>
+    /// <summary>Starts a node of <c>tests/Applications/Bank</c> with these configuration files.</summary>
     public static ChildProcess Bank(params IEnumerable<string> files) => Start(Host, null, ["bank", .. files]);
 
     /// <summary>Starts a node whose cluster singleton writes into the folder.</summary>

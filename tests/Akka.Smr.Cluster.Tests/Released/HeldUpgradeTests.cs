@@ -5,7 +5,7 @@ namespace Akka.Smr.Cluster.Tests.Released;
 
 /// <summary>
 /// Checks that the current version stores nothing that the previous release cannot read while the feature level is held. A new format
-/// that ignores the level fails here, if the load of <c>tests/Harbor</c> writes it.
+/// that ignores the level fails here, if the load of <c>tests/Applications/Harbor</c> writes it.
 /// </summary>
 [Collection(TestCollections.IdleProcesses)]
 [Hazard(60)]

@@ -11,12 +11,12 @@ internal sealed record TestProgram(FileInfo Current, string ArchivedName)
 
     public static TestProgram Shop { get; } = new(new FileInfo(Path.Combine(AppContext.BaseDirectory, "released.dll")), "shop.dll");
 
-    public static TestProgram Market { get; } = new(Built("tests/Market", "released.dll"), "market.dll");
+    public static TestProgram Market { get; } = new(Built("tests/Applications/Market", "released.dll"), "market.dll");
 
-    public static TestProgram Harbor { get; } = new(Built("tests/Harbor", "released.dll"), "harbor.dll");
+    public static TestProgram Harbor { get; } = new(Built("tests/Applications/Harbor", "released.dll"), "harbor.dll");
 
     /// <summary>No archive has it, because it only checks stored data.</summary>
-    public static TestProgram Warehouse { get; } = new(Built("tests/Warehouse", "released.dll"), "warehouse.dll");
+    public static TestProgram Warehouse { get; } = new(Built("tests/Applications/Warehouse", "released.dll"), "warehouse.dll");
 
     /// <summary>The current build of the tool.</summary>
     public static FileInfo Tool { get; } = Built("src/Akka.Smr.Cli", "Akka.Smr.Cli.dll");

@@ -70,8 +70,8 @@ public sealed partial class PageTests
     [Trait("Category", "Quick")]
     public void Documented_fencing_code_matches_the_tested_storage()
     {
-        var storage = File.ReadAllText(Path.Combine(Top, "tests/Bank/Vault/Storage.cs")) + File.ReadAllText(
-            Path.Combine(Top, "tests/Bank/Vault/Cashier.cs"));
+        var storage = File.ReadAllText(Path.Combine(Top, "tests/Applications/Bank/Vault/Storage.cs")) + File.ReadAllText(
+            Path.Combine(Top, "tests/Applications/Bank/Vault/Cashier.cs"));
         Assert.Contains(Sql().Match(Page).Groups[1].Value, storage, StringComparison.Ordinal);
         Assert.Contains("SmrLease.Guarding(Context)?.FencingToken", Page, StringComparison.Ordinal);
         Assert.Contains("SmrLease.Guarding(Context)?.FencingToken", storage, StringComparison.Ordinal);
