@@ -10,8 +10,8 @@ internal sealed record FeedPosition(long? After)
     /// <summary>The timestamp that the event at <see cref="After"/> must have, until it is verified.</summary>
     public long? Timestamp { get; init; }
 
-    /// <summary>The origin of the group in which the stream has found its position; zero if it is unknown.</summary>
-    public ulong Origin { get; init; }
+    /// <summary>The root id of the group in which the stream has found its position; zero if it is unknown.</summary>
+    public ulong RootId { get; init; }
 
     public static FeedPosition Beginning(EventStreamOptions options) => new(options.FailIfTrimmed ? 0 : (long?)null);
 }

@@ -46,11 +46,11 @@ internal sealed class FeedReader(SmrClient client, EventStreamOptions options, R
                 return (await Subscribe(subscription).ConfigureAwait(false), []);
             if (position is { After: > 0 and { } after, Timestamp: { } timestamp })
                 return (await Verify(after, timestamp).ConfigureAwait(false) ? new FeedPosition(after) : position, []);
-            var (page, origin) = await client.Feed.ReadPage(position.After, options.Decode).ConfigureAwait(false);
+            var (page, rootId) = await client.Feed.ReadPage(position.After, options.Decode).ConfigureAwait(false);
             backlog?.EndOutage(client.Group);
 
             // A reader that has passed no event loses nothing in a new bootstrap.
-            return CutAtUnreadable(page, origin != 0 && (page.Count > 0 || position.After > 0) ? WithOrigin(position, origin) : position);
+            return CutAtUnreadable(page, rootId != 0 && (page.Count > 0 || position.After > 0) ? WithRootId(position, rootId) : position);
         }
         catch (SmrRejectedException rejected) when (rejected.IsTransient() || rejected.Reason == SmrRejection.NodeLeaving)
         {
@@ -109,8 +109,8 @@ internal sealed class FeedReader(SmrClient client, EventStreamOptions options, R
     }
 
     /// <summary>Throws if a page comes from another group of the same name, whose feed may already have passed the position.</summary>
-    private FeedPosition WithOrigin(FeedPosition position, ulong origin) => position.Origin == 0 || position.Origin == origin
-        ? position with { Origin = origin }
+    private FeedPosition WithRootId(FeedPosition position, ulong rootId) => position.RootId == 0 || position.RootId == rootId
+        ? position with { RootId = rootId }
         : throw new SmrInvalidPositionException(client.Group, position.After ?? 0, "the group was bootstrapped again since the last event");
 
     /// <summary>Ends a page at its first unreadable event that must not be skipped. Returns no next position then.</summary>
@@ -125,7 +125,7 @@ internal sealed class FeedReader(SmrClient client, EventStreamOptions options, R
                 return (null, page[..(i + 1)]);
         }
 
-        return (page is [.., var last] ? new FeedPosition(last.Sequence) { Origin = position.Origin } : position, page);
+        return (page is [.., var last] ? new FeedPosition(last.Sequence) { RootId = position.RootId } : position, page);
     }
 
     private Exception? FailureOf(SmrUnreadableEventException unreadable)

@@ -84,9 +84,10 @@ public sealed record RegionPlan : IRegionMessage
     /// <summary>Identifies the bootstrap of group 0 that has created this plan; null if version 1.1.0 or earlier has created it.</summary>
     [JsonInclude]
     [OmittedWhileEmpty]
-    internal string? Origin { get; init; }
+    [JsonPropertyName("Origin")]
+    internal string? BootstrapId { get; init; }
 
-    /// <summary>The nodes that have had a plan of another <see cref="Origin"/>. The region serves nothing while any is listed.</summary>
+    /// <summary>The nodes that have had a plan of another bootstrap. The region serves nothing while any is listed.</summary>
     [JsonInclude]
     [OmittedWhileEmpty]
     internal IReadOnlyList<string> NodesWithOtherPlan { get; init; } = [];

@@ -28,8 +28,8 @@ internal static class BootstrapRecords
             {
                 RecordsBootstraps = true,
 
-                // A recovery may lose this entry. It must not change the origin of a plan that nodes already have.
-                Origin = plan.IsFounded ? null : now.UtcTicks.ToString(CultureInfo.InvariantCulture),
+                // A recovery may lose this entry. It must not change the bootstrap id of a plan that nodes already have.
+                BootstrapId = plan.IsFounded ? null : now.UtcTicks.ToString(CultureInfo.InvariantCulture),
             },
         };
     }
@@ -41,7 +41,8 @@ internal static class BootstrapRecords
             : state;
 
     /// <summary>Returns true if a node runs the shards of another plan, which shows that group 0 was bootstrapped again.</summary>
-    public static bool HasOtherPlan(RegionPlan plan, NodeHeartbeat node) => node.Origin is { } origin && origin != (plan.Origin ?? "");
+    public static bool HasOtherPlan(RegionPlan plan, NodeHeartbeat node) =>
+        node.BootstrapId is { } id && id != (plan.BootstrapId ?? "");
 
     /// <summary>Adds a node to <see cref="RegionPlan.NodesWithOtherPlan"/>, or removes it.</summary>
     public static PlanState WithOtherPlanAt(PlanState state, string node, bool hasOtherPlan)

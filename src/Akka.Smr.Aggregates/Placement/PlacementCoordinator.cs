@@ -142,7 +142,7 @@ internal sealed class PlacementCoordinator : StateMachineActor<PlanState>
         if (BootstrapRecords.HasOtherPlan(state.Plan, node))
         {
             // A restore replaces the earlier region on purpose, so a node that returns with an old volume is only left out.
-            if (!node.IsOriginFromStorage || state.Plan.RestoredFrom is null)
+            if (!node.IsBootstrapIdFromStorage || state.Plan.RestoredFrom is null)
                 state = BootstrapRecords.WithOtherPlanAt(state, node.Name, hasOtherPlan: true);
             return (state, new PlanUpdate(state.Plan));
         }

@@ -22,7 +22,7 @@ internal static class RestoredPlan
         {
             Nodes = [],
             RecordsBootstraps = false,
-            Origin = null,
+            BootstrapId = null,
             NodesWithOtherPlan = [],
             FoundedWith = plan.InitialShards,
             Groups = [.. ShardsOf(plan).Select(static group => new RegionGroup(group.Number, []) { IsUnused = group.IsUnused })],
@@ -48,7 +48,7 @@ internal static class RestoredPlan
                 Replicas = fresh.Replicas,
                 Nodes = fresh.Nodes,
                 RecordsBootstraps = fresh.RecordsBootstraps,
-                Origin = fresh.Origin,
+                BootstrapId = fresh.BootstrapId,
                 NodesWithOtherPlan = fresh.NodesWithOtherPlan,
                 Groups = [.. fresh.Groups, .. placed],
                 RestoredFrom = backup.Id,

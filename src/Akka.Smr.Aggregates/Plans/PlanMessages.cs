@@ -22,13 +22,15 @@ internal sealed record NodeHeartbeat(string Name, string Address, string Zone,
     [OmittedWhileEmpty]
     public BackupSeed? Backup { get; init; }
 
-    /// <summary>The <see cref="RegionPlan.Origin"/> of the node's plan: empty if it has none, and null if it has no shards.</summary>
+    /// <summary>The <see cref="RegionPlan.BootstrapId"/> of the node's plan: empty if it has none, and null if it has no shards.</summary>
     [OmittedWhileEmpty]
-    public string? Origin { get; init; }
+    [JsonPropertyName("Origin")]
+    public string? BootstrapId { get; init; }
 
-    /// <summary>True if no coordinator of that <see cref="Origin"/> has answered the node's heartbeat since the node started.</summary>
+    /// <summary>True if no coordinator of that bootstrap has answered the node's heartbeat since the node started.</summary>
     [OmittedWhileEmpty]
-    public bool IsOriginFromStorage { get; init; }
+    [JsonPropertyName("IsOriginFromStorage")]
+    public bool IsBootstrapIdFromStorage { get; init; }
 
     /// <summary>True if the node agrees to pause the heartbeats; see <see cref="PlanState.IsPaused"/>.</summary>
     [OmittedWhileEmpty]

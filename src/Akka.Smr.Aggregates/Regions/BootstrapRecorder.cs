@@ -30,7 +30,7 @@ internal sealed class BootstrapRecorder(IActorRef region, RegionGroups groups, I
     public void ApplyPlan(RegionPlan plan)
     {
         // A proxy may keep running while its region is restored.
-        if (plan.Origin != _plan.Origin)
+        if (plan.BootstrapId != _plan.BootstrapId)
             _recorded.Clear();
         _plan = plan;
 

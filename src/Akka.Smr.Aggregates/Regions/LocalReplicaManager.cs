@@ -38,8 +38,8 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
     // The arguments of the last call of LeavePlan; null while the plan applies.
     private (SiteView View, RegionPlan Plan)? _site;
 
-    /// <summary>The stored origin of this node's shards; null if the node stores none.</summary>
-    public RegionOrigin? Origin { get; } = RegionOrigin.For(smr.System, groups.ForCoordinator());
+    /// <summary>The stored bootstrap id of this node's shards; null if the node stores none.</summary>
+    public StoredBootstrapId? BootstrapId { get; } = StoredBootstrapId.For(smr.System, groups.ForCoordinator());
 
     private TimeSpan Now => smr.System.Scheduler.MonotonicClock;
 

@@ -27,7 +27,7 @@ internal sealed class PlanWatch
     private readonly string _address;
     private readonly bool _hasAggregates;
     private readonly bool _mayBeCoordinator;
-    private readonly RegionOrigin? _origin;
+    private readonly StoredBootstrapId? _bootstrapId;
     private readonly ClusterFollower? _cluster;
     private bool _isRefreshing;
 
@@ -39,7 +39,7 @@ internal sealed class PlanWatch
     private bool _knowsOwnEntry;
 
     // True once group 0 has accepted a heartbeat. Until then, this node may have its plan only from its own outdated replica.
-    private bool _isOriginConfirmed;
+    private bool _isBootstrapIdConfirmed;
 
     // A new region must record bootstraps, and then be switched to decisions, before it gets its shards. This node's heartbeats do not
     // bootstrap it until then.
@@ -50,8 +50,8 @@ internal sealed class PlanWatch
     {
         var settings = groups.Settings;
         (_timers, _settings, _region, _coordinator, _hasAggregates) = (timers, settings, context.Self, coordinator, replicas is not null);
-        _origin = replicas?.Origin;
-        _origin?.Start(context);
+        _bootstrapId = replicas?.BootstrapId;
+        _bootstrapId?.Start(context);
         Pause = new HeartbeatPause(context, settings.NodeName);
         _log = context.System.Log;
         _cluster = ClusterFollower.Start(context, groups, _hasAggregates);
@@ -88,7 +88,7 @@ internal sealed class PlanWatch
     /// <summary>Polls for a newer plan.</summary>
     public void Poll(RegionPlan plan)
     {
-        if (_origin is { IsAwaited: true })
+        if (_bootstrapId is { IsAwaited: true })
             return;
         if (!SendsHeartbeats)
         {
@@ -108,7 +108,7 @@ internal sealed class PlanWatch
             SendHeartbeat(plan, isCoordinator: false);
     }
 
-    /// <summary>Returns true if the message belongs to the stored origin, the cluster or the <see cref="CopyCheck"/>.</summary>
+    /// <summary>Returns true if the message belongs to the stored bootstrap id, the cluster or the <see cref="CopyCheck"/>.</summary>
     public bool TryHandle(object message, IActorRef sender, RegionPlan plan)
     {
         if (ClusterFollower.IsReasonToPoll(message))
@@ -117,8 +117,8 @@ internal sealed class PlanWatch
             return true;
         }
 
-        var wasAwaited = _origin is { IsAwaited: true };
-        if (_origin?.TryHandle(message) != true)
+        var wasAwaited = _bootstrapId is { IsAwaited: true };
+        if (_bootstrapId?.TryHandle(message) != true)
             return CopyCheck.TryHandle(message, sender);
 
         // A node whose disk fails still routes requests.
@@ -143,7 +143,7 @@ internal sealed class PlanWatch
         var newer = completed.Result is { IsDone: true, Value: PlanUpdate { Plan: { } found } } && Accept(found, plan) ? found : null;
         RecordError(completed.Result);
         if (completed is { About: NodeHeartbeat, Result.Value: PlanUpdate reply } && !IsForeign(reply.Plan ?? plan, plan))
-            _isOriginConfirmed = true;
+            _isBootstrapIdConfirmed = true;
         if ((newer is not null || completed.About is NodeCopyCheck) && _hasAggregates && SendsHeartbeats
             && !CopyCheck.Admits(newer ?? plan))
             newer = null;
@@ -151,8 +151,8 @@ internal sealed class PlanWatch
             _knowsOwnEntry = completed.Result.IsDone || PlanRequest.IsUnreadable(completed.Result);
         if (completed.Result.Value is PlanUpdate { Plan: { IsFounded: true } received } update)
             RecordArrival(received, update.IsFromMovedNode);
-        if (SendsHeartbeats && OriginOf(newer ?? plan) is { } origin)
-            _origin?.Keep(origin);
+        if (SendsHeartbeats && BootstrapIdOf(newer ?? plan) is { } bootstrapId)
+            _bootstrapId?.Keep(bootstrapId);
         if (newer is not null && _hasAggregates)
             _restore.Check(newer);
         var hasResumed = completed.About is NodeHeartbeat && Pause.OnReply(completed.Result.Value as PlanUpdate, plan);
@@ -176,14 +176,14 @@ internal sealed class PlanWatch
         return newer;
     }
 
-    private static string? OriginOf(RegionPlan plan) => plan.IsFounded ? plan.Origin ?? "" : null;
+    private static string? BootstrapIdOf(RegionPlan plan) => plan.IsFounded ? plan.BootstrapId ?? "" : null;
 
     /// <summary>Returns true if a command was applied, or if a member of the coordinator group is too old for it.</summary>
     private static bool IsSettled(in SmrResult<object?> result) =>
         result is { IsDone: true } or { Outcome: SmrOutcome.Rejected, Rejection: SmrRejection.NotHandled or SmrRejection.NotYetHandled };
 
     /// <summary>
-    /// Returns true if a plan replaces this node's. A node that runs shards follows no plan of another origin, so that it keeps their data.
+    /// Returns true if a plan replaces this node's. To keep its shards' data, a node follows no plan of another bootstrap.
     /// </summary>
     private bool Accept(RegionPlan found, RegionPlan plan)
     {
@@ -200,7 +200,7 @@ internal sealed class PlanWatch
     }
 
     private bool IsForeign(RegionPlan found, RegionPlan plan) =>
-        _hasAggregates && SendsHeartbeats && (_origin?.Value ?? OriginOf(plan)) is { } own && own != (found.Origin ?? "");
+        _hasAggregates && SendsHeartbeats && (_bootstrapId?.Value ?? BootstrapIdOf(plan)) is { } own && own != (found.BootstrapId ?? "");
 
     private void RecordArrival(RegionPlan plan, bool isFromMovedNode)
     {
@@ -286,8 +286,8 @@ internal sealed class PlanWatch
         {
             IsCoordinatorMember = isCoordinator,
             Backup = _restore.SeedFor(plan),
-            Origin = _origin?.Value ?? OriginOf(plan),
-            IsOriginFromStorage = _origin?.Value is not null && !_isOriginConfirmed,
+            BootstrapId = _bootstrapId?.Value ?? BootstrapIdOf(plan),
+            IsBootstrapIdFromStorage = _bootstrapId?.Value is not null && !_isBootstrapIdConfirmed,
             WantsPause = Pause.IsWanted,
             WantsLargeShards = !plan.IsFounded && _settings is { State: AggregateStorage.Disk, DerivesSplitBytes: true },
         };

@@ -216,7 +216,8 @@ internal sealed class RegionActor : TimerActor
 
         // Only the reply to a command shows that the region is still new. A read may come from a replica that replays its log.
         if (Plan.IsFounded || completed is { About: NodeHeartbeat, Result.IsDone: true })
-            _groups.Node.ReportAwaitsNodes(!Plan.IsFounded && _replicas?.Origin?.Value is null && (_watch.Loss ?? _names.Conflict) is null);
+            _groups.Node.ReportAwaitsNodes(
+                !Plan.IsFounded && _replicas?.BootstrapId?.Value is null && (_watch.Loss ?? _names.Conflict) is null);
         if (completed is not ({ About: NodeHeartbeat } or { About: NodeCopyCheck, Result.IsDone: false }) || _replicas is null)
             return;
         _replicas.OnHeartbeatCompleted(completed.Result.IsDone, Plan);

@@ -39,7 +39,7 @@ internal sealed class RestoreSource(RegionSettings settings, Smr smr)
     {
         var own = plan.Find(settings.NodeName);
         string? warning = null;
-        if (plan.IsFounded && settings.RestoreFrom.Length > 0 && !MayBeOriginOf(plan))
+        if (plan.IsFounded && settings.RestoreFrom.Length > 0 && !MayBeSourceOf(plan))
         {
             warning = $"restore-from = \"{settings.RestoreFrom}\" is ignored, because the region already exists and was not restored from "
                 + "that backup. To restore it, stop all nodes, empty their storage, and start them again.";
@@ -80,9 +80,9 @@ internal sealed class RestoreSource(RegionSettings settings, Smr smr)
         return replica with { Bootstrap = BootstrapMode.Join };
     }
 
-    /// <summary>A file that is gone or unreadable may have been the origin. It is not read again for each plan.</summary>
-    private bool MayBeOriginOf(RegionPlan plan) =>
-        plan.RestoredFrom is { } origin && ((_fault is null ? Seed() : _seed)?.Id is not { Length: > 0 } id || id == origin);
+    /// <summary>A file that is gone or unreadable may have been the source. It is not read again for each plan.</summary>
+    private bool MayBeSourceOf(RegionPlan plan) =>
+        plan.RestoredFrom is { } source && ((_fault is null ? Seed() : _seed)?.Id is not { Length: > 0 } id || id == source);
 
     private static string Describe(RegionNode node) => node.Backup switch
     {

@@ -40,7 +40,7 @@ public sealed class Validator
         // Existing replicas have stored this id, in which both bits of the GUID's variant are set.
         var idBytes = setup.Genesis.Hash.ToArray().AsSpan(0, 16);
         idBytes[8] |= 0b1100_0000;
-        var id = GroupOrigin.Mark(new Guid(idBytes), isChecked: true);
+        var id = LossCheckMark.Mark(new Guid(idBytes), isChecked: true);
         actor.Tell(new ValidatorActor.Open(() =>
         {
             var order = new ExternalOrder(new GroupId(id, 0), actor, () => Status.Health, () => _monitor.FormatWarning);

@@ -34,7 +34,7 @@ internal sealed class Writers(Func<long> siteTerm)
         {
             Seen = stream.Value.Highest,
             Mark = stream.Value.Mark,
-            RecoveredAt = new RecoveredAt { Index = stream.Index, Ticks = startedAt.UtcTicks, GroupOrigin = stream.Value.GroupOrigin },
+            RecoveredAt = new RecoveredAt { Index = stream.Index, Ticks = startedAt.UtcTicks, LossCheckMark = stream.Value.LossCheckMark },
             SiteTerm = siteTerm(),
         });
 

@@ -25,7 +25,7 @@ internal sealed class JournalMachine : TableStateMachine
 
         var (tables, sweep) = (DeclareTables(), new SweepTimer(Timers));
         var api = new StateMachineApi(this);
-        var marks = new OffsetMarks(tables, Apply, () => api.Origin);
+        var marks = new OffsetMarks(tables, Apply, () => api.RootId);
         var blobs = new BlobTable(tables, Apply, Timers, sweep);
         var index = new StreamIndex(tables, () => marks.AreStored && api.CommandHas(Feature.SparseJournalIndex));
         var events = new EventTable(tables, index, marks, blobs, sweep);

@@ -63,7 +63,7 @@ internal sealed class OffsetMarks(JournalTables tables, ApplyContext apply, Func
     {
         var stream = tables.StreamOf(query.PersistenceId);
         (stream.Mark, stream.IsLost) = (Of(query.PersistenceId, stream), query.Known is { } known && IsLost(stream, known));
-        (stream.GroupOrigin, stream.TakesParts) = (groupOrigin(), AreStored);
+        (stream.LossCheckMark, stream.TakesParts) = (groupOrigin(), AreStored);
         stream.HasForked = Skipped.Ranges is [.., { IsForeign: false }];
         stream.OpenRun.Clear();
         stream.OpenRunEnd = 0;
@@ -113,7 +113,7 @@ internal sealed class OffsetMarks(JournalTables tables, ApplyContext apply, Func
     private OffsetRange? SkippedAt(long offset) => Skipped.Ranges.FirstOrDefault(range => range.After < offset && offset < range.Before);
 
     private bool IsOfOtherJournal(RecoveredAt? recovery) =>
-        recovery is { GroupOrigin: not 0 } && groupOrigin() is not 0 and var origin && origin != recovery.GroupOrigin;
+        recovery is { LossCheckMark: not 0 } && groupOrigin() is not 0 and var origin && origin != recovery.LossCheckMark;
 
     /// <summary>The mark of an actor without events fits every journal, so the origin of its recovery decides.</summary>
     private bool IsLost(StreamRow stream, Fence known) => stream.Highest < known.Seen

@@ -33,7 +33,7 @@ internal sealed class BatchSender(ProxyContext proxy, ProxyQueues queues, Pendin
             {
                 Bound = sent.Request.Bound,
                 Mark = sent.Request.Mark,
-                SessionOrigin = sent.Request.SessionOrigin,
+                SessionRootId = sent.Request.SessionRootId,
                 Order = proxy.Order.StampOf(sent.Request, pending.First!),
             });
             proxy.Metrics.BatchSent();
@@ -58,7 +58,7 @@ internal sealed class BatchSender(ProxyContext proxy, ProxyQueues queues, Pendin
             return;
         var id = new byte[sizeof(long)];
         BinaryPrimitives.WriteInt64LittleEndian(id, proxy.Session.Id);
-        var request = new Request(proxy.Inflight.NextId(), EntryKind.CloseSession, id) { SessionOrigin = proxy.Session.Origin };
+        var request = new Request(proxy.Inflight.NextId(), EntryKind.CloseSession, id) { SessionRootId = proxy.Session.RootId };
         replica.Tell(new CommandBatch([request]), ActorRefs.NoSender);
     }
 

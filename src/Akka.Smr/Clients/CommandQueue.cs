@@ -77,7 +77,7 @@ internal sealed class CommandQueue(Backoff backoff, ProxySession session) : Requ
             return request;
         var sequence = session.Next();
         request.Wrap(session.Id, sequence, session.LowWater);
-        request.SessionOrigin = session.Origin;
+        request.SessionRootId = session.RootId;
         return request;
     }
 

@@ -26,10 +26,10 @@ internal sealed class FeedClient(string group, ProxyCalls calls)
         (await ReadPage(after, decode: null, cancellationToken).ConfigureAwait(false)).Entries;
 
     /// <summary>
-    /// Reads entries with their <see cref="EventsPage.Origin"/>. Decodes their payloads with a function instead of their serializers unless
+    /// Reads entries with their <see cref="EventsPage.RootId"/>. Decodes their payloads with a function instead of their serializers unless
     /// that is null.
     /// </summary>
-    public async Task<(List<FeedEntry> Entries, ulong Origin)> ReadPage(
+    public async Task<(List<FeedEntry> Entries, ulong RootId)> ReadPage(
         long? after, Func<ReadOnlyMemory<byte>, object?>? decode, CancellationToken cancellationToken = default)
     {
         var position = after ?? Protocol.Messages.ReadEvents.FromOldest;
@@ -46,7 +46,7 @@ internal sealed class FeedClient(string group, ProxyCalls calls)
         var entries = FeedEntry.Decode(group, page, decode ?? (payload => UserPayload.Decode(calls.System.Serialization, payload)));
         if (after is null ? page.StartsAfterGap : page.First - 1 > after)
             entries.Insert(0, new FeedEntry(page.First - 1, 0, null, null) { EndsGap = true });
-        return (entries, page.Origin);
+        return (entries, page.RootId);
     }
 
     /// <summary>Returns the sequence number of the oldest retained event, and whether a subscription is known not to exist.</summary>

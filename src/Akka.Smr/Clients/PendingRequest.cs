@@ -77,8 +77,8 @@ internal sealed class PendingRequest(long arrival, TimeSpan deadline, object? me
     /// <summary>The id of the proxy session in which <see cref="Sequence"/> was assigned; zero if there is none.</summary>
     public long SessionId { get; private set; }
 
-    /// <inheritdoc cref="Protocol.Messages.Request.SessionOrigin" />
-    public ulong SessionOrigin { get; set; }
+    /// <inheritdoc cref="Protocol.Messages.Request.SessionRootId" />
+    public ulong SessionRootId { get; set; }
 
     public long Sequence { get; set; }
 

@@ -15,8 +15,8 @@ internal sealed class ProxySession(int window)
     /// <summary>The session's id in the group; zero while no session is open.</summary>
     public long Id { get; private set; }
 
-    /// <inheritdoc cref="Protocol.Messages.Request.SessionOrigin" />
-    public ulong Origin { get; set; }
+    /// <inheritdoc cref="Protocol.Messages.Request.SessionRootId" />
+    public ulong RootId { get; set; }
 
     public bool IsOpen => Id != 0;
 

@@ -90,7 +90,7 @@ internal sealed class ReplyHandler(ProxyContext proxy, RequestTracker tracker, P
         {
             case NextStep.Finish:
                 if (request == tracker.Opening)
-                    proxy.Session.Origin = batch.Origin;
+                    proxy.Session.RootId = batch.RootId;
                 tracker.Finish(request, result);
                 return;
             case NextStep.RetryInNewSession:

@@ -17,8 +17,8 @@ internal sealed class ReplyBatcher(int maxBatchBytes, MessageBatcher batcher)
     /// <summary>True if there is nothing to send.</summary>
     public bool IsEmpty => _used == 0;
 
-    /// <inheritdoc cref="ReplyBatch.Origin" />
-    public ulong Origin { get; set; }
+    /// <inheritdoc cref="ReplyBatch.RootId" />
+    public ulong RootId { get; set; }
 
     /// <summary>Adds a reply for a proxy.</summary>
     public void Add(IActorRef proxy, in Reply reply) => PageOf(proxy).Replies.Add(reply);
@@ -30,7 +30,7 @@ internal sealed class ReplyBatcher(int maxBatchBytes, MessageBatcher batcher)
     public void SendAll(
         IActorRef self, string? leader, string? leaderName, TimeSpan retryAfter, string? fault, ReasonCode faultCode = ReasonCode.None)
     {
-        var header = new BatchHeader(leader, leaderName, retryAfter, fault, faultCode, Origin);
+        var header = new BatchHeader(leader, leaderName, retryAfter, fault, faultCode, RootId);
         for (var i = 0; i < _used; i++)
         {
             var page = _pages[i];
@@ -91,14 +91,14 @@ internal sealed class ReplyBatcher(int maxBatchBytes, MessageBatcher batcher)
 
     /// <summary>The fields that all batches of one send share.</summary>
     private readonly record struct BatchHeader(
-        string? Leader, string? LeaderName, TimeSpan RetryAfter, string? Fault, ReasonCode FaultCode, ulong Origin)
+        string? Leader, string? LeaderName, TimeSpan RetryAfter, string? Fault, ReasonCode FaultCode, ulong RootId)
     {
         public ReplyBatch ToBatch(List<Reply> replies) => new(replies, Leader, LeaderName, RetryAfter)
         {
             Fault = Fault,
             FaultCode = FaultCode,
             PayloadFormat = PayloadFormatVersion.Second,
-            Origin = Origin,
+            RootId = RootId,
         };
     }
 

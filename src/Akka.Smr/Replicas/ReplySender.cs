@@ -23,8 +23,8 @@ internal sealed class ReplySender(ReplicaContext host)
     /// <summary>Returns true if the site's lease is missing, so that a request must not succeed. The next batch gives the reason.</summary>
     public bool MustWithhold() => _lease is { IsHeld: false } && (_hasWithheld = true);
 
-    /// <summary>Sets the <see cref="ReplyBatch.Origin"/> of the following batches.</summary>
-    public void SetOrigin(ulong origin) => _replies.Origin = origin;
+    /// <summary>Sets the <see cref="ReplyBatch.RootId"/> of the following batches.</summary>
+    public void SetRootId(ulong rootId) => _replies.RootId = rootId;
 
     public void Add(IActorRef proxy, in Reply reply) => _replies.Add(proxy, reply);
 

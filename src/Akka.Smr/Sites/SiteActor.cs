@@ -51,7 +51,7 @@ internal sealed class SiteActor : TimerActor, IDisposable
 
     private SiteLease Lease => _site.Lease!;
 
-    private Origin From => new(Sender.Path.Address.ToString(), Sender);
+    private SiteSender From => new(Sender.Path.Address.ToString(), Sender);
 
     /// <summary>Returns the site actor of a node.</summary>
     public static IActorRef At(ActorSystem system, string address) => AddressCache.TryParse(address, out var node)

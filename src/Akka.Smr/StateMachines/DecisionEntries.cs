@@ -61,12 +61,12 @@ internal sealed class DecisionEntries(StateMachineVersions versions)
     {
         var runner = versions.Current.Decisions
             ?? throw new UnknownCommandException("It is a decision of an aggregate, but this state machine is not a shard.");
-        var origin = decision.Origin;
-        if (!Decisions.IsValid(decision, entry.Id) || (origin.Timer is { } key && !ScheduledWork.HasTimer(key))
-            || (origin.Effect is { } id && !ScheduledWork.IsPending(id)))
+        var trigger = decision.Trigger;
+        if (!Decisions.IsValid(decision, entry.Id) || (trigger.Timer is { } key && !ScheduledWork.HasTimer(key))
+            || (trigger.Effect is { } id && !ScheduledWork.IsPending(id)))
             return Void(entry);
 
-        var isInSession = SessionCommand.TryDecode(origin.Session, out var command);
+        var isInSession = SessionCommand.TryDecode(trigger.Session, out var command);
 
         // A failure has no effect to order. That of a stuck handler is logged without its predecessors, and its session must record it.
         var order = sessions.Senders.Judge(command.Order);
@@ -85,9 +85,9 @@ internal sealed class DecisionEntries(StateMachineVersions versions)
         }
 
         staged ??= runner.Stage(decision, verifies);
-        if (origin.Timer is { } timer)
+        if (trigger.Timer is { } timer)
             ScheduledWork.FireTimer(timer, entry.ClusterTimeTicks);
-        if (origin.Effect is { } effect)
+        if (trigger.Effect is { } effect)
             ScheduledWork.Close(effect);
         runner.Commit(entry, staged);
 

@@ -190,8 +190,8 @@ internal sealed record FeedUpdated(FeedState State, IReadOnlyList<FilledChunk> C
     /// <summary>True if one stored record may have several chunks. The replica sets it.</summary>
     public bool AllowsBundles { get; init; }
 
-    /// <summary>The group's <see cref="ForkHistory.OriginOf"/>, which the replica adds.</summary>
-    public ulong Origin { get; init; }
+    /// <summary>The group's <see cref="ForkHistory.RootIdOf"/>, which the replica adds.</summary>
+    public ulong RootId { get; init; }
 
     /// <summary>The last applied index, if this update ends a window. The reply is then <see cref="EventWindowStored"/>.</summary>
     public LogIndex? WindowEnd { get; init; }

@@ -24,8 +24,8 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     /// <inheritdoc cref="ForkHistory.LastForkIndex" />
     public long LastForkIndex => _definition.Runner?.Forks.LastForkIndex ?? 0;
 
-    /// <summary>The group's <see cref="ForkHistory.OriginOf"/>; zero without a log, as in a test.</summary>
-    public ulong Origin => _definition.Runner is { } runner ? runner.Forks.OriginOf(runner.Group) : 0;
+    /// <summary>The group's <see cref="ForkHistory.RootIdOf"/>; zero without a log, as in a test.</summary>
+    public ulong RootId => _definition.Runner is { } runner ? runner.Forks.RootIdOf(runner.Group) : 0;
 
     /// <summary>The group's client sessions. Available once the state machine has started.</summary>
     public SessionTable Sessions => _definition.Runner!.Sessions;

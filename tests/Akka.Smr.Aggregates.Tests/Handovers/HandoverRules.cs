@@ -61,7 +61,7 @@ public sealed class HandoverRules(OneSystem one) : TwoShardsTest(one)
         One.Apply(EntryKind.AllUpgraded, []);
         var early = new SessionCommand(One.OpenSession(), default, 2, 0, default) { Order = new(7, 0, Number: 2, After: 1, 0, 0) };
 
-        Assert.Equal(ReplyKind.OutOfOrder, One.Apply(One.Decide("a", new Deposit(5)) with { Origin = new(early.Encode()) }));
+        Assert.Equal(ReplyKind.OutOfOrder, One.Apply(One.Decide("a", new Deposit(5)) with { Trigger = new(early.Encode()) }));
         Assert.Equal(1, One.Apply(One.Decide("a", new Deposit(1))));
     }
 

@@ -22,7 +22,7 @@ public sealed class BootstrapRecordRules
         var plan = BootstrapRecords.Begin(new PlanState(merged, null) { Growth = growth }, DateTimeOffset.UnixEpoch).Plan;
 
         Assert.Equal([true, true, true, false], plan.Groups.Skip(1).Select(static shard => shard.IsBootstrapped));
-        Assert.Equal((true, null), (plan.RecordsBootstraps, plan.Origin));
+        Assert.Equal((true, null), (plan.RecordsBootstraps, plan.BootstrapId));
     }
 
     [Fact]
@@ -40,7 +40,7 @@ public sealed class BootstrapRecordRules
         var recorded = Old with
         {
             RecordsBootstraps = true,
-            Origin = "1",
+            BootstrapId = "1",
             Groups = [.. Old.Groups.Select(static group => group with { IsBootstrapped = true })],
         };
 

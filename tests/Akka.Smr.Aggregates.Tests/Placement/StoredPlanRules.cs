@@ -77,11 +77,11 @@ public sealed class StoredPlanRules
                 .TrimStart(),
             new RegionPlan
             {
-                Groups = [new RegionGroup(3, []) { IsBootstrapped = true }], RecordsBootstraps = true, Origin = "7",
+                Groups = [new RegionGroup(3, []) { IsBootstrapped = true }], RecordsBootstraps = true, BootstrapId = "7",
                 NodesWithOtherPlan = ["n4"],
             }),
         ("enlist-1", $$"""{"Name":"n1","Address":"a","Zone":"z","Terms":{{ParametersJson}},"Known":6,"IsKeeper":false,"Origin":""}""",
-            new NodeHeartbeat("n1", "a", "z", Parameters, 6) { Origin = "" }),
+            new NodeHeartbeat("n1", "a", "z", Parameters, 6) { BootstrapId = "" }),
         ("carry-1", $$"""{"What":{{HandoverJson}},"FromAt":[],"ToAt":[],"NeedsRecord":true}""",
             new RunHandover(Handover, [], []) { NeedsRecord = true }),
         ("enlist-1",

@@ -169,7 +169,7 @@ internal sealed class CodecSamples(ActorSystem system)
                 ClusterTimeTicks = 4,
                 UtcTicks = 5,
                 Seed = 6,
-                Origin = new(Bytes("name"), "k", new(7, 8)),
+                Trigger = new(Bytes("name"), "k", new(7, 8)),
                 HasFailed = true,
                 Reply = Bytes("done"),
                 Change = Body,

@@ -121,7 +121,7 @@ public sealed class LimitedStoreTests : IAsyncLifetime
         await using var node = new CountingNode();
         await node.Count();
         var (system, settings) = (node.Plugin.System, new BackupSettings { Directory = Bucket.Url(), Interval = TimeSpan.FromHours(1) });
-        var directory = new BackupDirectory("_cluster", isRegion: false, settings, system.Scheduler, new BackupOrigins(system, default));
+        var directory = new BackupDirectory("_cluster", isRegion: false, settings, system.Scheduler, new BackupWriters(system, default));
 
         for (var minutes = 0; minutes <= 60; minutes += 20)
         {

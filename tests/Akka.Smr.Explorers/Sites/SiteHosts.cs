@@ -15,13 +15,13 @@ internal sealed class SiteHosts
     public static readonly DateTimeOffset Noon = new(2030, 1, 1, 12, 0, 0, TimeSpan.Zero);
     public static readonly string[] Names = ["east", "west"];
 
-    private static readonly Guid Origin = new("00000000-0000-0000-0000-000000000001");
+    private static readonly Guid Id = new("00000000-0000-0000-0000-000000000001");
     private static readonly SiteInput Tick = new SiteInput.Tick();
 
     private readonly Dictionary<(int Node, int Input, bool HasWaited, bool IsAhead), Transition> _transitions = [];
     private readonly LocalReports _local = new() { Replicas = LocalReports.None.Replicas.Add(Group, new(Group, Group)) };
     private readonly Numbered<SiteNode>[] _fresh;
-    private readonly Origin[] _origins;
+    private readonly SiteSender[] _senders;
 
     public SiteHosts(SiteSlice slice)
     {
@@ -38,7 +38,7 @@ internal sealed class SiteHosts
             Lease = new SiteLeaseSettings { Members = slice.HasLease ? [new("third", "third")] : [] },
         })];
         var starting = new SiteView(SiteRole.Starting, SiteRecord.Initial(Names[0]));
-        _origins = [.. nodes.Select(static node => new Origin(node.Address, node.Address))];
+        _senders = [.. nodes.Select(static node => new SiteSender(node.Address, node.Address))];
         _fresh = [.. nodes.Select((node, number) => Graph.Number(new SiteNode(
             new NodeSetup(Settings[SiteOf(number)], node.Name, node.Address, FeatureLevels.Newest, "store"), starting, TimeSpan.Zero)))];
     }
@@ -56,7 +56,7 @@ internal sealed class SiteHosts
 
     public static int NumberOf(string address) => address[0] - '0';
 
-    public static GroupId GroupOf(long epoch) => new(Origin, epoch);
+    public static GroupId GroupOf(long epoch) => new(Id, epoch);
 
     /// <summary>Takes a cut after a further command.</summary>
     public static SiteCut NewCut(SiteWorld world, int site, long term) =>
@@ -101,15 +101,15 @@ internal sealed class SiteHosts
         foreach (var to in receivers.Where(to => to != from && Reaches(world, from, to)))
         {
             var hello = (SiteHello)sent.FindLast(send => NumberOf(send.Address) == to)!.Message;
-            foreach (var reply in Step(world, to, new SiteInput.Hello(_origins[from], hello)).OfType<SiteEffect.Reply>())
-                Step(world, from, new SiteInput.Hello(_origins[to], reply.Hello));
+            foreach (var reply in Step(world, to, new SiteInput.Hello(_senders[from], hello)).OfType<SiteEffect.Reply>())
+                Step(world, from, new SiteInput.Hello(_senders[to], reply.Hello));
         }
     }
 
     /// <summary>Delivers a request, and executes its step. Returns the report; null if the node does not answer.</summary>
     public Numbered<SiteReport>? Request(SiteWorld world, int from, int to, SiteRequest request)
     {
-        if (Step(world, to, new SiteInput.Request(_origins[from], request)).OfType<SiteEffect.Answer>().FirstOrDefault() is not { } answer)
+        if (Step(world, to, new SiteInput.Request(_senders[from], request)).OfType<SiteEffect.Answer>().FirstOrDefault() is not { } answer)
             return null;
         var report = answer.Report with { LacksLease = !HoldsLease(world, to), MissingPlatformData = PlatformData.None };
         var site = SiteOf(to);

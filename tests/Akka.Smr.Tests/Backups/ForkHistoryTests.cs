@@ -49,7 +49,7 @@ public sealed class ForkHistoryTests
         Assert.All(pending, index => Assert.Equal(GroupOf((int)index / 1000), forks.EarlierGroupAt(index)));
         Assert.All(Enumerable.Range(0, 200), number => Assert.NotNull(forks.ErrorFor((number * 1000) + 11)));
         Assert.All(Enumerable.Range(150, 50), number => Assert.Null(forks.ErrorFor((number * 1000) + 10)));
-        Assert.Equal(ForkHistory.None.OriginOf(GroupOf(0)), forks.OriginOf(Current));
+        Assert.Equal(ForkHistory.None.RootIdOf(GroupOf(0)), forks.RootIdOf(Current));
     }
 
     [Fact]

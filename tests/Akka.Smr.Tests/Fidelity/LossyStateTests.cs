@@ -141,7 +141,8 @@ public sealed class LossyStateTests : MachineTest
 
     [Fact]
     public void Restored_group_inherits_the_origin_of_its_backup() => Assert.All(
-        [true, false], isNew => Assert.Equal(isNew, GroupOrigin.IsChecked(new(GroupOrigin.Inherit(Guid.NewGuid(), GroupOf(isNew)), 1))));
+        [true, false],
+        isNew => Assert.Equal(isNew, LossCheckMark.IsChecked(new(LossCheckMark.Inherit(Guid.NewGuid(), GroupOf(isNew)), 1))));
 
     [Fact]
     public void Commands_and_snapshots_keep_comparers_only_once_entries_are_strict()
@@ -171,7 +172,7 @@ public sealed class LossyStateTests : MachineTest
         Assert.Equal(isNew, replica.Value("A"));
     }
 
-    private static GroupId GroupOf(bool isNew) => new(GroupOrigin.Mark(Guid.NewGuid(), isNew), 0);
+    private static GroupId GroupOf(bool isNew) => new(LossCheckMark.Mark(Guid.NewGuid(), isNew), 0);
 
     private Replica Start<TMachine>(bool isNew)
         where TMachine : StateMachineActor

@@ -29,7 +29,7 @@ public class BootstrapProtocolTests
 
         var bootstrap = initiator.TryBootstrap(() => SomeGuid);
         Assert.NotNull(bootstrap);
-        Assert.Equal(GroupOrigin.Mark(SomeGuid, isChecked: true), bootstrap.Group.Id);
+        Assert.Equal(LossCheckMark.Mark(SomeGuid, isChecked: true), bootstrap.Group.Id);
         Assert.Equal(Names.Order(), bootstrap.Configuration.Members.ToArray().Select(MemberNames.NameOf).Order());
         Assert.All(others, other => Assert.Null(other.TryBootstrap(() => SomeGuid)));
     }

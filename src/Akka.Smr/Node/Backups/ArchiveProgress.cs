@@ -5,7 +5,7 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Node.Backups;
 
 /// <summary>The writer of the newest segment, as far as a node knows.</summary>
-internal enum SegmentOrigin
+internal enum SegmentWriter
 {
     /// <summary>No leader remembers the cut, as after a restart.</summary>
     Unknown,
@@ -19,13 +19,13 @@ internal enum SegmentOrigin
 /// <summary>One node's view of the end of an archive.</summary>
 /// <param name="Head">The newest segment; null for none.</param>
 /// <param name="SeenAt">The monotonic time at which the node last found or wrote a segment that may be its cluster's.</param>
-/// <param name="Origin">The writer of the newest segment.</param>
-internal sealed record ArchiveProgress(ArchiveSegment? Head, TimeSpan SeenAt, SegmentOrigin Origin = SegmentOrigin.Unknown) : ILocalMessage
+/// <param name="Writer">The writer of the newest segment.</param>
+internal sealed record ArchiveProgress(ArchiveSegment? Head, TimeSpan SeenAt, SegmentWriter Writer = SegmentWriter.Unknown) : ILocalMessage
 {
     /// <summary>The failure of the last check.</summary>
     public string? Failure { get; init; }
 
-    /// <summary>The leaders' terms, and the number of the first segment of unknown origin that was listed in those terms.</summary>
+    /// <summary>The leaders' terms, and the number of the first segment of an unknown writer that was listed in those terms.</summary>
     private (string Terms, long Number)? FirstUnknown { get; init; }
 
     /// <summary>A cut with a time in the future must not hide that no other has followed it.</summary>
@@ -36,13 +36,13 @@ internal sealed record ArchiveProgress(ArchiveSegment? Head, TimeSpan SeenAt, Se
     public ArchiveProgress OnFound(ArchiveSegment head, ArchiveIdentity before, ArchiveIdentity after, TimeSpan now)
     {
         if (after.HasServed)
-            return new ArchiveProgress(head, now, SegmentOrigin.ThisCluster);
+            return new ArchiveProgress(head, now, SegmentWriter.ThisCluster);
 
         // The cut of the next segment may have preceded these leaders, but any later cut of this cluster has involved them.
         var hasAdvanced = head.History == Head?.History && head.Number >= Head.Number;
         var first = hasAdvanced && FirstUnknown?.Terms == after.Terms ? FirstUnknown.Value : (before.Terms, head.Number);
-        return (hasAdvanced && Origin == SegmentOrigin.OtherCluster) || head.Number > first.Number + 1
-            ? new ArchiveProgress(head, SeenAt, SegmentOrigin.OtherCluster)
+        return (hasAdvanced && Writer == SegmentWriter.OtherCluster) || head.Number > first.Number + 1
+            ? new ArchiveProgress(head, SeenAt, SegmentWriter.OtherCluster)
             : new ArchiveProgress(head, now) { FirstUnknown = first };
     }
 }

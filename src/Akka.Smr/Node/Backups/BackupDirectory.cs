@@ -16,7 +16,7 @@ namespace Akka.Smr.Node.Backups;
 /// A group and a region of one name share their file names and their lock. So do names that differ only by case, on some file systems. The
 /// manifest therefore decides to which schedule a file belongs.
 /// </remarks>
-internal sealed class BackupDirectory(string name, bool isRegion, BackupSettings settings, IScheduler clock, BackupOrigins origins)
+internal sealed class BackupDirectory(string name, bool isRegion, BackupSettings settings, IScheduler clock, BackupWriters writers)
 {
     private const string TimeFormat = "yyyyMMdd'T'HHmmss'Z'";
     private const string Suffix = ".backup";
@@ -51,7 +51,7 @@ internal sealed class BackupDirectory(string name, bool isRegion, BackupSettings
         _store.DeleteUnfinished($"{name}-", unfinished => TimeOf(unfinished) is not null);
 
         var file = $"{name}-{now.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)}{Suffix}";
-        if (StateOf(file) is { } taken && (IsOfOtherSchedule(taken) || origins.IsForeign(file)))
+        if (StateOf(file) is { } taken && (IsOfOtherSchedule(taken) || writers.IsForeign(file)))
             return null;
         await backUp(_store.LocationOf(file), name == ArchiveFolder.Cluster.Name ? PreviousParts(earlier) : []).ConfigureAwait(false);
         try
@@ -67,7 +67,7 @@ internal sealed class BackupDirectory(string name, bool isRegion, BackupSettings
             throw;
         }
 
-        origins.OnWritten(file);
+        writers.OnWritten(file);
         return Rotate(StateOf(file), earlier.Select(static backup => backup.File).Except([file]));
     }
 
@@ -119,7 +119,7 @@ internal sealed class BackupDirectory(string name, bool isRegion, BackupSettings
     /// <inheritdoc cref="BackupOptions.PreviousParts" />
     private List<string> PreviousParts(List<(string File, DateTimeOffset Time)> backups) =>
     [
-        .. backups.Where(backup => !origins.IsForeign(backup.File)).Select(backup => StateOf(backup.File)).OfType<SavedState>().Take(1)
+        .. backups.Where(backup => !writers.IsForeign(backup.File)).Select(backup => StateOf(backup.File)).OfType<SavedState>().Take(1)
             .SelectMany(static state => state.Manifest.Groups.Select(group => state.Manifest.RegionOf(group.Name) ?? group.Name)),
     ];
 
@@ -167,14 +167,14 @@ internal sealed class BackupDirectory(string name, bool isRegion, BackupSettings
     /// <summary>A time far in the future comes from a wrong clock, and must not suspend the schedule.</summary>
     private async Task<DateTimeOffset?> NewestOf(List<(string File, DateTimeOffset Time)> backups, DateTimeOffset now, bool asksLeaders)
     {
-        origins.ForgetAllBut(backups.Select(static backup => backup.File));
-        foreach (var (file, time) in backups.Where(backup => backup.Time - now <= settings.Interval && !origins.IsForeign(backup.File)))
+        writers.ForgetAllBut(backups.Select(static backup => backup.File));
+        foreach (var (file, time) in backups.Where(backup => backup.Time - now <= settings.Interval && !writers.IsForeign(backup.File)))
         {
             if (StateOf(file) is not { } state || IsOfOtherSchedule(state))
                 continue;
             if (asksLeaders && now - time < settings.Interval)
-                await origins.Identify(file, state.Manifest).ConfigureAwait(false);
-            if (!origins.IsForeign(file))
+                await writers.Identify(file, state.Manifest).ConfigureAwait(false);
+            if (!writers.IsForeign(file))
                 return time;
         }
 

@@ -42,8 +42,8 @@ internal sealed class BackupScheduler : TimerActor, IDisposable
         (_settings, _except, _backUp, _health) = (settings, except, backUp, new BackupHealth(settings.Backup, _clock.Now));
         var isRegion = settings.Region.Length > 0;
         var kind = isRegion ? "region" : settings.Name == ClusterName ? "cluster" : "group";
-        var origins = new BackupOrigins(Context.System, _stopped.Token);
-        _directory = new BackupDirectory(settings.Name, isRegion, settings.Backup, _clock, origins);
+        var writers = new BackupWriters(Context.System, _stopped.Token);
+        _directory = new BackupDirectory(settings.Name, isRegion, settings.Backup, _clock, writers);
         _metrics = new BackupMetrics(
             settings.Name, kind, settings.NodeName, settings.Backup.Interval, () => _health.AgeAt(_clock.Now),
             () => IsPrimary && _health.IsFailing);

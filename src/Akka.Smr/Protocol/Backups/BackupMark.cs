@@ -37,7 +37,7 @@ internal static class BackupMark
     /// Returns true if a group may have been restored from a file, and null if the file cannot be read or lacks the group. Without the
     /// mark, only the epoch can be compared, which each restore advances by one.
     /// </summary>
-    public static bool? MayBeOrigin(string file, DateTimeOffset? time, string name, GroupId group)
+    public static bool? MayBeSource(string file, DateTimeOffset? time, string name, GroupId group)
     {
         try
         {

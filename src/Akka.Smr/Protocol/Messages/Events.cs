@@ -64,8 +64,8 @@ internal sealed record EventsPage(long Id, EventsAnswer Kind, long First, ReadOn
     /// <summary>True if no event was trimmed, although a restore made the first sequence number greater than one.</summary>
     public bool StartsAfterGap { get; init; }
 
-    /// <summary>The <see cref="Records.ForkHistory.OriginOf"/> of the group that has published the events; zero if it is unknown.</summary>
-    public ulong Origin { get; init; }
+    /// <summary>The <see cref="Records.ForkHistory.RootIdOf"/> of the group that has published the events; zero if it is unknown.</summary>
+    public ulong RootId { get; init; }
 
     public bool IsUnavailable => Kind == EventsAnswer.NotHere;
 }

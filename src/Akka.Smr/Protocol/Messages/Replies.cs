@@ -104,8 +104,8 @@ internal sealed record ReplyBatch(IReadOnlyList<Reply> Replies, string? Leader, 
     /// <summary>The ids of commands that wait for an asynchronous handler on the leader. Their replies follow later.</summary>
     public IReadOnlyList<long> Deferred { get; init; } = [];
 
-    /// <summary>The group's <see cref="Records.ForkHistory.OriginOf"/>; zero if it is unknown.</summary>
-    public ulong Origin { get; init; }
+    /// <summary>The group's <see cref="Records.ForkHistory.RootIdOf"/>; zero if it is unknown.</summary>
+    public ulong RootId { get; init; }
 
     /// <summary>A description of the replica's fault; null if there is none.</summary>
     public string? Fault { get; init; }

@@ -22,10 +22,10 @@ internal readonly record struct Request(long Id, EntryKind Kind, ReadOnlyMemory<
     public ReadBound? Bound { get; init; }
 
     /// <summary>
-    /// For a request in the proxy's own session, the <see cref="ReplyBatch.Origin"/> of the group that has opened it; otherwise zero. A
+    /// For a request in the proxy's own session, the <see cref="ReplyBatch.RootId"/> of the group that has opened it; otherwise zero. A
     /// group that was bootstrapped again gives the same session ids to other proxies.
     /// </summary>
-    public ulong SessionOrigin { get; init; }
+    public ulong SessionRootId { get; init; }
 
     /// <summary>
     /// The stamp of a command in a session. It is not in the payload, because only the leader knows whether all replicas can read it there.

@@ -88,7 +88,7 @@ internal sealed class ForkHistory(IReadOnlyList<Fork> forks)
     /// Returns a number that all groups of this history share, and that a new bootstrap under the same name does not have. It is zero for a
     /// restored group whose history has not been read yet.
     /// </summary>
-    public ulong OriginOf(GroupId current)
+    public ulong RootIdOf(GroupId current)
     {
         if (forks.Count == 0 && GroupEpochs.RestoreCount(current.Epoch) > 0)
             return 0;

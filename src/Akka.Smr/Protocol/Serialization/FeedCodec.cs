@@ -107,7 +107,7 @@ internal static class FeedCodec
         First = page.First,
         Events = UnsafeByteOperations.UnsafeWrap(page.Events),
         StartsAfterGap = page.StartsAfterGap,
-        Origin = page.Origin,
+        RootId = page.RootId,
     }.ToByteArray();
 
     public static EventsPage ReadPage(ReadOnlyMemory<byte> bytes)
@@ -117,7 +117,7 @@ internal static class FeedCodec
         return new EventsPage(message.Id, kind, Count(message.First), message.Events.Memory)
         {
             StartsAfterGap = message.StartsAfterGap,
-            Origin = message.Origin,
+            RootId = message.RootId,
         };
     }
 

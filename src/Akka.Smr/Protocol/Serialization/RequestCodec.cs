@@ -120,7 +120,7 @@ internal static class RequestCodec
         writer.Int64(6, NumberOf(batch.PayloadFormat));
         foreach (var request in batch.Deferred)
             writer.Present(7, (ulong)request);
-        writer.Fixed64(100, batch.Origin);
+        writer.Fixed64(100, batch.RootId);
         writer.Int64(810, (int)batch.FaultCode);
         return writer.ToArray();
     }
@@ -135,7 +135,7 @@ internal static class RequestCodec
         string? fault = null;
         var faultCode = ReasonCode.None;
         var format = PayloadFormatVersion.First;
-        var origin = 0UL;
+        var rootId = 0UL;
         for (var reader = new ProtoReader(bytes); reader.Next();)
         {
             switch (reader.Field)
@@ -162,7 +162,7 @@ internal static class RequestCodec
                     (deferred ??= []).Add(reader.Int64());
                     break;
                 case 100:
-                    origin = reader.Fixed64();
+                    rootId = reader.Fixed64();
                     break;
                 case 810:
                     faultCode = (ReasonCode)reader.Small(int.MaxValue);
@@ -175,7 +175,7 @@ internal static class RequestCodec
             Fault = fault,
             FaultCode = faultCode,
             PayloadFormat = format,
-            Origin = origin,
+            RootId = rootId,
             Deferred = deferred ?? (IReadOnlyList<long>)[],
         };
     }
@@ -209,7 +209,7 @@ internal static class RequestCodec
                 writer.Int64(5, bound.Age?.Ticks ?? 0);
             }
 
-            writer.Fixed64(100, request.SessionOrigin);
+            writer.Fixed64(100, request.SessionRootId);
             if (!request.Order.IsNone)
             {
                 var length = 0;
@@ -279,7 +279,7 @@ internal static class RequestCodec
                     age = reader.Count();
                     break;
                 case 100:
-                    request = request with { SessionOrigin = reader.Fixed64() };
+                    request = request with { SessionRootId = reader.Fixed64() };
                     break;
                 case 650:
                     var offset = 0;

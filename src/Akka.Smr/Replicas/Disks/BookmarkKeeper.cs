@@ -21,7 +21,7 @@ internal sealed class BookmarkKeeper(IReplicaIncarnation incarnation)
     private TimeSpan _saveAt;
 
     // The UTC time at which the replica's clock was zero.
-    private long ClockOrigin => _host.Context.System.Scheduler.Now.UtcTicks - _host.Clock.Ticks;
+    private long ClockStart => _host.Context.System.Scheduler.Now.UtcTicks - _host.Clock.Ticks;
 
     private ReplicaTimer ReadTimer => field ??= new(
         incarnation, () => _host.Context.ActorOnSameDispatcher(ScrubBookmark.ReaderProps(_host.Settings, _id)));
@@ -30,7 +30,7 @@ internal sealed class BookmarkKeeper(IReplicaIncarnation incarnation)
     public void ReadSoon() => ReadTimer.Start(3 * Interval);
 
     /// <summary>Returns a bookmark's time on the replica's clock.</summary>
-    public TimeSpan TimeOf(ScrubBookmark bookmark) => new(bookmark.UncheckedSince - ClockOrigin);
+    public TimeSpan TimeOf(ScrubBookmark bookmark) => new(bookmark.UncheckedSince - ClockStart);
 
     public void OnScrubStarted(StorageParts skipped) => (_skipped, _saveAt) = (skipped, _host.Clock + Interval);
 
@@ -39,7 +39,7 @@ internal sealed class BookmarkKeeper(IReplicaIncarnation incarnation)
         if (_host.Clock < _saveAt || _stored == (intact | _skipped))
             return;
         (_stored, _saveAt) = (intact | _skipped, _host.Clock + Interval);
-        var bookmark = new ScrubBookmark(_stored.Value, ClockOrigin + _host.Health.Storage.Scrubs.CompletedAt.Ticks);
+        var bookmark = new ScrubBookmark(_stored.Value, ClockStart + _host.Health.Storage.Scrubs.CompletedAt.Ticks);
         Send(new SaveSnapshot(new SnapshotMetadata(_id, 1, DateTime.UnixEpoch), StorageEnvelope.Write(bookmark.Encode())));
     }
 

@@ -23,7 +23,7 @@ internal sealed class DiskGuard(
     JournalWriter writer,
     ReplicaSnapshots snapshots,
     CommandHandler requests,
-    SuccessorSurvey successors,
+    NextLeaderSurvey nextLeaders,
     TransferGate gate) : ReplicaComponent
 {
     private const int MaxDoublings = 6;
@@ -56,7 +56,7 @@ internal sealed class DiskGuard(
     {
         writer.Written += OnWritten;
         requests.Admission.Capacity.RefreshDisk = BeforeCommands;
-        successors.StatusReceived += OnStatus;
+        nextLeaders.StatusReceived += OnStatus;
     }
 
     public override void OnLeaderReady() => Check();
@@ -179,13 +179,13 @@ internal sealed class DiskGuard(
     private void HandOver()
     {
         _handoverAt = _host.Clock + HandoverPause;
-        successors.Find("", isOnlyChoice: false, needsBetterStorage: true, onFound: successor =>
+        nextLeaders.Find("", isOnlyChoice: false, needsBetterStorage: true, onFound: nextLeader =>
         {
-            if (successor is null || !IsLeader || requests.Decisions.IsUnresponsive || _host.Acceptance is not null)
+            if (nextLeader is null || !IsLeader || requests.Decisions.IsUnresponsive || _host.Acceptance is not null)
                 return;
             _handoverAt = _host.Clock + Backoff.Doubled(HandoverPause, IsFull ? 0 : Math.Min(++_handovers, MaxDoublings));
-            _host.Announce(LogLevel.InfoLevel, $"leadership moves to {successor}, because of the storage of {_host.Settings.NodeName}.");
-            gate.WhenRecorded(() => incarnation.Step(Input.TransferRequested(incarnation.NextNumber(), MemberNames.IdOf(successor))));
+            _host.Announce(LogLevel.InfoLevel, $"leadership moves to {nextLeader}, because of the storage of {_host.Settings.NodeName}.");
+            gate.WhenRecorded(() => incarnation.Step(Input.TransferRequested(incarnation.NextNumber(), MemberNames.IdOf(nextLeader))));
         });
     }
 }

@@ -11,7 +11,8 @@ namespace Akka.Smr.Replicas.Disks;
 /// group retain more. It does not hand over, because every member holds the same state. Applied entries drive the checks, so with enough
 /// memory there is no timer and no message.
 /// </summary>
-internal sealed class MemoryGuard(IReplicaIncarnation incarnation, CapacityRefusals refusals, SuccessorSurvey successors) : ReplicaComponent
+internal sealed class MemoryGuard(IReplicaIncarnation incarnation, CapacityRefusals refusals, NextLeaderSurvey nextLeaders)
+    : ReplicaComponent
 {
     // A busy group retains about a megabyte more in this time.
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(50);
@@ -28,7 +29,7 @@ internal sealed class MemoryGuard(IReplicaIncarnation incarnation, CapacityRefus
 
     private ReplicaTimer Timer => field ??= new(incarnation, Check);
 
-    public override void OnStarted() => successors.StatusReceived += OnStatus;
+    public override void OnStarted() => nextLeaders.StatusReceived += OnStatus;
 
     public override void OnLeaderReady() => Check();
 

@@ -51,7 +51,7 @@ internal sealed class FeedActor : TimerActor
     private readonly List<SnapshotMeta> _confirming = [];
     private readonly Queue<LogIndex> _windowEnds = [];
     private FeedState _state = FeedState.Empty;
-    private ulong _origin;
+    private ulong _rootId;
     private long _pinnedFrom = long.MaxValue;
 
     // The number of a fetched chunk that is being stored.
@@ -145,7 +145,7 @@ internal sealed class FeedActor : TimerActor
     private void OnFeedUpdated(FeedUpdated update)
     {
         var isTrimmed = update.State.First != _state.First;
-        (_state, _origin) = (update.State, update.Origin);
+        (_state, _rootId) = (update.State, update.RootId);
         _chunks.ChunksPerRecord = update.AllowsBundles ? _maxChunks : 1;
         DeleteTrimmed();
         if (update.ReplacesDivergedState)
@@ -299,7 +299,7 @@ internal sealed class FeedActor : TimerActor
         var page = new EventsPage(reader.Request.Id, EventsAnswer.Events, next, bytes)
         {
             StartsAfterGap = _state.StartsAfterGap,
-            Origin = _origin,
+            RootId = _rootId,
         };
 
         // A missing chunk is requested by the feed actor of another replica of this group.
@@ -308,7 +308,7 @@ internal sealed class FeedActor : TimerActor
     }
 
     private void Answer(ServeEvents reader, EventsAnswer answer, long first) => reader.ReplyTo.Tell(
-        new EventsPage(reader.Request.Id, answer, first, default) { StartsAfterGap = _state.StartsAfterGap, Origin = _origin }, _replica);
+        new EventsPage(reader.Request.Id, answer, first, default) { StartsAfterGap = _state.StartsAfterGap, RootId = _rootId }, _replica);
 
     private void OnChunksCounted()
     {

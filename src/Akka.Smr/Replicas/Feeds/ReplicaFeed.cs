@@ -146,7 +146,7 @@ internal sealed class ReplicaFeed(
             _uncounted++;
         var mayBeDue = update.Closed.Count > 0 || update.IsRestored || update.State.Subscriptions != _state.Subscriptions;
         _host.Metrics.Feed = _state = update.State;
-        Actor.Tell(update with { Origin = incarnation.Forks.OriginOf(incarnation.Core.Group) }, _host.Me);
+        Actor.Tell(update with { RootId = incarnation.Forks.RootIdOf(incarnation.Core.Group) }, _host.Me);
         if (!mayBeDue)
             return;
         requests.Admission.Capacity.ArchiveBacklog = FeedArchive.Backlog(_state, _host.Settings.Feed);

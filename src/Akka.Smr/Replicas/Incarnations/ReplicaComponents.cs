@@ -76,15 +76,15 @@ internal sealed class ReplicaComponents
         Divergence = new DivergenceHandler(incarnation, Requests, Confirmations, Membership);
         Accepting = new AcceptanceDriver(incarnation, ReceiptWriter);
         Transfers = new TransferGate(incarnation, ReceiptWriter, Requests.Admission);
-        var successors = new SuccessorSurvey(incarnation);
-        Platform = new PlatformGuard(incarnation, Machine, successors, ReceiptWriter, Requests);
-        Handover = new HandoverCorrection(incarnation, successors);
+        var nextLeaders = new NextLeaderSurvey(incarnation);
+        Platform = new PlatformGuard(incarnation, Machine, nextLeaders, ReceiptWriter, Requests);
+        Handover = new HandoverCorrection(incarnation, nextLeaders);
         LeaderZone = new LeaderZoneDriver(
             incarnation,
             mayTransfer: () => !Requests.Decisions.IsUnresponsive,
             transfer: to => Transfers.WhenRecorded(() => incarnation.Step(Input.TransferRequested(incarnation.NextNumber(), to))));
-        var disk = new DiskGuard(incarnation, Writer, Snapshots, Requests, successors, Transfers);
-        Memory = new MemoryGuard(incarnation, Requests.Admission.Capacity, successors);
+        var disk = new DiskGuard(incarnation, Writer, Snapshots, Requests, nextLeaders, Transfers);
+        Memory = new MemoryGuard(incarnation, Requests.Admission.Capacity, nextLeaders);
         MemoryShare = new MemoryShare(incarnation, Snapshots, Tables);
         var scrubber = new Scrubber(incarnation, recorder, new StorageRemedies(incarnation, Writer, store, Snapshots, Feed, Tables, disk));
         var cuts = new LeaderCuts(incarnation, Requests, Confirmations);
@@ -101,7 +101,7 @@ internal sealed class ReplicaComponents
             ReceiptWriter, Handover, Membership, Snapshots, MemberChanges,
 
             // Stopping the survey passes its transfers to the gate, and stopping the gate passes them to the admin requests.
-            AdminRequests, Transfers, successors,
+            AdminRequests, Transfers, nextLeaders,
             new FinalSnapshot(incarnation, Snapshots, Confirmations, Requests.Queries),
             Accepting, Divergence, AppendedEntries,
             new HistoricalQueryHandler(incarnation, stateMachine, store, Snapshots, Requests.Queries, Tables, Machine, stuckHandlers),
@@ -110,7 +110,7 @@ internal sealed class ReplicaComponents
             new ReceiptLookahead(incarnation, Machine, Feed, Tables, Confirmations, ReceiptWriter),
             new DigestExchange(incarnation, Machine),
             new ReplicaPurge(host, recorder, store, Snapshots, Feed, Tables),
-            new LeadershipTransfers(incarnation, AdminRequests, successors, LeaderZone, Transfers, Requests.Decisions),
+            new LeadershipTransfers(incarnation, AdminRequests, nextLeaders, LeaderZone, Transfers, Requests.Decisions),
             new BackupHandler(incarnation, store, Snapshots, Requests.Queries, Feed, Confirmations, Tables, cuts, retention),
             new CampaignHold(incarnation, store, startup.State.Snapshot),
             new RepairProgress(incarnation, Membership, Snapshots),
@@ -121,7 +121,7 @@ internal sealed class ReplicaComponents
         if (External is not null)
             All = [.. All, External];
         if (host.MovesMembers)
-            All = [.. All, new MemberMover(incarnation, MemberChanges, Membership, successors, Requests.Levels)];
+            All = [.. All, new MemberMover(incarnation, MemberChanges, Membership, nextLeaders, Requests.Levels)];
         if (FoundingMarker.IsNeededBy(host.Settings))
             All = [.. All, new MarkerKeeper(incarnation)];
         Routes = new ComponentRoutes(incarnation);

@@ -6,9 +6,9 @@ namespace Akka.Smr.Replicas.Leadership;
 
 /// <summary>
 /// Passes leadership on if this replica was handed it while it was replaying. A leader whose storage stalls, whose state machine stops or
-/// that has removed itself cannot wait for a <see cref="SuccessorSurvey"/>, so its core chooses by the stored log alone.
+/// that has removed itself cannot wait for a <see cref="NextLeaderSurvey"/>, so its core chooses by the stored log alone.
 /// </summary>
-internal sealed class HandoverCorrection(IReplicaIncarnation incarnation, SuccessorSurvey successors) : ReplicaComponent
+internal sealed class HandoverCorrection(IReplicaIncarnation incarnation, NextLeaderSurvey nextLeaders) : ReplicaComponent
 {
     // The term that the last handover has started; zero once this replica has applied its log in that term.
     private Term _term;
@@ -28,7 +28,7 @@ internal sealed class HandoverCorrection(IReplicaIncarnation incarnation, Succes
         if (!IsDue || _isSearching || incarnation.Host.Acceptance is not null || !LogLag.IsReplaying(incarnation))
             return;
         _isSearching = true;
-        successors.Find("", isOnlyChoice: false, fit =>
+        nextLeaders.Find("", isOnlyChoice: false, fit =>
         {
             _isSearching = false;
             if (fit is not null && IsDue && LogLag.IsReplaying(incarnation))

@@ -10,7 +10,7 @@ namespace Akka.Smr.Replicas.Leadership;
 
 /// <summary>Handles requests to transfer leadership: from an operator, from a region, and from a node that is leaving.</summary>
 internal sealed class LeadershipTransfers(
-    IReplicaIncarnation incarnation, AdminRequests adminRequests, SuccessorSurvey successors, LeaderZoneDriver zone, TransferGate gate,
+    IReplicaIncarnation incarnation, AdminRequests adminRequests, NextLeaderSurvey nextLeaders, LeaderZoneDriver zone, TransferGate gate,
     DecisionProposer decisions) : ReplicaComponent
 {
     private readonly ReplicaContext _host = incarnation.Host;
@@ -58,30 +58,30 @@ internal sealed class LeadershipTransfers(
 
         if (isNamed && !transfer.IsAutomatic)
         {
-            successors.CheckReplaying(transfer.To, isReplaying =>
+            nextLeaders.CheckReplaying(transfer.To, isReplaying =>
             {
                 if (isReplaying)
-                    adminRequests.RefuseUnfitSuccessor(transfer, requester);
+                    adminRequests.RefuseUnfitLeader(transfer, requester);
                 else
                     Start(transfer.To);
             });
             return;
         }
 
-        successors.Find(isNamed ? transfer.To : zone.ChooseSuccessor(), isOnlyChoice: isNamed, fit =>
+        nextLeaders.Find(isNamed ? transfer.To : zone.ChooseNextLeader(), isOnlyChoice: isNamed, fit =>
         {
             if (fit is not null || !transfer.IsAutomatic)
                 Start(fit ?? "");
             else
-                adminRequests.RefuseUnfitSuccessor(transfer, requester);
+                adminRequests.RefuseUnfitLeader(transfer, requester);
         });
 
         void Start(string to) => gate.WhenRecorded(() => adminRequests.Transfer(to, requester));
     }
 
     /// <summary>A leaving node cannot wait. If no member is fit, the core's choice is still better than an election.</summary>
-    private void TransferBeforeShutdown(IActorRef requester) => successors.Find(
-        zone.ChooseSuccessor(),
+    private void TransferBeforeShutdown(IActorRef requester) => nextLeaders.Find(
+        zone.ChooseNextLeader(),
         isOnlyChoice: false,
         fit => gate.WhenRecorded(() => adminRequests.TransferBeforeShutdown(requester, fit ?? "")));
 }

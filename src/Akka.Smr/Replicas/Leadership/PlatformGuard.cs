@@ -22,7 +22,7 @@ namespace Akka.Smr.Replicas.Leadership;
 /// </list>
 /// </summary>
 internal sealed class PlatformGuard(
-    IReplicaIncarnation incarnation, IActorRef machine, SuccessorSurvey survey, ReceiptWriter writer, CommandHandler requests)
+    IReplicaIncarnation incarnation, IActorRef machine, NextLeaderSurvey survey, ReceiptWriter writer, CommandHandler requests)
     : ReplicaComponent
 {
     // The other voters have this many election timeouts to take over. The group applies no command meanwhile.

@@ -24,7 +24,7 @@ internal sealed class AdminRequests(IReplicaIncarnation incarnation) : ReplicaCo
     private readonly Queue<long> _amended = new();
     private bool _isAmending;
     private IActorRef? _shutdownRequester;
-    private bool _awaitsSuccessor;
+    private bool _awaitsNextLeader;
 
     public override void Register(ComponentRoutes routes) => routes.On<GetLog>(DescribeLog);
 
@@ -58,7 +58,7 @@ internal sealed class AdminRequests(IReplicaIncarnation incarnation) : ReplicaCo
         incarnation.Step(Input.TransferRequested(Track(requester), to.Length == 0 ? MemberId.None : MemberNames.IdOf(to)));
 
     /// <summary>Refuses a transfer because its target is not known to have applied its log.</summary>
-    public void RefuseUnfitSuccessor(TransferLeadership transfer, IActorRef requester)
+    public void RefuseUnfitLeader(TransferLeadership transfer, IActorRef requester)
     {
         var why = $"The transfer was refused: {(transfer.To.Length > 0 ? $"{transfer.To} has not" : "no other voter has")} confirmed that "
             + "it is healthy and has applied its log; try again when it has caught up.";
@@ -92,7 +92,7 @@ internal sealed class AdminRequests(IReplicaIncarnation incarnation) : ReplicaCo
     /// <summary>Lets a pending shutdown proceed, now that the new leader is known.</summary>
     public override void OnLeaderKnown()
     {
-        if (_awaitsSuccessor)
+        if (_awaitsNextLeader)
             ConfirmShutdown();
     }
 
@@ -118,8 +118,8 @@ internal sealed class AdminRequests(IReplicaIncarnation incarnation) : ReplicaCo
         {
             // The node leaves whether or not the transfer succeeded. After a successful transfer it first waits to learn the new leader, so
             // that it can notify its proxies.
-            _awaitsSuccessor = effect.Outcome == ChangeOutcome.Succeeded && incarnation.Core.Leader == Identity.None;
-            if (!_awaitsSuccessor)
+            _awaitsNextLeader = effect.Outcome == ChangeOutcome.Succeeded && incarnation.Core.Leader == Identity.None;
+            if (!_awaitsNextLeader)
                 ConfirmShutdown();
             return;
         }
@@ -157,7 +157,7 @@ internal sealed class AdminRequests(IReplicaIncarnation incarnation) : ReplicaCo
     {
         _shutdownRequester?.Tell(ReadyToLeave.Instance, _host.Me);
         _shutdownRequester = null;
-        _awaitsSuccessor = false;
+        _awaitsNextLeader = false;
     }
 
     private string WhyRefused(in Effect effect, bool isQuorumChange) => effect.Reason switch
@@ -168,7 +168,7 @@ internal sealed class AdminRequests(IReplicaIncarnation incarnation) : ReplicaCo
         RefusalReason.ChangeInProgress => "another change is under way; try again when it is done.",
         RefusalReason.TermNotCommitted => "the leader has not committed anything in its term yet; try again.",
         RefusalReason.Invalid when effect.Kind == EffectKind.TransferDone =>
-            $"the new leader must be a voter that has caught up and is not a witness; {Successors()}.",
+            $"the new leader must be a voter that has caught up and is not a witness; {Candidates()}.",
         RefusalReason.Invalid =>
             "a group must have one to seven voters, and its witnesses must number at most raft.max-witnesses and fewer than a quorum.",
         RefusalReason.StorageStalled => "the leader's storage is not responding; try again when another member is the leader.",
@@ -200,7 +200,7 @@ internal sealed class AdminRequests(IReplicaIncarnation incarnation) : ReplicaCo
             .Where(member => member.IsVoter && !incarnation.Core.IsLive(member.Identity))
             .Select(MemberNames.NameOf));
 
-    private string Successors()
+    private string Candidates()
     {
         var names = incarnation.Core.Configuration?.Members.ToArray()
             .Where(member => member.Id != incarnation.Self.Member && member is { IsIncomingVoter: true, IsWitness: false })

@@ -188,7 +188,7 @@ internal sealed class BootstrapProtocol
         if (founding.Configuration?.WithCommitQuorum(_settings.CommitQuorum) is { } configuration)
             return Restores
                 ? BootstrapFromBackup(newGuid, configuration)
-                : SnapshotMeta.Founding(new GroupId(GroupOrigin.Mark(newGuid(), isChecked: true), 0), configuration);
+                : SnapshotMeta.Founding(new GroupId(LossCheckMark.Mark(newGuid(), isChecked: true), 0), configuration);
         var witnesses = members.Where(member => member.Self.IsWitness).Select(member => MemberNames.NameOf(member.Self));
         BlockingReason =
             $"{string.Join(", ", witnesses)} have started as witnesses, but there must be fewer witnesses than a quorum. "
@@ -206,7 +206,7 @@ internal sealed class BootstrapProtocol
         {
             var point = _archived ?? RestorePoint.Peek(_settings.RestoreFrom, _settings.RestoreAtTime);
             var old = point.File.Group(_settings.Name).Header.Snapshot.Group;
-            var group = new GroupId(BackupMark.Apply(GroupOrigin.Inherit(newGuid(), old), point.Id), GroupEpochs.AfterRestore(old.Epoch));
+            var group = new GroupId(BackupMark.Apply(LossCheckMark.Inherit(newGuid(), old), point.Id), GroupEpochs.AfterRestore(old.Epoch));
             return SnapshotMeta.Founding(group, configuration);
         }
         catch (Exception exception)

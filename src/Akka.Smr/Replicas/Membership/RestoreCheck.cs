@@ -59,19 +59,19 @@ internal sealed class RestoreCheck(ReplicaContext host)
     {
         if ((_target.IsRegion && !host.Settings.IsShard) || !_audit.WasEmptyAtStart(_target)
             || _audit.FileOf(_target) is not { Length: > 0 } file
-            || BackupMark.MayBeOrigin(file, _audit.TimeOf(_target), host.Settings.Name, group) != false)
+            || BackupMark.MayBeSource(file, _audit.TimeOf(_target), host.Settings.Name, group) != false)
             return false;
         host.Health.Report(ReplicaFault.RestoreFailed, AtStandby(file, "the primary was not restored from that backup"));
         return true;
     }
 
-    /// <summary>Warns if the group exists and was not restored from the file. A file that is gone may have been the origin.</summary>
+    /// <summary>Warns if the group exists and was not restored from the file. A file that is gone may have been the source.</summary>
     public void WarnIfIgnored(GroupId group)
     {
         var (name, file, time) = (host.Settings.Name, host.Settings.RestoreFrom, host.Settings.RestoreAtTime);
         if (file.Length == 0)
             return;
-        var warning = GroupEpochs.RestoreCount(group.Epoch) > 0 && BackupMark.MayBeOrigin(file, time, name, group) != false
+        var warning = GroupEpochs.RestoreCount(group.Epoch) > 0 && BackupMark.MayBeSource(file, time, name, group) != false
             ? null
             : $"restore-from = \"{file}\" is ignored, because the group already exists as {group} and was not restored from that "
                 + "backup. To restore, stop all members and start them with empty storage and this setting. Otherwise remove the setting.";

@@ -16,7 +16,7 @@ namespace Akka.Smr.Replicas.Moves;
 /// delays its node's shutdown for as long as it can expect its removal.
 /// </summary>
 internal sealed class MemberMover(
-    IReplicaIncarnation incarnation, MemberChanges changes, MembershipStatus membership, SuccessorSurvey statuses,
+    IReplicaIncarnation incarnation, MemberChanges changes, MembershipStatus membership, NextLeaderSurvey statuses,
     FeatureLevelDriver levels) : ReplicaComponent
 {
     // A spare whose addition is refused this often in a row is passed over for a while.

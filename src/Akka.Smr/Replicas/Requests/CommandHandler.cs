@@ -64,7 +64,7 @@ internal sealed class CommandHandler : ReplicaComponent
 
     public FeatureLevelDriver Levels { get; }
 
-    private ulong Origin => _incarnation.Forks.OriginOf(_incarnation.Core.Group);
+    private ulong RootId => _incarnation.Forks.RootIdOf(_incarnation.Core.Group);
 
     private ReplicaTimer FlushTimer => field ??= new(_incarnation, Flush);
 
@@ -95,13 +95,13 @@ internal sealed class CommandHandler : ReplicaComponent
         }
 
         var lacksLease = _incarnation.Role == RoleKind.Leader && _replies.MustWithhold();
-        var origin = _incarnation.Role == RoleKind.Leader ? Origin : 0;
+        var rootId = _incarnation.Role == RoleKind.Leader ? RootId : 0;
         var replier = _delegator?.ReplierOf(batch);
         foreach (var request in batch.Requests)
         {
             if (lacksLease && IsForUsers(request.Kind))
                 _replies.Refuse(new Waiter(_host.Sender, request.Id), RefusalReason.Halted);
-            else if (origin != 0 && request.SessionOrigin != 0 && request.SessionOrigin != origin)
+            else if (rootId != 0 && request.SessionRootId != 0 && request.SessionRootId != rootId)
                 _replies.Add(_host.Sender, new Reply(request.Id, ReplyKind.SessionExpired, EntryId.Zero, RefusalReason.None, default));
             else if (IsForUsers(request.Kind) || (request.Kind == EntryKind.EffectAnswer && _host.Sender.Equals(_host.EffectExecutor)))
                 Admission.Add(
@@ -154,7 +154,7 @@ internal sealed class CommandHandler : ReplicaComponent
     {
         Switch.OnApplied(applied.Decisions, applied.Has(Feature.StrictFormats));
         Levels.OnApplied(applied.FeatureLevel);
-        _replies.SetOrigin(Origin);
+        _replies.SetRootId(RootId);
         _host.Metrics.IdempotencyKeys = applied.IdempotencyKeys;
         _replier?.OnApplied(applied);
         var waiters = applied.Waiters.Span;

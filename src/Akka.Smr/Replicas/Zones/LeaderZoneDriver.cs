@@ -126,7 +126,7 @@ internal sealed class LeaderZoneDriver : ReplicaComponent
     }
 
     /// <summary>Returns the name of a fit member in the zone, for a transfer that names no target; empty to let the core choose.</summary>
-    public string ChooseSuccessor()
+    public string ChooseNextLeader()
     {
         if (!IsActive || _term != Core.Term.Value)
             return "";

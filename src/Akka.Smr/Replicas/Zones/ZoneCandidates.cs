@@ -26,7 +26,7 @@ internal sealed class ZoneCandidates(string leaderZone, TimeSpan maxSilence)
 
     public void Clear() => _observed.Clear();
 
-    /// <summary>Keeps the reports valid while a quiesced leader asks for none, so that it still knows a successor in the zone.</summary>
+    /// <summary>Keeps the reports valid while a quiesced leader asks for none, so that it still knows a next leader in the zone.</summary>
     public void Pause(TimeSpan now) => _pausedAt ??= now;
 
     public void Resume(TimeSpan now)

@@ -163,7 +163,7 @@ internal sealed class RoleKeeper
         SendHellos();
     }
 
-    private void OnHello(Origin from, SiteHello hello)
+    private void OnHello(SiteSender from, SiteHello hello)
     {
         var address = from.Address;
         if (hello.Record.Term == 0 && State.Record.Term == 0 && hello.Record.Primary != State.Record.Primary)
@@ -352,7 +352,7 @@ internal sealed class RoleKeeper
 
     private bool IsKnown(string site) => site == Settings.Name || site == Settings.OtherName;
 
-    private bool IsOfDeployment(Origin from, string site, SiteRecord record)
+    private bool IsOfDeployment(SiteSender from, string site, SiteRecord record)
     {
         if (IsKnown(site) && IsKnown(record.Primary))
             return true;

@@ -25,10 +25,10 @@ internal abstract record SiteEffect
     /// <summary>Sends a message to the site actor of a node.</summary>
     public sealed record Send(string Address, ISmrMessage Message) : SiteEffect;
 
-    public sealed record Reply(Origin To, SiteHello Hello) : SiteEffect;
+    public sealed record Reply(SiteSender To, SiteHello Hello) : SiteEffect;
 
     /// <summary>Executes the step of a request, adds what only the host knows to the report, and sends it.</summary>
-    public sealed record Answer(Origin To, SiteRequest Request, SiteReport Report) : SiteEffect;
+    public sealed record Answer(SiteSender To, SiteRequest Request, SiteReport Report) : SiteEffect;
 
     /// <summary>Asks whether a silent node runs without a site actor.</summary>
     public sealed record Probe(string Address) : SiteEffect;

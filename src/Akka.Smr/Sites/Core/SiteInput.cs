@@ -24,9 +24,9 @@ internal abstract record SiteInput : ILocalMessage
     /// <summary>A scrub has found the durable state corrupt.</summary>
     public sealed record Rewrite : SiteInput;
 
-    public sealed record Hello(Origin From, SiteHello Message) : SiteInput;
+    public sealed record Hello(SiteSender From, SiteHello Message) : SiteInput;
 
-    public sealed record Request(Origin From, SiteRequest Message) : SiteInput;
+    public sealed record Request(SiteSender From, SiteRequest Message) : SiteInput;
 
     /// <summary>The answer to the node's own request for an inventory.</summary>
     public sealed record Report(SiteReport Message) : SiteInput;
@@ -50,7 +50,7 @@ internal abstract record SiteInput : ILocalMessage
 /// <summary>The sender of a message.</summary>
 /// <param name="Address">The address of its node.</param>
 /// <param name="ReplyTo">The host's handle for an answer. The node only passes it back.</param>
-internal sealed record Origin(string Address, object ReplyTo);
+internal sealed record SiteSender(string Address, object ReplyTo);
 
 /// <summary>An operator's call.</summary>
 internal abstract record SiteCommand

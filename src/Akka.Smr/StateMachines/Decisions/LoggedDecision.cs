@@ -19,7 +19,7 @@ internal readonly record struct LoggedDecision
 
     public ulong Seed { get; init; }
 
-    public DecisionOrigin Origin { get; init; }
+    public DecisionTrigger Trigger { get; init; }
 
     public bool HasFailed { get; init; }
 
@@ -45,17 +45,17 @@ internal readonly record struct LoggedDecision
     /// <summary>Returns the given bytes, followed by the encoded decision.</summary>
     public byte[] EncodeAfter(ReadOnlySpan<byte> prefix)
     {
-        var writer = new ProtoWriter(ExpectedHeaderBytes + Origin.Session.Length + Reply.Length + Change.Length);
+        var writer = new ProtoWriter(ExpectedHeaderBytes + Trigger.Session.Length + Reply.Length + Change.Length);
         writer.Int64(1, At.Index.Value);
         writer.Int64(2, At.Term.Value);
         writer.Int64(3, Base.Value);
         writer.Int64(4, ClusterTimeTicks);
         writer.Fixed64(5, UtcTicks);
         writer.Fixed64(6, Seed);
-        writer.Bytes(7, Origin.Session.Span);
-        writer.String(8, Origin.Timer);
-        writer.Int64(9, Origin.Effect?.Index ?? 0);
-        writer.Int64(10, Origin.Effect?.Ordinal ?? 0);
+        writer.Bytes(7, Trigger.Session.Span);
+        writer.String(8, Trigger.Timer);
+        writer.Int64(9, Trigger.Effect?.Index ?? 0);
+        writer.Int64(10, Trigger.Effect?.Ordinal ?? 0);
         writer.Bool(11, HasFailed);
         writer.Bytes(12, Reply.Span);
         writer.Bytes(13, Change.Span);
@@ -127,7 +127,7 @@ internal readonly record struct LoggedDecision
             ClusterTimeTicks = clusterTicks,
             UtcTicks = utcTicks,
             Seed = seed,
-            Origin = new DecisionOrigin(session, timer, effect.Index > 0 ? effect : null),
+            Trigger = new DecisionTrigger(session, timer, effect.Index > 0 ? effect : null),
             HasFailed = hasFailed,
             Reply = reply,
             Change = change,
@@ -140,4 +140,4 @@ internal readonly record struct LoggedDecision
 /// <param name="Session">The encoded session command without its body.</param>
 /// <param name="Timer">The key of the timer.</param>
 /// <param name="Effect">The effect of which the command is the result.</param>
-internal readonly record struct DecisionOrigin(ReadOnlyMemory<byte> Session = default, string? Timer = null, WorkId? Effect = null);
+internal readonly record struct DecisionTrigger(ReadOnlyMemory<byte> Session = default, string? Timer = null, WorkId? Effect = null);

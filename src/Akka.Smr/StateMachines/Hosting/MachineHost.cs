@@ -56,7 +56,7 @@ internal sealed class MachineHost
         versions.SetRunner(entries);
         (entries.Results.IsEnabled, entries.Results.PendingAcceptance) = (settings.DigestIntervalEntries > 0, start.PendingAcceptance);
         versions.ReportLossesTo(
-            loss => _context.Report(new SerializationLossFound(loss)), settings.LossyState, GroupOrigin.IsChecked(start.Group));
+            loss => _context.Report(new SerializationLossFound(loss)), settings.LossyState, LossCheckMark.IsChecked(start.Group));
         _rollback.Begin(versions.CurrentOrNull?.InitialAt(LogIndex.Zero));
     }
 

@@ -36,7 +36,7 @@ internal sealed class DecisionMaker(PipelineContext context, EntityQueues queues
     {
         try
         {
-            queues.PreparedSession = command.Origin.Session;
+            queues.PreparedSession = command.Trigger.Session;
             return context.Runner.Decider.Prepare(message, queue.Speculation, queues);
         }
         catch (Exception thrown) when (!NonDeterministicFailure.OutsideLog(thrown))
@@ -129,7 +129,7 @@ internal sealed class DecisionMaker(PipelineContext context, EntityQueues queues
         ClusterTimeTicks = context.ClusterTimeTicks,
         UtcTicks = context.Scheduler.Now.UtcTicks,
         Seed = _seeds.Next(),
-        Origin = command.Origin,
+        Trigger = command.Trigger,
     };
 
     private string TimeoutReason(object message) =>

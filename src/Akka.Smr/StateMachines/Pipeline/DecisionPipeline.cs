@@ -150,25 +150,25 @@ internal sealed class DecisionPipeline
         }
     }
 
-    /// <summary>Separates a command from its origin. Returns false if the proposal has no command to run.</summary>
+    /// <summary>Separates a command from its trigger. Returns false if the proposal has no command to run.</summary>
     private bool TryUnwrap(PendingCommand command)
     {
         var (kind, payload) = (command.Proposal.Kind.Unchecked, command.Proposal.Payload);
         if (command.Timer is { } timer)
         {
-            (command.Body, command.Origin) = (timer.Command, new DecisionOrigin(Timer: timer.Key));
+            (command.Body, command.Trigger) = (timer.Command, new DecisionTrigger(Timer: timer.Key));
         }
         else if (kind == EntryKind.EffectAnswer)
         {
             if (!EffectResult.TryDecode(payload, out var result) || _context.Entries.ScheduledWork.CommandFor(result) is not { } body)
                 return false;
-            (command.Body, command.Origin, command.Command) = (body, new DecisionOrigin(Effect: result.EffectId), null);
+            (command.Body, command.Trigger, command.Command) = (body, new DecisionTrigger(Effect: result.EffectId), null);
         }
         else if (kind == EntryKind.SessionCommand || kind == EntryKind.VettedSessionCommand)
         {
             if (!SessionCommand.TryDecode(payload, out var session))
                 return false;
-            (command.Body, command.Origin) = (session.Body, new DecisionOrigin(payload[..^session.Body.Length]));
+            (command.Body, command.Trigger) = (session.Body, new DecisionTrigger(payload[..^session.Body.Length]));
             command.Order = session.Order;
         }
         else if (kind == EntryKind.Command || kind == EntryKind.VettedCommand)

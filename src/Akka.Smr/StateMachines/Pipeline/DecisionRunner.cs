@@ -29,7 +29,7 @@ internal sealed class DecisionRunner(MachineDefinition definition, ApplyContext 
     /// <param name="command">The command.</param>
     /// <param name="prepared">See <see cref="ICommandDecider.Prepare(object, object)"/>.</param>
     /// <param name="started">The command's asynchronous handler, which has completed; null for a synchronous one.</param>
-    /// <param name="head">The position, times, seed and origin of the decision, and the change that a failure makes.</param>
+    /// <param name="head">The position, times, seed and trigger of the decision, and the change that a failure makes.</param>
     /// <param name="format">The format of the reply.</param>
     /// <returns>The decision, and its draft unless it is a failure.</returns>
     public (LoggedDecision Decision, DecisionDraft? Draft) Decide(

@@ -62,7 +62,7 @@ internal sealed class DueWork(PipelineContext context)
     /// <summary>Reports a command that this code cannot run, if it belongs to a timer or an effect.</summary>
     public void Block(PendingCommand command, string reason)
     {
-        if ((command.Timer?.Id ?? command.Origin.Effect) is not { } id || !_blocked.TryAdd(id, command.Timer) || _blocked.Count > 1)
+        if ((command.Timer?.Id ?? command.Trigger.Effect) is not { } id || !_blocked.TryAdd(id, command.Timer) || _blocked.Count > 1)
             return;
         var what = command.Timer is { } timer ? $"The timer \"{timer.Key}\"" : $"The result of effect {id}";
         var report = $"{what} cannot be run: {reason.TrimEnd('.')}. It stays pending until a version that can run it is deployed.";

@@ -21,12 +21,12 @@ internal sealed class PendingCommand(long number, Proposal proposal, TimeSpan ar
     /// <summary>The deserialized command, until a handler has had it: a handler may mutate it.</summary>
     public object? Command { get; set; }
 
-    public DecisionOrigin Origin { get; set; }
+    public DecisionTrigger Trigger { get; set; }
 
     public OrderStamp Order { get; set; }
 
     /// <summary>False for the command of a timer, and for the result of an effect.</summary>
-    public bool IsFromClient => Origin is { Timer: null, Effect: null };
+    public bool IsFromClient => Trigger is { Timer: null, Effect: null };
 
     /// <summary>The timer whose command this is; null for other commands.</summary>
     public PendingTimer? Timer { get; init; }

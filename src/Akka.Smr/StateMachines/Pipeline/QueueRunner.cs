@@ -101,7 +101,7 @@ internal sealed class QueueRunner(
     private bool IsCertainlyNew(PendingCommand command, out (long Session, long Sequence)? key)
     {
         key = null;
-        if (!SessionCommand.TryDecode(command.Origin.Session, out var session))
+        if (!SessionCommand.TryDecode(command.Trigger.Session, out var session))
             return command.IsFromClient;
         var id = session.SessionId;
         foreach (var part in session.Name.Span)
@@ -112,12 +112,12 @@ internal sealed class QueueRunner(
 
     private bool WillRun(PendingCommand command, bool isCertainlyNew)
     {
-        if (command.Origin.Effect is { } effect)
+        if (command.Trigger.Effect is { } effect)
             return context.Entries.ScheduledWork.IsPending(effect);
         if (context.Versions.Current.Definition.Redirect?.Invoke(command.Body) is not null)
             return false;
         return isCertainlyNew
-            || (SessionCommand.TryDecode(command.Origin.Session, out var session) && context.Entries.Sessions.WouldExecute(session));
+            || (SessionCommand.TryDecode(command.Trigger.Session, out var session) && context.Entries.Sessions.WouldExecute(session));
     }
 
     /// <summary>Returns true if a client's command has waited so long that its caller has had a timeout.</summary>

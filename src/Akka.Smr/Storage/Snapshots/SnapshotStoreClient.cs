@@ -17,7 +17,7 @@ namespace Akka.Smr.Storage.Snapshots;
 /// </summary>
 internal sealed class SnapshotStoreClient
 {
-    private static readonly DateTime Origin = new(2020, 1, 1, 0, 0, 0, DateTimeKind.Utc);
+    private static readonly DateTime ClockStart = new(2020, 1, 1, 0, 0, 0, DateTimeKind.Utc);
 
     private readonly IActorContext _context;
     private readonly Props _call;
@@ -39,7 +39,7 @@ internal sealed class SnapshotStoreClient
     }
 
     /// <summary>The time since the start of 2020, in hundredths of a second.</summary>
-    public long Hundredths => (_context.System.Scheduler.Now.UtcDateTime - Origin).Ticks / (TimeSpan.TicksPerSecond / 100);
+    public long Hundredths => (_context.System.Scheduler.Now.UtcDateTime - ClockStart).Ticks / (TimeSpan.TicksPerSecond / 100);
 
     private bool IsEmbedded =>
         _pluginId.Length > 0 && _context.System.Settings.Config.GetString($"{_pluginId}.class") == PluginInstances.EmbeddedSnapshotStore;

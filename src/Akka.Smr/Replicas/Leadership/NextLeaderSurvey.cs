@@ -9,7 +9,7 @@ namespace Akka.Smr.Replicas.Leadership;
 /// Finds a member that has applied its log, before the leader transfers leadership. The core knows only what a member has stored, and a
 /// leader that is still replaying answers no command. The members are asked for their status, which every version reports.
 /// </summary>
-internal sealed class SuccessorSurvey(IReplicaIncarnation incarnation) : ReplicaComponent
+internal sealed class NextLeaderSurvey(IReplicaIncarnation incarnation) : ReplicaComponent
 {
     // The members have this many heartbeat intervals to answer.
     private const int Patience = 5;
@@ -41,7 +41,7 @@ internal sealed class SuccessorSurvey(IReplicaIncarnation incarnation) : Replica
                select member,
         ];
 
-        // A leader that must leave accepts a successor with worse storage, if there is no other.
+        // A leader that must leave accepts a next leader with worse storage, if there is no other.
         var mustLeave = !isOnlyChoice && !needsBetterStorage;
         Start(
             candidates,

@@ -10,7 +10,7 @@ namespace Akka.Smr.Node.Backups;
 /// Finds out which files of a schedule this cluster has written. A clone often inherits the backup directory of its source, and the files
 /// of either must not satisfy the schedule of the other. One group decides, because a clone elects its own leader in each.
 /// </summary>
-internal sealed class BackupOrigins(ActorSystem system, CancellationToken stopped)
+internal sealed class BackupWriters(ActorSystem system, CancellationToken stopped)
 {
     private readonly Dictionary<string, bool> _isOwn = new(StringComparer.Ordinal);
 
@@ -23,7 +23,7 @@ internal sealed class BackupOrigins(ActorSystem system, CancellationToken stoppe
 
     public void ForgetAllBut(IEnumerable<string> files) => _isOwn.Keys.Except(files).ToList().ForEach(file => _isOwn.Remove(file));
 
-    /// <summary>Compares a file with a leader's log, unless its origin is known.</summary>
+    /// <summary>Compares a file with a leader's log, unless its writer is known.</summary>
     public async Task Identify(string file, BackupManifest manifest)
     {
         try

@@ -19,7 +19,7 @@ namespace Akka.Smr.Storage.Ownership;
 /// Stores the bootstrap of a region to which a node's shards belong. Only group 0 stores the plan, so a restarted node could not otherwise
 /// tell that the region was bootstrapped again. Like the <see cref="StorageOwnerRegistry"/>, it has one entry under each member's id.
 /// </summary>
-internal sealed class RegionOriginStore : TimerActor
+internal sealed class BootstrapIdStore : TimerActor
 {
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly GroupSettings _settings;
@@ -31,7 +31,7 @@ internal sealed class RegionOriginStore : TimerActor
     private bool _isStored;
     private bool _hasWarned;
 
-    public RegionOriginStore(GroupSettings settings)
+    public BootstrapIdStore(GroupSettings settings)
     {
         _settings = settings;
         _store = DurablePlugins.Of(Context.System).SnapshotStore(settings);
@@ -44,7 +44,7 @@ internal sealed class RegionOriginStore : TimerActor
     {
         var settings = PluginInstances.DeclareAndValidateStore(
             system, Model.Settings.NodeSettingsResolver.Complete(system, requested, hostsReplica: false));
-        return Actor.Props.Create(() => new RegionOriginStore(settings));
+        return Actor.Props.Create(() => new BootstrapIdStore(settings));
     }
 
     protected override void PreStart() => CallStore();
@@ -53,8 +53,8 @@ internal sealed class RegionOriginStore : TimerActor
     {
         switch (message)
         {
-            case StoreOrigin store:
-                _wanted ??= store.Origin;
+            case StoreBootstrapId store:
+                _wanted ??= store.BootstrapId;
                 if (_isRead)
                     CallStore();
                 break;
@@ -97,10 +97,10 @@ internal sealed class RegionOriginStore : TimerActor
         {
             _store.Tell(new LoadSnapshot(_id, new SnapshotSelectionCriteria(_number, DateTime.MaxValue), long.MaxValue), Self);
         }
-        else if (!_isStored && _wanted is { } origin)
+        else if (!_isStored && _wanted is { } bootstrapId)
         {
             var metadata = new SnapshotMetadata(_id, _number, Context.System.Scheduler.Now.UtcDateTime);
-            _store.Tell(new SaveSnapshot(metadata, StorageEnvelope.Write(new SnapshotPiece(Encoding.UTF8.GetBytes(origin)))), Self);
+            _store.Tell(new SaveSnapshot(metadata, StorageEnvelope.Write(new SnapshotPiece(Encoding.UTF8.GetBytes(bootstrapId)))), Self);
         }
         else
         {
@@ -133,15 +133,15 @@ internal sealed class RegionOriginStore : TimerActor
             .Add(new("origin of the region", _id, _settings.SnapshotPluginId, Self) { Number = _number, Owner = _settings.Owner });
     }
 
-    private void OnRead(string? origin)
+    private void OnRead(string? bootstrapId)
     {
         if (_isRead)
             return;
-        (_isRead, _wanted) = (true, origin ?? _wanted);
-        if (origin is not null)
+        (_isRead, _wanted) = (true, bootstrapId ?? _wanted);
+        if (bootstrapId is not null)
             OnStored();
         Timers.CancelAll();
-        Context.Parent.Tell(new OriginRead(origin), Self);
+        Context.Parent.Tell(new BootstrapIdRead(bootstrapId), Self);
         CallStore();
     }
 
@@ -151,7 +151,7 @@ internal sealed class RegionOriginStore : TimerActor
             _log.Warning("Group {0}: the snapshot store has failed for {1}; retrying: {2}", _settings.Name, _id, reason);
         _hasWarned = true;
         if (!_isRead)
-            Context.Parent.Tell(new OriginRead(null), Self);
+            Context.Parent.Tell(new BootstrapIdRead(null), Self);
         Timers.StartSingleTimer(_id, new Due(HasTimedOut: false), _settings.JournalRestartInterval);
     }
 

@@ -6,7 +6,7 @@ namespace Akka.Smr.Fidelity;
 /// Records in a group's id that its state has been checked for serialization loss from the start. Such an id is a GUID of version 8,
 /// whereas release 1.0.0 creates version 4. Every member knows the id, it never changes, and 1.0.0 treats it as opaque.
 /// </summary>
-internal static class GroupOrigin
+internal static class LossCheckMark
 {
     private const int CheckedVersion = 8;
 
