@@ -1,3 +1,4 @@
+using Akka.Smr.Fidelity;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 

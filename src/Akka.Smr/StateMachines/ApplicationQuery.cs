@@ -1,4 +1,5 @@
 using System.Runtime.ExceptionServices;
+using Akka.Smr.Fidelity;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.StateMachines;

@@ -1,3 +1,4 @@
+using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;

@@ -1,4 +1,6 @@
 using Akka.Actor;
+using Akka.Smr.Fidelity;
+using Akka.Smr.Model;
 using Akka.Smr.StateMachines.Scheduling;
 using Akka.Smr.StateMachines.Snapshots;
 using Akka.Smr.StateMachines.Tables;

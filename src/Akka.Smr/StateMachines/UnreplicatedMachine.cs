@@ -1,5 +1,6 @@
 using System.Text;
 using Akka.Actor;
+using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;

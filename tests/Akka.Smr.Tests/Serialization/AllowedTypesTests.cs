@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.StateMachines;

@@ -1,6 +1,7 @@
 using System.Reflection;
 using Akka.Actor;
 using Akka.Serialization;
+using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;

@@ -5,7 +5,7 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Node.Backups;
 
 /// <summary>The writer of the newest segment, as far as a node knows.</summary>
-internal enum SegmentWriter
+internal enum SegmentSource
 {
     /// <summary>No leader remembers the cut, as after a restart.</summary>
     Unknown,
@@ -20,7 +20,7 @@ internal enum SegmentWriter
 /// <param name="Head">The newest segment; null for none.</param>
 /// <param name="SeenAt">The monotonic time at which the node last found or wrote a segment that may be its cluster's.</param>
 /// <param name="Writer">The writer of the newest segment.</param>
-internal sealed record ArchiveProgress(ArchiveSegment? Head, TimeSpan SeenAt, SegmentWriter Writer = SegmentWriter.Unknown) : ILocalMessage
+internal sealed record ArchiveProgress(ArchiveSegment? Head, TimeSpan SeenAt, SegmentSource Writer = SegmentSource.Unknown) : ILocalMessage
 {
     /// <summary>The failure of the last check.</summary>
     public string? Failure { get; init; }
@@ -36,13 +36,13 @@ internal sealed record ArchiveProgress(ArchiveSegment? Head, TimeSpan SeenAt, Se
     public ArchiveProgress OnFound(ArchiveSegment head, ArchiveIdentity before, ArchiveIdentity after, TimeSpan now)
     {
         if (after.HasServed)
-            return new ArchiveProgress(head, now, SegmentWriter.ThisCluster);
+            return new ArchiveProgress(head, now, SegmentSource.ThisCluster);
 
         // The cut of the next segment may have preceded these leaders, but any later cut of this cluster has involved them.
         var hasAdvanced = head.History == Head?.History && head.Number >= Head.Number;
         var first = hasAdvanced && FirstUnknown?.Terms == after.Terms ? FirstUnknown.Value : (before.Terms, head.Number);
-        return (hasAdvanced && Writer == SegmentWriter.OtherCluster) || head.Number > first.Number + 1
-            ? new ArchiveProgress(head, SeenAt, SegmentWriter.OtherCluster)
+        return (hasAdvanced && Writer == SegmentSource.OtherCluster) || head.Number > first.Number + 1
+            ? new ArchiveProgress(head, SeenAt, SegmentSource.OtherCluster)
             : new ArchiveProgress(head, now) { FirstUnknown = first };
     }
 }

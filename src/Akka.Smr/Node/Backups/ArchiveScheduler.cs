@@ -118,7 +118,7 @@ internal sealed class ArchiveScheduler : TimerActor, IDisposable
     private void OnChecked(ArchiveProgress progress)
     {
         _progress = progress;
-        var (isOwn, isForeign) = (progress.Writer == SegmentWriter.ThisNode, progress.Writer == SegmentWriter.OtherCluster);
+        var (isOwn, isForeign) = (progress.Writer == SegmentSource.ThisNode, progress.Writer == SegmentSource.OtherCluster);
         var warning = Warning();
         if (warning is not null && (!_isFailureLogged || isForeign != _archives.IsForeign(_subject.Target)))
             _log.Warning("{0}", warning);
@@ -150,7 +150,7 @@ internal sealed class ArchiveScheduler : TimerActor, IDisposable
 
     private string? Warning() => (Lag, _progress) switch
     {
-        (not null, { Writer: SegmentWriter.OtherCluster }) =>
+        (not null, { Writer: SegmentSource.OtherCluster }) =>
             $"The archive of {_subject.Target.Name} in \"{_settings.Directory}\" has segments that this cluster has not written. This "
             + "cluster or another runs on copied or older volumes. This one archives nothing and takes no scheduled backups there. Give "
             + "it a new backup.directory.",
@@ -164,10 +164,10 @@ internal sealed class ArchiveScheduler : TimerActor, IDisposable
     /// <summary>A recent segment of an unknown writer may be that of a running cluster, from which a copy must not take over.</summary>
     private bool IsWriter(ArchiveProgress progress, bool isFinal) => progress switch
     {
-        { Head: null } or { Writer: SegmentWriter.ThisNode } => true,
-        { Writer: SegmentWriter.OtherCluster } => false,
+        { Head: null } or { Writer: SegmentSource.ThisNode } => true,
+        { Writer: SegmentSource.OtherCluster } => false,
         _ when progress.LagAt(_clock) > TakeOverIntervals * Interval => true,
-        { Writer: SegmentWriter.ThisCluster } => isFinal || progress.Head.IsFinal,
+        { Writer: SegmentSource.ThisCluster } => isFinal || progress.Head.IsFinal,
         _ => isFinal && progress.Head.IsFinal,
     };
 
@@ -190,7 +190,7 @@ internal sealed class ArchiveScheduler : TimerActor, IDisposable
             {
                 var segment = new SegmentWriter(folder, identity.History, head, Interval, stopped) { IsFinal = isFinal };
                 await _subject.Append(segment, stopped).ConfigureAwait(false);
-                progress = new ArchiveProgress(segment.Written, _clock.MonotonicClock, SegmentWriter.ThisNode);
+                progress = new ArchiveProgress(segment.Written, _clock.MonotonicClock, SegmentSource.ThisNode);
                 if (segment.Gap is { } cause)
                 {
                     _log.Warning(
@@ -202,7 +202,7 @@ internal sealed class ArchiveScheduler : TimerActor, IDisposable
         }
         catch (ForeignArchiveException)
         {
-            progress = progress with { Writer = SegmentWriter.OtherCluster };
+            progress = progress with { Writer = SegmentSource.OtherCluster };
         }
         catch (Exception failure)
         {

@@ -1,3 +1,4 @@
+using Akka.Smr.Model;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines;

@@ -1,4 +1,5 @@
 using Akka.Event;
+using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Replicas.Upgrades;

@@ -5,6 +5,7 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.StateMachines.Snapshots;
 
 namespace Akka.Smr.StateMachines.Hosting;
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Akka.Smr.Model;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Akka.Smr.Model;
 using Akka.Smr.Protocol.Keys;
 using Akka.Smr.StateMachines.Tables;
 using Akka.Smr.Storage.Tables;

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using Akka.Smr.Model;
 using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Tables;
 
@@ -269,10 +270,4 @@ internal sealed class TableRows
         if (IsReadOnly)
             throw new InvalidOperationException("A table can be changed only by a command handler or an upgrade. Send a command instead.");
     }
-}
-
-/// <summary>The table file of this replica cannot be read. Other replicas are not affected, so this is never a command's outcome.</summary>
-internal sealed class TableFileException(Exception cause) : Exception(cause.Message, cause)
-{
-    public bool IsCorrupt => InnerException is InvalidDataException;
 }

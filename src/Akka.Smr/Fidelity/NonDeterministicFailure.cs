@@ -1,9 +1,9 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Akka.Smr.Model;
 using Akka.Smr.Runtime.Reflection;
-using Akka.Smr.StateMachines.Tables;
 
-namespace Akka.Smr.StateMachines;
+namespace Akka.Smr.Fidelity;
 
 /// <summary>
 /// Distinguishes failures that every replica has at the same command from failures that may be local to this replica: out of memory, out of

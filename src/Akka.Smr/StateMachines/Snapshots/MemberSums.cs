@@ -1,7 +1,8 @@
 using System.Collections;
+using Akka.Smr.Fidelity;
 using Newtonsoft.Json;
 
-namespace Akka.Smr.Fidelity;
+namespace Akka.Smr.StateMachines.Snapshots;
 
 /// <summary>
 /// Hashes the objects of a snapshot into one sum for each path of members. A snapshot may list, chunk or encode the items of a dictionary
