@@ -8,6 +8,7 @@ using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Persistence;
 using Akka.Smr.Persistence.Clients;
 using Akka.Smr.Persistence.Protos;
+using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Aggregates.History;

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Smr.Aggregates;
 using Akka.Smr.Aggregates.History;
+using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Topics.Tests.Support;
 using Xunit;

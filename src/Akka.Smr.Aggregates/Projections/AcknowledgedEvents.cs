@@ -2,6 +2,7 @@ using Akka.Cluster.Sharding;
 using Akka.Smr.Aggregates.Events;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Runtime.Dispatchers;
 
 namespace Akka.Smr.Aggregates.Projections;
 

@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using Akka.Smr.Aggregates.Events;
 using Akka.Smr.Clients;
 using Akka.Smr.Projections;
-using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Dispatchers;
 
 namespace Akka.Smr.Aggregates.Projections;

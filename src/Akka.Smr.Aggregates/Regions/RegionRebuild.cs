@@ -3,6 +3,7 @@ using System.Text;
 using Akka.Cluster.Sharding;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Clients;
+using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.Runtime.Names;
 using Akka.Smr.Runtime.Timers;
 

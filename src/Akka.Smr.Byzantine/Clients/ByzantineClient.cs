@@ -4,7 +4,6 @@ using Akka.Smr.Byzantine.Clients;
 using Akka.Smr.Byzantine.Transport;
 using Akka.Smr.Clients;
 using Akka.Smr.Ledger.Verification;
-using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.Runtime.Timers;
 using Google.Protobuf;
 

@@ -3,7 +3,6 @@ using Akka.Smr.Ledger.Contracts;
 using Akka.Smr.Ledger.Protos;
 using Akka.Smr.Ledger.Verification;
 using Akka.Smr.Ledger.Verification.Transactions;
-using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Randomness;
 using Google.Protobuf;
 

@@ -1,5 +1,4 @@
 using Akka.Smr.Ledger.Protos;
-using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Ledger.Clients;

@@ -87,7 +87,7 @@ internal sealed class JournalClient
     /// </summary>
     public async Task<object?> ExecuteUnlessLost(IMessage command, string persistenceId, Fence? known)
     {
-        if (known is { Seen: > 0 } or { RecoveredAt.LossCheckMark: not 0 })
+        if (known is { Seen: > 0 } or { RecoveredAt.GroupRootId: not 0 })
         {
             var (stream, _) = await Query<StreamRow>(new GetStream { PersistenceId = persistenceId, Known = known }).ConfigureAwait(false);
             if (stream.IsLost || stream.Highest < known.Seen)

@@ -34,7 +34,7 @@ internal sealed class Writers(Func<long> siteTerm)
         {
             Seen = stream.Value.Highest,
             Mark = stream.Value.Mark,
-            RecoveredAt = new RecoveredAt { Index = stream.Index, Ticks = startedAt.UtcTicks, LossCheckMark = stream.Value.LossCheckMark },
+            RecoveredAt = new RecoveredAt { Index = stream.Index, Ticks = startedAt.UtcTicks, GroupRootId = stream.Value.GroupRootId },
             SiteTerm = siteTerm(),
         });
 

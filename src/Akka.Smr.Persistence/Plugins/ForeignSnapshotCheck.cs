@@ -11,13 +11,13 @@ namespace Akka.Smr.Persistence.Plugins;
 /// </summary>
 internal sealed class ForeignSnapshotCheck(JournalClient client)
 {
-    // The first StreamRow.LossCheckMark that this node has read. A new bootstrap leaves no other evidence.
+    // The first StreamRow.GroupRootId that this node has read. A new bootstrap leaves no other evidence.
     private ulong _origin;
 
     /// <summary>Throws <see cref="InvalidOperationException"/> if the snapshot with this number may reflect lost events.</summary>
     public void Check(string persistenceId, long sequenceNr, StreamRow stream)
     {
-        var firstOrigin = Interlocked.CompareExchange(ref _origin, stream.LossCheckMark, 0);
+        var firstOrigin = Interlocked.CompareExchange(ref _origin, stream.GroupRootId, 0);
         if (sequenceNr <= stream.Highest || client.Settings.TrustedSnapshots.Any(pattern => Matches(pattern, persistenceId)))
             return;
 
@@ -26,7 +26,7 @@ internal sealed class ForeignSnapshotCheck(JournalClient client)
         var remedy = $"Delete the snapshots after {stream.Highest}, and start the actor again. If the snapshot is valid, for example "
             + $"because it was imported, add the id to {JournalSettings.Path}.trusted-snapshots.";
         var loss = stream.HasForked ? "restored or recovered, or its standby was promoted"
-            : firstOrigin != 0 && stream.LossCheckMark != 0 && firstOrigin != stream.LossCheckMark ? "bootstrapped again"
+            : firstOrigin != 0 && stream.GroupRootId != 0 && firstOrigin != stream.GroupRootId ? "bootstrapped again"
             : null;
         if (loss is not null)
             throw new InvalidOperationException($"{finding} The journal was {loss}, so the snapshot may reflect lost events. {remedy}");

@@ -12,7 +12,7 @@ namespace Akka.Smr.Persistence.Store;
 /// </summary>
 /// <param name="tables">The tables.</param>
 /// <param name="apply">The context of the current command or query.</param>
-/// <param name="groupOrigin">Returns the group's <see cref="ForkHistory.OriginOf"/>.</param>
+/// <param name="groupOrigin">Returns the group's <see cref="ForkHistory.RootIdOf"/>.</param>
 internal sealed class OffsetMarks(JournalTables tables, ApplyContext apply, Func<ulong> groupOrigin)
 {
     private const string SkippedKey = "skipped";
@@ -63,7 +63,7 @@ internal sealed class OffsetMarks(JournalTables tables, ApplyContext apply, Func
     {
         var stream = tables.StreamOf(query.PersistenceId);
         (stream.Mark, stream.IsLost) = (Of(query.PersistenceId, stream), query.Known is { } known && IsLost(stream, known));
-        (stream.LossCheckMark, stream.TakesParts) = (groupOrigin(), AreStored);
+        (stream.GroupRootId, stream.TakesParts) = (groupOrigin(), AreStored);
         stream.HasForked = Skipped.Ranges is [.., { IsForeign: false }];
         stream.OpenRun.Clear();
         stream.OpenRunEnd = 0;
@@ -113,7 +113,7 @@ internal sealed class OffsetMarks(JournalTables tables, ApplyContext apply, Func
     private OffsetRange? SkippedAt(long offset) => Skipped.Ranges.FirstOrDefault(range => range.After < offset && offset < range.Before);
 
     private bool IsOfOtherJournal(RecoveredAt? recovery) =>
-        recovery is { LossCheckMark: not 0 } && groupOrigin() is not 0 and var origin && origin != recovery.LossCheckMark;
+        recovery is { GroupRootId: not 0 } && groupOrigin() is not 0 and var origin && origin != recovery.GroupRootId;
 
     /// <summary>The mark of an actor without events fits every journal, so the origin of its recovery decides.</summary>
     private bool IsLost(StreamRow stream, Fence known) => stream.Highest < known.Seen

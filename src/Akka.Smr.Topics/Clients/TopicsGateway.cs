@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Smr.Clients;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Retries;
-using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Timers;
 using Akka.Smr.Topics.Model;
 using Akka.Smr.Topics.Protos;

@@ -8,7 +8,6 @@ using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Raft.Storage;
-using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Timers;
 using Akka.Smr.StateMachines;
 

@@ -4,6 +4,7 @@ using Akka.Configuration;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Aggregates.Tests.Regions;
+using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.TestKit;
 using Xunit;
 using static Akka.Smr.Aggregates.Tests.InCluster.ClusterWorld;

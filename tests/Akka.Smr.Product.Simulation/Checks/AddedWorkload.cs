@@ -3,6 +3,7 @@ using Akka.Cluster.Sharding;
 using Akka.Smr.Aggregates;
 using Akka.Smr.Product.Simulation.Machines;
 using Akka.Smr.Product.Simulation.Runner;
+using Akka.Smr.Runtime.Dispatchers;
 
 namespace Akka.Smr.Product.Simulation.Checks;
 

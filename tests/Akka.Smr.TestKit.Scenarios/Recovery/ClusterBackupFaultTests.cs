@@ -5,7 +5,6 @@ using Akka.Smr.Node.Rollouts;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Sites;
-using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.TestKit.Scenarios.Zones;
 using Xunit;

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Sites;
-using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Platforms;
 using Xunit;
 using Xunit.Abstractions;

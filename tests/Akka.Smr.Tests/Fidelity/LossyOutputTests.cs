@@ -5,6 +5,7 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Tests.StateMachines;
 using Xunit;
 
 namespace Akka.Smr.Tests.Fidelity;

@@ -7,6 +7,7 @@ using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Snapshots;
+using Akka.Smr.Tests.StateMachines;
 using Xunit;
 
 namespace Akka.Smr.Tests.Fidelity;

@@ -3,7 +3,6 @@ using Akka.Configuration;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Names;
 using Akka.Smr.Transport.Liveness;
 using Akka.TestKit.TestActors;

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Sites;
-using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Randomness;
 
 namespace Akka.Smr.Clients.Backups;

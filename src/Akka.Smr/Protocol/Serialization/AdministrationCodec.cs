@@ -1,6 +1,5 @@
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Platforms;
 using Google.Protobuf;
 using static Akka.Smr.Protocol.Serialization.ProtoMessages;

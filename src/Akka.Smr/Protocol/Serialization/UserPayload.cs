@@ -3,7 +3,6 @@ using System.Text;
 using Akka.Serialization;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization.Json;
-using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Protocol.Serialization;

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Persistence;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Scrubbing;

@@ -2,7 +2,6 @@ using Akka.Smr.Model;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines;
-using Akka.Smr.StateMachines.Tables;
 using Akka.Smr.Storage.Snapshots;
 
 namespace Akka.Smr.Replicas.Incarnations;

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using Akka.Event;
-using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;

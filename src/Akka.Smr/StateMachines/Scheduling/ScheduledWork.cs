@@ -3,7 +3,6 @@ using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Names;
 using Akka.Smr.StateMachines.Decisions;
 

@@ -3,7 +3,6 @@ using Akka.Persistence;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Membership;
-using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Storage.Journal;

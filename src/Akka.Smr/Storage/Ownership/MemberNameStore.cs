@@ -6,7 +6,6 @@ using Akka.Configuration;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Backups.Stores;
-using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Randomness;
 using Akka.Smr.Storage.Journal;
 

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Smr.Runtime.Names;
-using Akka.Smr.Runtime.Reflection;
 using Google.Protobuf;
 
 namespace Akka.Smr.Transport.Addressing;

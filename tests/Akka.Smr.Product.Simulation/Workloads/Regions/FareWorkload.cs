@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Cluster.Sharding;
 using Akka.Smr.Aggregates;
+using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.TestKit.Clusters;
 
 namespace Akka.Smr.Product.Simulation.Workloads.Regions;

@@ -5,6 +5,7 @@ using Akka.Smr.Aggregates;
 using Akka.Smr.Aggregates.History;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Product.Simulation.Oracle;
+using Akka.Smr.Runtime.Dispatchers;
 using Akka.Streams;
 using Akka.Streams.Dsl;
 

@@ -4,6 +4,7 @@ using Akka.Smr.Aggregates;
 using Akka.Smr.Events;
 using Akka.Smr.Product.Simulation.Oracle;
 using Akka.Smr.Product.Simulation.Workloads.Lists;
+using Akka.Smr.Runtime.Dispatchers;
 using Akka.Streams.Dsl;
 
 namespace Akka.Smr.Product.Simulation.Workloads.Regions;

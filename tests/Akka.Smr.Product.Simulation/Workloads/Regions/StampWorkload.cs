@@ -3,6 +3,7 @@ using Akka.Smr.Aggregates;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Product.Simulation.Oracle;
 using Akka.Smr.Product.Simulation.Workloads.Lists;
+using Akka.Smr.Runtime.Dispatchers;
 
 namespace Akka.Smr.Product.Simulation.Workloads.Regions;
 
