@@ -133,6 +133,8 @@ public sealed class AggregateHistory
                     changed.Add(new ArchivePosition { Feed = number, Offset = next });
             }
 
+            if (changed.Count > 0)
+                await new MissedEvents(_archive).Record(cancellationToken).ConfigureAwait(false);
             if ((changed.Count == 0 && state.Stop is null)
                 || await _archive.Append(state, changed, [], cancellationToken).ConfigureAwait(false) is not null)
                 return [.. changed.Select(static one => one.Feed).Order()];

@@ -131,6 +131,8 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
 
     private async Task<bool> Store(List<RegionEvent> batch, byte[] erased, CancellationToken cancellation)
     {
+        if (_state.Positions.Count == 0)
+            await new MissedEvents(archive).Record(cancellation).ConfigureAwait(false);
         var last = batch[^1];
         var changed = last.Places
             .Select(at =>

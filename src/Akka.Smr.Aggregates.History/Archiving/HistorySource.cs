@@ -26,11 +26,8 @@ internal sealed class HistorySource(Smr smr, string region) : IHistorySource
 
     public Task Probe(CancellationToken cancellation) => End(cancellation);
 
-    public async Task<IReadOnlyList<ExportMark>> Beginning(CancellationToken cancellation)
-    {
-        await Probe(cancellation).ConfigureAwait(false);
-        return [];
-    }
+    public async Task<IReadOnlyList<ExportMark>> Beginning(CancellationToken cancellation) =>
+        await new MissedEvents(_archive).Exist(cancellation).ConfigureAwait(false) ? [new(IProjectionSource.HistoryFeed, 0, 0)] : [];
 
     public async Task<IReadOnlyList<ExportMark>> Archived(CancellationToken cancellation)
     {

@@ -16,7 +16,7 @@ internal interface IProjectionSource
     /// <summary>Throws unless this node reaches a leader of the source.</summary>
     Task Probe(CancellationToken cancellation);
 
-    /// <summary>Returns the marks before the oldest event. There are none unless events were trimmed.</summary>
+    /// <summary>Returns the marks before the oldest event. There are none unless the source lacks trimmed events.</summary>
     Task<IReadOnlyList<ExportMark>> Beginning(CancellationToken cancellation);
 
     /// <summary>

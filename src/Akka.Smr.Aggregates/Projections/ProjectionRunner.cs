@@ -130,9 +130,12 @@ internal sealed class ProjectionRunner(ProjectionContext context)
         var marks = await source.Beginning(cancellation).ConfigureAwait(false);
         if (marks.Count > 0 && !Projection.AcceptsTrimmedFeed)
         {
+            var cause = source is IHistorySource
+                ? $"the shards had deleted some before they reached {source.Key}"
+                : $"the first ones were deleted from {source.Key}";
             throw new ProjectionStoppedException(
-                $"Version {Projection.Version} needs all events, but the first ones were deleted from {source.Key}. Its tables are "
-                + "unchanged. To start at the oldest retained event, override AcceptsTrimmedFeed.");
+                $"Version {Projection.Version} needs all events, but {cause}. Its tables are unchanged. To start at the oldest retained "
+                + "event, override AcceptsTrimmedFeed.");
         }
 
         var next = new ProjectionRow(Projection.Version, source.Key, context.Random.NextLong(), marks) { Runner = Id };
