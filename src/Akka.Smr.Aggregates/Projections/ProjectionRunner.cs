@@ -126,7 +126,7 @@ internal sealed class ProjectionRunner(ProjectionContext context)
 
     private async Task Reset(ProjectionRow row, CancellationToken cancellation)
     {
-        var source = context.Sources.Preferred;
+        var source = await context.Sources.Choose(row, cancellation).ConfigureAwait(false);
         var marks = await source.Beginning(cancellation).ConfigureAwait(false);
         if (marks.Count > 0 && !Projection.AcceptsTrimmedFeed)
         {

@@ -2,6 +2,7 @@ using Akka.Smr.Aggregates.Events;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Projections;
+using Akka.Smr.Protocol.Records;
 
 namespace Akka.Smr.Aggregates.Projections;
 
@@ -34,7 +35,7 @@ internal sealed class ProjectionSources
     /// <summary>This node's name in the source, for metrics.</summary>
     public string NodeName { get; }
 
-    /// <summary>The source of a new version. Retention and purges empty the feeds, but not the history.</summary>
+    /// <summary>The history, if there is one. Retention and purges empty the feeds, but not the history.</summary>
     public IProjectionSource Preferred => (IProjectionSource?)_history ?? _feedSource;
 
     /// <summary>False at a standby. Its copy lags behind the marks that the primary's runner stores.</summary>
@@ -44,6 +45,38 @@ internal sealed class ProjectionSources
     public IProjectionSource? Of(ProjectionRow row) => row.Source == _feedSource.Key ? _feedSource
         : row.Source == _history?.Key ? _history
         : null;
+
+    /// <summary>
+    /// Chooses the source of a new version. During the rollout that adds a history, its journal may not run yet, and the earlier nodes can
+    /// neither fill nor read it. So a projection keeps reading the feeds until the history has more than they have.
+    /// </summary>
+    /// <param name="previous">The row of the previous version.</param>
+    /// <param name="cancellation">Cancels the wait.</param>
+    public async Task<IProjectionSource> Choose(ProjectionRow previous, CancellationToken cancellation)
+    {
+        if (_history is null || previous.Source == _history.Key)
+            return Preferred;
+        var feeds = await Feeds.Feeds(cancellation).ConfigureAwait(false);
+        var probes = await Task.WhenAll(feeds.Values.Select(feed => feed.ProbeFeed(FeedArchive.Subscription, cancellation)))
+            .ConfigureAwait(false);
+        var hasHistoryBegun = Array.Exists(probes, static probe => !probe.IsNewSubscription);
+        if (previous.Source == _feedSource.Key)
+            return hasHistoryBegun && Array.Exists(probes, static probe => probe.First > 1) ? _history : _feedSource;
+        return hasHistoryBegun || await Answers(_history, cancellation).ConfigureAwait(false) ? _history : _feedSource;
+    }
+
+    private static async Task<bool> Answers(IHistorySource history, CancellationToken cancellation)
+    {
+        try
+        {
+            await history.Probe(cancellation).ConfigureAwait(false);
+            return true;
+        }
+        catch (Exception failure) when (failure is SmrRejectedException or SmrUnknownOutcomeException)
+        {
+            return false;
+        }
+    }
 
     private static void CheckKind(Smr smr, ProjectionIdentity projection, bool isRegion)
     {

@@ -12,6 +12,44 @@ public sealed class LateHistoryTests
     private const string Region = HistoryNodes.Region;
     private const string NoHistory = $"akka.smr.regions.{Region}.history = \"\"";
 
+    [Fact]
+    public async Task Waits_complete_on_old_and_new_nodes_during_a_rollout_that_adds_a_history()
+    {
+        await using var database = await TestDatabase.Sqlite();
+        await using var nodes = new HistoryNodes(more: "shards = 1") { Overrides = NoHistory }.Start(withJournal: false);
+        _ = nodes.Smr.RunProjection(Region, new Texts("raised"), database.Source);
+        await nodes.Send("id", new Write("a"));
+        await nodes.Smr.Projection("raised").WaitFor("id", nodes.Deadline);
+
+        var updated = Smr.Get(nodes.StartProxy("akka.smr.groups.history.request-timeout = 1 s"));
+        _ = updated.RunProjection(Region, new Texts("added"), database.Source);
+        await updated.Projection("added").WaitFor("id", nodes.Deadline);
+
+        // The journal runs now, but the node that would fill it has no history yet.
+        nodes.Start(HistoryNodes.Journal);
+        await nodes.Retry(() => updated.History(Region).Positions(nodes.Deadline));
+        _ = updated.RunProjection(Region, new Texts("raised", version: 2), database.Source);
+        await nodes.Send("id", new Write("b"));
+        foreach (var smr in new[] { updated, nodes.Smr })
+            await smr.Projection("raised").WaitFor("id", nodes.Deadline);
+        Assert.Equal("a b", (await database.TextsIn("raised"))["id"]);
+
+        await nodes.Stop("n1");
+        nodes.Overrides = "";
+        nodes.Start("n1");
+        await nodes.Current();
+        await Polling.Until("the feed is trimmed", TrimFeed, static probe => probe.First > 1);
+        _ = nodes.Smr.RunProjection(Region, new Texts("raised", version: 3), database.Source);
+        await nodes.Smr.Projection("raised").WaitFor("id", nodes.Deadline);
+        Assert.Equal("a b", (await database.TextsIn("raised"))["id"]);
+
+        async Task<(long First, bool)> TrimFeed()
+        {
+            await nodes.History.Purge(nodes.Deadline);
+            return await nodes.Smr.Client($"{Region}.1").ProbeFeed();
+        }
+    }
+
     [Theory]
     [InlineData("the archiver")]
     [InlineData("SkipLostEvents")]
@@ -31,6 +69,7 @@ public sealed class LateHistoryTests
 
         // A proxy runs no archiver, so the history has not begun.
         var proxy = Smr.Get(nodes.StartProxy(""));
+        await nodes.Retry(() => proxy.History(Region).Positions(nodes.Deadline));
         await AssertRefused(proxy, "early");
         if (begunBy == "SkipLostEvents")
             await proxy.History(Region).SkipLostEvents(nodes.Deadline);
