@@ -141,35 +141,6 @@ public sealed class AggregateHistory
         }
     }
 
-    /// <summary>
-    /// Computes the state of every aggregate again from its events, with the deployed event handlers, while the region keeps serving. By
-    /// default it is a dry run. A state that differs is replaced, and its aggregate gets an <see cref="AggregateRebuilt"/> event. No state
-    /// is computed from an incomplete history. The rebuild advances only while the results are read, and it is safe to repeat.
-    /// </summary>
-    /// <param name="version">
-    /// The <see cref="StateMachines.StateMachineVersionAttribute"/> of the class with the correct handlers; 1 if it has none.
-    /// </param>
-    /// <param name="options">The options; null for a dry run of all aggregates.</param>
-    /// <param name="cancellationToken">Ends the rebuild. A few aggregates after the last result may have been rebuilt too.</param>
-    /// <returns>One result for each aggregate that exists throughout, always in the same order.</returns>
-    /// <exception cref="SmrRejectedException">
-    /// During the enumeration: a shard runs another version, holds its feature level or replicates commands, or a group has been
-    /// unavailable for a minute. The latter may also be an <see cref="SmrUnknownOutcomeException"/>.
-    /// </exception>
-    /// <exception cref="SmrInvalidPositionException">During the enumeration: the history has stopped.</exception>
-    public IAsyncEnumerable<RebuildResult> Rebuild(
-        int version, RebuildOptions? options = null, CancellationToken cancellationToken = default) =>
-        new RegionRebuild(_archive.Smr, _archive.Settings.Name, version, options).All(cancellationToken);
-
-    /// <summary>Like <see cref="Rebuild"/>, for one aggregate. If the events give another state, the result shows both.</summary>
-    /// <param name="id">The aggregate's id.</param>
-    /// <param name="version">The version of the class with the correct handlers.</param>
-    /// <param name="options">The options, without a position; null for a dry run.</param>
-    /// <param name="cancellationToken">Cancels the wait. The aggregate may have been rebuilt.</param>
-    public Task<RebuildResult> RebuildOne(
-        string id, int version, RebuildOptions? options = null, CancellationToken cancellationToken = default) =>
-        new RegionRebuild(_archive.Smr, _archive.Settings.Name, version, options).One(id, cancellationToken);
-
     private Task<T> Ask<T>(string id, object message, CancellationToken cancellation) =>
         RegionExtension.Of(_archive.Smr.System).Start(_archive.Settings, actors: null, extractor: null)
             .AskWithoutTimeout<T>(_archive.Smr.System, new ShardingEnvelope(id, message)).WaitAsync(cancellation);

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Aggregates;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Aggregates.Regions.Calls;
 using Akka.Smr.Aggregates.Routing;
@@ -72,6 +73,37 @@ public sealed class AggregateClient
     /// <exception cref="InvalidOperationException">During the enumeration: the region was not started on this node.</exception>
     public IAsyncEnumerable<string> Ids(string? after = null, CancellationToken cancellationToken = default) =>
         new AggregateIds(_smr, Region).List(after, cancellationToken);
+
+    /// <summary>
+    /// Computes the state of every aggregate again from its events, with the deployed event handlers, while the region keeps serving. By
+    /// default it is a dry run. A state that differs is replaced, and its aggregate gets an <see cref="AggregateRebuilt"/> event. The
+    /// events come from the region's history, or else from its feeds. No state is computed from incomplete events. The rebuild advances
+    /// only while the results are read, and it is safe to repeat.
+    /// </summary>
+    /// <param name="version">
+    /// The <see cref="StateMachines.StateMachineVersionAttribute"/> of the class with the correct handlers; 1 if it has none.
+    /// </param>
+    /// <param name="options">The options; null for a dry run of all aggregates.</param>
+    /// <param name="cancellationToken">Ends the rebuild. A few aggregates after the last result may have been rebuilt too.</param>
+    /// <returns>One result for each aggregate that exists throughout, always in the same order.</returns>
+    /// <exception cref="SmrRejectedException">
+    /// During the enumeration: a shard runs another version, holds its feature level or replicates commands, or a group has been
+    /// unavailable for a minute. The latter may also be an <see cref="SmrUnknownOutcomeException"/>.
+    /// </exception>
+    /// <exception cref="SmrInvalidPositionException">During the enumeration: the region's history has stopped.</exception>
+    /// <exception cref="InvalidOperationException">The region was not started on this node.</exception>
+    public IAsyncEnumerable<RebuildResult> Rebuild(
+        int version, RebuildOptions? options = null, CancellationToken cancellationToken = default) =>
+        new RegionRebuild(_smr, Region, version, options).All(cancellationToken);
+
+    /// <summary>Like <see cref="Rebuild"/>, for one aggregate. If the events give another state, the result shows both.</summary>
+    /// <param name="id">The aggregate's id.</param>
+    /// <param name="version">The version of the class with the correct handlers.</param>
+    /// <param name="options">The options, without a position; null for a dry run.</param>
+    /// <param name="cancellationToken">Cancels the wait. The aggregate may have been rebuilt.</param>
+    public Task<RebuildResult> RebuildOne(
+        string id, int version, RebuildOptions? options = null, CancellationToken cancellationToken = default) =>
+        new RegionRebuild(_smr, Region, version, options).One(id, cancellationToken);
 
     private Task<AggregateResult<T>> Send<T>(
         string id, Func<ReadConsistency, RequestCompletion, RouteCall?> prepare, CancellationToken cancellationToken)

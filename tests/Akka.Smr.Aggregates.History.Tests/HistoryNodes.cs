@@ -5,6 +5,7 @@ using Akka.Cluster.Sharding;
 using Akka.Configuration;
 using Akka.Persistence.Query;
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Calls;
 using Akka.Smr.Persistence;
 using Akka.Streams;
 using Akka.Streams.Dsl;
@@ -53,6 +54,8 @@ internal sealed class HistoryNodes(int count = 1, string more = "") : IAsyncDisp
     public ActorSystem FirstSystem => First.System;
 
     public AggregateHistory History => Smr.History(Region);
+
+    public AggregateClient Client => Smr.Aggregates(Region);
 
     private (ActorSystem System, IActorRef Region) First => _running.First(static node => node.Key != Journal).Value;
 

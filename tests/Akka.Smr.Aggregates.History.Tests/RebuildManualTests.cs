@@ -13,17 +13,17 @@ public sealed class RebuildManualTests
     [Fact]
     public async Task Wallet_is_repaired()
     {
-        await using var nodes = new HistoryNodes(more: "shards = 1, group.state-machine-version-limit = 1");
+        await using var nodes = new HistoryNodes(more: "history = \"\", shards = 1, group.state-machine-version-limit = 1");
         nodes.Aggregate = Props.Create<Wallet>();
-        Assert.Equal(5, await nodes.Start().Send("ann", new Spend(5)));
+        Assert.Equal(5, await nodes.Start(withJournal: false).Send("ann", new Spend(5)));
         await nodes.Stop("n1");
         nodes.Overrides = "akka.smr.regions.notes.group.state-machine-version-limit = 2";
         nodes.Start("n1");
         await nodes.Send("ann", new Spend(0));
         await Polling.Until("version 2", () => nodes.Smr.Status("notes.1"), static status => status.StateMachineVersion == 2);
-        var (history, saved, log, cancellation) = (nodes.History, (string?)null, nodes.FirstSystem.Log, nodes.Deadline);
+        var (wallets, saved, log, cancellation) = (nodes.Client, (string?)null, nodes.FirstSystem.Log, nodes.Deadline);
 
-        await foreach (var result in history.Rebuild(version: 2, new() { DryRun = false, After = saved }, cancellation))
+        await foreach (var result in wallets.Rebuild(version: 2, new() { DryRun = false, After = saved }, cancellation))
         {
             if (result.Detail.Length > 0)
                 log.Warning("{0} is {1}: {2}", result.Id, result.Outcome, result.Detail);

@@ -1,29 +1,38 @@
 using Akka.Actor;
+using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Regions.Rebuilds;
+using Akka.Smr.Extensibility;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.History.Tests;
 
-/// <summary>Rebuilds states from the history. The simulation of the whole product does so under faults.</summary>
+/// <summary>Rebuilds states from the history and from the feeds. The simulation of the whole product does so under faults.</summary>
 public sealed class RebuildTests : IDisposable
 {
+    private const string NoHistory = "history = \"\"";
+
     private static readonly RebuildOptions Writing = new() { DryRun = false };
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("smr-rebuild-");
 
     public void Dispose() => _folder.Delete(recursive: true);
 
-    [Fact]
-    public async Task New_version_repairs_the_states_of_a_wrong_handler_and_reports_each_aggregate_that_it_cannot()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task New_version_repairs_the_states_of_a_wrong_handler_and_reports_each_aggregate_that_it_cannot(bool hasHistory)
     {
-        await using var nodes = new HistoryNodes(more: "shards = 1, state = disk") { Aggregate = Props.Create<WrongAccount>() }.Start();
+        await using var nodes = new HistoryNodes(more: $"shards = 1, state = disk, {(hasHistory ? "" : NoHistory)}");
+        nodes.Aggregate = Props.Create<WrongAccount>();
+        nodes.Start(withJournal: hasHistory);
         await nodes.Send("right", new Book(5));
         await nodes.Send("wrong", new Book(5, -2));
         await nodes.Send("long", new Book([.. Enumerable.Repeat(-1, 1200)]));
         foreach (var command in new object[] { new Book(100), new Close(), new Book(-3) })
             await nodes.Send("reused", command);
         await nodes.Send("erased", new Book(100, 200));
-        await nodes.History.Erase("erased", nodes.Deadline);
+        await (hasHistory ? nodes.History.Erase("erased", nodes.Deadline) : nodes.Send("erased", new Close()));
         await nodes.Send("erased", new Book(-4));
         await nodes.Send("random", new Annotate(Throws: false));
         await nodes.Send("throws", new Annotate(Throws: true));
@@ -36,7 +45,7 @@ public sealed class RebuildTests : IDisposable
         await Deploy(nodes);
         await nodes.Reshape(static region => region.Split(1));
         var dry = await Rebuild(nodes, 2, null);
-        var one = await nodes.History.RebuildOne("wrong", 2, cancellationToken: nodes.Deadline);
+        var one = await nodes.Client.RebuildOne("wrong", 2, cancellationToken: nodes.Deadline);
 
         Assert.Equal(
             "adapted WouldChange, erased WouldChange, importing Busy, long WouldChange, random NotReplayable, reused WouldChange, "
@@ -46,7 +55,7 @@ public sealed class RebuildTests : IDisposable
         Assert.Contains("no ink", dry.Single(static result => result.Id == "throws").Detail);
         Assert.True(one.StateBefore!.Contains("\"Balance\":7") && one.StateAfter!.Contains("\"Balance\":3"), $"{one}");
         Assert.Equal(7, (await nodes.Ask<Statement>("wrong", new Read())).Balance);
-        Assert.Equal(RebuildOutcome.NotFound, (await nodes.History.RebuildOne("nobody", 2, Writing, nodes.Deadline)).Outcome);
+        Assert.Equal(RebuildOutcome.NotFound, (await nodes.Client.RebuildOne("nobody", 2, Writing, nodes.Deadline)).Outcome);
 
         var rest = await Rebuild(nodes, 2, Writing with { After = dry[3].Id });
         Assert.Equal(dry.Skip(4).Select(static result => result.Id), rest.Select(static result => result.Id));
@@ -56,6 +65,8 @@ public sealed class RebuildTests : IDisposable
         Assert.Equal(5, rest.Concat(all).Count(static result => result.Outcome == RebuildOutcome.Rebuilt));
         Assert.Equal([5, 3, -1200, -3, -4, -6, 10], await Balances(nodes, "right wrong long reused erased adapted snapshot"));
         Assert.DoesNotContain(await Rebuild(nodes, 2, Writing), static result => result.Outcome == RebuildOutcome.Rebuilt);
+        if (!hasHistory)
+            return;
         var last = (await nodes.EventsOf("wrong"))[^1];
         Assert.True(last is { SequenceNr: 3, Event: AggregateRebuilt, Tags: [AggregateRebuilt.Tag] });
 
@@ -63,15 +74,17 @@ public sealed class RebuildTests : IDisposable
             new(new EventGroup([.. amounts.Select(static amount => new Booked(amount))]), 1);
     }
 
-    [Fact]
+    [Theory]
+    [InlineData("")]
+    [InlineData(NoHistory)]
     [Trait("Category", "Long")]
-    public async Task Aggregate_is_rebuilt_while_it_keeps_getting_commands()
+    public async Task Aggregate_is_rebuilt_while_it_keeps_getting_commands(string history)
     {
-        await using var nodes = new HistoryNodes(more: "shards = 1") { Aggregate = Props.Create<WrongAccount>() }.Start();
+        await using var nodes = new HistoryNodes(more: $"shards = 1, {history}") { Aggregate = Props.Create<WrongAccount>() }.Start();
         foreach (var command in new object[] { new Book(1, 2, 3), new Close(), new Book([.. Enumerable.Repeat(-1, 1100)]) })
             await nodes.Send("busy", command);
         await Deploy(nodes);
-        var rebuilding = nodes.History.RebuildOne("busy", 2, Writing, nodes.Deadline);
+        var rebuilding = nodes.Client.RebuildOne("busy", 2, Writing, nodes.Deadline);
 
         await Task.WhenAll(Enumerable.Range(0, 4).Select(async _ =>
         {
@@ -116,6 +129,51 @@ public sealed class RebuildTests : IDisposable
     }
 
     [Fact]
+    [Hazard(115)]
+    public async Task Trimmed_feed_repairs_only_the_aggregates_whose_events_it_has()
+    {
+        await using var nodes = new HistoryNodes(more: "shards = 1") { Aggregate = Props.Create<WrongAccount>() }.Start();
+        await nodes.Send("gone", new Book(-1));
+        await nodes.Send("trimmed", new Book(-1, -2));
+        await nodes.Retry(() => nodes.History.Purge(nodes.Deadline));
+        await nodes.Send("trimmed", new Book(-3));
+        await nodes.Send("young", new Book(-4));
+        nodes.Overrides = $"akka.smr.regions.notes.{NoHistory}";
+        await Deploy(nodes);
+
+        var results = await Rebuild(nodes, 2, Writing with { AcceptUnverified = true });
+
+        Assert.Equal("gone Incomplete, trimmed Incomplete, young Rebuilt", Summary(results));
+        Assert.Contains("retained 1 of the aggregate's 3 events", results.Single(static result => result.Id == "trimmed").Detail);
+        Assert.Equal([1, 6, -4], await Balances(nodes, "gone trimmed young"));
+    }
+
+    [Fact]
+    public async Task Feeds_that_exceed_the_memory_are_read_in_windows_and_in_order_across_shards()
+    {
+        await using var nodes = new HistoryNodes(more: $"shards = 1, {NoHistory}") { Aggregate = Props.Create<WrongAccount>() };
+        nodes.Start(withJournal: false);
+        List<string> ids = [.. Enumerable.Range(0, 12).Select(static number => $"id{number}")];
+        await Task.WhenAll(ids.Select(id => nodes.Send(id, new Book(1, 2))));
+        await nodes.Send("huge", new Book([.. Enumerable.Range(0, 100)]));
+        await nodes.Reshape(static region => region.Split(1));
+        await Task.WhenAll(ids.Select(id => nodes.Send(id, new Book(3))));
+        var feeds = new FeedHistory(nodes.Smr, HistoryNodes.Region, windowBytes: 7000);
+
+        foreach (var id in ids.OrderBy(Slices.Of))
+        {
+            var rows = await (await nodes.Retry(() => feeds.RowsOf(id, [2, 1], nodes.Deadline))).After(0).ToListAsync();
+            var events = rows.Select(row => EntityMessages.DecodeDecided(nodes.FirstSystem.Serialization, row.Body));
+            Assert.Equal([1, 2, 3], events.Cast<Booked>().Select(static booked => booked.Amount));
+            Assert.Equal([1, 2, 3], rows.Select(static row => row.Number));
+        }
+
+        feeds = new FeedHistory(nodes.Smr, HistoryNodes.Region, windowBytes: 7000);
+        var refused = await Assert.ThrowsAsync<InvalidOperationException>(() => feeds.RowsOf("huge", [2, 1], nodes.Deadline));
+        Assert.Contains("Give the region a history", refused.Message);
+    }
+
+    [Fact]
     public async Task Held_level_and_replicated_commands_are_refused_and_their_aggregates_need_acceptance_later()
     {
         await using var nodes = new HistoryNodes(more: "shards = 1")
@@ -146,7 +204,7 @@ public sealed class RebuildTests : IDisposable
         string.Join(", ", results.Select(static result => $"{result.Id} {result.Outcome}").Order(StringComparer.Ordinal));
 
     private static async Task<List<RebuildResult>> Rebuild(HistoryNodes nodes, int version, RebuildOptions? options) =>
-        await nodes.History.Rebuild(version, options, nodes.Deadline).ToListAsync();
+        await nodes.Client.Rebuild(version, options, nodes.Deadline).ToListAsync();
 
     private static async Task<IEnumerable<int>> Balances(HistoryNodes nodes, string ids) =>
         (await Task.WhenAll(ids.Split(' ').Select(id => nodes.Ask<Statement>(id, new Read())))).Select(static state => state.Balance);

@@ -4,7 +4,6 @@ using Akka.Hosting;
 using Akka.Smr.Aggregates;
 using Akka.Smr.Aggregates.Hosting;
 using Akka.Smr.Hosting;
-using Akka.Smr.Persistence.Hosting;
 using Bank.Depot;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -24,9 +23,7 @@ public sealed class RebuildCommandTests
         var (builder, rate) = (NewBuilder(), new Rate());
         builder.Services.AddSingleton(rate).AddAkka("shop", static akka => akka
             .AddHocon("akka { loglevel = OFF, smr.node-name = n1, smr.group.request-timeout = 2 m }", HoconAddMode.Prepend)
-            .WithReplicatedJournal("history", static journal => journal.InMemory = true)
-            .WithAggregates<Meter>("meters", configure: static options => (options.InMemory, options.History) = (true, "history"))
-            .WithAggregates<Order>("orders", configure: static options => options.InMemory = true));
+            .WithAggregates<Meter>("meters", configure: static options => options.InMemory = true));
         await using var app = builder.Build();
         app.MapSmr().RequireBearerToken(DepotApp.Token);
         await app.StartAsync();
@@ -37,7 +34,6 @@ public sealed class RebuildCommandTests
         rate.Price = 2;
         const string Rebuild = "region rebuild meters --to-version 1";
 
-        (await smr.Run("region rebuild orders --to-version 1")).Expect(ExitCode.Refused, "Set akka.smr.regions.orders.history");
         (await smr.Run("region rebuild meters --to-version 2")).Expect(ExitCode.Refused, "runs version 1");
         (await smr.Run("region rebuild meters")).Expect(ExitCode.Usage, "--to-version");
         (await smr.Run($"{Rebuild} --write")).Expect(ExitCode.NotConfirmed, "--yes");

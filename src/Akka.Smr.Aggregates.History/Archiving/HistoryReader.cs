@@ -12,7 +12,17 @@ internal sealed class HistoryReader(RegionArchive archive) : IHistoryReader
         await archive.WaitUntilCurrent(await archive.Shards(cancellationToken).ConfigureAwait(false), cancellationToken)
             .ConfigureAwait(false);
 
-    public async Task WaitForShards(IReadOnlyList<int> numbers, CancellationToken cancellationToken)
+    public bool IsScanning(string id, IReadOnlyList<int> shards) => false;
+
+    public async Task<HistoryRows> RowsOf(string id, IReadOnlyList<int> shards, CancellationToken cancellationToken)
+    {
+        if (shards.Count > 0)
+            await WaitForShards(shards, cancellationToken).ConfigureAwait(false);
+        var stream = await new EventReader(archive.Journal).Stream(archive.PersistenceIdOf(id), cancellationToken).ConfigureAwait(false);
+        return new HistoryRows(stream.Value.Highest, after => Read(id, after, stream.Value.Highest, stream.Index, cancellationToken));
+    }
+
+    private async Task WaitForShards(IReadOnlyList<int> numbers, CancellationToken cancellationToken)
     {
         var shards = (await archive.Shards(cancellationToken).ConfigureAwait(false)).Where(shard => numbers.Contains(shard.Key)).ToList();
         var ranges = await Task.WhenAll(shards.Select(shard => shard.Value.FeedRange(null, cancellationToken))).ConfigureAwait(false);
@@ -24,18 +34,12 @@ internal sealed class HistoryReader(RegionArchive archive) : IHistoryReader
             cancellationToken).ConfigureAwait(false);
     }
 
-    public async Task<HistoryEnd> EndOf(string id, CancellationToken cancellationToken)
-    {
-        var stream = await new EventReader(archive.Journal).Stream(archive.PersistenceIdOf(id), cancellationToken).ConfigureAwait(false);
-        return new HistoryEnd(stream.Value.Highest, stream.Index);
-    }
-
-    public async IAsyncEnumerable<HistoryRow> Read(
-        string id, long after, HistoryEnd end, [EnumeratorCancellation] CancellationToken cancellationToken)
+    private async IAsyncEnumerable<HistoryRow> Read(
+        string id, long after, long last, long index, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var reader = new EventReader(archive.Journal);
-        var range = reader.Range(Listing.Stream, archive.PersistenceIdOf(id), after, end.Number);
-        await foreach (var page in reader.Pages(range, end.Index, cancellationToken).ConfigureAwait(false))
+        var range = reader.Range(Listing.Stream, archive.PersistenceIdOf(id), after, last);
+        await foreach (var page in reader.Pages(range, index, cancellationToken).ConfigureAwait(false))
         {
             await foreach (var events in reader.Events(page, cancellationToken).ConfigureAwait(false))
             {

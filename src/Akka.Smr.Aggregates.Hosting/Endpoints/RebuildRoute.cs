@@ -25,18 +25,11 @@ internal static class RebuildRoute
             After = request.After,
             AcceptUnverified = request.AcceptUnverified == true,
         };
-        try
+        var rebuild = new RegionRebuild(smr, region, (int)request.Version, options);
+        return new JsonLines<RebuildLine>(token => Lines(rebuild, request.Id, token), RegionJson.Default.RebuildLine)
         {
-            var rebuild = new RegionRebuild(smr, region, (int)request.Version, options);
-            return new JsonLines<RebuildLine>(token => Lines(rebuild, request.Id, token), RegionJson.Default.RebuildLine)
-            {
-                IsRefusal = static failure => failure is RefusedException or ArgumentException,
-            };
-        }
-        catch (InvalidOperationException noHistory)
-        {
-            return Json.Failed(StatusCodes.Status409Conflict, "no_history", noHistory.Message);
-        }
+            IsRefusal = static failure => failure is RefusedException or ArgumentException,
+        };
     }
 
     private static async IAsyncEnumerable<RebuildLine> Lines(

@@ -1,10 +1,6 @@
 using Akka.Persistence.Query;
-using Akka.Smr.Aggregates.Placement;
-using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Regions;
-using Akka.Smr.Clients;
 using Akka.Smr.Events;
-using Akka.Smr.Retries;
 using Akka.Streams.Dsl;
 
 namespace Akka.Smr.Aggregates.Events;
@@ -19,17 +15,8 @@ internal sealed record ExportSource(Smr Smr, string Name, bool IsRegion)
         IsRegion ? Smr.Groups.Select(static group => group.Name).Where(name => Smr.Names.RegionOf(name) == Name) : [Name];
 
     /// <summary>Returns the group of each feed.</summary>
-    public async Task<Dictionary<int, SmrClient>> Feeds(CancellationToken cancellation)
-    {
-        if (!IsRegion)
-            return new() { [0] = Smr.Client(Name) };
-        var groups = RegionExtension.Of(Smr.System).GroupsOf(Name);
-        var request = PlanRequest.Ask<RegionPlan>(Smr.Client(groups.NameOf(0)), new ShowPlan(), MessageKind.Query, cancellation);
-        var plan = (await request.ConfigureAwait(false)).ValueOrThrow()!;
-        return plan.IsFounded
-            ? ShardsOfRegion.Used(plan).ToDictionary(static number => number, number => groups.ClientOf(number, plan))
-            : throw new SmrRejectedException(SmrRejection.Unavailable, $"The region \"{Name}\" has not started yet. Try again later.");
-    }
+    public async Task<Dictionary<int, SmrClient>> Feeds(CancellationToken cancellation) =>
+        IsRegion ? await RegionFeeds.Of(Smr, Name, cancellation).ConfigureAwait(false) : new() { [0] = Smr.Client(Name) };
 
     public Source<ExportedEvent, NotUsed> After(IReadOnlyList<ExportMark> marks)
     {

@@ -50,7 +50,7 @@ internal sealed class ShardsOfRegion
             var answer = await PlanRequest.Ask<PlanUpdate>(_coordinator, query, MessageKind.Query).ConfigureAwait(false);
             if (answer is { IsDone: true, Value.Plan: { IsFounded: true } plan })
             {
-                var missing = expected.Except(Used(plan)).ToList();
+                var missing = expected.Except(RegionFeeds.Used(plan)).ToList();
                 var mayLag = missing.Count > 0 && !missing.Exists(shard => IsLost(shard, plan, answer.Value.LastShard));
                 return !known.IsFounded && read == ReadConsistency.Local && mayLag
                     ? ((known, ReadConsistency.Linearizable), ShardChanges.None)
@@ -78,17 +78,14 @@ internal sealed class ShardsOfRegion
 
     private ShardChanges Connect(RegionPlan plan, RegionPlan known)
     {
-        foreach (var number in Used(plan))
+        foreach (var number in RegionFeeds.Used(plan))
             _groups.Connect(number, plan.AddressesOf(number));
-        return new ShardChanges([.. Used(plan).Except(Used(known))], [.. plan.AbandonedShards.Except(known.AbandonedShards)])
+        var added = RegionFeeds.Used(plan).Except(RegionFeeds.Used(known));
+        return new ShardChanges([.. added], [.. plan.AbandonedShards.Except(known.AbandonedShards)])
         {
             SlicesMayHaveMoved = plan.FoundedWith > 0,
         };
     }
-
-    // The group of an unused shard may never be bootstrapped.
-    public static IEnumerable<int> Used(RegionPlan plan) =>
-        plan.Shards.Where(static group => !group.IsUnused).Select(static group => group.Number).Except(plan.AbandonedShards);
 }
 
 /// <summary>The shards that a plan has added, and those that it has abandoned.</summary>

@@ -12,7 +12,7 @@ public enum RebuildOutcome
     /// <summary>The events give another state, and this is a dry run.</summary>
     WouldChange = 2,
 
-    /// <summary>The history lacks some of the aggregate's events, or has others in their place.</summary>
+    /// <summary>The feeds or the history lack some of the aggregate's events, or have others in their place.</summary>
     Incomplete = 3,
 
     /// <summary>

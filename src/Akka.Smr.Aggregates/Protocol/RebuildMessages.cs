@@ -20,8 +20,8 @@ internal enum RebuildStatus
     /// <summary>The shard runs another version than the command names.</summary>
     OtherVersion = 4,
 
-    /// <summary>The settings of the shard's leader name no history.</summary>
-    NoHistory = 5,
+    /// <summary>The region has no history, and the leader still searches the feeds for the aggregate's events.</summary>
+    Scanning = 5,
 
     /// <summary>The shard has not switched to decisions.</summary>
     ReplicatesCommands = 6,

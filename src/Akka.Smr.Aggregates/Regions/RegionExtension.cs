@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Aggregates.Regions.Rebuilds;
 using Akka.Smr.Aggregates.Regions.Transactions;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Aggregates.Serialization;
@@ -146,7 +147,11 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
             groups.Node.JoinSite(new RegionParticipant(smr.Client(groups.NameOf(0)), groups));
         if (actors is not null)
             history?.StartArchiver();
-        var running = new Running(region, requested, groups, isProxy, metrics) { History = history };
+        var running = new Running(region, requested, groups, isProxy, metrics)
+        {
+            History = history,
+            Feeds = new FeedHistory(smr, settings.Name, RegionSections.ScaledToMemory(system, FeedHistory.MaxWindowBytes)),
+        };
         groups.Node.ProbeServiceWith(new ServiceProbe(smr, running).FindObstacle);
         if (actors is not null && settings.Group.FollowCluster)
             groups.Node.GateReadiness(groups.ForCoordinator(), settings.ExpectNodes, running.FirstReadiness.ListVoters);
@@ -159,6 +164,11 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
 
         /// <summary>The plugin of the region's history; null if it has none.</summary>
         public HistoryPlugin? History { get; init; }
+
+        public required FeedHistory Feeds { get; init; }
+
+        /// <summary>Reads the events for a rebuild.</summary>
+        public Protocol.IHistoryReader HistoryReader => History?.Reader ?? Feeds;
 
         public FirstReadiness FirstReadiness { get; } = new(Groups, Metrics);
     }

@@ -30,13 +30,13 @@ internal sealed class RegionRebuild
     private readonly TaskClock _clock;
     private volatile bool _wasAccepted;
 
-    /// <exception cref="InvalidOperationException">The region was not started on this node, or has no history.</exception>
+    /// <exception cref="InvalidOperationException">The region was not started on this node.</exception>
     public RegionRebuild(Smr smr, string region, int version, RebuildOptions? options)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(version);
         _smr = smr;
         _region = RegionExtension.Of(smr.System).Find(region) ?? throw new InvalidOperationException(RegionExtension.NotStarted(region));
-        _history = _region.History?.Reader ?? throw new InvalidOperationException(NoHistory("this node"));
+        _history = _region.HistoryReader;
         _options = options ?? new RebuildOptions();
         _command = new RebuildAggregate(version, FirstPatience)
         {
@@ -112,6 +112,9 @@ internal sealed class RegionRebuild
             {
                 case RebuildStatus.Continues:
                     break;
+                case RebuildStatus.Scanning:
+                    await _clock.Delay(RetryDelay, cancellationToken).ConfigureAwait(false);
+                    break;
                 case RebuildStatus.Unconfirmed:
                     command = command with { WaitsForHistory = true };
                     break;
@@ -122,8 +125,8 @@ internal sealed class RegionRebuild
                 case RebuildStatus.Lagging:
                     return new RebuildResult(id, RebuildOutcome.Busy)
                     {
-                        Detail = $"The history has not caught up with the aggregate within {MaxPatience.TotalSeconds} s. Repeat its "
-                            + "rebuild when the metric smr.projection.lag of the history is lower.",
+                        Detail = $"The aggregate's last events could not be read within {MaxPatience.TotalSeconds} s. Repeat its rebuild "
+                            + "later. If the region has a history, wait until the metric smr.projection.lag of the history is lower.",
                     };
                 case RebuildStatus.CommandFailed when !hasFailed:
                     // A leader that has stalled beyond command-async-timeout fails the command too.
@@ -166,7 +169,6 @@ internal sealed class RegionRebuild
                 $"The rebuild is for version {command.Version}, but {reply.Detail}. Pass the number in the [StateMachineVersion] of the "
                 + "deployed class. A shard switches to a version once all its members run it and no state-machine-version-limit "
                 + "holds it back."),
-            RebuildStatus.NoHistory => throw new SmrRejectedException(SmrRejection.NotHandled, NoHistory(reply.Detail)),
             RebuildStatus.ReplicatesCommands => throw Refusal(
                 SmrRejection.NotHandled,
                 "It still replicates commands, as version 1.0.0 does, and a rebuild needs decisions. Call "
@@ -206,9 +208,4 @@ internal sealed class RegionRebuild
 
     private SmrRejectedException Refusal(SmrRejection reason, string detail) =>
         new(reason, $"The region \"{Name}\" cannot be rebuilt. {detail}");
-
-    private string NoHistory(string node) =>
-        $"The region \"{Name}\" cannot be rebuilt, because it has no history on {node}. Set akka.smr.regions.{Name}.history to the name of "
-        + "a replicated journal on all nodes. The history then copies the events that the shards have retained. The journal needs a "
-        + "DataFolder, but the region can stay in PostgreSQL, as docs/operations/follow-cluster.md shows.";
 }

@@ -28,7 +28,7 @@ internal sealed record ShardActors(Func<int, RegionPlan, Props> Machine, Props? 
             KeyRetention = settings.Group.IdempotencyKeyRetention,
             NumberRetention = new[] { settings.Group.IdempotencyKeyRetention, settings.Group.Sessions.ExpireAfter }.Max(),
             History = settings.History.Length > 0 ? settings.History : null,
-            HistoryReader = system => RegionExtension.Of(system).Find(settings.Name)?.History?.Reader,
+            HistoryReader = system => RegionExtension.Of(system).Find(settings.Name)?.HistoryReader,
             PastStates = settings.PastStates,
             MaxPastBytes = system => ShareOfPastBytes(system, settings),
             MaxReplyBytes = system => RegionExtension.Of(system).Find(settings.Name)?.Settings.Group.MaxCommandBytes ?? 0,

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
-using Akka.Smr.Aggregates.Events;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Protocol;
@@ -56,7 +55,7 @@ internal sealed class RegionUnderTest(string name, Props aggregate, IMessageExtr
             return Unsettled(read.Detail ?? "It has not bootstrapped.");
         if (SettledRegion.FindUnrest(Name, plan) is { } unrest)
             return Unsettled(unrest);
-        foreach (var shard in ShardsOfRegion.Used(plan))
+        foreach (var shard in RegionFeeds.Used(plan))
         {
             var client = RunningOn(smr).Groups.ClientOf(shard, plan);
             var held = await client.Query<Holdings>(new GetHoldings(), ReadConsistency.Linearizable).ConfigureAwait(false);
@@ -90,7 +89,7 @@ internal sealed class RegionUnderTest(string name, Props aggregate, IMessageExtr
         var read = await smr.Region(Name).Plan().ConfigureAwait(false);
         var plan = read.Value ?? throw new SmrRejectedException(SmrRejection.Unavailable, read.Detail ?? "");
         List<NumberedEvent> events = [];
-        foreach (var shard in ShardsOfRegion.Used(plan))
+        foreach (var shard in RegionFeeds.Used(plan))
         {
             var feed = RunningOn(smr).Groups.ClientOf(shard, plan);
             var (after, last) = await feed.FeedRange(count: null, CancellationToken.None).ConfigureAwait(false);

@@ -81,6 +81,10 @@ public sealed partial class SmrClient
     internal Task<(long After, long Last)> FeedRange(int? count, CancellationToken cancellationToken) =>
         Feed.FeedRange(count, cancellationToken);
 
+    /// <inheritdoc cref="FeedClient.ReadPage" />
+    internal async Task<List<FeedEntry>> ReadFeed(long after, Func<ReadOnlyMemory<byte>, object?> decode) =>
+        (await Feed.ReadPage(after, decode).ConfigureAwait(false)).Entries;
+
     /// <inheritdoc cref="FeedClient.NearestPosition" />
     internal Task<long> NearestPosition(long position, long utcTicks, CancellationToken cancellationToken) =>
         Feed.NearestPosition(position, utcTicks, cancellationToken);

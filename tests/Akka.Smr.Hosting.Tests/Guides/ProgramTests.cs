@@ -5,7 +5,6 @@ using Akka.Cluster.Hosting;
 using Akka.Hosting;
 using Akka.Persistence.Sql;
 using Akka.Smr.Aggregates;
-using Akka.Smr.Aggregates.History;
 using Akka.Smr.Aggregates.Hosting;
 using Akka.Smr.Aggregates.Tests.Manual;
 using Akka.Smr.Calls;
@@ -53,7 +52,7 @@ public sealed class ProgramTests
     [PostgreSqlFact]
     [Trait("Category", "Slow")]
     [Trait("Category", "Long")]
-    public async Task Wallets_on_PostgreSQL_outlive_their_nodes_and_are_rebuilt_from_a_later_history()
+    public async Task Wallets_on_PostgreSQL_outlive_their_nodes_and_are_rebuilt_from_the_feeds_and_from_a_later_history()
     {
         using var database = new ExistingCluster.ShopDatabase();
         var page = await File.ReadAllTextAsync(Repository.PathOf("docs/guides/existing-cluster.md"));
@@ -64,7 +63,8 @@ public sealed class ProgramTests
         await using var source = NpgsqlDataSource.Create(database.ConnectionString);
         await using var count = source.CreateCommand("SELECT count(*) FROM smr_journal");
         Assert.NotEqual(0L, await count.ExecuteScalarAsync());
-        await RebuildOnOtherNodes(hocon);
+        Assert.Equal((RebuildOutcome.Rebuilt, 32), await RebuildOnOtherNodes(hocon, hasHistory: false));
+        Assert.Equal((RebuildOutcome.Unchanged, 34), await RebuildOnOtherNodes(hocon, hasHistory: true));
     }
 
     private static async Task DepositThroughTheGuidesProgram(string hocon)
@@ -85,7 +85,7 @@ public sealed class ProgramTests
         await Task.WhenAll(first.StopAsync(), second.StopAsync());
     }
 
-    private static async Task RebuildOnOtherNodes(string hocon)
+    private static async Task<(RebuildOutcome, int Balance)> RebuildOnOtherNodes(string hocon, bool hasHistory)
     {
         using var backups = new TemporaryFolder();
         await using var hosts = new TestHosts(3);
@@ -93,11 +93,10 @@ public sealed class ProgramTests
         for (var node = 0; node < 3; node++)
         {
             var folder = hosts.FolderOf(node);
-            var host = await hosts.Start(node, akka => akka
+            var host = await hosts.Start(node, akka => (hasHistory ? akka.WithWalletHistory(folder, backups.Path) : akka)
                 .WithClustering(new ClusterOptions { SeedNodes = [$"akka.tcp://bank@127.0.0.1:{hosts.PortOf(0)}"] })
                 .AddHocon(SmrConfig.Parse(hocon), HoconAddMode.Prepend)
                 .AddHocon(SqlPersistence.DefaultConfiguration, HoconAddMode.Append)
-                .WithWalletHistory(folder, backups.Path)
                 .WithAggregates<CorrectedWallet>("wallets", configure: options =>
                 {
                     options.FollowCluster = true;
@@ -109,10 +108,8 @@ public sealed class ProgramTests
         await nodes[0].WaitUntilServing(Polling.DefaultTimeout);
         foreach (var shard in new[] { "wallets.1", "wallets.2", "wallets.3" })
             await Polling.Until("version 2", () => nodes[0].Status(shard), static status => status.StateMachineVersion == 2);
-        var result = await nodes[0].History("wallets").RebuildOne("ann", version: 2, new() { DryRun = false });
-
-        Assert.Equal(RebuildOutcome.Rebuilt, result.Outcome);
-        Assert.Equal(32, (await nodes[1].Aggregates("wallets").Execute<int>("ann", new WalletShop.Deposit(1))).ValueOrThrow());
+        var result = await nodes[0].Aggregates("wallets").RebuildOne("ann", version: 2, new() { DryRun = false });
+        return (result.Outcome, (await nodes[1].Aggregates("wallets").Execute<int>("ann", new WalletShop.Deposit(1))).ValueOrThrow());
     }
 
     private static async Task Start(WebApplication app)

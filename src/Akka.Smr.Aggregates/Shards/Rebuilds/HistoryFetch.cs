@@ -28,8 +28,8 @@ internal sealed class HistoryFetch(string id, AggregateRecord record, PartialReb
     private const int MaxEvents = 1000;
     private const int MaxBytes = 1 << 20;
 
-    /// <summary>The shards whose feeds the history must have caught up with; null to take the rows as they are.</summary>
-    public IReadOnlyList<int>? AwaitedShards { get; init; }
+    /// <summary>The shards whose feeds the history must have caught up with; none to take the rows as they are.</summary>
+    public required IReadOnlyList<int> AwaitedShards { get; init; }
 
     /// <summary>The progress that <see cref="Rows"/> continue; null if they are the first.</summary>
     public PartialRebuild? Continued { get; private set; }
@@ -42,39 +42,44 @@ internal sealed class HistoryFetch(string id, AggregateRecord record, PartialReb
     /// <summary>True if the history has no further row.</summary>
     public bool IsAtEnd { get; private set; }
 
+    /// <summary>See <see cref="IHistoryReader.IsScanning"/>. There are no rows then.</summary>
+    public bool IsScanning { get; private set; }
+
     /// <summary>Reads until a limit is reached. After a timeout or a failure, the rows so far are still valid.</summary>
     public async Task Run(IHistoryReader history, TaskClock clock, TimeSpan patience)
     {
+        IsScanning = history.IsScanning(id, AwaitedShards);
+        if (IsScanning)
+            return;
         using var timeout = clock.Timeout(patience);
         try
         {
-            if (AwaitedShards is not null)
-                await history.WaitForShards(AwaitedShards, timeout.Token).ConfigureAwait(false);
-            await Read(history, await history.EndOf(id, timeout.Token).ConfigureAwait(false), timeout.Token).ConfigureAwait(false);
+            await Read(await history.RowsOf(id, AwaitedShards, timeout.Token).ConfigureAwait(false)).ConfigureAwait(false);
         }
         catch (Exception failure) when (failure is AkkaException or OperationCanceledException)
         {
             // The caller gets the cause when it waits for the history itself.
+            IsScanning = history.IsScanning(id, AwaitedShards);
         }
     }
 
-    private async Task Read(IHistoryReader history, HistoryEnd end, CancellationToken cancellationToken)
+    private async Task Read(HistoryRows stored)
     {
         // Earlier aggregates with this id have the rows before. An import may drop or split events, so their number is unknown.
         var isCountable = record.Metadata is { EventHash: not EventHash.None, LastImported: 0 };
-        Start = isCountable ? Math.Max(0, end.Number - record.Sequence) : 0;
+        Start = isCountable ? Math.Max(0, stored.Last - record.Sequence) : 0;
 
         // While the history lags, its end says nothing new about the start.
-        if (known is not null && known.Reached <= end.Number && (AwaitedShards is null || known.Start == Start))
+        if (known is not null && known.Reached <= stored.Last && (AwaitedShards.Count == 0 || known.Start == Start))
             (Continued, Start) = (known, known.Start);
 
         // The events since the last command come on top of the limits, so that a rebuild overtakes a busy aggregate.
         var (events, bytes) = (Continued is null ? 0 : Continued.Sequence - record.Sequence, 0L);
-        await foreach (var row in history.Read(id, Continued?.Reached ?? Start, end, cancellationToken).ConfigureAwait(false))
+        await foreach (var row in stored.After(Continued?.Reached ?? Start).ConfigureAwait(false))
         {
             Rows.Add(row);
             bytes += ++events > 0 ? row.Body.Length : 0;
-            if ((events >= MaxEvents || bytes >= MaxBytes) && row.Number < end.Number)
+            if ((events >= MaxEvents || bytes >= MaxBytes) && row.Number < stored.Last)
                 return;
         }
 

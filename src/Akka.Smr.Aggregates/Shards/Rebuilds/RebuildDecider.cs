@@ -28,8 +28,8 @@ internal sealed class RebuildDecider(ShardContext shard, StateBuilder states, Ac
         $"A migration has imported a snapshot of the aggregate, so its events do not determine its state. {NoRemedy}";
 
     private const string Unverified =
-        "The aggregate began before feature level 9, or while its region replicated commands, so it has no hash of its events. If the "
-        + "history has never skipped lost events, accept unverified aggregates.";
+        "The aggregate began before feature level 9, or while its region replicated commands, so it has no hash of its events. If no "
+        + "restore or recovery has lost events, accept unverified aggregates.";
 
     private readonly EventReplay _replay = new(shard, system.Serialization);
 
@@ -47,10 +47,10 @@ internal sealed class RebuildDecider(ShardContext shard, StateBuilder states, Ac
             return new StartedFetch(Task.CompletedTask, null, isCurrent);
         var known = _partial.GetValueOrDefault(id) is { } found && found.Incarnation == IncarnationOf(record!) ? found : null;
 
-        // Without a hash, only a current history shows that it has no further rows.
-        var waits = command.WaitsForHistory || record!.Metadata.EventHash == EventHash.None;
+        // Without a hash, only a current history shows that it has no further rows. Feeds are read only on demand.
+        var waits = command.WaitsForHistory || shard.Options.History is null || record!.Metadata.EventHash == EventHash.None;
         var earlierShards = shard.Handovers.OffsetsOf(Slices.Of(id)).PreviousFeedOffsets.Select(static feed => feed.Shard);
-        var fetch = new HistoryFetch(id, record!, known) { AwaitedShards = waits ? [shard.Options.Number, .. earlierShards] : null };
+        var fetch = new HistoryFetch(id, record!, known) { AwaitedShards = waits ? [shard.Options.Number, .. earlierShards] : [] };
         return new StartedFetch(fetch.Run(history, new TaskClock(system), command.Patience), fetch, isCurrent);
     }
 
@@ -65,14 +65,15 @@ internal sealed class RebuildDecider(ShardContext shard, StateBuilder states, Ac
         started.Completion.GetAwaiter().GetResult();
         if (ObstacleTo(command, record) is { } obstacle)
             return (obstacle, state);
-        if (((StartedFetch)started).Fetch is not { } fetch || fetch is { IsAtEnd: false, Rows: [] })
-            return (new RebuildReply(RebuildStatus.Lagging), state);
+        var fetch = ((StartedFetch)started).Fetch;
+        if (fetch is null or { IsAtEnd: false, Rows: [] })
+            return (new RebuildReply(fetch is { IsScanning: true } ? RebuildStatus.Scanning : RebuildStatus.Lagging), state);
 
         var replayed = _replay.Continue(id, fetch.Continued?.Replayed ?? _replay.Initial, fetch.Rows);
         var reached = fetch.Rows is [.., var last] ? last.Number : fetch.Continued?.Reached ?? fetch.Start;
         var isComplete = IsComplete(record!, replayed, reached);
         _partial.Remove(id);
-        if (!fetch.IsAtEnd || (!isComplete && fetch.AwaitedShards is null))
+        if (!fetch.IsAtEnd || (!isComplete && fetch.AwaitedShards.Count == 0))
         {
             Keep(id, new PartialRebuild(IncarnationOf(record!), fetch.Start, replayed) { Reached = reached, Sequence = record!.Sequence });
             return (new RebuildReply(fetch.IsAtEnd ? RebuildStatus.Unconfirmed : RebuildStatus.Continues), state);
@@ -90,7 +91,15 @@ internal sealed class RebuildDecider(ShardContext shard, StateBuilder states, Ac
             ? replayed.Hash == record.Metadata.EventHash
             : !replayed.HasGap && replayed.Count == record.Sequence && lastRow == record.Sequence;
 
-    private static string DescribeIncomplete(AggregateRecord record, ReplayedState replayed) =>
+    private static string DescribeIncompleteFeeds(AggregateRecord record, ReplayedState replayed) =>
+        (replayed.Count < record.Sequence
+            ? $"The region has retained {replayed.Count} of the aggregate's {record.Sequence} events. The others were deleted, as by "
+                + "feed.max-age or feed.max-bytes, or replaced by an imported snapshot. "
+            : $"The region has retained {replayed.Count} events of this id, but nothing proves that they are the aggregate's "
+                + $"{record.Sequence} events. The id was used before, or a feed was trimmed or restored. ")
+        + NoRemedy;
+
+    private static string DescribeIncompleteHistory(AggregateRecord record, ReplayedState replayed) =>
         (replayed.Count < record.Sequence
             ? $"The history has {replayed.Count} of the aggregate's {record.Sequence} events. The others were trimmed before the history "
                 + "began, replaced by an imported snapshot, or lost with the journal. "
@@ -100,10 +109,12 @@ internal sealed class RebuildDecider(ShardContext shard, StateBuilder states, Ac
             : "The history has other events than the aggregate has persisted, as after a restore of only the region or the journal. ")
         + NoRemedy;
 
+    private string DescribeIncomplete(AggregateRecord record, ReplayedState replayed) =>
+        shard.Options.History is null ? DescribeIncompleteFeeds(record, replayed) : DescribeIncompleteHistory(record, replayed);
+
     private RebuildReply? ObstacleTo(RebuildAggregate command, AggregateRecord? record) =>
         shard.Api.ActiveVersion != command.Version
             ? new RebuildReply(RebuildStatus.OtherVersion, Detail: $"shard {shard.Options.Number} runs version {shard.Api.ActiveVersion}")
-        : shard.Options.History is null ? new RebuildReply(RebuildStatus.NoHistory, Detail: $"the leader of shard {shard.Options.Number}")
         : record is not { Sequence: > 0 } ? RebuildReply.Of(RebuildOutcome.NotFound, "No aggregate with this id has events.")
         : record.Metadata.IsImporting ? RebuildReply.Of(RebuildOutcome.Busy, "The aggregate is being imported. Finish the migration first.")
         : record.Metadata is { EventHash: EventHash.FromSnapshot } or { Unpublished: > 0 }

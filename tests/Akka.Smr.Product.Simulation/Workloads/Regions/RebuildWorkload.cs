@@ -4,6 +4,7 @@ using Akka.Cluster.Sharding;
 using Akka.Smr.Aggregates;
 using Akka.Smr.Aggregates.History;
 using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Calls;
 using Akka.Smr.Product.Simulation.Oracle;
 using Akka.Smr.Runtime.Dispatchers;
 using Akka.Streams;
@@ -14,6 +15,7 @@ namespace Akka.Smr.Product.Simulation.Workloads.Regions;
 /// <summary>
 /// Rebuilds the states of purses while they get payments and transfers, end and are erased. A rebuild must not change the list of amounts,
 /// and must refuse only what a fork or a low feature level explains. In the end, each state must equal a fold of the shards' feeds.
+/// Some seeds have no history, so that the rebuilds read the feeds.
 /// </summary>
 internal sealed class RebuildWorkload(IRun run) : IWorkload
 {
@@ -33,9 +35,12 @@ internal sealed class RebuildWorkload(IRun run) : IWorkload
     private bool _areOpen;
     private bool _wasHeld;
 
-    public IReadOnlyList<Part> Parts { get; } = [new Part(Region, IsRegion: true), new Part(Journal)];
+    public IReadOnlyList<Part> Parts => field ??=
+        HasHistory ? [new Part(Region, IsRegion: true), new Part(Journal)] : [new Part(Region, IsRegion: true)];
 
     public long Acknowledged { get; private set; }
+
+    private bool HasHistory { get; } = run.Choose("purses have a history", true, false);
 
     private int Version => run.Release < 2 ? 1 : 2;
 
@@ -48,9 +53,9 @@ internal sealed class RebuildWorkload(IRun run) : IWorkload
         MayLackEvents || run.Forks.Any(static fork => fork.Kind == ForkKind.Recovery || fork.EndedAt is null);
 
     public string Settings(Host host) => $$"""
-        akka.smr.groups.{{Journal}}.tables.overlay-bytes = {{run.Choose("archive overlay", 4096, 1 << 20)}}
+        {{(HasHistory ? $"akka.smr.groups.{Journal}.tables.overlay-bytes = {run.Choose("archive overlay", 4096, 1 << 20)}" : "")}}
         akka.smr.regions.{{Region}} {
-          history = {{Journal}}
+          history = "{{(HasHistory ? Journal : "")}}"
           state = {{run.Choose($"{Region} state", "memory", "disk")}}
           awake-aggregates = {{run.World.RandomOf($"awake purses {host} {host.Release}").Pick([1, 1000])}}
         }
@@ -77,7 +82,7 @@ internal sealed class RebuildWorkload(IRun run) : IWorkload
             < 2 => () => Pay(host, one),
             < 4 => () => Transfer(host, one, _random.Pick([.. Lasting.Concat(Reused).Where(id => id != one)])),
             < 6 => () => Pay(host, other, ends: _random.Chance(0.4)),
-            6 when _random.Chance(0.3) => () => host.Smr.History(Region).Erase(other),
+            6 when HasHistory && _random.Chance(0.3) => () => host.Smr.History(Region).Erase(other),
             < 9 when !isRebuilding => () => RebuildSome(host),
             _ => () => RebuildOne(host, _random.Chance(0.7) ? one : other),
         });
@@ -93,7 +98,7 @@ internal sealed class RebuildWorkload(IRun run) : IWorkload
 
     public void Forked(Fork fork)
     {
-        if (fork.Kind == ForkKind.Recovery || fork.Damaged.Count > 0)
+        if (HasHistory && (fork.Kind == ForkKind.Recovery || fork.Damaged.Count > 0))
             Eventually(() => Await(Try(() => Server.Smr.History(Region).SkipLostEvents())) ? null : "SkipLostEvents does not complete.");
     }
 
@@ -187,7 +192,7 @@ internal sealed class RebuildWorkload(IRun run) : IWorkload
         try
         {
             var options = new RebuildOptions { DryRun = _random.Chance(0.2), After = _position, AcceptUnverified = !MayHaveOtherHistory };
-            await foreach (var result in host.Smr.History(Region).Rebuild(Version, options))
+            await foreach (var result in host.Smr.Aggregates(Region).Rebuild(Version, options))
             {
                 Judge(host, result, options);
                 _position = result.Id;
@@ -207,7 +212,7 @@ internal sealed class RebuildWorkload(IRun run) : IWorkload
     {
         var options = new RebuildOptions { DryRun = false };
         outcomes.Clear();
-        await foreach (var result in host.Smr.History(Region).Rebuild(Version, options))
+        await foreach (var result in host.Smr.Aggregates(Region).Rebuild(Version, options))
         {
             Judge(host, result, options);
             if (!outcomes.TryAdd(result.Id, result.Outcome) || result.Outcome == RebuildOutcome.Busy)
@@ -223,7 +228,7 @@ internal sealed class RebuildWorkload(IRun run) : IWorkload
     {
         var (version, options, isOver) = (Version, new RebuildOptions { DryRun = _random.Chance(0.3) }, _random.Chance(0.7));
         _ = Try(KeepBusy);
-        var result = await host.Smr.History(Region).RebuildOne(id, version, options);
+        var result = await host.Smr.Aggregates(Region).RebuildOne(id, version, options);
         isOver = true;
         Judge(host, result, options);
         if (result.Outcome is not (RebuildOutcome.Rebuilt or RebuildOutcome.WouldChange))
@@ -243,7 +248,7 @@ internal sealed class RebuildWorkload(IRun run) : IWorkload
 
     private void Judge(Host host, RebuildResult result, RebuildOptions options)
     {
-        run.Count($"rebuild: {result.Outcome}");
+        run.Count($"rebuild from the {(HasHistory ? "history" : "feeds")}: {result.Outcome}");
 
         // The shard that a split creates has a low level until all its members have answered. The lasting purses are older.
         var hasSplit = RegionExtension.Find(host.System, Region)?.Plan is { } plan && plan.Groups.Count > plan.InitialShards + 1;
