@@ -160,14 +160,6 @@ public abstract class Aggregate<TState> : AggregateBase
     }
 
     /// <summary>
-    /// Refuses the command with an object that the caller gets as <c>RefusalValue</c>. It is serialized like a reply, to at most 12 KiB.
-    /// A query handler may return this too.
-    /// </summary>
-    /// <param name="value">Describes the refusal, such as a record or an enum value.</param>
-    /// <param name="reason">The message for the caller. By default, the name of the value's type, or of the enum value.</param>
-    protected static Decision<TState> Refuse(object value, string? reason = null) => new() { Refusal = CommandFailure.Of(value, reason) };
-
-    /// <summary>
     /// Declares the previous version of the aggregate and how to convert its state. This class must have a
     /// <see cref="StateMachineVersionAttribute"/>. A state is converted when its aggregate next receives a message or is written to a
     /// snapshot. The old class can be deleted once no log or snapshot of its version remains.

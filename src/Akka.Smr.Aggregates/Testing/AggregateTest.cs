@@ -139,9 +139,8 @@ public sealed class AggregateTest
             : (null, rejection.Detail));
     }
 
-    /// <summary>Runs a command as <c>AggregateClient</c> sends it, with an expected version, a key or metadata.</summary>
-    /// <inheritdoc cref="When(object)" />
-    public AggregateOutcome When(object command, AggregateCallOptions options)
+    /// <inheritdoc cref="AggregateTestExtensions.When" />
+    internal AggregateOutcome WhenCalled(object command, AggregateCallOptions options)
     {
         ArgumentNullException.ThrowIfNull(command);
         ArgumentNullException.ThrowIfNull(options);

@@ -20,8 +20,12 @@ internal static class HarmlessSinks
         method = method.ReducedFrom ?? method;
         if (method.MethodKind == MethodKind.Constructor)
             return method.ContainingType.IsOrDerivesFrom("System.Exception");
-        if (method is { Name: "Fail", ContainingType.Name: "StateMachineBase" } or { Name: "Refuse", ContainingType.Name: "Aggregate" })
+        if (method is { Name: "Fail", ContainingType.Name: "StateMachineBase" or "SmrRefusalExtensions" }
+            or { Name: "Refuse", ContainingType.Name: "Aggregate" or "SmrCallExtensions" })
+        {
             return true;
+        }
+
         return IsOutputType(method.ContainingType) || (method.IsStatic && method.Parameters.Any(parameter => IsOutputType(parameter.Type)));
     }
 

@@ -103,14 +103,6 @@ public abstract class StateMachineBase : ActorBase
         return new CommandFailure(reason);
     }
 
-    /// <summary>
-    /// Like <see cref="Fail(string)"/>, with an object that the caller gets as <see cref="SmrResult{T}.RefusalValue"/>. It is serialized
-    /// like a reply, to at most 12 KiB.
-    /// </summary>
-    /// <param name="value">Describes the refusal, such as a record or an enum value.</param>
-    /// <param name="reason">The text for the caller. By default, the name of the value's type, or of the enum value.</param>
-    protected static object Fail(object value, string? reason = null) => CommandFailure.Of(value, reason);
-
     private protected void DeclareDigest(Action<IBufferWriter<byte>> write)
     {
         ArgumentNullException.ThrowIfNull(write);

@@ -53,7 +53,7 @@ internal sealed class Page : Aggregate<PageState>
             log.SlowEdits.Add(c.Text);
             return Persist(new Edited(c.Text)).Reply(Seen());
         });
-        Command<Protest>((_, c) => Refuse(new NoPage(new string('x', c.Size))));
+        Command<Protest>((_, c) => this.Refuse(new NoPage(new string('x', c.Size))));
         Command<Publish>((_, _) =>
         {
             Timers.StartSingleTimer("stamp", new Stamp("timer"), TimeSpan.FromSeconds(1));
@@ -67,7 +67,7 @@ internal sealed class Page : Aggregate<PageState>
         Command<Quote>((_, c) => Reply(c.Of.Metadata.Count));
         Event<Edited>((_, e) => new PageState(e.Text));
         Event<Peek>((_, _) => new PageState(Seen()));
-        Query<ReadPage>(state => this.Current().Exists ? state.Text : Refuse(new NoPage(Id), "no such page"));
+        Query<ReadPage>(state => this.Current().Exists ? state.Text : this.Refuse(new NoPage(Id), "no such page"));
     }
 
     // A released program may have a member of this name.

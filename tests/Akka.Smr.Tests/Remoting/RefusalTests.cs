@@ -65,9 +65,9 @@ public sealed class RefusalTests : RemotingTest
             Snapshot(() => 0, _ => { });
         }
 
-        private static object Answer(string how) => how switch
+        private object Answer(string how) => how switch
         {
-            "value" => Fail(Obstacle.Locked),
+            "value" => this.Fail(Obstacle.Locked),
             "text" => Fail("It is locked."),
             _ => throw new InvalidOperationException("A bug."),
         };

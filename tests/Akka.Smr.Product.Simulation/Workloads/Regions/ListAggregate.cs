@@ -87,7 +87,7 @@ internal abstract class ListAggregate<TState> : Aggregate<TState>
         {
             var refusal = Numbers.Of(state.Values).Refusal();
             return append.Kind != AppendKind.MayRefuse ? throw new InvalidOperationException(refusal)
-                : this.Current().Metadata.ContainsKey(CallWorkload.User) ? Refuse(Numbers.Of(state.Values), refusal)
+                : this.Current().Metadata.ContainsKey(CallWorkload.User) ? this.Refuse(Numbers.Of(state.Values), refusal)
                 : Refuse(refusal);
         }
 

@@ -1,4 +1,5 @@
 using Akka.Smr.Aggregates;
+using Akka.Smr.Calls;
 
 namespace SmrApp;
 
@@ -21,7 +22,7 @@ public sealed class Account : Aggregate<Balance>
         Command<Deposit>((_, deposit) => Persist(new Deposited(deposit.Amount)).Reply(balance => balance));
         Command<Withdraw>((before, withdraw) => withdraw.Amount <= before.Value
             ? Persist(new Withdrawn(withdraw.Amount)).Reply(balance => balance)
-            : Refuse(new InsufficientFunds(before.Value), $"There are only {before.Value} in the account."));
+            : this.Refuse(new InsufficientFunds(before.Value), $"There are only {before.Value} in the account."));
         Event<Deposited>((balance, deposited) => new Balance(balance.Value + deposited.Amount));
         Event<Withdrawn>((balance, withdrawn) => new Balance(balance.Value - withdrawn.Amount));
         Query<GetBalance>(balance => balance);
