@@ -12,8 +12,6 @@ namespace Akka.Smr.Aggregates.Shards;
 /// </summary>
 internal sealed class RepeatedEventCheck(ShardContext shard)
 {
-    private readonly TrialRuns _trials = new(shard.Aggregate, shard.Apply);
-
     /// <summary>Copies the current state before a command's handler runs. Returns null if the command is not to be checked.</summary>
     public object? Begin(AggregateRecord? record)
     {
@@ -35,8 +33,8 @@ internal sealed class RepeatedEventCheck(ShardContext shard)
             return null;
         try
         {
-            var hasApplied = !shard.Hasher.IsChanged(_trials.ResultOf(StateCopy.Of(before), [.. events], turn), after);
-            var wouldRepeat = hasApplied && shard.Hasher.IsChanged(_trials.ResultOf(StateCopy.Of(after), [.. events], turn), after);
+            var hasApplied = !shard.Hasher.IsChanged(shard.Trials.ResultOf(StateCopy.Of(before), [.. events], turn), after);
+            var wouldRepeat = hasApplied && shard.Hasher.IsChanged(shard.Trials.ResultOf(StateCopy.Of(after), [.. events], turn), after);
             return wouldRepeat
                 ? $"The handler has applied {events[0].GetType().Name} to its {shard.Definition.StateType.Name} already, and a region that "
                     + "still replicates commands would apply it again. Switch the region with RegionClient.ReplicateDecisions."

@@ -135,6 +135,8 @@ internal sealed class ShardActor : StateMachineBase
         var states = new StateBuilder(aggregate, Shard.Copies, api, Apply, serialization)
         {
             TriesDeterminism = Shard.Options.TriesDeterminism,
+            Hasher = Shard.Hasher,
+            Trials = Shard.Trials,
         };
         var samples = new EventSamples(serialization, api);
         var commands = new ShardDecider(aggregate, states, api, Apply, store, slices, serialization, samples)

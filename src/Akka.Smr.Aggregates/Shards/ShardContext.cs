@@ -29,6 +29,8 @@ internal sealed class ShardContext
 
     public AggregateDefinition Definition => Aggregate.Definition;
 
+    public TrialRuns Trials => field ??= new(Aggregate, Apply);
+
     /// <summary>The offsets of the current aggregate's slice.</summary>
     public SliceOffsets Offsets { get; private set; } = SliceOffsets.None;
 

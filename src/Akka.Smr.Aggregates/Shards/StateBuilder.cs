@@ -15,9 +15,9 @@ internal sealed class StateBuilder(
     /// <inheritdoc cref="ShardOptions.TriesDeterminism" />
     public required bool TriesDeterminism { get; init; }
 
-    public StateHasher Hasher { get; } = shard.HasherOf(aggregate.Definition.StateType, serialization);
+    public required StateHasher Hasher { get; init; }
 
-    public TrialRuns Trials { get; } = new(aggregate, apply);
+    public required TrialRuns Trials { get; init; }
 
     public InitialState Initial => field ??= new InitialState(_definition.Initial, _states);
 

@@ -29,7 +29,7 @@ internal sealed class TestHistory(string id, Akka.Serialization.Serialization se
         var replayed = replay.Continue(id, replay.Initial, _rows);
         if (replayed.Failure is { } failure)
             throw new InvalidOperationException($"The state cannot be rebuilt from the events. {failure.Detail}", failure.Cause);
-        if (machine.Shard.Api.HasherOf(machine.Shard.Definition.StateType, serialization).IsChanged(replayed.State, state))
+        if (machine.Shard.Hasher.IsChanged(replayed.State, state))
         {
             throw new InvalidOperationException(
                 $"The events give the state {DisplayJson.Of(replayed.State)} when they are applied again, but the aggregate has "
