@@ -32,7 +32,7 @@ internal sealed class RebuildWorkload(IRun run) : IWorkload
     private (Host Host, int Starts)? _rebuilder;
     private string? _position;
     private int _amount;
-    private bool _areOpen;
+    private (TimeSpan SentAt, TimeSpan DoneAt)? _opening;
     private bool _wasHeld;
 
     public IReadOnlyList<Part> Parts => field ??=
@@ -90,9 +90,12 @@ internal sealed class RebuildWorkload(IRun run) : IWorkload
 
     public async Task<bool> Probe(Host host)
     {
-        var paid = await Task.WhenAll(Lasting.Take(_areOpen ? 1 : Lasting.Length).Select(id => Try(() => Pay(host, id))));
+        var sentAt = run.World.Now;
+        var areOpen = AreOpenSince(sentAt);
+        var paid = await Task.WhenAll(Lasting.Take(areOpen ? 1 : Lasting.Length).Select(id => Try(() => Pay(host, id))));
         var isDone = Array.TrueForAll(paid, static done => done);
-        _areOpen |= isDone;
+        if (isDone && !areOpen)
+            _opening = (sentAt, run.World.Now);
         return isDone;
     }
 
@@ -104,6 +107,8 @@ internal sealed class RebuildWorkload(IRun run) : IWorkload
 
     public void Verify()
     {
+        Eventually(() => AreOpenSince(run.World.Now) || Await(Probe(Server)) ? null : "The purses cannot be opened again.");
+
         // A hold ends only after the workloads' checks.
         Dictionary<string, RebuildOutcome> outcomes = [];
         Eventually(() => Await(Try(() => RebuildAll(Server, outcomes))) || _wasHeld ? null : "The last rebuild does not complete.");
@@ -140,6 +145,10 @@ internal sealed class RebuildWorkload(IRun run) : IWorkload
     }
 
     private static long BalanceOf(int[] amounts, int version) => amounts.Sum(amount => version == 1 ? Math.Abs((long)amount) : amount);
+
+    /// <summary>Returns true if each lasting purse has had a payment since a time. An early fork may lose their first ones.</summary>
+    private bool AreOpenSince(TimeSpan time) => _opening is var (sentAt, doneAt) && doneAt <= time
+        && run.Forks.All(fork => doneAt < fork.KeptBefore || fork.EndedAt < sentAt);
 
     private T Await<T>(Task<T> task) => run.World.RunUntil(task, Patience);
 
@@ -227,10 +236,12 @@ internal sealed class RebuildWorkload(IRun run) : IWorkload
     private async Task RebuildOne(Host host, string id)
     {
         var (version, options, isOver) = (Version, new RebuildOptions { DryRun = _random.Chance(0.3) }, _random.Chance(0.7));
+        var startedAt = run.World.Now;
         _ = Try(KeepBusy);
         var result = await host.Smr.Aggregates(Region).RebuildOne(id, version, options);
         isOver = true;
-        Judge(host, result, options);
+        if (result.Outcome != RebuildOutcome.NotFound || AreOpenSince(startedAt))
+            Judge(host, result, options);
         if (result.Outcome is not (RebuildOutcome.Rebuilt or RebuildOutcome.WouldChange))
             return;
         var before = JsonSerializer.Deserialize<PurseState>(result.StateBefore!)!;
