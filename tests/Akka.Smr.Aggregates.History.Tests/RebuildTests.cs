@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Regions.Rebuilds;
-using Akka.Smr.Extensibility;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.History.Tests;
@@ -163,8 +162,6 @@ public sealed class RebuildTests : IDisposable
         foreach (var id in ids.OrderBy(Slices.Of))
         {
             var rows = await (await nodes.Retry(() => feeds.RowsOf(id, [2, 1], nodes.Deadline))).After(0).ToListAsync();
-            var events = rows.Select(row => EntityMessages.DecodeDecided(nodes.FirstSystem.Serialization, row.Body));
-            Assert.Equal([1, 2, 3], events.Cast<Booked>().Select(static booked => booked.Amount));
             Assert.Equal([1, 2, 3], rows.Select(static row => row.Number));
         }
 

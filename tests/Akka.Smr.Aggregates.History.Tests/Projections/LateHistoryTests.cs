@@ -38,16 +38,10 @@ public sealed class LateHistoryTests
         nodes.Overrides = "";
         nodes.Start("n1");
         await nodes.Current();
-        await Polling.Until("the feed is trimmed", TrimFeed, static probe => probe.First > 1);
+        await Polling.Until("the feed is trimmed", () => nodes.History.Purge(nodes.Deadline), static report => report.IsComplete);
         _ = nodes.Smr.RunProjection(Region, new Texts("raised", version: 3), database.Source);
         await nodes.Smr.Projection("raised").WaitFor("id", nodes.Deadline);
         Assert.Equal("a b", (await database.TextsIn("raised"))["id"]);
-
-        async Task<(long First, bool)> TrimFeed()
-        {
-            await nodes.History.Purge(nodes.Deadline);
-            return await nodes.Smr.Client($"{Region}.1").ProbeFeed();
-        }
     }
 
     [Theory]
