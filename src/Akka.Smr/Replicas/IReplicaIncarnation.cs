@@ -45,6 +45,9 @@ internal interface IReplicaIncarnation
     /// <summary>The forks and the state of the events, by which a replica of an earlier epoch decides whether to drop its log.</summary>
     LogAncestry Ancestry { get; }
 
+    /// <summary>Whether the replica may have tables that are ahead of its log, and has not loaded them yet.</summary>
+    bool HasUnreadTables { get; }
+
     /// <summary>Whether this replica copies a log that is ordered elsewhere: at the primary site, or by validators.</summary>
     bool IsCopy { get; }
 

@@ -27,9 +27,9 @@ internal sealed class AncestryModel(AncestrySlice slice, Func<Meeting, bool>? di
 
     private static bool Contains(string log, string other) => log.StartsWith(other, StringComparison.Ordinal);
 
-    private static bool HasLostCommand(AncestryWorld world, Replica replica, Epoch successor) =>
+    private bool HasLostCommand(AncestryWorld world, Replica replica, Epoch successor) =>
         Enumerable.Range(0, world.Forks + 1).Select(epoch => replica.Log.AsSpan().CommonPrefixLength(world.Epochs[epoch].Committed))
-            .Any(length => !Contains(successor.Start, replica.Log[..length].TrimEnd('B', 'C', 'D')));
+            .Any(length => !Contains(successor.Start, slice.CommandsOf(replica.Log[..length]).TrimEnd('B', 'C', 'D')));
 
     private static bool LacksEventsOf(AncestryWorld world, int epoch, Replica replica) => world.Epochs[epoch].Events == Events.Missing
         || world.LineTo(epoch).Any(one => world.Epochs[one].Events == Events.Trimmed && !world.Descends(replica.Epoch, one));
@@ -49,10 +49,10 @@ internal sealed class AncestryModel(AncestrySlice slice, Func<Meeting, bool>? di
         var isDiscarded = _discards(meeting);
         Reasons.Add(meeting.Decide().Reason);
 
-        var lacksEvents = replica.Log.Length > 0 && LacksEventsOf(world, epoch, replica);
+        var lacksEvents = slice.CommandsOf(replica.Log).Length > 0 && LacksEventsOf(world, epoch, replica);
         var wouldLose = !replica.IsGivenUp && (HasLostCommand(world, replica, successor) || (lacksEvents && !replica.LacksEvents));
         Require(!wouldLose || !(isDiscarded || DiscardsEarly(meeting)), "NoSilentLoss", "drops data that no call has given up");
-        var isContained = !replica.IsCorrupt && !lacksEvents && Contains(successor.Start, replica.Log);
+        var isContained = !replica.IsCorrupt && !lacksEvents && Contains(successor.Start, slice.CommandsOf(replica.Log));
         Require(isDiscarded || !isContained, "NoNeedlessStop", "keeps a log that the successor has");
         var isLeftByPromotion = world.LineTo(epoch).Select(one => world.Epochs[one])
             .Any(fork => fork.Parent == replica.Epoch && fork.PromotedSite == slice.SiteOf(index));

@@ -25,7 +25,14 @@ internal sealed record AncestrySlice(string Sites, int Voters, int Entries, int 
     /// <summary>False for the forks of level 8, which record no terms.</summary>
     public bool RecordsTerms { get; init; } = true;
 
+    /// <summary>True if the first entry of each term has no command. Otherwise every entry has one.</summary>
+    public bool ElectionsAreEmpty { get; init; }
+
     public IEnumerable<int> Replicas => Enumerable.Range(0, Sites.Length);
+
+    /// <summary>Returns a log up to its last command or snapshot.</summary>
+    public string CommandsOf(string log) =>
+        ElectionsAreEmpty && log is [.. var before, var last] && char.IsDigit(last) && !before.EndsWith(last) ? CommandsOf(before) : log;
 
     public string SiteOf(int replica) => Sites[replica] == 'e' ? East : West;
 }

@@ -22,6 +22,10 @@ public sealed class AncestrySliceTests
     public void One_recovery() => Explore("ancestry-one-recovery", OneRecovery, DiscardReason.Diverged);
 
     [Fact]
+    public void Entries_of_elections_stop_no_replica() =>
+        new AncestryModel(new("eee", Voters: 3, Entries: 4, Forks: 1) { ElectionsAreEmpty = true }).Explore();
+
+    [Fact]
     public void Rival_recoveries() => Explore(
         "ancestry-rival-recoveries", Rivals, DiscardReason.Rival, DiscardReason.LostEvents, DiscardReason.Unproven);
 

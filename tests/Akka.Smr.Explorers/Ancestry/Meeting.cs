@@ -19,12 +19,16 @@ internal sealed record Meeting(LocalLog Own, GroupId Successor, LogAncestry? Anc
         var (replica, site) = (world.Replicas[index], slice.SiteOf(index));
         var own = new LocalLog(GroupOf(world, replica.Epoch), replica.IsCorrupt ? null : IdAt(replica.Log, replica.Log.Length));
         if (!replica.IsCorrupt)
+        {
             own = own with { Committed = IdAt(replica.Log, replica.Commit).Index, Terms = TermsOf(replica.Log) };
+            own = own.UpTo(IdAt(replica.Log, slice.CommandsOf(replica.Log).Length));
+        }
+
         var ancestry = new LogAncestry(LogLineage.Unknown, [.. world.LineTo(epoch).Select(one => ForkOf(slice, world, world.Epochs[one]))])
         {
             Events = world.Epochs[epoch].Events == Events.Missing ? EventCoverage.Missing : EventCoverage.Complete,
         };
-        var consent = new Consent { Site = site, AcceptsPresumption = true };
+        var consent = new Consent { Site = site, IsSitePromoted = slice.Promotes && site == world.Primary, AcceptsPresumption = true };
         if (world.Rejoin is { } rejoin && rejoin.Site == site)
             consent = consent with { Waiver = WaiverOf(world, rejoin), DiscardEpoch = EpochOf(rejoin.DiscardNumber) };
         return new Meeting(own, GroupOf(world, epoch), ancestry.For(own.Group), consent) { IsAtStandby = site != world.Primary };

@@ -41,6 +41,22 @@ public sealed class MoveTests
     });
 
     [Fact]
+    public void Old_member_whose_log_a_recovery_has_kept_becomes_a_voter_again_by_itself() => MoveWorld.Run(21, moves =>
+    {
+        Founded(moves).Write("c");
+        moves.RunFor(2);
+        moves.World["a"].Kill();
+        moves.KillAndDown("b");
+        moves.ClusterOf("c").Down(Address.Parse(SimulatedGroup.AddressOf("a")));
+        moves.RunFor(10);
+        moves.Await(moves["c"].Recover(moves.Await(moves["c"].InspectSurvivors()), RecoveryWorld.Confirmed));
+
+        moves.Start("a");
+
+        moves.AwaitVoters("a", "c").Verify();
+    });
+
+    [Fact]
     public void Blue_green_deployment_moves_a_quiesced_group_and_an_idle_spare_finds_it() => MoveWorld.Run(2, moves =>
     {
         moves.Settings = $"{MoveWorld.Section}.raft.sleep-after = 2 s";

@@ -36,6 +36,23 @@ public sealed class SupersededReplicaTests
     });
 
     [Fact]
+    public void Old_member_whose_only_lost_entry_is_that_of_an_election_is_added_again() => Run(7, 3, group =>
+    {
+        group.Write("n1", 1, 2);
+        group.World.RunFor(TimeSpan.FromSeconds(2));
+        group.Crash("n3", "n2", "n1");
+        group.Start("n1", "n2");
+        group.Read("n1");
+        var last = group.Await(group["n1"].Status()).LastLogIndex;
+        group.Crash("n1", "n2");
+        group.Start("n3");
+        Assert.True(group.Recover("n3").RecoveredIndex < last);
+        Return(group);
+
+        Assert.Null(group.Await(group["n3"].AddMember("n1", Old)).Detail);
+    });
+
+    [Fact]
     public void Discarding_is_refused_for_a_working_replica_and_while_the_successor_is_down() => Run(3, 3, group =>
     {
         RecoverWithoutN1(group, losesCommands: true);

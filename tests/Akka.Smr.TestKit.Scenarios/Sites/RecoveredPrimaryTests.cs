@@ -31,6 +31,24 @@ public sealed class RecoveredPrimaryTests
     }, config);
 
     [Fact]
+    public void Standby_whose_only_lost_entry_is_that_of_an_election_follows_without_a_rejoin() => Run(4, sites =>
+    {
+        sites.Write("e1", 1, 2);
+        sites.AwaitNotes([.. East, .. West], [1, 2]);
+        sites.World.RunFor(TimeSpan.FromSeconds(2));
+        var kept = sites.Await(sites["e3"].Status()).LastLogIndex;
+        sites.Crash(East);
+        sites.Start("e1", "e2");
+        sites.Until(() => sites["w1"].Status(), status => status.LastLogIndex > kept);
+        sites.Crash("e1", "e2");
+        sites.Start("e3");
+        Recover(sites, "e3");
+        sites.Write("e3", 3, 1);
+
+        sites.AwaitNotes(West, [1, 2, 3]);
+    });
+
+    [Fact]
     public void Node_that_was_down_during_a_rejoin_gets_its_waiver_from_the_other_nodes() => Run(2, sites =>
     {
         LoseNote3(sites);

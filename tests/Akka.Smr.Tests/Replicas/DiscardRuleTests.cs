@@ -46,6 +46,34 @@ public sealed class DiscardRuleTests
         Assert.Equal(DiscardReason.Unproven, Decide(Prefix, Recorded with { Kept = Recorded.Kept!.WithNewestTerms(1) }).Reason);
         Assert.Equal(DiscardReason.Unproven, Decide(Prefix, Recorded with { IsMerged = true }).Reason);
         Assert.Equal(DiscardReason.Unproven, Decide(Prefix with { Committed = new(13) }, Recorded).Reason);
+        Assert.Equal(DiscardReason.AwaitsTables, Decide(Prefix with { HasUnreadTables = true }, Recorded).Reason);
+    }
+
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(22, true)]
+    [InlineData(23, false)]
+    public void Entries_after_the_last_command_do_not_count_unless_the_tables_are_ahead_of_them(long tables, bool isDropped)
+    {
+        var log = new LocalLog(Earlier, Id(22, 4)) { Committed = new(22), Terms = TermsOf((1, 1, 11), (10, 3, 33), (21, 4, 44)) };
+
+        Assert.Equal(isDropped, Decide(log.WithTablesAt(tables).UpTo(Id(20, 3)), Recorded).Discards);
+    }
+
+    [Theory]
+    [InlineData(false, null, true)]
+    [InlineData(true, null, false)]
+    [InlineData(true, "", false)]
+    [InlineData(true, "west", true)]
+    public void Waiver_of_a_promoted_site_covers_only_a_group_that_its_promotion_has_forked(
+        bool isPromoted, string? promotedSite, bool isDropped)
+    {
+        var consent = new Consent { Site = "west", IsSitePromoted = isPromoted, Waiver = Waiver.For(Successor, [Earlier]) };
+        var further = new Fork(Successor, new(2000, 2999)) { Kept = Recorded.Kept! with { PromotedSite = promotedSite ?? "" } };
+        var ancestry = new LogAncestry(LogLineage.Unknown, promotedSite is null ? [Recorded] : [Recorded, further]);
+        var running = promotedSite is null ? Successor : Successor with { Epoch = 40_000 };
+
+        Assert.Equal(isDropped, DiscardRule.Decide(new LocalLog(Earlier, Id(21, 3)), running, ancestry, consent).Discards);
     }
 
     [Theory]

@@ -15,6 +15,9 @@ internal sealed record Consent
     /// <summary>The replica's site; empty for none.</summary>
     public string Site { get; init; } = "";
 
+    /// <summary>True if that site is the primary, and a promotion has made it so.</summary>
+    public bool IsSitePromoted { get; init; }
+
     /// <summary>The group's waiver from that site's last rejoin; null for none.</summary>
     public Waiver? Waiver { get; init; }
 
@@ -31,6 +34,7 @@ internal sealed record Consent
     public static Consent Of(SiteView view, string site, GroupId group) => new()
     {
         Site = view.Role == SiteRole.None ? "" : site,
+        IsSitePromoted = view is { Role: SiteRole.Primary, Record.Change: SiteChange.Promotion },
         Waiver = view.Waivers?.Find(group),
         DiscardEpoch = view.Record.DiscardEpochOf(site),
     };

@@ -22,7 +22,7 @@ internal static class DiscardRule
             return new(successor.Id == own.Group.Id ? DiscardReason.NoSuccessor : DiscardReason.OtherGroup);
         if (own.Last?.Index == LogIndex.Zero)
             return new(DiscardReason.Contained);
-        if (consent.IsMember || consent.IsNamed || consent.Waiver?.Covers(own.Group, successor, ancestry) == true)
+        if (consent.IsMember || consent.IsNamed || IsWaived(own.Group, successor, ancestry, consent))
             return new(DiscardReason.GivenUp);
         if (ancestry is not { Forks.Count: > 0 })
             return new(DiscardReason.AwaitsAncestry);
@@ -32,12 +32,25 @@ internal static class DiscardRule
             return new(DiscardReason.TwoHistories);
         return LogComparison.Compare(own, ancestry) switch
         {
+            LogRelation.Prefix or LogRelation.Overwritten when own.HasUnreadTables => new(DiscardReason.AwaitsTables),
             LogRelation.Prefix or LogRelation.Overwritten => DecideByEvents(own.Group, ancestry),
             LogRelation.PresumedPrefix when consent.AcceptsPresumption => DecideByEvents(own.Group, ancestry),
             LogRelation.Diverged => new(DiscardReason.Diverged, LogComparison.FirstMissing(own, ancestry)),
             LogRelation.Rival => new(DiscardReason.Rival),
             _ => new(DiscardReason.Unproven),
         };
+    }
+
+    /// <summary>
+    /// A promotion does not fork a group that has not started. Its old members may then acknowledge commands that are newer than the
+    /// rejoin. So a promoted site's waiver counts only for a successor that a promotion of that site has forked since.
+    /// </summary>
+    private static bool IsWaived(GroupId own, GroupId successor, LogAncestry? ancestry, Consent consent)
+    {
+        if (consent.Waiver is not { } waiver || !waiver.Covers(own, successor, ancestry))
+            return false;
+        var since = ancestry?.ForkAfter(waiver.Successor) is >= 0 and var at ? ancestry.Forks.Skip(at) : [];
+        return !consent.IsSitePromoted || since.Any(fork => fork.Kept?.PromotedSite == consent.Site);
     }
 
     /// <summary>A promotion gives up what its site's copies have after the cut, also on the nodes that are down.</summary>

@@ -15,6 +15,9 @@ internal enum DiscardReason
     /// <summary>The successor has all entries, but lacks events that this replica may have.</summary>
     AwaitsEvents,
 
+    /// <summary>The successor has all entries, but the replica's tables may be ahead of them, and have not been read yet.</summary>
+    AwaitsTables,
+
     /// <summary>An operator's call has given up the log.</summary>
     GivenUp,
 

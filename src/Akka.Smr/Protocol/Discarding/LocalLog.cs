@@ -18,6 +18,15 @@ internal sealed record LocalLog(GroupId Group, EntryId? Last)
     /// <summary>True if its replica has stopped with <see cref="ReplicaFault.TwoHistories"/>.</summary>
     public bool HasOtherHistory { get; init; }
 
+    /// <summary>True if its replica may have tables whose index <see cref="Committed"/> does not include yet.</summary>
+    public bool HasUnreadTables { get; init; }
+
+    /// <summary>Returns true if entries of a kind have no command, such as the one with which a leader begins its term.</summary>
+    public static bool IsBookkeeping(EntryKind kind) =>
+        kind == EntryKind.Noop || kind == EntryKind.Configuration || kind == EntryKind.OpenSession || kind == EntryKind.Receipt
+        || kind == EntryKind.MachineVersion || kind == EntryKind.DecisionsOn || kind == EntryKind.AllUpgraded
+        || kind == EntryKind.FeatureLevel;
+
     /// <summary>Describes a log as it is stored.</summary>
     public static LocalLog Of(GroupId group, RecoveredState state)
     {
@@ -29,4 +38,17 @@ internal sealed record LocalLog(GroupId Group, EntryId? Last)
             HasOtherHistory = state.Conflict is not null,
         };
     }
+
+    /// <summary>Returns this log with the index of its tables' checkpoint, which has only committed entries.</summary>
+    public LocalLog WithTablesAt(long index) => this with { Committed = LogIndex.Max(Committed, new LogIndex(index)) };
+
+    /// <summary>Returns this log up to its last command, because nothing is lost with the entries after that.</summary>
+    /// <param name="start">The entry before the given ones. A snapshot does not tell whether that is a command.</param>
+    /// <param name="newestFirst">The log's entries, from the last one backwards.</param>
+    public LocalLog UpToLastCommand(EntryId start, IEnumerable<Entry> newestFirst) =>
+        UpTo(newestFirst.FirstOrDefault(static entry => !IsBookkeeping(entry.Kind))?.Id ?? start);
+
+    /// <summary>Returns this log up to an entry. Tables that are ahead of the whole log may have commands, so they still count.</summary>
+    public LocalLog UpTo(EntryId last) =>
+        this with { Last = last, Committed = Committed > Last?.Index ? Committed : LogIndex.Min(Committed, last.Index) };
 }

@@ -74,6 +74,8 @@ internal sealed class ReplicaIncarnation : IReplicaIncarnation
 
     public LogAncestry Ancestry => new(LogLineage.Unknown, Forks.Forks) { Events = _components.Feed.Coverage };
 
+    public bool HasUnreadTables => _components.Tables.AreUnread;
+
     public bool IsCopy => _components.Follower.IsCopy || _components.External is not null;
 
     public bool IsWriting => _components.Writer.IsWriting;

@@ -19,6 +19,8 @@ namespace Akka.Smr.Replicas.Lifecycle;
 /// </summary>
 internal sealed class RecoveryResponder(ReplicaLifecycle replica)
 {
+    private static readonly TimeSpan AskLeaderInterval = TimeSpan.FromSeconds(5);
+
     // The change that is stored as soon as the journal has been read.
     private StorageChange? _change;
 
@@ -31,6 +33,10 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
 
     private bool IsDormantAtStandby => replica.Dormant is { Report.Fence.IsSet: true } && Host.Site.Role == SiteRole.Standby;
 
+    // Only an empty replica is chosen as a new member, so this one cannot wait for its addition to compare its log.
+    private bool AsksLeader =>
+        replica.Dormant is { Report.Fence.IsSuperseded: true, IsAddedAutomatically: true } && Host.Site.TakesCommands;
+
     public void Register(MessageRoutes routes)
     {
         routes.On<RecoveryRequest>(request => OnRecoveryRequest(request, IsStopped), when: request => IsOurs(request.GroupName));
@@ -40,7 +46,8 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
         routes.On<FollowSuccessor>(
             follow => Require(new StorageChange(StorageChangeKind.Join, follow.Successor), isStopped: false),
             when: _ => Host.Site.Role == SiteRole.Standby);
-        routes.On<Signal>(_ => AskPrimaryIfDormant());
+        routes.On<Signal>(_ => AskSuccessorIfDormant());
+        routes.On<SurvivorReport>(OnReport, when: _ => AsksLeader);
         routes.On<FetchedEntries>(
             answer => OnGroupSeen(answer.Group, ancestry: answer.Ancestry ?? EarlierForks.OfGap(answer.Gap)),
             when: answer => answer.Kind == FetchAnswer.Described && IsDormantAtStandby);
@@ -64,7 +71,7 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
         else if (_change is { } change)
             dormant.Write(change);
         else
-            AskPrimaryIfDormant();
+            AskSuccessorIfDormant();
     }
 
     public void OnRecordWritten(bool hasMoved)
@@ -75,7 +82,7 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
             && change.AppliesTo(report.Group, report.Fence))
             dormant.Write(change);
         else
-            AskPrimaryIfDormant();
+            AskSuccessorIfDormant();
     }
 
     /// <summary>If the group is a successor, joins it if <see cref="DiscardRule"/> allows that, and otherwise stops durably.</summary>
@@ -86,7 +93,8 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
         if (!group.Succeeds(own.Group))
             return;
         var consent = DiscardFacts.ConsentFor(Host, own.Group, own) with { IsMember = isMember, IsNamed = isNamed };
-        var verdict = DiscardRule.Decide(replica.Dormant?.Log ?? DiscardFacts.LogOf(Host, own), group, ancestry, consent);
+        var log = replica.Dormant?.Log ?? DiscardFacts.LogOf(Host, own, running: null);
+        var verdict = DiscardRule.Decide(log, group, ancestry, consent);
         if (verdict.Explanation is { } reason && replica.Dormant is { } dormant)
         {
             dormant.Explain(reason);
@@ -96,14 +104,23 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
         Require(new StorageChange(verdict.Discards ? StorageChangeKind.Join : StorageChangeKind.Supersede, group), isStopped);
     }
 
-    /// <summary>A standby's replica that has stopped for a successor runs no core, and so must ask for the primary's forks here.</summary>
-    public void AskPrimaryIfDormant()
+    /// <summary>A replica that has stopped for a successor runs no core, and so must ask for the successor's forks here.</summary>
+    public void AskSuccessorIfDormant()
     {
-        if (!IsDormantAtStandby)
-            return;
-        var own = replica.Dormant!.Report;
-        SourceSelector.ProbePrimary(Host, own.Self.Identity, asksAll: true, own.Group);
-        Host.Timers.StartSingleTimer(Signal.AskPrimary, Host.SiteSettings.HeartbeatInterval);
+        if (IsDormantAtStandby)
+        {
+            var own = replica.Dormant!.Report;
+            SourceSelector.ProbePrimary(Host, own.Self.Identity, asksAll: true, own.Group);
+            Host.Timers.StartSingleTimer(Signal.AskSuccessor, Host.SiteSettings.HeartbeatInterval);
+        }
+        else if (AsksLeader)
+        {
+            // Unlike a hello, this request does not wake a quiesced group.
+            var inspect = new RecoveryRequest(Host.Settings.Name, RecoveryStep.Inspect) { WantsAncestry = true };
+            foreach (var address in Host.Peers.Addresses.Union(Host.UpNodes).Where(address => address.ToString() != Host.Address))
+                Host.Peers.RefAt(address).Tell(inspect, Host.Me);
+            Host.Timers.StartSingleTimer(Signal.AskSuccessor, AskLeaderInterval);
+        }
     }
 
     /// <summary>Describes the replica's log. That of an ended incarnation counts only if the caller regards it as stopped.</summary>
@@ -135,6 +152,13 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
 
     private void OnGroupExists(GroupExists exists) =>
         OnGroupSeen(exists.Group, IsStopped, exists.Ancestry ?? EarlierForks.OfKeptEntry(Describe(IsStopped).Group, exists.Kept));
+
+    /// <summary>A fork without terms proves nothing, so its rule waits for an addition, as in version 1.3.0.</summary>
+    private void OnReport(SurvivorReport report)
+    {
+        if (report is { IsLeader: true, Ancestry: { } ancestry } && !EarlierForks.HaveEnded(replica.Dormant!.Report.Group, ancestry))
+            OnGroupSeen(report.Group, ancestry: ancestry);
+    }
 
     private void AnswerIfFenced()
     {
@@ -254,6 +278,6 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
 
     private enum Signal
     {
-        AskPrimary,
+        AskSuccessor,
     }
 }

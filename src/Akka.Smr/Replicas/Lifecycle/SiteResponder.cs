@@ -56,7 +56,7 @@ internal sealed class SiteResponder(ReplicaLifecycle replica)
         else if (replica.Incarnation is { } incarnation)
             incarnation.OnSiteChanged(hasChanged);
         else
-            replica.Recovery.AskPrimaryIfDormant();
+            replica.Recovery.AskSuccessorIfDormant();
 
         // The remedy depends on the role.
         if (hasChanged)

@@ -1,9 +1,10 @@
 using Akka.Smr.Protocol.Discarding;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Runtime.Names;
+using Akka.Smr.Storage.Tables;
 using Members = Akka.Smr.Raft.Membership.Configuration;
 
 namespace Akka.Smr.Replicas.Recovery;
@@ -12,12 +13,29 @@ namespace Akka.Smr.Replicas.Recovery;
 internal static class DiscardFacts
 {
     /// <summary>Describes the log of a Raft core that runs, or has run.</summary>
-    public static LocalLog LogOf(ReplicaContext host, SurvivorReport own) => new(own.Group, own.Last)
+    /// <param name="host">The replica.</param>
+    /// <param name="own">Its report. The commit index includes the tables, if they are loaded.</param>
+    /// <param name="running">Its incarnation. Without it, the replica must stop and read its storage before it can drop the log.</param>
+    public static LocalLog LogOf(ReplicaContext host, SurvivorReport own, IReplicaIncarnation? running)
     {
-        Committed = LogIndex.Max(own.LastCommitted.Id.Index, new LogIndex(own.CommitIndex)),
-        Terms = own.Lineage,
-        HasOtherHistory = host.Health.Fault == ReplicaFault.TwoHistories,
-    };
+        var log = new LocalLog(own.Group, own.Last)
+        {
+            Committed = LogIndex.Max(own.LastCommitted.Id.Index, new LogIndex(own.CommitIndex)),
+            Terms = own.Lineage,
+            HasOtherHistory = host.Health.Fault == ReplicaFault.TwoHistories,
+            HasUnreadTables = running is null or { HasUnreadTables: true },
+        };
+        return running is { Core: var core } ? log.UpToLastCommand(core.LogBase, NewestFirst(core)) : log;
+    }
+
+    /// <summary>Describes a stored log with its tables, which must not be open. It counts as unreadable if they are.</summary>
+    public static LocalLog LogOf(ReplicaContext host, StartupResult stored)
+    {
+        var log = LocalLog.Of(stored.Group, stored.State);
+        return TableFiles.CheckpointOf(host.Context.System, host.Settings, stored.Group, stored.Self.Storage) is { } tables
+            ? log.WithTablesAt(tables).UpToLastCommand(stored.State.Snapshot?.Id ?? default, stored.State.Entries.Reverse())
+            : log with { Last = null };
+    }
 
     /// <summary>Returns the consent that the replica's site has stored for a log.</summary>
     /// <param name="host">The replica.</param>
@@ -26,11 +44,12 @@ internal static class DiscardFacts
     public static Consent ConsentFor(ReplicaContext host, GroupId group, SurvivorReport? own)
     {
         var site = host.Site;
-        var isPromoted = site is { Role: SiteRole.Primary, Record.Change: SiteChange.Promotion };
+        var consent = Consent.Of(site, host.SiteSettings.Name, group);
         var isOfPromotedCut = site.PromotedFrom?.Find(host.Settings.Name)?.Group == group;
-        return Consent.Of(site, host.SiteSettings.Name, group) with
+        var isCopy = own is null ? isOfPromotedCut : IsCopy(host, own.Self.Identity, own.Configuration);
+        return consent with
         {
-            IsLeftByPromotion = isPromoted && (own is null ? isOfPromotedCut : IsCopy(host, own.Self.Identity, own.Configuration)),
+            IsLeftByPromotion = consent.IsSitePromoted && isCopy,
             AcceptsPresumption = site.Role == SiteRole.Standby || host.Settings.Region.Length > 0 || isOfPromotedCut,
         };
     }
@@ -39,4 +58,10 @@ internal static class DiscardFacts
     public static bool IsCopy(ReplicaContext host, Identity self, Members? configuration) =>
         configuration is not null && !configuration.Members.ToArray().Any(
             member => member.Identity == self || host.SiteSettings.Nodes.Any(node => node.Address == MemberNames.AddressOf(member)));
+
+    private static IEnumerable<Entry> NewestFirst(RaftReplica core)
+    {
+        for (var index = core.LastEntry.Index.Value; index > core.LogBase.Index.Value; index--)
+            yield return core.Read(new LogIndex(index), new LogIndex(index), 1).Span[0];
+    }
 }

@@ -37,7 +37,10 @@ internal sealed class DormantReplica(
 
     public bool IsBuilding => _builder is not null;
 
-    public LocalLog Log => field ??= LocalLog.Of(stored.Group, stored.State);
+    /// <summary>The stored log and tables. The builder has the tables open while it runs.</summary>
+    public LocalLog Log => IsBuilding
+        ? LocalLog.Of(stored.Group, stored.State) with { HasUnreadTables = true }
+        : field ??= DiscardFacts.LogOf(host, stored);
 
     public SurvivorReport Report => _report with
     {
@@ -47,6 +50,9 @@ internal sealed class DormantReplica(
             : SurvivorStage.FoundingFailed,
         Fault = _failure,
     };
+
+    /// <summary>True if no operator adds this replica to its successor, because a region or <c>follow-cluster</c> does.</summary>
+    public bool IsAddedAutomatically => host.Settings.Region.Length > 0 || host.Settings.FollowMode == FollowMode.Moves;
 
     /// <summary>The name of the current stage, for status reports.</summary>
     public string Stage => _report.Fence.IsSet && !IsBuilding ? RoleNames.Stopped : RoleNames.Founding;
@@ -163,10 +169,12 @@ internal sealed class DormantReplica(
                 : $"{_keptBecause} Copy its storage if you need that data. Then call SiteClient.Rejoin, which discards it.{conflict}";
         }
 
-        var adding = host.Settings.Region.Length == 0 ? "Add it as a member again. It then" : "When the region adds it again, it";
-        var outlook = _keptBecause ?? $"{adding} drops that data if the successor has all of it.";
-        return $"{outlook} To give that data up, copy its storage if you need it, and call SmrClient.DiscardSupersededReplica with "
-            + $"{host.Address}.{conflict}";
+        var comparison = IsAddedAutomatically ? "It asks the successor's leader, and" : "Add it as a member again. It then";
+        var outlook = _keptBecause ?? $"{comparison} drops that data if the successor has all of it.";
+        var call = host.Settings.Region.Length == 0
+            ? $"SmrClient.DiscardSupersededReplica with {host.Address}"
+            : $"RegionClient.DiscardSupersededReplicas with {host.Settings.NodeName}, for all the region's groups on this node";
+        return $"{outlook} To give that data up, copy its storage if you need it, and call {call}.{conflict}";
     }
 
     private void Write(GroupId group, HardState hard, SnapshotMeta? snapshot, RecoveryFence fence)

@@ -223,7 +223,7 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
             yield return message => message is EntriesApplied applied && applied.UpTo == batch[^1].Index;
             yield return Store([]);
             (last, clusterTime) = (batch[^1].Id, batch[^1].ClusterTimeTicks);
-            hasCommands |= Array.Exists(batch, static entry => !IsBookkeeping(entry.Kind));
+            hasCommands |= Array.Exists(batch, static entry => !LocalLog.IsBookkeeping(entry.Kind));
             foreach (var step in source.Backup is { Continuation: not null } && !_usesTables ? SaveIfDue(batch) : [])
                 yield return step;
         }
@@ -306,11 +306,6 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
         _chunks.Await(EndStep);
         return IsEndOfStep;
     }
-
-    private static bool IsBookkeeping(EntryKind kind) =>
-        kind == EntryKind.Noop || kind == EntryKind.Configuration || kind == EntryKind.OpenSession || kind == EntryKind.Receipt
-        || kind == EntryKind.MachineVersion || kind == EntryKind.DecisionsOn || kind == EntryKind.AllUpgraded
-        || kind == EntryKind.FeatureLevel;
 
     private static IEnumerable<Entry[]> BatchesOf(IEnumerable<Entry> entries)
     {

@@ -271,7 +271,7 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
         var (own, ancestry) = (Core.Group, answer.Ancestry ?? EarlierForks.OfGap(answer.Gap));
         var report = SurvivorReports.Of(Core, _host) with { CommitIndex = LogIndex.Max(Core.CopiedIndex, stateAt() ?? default).Value };
         var consent = DiscardFacts.ConsentFor(_host, own, report);
-        var verdict = DiscardRule.Decide(DiscardFacts.LogOf(_host, report), answer.Group, ancestry, consent);
+        var verdict = DiscardRule.Decide(DiscardFacts.LogOf(_host, report, incarnation), answer.Group, ancestry, consent);
         if (verdict.Reason == DiscardReason.OtherGroup)
         {
             OnConflict(

@@ -55,6 +55,9 @@ internal sealed class ReplicaTables(
     /// <summary>The index of the checkpoint from which the state was loaded; null while a snapshot is being installed.</summary>
     public LogIndex? StateAt => IsInstalling && !incarnation.IsWitness ? null : _stateAt;
 
+    /// <summary>True while it is unknown how far the tables are ahead of the log. Unusable ones are about to be replaced.</summary>
+    public bool AreUnread => StateAt is null && !AreUnusable && _started is not { HasTables: false };
+
     /// <summary>True if a checkpoint is waiting for a receipt.</summary>
     public bool HoldsCheckpoint => _checkpoint is not null && _storing is null;
 

@@ -160,11 +160,11 @@ internal sealed class EraserActor(GroupSettings settings, SurvivorReport? leader
             }
 
             conflict = history.FindConflict(report);
-            if (!onlyReplaced && history.FindLoss(report, ConsentFor(report.Group)) is { } loss)
+            if (!onlyReplaced && history.FindLoss(report, ConsentFor(report.Group), TablesOf) is { } loss)
             {
                 var remedy = Site.Role == SiteRole.Standby
                     ? "call SiteClient.Rejoin"
-                    : "move the shard to this node, and call SmrClient.DiscardSupersededReplica";
+                    : $"call RegionClient.DiscardSupersededReplicas with {Settings.NodeName}";
                 throw new IOException(
                     $"it is from before a recovery or promotion, and may be the only copy of acknowledged data. {loss} Copy this node's "
                     + $"storage if you need that data. Then {remedy}");
@@ -177,6 +177,8 @@ internal sealed class EraserActor(GroupSettings settings, SurvivorReport? leader
                 $"it may be the only copy of acknowledged commands ({ReplicaFault.TwoHistories}). {conflict} Copy this node's storage if "
                 + "you need them, and then wipe it");
         }
+
+        long? TablesOf(GroupId group) => TableFiles.CheckpointOf(Context.System, Settings, group, storage);
     }
 
     /// <summary>Returns a standby's position of the group if a log is of another epoch, and no rejoin has named that epoch.</summary>

@@ -74,7 +74,10 @@ internal sealed class StoredHistory
     /// Explains why a log of an earlier epoch must be kept; null if it need not. After a fork that records no terms, it is erased as in
     /// version 1.3.0.
     /// </summary>
-    public string? FindLoss(SurvivorReport leader, Consent consent)
+    /// <param name="leader">The report of the group's leader.</param>
+    /// <param name="consent">The operator's calls.</param>
+    /// <param name="tablesOf">Returns the index of an epoch's tables; null if they cannot be read.</param>
+    public string? FindLoss(SurvivorReport leader, Consent consent, Func<GroupId, long?> tablesOf)
     {
         if (!leader.Group.Succeeds(_group) || leader.Ancestry is not { } ancestry || EarlierForks.HaveEnded(_group, ancestry))
             return null;
@@ -84,6 +87,7 @@ internal sealed class StoredHistory
             Committed = _committed.Index,
             Terms = LogLineage.TryCreate([new EntryFingerprint(last, _termHashes.GetValueOrDefault(last.Term))])!,
         };
+        own = tablesOf(_group) is { } tables ? own.WithTablesAt(tables) : own with { Last = null };
         var verdict = DiscardRule.Decide(own, leader.Group, ancestry, consent) with { FirstMissing = 0 };
         return verdict.Discards ? null : verdict.Explanation ?? "The successor is still counting its events.";
     }

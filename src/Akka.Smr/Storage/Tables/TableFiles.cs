@@ -1,4 +1,5 @@
 using System.Globalization;
+using Akka.Actor;
 using Akka.Smr.Raft.Membership;
 
 namespace Akka.Smr.Storage.Tables;
@@ -54,6 +55,25 @@ internal sealed class TableFiles(ITableStorage storage, GroupSettings settings, 
     /// <summary>Returns true if a storage id has a file of the group.</summary>
     public static bool Exist(ITableStorage storage, GroupSettings settings, StorageId owner) =>
         storage.List().Any(name => name.StartsWith(PrefixOf(settings, owner), StringComparison.Ordinal));
+
+    /// <summary>
+    /// Returns the index of the newest checkpoint of a replica that does not run, which may be ahead of its log. Returns zero if it has
+    /// none, and null if a file cannot be read.
+    /// </summary>
+    public static long? CheckpointOf(ActorSystem system, GroupSettings settings, GroupId group, StorageId owner)
+    {
+        if (TableStorages.Find(system, settings) is not { } storage)
+            return 0;
+        try
+        {
+            using var files = new TableFiles(storage, settings, group, owner);
+            return storage.List().Intersect([files.Name, files.CopyName]).Select(files.IndexIn).DefaultIfEmpty().Max();
+        }
+        catch (Exception unreadable) when (unreadable is IOException or InvalidDataException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
 
     /// <summary>Returns the name of a file of the group that belongs to another storage id; null if there is none.</summary>
     public static string? FindOfOtherOwner(ITableStorage storage, GroupSettings settings, StorageId owner) =>
@@ -165,6 +185,12 @@ internal sealed class TableFiles(ITableStorage storage, GroupSettings settings, 
         return file;
 
         long CacheBytes() => TableMemory.OfProcess.CacheBytes(settings);
+    }
+
+    private long IndexIn(string name)
+    {
+        using var file = OpenFile(name);
+        return TableSummary.Of(file)?.Index ?? 0;
     }
 
     private TableCopy OpenCopy(bool mustBeFull = false)
