@@ -281,6 +281,27 @@ public sealed class RegionClient
     }
 
     /// <summary>
+    /// Makes a node give up all its data of this region from before a recovery or a promotion, so that groups can move to it again.
+    /// <b>The commands and events that only this node has are lost</b>, so copy its storage first. Its other replicas are not affected.
+    /// The node must be running. If the call is rejected or interrupted, repeat it.
+    /// </summary>
+    /// <param name="node">The node's name.</param>
+    /// <param name="discardLostCommands">The operator's confirmation. It must be true.</param>
+    /// <param name="cancellationToken">Stops the call with an <see cref="OperationCanceledException"/>. It undoes nothing.</param>
+    /// <returns>The numbers of the groups whose replicas were discarded.</returns>
+    /// <exception cref="ArgumentException">The name is empty, or the confirmation is missing.</exception>
+    public Task<SmrResult<IReadOnlyList<int>>> DiscardSupersededReplicas(
+        string node, bool discardLostCommands, CancellationToken cancellationToken = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(node);
+        return discardLostCommands
+            ? new SupersededNode(_coordinator, _groups, cancellationToken).Discard(node)
+            : throw new ArgumentException(
+                "The call discards the commands and events that only this node has. Copy its storage if you need them, and pass true.",
+                nameof(discardLostCommands));
+    }
+
+    /// <summary>
     /// Lists the region's locks and unconfirmed commits. It lists what it can while shards have no majority, and names those shards. Each
     /// of them delays the call by up to twice <c>group.request-timeout</c>.
     /// </summary>

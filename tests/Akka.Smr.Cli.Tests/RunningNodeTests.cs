@@ -103,6 +103,9 @@ public sealed class RunningNodeTests(ThreeNodes nodes) : IClassFixture<ThreeNode
 
         (await _smr.Run(command)).Expect(ExitCode.NotConfirmed, "Copy its storage first");
         (await _smr.Run($"{command} --yes")).Expect(ExitCode.Refused, "no recovery or promotion has superseded it");
+        (await _smr.Run("discard replicas orders n1")).Expect(ExitCode.NotConfirmed, "Copy its storage first");
+        (await _smr.Run("discard replicas orders n9 --yes")).Expect(ExitCode.Refused, "no such node");
+        (await _smr.Run("discard replicas orders n1 --yes")).Expect(ExitCode.Success, "Discarded: 0.");
         await Polling.Until(
             "all members answer", () => _smr.Run("discard lost-events accounts --yes"), static run => run.Code == ExitCode.Success);
     }

@@ -10,6 +10,8 @@ namespace Akka.Smr.Aggregates.Hosting.Endpoints;
 [JsonSerializable(typeof(RegionAdminRequest))]
 [JsonSerializable(typeof(RetireRequest))]
 [JsonSerializable(typeof(RetiredView))]
+[JsonSerializable(typeof(DiscardReplicasRequest))]
+[JsonSerializable(typeof(DiscardedView))]
 [JsonSerializable(typeof(PlanView))]
 [JsonSerializable(typeof(RegionLoad))]
 [JsonSerializable(typeof(RegionDecisions))]
@@ -28,6 +30,12 @@ internal sealed record RegionAdminRequest(string? Node, long? Group, string? Fro
 
 /// <summary>The request body of <c>admin/retire</c>.</summary>
 internal sealed record RetireRequest(bool? AcceptOpenTransactions);
+
+/// <summary>The request body of <c>admin/discard-replicas</c>.</summary>
+internal sealed record DiscardReplicasRequest(string? Node, bool? DiscardLostCommands);
+
+/// <summary>The numbers of the groups whose superseded replicas were discarded.</summary>
+internal sealed record DiscardedView(IReadOnlyList<int> Discarded);
 
 /// <summary>The request body of <c>admin/retry-work</c> and <c>admin/discard-work</c>.</summary>
 internal sealed record SetAsideRequest(string? AggregateId, string? Name);

@@ -68,6 +68,7 @@ internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, st
             RecoveryRoutes.Inspect(http, responder.Node.System, Region(http).InspectSurvivors)));
         added.MapPost("/admin/recover", responder.HandleProtected(http =>
             RecoveryRoutes.Recover<RegionRecoveryPlan, RegionRecoveryReport>(http, Region(http).Recover)));
+        added.MapPost("/admin/discard-replicas", responder.HandleProtected(DiscardReplicas));
         added.MapPost("/admin/resume", responder.HandleProtected(http => RegionResumeRoute.Serve(Smr, Name(http), http.RequestAborted)));
     }
 
@@ -123,6 +124,15 @@ internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, st
         var request = await Json.Read(http, RegionJson.Default.RetireRequest).ConfigureAwait(false);
         var retired = Smr.RetireRegion(nameOf(http), request.AcceptOpenTransactions == true, http.RequestAborted);
         return await Respond(retired, static changed => new RetiredView(changed)).ConfigureAwait(false);
+    }
+
+    private async Task<IResult> DiscardReplicas(HttpContext http)
+    {
+        var request = await Json.Read(http, RegionJson.Default.DiscardReplicasRequest).ConfigureAwait(false);
+        if (request.DiscardLostCommands != true)
+            throw new BadRequestException("discard_lost_commands must be true, because the node's own commands and events are lost");
+        var call = Region(http).DiscardSupersededReplicas(Node(request.Node, "node"), true, http.RequestAborted);
+        return await Respond(call, static groups => new DiscardedView(groups)).ConfigureAwait(false);
     }
 
     private SiteSummary? SiteOf(string region) => SiteSummary.Of(responder.Node.System, region);

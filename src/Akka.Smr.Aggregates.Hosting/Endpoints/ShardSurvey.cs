@@ -104,12 +104,12 @@ internal sealed class ShardSurvey(string name, RegionInspector inspector, Region
         var client = inspector.ClientOf(plan, group.Number);
         return
         [
-            .. plan.Nodes.Where(node => group.Needs(node.Name))
+            .. plan.Nodes.Where(node => group.Needs(node.Name) || group.KeptOn.Contains(node.Name))
                 .Select(node => new GroupMember(node.Name, node.Address, KindOf(node)))
                 .Select(member => (member, PollerOf(client, group.Number, member))),
         ];
 
-        string KindOf(RegionNode node) => node.Name == group.Joining ? MemberKinds.Learner : MemberKinds.Voter;
+        string KindOf(RegionNode node) => group.Members.Contains(node.Name) ? MemberKinds.Voter : MemberKinds.Learner;
     }
 
     private StatusPoller PollerOf(SmrClient client, int group, GroupMember member) => _pollers.GetOrAdd(

@@ -237,6 +237,14 @@ public sealed record RegionGroup(int Number, IReadOnlyList<string> Members)
     [OmittedWhileEmpty]
     internal IReadOnlyList<string> MembersSinceRecovery { get; init; } = [];
 
+    /// <summary>
+    /// The nodes outside the group that keep a superseded replica of it. They run that replica, so that it reports its fault and can be
+    /// discarded. The group does not move to them.
+    /// </summary>
+    [JsonInclude]
+    [OmittedWhileEmpty]
+    internal IReadOnlyList<string> KeptOn { get; init; } = [];
+
     /// <summary>True if the removal of <see cref="Leaving"/> has started without waiting for <see cref="Joining"/>.</summary>
     [JsonInclude]
     [OmittedWhileEmpty]
@@ -250,9 +258,15 @@ public sealed record RegionGroup(int Number, IReadOnlyList<string> Members)
     /// <summary>Returns true if a node must run its replica. A node whose addition was cancelled may be a voter already.</summary>
     internal bool RunsOn(string node) => Needs(node) || Leaving == node;
 
+    /// <summary>Returns true if a node must start its replica, even if that is superseded.</summary>
+    internal bool StartsOn(string node) => RunsOn(node) || KeptOn.Contains(node);
+
+    /// <summary>Returns true if a node can be chosen as a new member.</summary>
+    internal bool CanMoveTo(string node) => !Members.Contains(node) && !KeptOn.Contains(node);
+
     /// <summary>Returns true if a node has a replica of the group or is joining it.</summary>
     internal bool Needs(string node) => Joining == node || Members.Contains(node);
 
     /// <summary>Returns true if a node may once have had a replica of the group and no longer has any role in it.</summary>
-    internal bool HasLeft(string node) => HasMoved && !RunsOn(node);
+    internal bool HasLeft(string node) => HasMoved && !StartsOn(node);
 }

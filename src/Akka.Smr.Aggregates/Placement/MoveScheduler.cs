@@ -126,6 +126,31 @@ internal sealed class MoveScheduler(
             ? StartRemoval(state, group, found.Node)
             : state;
 
+    /// <summary>An earlier attempt of the addition has an unknown outcome, so the node is removed. An early removal ends first.</summary>
+    public PlanState OnReplicaKept(PlanState state, ReplicaKept kept)
+    {
+        if (state.Plan.IsRecovering || state.Plan.Find(kept.Node) is null || state.Plan.Find(kept.Group) is not { } group)
+            return state;
+        var isJoining = group.Joining == kept.Node;
+        if (!group.CanMoveTo(kept.Node) || (isJoining && group.IsLeavingEarly))
+            return state;
+        group = group with { KeptOn = [.. group.KeptOn, kept.Node] };
+        if (!isJoining)
+            return state with { Plan = state.Plan.With(group) };
+        _steps.Stop(group.Number);
+        return StartRemoval(state, group with { Joining = null }, kept.Node);
+    }
+
+    public PlanState OnReplicaReleased(PlanState state, ReplicaReleased released)
+    {
+        if (state.Plan.Find(released.Group) is not { } group || !group.KeptOn.Contains(released.Node))
+            return state;
+        group = group with { KeptOn = [.. group.KeptOn.Where(node => node != released.Node)] };
+        if (released.IsEmpty && group.MembersSinceRecovery.Count > 0)
+            group = group with { MembersSinceRecovery = [.. group.MembersSinceRecovery.Union([released.Node])] };
+        return Advance(state with { Plan = state.Plan.With(group) });
+    }
+
     /// <summary>
     /// Handles an abandoned effect, whose outcome is unknown. A node that could not be added is removed, so that no group has a member that
     /// the plan does not list. A failed removal is retried, and so is an addition during an early removal.

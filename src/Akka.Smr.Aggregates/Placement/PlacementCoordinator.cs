@@ -40,6 +40,8 @@ internal sealed class PlacementCoordinator : StateMachineActor<PlanState>
                     : _moves.OnEffectGivenUp(state, failed.Message)));
         Command<ReplicaLost>((state, lost) => WithoutReply(state.Plan.IsRecovering ? state : _moves.OnReplicaLost(state, lost)));
         Command<UnplannedMember>((state, found) => WithoutReply(_moves.OnUnplannedMember(state, found)));
+        Command<ReplicaKept>((state, kept) => (_moves.OnReplicaKept(state, kept), true));
+        Command<ReplicaReleased>((state, released) => (_moves.OnReplicaReleased(state, released), true));
         Command<PauseMoves>((state, command) => AdvanceAndReply(state.WithNextPlan(state.Plan with { IsHeld = command.IsHeld })));
         Command<EnableDecisions>(SwitchToDecisions);
         Command<RecordBootstraps>((state, command) =>
@@ -197,6 +199,8 @@ internal sealed class PlacementCoordinator : StateMachineActor<PlanState>
             : !group.Members.Contains(command.From)
                 ? $"{command.From} is not a member of the group (members: {string.Join(", ", group.Members)})"
             : group.Members.Contains(command.To) ? $"{command.To} is already a member of the group"
+            : group.KeptOn.Contains(command.To)
+                ? $"{command.To} keeps a superseded replica of the group. Call RegionClient.DiscardSupersededReplicas first"
             : state.Plan.Find(command.To) is null ? $"the region has no node {command.To}"
             : null;
         if (reason is not null)

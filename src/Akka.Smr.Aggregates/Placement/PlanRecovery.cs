@@ -83,6 +83,7 @@ internal sealed class PlanRecovery(StateMachineApi api, ApplyContext apply, Move
         {
             Members = [.. placement.Members.Select(static node => node.Name)],
             MembersSinceRecovery = [.. placement.Members.Select(static node => node.Name)],
+            KeptOn = [],
             Joining = null,
             Leaving = null,
             IsLeavingEarly = false,

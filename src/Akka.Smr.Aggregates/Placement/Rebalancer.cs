@@ -15,6 +15,9 @@ internal sealed class Rebalancer
     private readonly Dictionary<string, NodeLiveness> _liveness;
     private readonly List<RegionNode> _candidates;
 
+    // The nodes that keep a superseded replica of any group.
+    private readonly HashSet<string> _keepers;
+
     // The number of replicas that each node has or is about to have.
     private readonly Dictionary<string, int> _load;
 
@@ -24,6 +27,7 @@ internal sealed class Rebalancer
         _nodes = plan.Nodes.ToDictionary(static node => node.Name, StringComparer.Ordinal);
         _liveness = plan.Nodes.ToDictionary(static node => node.Name, liveness, StringComparer.Ordinal);
         _candidates = [.. plan.Nodes.Where(node => _liveness[node.Name] == NodeLiveness.Available)];
+        _keepers = [.. plan.Groups.SelectMany(static group => group.KeptOn)];
         _load = plan.Nodes.ToDictionary(static node => node.Name, static _ => 0, StringComparer.Ordinal);
         foreach (var node in plan.Groups.SelectMany(Members))
             _load[node.Name]++;
@@ -111,6 +115,7 @@ internal sealed class Rebalancer
         where !@group.IsMoving && @group.Members.Count < SizeOf(_plan, @group, coordinators) && IsSafe(@group, removed: null)
         let target = ChooseTarget(@group, without: null)
         where target is not null
+        orderby MayRefuse(target, @group)
         select new Move(@group.Number, target.Name, null)).FirstOrDefault();
 
     /// <summary>Finds a move for a group that has two members in one zone and none in another.</summary>
@@ -141,7 +146,7 @@ internal sealed class Rebalancer
         from target in _candidates.OrderBy(node => _load[node.Name])
         where _load[source.Name] - _load[target.Name] > 1
         from @group in _plan.Groups
-        where @group.Number > 0 && !@group.IsMoving && @group.Members.Contains(source.Name) && !@group.Members.Contains(target.Name)
+        where @group.Number > 0 && !@group.IsMoving && @group.Members.Contains(source.Name) && @group.CanMoveTo(target.Name)
             && AreAllAvailable(@group)
         let members = Members(@group).ToList()
         where Zones.CountZoneDuplicates([.. members.Where(member => member != source), target]) <= Zones.CountZoneDuplicates(members)
@@ -152,9 +157,13 @@ internal sealed class Rebalancer
     {
         var stay = Members(group).Where(member => member.Name != without).ToList();
         return _candidates
-            .Where(node => !group.Members.Contains(node.Name))
-            .MinBy(node => (stay.Exists(member => Zones.AreSame(member, node)), _load[node.Name]));
+            .Where(node => group.CanMoveTo(node.Name))
+            .MinBy(node => (stay.Exists(member => Zones.AreSame(member, node)), MayRefuse(node, group), _load[node.Name]));
     }
+
+    /// <summary>A node that keeps one superseded replica probably has more, and each refusal takes seconds. So it is tried last.</summary>
+    private bool MayRefuse(RegionNode node, RegionGroup group) =>
+        _keepers.Contains(node.Name) && group.MembersSinceRecovery.Count > 0 && !group.MembersSinceRecovery.Contains(node.Name);
 
     private bool IsSafe(RegionGroup group, string? removed) =>
         KeepsMajority(

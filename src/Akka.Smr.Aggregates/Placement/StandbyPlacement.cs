@@ -65,6 +65,7 @@ internal sealed class StandbyPlacement
         Groups = [.. plan.Groups.Select(group => group with
         {
             Members = [.. MembersOf(group.Number).Select(static member => member.Name)],
+            KeptOn = [],
             Joining = null,
             Leaving = null,
             HasMoved = true,

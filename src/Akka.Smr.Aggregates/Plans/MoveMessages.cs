@@ -34,6 +34,21 @@ internal sealed record UnplannedMember(int Group, string Node) : IRegionMessage,
     Feature? IVersionedCommand.RequiredFeature => Feature.DepartingNodes;
 }
 
+/// <summary>Adds a node to a group's <see cref="Placement.RegionGroup.KeptOn"/>, and cancels the group's move to that node.</summary>
+internal sealed record ReplicaKept(int Group, string Node) : IRegionMessage, IVersionedCommand
+{
+    Feature? IVersionedCommand.RequiredFeature => Feature.KeptReplicas;
+}
+
+/// <summary>Undoes <see cref="ReplicaKept"/>.</summary>
+/// <param name="Group">The group's number.</param>
+/// <param name="Node">The node's name.</param>
+/// <param name="IsEmpty">True if the replica is known to have no data, so that its storage may be erased.</param>
+internal sealed record ReplicaReleased(int Group, string Node, bool IsEmpty) : IRegionMessage, IVersionedCommand
+{
+    Feature? IVersionedCommand.RequiredFeature => Feature.KeptReplicas;
+}
+
 /// <summary>An operator's command to pause or resume automatic moves. The reply is the plan.</summary>
 internal sealed record PauseMoves(bool IsHeld) : IRegionMessage;
 

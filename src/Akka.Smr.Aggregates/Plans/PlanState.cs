@@ -120,6 +120,8 @@ internal sealed record PlanState(RegionPlan Plan, [property: JsonPropertyName("T
         var groups = Plan.Groups.Select(group => group.MembersSinceRecovery.Any(forgotten.Contains)
             ? group with { MembersSinceRecovery = [.. group.MembersSinceRecovery.Except(forgotten)] }
             : group);
+        var names = removed.ConvertAll(static node => node.Name);
+        groups = groups.Select(group => group.KeptOn.Any(names.Contains) ? group with { KeptOn = [.. group.KeptOn.Except(names)] } : group);
         return WithNextPlan(Plan with { Nodes = [.. Plan.Nodes.Except(removed)], Groups = [.. groups] });
     }
 

@@ -66,9 +66,9 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
             if (HasOtherFounders(group, plan))
                 StopReplica(group.Number, plan.AddressesOf(group));
             var hasReplica = smr.HasReplica(groups.NameOf(group.Number));
-            if (group.RunsOn(settings.NodeName) && !hasReplica && group.Number != _orphans.Current)
+            if (group.StartsOn(settings.NodeName) && !hasReplica && group.Number != _orphans.Current)
                 TryStartReplica(group.Number, groups.ForReplica(group, plan), plan);
-            else if (hasReplica && !group.RunsOn(settings.NodeName) && plan.IsFounded && (group.Number > 0 || _isRegistered))
+            else if (hasReplica && !group.StartsOn(settings.NodeName) && plan.IsFounded && (group.Number > 0 || _isRegistered))
                 StopReplica(group.Number, plan.AddressesOf(group));
             else if (hasReplica && group.Number > 0 && !plan.AddressesOf(group).SequenceEqual(before.AddressesOf(group.Number)))
                 UpdateMembers(group.Number, groups.ForReplica(group, plan));

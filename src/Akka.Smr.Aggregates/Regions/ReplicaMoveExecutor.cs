@@ -28,6 +28,10 @@ internal sealed class ReplicaMoveExecutor(RegionGroups groups) : TimerActor
     private AddReplica? _addition;
     private string _node = "";
 
+    // True if the new member was superseded when this attempt began. If the attempt fails, that replica has kept its log.
+    private bool _isSuperseded;
+    private string? _refusal;
+
     // The leader may still have the request of a cancelled addition, which a removal withdraws.
     private bool _mustWithdraw = groups.Settings.Group.FollowMode == FollowMode.Moves;
 
@@ -57,6 +61,15 @@ internal sealed class ReplicaMoveExecutor(RegionGroups groups) : TimerActor
                 break;
             case RequestCompleted { About: Request.MoveLeadership, Result.IsDone: true } or RequestCompleted { About: Request.Withdraw }:
                 FindLeader();
+                break;
+            case RequestCompleted { About: Request.ReadNewMember } completed:
+                _isSuperseded = completed.Result.Value is GroupStatus { FaultKind: ReplicaFault.Superseded };
+                break;
+            case RequestCompleted { About: Request.ChangeMembers } completed when _isSuperseded:
+                ReportKeptReplica(completed.Result.Detail);
+                break;
+            case RequestCompleted { About: Request.ReportKeptReplica }:
+                Fail(_refusal ?? $"{_node} keeps a superseded replica.");
                 break;
             case RequestCompleted completed:
                 Fail(completed.Result.Detail ?? "The membership change failed without a reported reason.");
@@ -156,11 +169,25 @@ internal sealed class ReplicaMoveExecutor(RegionGroups groups) : TimerActor
         else if (isDone)
             _replyTo.Tell(_reply);
         else if (_addition is { } add)
-            _group.AddMember(add.Node, add.Address, leader, new ActorCompletion(Self, Request.ChangeMembers));
+            Add(add, leader);
         else if (status.Node == _node && status.Members.Count > 1)
             _group.MoveLeadership("", leader, new ActorCompletion(Self, Request.MoveLeadership));
         else
             _group.RemoveMember(_node, leader, new ActorCompletion(Self, Request.ChangeMembers));
+    }
+
+    private void Add(AddReplica add, string? leader)
+    {
+        _group.RequestStatus(add.Address, new ActorCompletion(Self, Request.ReadNewMember));
+        _group.AddMember(add.Node, add.Address, leader, new ActorCompletion(Self, Request.ChangeMembers));
+    }
+
+    /// <summary>The coordinator cancels this effect. Below its feature level, it rejects the report, and the addition is retried.</summary>
+    private void ReportKeptReplica(string? refusal)
+    {
+        _refusal = refusal;
+        var report = ProxyApi.Idempotent(new ReplicaKept(_addition!.Group, _node));
+        groups.Proxy(0, []).Submit(report, MessageKind.Command, new ActorCompletion(Self, Request.ReportKeptReplica));
     }
 
     private void Withdraw(string? leader)
@@ -176,6 +203,8 @@ internal sealed class ReplicaMoveExecutor(RegionGroups groups) : TimerActor
         ChangeMembers,
         MoveLeadership,
         Withdraw,
+        ReadNewMember,
+        ReportKeptReplica,
     }
 
     private enum Signal

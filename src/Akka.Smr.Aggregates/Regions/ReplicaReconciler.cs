@@ -18,6 +18,9 @@ internal sealed class ReplicaReconciler(
     // The numbers of the groups that did not recognize the local replica. A newly added replica may not know its membership yet, so only a
     // second observation is reported.
     private readonly HashSet<int> _unrecognized = [];
+
+    // The groups whose kept replica was not superseded in the last round. It may just have started, so only a second observation counts.
+    private readonly HashSet<int> _released = [];
     private TimeSpan _nextRoundAt;
 
     /// <summary>Starts the next round if it is due.</summary>
@@ -32,6 +35,11 @@ internal sealed class ReplicaReconciler(
             ProxyOf(check).RequestStatus(address, new ActorCompletion(region, check));
         }
 
+        var kept = plan.Groups.Where(group => group.KeptOn.Contains(settings.NodeName)).Select(static group => group.Number).ToList();
+        _released.IntersectWith(kept);
+        foreach (var number in kept)
+            groups.Proxy(number, plan.AddressesOf(number)).RequestStatus(address, new ActorCompletion(region, new KeptCheck(number)));
+
         if (SeedNodeAffinity.Of(plan, [.. settings.CoordinatorMembers.Select(static member => member.Name)], settings.NodeName) is { } move)
             SendToCoordinator(move, new ReplicaCheck(0, settings.NodeName));
     }
@@ -39,8 +47,10 @@ internal sealed class ReplicaReconciler(
     /// <summary>Handles a reply. Returns true if it answers a request from this class.</summary>
     public bool OnReply(RequestCompleted completed)
     {
+        if (completed is { About: KeptCheck kept, Result.Value: GroupStatus found })
+            OnKeptReplica(kept, found);
         if (completed.About is not ReplicaCheck check)
-            return false;
+            return completed.About is KeptCheck;
         if (completed.Result.Value is not GroupStatus status)
             return true;
         if (status.FaultKind == ReplicaFault.NotAMember)
@@ -61,6 +71,15 @@ internal sealed class ReplicaReconciler(
         return true;
     }
 
+    /// <summary>A kept replica may have dropped its log by itself, or an operator has discarded it or wiped the node.</summary>
+    private void OnKeptReplica(KeptCheck check, GroupStatus status)
+    {
+        if (status.FaultKind is ReplicaFault.Superseded or ReplicaFault.StorageDamaged)
+            _released.Remove(check.Group);
+        else if (!_released.Add(check.Group))
+            SendToCoordinator(new ReplicaReleased(check.Group, settings.NodeName, IsEmpty: false), check);
+    }
+
     /// <summary>
     /// Returns the member to which this node passes leadership. Transfers into and within <c>leader-zone</c> are left to the replicas, and
     /// none leaves that zone, so the two rules cannot undo each other.
@@ -70,10 +89,13 @@ internal sealed class ReplicaReconciler(
             ? settings.NodeName
             : group.Members[0];
 
-    private void SendToCoordinator(object command, ReplicaCheck check) =>
+    private void SendToCoordinator(object command, object check) =>
         coordinator.Submit(command, MessageKind.Command, new ActorCompletion(region, check));
 
     private IActorRef ProxyOf(ReplicaCheck check) => groups.Proxy(check.Group, [address]);
+
+    /// <summary>Identifies a request about a local replica that the plan lists in <see cref="RegionGroup.KeptOn"/>.</summary>
+    private sealed record KeptCheck(int Group);
 
     /// <summary>Identifies a request to a group's local replica.</summary>
     private sealed record ReplicaCheck(int Group, string PreferredLeader)

@@ -7,7 +7,10 @@ namespace Akka.Smr.Cli.Commands;
 internal static class DiscardCommands
 {
     public static Command Define(Verbs verbs) =>
-        new("discard", "Give up data that a recovery or a promotion has left behind.") { Replica(verbs), LostEvents(verbs) };
+        new("discard", "Give up data that a recovery or a promotion has left behind.")
+        {
+            Replica(verbs), Replicas(verbs), LostEvents(verbs),
+        };
 
     private static Command Replica(Verbs verbs)
     {
@@ -22,6 +25,21 @@ internal static class DiscardCommands
                 + "need them.");
             await call.Api.Post(Target.Group(name), "admin/discard-replica", new { Address = node, DiscardLostCommands = true });
             call.Printer.Done($"The replica of {name} at {node} is empty. Add it with smr members add, unless it belongs to a region.");
+        });
+    }
+
+    private static Command Replicas(Verbs verbs)
+    {
+        var region = Parameters.Region();
+        var node = Parameters.Name("node", "The name of the node, which the fault of its replicas names.");
+        const string Description = "Make a node drop all its superseded replicas of a region. Needs confirmation.";
+        return verbs.Create("replicas", Description, [region, node], async call =>
+        {
+            var (name, owner) = (call.Get(region), call.Get(node));
+            await call.Confirm(
+                $"This discards the commands and events of {name} that only {owner} has. Copy its storage first if you need them.");
+            var done = await call.Api.Post(Target.Region(name), "admin/discard-replicas", new { Node = owner, DiscardLostCommands = true });
+            call.Printer.Done($"Discarded: {done.Items("discarded").Count}. {owner} has no superseded replica of {name} any more.");
         });
     }
 

@@ -11,6 +11,7 @@ internal static partial class Remedies
         ["Recover"] = "smr recover",
         ["ResumeAfterRestore"] = "smr resume",
         ["DiscardSupersededReplica"] = "smr discard replica",
+        ["DiscardSupersededReplicas"] = "smr discard replicas",
         ["DiscardLostEvents"] = "smr discard lost-events",
         ["ReplaceDivergedState"] = "smr diverged replace-state",
         ["AcceptChangedResults"] = "smr diverged accept-results",
@@ -37,7 +38,7 @@ internal static partial class Remedies
     [GeneratedRegex(
         @"\b((Region|Smr)Client\.)?(?<name>InspectSurvivors|(?<=InspectSurvivors and )Recover|ResumeAfterRestore|ReplaceDivergedState"
         + @"|AcceptChangedResults|ReplicateDecisions|turning off BackupOptions\.RequireLeader|setting BackupOptions\.WithoutEvents"
-        + @"|BackupOptions\.Except|RetireRegion|setting acceptOpenTransactions|DiscardSupersededReplica|DiscardLostEvents"
+        + @"|BackupOptions\.Except|RetireRegion|setting acceptOpenTransactions|DiscardSupersededReplicas?|DiscardLostEvents"
         + @"|SiteClient\.(Status|Promote|Resume|SwitchOver|Rejoin)|RecoveryOptions\.Revision or PromotionOptions\.Revision"
         + @"|PromotionOptions\.(OtherSiteIsStopped|AcceptInconsistentCut|AcceptLossOfShards))\b")]
     private static partial Regex Method();

@@ -52,7 +52,7 @@ public sealed partial class SmrClient
     /// <summary>
     /// Makes a replica give up its data from before a recovery or a promotion, so that it can be added again. <b>The commands and events
     /// that only this replica has are lost</b>, so copy its storage first. Other groups on its node are not affected. The call is rejected
-    /// unless the replica is <see cref="ReplicaFault.Superseded"/> or corrupt, and the successor has a leader.
+    /// unless a successor has <see cref="ReplicaFault.Superseded"/> the replica's data, and has a leader.
     /// </summary>
     /// <param name="address">The address of the replica's node, which its fault names.</param>
     /// <param name="discardLostCommands">The operator's confirmation. It must be true.</param>

@@ -121,6 +121,9 @@ internal sealed record Feature(string Name, int Level)
     /// <summary>A recovery or a promotion records the terms of the log that it keeps, so that other logs can be compared with it.</summary>
     public static Feature ComparableForks { get; } = new("Recording the terms of a fork", 9);
 
+    /// <summary>A region's plan records the nodes that keep a superseded replica of a group, and moves that group elsewhere.</summary>
+    public static Feature KeptReplicas { get; } = new("Recording a superseded replica in a region's plan", 9);
+
     /// <summary><c>Persist</c> without events succeeds in a shard that replicates commands.</summary>
     public static Feature EmptyDecisions { get; } = new("Persisting no events", 9);
 

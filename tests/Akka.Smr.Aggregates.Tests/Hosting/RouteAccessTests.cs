@@ -18,7 +18,7 @@ public sealed class RouteAccessTests : IAsyncLifetime
     [
         "admin/discard-lost-events", "admin/discard-replica", "admin/import-etcd", "admin/ledger", "ledger",
         "admin/accept-results", "admin/recover", "admin/replicate-decisions", "admin/resume", "admin/retire", "aggregate", "backup",
-        "admin/discard-work", "admin/rebuild", "admin/retry-work", "set-aside",
+        "admin/discard-replicas", "admin/discard-work", "admin/rebuild", "admin/retry-work", "set-aside",
         "events", "journal", "survivors", "transactions", "site/promote", "site/rejoin", "site/resume", "site/switch-over",
     ];
 

@@ -95,17 +95,20 @@ public sealed class StoredPlanRules
         ("state-1",
             """{"Plan":{"Version":0,"Replicas":0,"IsHeld":false,"Nodes":[{"Name":"n1","Address":"a","Zone":"","IsLeaving":false,"""
             + """ "HeardAt":"00:00:00","IsDeparting":true,"IsOutOfTime":true,"IsLost":true}],"Groups":[{"Number":3,""".TrimStart()
-            + """ "Members":[],"Joining":null,"Leaving":null,"HasMoved":false,"IsLeavingEarly":true}],"Slices":[]},""".TrimStart()
+            + """ "Members":[],"Joining":null,"Leaving":null,"HasMoved":false,"KeptOn":["n4"],""".TrimStart()
+            + """ "IsLeavingEarly":true}],"Slices":[]},""".TrimStart()
             + """ "Terms":null,"BalanceAt":"00:00:01"}""".TrimStart(),
             new PlanState(
                 new RegionPlan
                 {
                     Nodes = [new RegionNode("n1", "a", "") { IsDeparting = true, IsOutOfTime = true, IsLost = true }],
-                    Groups = [new RegionGroup(3, []) { IsLeavingEarly = true }],
+                    Groups = [new RegionGroup(3, []) { KeptOn = ["n4"], IsLeavingEarly = true }],
                 },
                 null) { BalanceAt = TimeSpan.FromSeconds(1) }),
         ("plan-changed-1", "{}", new PlanChanged()),
         ("unplanned-1", """{"Group":3,"Node":"n4"}""", new UnplannedMember(3, "n4")),
+        ("replica-kept-1", """{"Group":3,"Node":"n4"}""", new ReplicaKept(3, "n4")),
+        ("replica-released-1", """{"Group":3,"Node":"n4","IsEmpty":true}""", new ReplicaReleased(3, "n4", IsEmpty: true)),
         ("alive-1", """{"Name":"n1"}""", new NodeAlive("n1")),
         ("news-1", """{"Plan":null,"IsPaused":true}""", new PlanUpdate(null) { IsPaused = true }),
         ("news-1", """{"Plan":null,"LastShard":103}""", new PlanUpdate(null) { LastShard = 103 }),

@@ -33,6 +33,8 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
         ["sent-off-1"] = typeof(ReplicaRemoved),
         ["disowned-1"] = typeof(ReplicaLost),
         ["unplanned-1"] = typeof(UnplannedMember),
+        ["replica-kept-1"] = typeof(ReplicaKept),
+        ["replica-released-1"] = typeof(ReplicaReleased),
         ["hold-1"] = typeof(PauseMoves),
         ["decisions-1"] = typeof(EnableDecisions),
         ["bootstrapped-1"] = typeof(RecordBootstraps),

@@ -34,12 +34,19 @@ internal sealed class SupersededReplicas(SmrClient client, CancellationToken can
             Check(own, address);
             var leader = await FindLeader(own, address).ConfigureAwait(false);
             var request = _inspect with { Step = RecoveryStep.Discard, Successor = leader.Group };
+            if (own.Stage == SurvivorStage.Running)
+                await Supersede().ConfigureAwait(false);
             var after = await Ask(request, address, HasFollowed).ConfigureAwait(false);
             return HasFollowed(after)
                 ? new SmrResult<bool> { Outcome = SmrOutcome.Done, Value = true }
                 : throw Rejected(SmrRejection.Unavailable, address, $"it has not finished. Call again. {after.Fault}");
 
             bool HasFollowed(SurvivorReport report) => SurvivorSet.IsUsable(report) && report.Group == leader.Group;
+
+            // A replica that has just started may not have met its successor yet.
+            Task Supersede() => leader.Group == own.Group
+                ? throw NotSuperseded(own, address)
+                : Ask(request with { Step = RecoveryStep.Supersede }, address, report => report.Fence.IsSuperseded || HasFollowed(report));
         }
         catch (SmrRejectedException rejected)
         {
@@ -52,8 +59,8 @@ internal sealed class SupersededReplicas(SmrClient client, CancellationToken can
     {
         if (own.Stage == SurvivorStage.Starting)
             throw Rejected(SmrRejection.Unavailable, address, $"it is still reading its storage. Call again. {own.Fault}");
-        if (own.Stage != SurvivorStage.Unusable && !own.Fence.IsSuperseded)
-            throw Rejected(SmrRejection.InvalidChange, address, $"no recovery or promotion has superseded it. {own.Fault}");
+        if (own.Stage is not (SurvivorStage.Unusable or SurvivorStage.Running) && !own.Fence.IsSuperseded)
+            throw NotSuperseded(own, address);
         if (own.SupportedLevel < Feature.ComparableForks.Level)
         {
             var needed = FeatureLevels.ReleaseOf(Feature.ComparableForks.Level);
@@ -70,13 +77,19 @@ internal sealed class SupersededReplicas(SmrClient client, CancellationToken can
             + "through one of their nodes.");
 
         bool Leads(SurvivorReport report) => report is { IsLeader: true, Stage: SurvivorStage.Running }
-            && (own.Group == default || report.Group.Succeeds(own.Group)) && report.Group.Epoch >= own.Fence.Epoch;
+            && (own.Group == default || report.Group.Succeeds(own.Group) || IsOfRunningGroup(report))
+            && report.Group.Epoch >= own.Fence.Epoch;
+
+        bool IsOfRunningGroup(SurvivorReport report) => own.Stage == SurvivorStage.Running && report.Group == own.Group;
     }
 
     private async Task<SurvivorReport> Ask(RecoveryRequest request, string address, Predicate<SurvivorReport> isSettled) =>
         await _recovery.Survey(request, [address], isSettled, needsOnlyOne: true).ConfigureAwait(false) is [var report, ..]
             ? report
             : throw Rejected(SmrRejection.Unavailable, address, "it has not answered. Start its node, or correct the address.");
+
+    private SmrRejectedException NotSuperseded(SurvivorReport own, string address) =>
+        Rejected(SmrRejection.InvalidChange, address, $"no recovery or promotion has superseded it. {own.Fault}");
 
     private SmrRejectedException Rejected(SmrRejection reason, string address, string why) =>
         new(reason, $"Cannot discard the replica of the group \"{client.Group}\" at {address}: {why}".TrimEnd());
