@@ -59,6 +59,7 @@ internal static class LeaseRunbooks
         else
         {
             run.Count("promotion by lease done");
+            run.Logs.Record(fork, old);
             SiteRunbooks.Record(run, fork, report);
             SiteRunbooks.RequireNoWrites(run, old, "two sites acknowledge");
             run.World.Network.All.Heal();

@@ -32,7 +32,7 @@ internal static class LostMajority
         run.Wait(random.Seconds(0, 0.6));
         var fork = run.BeginFork(ForkKind.Recovery, keptBefore);
         fleet.Stop(lost);
-        run.Logs.Record(fork);
+        run.Logs.Record(fork, run.Hosts);
         links.Reset().Heal();
 
         // A site needs a majority of its nodes.

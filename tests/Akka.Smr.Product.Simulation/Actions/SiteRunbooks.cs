@@ -93,6 +93,9 @@ internal static class SiteRunbooks
     {
         var (standbys, options) = (run.Fleet.Standbys, new PromotionOptions { OtherSiteIsStopped = true, Revision = fork.Revision });
         fork.EndedAt = run.World.Now;
+
+        // A promotion gives up the copies of a standby, but not the commands that a halted site has acknowledged.
+        run.Logs.Record(fork, isHalted ? run.Hosts : run.Fleet.Primaries);
         run.Faults.MayInterrupt(standbys, random, 4);
         if (random.Chance(0.2) && run.Admin.Any(standbys) is { IsRunning: true } second)
             _ = second.Smr.Site.Promote(options);
@@ -141,7 +144,7 @@ internal static class SiteRunbooks
         AwaitHalt(run, old);
         run.Faults.MayInterrupt(old, random, 1);
         for (var times = random.Pick([1, 1, 2]); times > 0; times--)
-            run.Admin.Do("rejoin", static host => host.Smr.Site.Rejoin(discardLostCommands: true), old);
+            Rejoin(run, old);
         run.CompleteFork(fork);
     }
 
@@ -157,8 +160,7 @@ internal static class SiteRunbooks
             var problems = string.Join(' ', status.Problems);
             if (!problems.Contains(nameof(SiteClient.Rejoin), StringComparison.Ordinal))
                 return run.Health.IsFollowing(status, since) ? null : $"{status.Role}. {problems}";
-            run.Logs.GiveUp(standbys);
-            run.Admin.Do("rejoin", static host => host.Smr.Site.Rejoin(discardLostCommands: true), standbys);
+            Rejoin(run, standbys);
             return problems;
         });
     }
@@ -170,6 +172,9 @@ internal static class SiteRunbooks
         var isAcknowledged = writes.Exists(static write => write is { IsCompleted: true, Result: true });
         run.Require(!isAcknowledged, check, $"The site {servers[0].Site} has acknowledged a command.");
     }
+
+    private static void Rejoin(ProductRun run, List<Host> site) =>
+        run.Logs.Rejoin(site, () => run.Admin.Do("rejoin", static host => host.Smr.Site.Rejoin(discardLostCommands: true), site));
 
     private static void AwaitHalt(ProductRun run, List<Host> old)
     {

@@ -1,3 +1,4 @@
+using Akka.Smr.Aggregates;
 using Akka.Smr.Product.Simulation.Checks;
 using Akka.Smr.Product.Simulation.Runner;
 
@@ -28,8 +29,10 @@ internal static class SupersededNodes
     {
         if (run.Groups.Contains(status.Group))
             run.Admin.AddToGroups(HostOf(run, status));
-        else
+        else if (run.Plan.Layout.IsHeld)
             run.Admin.Until("discard a replica", () => TryDiscard(run, status));
+        else
+            DiscardAll(run, status.Group.Split('.')[0], HostOf(run, status));
     }
 
     /// <summary>Returns null, or the reason why the call has failed.</summary>
@@ -41,6 +44,13 @@ internal static class SupersededNodes
             server, host => host.Smr.Client(status.Group).DiscardSupersededReplica(run.Fleet.AddressOf(server), true), out var result);
         run.Count(result.Value ? "superseded replica discarded" : "superseded replica not discarded");
         return refusal ?? (result.IsDone || result.Rejection == SmrRejection.InvalidChange ? null : result.Detail);
+    }
+
+    private static void DiscardAll(ProductRun run, string region, Host server)
+    {
+        run.Logs.GiveUp([server], region);
+        var discarded = run.Admin.Done("discard replicas", host => host.Smr.Region(region).DiscardSupersededReplicas(server.Name, true));
+        run.Count(discarded.Count > 0 ? "superseded replicas of a region discarded" : "superseded replica not discarded");
     }
 
     private static bool Advises(GroupStatus status, string text) =>

@@ -137,7 +137,7 @@ internal sealed class HealthWatch(ProductRun run)
         var shards = RegionExtension.Of(host.System).GroupsOf(part.Name);
         return await Task.WhenAll(plan.Groups.Where(static group => !group.IsUnused).Select(async group =>
         {
-            var members = servers.FindAll(server => group.Needs(server.Name));
+            var members = servers.FindAll(server => group.Needs(server.Name) || group.KeptOn.Contains(server.Name));
             var client = group.Number == 0 ? host.Smr.Client(shards.NameOf(0)) : shards.ClientOf(group.Number, plan);
             var seen = new GroupObservation(members, await Ask(client, members).ConfigureAwait(false))
             {

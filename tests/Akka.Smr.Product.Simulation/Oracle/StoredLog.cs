@@ -10,9 +10,15 @@ namespace Akka.Smr.Product.Simulation.Oracle;
 /// <param name="Group">The group's name.</param>
 /// <param name="Epoch">The epoch that has written it.</param>
 /// <param name="Last">Its last entry.</param>
-/// <param name="Committed">The index up to which its replica has stored that it is committed.</param>
-internal sealed record StoredLog(string Group, long Epoch, EntryId Last, long Committed)
+/// <param name="CommittedCommand">The index of its snapshot, or of a later command that its replica has stored as committed.</param>
+internal sealed record StoredLog(string Group, long Epoch, EntryId Last, long CommittedCommand)
 {
+    private static readonly EntryKind[] WithoutCommand =
+    [
+        EntryKind.Noop, EntryKind.Configuration, EntryKind.OpenSession, EntryKind.Receipt, EntryKind.MachineVersion,
+        EntryKind.DecisionsOn, EntryKind.AllUpgraded, EntryKind.FeatureLevel,
+    ];
+
     /// <summary>Returns the logs of a node that have readable records.</summary>
     public static List<StoredLog> AllOn(Host host)
     {
@@ -31,8 +37,17 @@ internal sealed record StoredLog(string Group, long Epoch, EntryId Last, long Co
     private static StoredLog? Of(string group, List<StoredRecord> records) =>
         records.FindLast(record => record.Group == records[^1].Group && record.Promises is not null) is { Promises: { } promises } last
         && !promises.IsRepairing
-            ? new StoredLog(group, last.Group.Epoch, promises.Floor, promises.Committed.Id.Index.Value)
+            ? new StoredLog(group, last.Group.Epoch, promises.Floor, LastCommandIn(records, promises.Committed.Id.Index))
             : null;
+
+    /// <summary>Of several entries that were written at one index, the last counts.</summary>
+    private static long LastCommandIn(List<StoredRecord> records, LogIndex committed)
+    {
+        var own = records.Where(record => record.Group == records[^1].Group).Select(static record => record.Record).ToList();
+        var commands = own.SelectMany(static record => record.Entries.ToArray()).Reverse().DistinctBy(static entry => entry.Index)
+            .Where(entry => entry.Index <= committed && !WithoutCommand.Contains(entry.Kind)).Select(static entry => entry.Index.Value);
+        return commands.Concat(own.Select(static record => record.Snapshot?.Id.Index.Value ?? 0)).Max();
+    }
 
     private static StoredRecord? RecordIn(byte[] row)
     {
