@@ -14,13 +14,13 @@ public sealed class ReleasedNameTests
         using Akka.Smr.Calls;
         using Akka.Smr.StateMachines;
 
-        /// <summary>Calls <see cref="Fail"/>.</summary>
+        /// <summary>Calls <see cref="StateMachineBase.Fail"/>.</summary>
         class Till : StateMachineActor<int>
         {
             public Till() : base(0) => Query<int>((_, kind) => kind > 0 ? Fail("closed") : this.Fail(kind, Environment.NewLine));
         }
 
-        /// <summary>Calls <see cref="Refuse"/>, as <see cref="AggregateTest.When"/> shows.</summary>
+        /// <summary>Calls <see cref="Aggregate{TState}.Refuse"/>, as <see cref="AggregateTest.When"/> shows.</summary>
         class Order : Aggregate<int>
         {
             public Order() => Command<int>((_, kind) => kind > 0 ? Refuse("closed") : this.Refuse(kind, Environment.NewLine));

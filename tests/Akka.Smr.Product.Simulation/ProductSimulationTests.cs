@@ -74,11 +74,16 @@ public sealed class ProductSimulationTests(ITestOutputHelper output)
         Plan.Parse("1002/1+1/stamps/split:2,cut-sites:3,promote:4"),
     ]);
 
-    [Fact]
-    public void Rebuilds_repair_a_wrong_handler_during_transfers_a_split_and_failovers() => Assert.Contains(
-        "state of version 2 compared",
-        AssertPass([Plan.Parse("1301/3/rebuilds/deploy:1,deploy:2,split:3,kill:4")]).Outcomes,
-        StringComparison.Ordinal);
+    [Theory]
+    [InlineData(1301, "history")]
+    [InlineData(1061002, "feeds")]
+    public void Rebuilds_repair_a_wrong_handler_during_transfers_a_split_and_failovers(int seed, string source)
+    {
+        var outcomes = AssertPass([Plan.Parse($"{seed}/3/rebuilds/deploy:1,deploy:2,split:3,kill:4")]).Outcomes;
+
+        Assert.Contains("state of version 2 compared", outcomes, StringComparison.Ordinal);
+        Assert.Contains($"rebuild from the {source}: Rebuilt", outcomes, StringComparison.Ordinal);
+    }
 
     [Fact]
     public void Rolling_updates_add_and_remove_groups_and_regions() => AssertPass(
