@@ -1,3 +1,5 @@
+#pragma warning disable RS0030 // The shards of a node share the windows, and call them from their own threads.
+
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Runtime.Timers;

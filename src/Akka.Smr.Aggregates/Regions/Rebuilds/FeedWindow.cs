@@ -1,3 +1,5 @@
+#pragma warning disable RS0030 // The shards of a node share the windows, and call them from their own threads.
+
 using Akka.Actor;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Serialization;
