@@ -78,7 +78,7 @@ public static class AkkaSmrAggregatesHostingExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         RegionSettingsValidator.CheckName(region);
-        PortCheck.Check(builder);
+        PortCheck.AddTo(builder);
         builder.AddHocon(options.ToConfig(region), HoconAddMode.Prepend);
         FallbackConfig.AddTo(builder);
         DepartureNotice.AddTo(builder);

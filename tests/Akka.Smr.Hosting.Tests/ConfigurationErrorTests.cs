@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Akka.Actor;
 using Akka.Cluster.Hosting;
 using Akka.Configuration;
 using Akka.Hosting;
@@ -24,6 +25,26 @@ public sealed class ConfigurationErrorTests
             hosts,
             $"Another process listens on 127.0.0.1:{port}: stop it, or give this node another port, as in WithRemoting(\"127.0.0.1\", "
             + $"{port + 1}), and in the list of members.");
+    }
+
+    [Fact]
+    public async Task Port_in_use_is_accepted_if_a_later_call_replaces_it()
+    {
+        await using var hosts = new TestHosts(1);
+        using var taken = new TcpListener(IPAddress.Loopback, hosts.PortOf(1));
+        taken.Start();
+
+        var host = await hosts.Start(1, akka => akka
+            .WithReplicatedActor<Account>("accounts", options =>
+            {
+                options.Members = hosts.Members;
+                options.DataFolder = hosts.FolderOf(0);
+            })
+            .WithRemoting("127.0.0.1", hosts.PortOf(0)));
+
+        var system = (ExtendedActorSystem)host.System();
+        Assert.Equal(hosts.PortOf(0), system.Provider.DefaultAddress.Port);
+        Assert.Null(Record.Exception(() => new Akka.Serialization.Serialization(system)));
     }
 
     [Fact]

@@ -10,13 +10,13 @@ namespace Akka.Smr.Hosting.Startup;
 /// <summary>Adds groups to Akka.Hosting's builder: those of the application, and each <see cref="PackageGroup"/>.</summary>
 internal static class GroupRegistration
 {
-    /// <summary>Checks a group's name and the node's port, and calls <see cref="Configure"/>.</summary>
+    /// <summary>Checks a group's name, adds the check of the node's port, and calls <see cref="Configure"/>.</summary>
     public static void AddGroup(this AkkaConfigurationBuilder builder, string name, ReplicatedActorProxyOptions options)
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(options);
         GroupSettingsValidator.CheckName(name);
-        PortCheck.Check(builder);
+        PortCheck.AddTo(builder);
         Configure(builder, name, options, _ => name);
     }
 

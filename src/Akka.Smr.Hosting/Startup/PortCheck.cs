@@ -2,6 +2,8 @@ using System.Net;
 using System.Net.Sockets;
 using Akka.Configuration;
 using Akka.Hosting;
+using Akka.Remote;
+using Akka.Serialization;
 using Akka.Shared;
 
 namespace Akka.Smr.Hosting.Startup;
@@ -12,15 +14,26 @@ internal static class PortCheck
     private const string Section = "akka.remote.dot-netty.tcp";
 
     /// <summary>
-    /// Throws a <see cref="ConfigurationException"/> that states the remedy if the port is in use. A DNS host name is not checked.
+    /// Runs the check when the configuration is final, and before Akka.Remote binds. The only hook at that moment is the callback of a
+    /// <see cref="SerializationSetup"/>. An actor system has only one, so an application with its own gets Akka's error instead.
     /// </summary>
-    /// <param name="builder">The builder, with the application's configuration so far.</param>
-    public static void Check(AkkaConfigurationBuilder builder)
+    public static void AddTo(AkkaConfigurationBuilder builder)
     {
-        if (TestNodeSetup.IsIn(builder))
+        if (builder.Setups.OfType<SerializationSetup>().Any())
             return;
-        var config = builder.Configuration.GetOrElse(Config.Empty);
-        var port = config.GetInt($"{Section}.port");
+        builder.AddSetup(SerializationSetup.Create(static system =>
+        {
+            // An application may create a further Serialization later, when the port is its own.
+            if (system.Serialization is null && system.Provider is IRemoteActorRefProvider && !TestNodeSetup.IsIn(system))
+                Check(system.Settings.Config);
+            return [];
+        }));
+    }
+
+    /// <summary>Throws an exception that states the remedy if the port is in use. A DNS host name is not checked.</summary>
+    private static void Check(Config config)
+    {
+        var port = config.GetStringList("akka.remote.enabled-transports").Contains(Section) ? config.GetInt($"{Section}.port") : 0;
         if (port == 0 || AddressOf(config.GetString($"{Section}.hostname", "")) is not { } address)
             return;
         using var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Actor.Setup;
-using Akka.Hosting;
 
 namespace Akka.Smr.Hosting.Startup;
 
@@ -8,6 +7,4 @@ namespace Akka.Smr.Hosting.Startup;
 internal sealed class TestNodeSetup : Setup
 {
     public static bool IsIn(ActorSystem system) => system.Settings.Setup.Get<TestNodeSetup>().HasValue;
-
-    public static bool IsIn(AkkaConfigurationBuilder builder) => builder.Setups.OfType<TestNodeSetup>().Any();
 }
