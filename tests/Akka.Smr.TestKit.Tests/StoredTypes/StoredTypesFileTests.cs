@@ -101,8 +101,10 @@ public sealed class StoredTypesFileTests : IDisposable
     {
         File.WriteAllText(FilePath, $"{With("  Amount: decimal\n", "")}accept {Prefix}Pay.Amount\n");
 
-        var line = Assert.Throws<StoredTypesException>(Check).Message.Split(Environment.NewLine)[^1];
+        var message = Assert.Throws<StoredTypesException>(Check).Message;
 
+        var line = message.Split(Environment.NewLine)[^1];
+        Assert.Contains("rejected as NotYetHandled. That is safe, so accept this change unless", message, StringComparison.Ordinal);
         Assert.Equal($"accept {Prefix}Pay.Amount in requests", line);
         File.AppendAllText(FilePath, $"{line}\n");
         Check();

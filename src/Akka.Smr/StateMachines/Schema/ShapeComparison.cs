@@ -115,15 +115,18 @@ internal abstract class ShapeComparison(TypeDescription recorded, TypeDescriber 
     // Nodes reject such a request only if its sender is strict, and the check knows neither the senders nor the feature level.
     private void ReportIgnoredMembers(TypeShape before, TypeShape now)
     {
+        var timers = code.Versions[0].IsHosted
+            ? ""
+            : " An actor also needs a new version if an existing command fills the member in a timer's message.";
         foreach (var name in SkippedIn(before, now))
         {
             // The subject is its own, so that its accept line does not cover a harm to stored data.
             Report(
                 before, $"{name} in requests",
-                $"{before.Name} has the new member {name}. During the deployment, a node with the previous code answers a command or "
-                + "query without that value, unless the group has feature level 9 and the sender hosts it or sets strict-requests = on. "
-                + "Accept this change if that holds, if callers fill the member only after the deployment, or if no result depends on it. "
-                + "An actor also needs a new version if an existing command fills the member in a timer's message.");
+                $"{before.Name} has the new member {name}. During the deployment, a request that fills it is rejected as NotYetHandled. "
+                + "That is safe, so accept this change unless a node that has only a proxy lacks strict-requests = on, or a feature level "
+                + "below 9 is held. In those cases the previous code would ignore the value, so accept it only if callers fill the member "
+                + $"after the deployment, or if no result depends on it.{timers}");
         }
     }
 
