@@ -140,9 +140,10 @@ internal sealed class ProxyRouting
     /// <summary>Sends a message to every known replica.</summary>
     public void Broadcast(ISmrMessage message)
     {
+        var withoutPlugin = ClusterObservations.Of(_system).WithoutPlugin;
         foreach (var address in Finder.Candidates)
         {
-            if (Replicas.At(address) is { } replica)
+            if (Replicas.At(address) is { } replica && !withoutPlugin.Contains(replica.Path.Address))
                 MessageBatcher.Of(_system).Tell(replica, message, _proxy);
         }
     }

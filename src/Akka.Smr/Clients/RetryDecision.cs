@@ -28,6 +28,8 @@ internal enum NextStep : byte
 /// </summary>
 internal static class RetryDecision
 {
+    private const string NoLeaderAdvice = $"That is normal until enough nodes have started. {RecoveryAdvice.Text}";
+
     /// <summary>
     /// Evaluates the reply to an attempt that has already been removed from the request's open attempts. <paramref name="result"/> is set
     /// for <see cref="NextStep.Finish"/>.
@@ -155,7 +157,7 @@ internal static class RetryDecision
                     "The request was never sent: it timed out while queued after too many other requests.",
                     leader,
                     retryAfter),
-            _ => Results.Rejected(SmrRejection.NoLeader, $"No leader was found in time. {request.Fault ?? RecoveryAdvice.Text}", leader),
+            _ => Results.Rejected(SmrRejection.NoLeader, $"No leader was found in time. {request.Fault ?? NoLeaderAdvice}", leader),
         };
     }
 

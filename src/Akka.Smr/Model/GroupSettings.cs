@@ -363,6 +363,9 @@ public sealed record GroupSettings
     /// <summary>If true, the group is a shard of a region, which logs one line for many shards instead of one for each.</summary>
     internal bool IsShard { get; init; }
 
+    /// <summary>True for a region's coordinator group, whose state machine is not the application's.</summary>
+    internal bool IsCoordinator => Region.Length > 0 && !IsShard;
+
     /// <summary>The messages that may exceed <see cref="MaxCommandBytes"/>; null for none.</summary>
     internal ExemptMessages? ExemptMessages { get; init; }
 

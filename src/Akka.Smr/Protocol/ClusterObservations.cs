@@ -15,6 +15,17 @@ internal sealed class ClusterObservations : IExtension
     private readonly ConcurrentDictionary<RestoreTarget, bool> _existed = new();
     private readonly ConcurrentDictionary<(RestoreTarget Part, Address Node), bool> _denials = new();
     private volatile ImmutableSortedSet<string> _departed = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
+    private volatile ImmutableHashSet<Address> _withoutPlugin = [];
+
+    /// <summary>
+    /// The nodes that have just been found not to run Akka.Smr, and that would log a warning for each of its messages. It is kept only
+    /// while a group of this node waits for its first start.
+    /// </summary>
+    public ImmutableHashSet<Address> WithoutPlugin
+    {
+        get => _withoutPlugin;
+        set => _withoutPlugin = value;
+    }
 
     /// <summary>The addresses of the voters of this node's groups that have left the cluster in order, and have not returned.</summary>
     public ImmutableSortedSet<string> Departed
@@ -47,6 +58,7 @@ internal sealed class ClusterObservations : IExtension
     /// <summary>Forgets a node's replies, because another process may take its address.</summary>
     public void Forget(Address node)
     {
+        WithoutPlugin = WithoutPlugin.Remove(node);
         foreach (var key in _denials.Keys.Where(key => key.Node == node))
             _denials.TryRemove(key, out _);
     }

@@ -16,6 +16,9 @@ internal sealed class ClusterObserver : TimerActor
 {
     private const int MaxDoublings = 5;
 
+    // A node without Akka.Smr gets no messages until a survey has found that it has started it.
+    private const int MaxDoublingsWithoutPlugin = 3;
+
     private static readonly TimeSpan FirstInterval = TimeSpan.FromMilliseconds(125);
     private static readonly TimeSpan SurveyTimeout = TimeSpan.FromSeconds(2);
 
@@ -116,6 +119,7 @@ internal sealed class ClusterObserver : TimerActor
                 _pending.ForEach(part => _observations.Record(part, node, reply));
         }
 
+        _observations.WithoutPlugin = [.. (_surveyed ?? []).Where(node => !replies.ContainsKey(node))];
         _surveyed = null;
         _pending.RemoveAll(_observations.HasExisted);
         ScheduleSurvey();
@@ -124,7 +128,13 @@ internal sealed class ClusterObserver : TimerActor
     private void ScheduleSurvey()
     {
         if (_pending.Count == 0)
+        {
+            _observations.WithoutPlugin = [];
             return;
+        }
+
+        if (!_observations.WithoutPlugin.IsEmpty)
+            _doublings = Math.Min(_doublings, MaxDoublingsWithoutPlugin);
         Timers.StartSingleTimer(Signal.SurveyDue, Backoff.Doubled(FirstInterval, _doublings));
         _doublings = Math.Min(_doublings + 1, MaxDoublings);
     }

@@ -185,9 +185,11 @@ internal sealed class SlotKeeper : TimerActor
     private void OnUnreadable(string failure)
     {
         _expiry.Reset();
-        Publish(
-            $"This node cannot use the slots in the database: {failure.TrimEnd('.')}. If {_settings.JournalPluginId} has "
-            + $"auto-initialize = off, create the table {SlotJournal.Table} as docs/reference/follow-cluster.md shows.");
+        var plugin = _settings.JournalPluginId;
+        var remedy = Context.System.Settings.Config.GetBoolean($"{plugin}.auto-initialize", true)
+            ? "It keeps trying. If this lasts, check the database and the connection string."
+            : $"{plugin} has auto-initialize = off, so create the table {SlotJournal.Table} as docs/reference/follow-cluster.md shows.";
+        Publish($"This node cannot use the slots in the database: {failure.TrimEnd('.')}. {remedy}");
         SurveyLater();
     }
 

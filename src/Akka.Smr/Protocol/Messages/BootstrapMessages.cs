@@ -1,3 +1,4 @@
+using Akka.Event;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
@@ -15,7 +16,7 @@ namespace Akka.Smr.Protocol.Messages;
 /// The group to which its storage belongs, because the replica is a member, was removed, or was told that the group exists; the default for
 /// none. The replica ignores any other group.
 /// </param>
-internal sealed record BootstrapHello(string GroupName, Member Self, bool MayBootstrap, GroupId Group) : ISmrMessage
+internal sealed record BootstrapHello(string GroupName, Member Self, bool MayBootstrap, GroupId Group) : ISmrMessage, IDeadLetterSuppression
 {
     /// <summary>
     /// The highest feature level that the replica can read, whether or not its node holds a lower one; zero from the preview.
@@ -107,7 +108,7 @@ internal sealed record GetIdentity(string GroupName) : ISmrMessage
 /// <param name="GroupName">The group's name.</param>
 /// <param name="Group">The sender's group id.</param>
 /// <param name="Member">The sender's member name.</param>
-internal sealed record GetGroupId(string GroupName, GroupId Group, string Member) : ISmrMessage;
+internal sealed record GetGroupId(string GroupName, GroupId Group, string Member) : ISmrMessage, IDeadLetterSuppression;
 
 /// <summary>The answer to a <see cref="GetGroupId"/>.</summary>
 /// <param name="GroupName">The group's name.</param>

@@ -1,3 +1,4 @@
+using Akka.Event;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
@@ -73,7 +74,7 @@ internal sealed record QueryBatch(ReadConsistency Consistency, IReadOnlyList<Req
 }
 
 /// <summary>Asks a replica for its <see cref="GroupDescription"/>.</summary>
-internal sealed record DescribeGroup(string Group) : ISmrMessage;
+internal sealed record DescribeGroup(string Group) : ISmrMessage, IDeadLetterSuppression;
 
 /// <summary>
 /// The information that a proxy needs about a group: the command and query types of the state machine, the members' addresses, the leader

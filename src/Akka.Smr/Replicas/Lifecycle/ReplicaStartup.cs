@@ -123,6 +123,9 @@ internal sealed class ReplicaStartup
         };
         if (!hasGroup)
         {
+            // The search may wait for a rollout, which a stale fault would halt. A failed restore stays reported while it is retried.
+            if (_host.Health.Fault == ReplicaFault.DiskFault && _host.Settings.RestoreFrom.Length == 0)
+                _host.Health.Recover();
             _search = new GroupSearch(_host, blank, _inspection!, _restoreCheck, Complete);
             _search.Start(_expected);
             return;

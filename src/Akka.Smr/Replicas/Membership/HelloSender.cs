@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Protocol;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Runtime.Timers;
 using Akka.Smr.Transport.Batching;
@@ -18,7 +19,8 @@ internal sealed class HelloSender(ReplicaContext host)
     /// <summary>Sends a hello to all expected members, and returns the delay until the next round.</summary>
     public TimeSpan SendRound(BootstrapProtocol bootstrap)
     {
-        foreach (var peer in AddressesOf(bootstrap))
+        var withoutPlugin = ClusterObservations.Of(host.Context.System).WithoutPlugin;
+        foreach (var peer in AddressesOf(bootstrap).Where(peer => !withoutPlugin.Contains(peer)))
             Send(bootstrap, peer);
         var interval = host.Settings.IntroductionInterval;
         var delay = RetryBudget.Of(host.Context.System).Reserve(host.Clock, interval, limit: 16 * interval);

@@ -4,6 +4,7 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
+using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Replicas.Upgrades;
@@ -290,7 +291,8 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation, IActorR
         if (wait == _lastWait)
             return;
         _lastWait = wait;
-        _host.Log.Info(
+        _host.Log.Write(
+            _host.Settings.IsCoordinator ? LogLevel.DebugLevel : LogLevel.InfoLevel,
             "Group {0} stays with version {1} of its state machine until these members can run a newer one: {2}.",
             _host.Settings.Name,
             ActiveVersion,

@@ -3,6 +3,7 @@ using Akka.Event;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Platforms;
 using Akka.Smr.StateMachines.Pipeline;
 
@@ -229,7 +230,8 @@ internal sealed class EntryApplier(
         var at = _entries.Position.At;
         context.Speculator?.Clear();
         rollback.Begin(rollback.TakeBase(at.Index));
-        context.Log.Info(
+        context.Log.Write(
+            _settings.IsCoordinator ? LogLevel.DebugLevel : LogLevel.InfoLevel,
             "Group {0} runs version {1} of its state machine since entry {2}.", _settings.Name, context.Versions.ActiveVersion, at);
         reporter.ReportVersion();
     }
