@@ -63,14 +63,14 @@ internal static class RivalCalls
         InterruptSwitchOver(run);
         var first = run.BeginFork(ForkKind.Promotion, TimeSpan.Zero);
         fleet.Stop(fleet.Hosts.FindAll(host => host.Site == fleet.Primary));
-        Promote(run, random, first);
+        Promote(run, random, first, SiteRole.TakingOver);
         run.Faults.AwaitEnd();
         run.Probe.WriteMany(1);
 
         var second = run.BeginFork(ForkKind.Promotion, keptBefore);
         fleet.Stop(fleet.Hosts.FindAll(host => host.Site == fleet.Primary));
         fleet.Start(fleet.Hosts.FindAll(host => host.Site == fleet.Standby));
-        Promote(run, random, second);
+        Promote(run, random, second, SiteRole.HandingOver);
         run.Faults.AwaitEnd();
 
         fleet.Start(givenUp);
@@ -83,7 +83,7 @@ internal static class RivalCalls
             run.Admin.Until("the site halts", () => kept.Find(static host => !HasRole(host, SiteRole.Halted))?.Name);
             var third = run.BeginFork(ForkKind.Promotion, keptBefore);
             (fleet.Primary, third.Previous, second) = (fleet.Standby, second, third);
-            SiteRunbooks.Promote(run, random, second, isHalted: true);
+            SiteRunbooks.Promote(run, random, second, SiteRole.Halted);
         }
 
         fleet.Start(fleet.Hosts.FindAll(host => host.IsClient && host.Site == fleet.Standby));
@@ -106,14 +106,14 @@ internal static class RivalCalls
     });
 
     /// <summary>The clocks of the whole site may be wrong by an hour or more, which the sites must notice when they meet.</summary>
-    private static void Promote(ProductRun run, SeededRandom random, Fork fork)
+    private static void Promote(ProductRun run, SeededRandom random, Fork fork, SiteRole role)
     {
         var servers = run.Fleet.Standbys;
         var error = TimeSpan.FromHours(random.Pick([0, 0, 1, -1]) * random.Seconds(1, 2));
         run.Note($"clocks are wrong by {error}");
         fork.Revision = run.RevisionOfFork(error);
         servers.ForEach(host => host.Node.Clock.Skew(error));
-        SiteRunbooks.Promote(run, random, fork, isHalted: true);
+        SiteRunbooks.Promote(run, random, fork, role);
         servers.ForEach(static host => host.Node.Clock.Skew(TimeSpan.Zero));
     }
 }

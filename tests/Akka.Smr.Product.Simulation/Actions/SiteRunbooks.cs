@@ -73,7 +73,7 @@ internal static class SiteRunbooks
 
         var second = run.BeginFork(ForkKind.Promotion, keptBefore);
         fleet.Wipe(fleet.Primaries);
-        Promote(run, random, second, isHalted: true);
+        Promote(run, random, second, SiteRole.Halted);
         FailBack(run, random, second);
         return true;
     }
@@ -89,13 +89,18 @@ internal static class SiteRunbooks
     }
 
     /// <summary>Promotes the standby of a stopped primary. Only a halted site or a single replica may lack a consistent cut.</summary>
-    public static void Promote(ProductRun run, SeededRandom random, Fork fork, bool isHalted = false)
+    public static void Promote(ProductRun run, SeededRandom random, Fork fork) => Promote(run, random, fork, SiteRole.Standby);
+
+    /// <summary>Promotes a site that has had the given role, which is <see cref="SiteRole.TakingOver"/> during a switch-over.</summary>
+    public static void Promote(ProductRun run, SeededRandom random, Fork fork, SiteRole role)
     {
         var (standbys, options) = (run.Fleet.Standbys, new PromotionOptions { OtherSiteIsStopped = true, Revision = fork.Revision });
+        var mayLackCut = role != SiteRole.Standby;
         fork.EndedAt = run.World.Now;
 
-        // A promotion gives up the copies of a standby, but not the commands that a halted site has acknowledged.
-        run.Logs.Record(fork, isHalted ? run.Hosts : run.Fleet.Primaries);
+        // A promotion gives up the copies of a standby, but not the commands that its site has acknowledged as the primary.
+        var hasCopies = role is SiteRole.Standby or SiteRole.TakingOver;
+        run.Logs.Record(fork, hasCopies ? run.Fleet.Primaries : run.Hosts);
         run.Faults.MayInterrupt(standbys, random, 4);
         if (random.Chance(0.2) && run.Admin.Any(standbys) is { IsRunning: true } second)
             _ = second.Smr.Site.Promote(options);
@@ -103,8 +108,8 @@ internal static class SiteRunbooks
         run.Admin.Until("promote", () =>
         {
             var refusal = run.Admin.Try(run.Admin.Any(standbys), host => host.Smr.Site.Promote(options), out report);
-            fork.MayMissNodes |= refusal is not null || isHalted;
-            if ((isHalted || standbys.Count == 1)
+            fork.MayMissNodes |= refusal is not null || mayLackCut;
+            if ((mayLackCut || standbys.Count == 1)
                 && refusal?.Contains(nameof(options.AcceptInconsistentCut), StringComparison.Ordinal) == true)
                 options = options with { AcceptInconsistentCut = true };
             if (options.AcceptInconsistentCut && refusal?.Contains(nameof(options.AcceptLossOfShards), StringComparison.Ordinal) == true)
