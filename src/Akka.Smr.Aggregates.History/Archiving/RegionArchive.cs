@@ -86,14 +86,7 @@ internal sealed class RegionArchive(Smr smr, string region)
     }
 
     /// <summary>Returns the clients of all shards that may have events, by number.</summary>
-    public async Task<Dictionary<int, SmrClient>> Shards(CancellationToken cancellation)
-    {
-        var plan = await ValueOf(smr.Region(region).Plan(cancellation), cancellation).ConfigureAwait(false);
-        if (!plan.IsFounded)
-            throw new SmrRejectedException(SmrRejection.Unavailable, $"The region \"{region}\" has not started yet. Try again later.");
-        return plan.Shards.Where(static group => !group.IsUnused).Select(static group => group.Number).Except(plan.AbandonedShards)
-            .ToDictionary(static number => number, number => _groups.ClientOf(number, plan));
-    }
+    public Task<Dictionary<int, SmrClient>> Shards(CancellationToken cancellation) => RegionFeeds.Of(smr, region, cancellation);
 
     /// <summary>Repeats a call that changes nothing while a group is unavailable, for at most the given time; null for no limit.</summary>
     public Task WhenAvailable(Func<Task> call, TimeSpan? limit, CancellationToken cancellation)
