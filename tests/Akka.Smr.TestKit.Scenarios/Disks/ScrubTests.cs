@@ -294,7 +294,7 @@ public sealed class ScrubTests
         Assert.StartsWith(finding, storage.Scrub!.Findings[0], StringComparison.Ordinal);
     }
 
-    private sealed class Rows : TableStateMachine
+    internal sealed class Rows : TableStateMachine
     {
         public Rows()
         {

@@ -1,3 +1,5 @@
+using Akka.Actor;
+using Akka.Smr.Storage.Tables;
 using Xunit;
 using static Akka.Smr.TestKit.Scenarios.Recovery.RecoveryWorld;
 
@@ -50,6 +52,43 @@ public sealed class SupersededReplicaTests
         Return(group);
 
         Assert.Null(group.Await(group["n3"].AddMember("n1", Old)).Detail);
+    });
+
+    [Fact]
+    public void Old_member_keeps_lost_commands_that_only_its_copied_tables_have() => SimulatedWorld.Run(8, world =>
+    {
+        var group = new SimulatedGroup(world, Name, Props.Create<Disks.ScrubTests.Rows>(), ["n1", "n2", "n3", "n4", "n5"]);
+        group.Start();
+        group.Ask<int>("n1", new Note(1), Long);
+        Checkpoint("n1");
+        Array.ForEach(["n1", "n3"], node => world[node].Crash());
+        group.Ask<int>("n2", new Note(2), Long);
+        Checkpoint("n2");
+        Array.ForEach(["n2", "n4", "n5"], node => world[node].Crash());
+
+        // The tables are ahead of the log, as after a copy whose source has gone on writing.
+        using (ITableFile source = FileOf("n2"), copy = FileOf("n1"))
+            copy.Write(file => Checkpoints.Seal(file, TableSummary.Of(source)!, Checkpoints.RootOf(source)));
+        group.Start("n3");
+        world.RunUntil(At("n3").Recover(world.RunUntil(At("n3").InspectSurvivors(), Long), Confirmed), Long);
+        group.Start("n1");
+        world.RunFor(TimeSpan.FromSeconds(5));
+
+        Assert.False(world.RunUntil(At("n3").AddMember("n1", Old), Long).IsDone);
+
+        var fault = world.RunUntil(At("n1").Status(), Long).Fault;
+        Assert.True(fault?.Contains("cannot show that it has all", StringComparison.Ordinal), fault);
+
+        SmrClient At(string node) => Smr.Get(world[node].System).Client(Name);
+
+        ITableFile FileOf(string node) => world[node].Disk.Tables.Open(Assert.Single(world[node].Disk.Tables.List()), cacheBytes: 0);
+
+        void Checkpoint(string node)
+        {
+            world.RunFor(TimeSpan.FromSeconds(2));
+            Assert.True(world.RunUntil(At(node).TakeSnapshot(), Long).IsDone);
+            world.RunFor(TimeSpan.FromSeconds(2));
+        }
     });
 
     [Fact]
