@@ -46,7 +46,11 @@ internal sealed record StoredLog(string Group, long Epoch, EntryId Last, long Co
         var own = records.Where(record => record.Group == records[^1].Group).Select(static record => record.Record).ToList();
         var commands = own.SelectMany(static record => record.Entries.ToArray()).Reverse().DistinctBy(static entry => entry.Index)
             .Where(entry => entry.Index <= committed && !WithoutCommand.Contains(entry.Kind)).Select(static entry => entry.Index.Value);
-        return commands.Concat(own.Select(static record => record.Snapshot?.Id.Index.Value ?? 0)).Max();
+
+        // A fork's first snapshot adds no command. If none follows, the next fork reports the index before that snapshot.
+        var snapshots = own.Select(static record => record.Snapshot?.Id ?? default)
+            .Where(static id => id.Term.Value % RestoreIndexGap.TermGap != 0).Select(static id => id.Index.Value);
+        return commands.Concat(snapshots).DefaultIfEmpty().Max();
     }
 
     private static StoredRecord? RecordIn(byte[] row)
