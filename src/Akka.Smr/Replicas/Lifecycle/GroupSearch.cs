@@ -219,8 +219,9 @@ internal sealed class GroupSearch(
 
         // A member that is configured to join may share a database with the other members.
         var earlierUse = Joins ? null : _earlierUse;
+        var isAddedByRegion = host.Settings.IsShard || (host.Settings.IsCoordinator && host.Settings.FollowCluster);
         host.Log.Write(
-            host.Settings.IsShard ? LogLevel.DebugLevel : LogLevel.WarningLevel,
+            isAddedByRegion ? LogLevel.DebugLevel : LogLevel.WarningLevel,
             "Group {0} exists as {1} and has no member with this storage id. Member {2} is inactive until it is added as a new member. "
             + "If its storage was lost, add it again under the same name. {3} {4}",
             host.Settings.Name, group, host.Settings.NodeName, RecoveryAdvice.Text, earlierUse ?? "");
