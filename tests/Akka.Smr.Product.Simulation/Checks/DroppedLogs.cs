@@ -60,7 +60,10 @@ internal sealed class DroppedLogs(ProductRun run)
     private static bool IsKept(Host host, StoredLog log) =>
         StoredLog.AllOn(host).Exists(now => (now.Group, now.Epoch) == (log.Group, log.Epoch));
 
-    /// <summary>A log that ends in the term of a command, and not before it, has that command (§3.5).</summary>
+    /// <summary>
+    /// A log that ends in the term of a command, and not before it, has that command (§3.5). Rival forks have the same terms, but begin at
+    /// different indexes.
+    /// </summary>
     private string? LostCommandIn(StoredLog log, Fork fork)
     {
         const long Terms = Protocol.Records.RestoreIndexGap.TermGap;
@@ -71,7 +74,7 @@ internal sealed class DroppedLogs(ProductRun run)
         if (fork.Kind == ForkKind.Recovery && log.Last.Term.Value / Terms != kept.Term / Terms)
             return null;
         var write = run.Probe.Writes.FirstOrDefault(one => one is { Result: { IsDone: true } result } && one.Group == log.Group
-            && result.Term == log.Last.Term.Value && result.Index <= log.Last.Index.Value
+            && result.Term == log.Last.Term.Value && result.Index > log.ForkedAt && result.Index <= log.Last.Index.Value
             && (result.Index > kept.Index || result.Term > kept.Term));
         return write is not null ? $"the acknowledged command {write.Number}"
             : log.CommittedCommand > kept.Index ? $"the committed entry {log.CommittedCommand}"

@@ -19,6 +19,9 @@ internal sealed record StoredLog(string Group, long Epoch, EntryId Last, long Co
         EntryKind.DecisionsOn, EntryKind.AllUpgraded, EntryKind.FeatureLevel,
     ];
 
+    /// <summary>The index at which a fork has begun this log; zero if none has, or if that record is trimmed.</summary>
+    public long ForkedAt { get; init; }
+
     /// <summary>Returns the logs of a node that have readable records.</summary>
     public static List<StoredLog> AllOn(Host host)
     {
@@ -38,7 +41,15 @@ internal sealed record StoredLog(string Group, long Epoch, EntryId Last, long Co
         records.FindLast(record => record.Group == records[^1].Group && record.Promises is not null) is { Promises: { } promises } last
         && !promises.IsRepairing
             ? new StoredLog(group, last.Group.Epoch, promises.Floor, LastCommandIn(records, promises.Committed.Id.Index))
+            {
+                ForkedAt = SnapshotsIn(records).FirstOrDefault(IsFirstOfFork).Index.Value,
+            }
             : null;
+
+    private static IEnumerable<EntryId> SnapshotsIn(List<StoredRecord> records) =>
+        records.Where(record => record.Group == records[^1].Group).Select(static record => record.Record.Snapshot?.Id).OfType<EntryId>();
+
+    private static bool IsFirstOfFork(EntryId snapshot) => snapshot.Term.Value % RestoreIndexGap.TermGap == 0;
 
     /// <summary>Of several entries that were written at one index, the last counts.</summary>
     private static long LastCommandIn(List<StoredRecord> records, LogIndex committed)
@@ -48,8 +59,7 @@ internal sealed record StoredLog(string Group, long Epoch, EntryId Last, long Co
             .Where(entry => entry.Index <= committed && !WithoutCommand.Contains(entry.Kind)).Select(static entry => entry.Index.Value);
 
         // A fork's first snapshot adds no command. If none follows, the next fork reports the index before that snapshot.
-        var snapshots = own.Select(static record => record.Snapshot?.Id ?? default)
-            .Where(static id => id.Term.Value % RestoreIndexGap.TermGap != 0).Select(static id => id.Index.Value);
+        var snapshots = SnapshotsIn(records).Where(static id => !IsFirstOfFork(id)).Select(static id => id.Index.Value);
         return commands.Concat(snapshots).DefaultIfEmpty().Max();
     }
 
