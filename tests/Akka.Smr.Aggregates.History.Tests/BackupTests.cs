@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Persistence.Query;
+using Akka.Smr.Aggregates.History.Archiving;
 using Akka.Smr.Persistence;
 using Xunit;
 
@@ -77,6 +78,24 @@ public sealed class BackupTests : IDisposable
         Assert.Contains("notes.2", (await Assert.ThrowsAsync<SmrInvalidPositionException>(nodes.Current)).Message);
         Assert.Equal([2], await nodes.History.SkipLostEvents(nodes.Deadline));
         await nodes.Current();
+    }
+
+    [Fact]
+    public async Task History_of_a_purged_region_still_has_all_events_after_a_restore()
+    {
+        await using var nodes = new HistoryNodes(more: "shards = 1").Start();
+        await nodes.Send("a", new Write("1"));
+        await nodes.Current();
+        await Polling.Until("the feed is trimmed", () => nodes.History.Purge(nodes.Deadline), static report => report.IsComplete);
+        await nodes.Retry(() => nodes.Smr.Region(HistoryNodes.Region).Backup(RegionFile));
+        await nodes.Send("a", new Write("2"));
+        await nodes.Current();
+        await nodes.Retry(() => nodes.Smr.Client("history").Backup(JournalFile));
+
+        await Restore(nodes, journal: JournalFile);
+        Assert.Equal([1], await nodes.Retry(() => nodes.History.SkipLostEvents(nodes.Deadline)));
+
+        Assert.False(await new MissedEvents(new RegionArchive(nodes.Smr, HistoryNodes.Region)).Exist(nodes.Deadline));
     }
 
     [Fact]

@@ -45,10 +45,15 @@ internal sealed class MissedEvents(RegionArchive archive)
 
         // A shard may trim what an archiver stores meanwhile, so the journal must be read last.
         var state = await archive.State(cancellation).ConfigureAwait(false);
-        return
-        [
-            .. shards.Keys.Zip(probes, static (number, probe) => new ArchivePosition { Feed = number, Offset = probe.First - 1 })
-                .Where(trimmed => trimmed.Offset > state.PositionIn(trimmed.Feed).Offset),
-        ];
+        var trimmed = new List<ArchivePosition>();
+        foreach (var ((number, shard), probe) in shards.Zip(probes))
+        {
+            // An empty feed also begins after the numbers that a fork has skipped, and those had no events.
+            var stored = state.PositionIn(number).Offset;
+            if (probe.First - 1 > stored && await shard.NearestPosition(stored, 0, cancellation).ConfigureAwait(false) > stored)
+                trimmed.Add(new ArchivePosition { Feed = number, Offset = probe.First - 1 });
+        }
+
+        return trimmed;
     }
 }
