@@ -49,6 +49,15 @@ public sealed class DiscardRuleTests
         Assert.Equal(DiscardReason.AwaitsTables, Decide(Prefix with { HasUnreadTables = true }, Recorded).Reason);
     }
 
+    [Fact]
+    public void Empty_log_is_dropped_unless_its_tables_are_ahead_of_the_fork()
+    {
+        var empty = new LocalLog(Earlier, default(EntryId));
+
+        Assert.True(Decide(empty, Recorded).Discards);
+        Assert.False(Decide(empty.WithTablesAt(500), Recorded).Discards);
+    }
+
     [Theory]
     [InlineData(0, true)]
     [InlineData(22, true)]

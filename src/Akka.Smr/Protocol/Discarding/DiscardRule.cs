@@ -20,7 +20,7 @@ internal static class DiscardRule
     {
         if (!successor.Succeeds(own.Group))
             return new(successor.Id == own.Group.Id ? DiscardReason.NoSuccessor : DiscardReason.OtherGroup);
-        if (own.Last?.Index == LogIndex.Zero)
+        if (own.Last?.Index == LogIndex.Zero && own.Committed == LogIndex.Zero)
             return new(DiscardReason.Contained);
         if (consent.IsMember || consent.IsNamed || IsWaived(own.Group, successor, ancestry, consent))
             return new(DiscardReason.GivenUp);

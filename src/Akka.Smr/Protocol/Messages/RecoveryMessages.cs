@@ -1,3 +1,4 @@
+using Akka.Event;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
@@ -30,7 +31,7 @@ internal enum RecoveryStep : byte
 /// Asks a replica to start a step of a recovery unless it has done so. The replica always answers at once with a
 /// <see cref="SurvivorReport"/>, and the sender repeats the request until a report shows that the step is complete.
 /// </summary>
-internal sealed record RecoveryRequest(string GroupName, RecoveryStep Step) : ISmrMessage
+internal sealed record RecoveryRequest(string GroupName, RecoveryStep Step) : ISmrMessage, IDeadLetterSuppression
 {
     /// <summary>The successor's id.</summary>
     public GroupId Successor { get; init; }
