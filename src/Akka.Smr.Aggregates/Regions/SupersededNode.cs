@@ -66,7 +66,12 @@ internal sealed class SupersededNode(SmrClient coordinator, RegionGroups groups,
     {
         var isStartedForThis = !group.StartsOn(node.Name);
         if (isStartedForThis && await Execute(new ReplicaKept(group.Number, node.Name)).ConfigureAwait(false) is { IsDone: false } refused)
-            return new SmrResult<bool> { Outcome = SmrOutcome.Rejected, Rejection = SmrRejection.Unavailable, Detail = refused.Detail };
+        {
+            // Below the level of that command, a node erases the shards that have moved away by itself.
+            return refused.Rejection == SmrRejection.NotYetHandled
+                ? new SmrResult<bool> { Outcome = SmrOutcome.Done }
+                : new SmrResult<bool> { Outcome = SmrOutcome.Rejected, Rejection = SmrRejection.Unavailable, Detail = refused.Detail };
+        }
 
         // The node starts the replica when it gets the plan.
         var client = group.Number == 0 ? coordinator : groups.ClientOf(group.Number, plan);

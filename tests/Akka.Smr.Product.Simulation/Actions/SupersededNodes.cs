@@ -29,8 +29,6 @@ internal static class SupersededNodes
     {
         if (run.Groups.Contains(status.Group))
             run.Admin.AddToGroups(HostOf(run, status));
-        else if (run.Plan.Layout.IsHeld)
-            run.Admin.Until("discard a replica", () => TryDiscard(run, status));
         else
             DiscardAll(run, status.Group.Split('.')[0], HostOf(run, status));
     }
