@@ -5,6 +5,7 @@ using Akka.Cluster.Hosting;
 using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Remote.Hosting;
+using Akka.Serialization;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Xunit;
 
@@ -45,6 +46,30 @@ public sealed class ConfigurationErrorTests
         var system = (ExtendedActorSystem)host.System();
         Assert.Equal(hosts.PortOf(0), system.Provider.DefaultAddress.Port);
         Assert.Null(Record.Exception(() => new Akka.Serialization.Serialization(system)));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Check_of_the_port_does_not_displace_a_serializer_of_the_application(bool isInSetup)
+    {
+        await using var hosts = new TestHosts(1);
+
+        var host = await hosts.Start(0, akka =>
+        {
+            akka.WithReplicatedActor<Account>("accounts", options =>
+            {
+                options.Members = hosts.Members;
+                options.DataFolder = hosts.FolderOf(0);
+            });
+            _ = isInSetup
+                ? akka.AddSetup(SerializationSetup.Create(system => [SerializerDetails.Create("own", Create(system), [typeof(Uri)])]))
+                : akka.WithCustomSerializer("own", [typeof(Uri)], Create);
+        });
+
+        Assert.IsType<NullSerializer>(host.System().Serialization.FindSerializerForType(typeof(Uri)));
+
+        static Serializer Create(ExtendedActorSystem system) => new NullSerializer(system);
     }
 
     [Fact]
