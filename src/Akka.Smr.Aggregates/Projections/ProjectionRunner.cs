@@ -139,7 +139,7 @@ internal sealed class ProjectionRunner(ProjectionContext context)
         }
 
         var next = new ProjectionRow(Projection.Version, source.Key, context.Random.NextLong(), marks) { Runner = Id };
-        context.Log.Info("{0} changes from version {1} to {2}, and reads {3}.", Projection.Subject, row.Version, next.Version, source.Key);
+        context.Log.Info("{0} begins version {1}, and reads {2}.", Projection.Subject, next.Version, source.Key);
         await context.Store.Reset(next, cancellation).ConfigureAwait(false);
     }
 
