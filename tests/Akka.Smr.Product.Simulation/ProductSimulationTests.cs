@@ -53,7 +53,7 @@ public sealed class ProductSimulationTests(ITestOutputHelper output)
     [Fact]
     public void Projections_get_each_event_once_through_splits_and_faults_and_stop_after_a_lossy_promotion()
     {
-        var outcomes = AssertPass([Plan.Parse("1401/1+1/projections/split:1,crash:2,merge:3,cut-sites:4,promote:5")]).Outcomes;
+        var outcomes = AssertPass([Plan.Parse("1403/1+1/projections/split:1,crash:2,merge:3,cut-sites:4,promote:5")]).Outcomes;
 
         Assert.Contains("wait for a projection checked", outcomes, StringComparison.Ordinal);
         Assert.Contains("projection stopped by a fork", outcomes, StringComparison.Ordinal);

@@ -10,7 +10,7 @@ public sealed class StoredTypesRules
 {
     private const string? Safe = null;
     private const string Retyped = "may not hold every stored value";
-    private const string Ignored = "answers a command or query without that value";
+    private const string Ignored = "the previous code would ignore the value";
     private const string NeedsVersion = "needs a new [StateMachineVersion]";
 
     [Theory]
