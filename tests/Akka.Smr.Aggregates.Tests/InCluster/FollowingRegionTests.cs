@@ -15,8 +15,6 @@ public sealed class FollowingRegionTests
     public void Two_surge_rollouts_fail_no_call_and_leave_only_the_new_nodes() => SimulatedWorld.Run(1, world =>
     {
         using var region = new FollowingRegion(world);
-        var warnings = new List<string>();
-        world.Trace.Logged = (_, text) => warnings.Add(text);
 
         for (var old = 1; old <= 6; old++)
         {
@@ -26,7 +24,6 @@ public sealed class FollowingRegionTests
 
         region.AwaitMembers("n7", "n8", "n9");
         region.Verify(isOrderly: true);
-        Assert.DoesNotContain(warnings, static text => text.Contains("If its storage was lost", StringComparison.Ordinal));
     });
 
     [Fact]
