@@ -14,9 +14,9 @@ namespace Akka.Smr.Tests.Serialization;
 /// <summary>Samples of every message type that is serialized. Each field is set in one sample and unset in another.</summary>
 internal static class Samples
 {
-    private static readonly GroupId Group = new(new Guid("00112233-4455-6677-8899-aabbccddeeff"), 3);
+    public static readonly GroupId Group = new(new Guid("00112233-4455-6677-8899-aabbccddeeff"), 3);
     private static readonly Identity Ann = new(new MemberId(0x1122334455667788), new StorageId(-2));
-    private static readonly Identity Bob = new(new MemberId(7), new StorageId(0x7766554433221100));
+    public static readonly Identity Bob = new(new MemberId(7), new StorageId(0x7766554433221100));
     private static readonly EntryId At = new(new LogIndex(300), new Term(5));
 
     public static SnapshotMeta Snapshot { get; } = new(
@@ -321,51 +321,7 @@ internal static class Samples
         new SnapshotPiece(new byte[100]),
         new SnapshotManifest(Snapshot, [new PieceSummary(64 << 10, ulong.MaxValue), new PieceSummary(1, 0)]),
         new SnapshotList([new KnownSnapshot(new SnapshotName(Ann.Storage, At.Index), 5)]),
-
-        // Optional fields that are present but empty, and strings and numbers of various lengths.
-        new GroupDescription("", [default(HandledType) with { TypeName = "" }], [""], "", int.MaxValue) { Fault = "" },
-        new DescribeGroup(""),
-        new LeaderKnown("größe", long.MaxValue, "n", ""),
-        new SnapshotChunk(default, default, default, default, 0, default),
-        new SnapshotChunkReceived(default, default, default, default, 0, false),
-        new DigestReport("", LogIndex.Zero, default),
-        new CheckCommandSupport(Group, -1, new byte[200]),
-        new CommandSupportResponse(Group, Bob, -1, new string('ß', 100)),
-        new BootstrapHello(
-            "bank",
-            new Member(Identity.None, MemberRole.OutgoingVoter, MemberKind.Full, Member.MaxPriority, new string('a', 200)),
-            false,
-            Group),
-        new BootstrapCompleted(
-            "", new SnapshotMeta(default, default, Raft.Membership.Configuration.Create([]), default, -1, default, 0, 0)),
-        new GetIdentity(""),
-        new GetGroupId("", default, ""),
-        new StatusReport(new GroupStatus
-        {
-            Group = "größe",
-            Node = "",
-            Role = "Follower",
-            Term = long.MaxValue,
-            Leader = "",
-            CommitIndex = -1,
-            Members = [new GroupMember("", "", ""), new GroupMember("n1", new string('a', 200), "witness")],
-            Fault = "",
-            SnapshotFault = "",
-            Lease = new LeaseTerms(TimeSpan.Zero, TimeSpan.Zero),
-        }),
-        new DigestAnswer(new StateDigest(-1, "", "", "")),
-        new GetLog(LogIndex.Zero, new LogIndex(long.MaxValue)),
-        new LogDescription([]),
-        new LogDescription([new LogLine(0, 0, "", 0), new LogLine(-1, long.MaxValue, new string('c', 200), 1)]),
-        new TransferLeadership(""),
-        new ChangeMembership(MembershipStep.Add, "", ""),
-        new ChangeLease(new LeaseTerms(TimeSpan.Zero, TimeSpan.FromTicks(1))),
-        new AdministrationDone(false, false, new string('e', 200), ""),
-        StorageIdentity.Of("größe", Bob),
-        HighWaterMark.Of(default, long.MaxValue),
-        new SnapshotPiece(default),
-        new SnapshotManifest(Snapshot, []),
-        new SnapshotManifest(Snapshot, [default, new PieceSummary(int.MaxValue, 1)]),
+        .. EdgeSamples.All,
         new ReadEvents(3, ReadEvents.FromOldest, TimeSpan.FromSeconds(1)),
         new ReadEvents(0, 0, TimeSpan.Zero),
         new ReadEvents(4, 9, TimeSpan.Zero) { ChecksPosition = true, Subscription = "mailer" },
