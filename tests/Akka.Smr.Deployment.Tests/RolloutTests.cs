@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -102,7 +103,12 @@ public sealed class RolloutTests(ITestOutputHelper output)
 
             // A spare raises no alarm, and describes the group like any other node.
             var spare = pods.Pods[^1];
-            var status = await RunTool(spare, "status", "--wait");
+
+            // The status has the leader's view, which includes a new node only after the next survey.
+            var status = await Polling.Until(
+                "the leader knows the spare",
+                () => RunTool(spare, "status", "--wait"),
+                static text => Regex.IsMatch(text, "till: Follows the cluster.* Spares: "));
             Assert.Matches($@"till: Follows the cluster.*{summary}\. Spares: 127.0.0.1:{spare.RemotingPort}\.", status);
             Assert.Matches($"wallets: Follows the cluster.*{summary}", status);
             Assert.Contains("akka.smr.till.live is Healthy", await spare.Checks());
