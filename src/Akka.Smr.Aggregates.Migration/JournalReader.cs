@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Persistence;
 using Akka.Persistence.Query;
+using Akka.Smr.Storage.Journal;
 using Akka.Streams;
 
 namespace Akka.Smr.Aggregates.Migration;
@@ -16,7 +17,9 @@ internal sealed class JournalReader(ActorSystem system, ICurrentEventsByPersiste
     private const int PageEvents = 500;
 
     private readonly IMaterializer _materializer = system.Materializer();
-    private readonly IActorRef? _journal = plugin is null ? null : Akka.Persistence.Persistence.Instance.Apply(system).JournalFor(plugin);
+    private readonly IActorRef? _journal = plugin is null
+        ? null
+        : Akka.Persistence.Persistence.Instance.Apply(system).JournalFor(ReplayFilters.ForImport(system.Settings, plugin));
 
     public IAsyncEnumerable<StoredEvent> ReadAfter(string persistenceId, long after, CancellationToken cancellationToken) =>
         _journal is null ? Query(persistenceId, after, cancellationToken) : Recover(persistenceId, after, cancellationToken);

@@ -66,6 +66,22 @@ public abstract class ActorMigrationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Actor_that_has_returned_to_a_node_keeps_all_its_events()
+    {
+        const string Sql = "akka.persistence.journal.sql";
+        foreach (var (node, number) in new[] { (_old, 1), (_new, 2), (_old, 3), (_old, 4) })
+        {
+            var write = new AtomicWrite(new Persistent(new WasPutIn(1), number, "account-ann", writerGuid: $"incarnation {number}"));
+            await Akka.Persistence.Persistence.Instance.Apply(node).JournalFor(Sql)
+                .Ask<WriteMessagesSuccessful>(replyTo => new WriteMessages([write], replyTo, 0), Patience, default);
+        }
+
+        Assert.Equal(4, await _migration.Finish("account-ann"));
+
+        Assert.Equal(0.04m, await Balance("ann"));
+    }
+
+    [Fact]
     public async Task Actors_are_moved_while_they_go_on_and_nothing_is_lost()
     {
         string[] ids = ["account-ann", "account-bob", "account-eve", "other-1"];

@@ -4,6 +4,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
+using Akka.Smr.Model.Settings;
 
 namespace Akka.Smr.TestKit.Storage;
 
@@ -15,6 +16,7 @@ namespace Akka.Smr.TestKit.Storage;
 internal sealed class SimulatedJournal(Config config) : AsyncWriteJournal
 {
     private readonly DiskCalls _calls = new(Context.System, config);
+    private readonly bool _isShared = config.GetBoolean(FollowModes.SharedKey);
 
     /// <summary>The writes in progress, each with the readers that wait for it.</summary>
     private readonly List<(string PersistenceId, List<TaskCompletionSource> Waiting)> _inFlight = [];
@@ -117,7 +119,9 @@ internal sealed class SimulatedJournal(Config config) : AsyncWriteJournal
         {
             foreach (var stored in (IEnumerable<IPersistentRepresentation>)write.Payload)
             {
-                var row = new StoredRow(false, stored.Timestamp, stored.WriterGuid, _calls.Encode(stored.Payload)).Write();
+                // Akka.Persistence.Sql stores an id of the running plugin, instead of the actor's.
+                var writer = _isShared ? $"{_calls.Process}" : stored.WriterGuid;
+                var row = new StoredRow(false, stored.Timestamp, writer, _calls.Encode(stored.Payload)).Write();
                 rows.Add(new RowChange(RowChangeKind.Insert, stored.PersistenceId, stored.SequenceNr, row));
             }
 

@@ -85,6 +85,21 @@ public class PluginImportTests
         Assert.Equal(3, (await journals.Events(Replicated, "text")).Count);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Events_of_an_actor_that_has_returned_to_a_node_are_all_copied(bool hasAdapters)
+    {
+        await using var journals = await Start(hocon: hasAdapters ? AdaptersOf(Sql) + AdaptersOf(Replicated) : "");
+        foreach (var text in new[] { "a1", "a2", "a3" })
+            await journals.Run(Sql, "a", new Add([text]));
+        await journals.Execute("UPDATE journal SET writer_uuid = 'another node' WHERE sequence_number = 2");
+
+        var result = await JournalImport.FromPlugin(journals.System, SourceOf(journals)).Finish();
+
+        Assert.Equal(3, result.VerifiedEvents);
+    }
+
     [Fact]
     public async Task Import_refuses_a_missing_adapter_a_lossy_serializer_and_a_begun_SQL_import()
     {

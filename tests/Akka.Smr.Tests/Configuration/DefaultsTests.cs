@@ -34,7 +34,7 @@ public sealed class DefaultsTests : IAsyncLifetime
     [Fact]
     public void The_manual_lists_every_changed_setting_with_both_values()
     {
-        var filter = (Plugin: "journal", Key: InstanceDefaults.ReplayFilterMode, Value: "fail");
+        var filter = (Plugin: "journal", Key: "replay-filter.mode", Value: "fail");
         var expected = Leaves(SmrDefaults.Config.Root, "")
             .Select(key => Row(key, Text(AkkaDefaults, key), Text(SmrDefaults.Config, key)))
             .Concat(InstanceDefaults.Breakers.Append(filter).Select(setting => Row(

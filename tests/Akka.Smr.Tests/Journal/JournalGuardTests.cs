@@ -29,14 +29,6 @@ public sealed class JournalGuardTests : ActorSystemTest
     public void A_journal_and_a_store_in_databases_are_accepted() => Check("", Settings);
 
     [Theory]
-    [InlineData("repair-by-discard-old")]
-    [InlineData("off")]
-    [Hazard(50)]
-    public void Replay_filter_mode_other_than_fail_is_refused(string mode) => Assert.StartsWith(
-        $"own.replay-filter.mode is '{mode}'",
-        Assert.Throws<ConfigurationException>(() => JournalGuard.CheckReplayFilter($"own.replay-filter.mode = {mode}", "own")).Message);
-
-    [Theory]
     [InlineData("akka.persistence.journal.inmem")]
     [InlineData("akka.persistence.journal.faithless")]
     [Hazard(45)]

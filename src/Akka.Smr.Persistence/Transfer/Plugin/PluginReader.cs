@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Akka.Persistence;
+using Akka.Smr.Storage.Journal;
 using Akka.Streams;
 
 namespace Akka.Smr.Persistence.Transfer.Plugin;
@@ -22,7 +23,8 @@ internal sealed class PluginReader
     {
         (_system, _source, _cancellation) = (system, source, cancellation);
         var persistence = Akka.Persistence.Persistence.Instance.Apply(system);
-        _journal = persistence.JournalFor(WithoutAdapters(system.Settings, source.JournalPluginId));
+        var asStored = WithoutAdapters(system.Settings, source.JournalPluginId);
+        _journal = persistence.JournalFor(ReplayFilters.ForImport(system.Settings, asStored));
         _snapshots = source.SnapshotPluginId is { } plugin ? persistence.SnapshotStoreFor(plugin) : null;
     }
 

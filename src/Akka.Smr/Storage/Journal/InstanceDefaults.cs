@@ -5,9 +5,6 @@ namespace Akka.Smr.Storage.Journal;
 /// <summary>The settings in which a group's journal and snapshot store differ from Akka.NET's defaults.</summary>
 internal static class InstanceDefaults
 {
-    /// <summary>The key of a journal's replay filter mode.</summary>
-    public const string ReplayFilterMode = "replay-filter.mode";
-
     private static readonly Config AkkaDefaults = Persistence.Persistence.DefaultConfig();
 
     /// <summary>
@@ -21,10 +18,6 @@ internal static class InstanceDefaults
         ("journal", "circuit-breaker.reset-timeout", "1 s"),
         ("snapshot-store", "circuit-breaker.reset-timeout", "1 s"),
     ];
-
-    /// <summary>Two writers of one journal mean that a member runs twice. The replica must stop instead of dropping events.</summary>
-    public static Config ReplayFilter(Config config, string journalId) =>
-        config.HasPath($"{journalId}.{ReplayFilterMode}") ? Config.Empty : $"{journalId}.{ReplayFilterMode} = fail";
 
     /// <summary>The circuit breaker settings that the application has not set for the instance or in Akka's fallbacks.</summary>
     public static Config CircuitBreakers(Config config, string journalId, string snapshotsId)

@@ -6,8 +6,8 @@ using Akka.Smr.Runtime.Names;
 namespace Akka.Smr.Storage.Journal;
 
 /// <summary>
-/// Rejects, at start-up, storage that cannot keep a replica's acknowledged data: a volatile journal, a journal that repairs itself by
-/// dropping events, and a snapshot store in the working directory.
+/// Rejects, at start-up, storage that cannot keep a replica's acknowledged data: a volatile journal, and a snapshot store in the
+/// working directory.
 /// </summary>
 internal static class JournalGuard
 {
@@ -37,19 +37,6 @@ internal static class JournalGuard
     /// <summary>Returns the settings of a group that decide whether its storage passes.</summary>
     public static (string, string, bool, bool) InputsOf(GroupSettings settings) =>
         (settings.JournalPluginId, settings.SnapshotPluginId, settings.AllowVolatileJournal, settings.AllowLocalSnapshotStore);
-
-    /// <summary>Throws <see cref="ConfigurationException"/> unless the replay filter of a group's journal instance is fail.</summary>
-    public static void CheckReplayFilter(Config config, string id)
-    {
-        var mode = config.GetString($"{id}.replay-filter.mode", "");
-        if (mode != "fail")
-        {
-            throw new ConfigurationException(
-                $"{id}.replay-filter.mode is '{mode}' and must be fail: any other mode drops or delivers the interleaved events of "
-                + $"two writers, " +
-                "so a replica would continue with a corrupt journal.");
-        }
-    }
 
     /// <summary>Throws <see cref="ConfigurationException"/> if an instance of the embedded journal or store has no folder.</summary>
     public static void CheckFolders(Config config, GroupSettings settings)

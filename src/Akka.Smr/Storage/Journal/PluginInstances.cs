@@ -35,7 +35,7 @@ internal static class PluginInstances
     /// </summary>
     public static GroupSettings DeclareAndValidate(ExtendedActorSystem system, GroupSettings settings)
     {
-        var key = (typeof(PluginInstances), InstanceNameOf(system, settings), JournalGuard.InputsOf(settings));
+        var key = (typeof(PluginInstances), InstanceNameOf(system, settings), JournalGuard.InputsOf(settings), settings.FollowMode);
         var (journalId, snapshotsId) = ConfigCache.Get(system, key, _ =>
         {
             // The user's settings under the instance's own id override the plugin's, so the merged result is validated.
@@ -43,7 +43,7 @@ internal static class PluginInstances
             JournalGuard.Check(system.Settings.Config, own);
             JournalGuard.CheckFolders(system.Settings.Config, own);
             EmbeddedAppender.CheckSettings(system.Settings.Config, own.JournalPluginId);
-            JournalGuard.CheckReplayFilter(system.Settings.Config, own.JournalPluginId);
+            ReplayFilters.Check(system.Settings.Config, own);
             JournalRoundTripCheck.Check(system, own.JournalPluginId);
             return (own.JournalPluginId, own.SnapshotPluginId);
         });
@@ -60,7 +60,7 @@ internal static class PluginInstances
             InstanceOf(config, PluginOf(config, settings.SnapshotPluginId, SnapshotStore), $"{Instances}.{name}.snapshot-store");
 
         // Each injection reloads Akka's serializers, and a thousand groups may share one instance.
-        var sections = InstanceDefaults.ReplayFilter(config, journalId);
+        var sections = ReplayFilters.DefaultFor(config, settings, journalId);
         if (!config.HasPath($"{journalId}.class") || !config.HasPath($"{snapshotsId}.class"))
         {
             if (name != OwnNameOf(settings) && OwnSettingsOf(config, settings) is not null)

@@ -84,6 +84,22 @@ public sealed class FormerHolderTests
     });
 
     [Fact]
+    public void Journal_of_a_slot_that_has_returned_to_a_node_opens_on_the_next_one() => SimulatedWorld.Run(5, world =>
+    {
+        var cluster = new SlotWorld(world, size: 1) { Settings = "akka.smr.group.raft.trailing-entries = 1000" };
+        cluster.Add("first").AwaitMembers("first").Write("first").Add("second");
+        world["first"].Disk.Stall();
+        cluster.AwaitMembers("second").Write("second");
+        world["first"].Disk.Resume();
+        world.RunUntil(world["second"].Leave(), Long);
+        cluster.AwaitMembers("first").Write("first").Add("third");
+
+        world.RunUntil(world["first"].Leave(), Long);
+
+        cluster.AwaitMembers("third").AssertHasAllWrites("third");
+    });
+
+    [Fact]
     public void Late_deletion_of_a_storage_id_by_an_erasure_does_not_reach_the_successor() => SimulatedWorld.Run(4, world =>
     {
         var cluster = new SlotWorld(world, size: 1).Add("a1").AwaitMembers("a1").Write("a1");
