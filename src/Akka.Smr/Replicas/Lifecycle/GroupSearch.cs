@@ -184,7 +184,8 @@ internal sealed class GroupSearch(
 
     private void TryBootstrap()
     {
-        if (_verdict.Step == StartupStep.WaitForSite)
+        // A node that has learned of a promotion sends its hello to those that are still standbys.
+        if (_verdict.Step is StartupStep.WaitForSite or StartupStep.Follow)
             return;
         var before = _bootstrap.BlockingReason;
         var founded = _bootstrap.TryBootstrap(host.Random.NextGuid);
