@@ -55,12 +55,22 @@ internal sealed record StoredLog(string Group, long Epoch, EntryId Last, long Co
     private static long LastCommandIn(List<StoredRecord> records, LogIndex committed)
     {
         var own = records.Where(record => record.Group == records[^1].Group).Select(static record => record.Record).ToList();
-        var commands = own.SelectMany(static record => record.Entries.ToArray()).Reverse().DistinctBy(static entry => entry.Index)
-            .Where(entry => entry.Index <= committed && !WithoutCommand.Contains(entry.Kind)).Select(static entry => entry.Index.Value);
+        var indexes = own.SelectMany(static record => record.Entries.ToArray()).Reverse().DistinctBy(static entry => entry.Index)
+            .ToLookup(static entry => !WithoutCommand.Contains(entry.Kind), static entry => entry.Index.Value);
+        var commands = indexes[true].Where(index => index <= committed.Value);
+        var withoutCommand = indexes[false].ToHashSet();
 
         // A fork's first snapshot adds no command. If none follows, the next fork reports the index before that snapshot.
-        var snapshots = SnapshotsIn(records).Where(static id => !IsFirstOfFork(id)).Select(static id => id.Index.Value);
+        var forkStarts = SnapshotsIn(records).Where(IsFirstOfFork).Select(static id => id.Index.Value);
+        var snapshots = SnapshotsIn(records).Select(id => LastPossibleCommand(id.Index.Value)).Except(forkStarts);
         return commands.Concat(snapshots).DefaultIfEmpty().Max();
+
+        long LastPossibleCommand(long index)
+        {
+            while (withoutCommand.Contains(index))
+                index--;
+            return index;
+        }
     }
 
     private static StoredRecord? RecordIn(byte[] row)
