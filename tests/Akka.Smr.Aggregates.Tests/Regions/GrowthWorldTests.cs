@@ -86,6 +86,18 @@ public sealed class GrowthWorldTests
     });
 
     [Fact]
+    public void Shard_merges_although_the_list_of_its_slices_exceeds_the_size_limit() => SimulatedWorld.Run(3, world =>
+    {
+        var region = StartRegion(world, nodes: 3, "group.max-command-bytes = 1500");
+        region.Ask<int>(IdIn(700), new Add(1));
+
+        region.RunAdmin(region => region.Merge(2, 1));
+
+        region.Until(plan => plan.SlicesOf(1).Count == Slices.Count, TimeSpan.FromMinutes(1));
+        Assert.Equal([1], region.Ask<History>(IdIn(700), new GetHistory()).Numbers);
+    });
+
+    [Fact]
     public void Node_with_a_stale_plan_finds_a_new_shard_for_every_kind_of_query() => SimulatedWorld.Run(4, world =>
     {
         var region = StartRegion(world, nodes: 4, "beacon-interval = 20 s, away-after = 1 m, replace-after = 1 h");

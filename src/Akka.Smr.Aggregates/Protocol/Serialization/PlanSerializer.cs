@@ -126,10 +126,10 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
     private static readonly Type[] SliceListTypes =
     [
         typeof(Holdings), typeof(AssignSlices), typeof(AssignForkedSlices), typeof(RecordFindings), typeof(FinishRecovery),
-        typeof(RecoveryState),
+        typeof(RecoveryState), typeof(AdvanceHandover), typeof(HandoverProgress), typeof(HandoverCompleted),
     ];
 
-    /// <summary>The messages that have a value for each slice. Backups, recoveries and the operations of sites need them.</summary>
+    /// <summary>The messages that have a value for each slice. Handovers, backups, recoveries and sites need them.</summary>
     public static ExemptMessages SliceLists { get; } = new(Id, Array.ConvertAll(SliceListTypes, static type => Manifests[type]));
 
     public static JsonSerializerOptions JsonOptions { get; } =

@@ -181,7 +181,7 @@ internal sealed class EffectExecutor : TimerActor
             return;
         }
 
-        if (command.Length > MaxResultBytes)
+        if (command.Length > MaxResultBytes && !UserPayload.IsExempt(command, _settings))
             OnAttemptFailed(
                 call,
                 $"The effect's reply, {TypeOf(answer)}, has {command.Length} bytes, but the limit is {MaxResultBytes}; see "

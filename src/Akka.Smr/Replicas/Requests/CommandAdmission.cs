@@ -244,7 +244,7 @@ internal sealed class CommandAdmission
     }
 
     private bool IsOversized(in Proposal proposal) => proposal.Payload.Length > _host.Settings.Raft.MaxCommandBytes
-        && !(proposal.Kind == EntryKind.Command && UserPayload.IsExempt(proposal.Payload.Span, _host.Settings));
+        && !(CommandKinds.BodyOf(proposal) is { } body && UserPayload.IsExempt(body.Span, _host.Settings));
 
     private Proposal[] TakeProposals()
     {
