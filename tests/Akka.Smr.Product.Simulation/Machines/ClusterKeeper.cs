@@ -13,11 +13,13 @@ internal sealed class ClusterKeeper(ProductRun run)
     private const double IntervalSeconds = 0.5;
 
     private static readonly TimeSpan StableAfter = TimeSpan.FromSeconds(1.5);
+    private static readonly TimeSpan JoinWithin = TimeSpan.FromSeconds(10);
 
     private readonly HashSet<(Host Host, int Starts)> _joined = [];
     private readonly HashSet<(Host Host, int Starts)> _downed = [];
     private readonly HashSet<(Host Host, int Starts)> _shuttingDown = [];
     private readonly Dictionary<UniqueAddress, TimeSpan> _unreachableSince = [];
+    private TimeSpan? _strandedSince;
 
     // The nodes that are in the cluster, and are not shutting down.
     private List<Host> Members => run.Fleet.Hosts.FindAll(host => host.Node.State != NodeState.Down && !run.Fleet[host].IsStopped
@@ -66,6 +68,7 @@ internal sealed class ClusterKeeper(ProductRun run)
 
         if (Members.FindAll(static host => host.IsRunning).MinBy(static host => ClusterOf(host).State.Unreachable.Count) is { } observer)
             Resolve(observer);
+        RestartStranded();
         run.After(IntervalSeconds, Tick);
     }
 
@@ -88,6 +91,18 @@ internal sealed class ClusterKeeper(ProductRun run)
             else
                 ClusterOf(observer).Down(member.Address);
         }
+    }
+
+    /// <summary>A node stays Joining forever if the member that has welcomed it is downed before it has told the others.</summary>
+    private void RestartStranded()
+    {
+        var running = Members.FindAll(static host => host.IsRunning);
+        var known = running.Select(ClusterOf).Where(static cluster => cluster.SelfMember.Status == MemberStatus.Up)
+            .SelectMany(static cluster => cluster.State.Members).Select(static member => member.UniqueAddress).ToHashSet();
+        var stranded = running.FindAll(host => known.Count > 0 && !known.Contains(ClusterOf(host).SelfUniqueAddress));
+        _strandedSince = stranded.Count == 0 ? null : _strandedSince ?? run.World.Now;
+        if (run.World.Now - _strandedSince >= JoinWithin)
+            stranded.ForEach(ShutDown);
     }
 
     private void ShutDown(Host host)
