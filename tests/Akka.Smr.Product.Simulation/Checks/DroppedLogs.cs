@@ -28,7 +28,9 @@ internal sealed class DroppedLogs(ProductRun run)
             if (LostCommandIn(log, fork) is not { } lost || (run.Plan.Layout.IsHeld && !run.Groups.Contains(log.Group)))
                 continue;
             run.Count($"log with a command that a {fork.Kind} has lost is checked");
-            run.Require(IsKept(host, log), "lost command is dropped", $"{host} has dropped its log of {log.Group}, which had {lost}. The fork keeps {fork.Kept[log.Group].Index}.");
+            run.Require(
+                IsKept(host, log), "lost command is dropped",
+                $"{host} has dropped its log of {log.Group}, which had {lost}. The fork keeps {fork.Kept[log.Group].Index}.");
         }
     }
 

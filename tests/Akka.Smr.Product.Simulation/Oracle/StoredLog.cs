@@ -55,19 +55,21 @@ internal sealed record StoredLog(string Group, long Epoch, EntryId Last, long Co
     private static long LastCommandIn(List<StoredRecord> records, LogIndex committed)
     {
         var own = records.Where(record => record.Group == records[^1].Group).Select(static record => record.Record).ToList();
-        var indexes = own.SelectMany(static record => record.Entries.ToArray()).Reverse().DistinctBy(static entry => entry.Index)
-            .ToLookup(static entry => !WithoutCommand.Contains(entry.Kind), static entry => entry.Index.Value);
-        var commands = indexes[true].Where(index => index <= committed.Value);
-        var withoutCommand = indexes[false].ToHashSet();
+        var entries = own.SelectMany(static record => record.Entries.ToArray()).Reverse().DistinctBy(static entry => entry.Index)
+            .ToDictionary(static entry => entry.Index.Value);
+        var commands = entries.Keys.Where(index => index <= committed.Value && !WithoutCommand.Contains(entries[index].Kind));
 
         // A fork's first snapshot adds no command. If none follows, the next fork reports the index before that snapshot.
         var forkStarts = SnapshotsIn(records).Where(IsFirstOfFork).Select(static id => id.Index.Value);
-        var snapshots = SnapshotsIn(records).Select(id => LastPossibleCommand(id.Index.Value)).Except(forkStarts);
+        var snapshots = SnapshotsIn(records).Select(LastPossibleCommand).Except(forkStarts);
         return commands.Concat(snapshots).DefaultIfEmpty().Max();
 
-        long LastPossibleCommand(long index)
+        // A snapshot from another member may have replaced the stored entries.
+        long LastPossibleCommand(EntryId snapshot)
         {
-            while (withoutCommand.Contains(index))
+            var index = snapshot.Index.Value;
+            var coversEntries = entries.TryGetValue(index, out var last) && last.Term == snapshot.Term;
+            while (coversEntries && entries.TryGetValue(index, out var entry) && WithoutCommand.Contains(entry.Kind))
                 index--;
             return index;
         }
