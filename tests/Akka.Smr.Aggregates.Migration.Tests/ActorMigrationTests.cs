@@ -68,17 +68,21 @@ public abstract class ActorMigrationTests : IAsyncLifetime
     [Fact]
     public async Task Actor_that_has_returned_to_a_node_keeps_all_its_events()
     {
-        const string Sql = "akka.persistence.journal.sql";
-        foreach (var (node, number) in new[] { (_old, 1), (_new, 2), (_old, 3), (_old, 4) })
-        {
-            var write = new AtomicWrite(new Persistent(new WasPutIn(1), number, "account-ann", writerGuid: $"incarnation {number}"));
-            await Akka.Persistence.Persistence.Instance.Apply(node).JournalFor(Sql)
-                .Ask<WriteMessagesSuccessful>(replyTo => new WriteMessages([write], replyTo, 0), Patience, default);
-        }
+        await WriteOnTwoNodesInTurn();
 
         Assert.Equal(4, await _migration.Finish("account-ann"));
 
         Assert.Equal(0.04m, await Balance("ann"));
+    }
+
+    [Fact]
+    public async Task Actor_that_has_returned_to_a_node_keeps_all_its_events_in_the_default_journal()
+    {
+        await WriteOnTwoNodesInTurn();
+        var journal = PersistenceQuery.Get(_old).ReadJournalFor<SqlReadJournal>(SqlReadJournal.Identifier);
+        var migration = new ActorMigration(_old, _accounts, new AccountsPast(), journal, snapshotPlugin: "", journalPlugin: "");
+
+        Assert.Equal(4, await migration.Finish("account-ann"));
     }
 
     [Fact]
@@ -271,6 +275,17 @@ public abstract class ActorMigrationTests : IAsyncLifetime
     }
 
     private static Task<int> Ask(IActorRef account, object message) => account.Ask<int>(message, Patience);
+
+    private async Task WriteOnTwoNodesInTurn()
+    {
+        const string Sql = "akka.persistence.journal.sql";
+        foreach (var (node, number) in new[] { (_old, 1), (_new, 2), (_old, 3), (_old, 4) })
+        {
+            var write = new AtomicWrite(new Persistent(new WasPutIn(1), number, "account-ann", writerGuid: $"incarnation {number}"));
+            await Akka.Persistence.Persistence.Instance.Apply(node).JournalFor(Sql)
+                .Ask<WriteMessagesSuccessful>(replyTo => new WriteMessages([write], replyTo, 0), Patience, default);
+        }
+    }
 
     private async Task<IEnumerable<decimal>> Balances()
     {

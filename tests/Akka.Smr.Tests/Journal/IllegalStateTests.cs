@@ -22,7 +22,9 @@ public sealed class IllegalStateTests : ActorSystemTest
 
         var failure = FishForMessage<ReplayMessagesFailure>(static _ => true);
 
-        Assert.True(Assert.IsType<JournalCorrupt>(RecoveryFailureClassifier.Of(failure.Cause, "id")).HasOtherWriter);
+        var corrupt = Assert.IsType<JournalCorrupt>(RecoveryFailureClassifier.Of(failure.Cause, "id"));
+        Assert.True(corrupt.HasOtherWriter);
+        Assert.Contains("replay-filter.mode = off", corrupt.Detail, StringComparison.Ordinal);
     }
 
     [Fact]

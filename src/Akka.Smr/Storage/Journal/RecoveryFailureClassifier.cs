@@ -19,7 +19,8 @@ internal static class RecoveryFailureClassifier
             reason, static cause => cause is CorruptJournalException or CorruptBytesException or InvalidDataException
                 || IsOfReplayFilter(cause)) is { } damage)
         {
-            return Damaged(damage.Message, persistenceId) with
+            var what = IsOfReplayFilter(damage) ? $"{damage.Message} {ReplayFilters.Advice}" : damage.Message;
+            return Damaged(what, persistenceId) with
             {
                 HasOtherWriter = damage is CorruptJournalException { HasOtherWriter: true } || IsOfReplayFilter(damage),
                 IsEndUncertain = JournalLoss.IsEndUncertain(reason),

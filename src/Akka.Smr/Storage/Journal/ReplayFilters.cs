@@ -7,11 +7,16 @@ namespace Akka.Smr.Storage.Journal;
 
 /// <summary>Chooses the mode of Akka.NET's replay filter, which looks for events of a writer that another one has replaced.</summary>
 /// <remarks>
-/// Akka.Persistence.Sql stores the id of the running plugin as the writer, instead of the actor's. If a persistence id moves to another node
-/// and returns, the filter therefore takes its valid events for those of a replaced writer.
+/// Akka.Persistence.Sql stores the id of the running plugin as the writer, instead of the actor's. If a persistence id moves to another
+/// node and returns, the filter therefore takes its valid events for those of a replaced writer.
 /// </remarks>
 internal static class ReplayFilters
 {
+    /// <summary>Follows the filter's report of two writers.</summary>
+    public const string Advice =
+        $"If this group has used follow-cluster before, its data is intact: set akka.persistence.smr.NAME.journal.{Mode} = {Off}, and "
+        + "restart.";
+
     private const string Mode = "replay-filter.mode";
     private const string Fail = "fail";
     private const string Off = "off";
@@ -37,7 +42,7 @@ internal static class ReplayFilters
         {
             throw new ConfigurationException(
                 $"{key} is '{mode}' and must be off with follow-cluster: the filter would reject the journal of a member that has moved "
-                + "to another node and back.");
+                + "to another node and back. Set it to off, also if a group without follow-cluster has the same storage-name.");
         }
 
         if (mode != Fail)
@@ -52,17 +57,20 @@ internal static class ReplayFilters
     /// Returns the id of a plugin from which to read an application's events for an import. For Akka.Persistence.Sql, that is a second
     /// instance without the filter.
     /// </summary>
-    public static string ForImport(Settings settings, string plugin)
+    /// <param name="settings">The settings of the actor system.</param>
+    /// <param name="named">The id of the application's journal; empty for the default one.</param>
+    public static string ForImport(Settings settings, string named)
     {
         var config = settings.Config;
+        var plugin = named.Length > 0 ? named : config.GetString("akka.persistence.journal.plugin", "");
         var isSql = config.GetString($"{plugin}.class", "").StartsWith("Akka.Persistence.Sql.", StringComparison.Ordinal);
         if (!isSql || config.GetString($"{plugin}.{Mode}", "") == Off)
-            return plugin;
+            return named;
         var copy = $"{plugin}-unfiltered";
         if (!config.HasPath(copy))
         {
-            var section = ConfigurationFactory.ParseString($"{copy}.{Mode} = {Off}").WithFallback(PluginInstances.CopyOf(config, plugin, copy));
-            settings.InjectTopLevelFallback(new MergedConfig(section));
+            var mode = ConfigurationFactory.ParseString($"{copy}.{Mode} = {Off}");
+            settings.InjectTopLevelFallback(new MergedConfig(mode.WithFallback(PluginInstances.CopyOf(config, plugin, copy))));
         }
 
         return copy;
