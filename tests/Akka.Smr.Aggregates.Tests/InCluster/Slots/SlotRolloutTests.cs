@@ -166,6 +166,32 @@ public sealed class SlotRolloutTests
         }
     });
 
+    [Fact]
+    public void Group_and_region_opt_out_by_a_full_stop_and_member_lists() => SimulatedWorld.Run(6, world =>
+    {
+        string[] pods = ["a1", "a2", "a3"];
+        string[] nodes = ["n1", "n2", "n3"];
+        var cluster = new SlotWorld(world).Add(pods).AwaitMembers(pods).Write("a1");
+        world.RunUntil(Task.WhenAll(pods.Select(pod => world[pod].Leave())), Long);
+
+        foreach (var node in nodes)
+        {
+            cluster.Define(node, $$"""
+                akka.smr {
+                  group.follow-cluster = off
+                  groups.{{Group}} { bootstrap-expect = 0, members = [{{MembersOf(Group)}}] }
+                  regions.{{Region}} { expect-nodes = 0, members = [{{MembersOf(Region)}}] }
+                }
+                """);
+            cluster.Start(node);
+        }
+
+        cluster.AwaitMembers(nodes).Write("n1").AssertHasAllWrites("n2");
+
+        string MembersOf(string owner) =>
+            string.Join(", ", nodes.Select((node, index) => $"\"{owner}-{index + 1}={SimulatedGroup.AddressOf(node)}\""));
+    });
+
     [Theory]
     [InlineData("akka.smr.regions.orders.state = disk", "give it the embedded journal")]
     [InlineData("akka.smr.group.snapshot-plugin-id = files, files.class = Files", "needs the member's snapshots")]
