@@ -136,7 +136,7 @@ internal sealed class ShopNode(IHost host, ConcurrentQueue<string> warnings) : I
             snapshot-store.plugin = akka.persistence.snapshot-store.sql
             journal.sql { connection-string = "{{database}}", provider-name = PostgreSQL.15, circuit-breaker.reset-timeout = 1 s }
             # The plugin stores one writer id for each node. The filter would discard the events of a cart that returns to a node.
-            journal.sql.replay-filter.mode = off
+            journal-plugin-fallback.replay-filter.mode = off
             snapshot-store.sql { connection-string = "{{database}}", provider-name = PostgreSQL.15, circuit-breaker.reset-timeout = 1 s }
             query.journal.sql {
               connection-string = "{{database}}"

@@ -101,6 +101,19 @@ public class PluginImportTests
     }
 
     [Fact]
+    public async Task Actor_that_has_returned_to_a_node_recovers_all_events_in_both_journals_without_the_filter()
+    {
+        await using var journals = await Start(hocon: "akka.persistence.journal-plugin-fallback.replay-filter.mode = off");
+        await journals.Run(Sql, "a", new Add(["a1", "a2", "a3"]));
+        await journals.Execute("UPDATE journal SET writer_uuid = 'another node' WHERE sequence_number = 2");
+
+        await JournalImport.FromPlugin(journals.System, SourceOf(journals)).Finish();
+
+        Assert.Equal("3: a1 a2 a3", await journals.Show(Sql, "a"));
+        Assert.Equal("3: a1 a2 a3", await journals.Show(Replicated, "a"));
+    }
+
+    [Fact]
     public async Task Import_refuses_a_missing_adapter_a_lossy_serializer_and_a_begun_SQL_import()
     {
         await using var journals = await Start(hocon: AdaptersOf(Sql));
