@@ -105,11 +105,8 @@ public sealed class RolloutTests(ITestOutputHelper output)
             var spare = pods.Pods[^1];
 
             // The status has the leader's view, which includes a new node only after the next survey.
-            var status = await Polling.Until(
-                "the leader knows the spare",
-                () => RunTool(spare, "status", "--wait"),
-                static text => Regex.IsMatch(text, "till: Follows the cluster.* Spares: "));
-            Assert.Matches($@"till: Follows the cluster.*{summary}\. Spares: 127.0.0.1:{spare.RemotingPort}\.", status);
+            var expected = $@"till: Follows the cluster.*{summary}\. Spares: 127.0.0.1:{spare.RemotingPort}\.";
+            var status = await Polling.Until(expected, () => RunTool(spare, "status", "--wait"), text => Regex.IsMatch(text, expected));
             Assert.Matches($"wallets: Follows the cluster.*{summary}", status);
             Assert.Contains("akka.smr.till.live is Healthy", await spare.Checks());
 
