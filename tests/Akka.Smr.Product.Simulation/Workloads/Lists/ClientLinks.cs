@@ -21,7 +21,9 @@ internal sealed class ClientLinks(ClientPool clients, TimeSpan interval)
     {
         clients.Run.Note($"The {(blocksReplies ? "replies to" : "requests of")} {client} are blocked for {seconds} s.");
         var links = LinksOf(client, blocksReplies);
-        links = isPartial ? [clients.Random.Pick(links)] : links;
+
+        // During a full stop, there is no server.
+        links = isPartial && links.Count > 0 ? [clients.Random.Pick(links)] : links;
         links.ForEach(static link => link.Partition());
         await clients.Delay(TimeSpan.FromSeconds(seconds));
         links.ForEach(link => (losesFrames ? link.Reset() : link).Heal());
