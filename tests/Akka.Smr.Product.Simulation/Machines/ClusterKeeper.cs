@@ -19,7 +19,7 @@ internal sealed class ClusterKeeper(ProductRun run)
     private readonly HashSet<(Host Host, int Starts)> _downed = [];
     private readonly HashSet<(Host Host, int Starts)> _shuttingDown = [];
     private readonly Dictionary<UniqueAddress, TimeSpan> _unreachableSince = [];
-    private TimeSpan? _strandedSince;
+    private readonly Dictionary<(Host Host, int Starts), TimeSpan> _strandedSince = [];
 
     // The nodes that are in the cluster, and are not shutting down.
     private List<Host> Members => run.Fleet.Hosts.FindAll(host => host.Node.State != NodeState.Down && !run.Fleet[host].IsStopped
@@ -93,16 +93,25 @@ internal sealed class ClusterKeeper(ProductRun run)
         }
     }
 
-    /// <summary>A node stays Joining forever if the member that has welcomed it is downed before it has told the others.</summary>
+    /// <summary>
+    /// Follows the runbook "A rollout stalls at a new node". A node stays Joining forever if the member that has welcomed it is downed
+    /// before it has told the others. All such nodes restart together, because they may have joined each other.
+    /// </summary>
     private void RestartStranded()
     {
         var running = Members.FindAll(static host => host.IsRunning);
         var known = running.Select(ClusterOf).Where(static cluster => cluster.SelfMember.Status == MemberStatus.Up)
             .SelectMany(static cluster => cluster.State.Members).Select(static member => member.UniqueAddress).ToHashSet();
-        var stranded = running.FindAll(host => known.Count > 0 && !known.Contains(ClusterOf(host).SelfUniqueAddress));
-        _strandedSince = stranded.Count == 0 ? null : _strandedSince ?? run.World.Now;
-        if (run.World.Now - _strandedSince >= JoinWithin)
-            stranded.ForEach(ShutDown);
+        var stranded = running.FindAll(host => known.Count > 0 && IsStranded(ClusterOf(host)));
+        stranded.ForEach(host => _strandedSince.TryAdd((host, host.Starts), run.World.Now));
+        if (!stranded.Exists(host => run.World.Now - _strandedSince[(host, host.Starts)] >= JoinWithin))
+            return;
+        run.Note($"The operator restarts {string.Join(", ", stranded)}, which no member of the cluster knows.");
+        run.Count("node that stays Joining");
+        stranded.ForEach(ShutDown);
+
+        bool IsStranded(Cluster.Cluster node) =>
+            node.SelfMember.Status is MemberStatus.Joining or MemberStatus.WeaklyUp && !known.Contains(node.SelfUniqueAddress);
     }
 
     private void ShutDown(Host host)

@@ -56,7 +56,8 @@ internal static class ReadinessRules
 
     /// <summary>Returns the reason to wait that needs no survey. The previous node may not have begun to leave yet.</summary>
     public static string? FindDelay(ReadinessFacts facts) =>
-        facts.UpFor is null ? $"This node is not up in the Akka cluster yet, which {facts.Name} follows."
+        facts.UpFor is null
+            ? $"This node is not up in the Akka cluster yet, which {facts.Name} follows. Restart it if the other nodes never list it."
         : facts.UpFor < facts.ReadyAfter
             ? FormattableString.Invariant(
                 $"{facts.Name} waits until this new node has been up in the cluster for ready-after, {facts.ReadyAfter.TotalSeconds} s.")
