@@ -14,8 +14,8 @@ internal static class ReplayFilters
 {
     /// <summary>Follows the filter's report of two writers.</summary>
     public const string Advice =
-        $"If this group has used follow-cluster before, its data is intact: set akka.persistence.smr.NAME.journal.{Mode} = {Off}, and "
-        + "restart.";
+        "That may be false if the group has used follow-cluster on PostgreSQL, and no member runs twice. Then wipe nothing, but set "
+        + $"akka.persistence.smr.NAME.journal.{Mode} = {Off} and restart. NAME is the storage-name, or else the group or region.";
 
     private const string Mode = "replay-filter.mode";
     private const string Fail = "fail";

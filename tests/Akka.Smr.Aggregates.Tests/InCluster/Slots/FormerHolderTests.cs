@@ -86,17 +86,30 @@ public sealed class FormerHolderTests
     [Fact]
     public void Journal_of_a_slot_that_has_returned_to_a_node_opens_on_the_next_one() => SimulatedWorld.Run(5, world =>
     {
-        var cluster = new SlotWorld(world, size: 1) { Settings = "akka.smr.group.raft.trailing-entries = 1000" };
-        cluster.Add("first").AwaitMembers("first").Write("first").Add("second");
-        world["first"].Disk.Stall();
-        cluster.AwaitMembers("second").Write("second");
-        world["first"].Disk.Resume();
-        world.RunUntil(world["second"].Leave(), Long);
-        cluster.AwaitMembers("first").Write("first").Add("third");
+        var cluster = MoveSlotAwayAndBack(world, hasRegion: true).Add("third");
 
         world.RunUntil(world["first"].Leave(), Long);
 
         cluster.AwaitMembers("third").AssertHasAllWrites("third");
+    });
+
+    [Fact]
+    public void Group_that_opts_out_after_a_slot_has_returned_names_the_setting_that_it_needs() => SimulatedWorld.Run(6, world =>
+    {
+        const string Remedy = "replay-filter.mode = off";
+        const string OptOut = $"akka.smr {{ node-name = {Group}-1, group.follow-cluster = off }}";
+        var cluster = MoveSlotAwayAndBack(world, hasRegion: false);
+        world["first"].Kill();
+        var node = cluster.Define("listed", OptOut);
+        cluster.Start("listed");
+        world.RunFor(10 * Moment);
+        Assert.Contains(Remedy, cluster.ReplicaOn("listed").Fault, StringComparison.Ordinal);
+
+        node.Kill();
+        node.Reconfigure($"akka.persistence.smr.{Group}.journal.{Remedy}");
+        cluster.Start("listed");
+
+        cluster.AwaitMembers("listed").AssertHasAllWrites("listed");
     });
 
     [Fact]
@@ -162,4 +175,19 @@ public sealed class FormerHolderTests
             acknowledged.AddRange(calls.Where(call => cluster.Await(call.Result).IsDone).Select(static call => call.Number));
         }
     });
+
+    private static SlotWorld MoveSlotAwayAndBack(SimulatedWorld world, bool hasRegion)
+    {
+        var cluster = new SlotWorld(world, size: 1, hasRegion) { Settings = "akka.smr.group.raft.snapshot-after-entries = 1000" };
+        cluster.Add("first").AwaitMembers("first").Write("first").Add("second");
+        world["first"].Disk.Stall();
+        cluster.AwaitMembers("second").Write("second");
+        world["first"].Disk.Resume();
+
+        // An orderly stop would write a snapshot, and trim the earlier records.
+        world["second"].Kill();
+        world.RunFor(5 * Moment);
+        cluster.ClusterOf("first").Down(Address.Parse(SimulatedGroup.AddressOf("second")));
+        return cluster.AwaitMembers("first").Write("first");
+    }
 }
