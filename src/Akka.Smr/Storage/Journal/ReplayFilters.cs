@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Runtime;
+using Akka.Smr.Storage.Sql;
 
 namespace Akka.Smr.Storage.Journal;
 
@@ -63,8 +64,7 @@ internal static class ReplayFilters
     {
         var config = settings.Config;
         var plugin = named.Length > 0 ? named : config.GetString("akka.persistence.journal.plugin", "");
-        var isSql = config.GetString($"{plugin}.class", "").StartsWith("Akka.Persistence.Sql.", StringComparison.Ordinal);
-        if (!isSql || config.GetString($"{plugin}.{Mode}", "") == Off)
+        if (!JournalTable.IsOfSqlPackage(config, plugin) || config.GetString($"{plugin}.{Mode}", "") == Off)
             return named;
         var copy = $"{plugin}-unfiltered";
         if (!config.HasPath(copy))
