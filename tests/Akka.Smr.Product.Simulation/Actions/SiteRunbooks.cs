@@ -88,11 +88,11 @@ internal static class SiteRunbooks
         return true;
     }
 
-    /// <summary>Promotes the standby of a stopped primary. Only a halted site or a single replica may lack a consistent cut.</summary>
-    public static void Promote(ProductRun run, SeededRandom random, Fork fork) => Promote(run, random, fork, SiteRole.Standby);
-
-    /// <summary>Promotes a site that has had the given role, which is <see cref="SiteRole.TakingOver"/> during a switch-over.</summary>
-    public static void Promote(ProductRun run, SeededRandom random, Fork fork, SiteRole role)
+    /// <summary>
+    /// Promotes the other site of a stopped primary. It has had the given role, which is <see cref="SiteRole.TakingOver"/> during a
+    /// switch-over. A standby may lack a consistent cut only if it has a single replica.
+    /// </summary>
+    public static void Promote(ProductRun run, SeededRandom random, Fork fork, SiteRole role = SiteRole.Standby)
     {
         var (standbys, options) = (run.Fleet.Standbys, new PromotionOptions { OtherSiteIsStopped = true, Revision = fork.Revision });
         var mayLackCut = role != SiteRole.Standby;
