@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Configuration;
@@ -16,13 +15,10 @@ namespace Akka.Smr.Aggregates.Migration.Tests;
 /// <summary>Persistent actors on SQLite, and a region to which they are moved.</summary>
 public abstract class ActorMigrationTests : IAsyncLifetime
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    protected static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("smr-migration-");
     private readonly ActorSystem _old;
-    private readonly ActorSystem _new;
-    private readonly IActorRef _accounts;
-    private readonly ActorMigration _migration;
 
     protected ActorMigrationTests(string journalSettings, string regionNodeSettings = "")
     {
@@ -39,7 +35,7 @@ public abstract class ActorMigrationTests : IAsyncLifetime
             """).WithFallback(sqlite));
 
         var port = FreePorts.Take(1)[0];
-        _new = ActorSystem.Create("new", ConfigurationFactory.ParseString($$"""
+        RegionNode = ActorSystem.Create("new", ConfigurationFactory.ParseString($$"""
             {{regionNodeSettings}}
             akka {
               loglevel = ERROR
@@ -50,17 +46,23 @@ public abstract class ActorMigrationTests : IAsyncLifetime
               smr.regions.accounts { shards = 2, members = ["n1=akka.tcp://new@127.0.0.1:{{port}}"] }
             }
             """).WithFallback(sqlite).WithFallback(SmrDefaults.Config));
-        _accounts = Smr.Get(_new).StartAggregates("accounts", Props.Create<Account>());
-        SqlJournal.AwaitStart(_new);
-        _migration = Moving.Of(_new, _accounts);
+        Accounts = Smr.Get(RegionNode).StartAggregates("accounts", Props.Create<Account>());
+        SqlJournal.AwaitStart(RegionNode);
+        Migration = Moving.Of(RegionNode, Accounts);
     }
+
+    protected ActorSystem RegionNode { get; }
+
+    protected IActorRef Accounts { get; }
+
+    protected ActorMigration Migration { get; }
 
     public Task InitializeAsync() => Task.CompletedTask;
 
     public async Task DisposeAsync()
     {
         await _old.Terminate();
-        await _new.Terminate();
+        await RegionNode.Terminate();
         SqliteConnection.ClearAllPools();
         _folder.Delete(recursive: true);
     }
@@ -70,7 +72,7 @@ public abstract class ActorMigrationTests : IAsyncLifetime
     {
         await WriteOnTwoNodesInTurn();
 
-        Assert.Equal(4, await _migration.Finish("account-ann"));
+        Assert.Equal(4, await Migration.Finish("account-ann"));
 
         Assert.Equal(0.04m, await Balance("ann"));
     }
@@ -80,7 +82,7 @@ public abstract class ActorMigrationTests : IAsyncLifetime
     {
         await WriteOnTwoNodesInTurn();
         var journal = PersistenceQuery.Get(_old).ReadJournalFor<SqlReadJournal>(SqlReadJournal.Identifier);
-        var migration = new ActorMigration(_old, _accounts, new AccountsPast(), journal, snapshotPlugin: "", journalPlugin: "");
+        var migration = new ActorMigration(_old, Accounts, new AccountsPast(), journal, snapshotPlugin: "", journalPlugin: "");
 
         Assert.Equal(4, await migration.Finish("account-ann"));
     }
@@ -94,7 +96,7 @@ public abstract class ActorMigrationTests : IAsyncLifetime
         await PutIn(bob, times: 3);
         await Ask(bob, new CleanUp());
         await PutIn(bob, times: 2);
-        Assert.Equal(125, await _migration.Copy(ids));
+        Assert.Equal(125, await Migration.Copy(ids));
         Assert.Equal([1.20m, 0.05m, 0m], await Balances());
 
         // The old system goes on, and forgets what the new one has not seen.
@@ -105,28 +107,29 @@ public abstract class ActorMigrationTests : IAsyncLifetime
         await Ask(bob, new CleanUp());
         await PutIn(eve, times: 1);
         await Ask(eve, new CleanUp());
-        _migration.FailOnFeedGap = true;
-        var gap = await Assert.ThrowsAsync<MissingPastException>(() => _migration.Copy("account-bob"));
+        Migration.FailOnFeedGap = true;
+        var gap = await Assert.ThrowsAsync<MissingPastException>(() => Migration.Copy("account-bob"));
         Assert.Contains("events 6 to 9", gap.Message, StringComparison.Ordinal);
-        _migration.FailOnFeedGap = false;
-        Assert.Equal(10, await _migration.Copy(ids));
+        Migration.FailOnFeedGap = false;
+        Assert.Equal(10, await Migration.Copy(ids));
 
         await PutIn(ann, times: 1);
         await Task.WhenAll(new[] { ann, bob, eve }.Select(actor => actor.GracefulStop(Patience)));
-        Assert.Equal(1, await _migration.Finish(ids));
+        Assert.Equal(1, await Migration.Finish(ids));
         Assert.Equal([1.26m, 0.09m, 0.01m], await Balances());
         Assert.Equal(2.26m, await Ask<decimal>("ann", new Deposit(1)));
 
         // Whoever was interrupted does it again, on another node or on this one.
-        Assert.Equal(126, await Moving.Of(_new, _accounts).Finish("account-ann"));
-        Assert.Equal(0, await Moving.Of(_new, _accounts).Finish(ids));
+        Assert.Equal(126, await Moving.Of(RegionNode, Accounts).Finish("account-ann"));
+        Assert.Equal(0, await Moving.Of(RegionNode, Accounts).Finish(ids));
         Assert.Equal(2.26m, await Balance("ann"));
 
         // The event after each snapshot tells readers how many the feed lacks.
-        await Smr.Get(_new).Transaction().Execute("accounts", "bob", new Deposit(1)).Execute("accounts", "bob", new Deposit(1)).Commit();
-        var published = await Smr.Get(_new).AggregateEvents("accounts").Select(static read => read.Happened)
+        await Smr.Get(RegionNode).Transaction().Execute("accounts", "bob", new Deposit(1))
+            .Execute("accounts", "bob", new Deposit(1)).Commit();
+        var published = await Smr.Get(RegionNode).AggregateEvents("accounts").Select(static read => read.Happened)
             .Where(static happened => happened.AggregateId == "bob").Take(4)
-            .RunWith(Sink.Seq<AggregateEvent>(), _new.Materializer()).WaitAsync(Patience);
+            .RunWith(Sink.Seq<AggregateEvent>(), RegionNode.Materializer()).WaitAsync(Patience);
         Assert.Equal([(4L, 3L), (5, 0), (10, 4), (11, 0)], published.Select(static one => (one.Sequence, one.MissingBefore)));
     }
 
@@ -141,15 +144,15 @@ public abstract class ActorMigrationTests : IAsyncLifetime
             await store.Ask<SaveSnapshotSuccess>(save, Patience);
         }
 
-        Assert.Equal(2, await _migration.Finish(["account-ann", "account-empty"]));
-        var withoutEvents = await Assert.ThrowsAsync<MissingPastException>(() => _migration.Finish("account-opened"));
+        Assert.Equal(2, await Migration.Finish(["account-ann", "account-empty"]));
+        var withoutEvents = await Assert.ThrowsAsync<MissingPastException>(() => Migration.Finish("account-opened"));
         Assert.Contains("sequence number 0", withoutEvents.Message, StringComparison.Ordinal);
 
-        _migration.ImportAllEvents = _migration.FailOnFeedGap = true;
-        Assert.Equal(2, await _migration.Finish("account-bob"));
-        var deleted = await Assert.ThrowsAsync<MissingPastException>(() => _migration.Finish("account-eve"));
+        Migration.ImportAllEvents = Migration.FailOnFeedGap = true;
+        Assert.Equal(2, await Migration.Finish("account-bob"));
+        var deleted = await Assert.ThrowsAsync<MissingPastException>(() => Migration.Finish("account-eve"));
         Assert.Contains("events 1 to 3", deleted.Message, StringComparison.Ordinal);
-        Assert.Equal(KeyValuePair.Create("account-ann", 2L), Assert.Single(_migration.ImportedSnapshots));
+        Assert.Equal(KeyValuePair.Create("account-ann", 2L), Assert.Single(Migration.ImportedSnapshots));
         Assert.Equal([0.02m, 0.02m, 0m], await Balances());
     }
 
@@ -161,36 +164,36 @@ public abstract class ActorMigrationTests : IAsyncLifetime
         {
             var actor = Start(id);
             await PutIn(actor, times: copied);
-            await _migration.Copy($"account-{id}");
+            await Migration.Copy($"account-{id}");
             await PutIn(actor, times: 3 - copied);
             var save = new SaveSnapshot(new SnapshotMetadata($"account-{id}", number, DateTime.UnixEpoch), new SavedBalance(90));
             await store.Ask<SaveSnapshotSuccess>(save, Patience);
-            _migration.PreferEvents = id == "joe";
-            await _migration.Copy($"account-{id}");
+            Migration.PreferEvents = id == "joe";
+            await Migration.Copy($"account-{id}");
 
             // This job could send no snapshot, and needs none.
             var other = Wordy(letters: 200_000);
-            other.PreferEvents = _migration.PreferEvents;
+            other.PreferEvents = Migration.PreferEvents;
             Assert.Equal((3, cents / 100m), (await other.Finish($"account-{id}"), await Balance(id)));
         }
 
-        Assert.Empty(_migration.ImportedSnapshots);
+        Assert.Empty(Migration.ImportedSnapshots);
     }
 
     [Fact]
     [Trait("Category", "Quick")]
     public async Task Skipped_timer_is_listed_or_fails_the_import_on_request()
     {
-        _migration.FailOnSkippedTimers = true;
+        Migration.FailOnSkippedTimers = true;
         await Ask(Start("ann"), new PutIn(-5));
-        Assert.Equal(1, await _migration.Copy("account-ann"));
+        Assert.Equal(1, await Migration.Copy("account-ann"));
 
-        var refused = await Assert.ThrowsAsync<SmrCommandFailedException>(() => _migration.Finish("account-ann"));
+        var refused = await Assert.ThrowsAsync<SmrCommandFailedException>(() => Migration.Finish("account-ann"));
 
         Assert.Contains("of ann start the timer \"fee\"", refused.Message, StringComparison.Ordinal);
-        _migration.FailOnSkippedTimers = false;
-        Assert.Equal((1, -0.05m), (await _migration.Finish("account-ann"), await Balance("ann")));
-        Assert.Equal(["ann"], _migration.AggregatesWithSkippedTimers);
+        Migration.FailOnSkippedTimers = false;
+        Assert.Equal((1, -0.05m), (await Migration.Finish("account-ann"), await Balance("ann")));
+        Assert.Equal(["ann"], Migration.AggregatesWithSkippedTimers);
     }
 
     [Fact]
@@ -198,14 +201,14 @@ public abstract class ActorMigrationTests : IAsyncLifetime
     {
         var ann = Start("ann");
         await PutIn(ann, times: 1);
-        Assert.Equal(1, await _migration.Finish("account-ann"));
+        Assert.Equal(1, await Migration.Finish("account-ann"));
         await PutIn(ann, times: 1);
-        var late = await Assert.ThrowsAsync<SmrCommandFailedException>(() => _migration.Finish("account-ann"));
+        var late = await Assert.ThrowsAsync<SmrCommandFailedException>(() => Migration.Finish("account-ann"));
         Assert.Contains("elsewhere since", late.Message, StringComparison.Ordinal);
 
         await Ask<decimal>("bob", new Deposit(1));
         await PutIn(Start("bob"), times: 1);
-        var begun = await Assert.ThrowsAsync<SmrCommandFailedException>(() => _migration.Copy("account-bob"));
+        var begun = await Assert.ThrowsAsync<SmrCommandFailedException>(() => Migration.Copy("account-bob"));
         Assert.Contains("already created in this region", begun.Message, StringComparison.Ordinal);
     }
 
@@ -218,16 +221,16 @@ public abstract class ActorMigrationTests : IAsyncLifetime
         await Ask(bob, new CleanUp());
         foreach (var id in new[] { "ann", "bob" })
         {
-            await _migration.Finish($"account-{id}");
+            await Migration.Finish($"account-{id}");
             Assert.Equal(0.02m, await Ask<decimal>(id, new Close()));
 
-            Assert.Equal(2, await Moving.Of(_new, _accounts).Copy($"account-{id}"));
-            Assert.Equal(2, await _migration.Finish($"account-{id}"));
+            Assert.Equal(2, await Moving.Of(RegionNode, Accounts).Copy($"account-{id}"));
+            Assert.Equal(2, await Migration.Finish($"account-{id}"));
             Assert.Equal(0m, await Ask<decimal>(id, new Close()));
         }
 
         await PutIn(ann, times: 1);
-        var late = await Assert.ThrowsAsync<SmrCommandFailedException>(() => _migration.Finish("account-ann"));
+        var late = await Assert.ThrowsAsync<SmrCommandFailedException>(() => Migration.Finish("account-ann"));
         Assert.Contains("elsewhere since", late.Message, StringComparison.Ordinal);
     }
 
@@ -237,7 +240,7 @@ public abstract class ActorMigrationTests : IAsyncLifetime
         var ann = Start("ann");
         await PutIn(ann, times: 4);
         await Ask(ann, new LoseEvents());
-        var missing = await Assert.ThrowsAsync<MissingPastException>(() => _migration.Copy("account-ann"));
+        var missing = await Assert.ThrowsAsync<MissingPastException>(() => Migration.Copy("account-ann"));
         Assert.StartsWith("Events 1 to 3 of account-ann", missing.Message, StringComparison.Ordinal);
     }
 
@@ -246,40 +249,38 @@ public abstract class ActorMigrationTests : IAsyncLifetime
     {
         var ann = Start("ann");
         await PutIn(ann, times: 2);
-        await _migration.Copy("account-ann");
+        await Migration.Copy("account-ann");
         await PutIn(ann, times: 1);
         await Ask(ann, new LoseEvents(Kept: 0));
 
-        await Assert.ThrowsAsync<MissingPastException>(() => _migration.Finish("account-ann"));
+        await Assert.ThrowsAsync<MissingPastException>(() => Migration.Finish("account-ann"));
 
-        _migration.KeepDeletedActors = true;
-        Assert.Equal(2, await _migration.Finish("account-ann"));
-        Assert.Equal(2, await Moving.Of(_new, _accounts).Finish("account-ann"));
+        Migration.KeepDeletedActors = true;
+        Assert.Equal(2, await Migration.Finish("account-ann"));
+        Assert.Equal(2, await Moving.Of(RegionNode, Accounts).Finish("account-ann"));
     }
 
-    private static string Folder([CallerFilePath] string file = "") => Path.GetDirectoryName(file)!;
-
-    private ActorMigration Wordy(int letters) => new(
-        _new,
-        _accounts,
+    protected ActorMigration Wordy(int letters) => new(
+        RegionNode,
+        Accounts,
         new WordyPast(new string('x', letters)),
-        PersistenceQuery.Get(_new).ReadJournalFor<SqlReadJournal>(SqlReadJournal.Identifier),
+        PersistenceQuery.Get(RegionNode).ReadJournalFor<SqlReadJournal>(SqlReadJournal.Identifier),
         "akka.persistence.snapshot-store.sql");
 
-    private IActorRef Start(string id) => _old.ActorOf(Props.Create(() => new OldAccount(id)));
+    protected IActorRef Start(string id) => _old.ActorOf(Props.Create(() => new OldAccount(id)));
 
-    private static async Task PutIn(IActorRef account, int times)
+    protected static async Task PutIn(IActorRef account, int times)
     {
         for (var i = 0; i < times; i++)
             await Ask(account, new PutIn(1));
     }
 
-    private static Task<int> Ask(IActorRef account, object message) => account.Ask<int>(message, Patience);
+    protected static Task<int> Ask(IActorRef account, object message) => account.Ask<int>(message, Patience);
 
     private async Task WriteOnTwoNodesInTurn()
     {
         const string Sql = "akka.persistence.journal.sql";
-        foreach (var (node, number) in new[] { (_old, 1), (_new, 2), (_old, 3), (_old, 4) })
+        foreach (var (node, number) in new[] { (_old, 1), (RegionNode, 2), (_old, 3), (_old, 4) })
         {
             var write = new AtomicWrite(new Persistent(new WasPutIn(1), number, "account-ann", writerGuid: $"incarnation {number}"));
             await Akka.Persistence.Persistence.Instance.Apply(node).JournalFor(Sql)
@@ -295,136 +296,7 @@ public abstract class ActorMigrationTests : IAsyncLifetime
         return balances;
     }
 
-    private Task<decimal> Balance(string id) => Ask<decimal>(id, new GetBalance());
+    protected Task<decimal> Balance(string id) => Ask<decimal>(id, new GetBalance());
 
-    private Task<T> Ask<T>(string id, object message) => _accounts.Ask<T>(new ShardingEnvelope(id, message), Patience);
-
-    /// <summary>Events are read through the read journal.</summary>
-    public sealed class WithoutEventAdapters() : ActorMigrationTests("")
-    {
-        [Fact]
-        public async Task Events_that_do_not_fit_one_command_go_in_several()
-        {
-            await PutIn(Start("ann"), times: 57);
-
-            Assert.Equal(57, await Wordy(letters: 30_000).Finish("account-ann"));
-
-            Assert.Equal(0.57m, await Balance("ann"));
-        }
-
-        [Fact]
-        public async Task A_repeated_migration_imports_nothing_if_the_aggregate_ends_between_its_requests()
-        {
-            foreach (var endsBefore in new[] { 1, 2, 3 })
-            {
-                var id = $"ann{endsBefore}";
-                await PutIn(Start(id), times: 2);
-                await _migration.Finish($"account-{id}");
-                var region = _new.ActorOf(Props.Create(() => new ClosingRelay(_accounts, endsBefore)));
-
-                Assert.Equal(2, await Moving.Of(_new, region).Finish($"account-{id}"));
-
-                Assert.Equal(0m, await Balance(id));
-            }
-        }
-
-        [Fact]
-        public async Task A_second_job_imports_nothing_into_an_aggregate_that_has_ended_meanwhile()
-        {
-            await PutIn(Start("ann"), times: 2);
-            var overtaken = new DelayedRead(PersistenceQuery.Get(_new).ReadJournalFor<SqlReadJournal>(SqlReadJournal.Identifier));
-            var second = new ActorMigration(_new, _accounts, new AccountsPast(), overtaken, "akka.persistence.snapshot-store.sql")
-                .Copy("account-ann");
-            await overtaken.Reached.Task.WaitAsync(Patience);
-            await _migration.Finish("account-ann");
-            await Moving.Of(_new, _new.ActorOf(Props.Create(() => new ClosingRelay(_accounts, 1)))).Finish("account-ann");
-
-            overtaken.Released.SetResult(true);
-
-            Assert.Equal((2, 0m), (await second.WaitAsync(Patience), await Balance("ann")));
-        }
-
-        [Fact]
-        public async Task What_fits_no_command_is_named()
-        {
-            var (ann, bob) = (Start("ann"), Start("bob"));
-            await PutIn(ann, times: 3);
-            await PutIn(bob, times: 2);
-            await Ask(bob, new CleanUp());
-
-            var events = await Assert.ThrowsAsync<SmrRejectedException>(() => Wordy(letters: 200_000).Copy("account-ann"));
-            var snapshot = await Assert.ThrowsAsync<SmrRejectedException>(() => Wordy(letters: 200_000).Copy("account-bob"));
-
-            Assert.Equal((SmrRejection.TooLarge, SmrRejection.TooLarge), (events.Reason, snapshot.Reason));
-            Assert.Contains("Event 1 of ann", events.Message, StringComparison.Ordinal);
-            Assert.Contains("The snapshot of bob", snapshot.Message, StringComparison.Ordinal);
-        }
-
-        [Fact]
-        public void The_manual_shows_the_code_that_is_run()
-        {
-            var manual = File.ReadAllText(Path.Combine(Folder(), "..", "..", "docs", "guides", "migration.md"));
-            var code = File.ReadAllText(Path.Combine(Folder(), "Moving.cs"));
-            var shown = code[code.IndexOf("public sealed record", StringComparison.Ordinal)..];
-            Assert.Contains($"```csharp\n{shown}```", manual, StringComparison.Ordinal);
-        }
-    }
-
-    /// <summary>Events are replayed by the journal plugin, and the region restricts payload types.</summary>
-    public sealed class WithEventAdapters() : ActorMigrationTests($$"""
-        event-adapters.legacy = "{{typeof(LegacyAmounts).FullName}}, {{typeof(LegacyAmounts).Assembly.GetName().Name}}"
-        event-adapter-bindings { "{{typeof(WasPutIn).FullName}}, {{typeof(WasPutIn).Assembly.GetName().Name}}" = legacy }
-        """, "akka.smr.restrict-payload-types = on")
-    {
-        [Fact]
-        public async Task Converted_split_and_dropped_events_give_the_state_that_the_actor_recovers()
-        {
-            var ann = Start("ann");
-            foreach (var cents in new[] { LegacyAmounts.Dropped, LegacyAmounts.Converted, LegacyAmounts.Split, LegacyAmounts.Dropped })
-                await Ask(ann, new PutIn(cents));
-            await _migration.Copy("account-ann").WaitAsync(Patience);
-            foreach (var cents in new[] { 5, LegacyAmounts.Dropped, LegacyAmounts.Split })
-                await Ask(ann, new PutIn(cents));
-            await ann.GracefulStop(Patience);
-
-            Assert.Equal(7, await _migration.Finish("account-ann"));
-
-            Assert.Equal((70_465, 704.65m), (await Ask(Start("ann"), new PutIn(0)), await Balance("ann")));
-            var published = await Smr.Get(_new).AggregateEvents("accounts").Take(6)
-                .RunWith(Sink.Seq<RegionEvent>(), _new.Materializer()).WaitAsync(Patience);
-            Assert.Equal([2, 3, 3, 5, 7, 7], published.Select(read => read.Happened.Sequence));
-            Assert.All(published, read => Assert.NotEqual(DateTimeOffset.UnixEpoch, read.Happened.At));
-        }
-
-        [Fact]
-        public async Task A_read_journal_of_an_unknown_plugin_fails_on_split_events_until_the_plugin_is_named()
-        {
-            await Ask(Start("ann"), new PutIn(LegacyAmounts.Split));
-            var journal = new Wrapped(PersistenceQuery.Get(_new).ReadJournalFor<SqlReadJournal>(SqlReadJournal.Identifier));
-            const string Snapshots = "akka.persistence.snapshot-store.sql";
-
-            var unknown = new ActorMigration(_new, _accounts, new AccountsPast(), journal, Snapshots);
-            var failure = await Assert.ThrowsAsync<InvalidOperationException>(() => unknown.Finish("account-ann"));
-            Assert.Contains("journalPlugin", failure.Message, StringComparison.Ordinal);
-
-            var named = new ActorMigration(_new, _accounts, new AccountsPast(), journal, Snapshots, "akka.persistence.journal.sql");
-            await named.Finish("account-ann");
-            Assert.Equal(2.30m, await Balance("ann"));
-        }
-    }
-
-    /// <summary>Forwards requests to the region, and closes the account before the request with the given number.</summary>
-    private sealed class ClosingRelay : ReceiveActor
-    {
-        public ClosingRelay(IActorRef region, int closesBefore)
-        {
-            var requests = 0;
-            ReceiveAsync<ShardingEnvelope>(async request =>
-            {
-                if (++requests == closesBefore)
-                    await region.Ask<decimal>(new ShardingEnvelope(request.EntityId, new Close()), Patience);
-                region.Forward(request);
-            });
-        }
-    }
+    protected Task<T> Ask<T>(string id, object message) => Accounts.Ask<T>(new ShardingEnvelope(id, message), Patience);
 }
