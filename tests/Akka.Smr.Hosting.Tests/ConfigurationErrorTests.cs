@@ -49,25 +49,31 @@ public sealed class ConfigurationErrorTests
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Check_of_the_port_does_not_displace_a_serializer_of_the_application(bool isInSetup)
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public async Task Check_of_the_port_does_not_displace_a_serializer_of_the_application(bool isInSetup, bool isAddedFirst)
     {
         await using var hosts = new TestHosts(1);
 
         var host = await hosts.Start(0, akka =>
         {
+            if (isAddedFirst)
+                AddSerializer(akka);
             akka.WithReplicatedActor<Account>("accounts", options =>
             {
                 options.Members = hosts.Members;
                 options.DataFolder = hosts.FolderOf(0);
             });
-            _ = isInSetup
-                ? akka.AddSetup(SerializationSetup.Create(system => [SerializerDetails.Create("own", Create(system), [typeof(Uri)])]))
-                : akka.WithCustomSerializer("own", [typeof(Uri)], Create);
+            if (!isAddedFirst)
+                AddSerializer(akka);
         });
 
         Assert.IsType<NullSerializer>(host.System().Serialization.FindSerializerForType(typeof(Uri)));
+
+        void AddSerializer(AkkaConfigurationBuilder akka) => _ = isInSetup
+            ? akka.AddSetup(SerializationSetup.Create(system => [SerializerDetails.Create("own", Create(system), [typeof(Uri)])]))
+            : akka.WithCustomSerializer("own", [typeof(Uri)], Create);
 
         static Serializer Create(ExtendedActorSystem system) => new NullSerializer(system);
     }
