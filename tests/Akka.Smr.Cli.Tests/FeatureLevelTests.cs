@@ -31,15 +31,15 @@ public sealed class FeatureLevelTests
             .Expect(ExitCode.Success, "Held at level 7 (1.2.0) by n1.");
         var release = (await smr.Json("status accounts")).Items("members")[0]["said"]!["release"];
         Assert.Equal(
-            (7, 7, 9), (release.Number("feature_level"), release.Number("held_feature_level"), release.Number("supported_feature_level")));
+            (7, 7, 10), (release.Number("feature_level"), release.Number("held_feature_level"), release.Number("supported_feature_level")));
         Assert.Contains(7, MeasuredLevels());
         await cluster.StopHost(1);
 
         await cluster.StartHost(1);
-        await Shows("Feature level: 9 (1.4.0).");
-        Assert.Equal(9, (await smr.Json("status orders"))["upgrade"].Number("min_feature_level"));
+        await Shows("Feature level: 10 (2.0.0).");
+        Assert.Equal(10, (await smr.Json("status orders"))["upgrade"].Number("min_feature_level"));
         await smr.Json("backup accounts --output", backup);
-        (await smr.Run("entries", backup)).Expect(ExitCode.Success, "9 (1.4.0)");
+        (await smr.Run("entries", backup)).Expect(ExitCode.Success, "10 (2.0.0)");
         await smr.Json("verify", backup);
         await smr.Json("snapshot accounts");
         await cluster.StopHost(1);
@@ -47,7 +47,7 @@ public sealed class FeatureLevelTests
         await smr.Json("verify", cluster.FolderOf(1));
 
         await cluster.StartHost(1, Hold);
-        (await Shows("Feature level: 9 (1.4.0).")).Expect(ExitCode.Success, "A rollback to 1.2.0 is not possible.");
+        (await Shows("Feature level: 10 (2.0.0).")).Expect(ExitCode.Success, "A rollback to 1.2.0 is not possible.");
 
         // A line without names applies to the group and to the region.
         Task<Outcome> Shows(string start) => Polling.Until(start, () => smr.Run("status"), run =>

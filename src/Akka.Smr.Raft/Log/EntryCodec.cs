@@ -11,7 +11,7 @@ namespace Akka.Smr.Raft.Log;
 public static class EntryCodec
 {
     /// <summary>The newest version that can be read. It is also the feature level of this release.</summary>
-    public const byte Version = 9;
+    public const byte Version = 10;
 
     /// <summary>The version of vetted commands: those that every member has confirmed it can execute.</summary>
     public const byte VettedVersion = 2;

@@ -35,6 +35,7 @@ internal static class FeatureLevels
         7 => "1.2.0",
         8 => "1.3.0",
         9 => "1.4.0",
+        10 => "2.0.0",
         _ => "a later release",
     };
 

@@ -68,7 +68,7 @@ internal sealed class PromotionRules
 
             if (_picture.OwnMinority is { } minority)
                 return minority;
-            if (SitePicture.DescribeOutdated(_picture.Own.Where(static node => node.Replicas.Count > 0)) is { } outdated)
+            if (_picture.DescribeOutdated(_picture.Own.Where(static node => node.Replicas.Count > 0)) is { } outdated)
                 return outdated;
             if (_picture is { Record.IsContested: true, OtherMinority: null })
                 return SiteRecord.ContestedText;

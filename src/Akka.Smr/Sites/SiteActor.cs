@@ -120,6 +120,7 @@ internal sealed class SiteActor : TimerActor, IDisposable
         var facts = new NodeFacts(Now, Context.System.Scheduler.Now)
         {
             Local = _site.Local,
+            Outdated = _site.Outdated,
             Mark = Lease.Mark,
             RetiredVersion = Lease.RetiredVersion,
             ThirdSiteTerms = Lease.ThirdSite?.Terms,

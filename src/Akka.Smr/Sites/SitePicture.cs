@@ -29,6 +29,9 @@ internal sealed class SitePicture
     /// <summary>The addresses of all nodes that have answered.</summary>
     public IEnumerable<string> Addresses => Own.Concat(Others).Select(static report => report.Address);
 
+    /// <inheritdoc cref="SiteContext.Outdated" />
+    public IReadOnlyList<string> Outdated { get; init; } = [];
+
     public SiteRecord Record { get; }
 
     /// <summary>The highest term that a call has used or reserved.</summary>
@@ -74,9 +77,8 @@ internal sealed class SitePicture
         : string.Join(", ", names);
 
     /// <summary>Names the outdated nodes, with the remedy, or returns null.</summary>
-    /// <remarks>A report may precede its node's first hello. Only releases from 1.3.0 on report what their platform lacks.</remarks>
-    public static string? DescribeOutdated(IEnumerable<SiteReport> reports) =>
-        reports.Where(static report => report.MissingPlatformData is null).Select(static report => report.Node).ToList() is [_, ..] names
+    public string? DescribeOutdated(IEnumerable<SiteReport> reports) =>
+        reports.Where(report => Outdated.Contains(report.Address)).Select(static report => report.Node).ToList() is [_, ..] names
             ? FeatureLevels.DescribeOutdated(List(names.Order(StringComparer.Ordinal)))
             : null;
 

@@ -165,7 +165,7 @@ public sealed class FollowingRegionTests
     [Fact]
     public void Held_feature_level_keeps_a_departure_out_of_the_plan() => SimulatedWorld.Run(7, world =>
     {
-        using var region = new FollowingRegion(world, ofNodes: $"akka.smr-upgrade.hold-feature-level = {FeatureLevels.Previous}");
+        using var region = new FollowingRegion(world, ofNodes: "akka.smr-upgrade.hold-feature-level = 8");
         var warnings = new List<string>();
         world.Trace.Logged = (_, text) => warnings.Add(text);
 

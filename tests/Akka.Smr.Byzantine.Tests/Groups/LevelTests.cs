@@ -28,7 +28,7 @@ public sealed class LevelTests
             group.Restart("v0");
             AssertIdle(group, height: 2, level: 7);
             group.Network.Filter = static (_, _, frame) => frame;
-            AssertIdle(group, height: 3, level: 9);
+            AssertIdle(group, height: 3, level: 10);
             Assert.Equal(2, group.Execute(new NewCommand()).ValueOrThrow());
 
             // The level survives a snapshot, a late hold, and the replay of a new validator.
@@ -39,8 +39,8 @@ public sealed class LevelTests
             group.Await(group.Client("op0").Amend(amended)).ValueOrThrow();
             group.Restart("v4", amended);
             Assert.Equal(4, group.Execute(new NewCommand()).ValueOrThrow());
-            AssertIdle(group, height: 6, level: 9);
-            Assert.Equal((9, 4), (group.StatusOf("v4").FeatureLevel, group.LocalTotal("v4")));
+            AssertIdle(group, height: 6, level: 10);
+            Assert.Equal((10, 4), (group.StatusOf("v4").FeatureLevel, group.LocalTotal("v4")));
             Assert.All(group.Names, name => Assert.Null(group.StatusOf(name).FormatWarning));
         },
         machine: static _ => Props.Create<GatedCounter>(), held: "v0");
@@ -50,14 +50,14 @@ public sealed class LevelTests
         static group =>
         {
             Assert.Equal(1, group.Add());
-            group.Hold("v0", "1.3.0");
+            group.Hold("v0", "1.4.0");
             group.Restart("v0");
-            AssertIdle(group, height: 2, level: 8);
+            AssertIdle(group, height: 2, level: 9);
             Assert.Contains("no higher one: v0.", group.StatusOf("v1").FormatWarning);
 
             group.Hold("v0", "off");
             group.Restart("v0");
-            AssertIdle(group, height: 3, level: 9);
+            AssertIdle(group, height: 3, level: 10);
         },
         held: "v0");
 

@@ -14,7 +14,7 @@ internal sealed class ReleasedVersion : IDisposable
 
     public const int OldestLevel = 7;
     public const int PreviousLevel = 8;
-    public const int CurrentLevel = 9;
+    public const int CurrentLevel = 10;
 
     private static readonly string[] ProductPrefixes = ["Akka.Smr.", "Akka.Persistence.Log.", "Akka.Remote.Sockets."];
 

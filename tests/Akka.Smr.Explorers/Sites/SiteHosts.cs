@@ -1,6 +1,5 @@
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft.Membership;
-using Akka.Smr.Runtime.Platforms;
 using Akka.Smr.Sites.Core;
 
 namespace Akka.Smr.Explorers.Sites;
@@ -111,7 +110,7 @@ internal sealed class SiteHosts
     {
         if (Step(world, to, new SiteInput.Request(_senders[from], request)).OfType<SiteEffect.Answer>().FirstOrDefault() is not { } answer)
             return null;
-        var report = answer.Report with { LacksLease = !HoldsLease(world, to), MissingPlatformData = PlatformData.None };
+        var report = answer.Report with { LacksLease = !HoldsLease(world, to) };
         var site = SiteOf(to);
         var serves = report.State.Record.RoleOf(Names[site]) is SiteRole.Primary or SiteRole.HandingOver && world.Groups[site].HasMembers;
         var replica = world.Machines[to].HasData

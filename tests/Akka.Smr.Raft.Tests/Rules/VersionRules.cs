@@ -85,7 +85,7 @@ public sealed class VersionRules
 
     [Theory]
     [InlineData(7)]
-    [InlineData(10)]
+    [InlineData(EntryCodec.Version + 1)]
     public void Level_that_has_no_such_entry_is_refused(byte level) => Assert.False(TryRaise(TestGroup.WithLeader(3), level));
 
     [Theory]

@@ -12,7 +12,7 @@ public sealed class FeatureLevelTests
 {
     private const string Key = "akka.smr-upgrade.hold-feature-level";
     private const string Hold = $"{Key} = \"1.2.0\"";
-    private const string HoldPrevious = $"{Key} = \"1.3.0\"";
+    private const string HoldPrevious = $"{Key} = \"1.4.0\"";
 
     // The cuts of a standby would keep the group awake.
     private const string Quiescing = "akka.smr.site.local-groups = [notes]\nakka.smr.group.raft.sleep-after = 3 s";
@@ -58,7 +58,7 @@ public sealed class FeatureLevelTests
 
         Assert.Equal(1, Execute(sites, new NewCommand()).Value);
         Assert.Contains(
-            $"needs feature level 9 (1.4.0). The group stays at feature level 8 (1.3.0), because {Key} holds it.",
+            $"needs feature level 10 (2.0.0). The group stays at feature level 9 (1.4.0), because {Key} holds it.",
             Execute(sites, new NewestCommand()).Detail,
             StringComparison.Ordinal);
     });
@@ -157,8 +157,8 @@ public sealed class FeatureLevelTests
 
         sites.Until(
             () => Task.WhenAll(East.Select(node => sites[node].Status())),
-            static all => all.Any(static one => one.Fault?.Contains("is at feature level 9 (1.4.0)", StringComparison.Ordinal) == true));
-        Restart(sites, East, "level = 9");
+            static all => all.Any(static one => one.Fault?.Contains("is at feature level 10 (2.0.0)", StringComparison.Ordinal) == true));
+        Restart(sites, East, "level = 10");
         Assert.Equal(2, Execute(sites, new NewCommand()).Value);
     });
 

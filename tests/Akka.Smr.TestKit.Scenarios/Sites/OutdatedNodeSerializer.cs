@@ -10,14 +10,14 @@ namespace Akka.Smr.TestKit.Scenarios.Sites;
 /// <summary>Makes a node look like one of an earlier release to sites and recoveries, by changing the fields that show it.</summary>
 internal sealed class OutdatedNodeSerializer(ExtendedActorSystem owner) : SerializerWithStringManifest(owner)
 {
-    /// <summary>Version 1.2.0.</summary>
+    /// <summary>Version 1.3.0.</summary>
     public static Config Outdated { get; } = Using(typeof(OutdatedNodeSerializer));
 
-    /// <summary>Version 1.1.0, which sends no cuts. Other nodes discard this node's hellos.</summary>
+    /// <summary>Version 1.3.0, whose hellos the other nodes discard.</summary>
     public static Config Unheard { get; } = ConfigurationFactory.ParseString("unheard = on").WithFallback(Outdated);
 
-    /// <summary>Version 1.3.0.</summary>
-    public static Config Previous { get; } = ConfigurationFactory.ParseString("level = 8").WithFallback(Outdated);
+    /// <summary>Version 1.4.0.</summary>
+    public static Config Previous { get; } = ConfigurationFactory.ParseString("level = 9").WithFallback(Outdated);
 
     public static Config Upgraded { get; } = Using(typeof(SmrSerializer));
 
@@ -25,7 +25,7 @@ internal sealed class OutdatedNodeSerializer(ExtendedActorSystem owner) : Serial
 
     private SmrSerializer Real => field ??= new(system);
 
-    private int Level => system.Settings.Config.GetInt("level", 7);
+    private int Level => system.Settings.Config.GetInt("level", 8);
 
     private bool IsUnheard => system.Settings.Config.HasPath("unheard");
 
@@ -37,9 +37,8 @@ internal sealed class OutdatedNodeSerializer(ExtendedActorSystem owner) : Serial
         SiteHello hello when hello.EntryVersion < Level => hello with { SupportedLevel = Level },
         SiteHello hello => hello with { EntryVersion = Level, SupportedLevel = null },
         BootstrapHello hello => hello with { SupportedVersion = system.Settings.Config.GetInt("level", hello.SupportedVersion) },
-        SiteReport report when Level == 7 => report with { MissingPlatformData = null, Problem = null },
-        FetchEntries request when IsUnheard => request with { Cut = default },
-        SurvivorReport report => report with { SupportedLevel = Level == 7 ? 0 : Level },
+        SiteReport report when Level == 8 => report with { Problem = null },
+        SurvivorReport report => report with { SupportedLevel = Level },
         _ => obj,
     });
 

@@ -10,84 +10,85 @@ namespace Akka.Smr.Tests.Replicas;
 [Trait("Category", "Slow")]
 public sealed class OutdatedMemberTests : PeeredTest
 {
-    private const string BothWays = "Either roll all nodes to 1.3.0 first, or stop all nodes and start them with 1.4.0.";
+    private const string BothWays = "Either roll all nodes to 1.4.0 first, or stop all nodes and start them with 2.0.0.";
 
     [Fact]
     public void Node_that_has_skipped_a_release_reports_a_fault_and_is_silent_until_a_quorum_is_upgraded()
     {
         ExpectError(BothWays);
         var replica = StartBootstrapped();
+        N2.SenderLevel = 0;
         N2.SendHeartbeat(1, round: 1);
         foreach (var peer in Peers)
-            AnswerQuestion(peer, level: 7);
+            AnswerQuestion(peer, level: 8);
 
         var status = AwaitStatus(replica, static status => status.FaultKind == ReplicaFault.UnsupportedUpgrade);
-        Assert.Contains("n2, n3 is older than 1.3.0", status.Fault, StringComparison.Ordinal);
+        Assert.Contains("n2, n3 is older than 1.4.0", status.Fault, StringComparison.Ordinal);
         N2.Skip<BootstrapCompleted>();
-        N2.Skip<HeartbeatResponse>();
         N2.Append(1, EntryId.Zero, 0, CommandEntry(1, 1, [0]));
         Assert.Equal(0, N2.ExpectSilence().LastLogIndex);
 
-        AnswerQuestion(N3, level: 8);
+        AnswerQuestion(N3, level: 9);
         status = AwaitStatus(replica, static status => status.IsHealthy);
         Assert.Contains("on n2 is older", status.VersionWarning, StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData(6)]
-    [InlineData(7)]
-    public void Leader_sends_nothing_to_an_outdated_member_until_it_is_upgraded(int level)
+    [Fact]
+    public void Leader_sends_nothing_to_an_outdated_member_until_it_is_upgraded()
     {
         ExpectError(BothWays);
         var (replica, _) = StartReadyLeader();
-        N3.AnswerHeartbeat(level);
-        if (level == FeatureLevels.Oldest)
-            AnswerQuestion(N3, level);
+        N3.SenderLevel = 0;
+        N3.AnswerHeartbeat(level: 8);
         N3.AwaitProcessed();
 
         N2.AwaitProcessed();
         N2.FishBody<Heartbeat>(static _ => true);
         N2.FishBody<Heartbeat>(static _ => true);
-        N3.Tell(GetStatus.Instance);
-        var status = N3.Probe.ExpectMsg<StatusReport>().Status;
+        var status = N3.ExpectSilence();
         Assert.True(status.IsHealthy);
         Assert.Contains(BothWays, status.VersionWarning, StringComparison.Ordinal);
 
-        N3.Tell(Hello(N3, level: 8));
-        N3.FishBody<Heartbeat>(static _ => true);
-        Assert.Null(Status(replica).VersionWarning);
-    }
-
-    [Fact]
-    public void Member_of_the_previous_release_that_holds_the_oldest_level_is_admitted()
-    {
-        var (replica, _) = StartReadyLeader();
-        N3.AnswerHeartbeat(FeatureLevels.Oldest);
-
-        AnswerQuestion(N3, FeatureLevels.Previous);
-
-        N3.AwaitProcessed();
+        N3.Tell(Hello(N3, FeatureLevels.Previous));
         N3.Probe.FishForMessage(static message => message is Envelope { Body: Heartbeat, SenderLevel: FeatureLevels.Newest });
         Assert.Null(Status(replica).VersionWarning);
     }
 
     [Fact]
-    public void Response_that_names_the_release_ends_a_refusal_although_it_announces_the_oldest_level()
+    public void Member_of_the_previous_release_that_holds_a_lower_level_is_admitted()
     {
-        ExpectError(BothWays);
-        var (replica, session) = StartReadyLeader();
-        N3.AnswerHeartbeat(level: 6);
-        AwaitStatus(replica, static status => status.VersionWarning is not null);
+        var (replica, _) = StartReadyLeader();
+        N3.SenderLevel = FeatureLevels.Previous;
 
-        var response = new HeartbeatResponse(session, 0, LogIndex.Zero, 0, FeatureLevels.Oldest);
-        N3.Tell(new Envelope(GroupId, N3.Member.Identity, N3.Replica, new Term(2), response) { SenderLevel = FeatureLevels.Newest });
+        N3.AnswerHeartbeat(level: 7);
 
-        AwaitStatus(replica, static status => status.VersionWarning is null);
+        N3.AwaitProcessed();
+        N3.FishBody<Heartbeat>(static _ => true);
+        Assert.Null(Status(replica).VersionWarning);
+    }
+
+    [Fact]
+    public void Acknowledgement_commits_nothing_until_its_sender_has_shown_its_release()
+    {
+        var (replica, first) = StartLeader();
+        foreach (var peer in Peers)
+            peer.SenderLevel = FeatureLevels.Previous;
+        var other = N3.FishBody<AppendEntries>(static _ => true);
+
+        N2.Acknowledge(2, first);
+        N3.Acknowledge(2, other);
+        N2.AwaitProcessed();
+        N3.AwaitProcessed();
+        Assert.Equal(0, Status(replica).CommitIndex);
+
+        N3.AnswerHeartbeat(FeatureLevels.Previous);
+        N3.Acknowledge(2, other);
+        AwaitStatus(replica, static status => status.CommitIndex > 0);
     }
 
     [Theory]
-    [InlineData(8, 7, BothWays)]
-    [InlineData(9, 8, "n3 runs Akka.Smr 1.3.0, but the group is at feature level 9 (1.4.0). Upgrade n3 first.")]
+    [InlineData(9, 8, BothWays)]
+    [InlineData(10, 9, "n3 runs Akka.Smr 1.4.0, but the group is at feature level 10 (2.0.0). Upgrade n3 first.")]
     public void Node_that_cannot_read_the_log_is_not_added(int levelOfGroup, int levelOfNode, string error)
     {
         AllowError(BothWays);

@@ -19,7 +19,7 @@ internal sealed class Peer : IDisposable
     private readonly ExtendedActorSystem _system;
     private readonly IActorRef _forwarder;
 
-    // A replica asks for the level of a leader whose messages lack the start of its term, as those of a test do.
+    // A replica repeats this question while a member is outdated, or has not answered it.
     private readonly HashSet<Type> _skipped = [typeof(GetIdentity)];
     private IActorRef _replica = ActorRefs.Nobody;
     private GroupId _group;
@@ -46,6 +46,9 @@ internal sealed class Peer : IDisposable
     /// <summary>True if this member confirms by itself that it can run every command. Otherwise the test gets those questions.</summary>
     public bool ConfirmsCommands { get; set; } = true;
 
+    /// <summary>The level of this member's release, which its heartbeats and responses name. Zero for a release before 1.4.0.</summary>
+    public int SenderLevel { get; set; } = FeatureLevels.Newest;
+
     public void ConnectTo(Address replica, GroupId group)
     {
         _replica = _system.Provider.ResolveActorRef(GroupPaths.ReplicaAt(replica, "bank").ToSerializationFormat());
@@ -58,7 +61,7 @@ internal sealed class Peer : IDisposable
     public void Tell(object message) => _replica.Tell(message, _forwarder);
 
     public void Send(long term, Message body, Identity? from = null, GroupId? group = null) =>
-        Tell(new Envelope(group ?? _group, from ?? Member.Identity, Replica, new Term(term), body));
+        Tell(new Envelope(group ?? _group, from ?? Member.Identity, Replica, new Term(term), body) { SenderLevel = LevelOn(body) });
 
     /// <summary>Sends a heartbeat as a leader that knows nothing about the replica's log.</summary>
     public void SendHeartbeat(long term, long round, long commit = 0) => Send(term, new Heartbeat(7, round, new LogIndex(commit), 0));
@@ -105,6 +108,9 @@ internal sealed class Peer : IDisposable
 
     /// <summary>Ignores messages or bodies of this type from now on.</summary>
     public void Skip<T>() => _skipped.Add(typeof(T));
+
+    private int LevelOn(Message body) =>
+        body is Heartbeat or HeartbeatResponse || (body is AppendResponse && SenderLevel > FeatureLevels.Previous) ? SenderLevel : 0;
 
     private object Next()
     {

@@ -23,6 +23,7 @@ public sealed class FeatureLevelTests
     [InlineData("\"1.3.0\"", 8)]
     [InlineData("8", 8)]
     [InlineData("\"1.4.0\"", 9)]
+    [InlineData("\"2.0.0\"", 10)]
     public void Hold_names_a_release_or_a_level(string value, int level) =>
         Assert.Equal(level, Read($"akka.smr-upgrade.hold-feature-level = {value}"));
 
@@ -34,9 +35,9 @@ public sealed class FeatureLevelTests
     public void Hold_is_not_lost_after_a_byte_order_mark() => Assert.Equal(7, Read("\uFEFFakka { smr-upgrade.hold-feature-level = 7 }"));
 
     [Theory]
-    [InlineData("akka.smr-upgrade.hold-feature-level = on", "as in \"1.3.0\", or off")]
-    [InlineData("akka.smr-upgrade.hold-feature-level = 1.1.0", "only the levels from 7 (1.2.0) to 9 (1.4.0)")]
-    [InlineData("akka.smr-upgrade.hold-feature-level = 10", "only the levels from 7 (1.2.0) to 9 (1.4.0)")]
+    [InlineData("akka.smr-upgrade.hold-feature-level = on", "as in \"1.4.0\", or off")]
+    [InlineData("akka.smr-upgrade.hold-feature-level = 1.1.0", "only the levels from 7 (1.2.0) to 10 (2.0.0)")]
+    [InlineData("akka.smr-upgrade.hold-feature-level = 11", "only the levels from 7 (1.2.0) to 10 (2.0.0)")]
     [InlineData("akka.smr-upgrade.hold-feature-levels = 7", "The closest valid key is hold-feature-level")]
     [InlineData("akka.smr.hold-feature-level = 7", "set akka.smr-upgrade.hold-feature-level")]
     [InlineData("akka.smr.upgrade.hold-feature-level = 7", "set akka.smr-upgrade.hold-feature-level")]
@@ -52,7 +53,7 @@ public sealed class FeatureLevelTests
     [InlineData(0, 128)]
     [InlineData(7, 128 + 64)]
     [InlineData(8, 128 + 64 + 2)]
-    [InlineData(9, 128 + 64 + 2)]
+    [InlineData(10, 128 + 64 + 2)]
     public void Snapshot_has_the_flag_for_a_recorded_level_only_above_level_7(int level, byte flags)
     {
         var bytes = new SnapshotHeader(default, [9]) { FeatureLevel = level, Tables = ["rows"] }.Encode();

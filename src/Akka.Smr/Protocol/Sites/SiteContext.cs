@@ -45,6 +45,9 @@ internal sealed class SiteContext : IExtension
     /// <summary>The current reports of this node's replicas and regions.</summary>
     public LocalReports Local => Volatile.Read(ref _local);
 
+    /// <summary>The addresses of the listed nodes whose last hello was from an outdated release. Only the site actor reads it.</summary>
+    public IReadOnlyList<string> Outdated { get; private set; } = [];
+
     /// <summary>Names the listed nodes of both sites that are outdated, with the remedy; null if there are none.</summary>
     public string? VersionWarning { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
@@ -105,9 +108,10 @@ internal sealed class SiteContext : IExtension
         _heard = _heard.SetItem(address, new HeardHello(hello, _system.Scheduler.MonotonicClock));
         if (wasOutdated == IsOutdated(address))
             return;
-        var names = Settings.Nodes.Concat(Settings.OtherNodes).Where(node => IsOutdated(node.Address)).Select(static node => node.Name)
-            .Order(StringComparer.Ordinal).ToList();
-        VersionWarning = names.Count == 0 ? null : FeatureLevels.DescribeOutdated(string.Join(", ", names));
+        var nodes = Settings.Nodes.Concat(Settings.OtherNodes).Where(node => IsOutdated(node.Address)).ToList();
+        var names = nodes.Select(static node => node.Name).Order(StringComparer.Ordinal);
+        Outdated = nodes.ConvertAll(static node => node.Address);
+        VersionWarning = nodes.Count == 0 ? null : FeatureLevels.DescribeOutdated(string.Join(", ", names));
     }
 
     public void Publish(SiteView view)

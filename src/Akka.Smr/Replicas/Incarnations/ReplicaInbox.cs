@@ -61,7 +61,8 @@ internal sealed class ReplicaInbox(ReplicaIncarnation incarnation, ReplicaCompon
                 timer.Fire();
                 return true;
             case BootstrapHello hello:
-                return components.OutdatedMembers.OnHello(hello) || components.Routes.TryHandle(message);
+                components.OutdatedMembers.OnHello(hello);
+                return components.Routes.TryHandle(message);
             default:
                 return components.Routes.TryHandle(message);
         }

@@ -61,7 +61,7 @@ internal sealed class FetchServer(
 
     private void OnRequest(FetchEntries request)
     {
-        var isSafe = IsSafeToAnswer(request);
+        var isSafe = IsSafeToAnswer();
         if (!isSafe && _host.SiteVersionWarning is null && DescribeRefusedStandby() is { } refusal && refusal != _loggedRefusal)
             _host.Announce(LogLevel.WarningLevel, _loggedRefusal = refusal);
         var isAvailable = !incarnation.IsWitness && _host.IsFollowed && isSafe
@@ -84,14 +84,12 @@ internal sealed class FetchServer(
 
     /// <summary>
     /// Returns false if the requester may be outdated. It could not read entries and snapshots, and the description of a successor would
-    /// make it give up its log. A request rarely precedes its node's first hello, and is repeated. No node before 1.2.0 sends a cut.
+    /// make it give up its log. A request rarely precedes its node's first hello, and is repeated.
     /// </summary>
-    private bool IsSafeToAnswer(FetchEntries request)
+    private bool IsSafeToAnswer()
     {
         var node = _host.Sender.Path.Address.ToString();
-        return _site.AwaitsLevelOf(node)
-            ? request.Cut != default || (request.Group == default && incarnation.Core.Group.Epoch == 0)
-            : !_site.CannotRead(node, incarnation.RequiredLevel);
+        return !_site.AwaitsLevelOf(node) && !_site.CannotRead(node, incarnation.RequiredLevel);
     }
 
     /// <summary>Never returns null, or the requester would judge by the last gap alone.</summary>

@@ -12,14 +12,11 @@ namespace Akka.Smr.Replicas.Upgrades;
 /// </summary>
 internal sealed class OutdatedMembers(IReplicaIncarnation incarnation) : ReplicaComponent
 {
-    // A member that has answered is asked again after this many intervals, because it may have been rolled back.
-    private const int RecheckIntervals = 30;
-
     private readonly ReplicaContext _host = incarnation.Host;
     private readonly List<Identity> _outdated = [];
-    private readonly Dictionary<Identity, (TimeSpan NextAt, bool IsOpen)> _questions = [];
 
-    private TimeSpan Interval => _host.Settings.Raft.ElectionTimeoutMin;
+    // The members that have shown the previous release. Their responses to appends do not name it.
+    private readonly HashSet<Identity> _previous = [];
 
     private ReplicaTimer AskTimer => field ??= new(incarnation, AskMembers);
 
@@ -34,57 +31,31 @@ internal sealed class OutdatedMembers(IReplicaIncarnation incarnation) : Replica
 
     public bool Contains(Identity member) => _outdated.Count > 0 && _outdated.Contains(member);
 
-    /// <summary>Adds this release's level to an outgoing heartbeat or response, so that its receiver need not ask.</summary>
+    /// <summary>Adds this release's level to the outgoing messages by which a receiver admits this replica.</summary>
     public static Envelope WithSenderLevel(Envelope envelope) =>
-        envelope.Body is Heartbeat or HeartbeatResponse ? envelope with { SenderLevel = FeatureLevels.Newest } : envelope;
+        envelope.Body is Heartbeat or HeartbeatResponse or AppendResponse ? envelope with { SenderLevel = FeatureLevels.Newest } : envelope;
 
-    /// <summary>Returns false if the message is from an outdated member.</summary>
+    /// <summary>Returns false if the message is from an outdated member, or would let a member advance that may be outdated.</summary>
     public bool Admits(Envelope envelope)
     {
+        // An outdated release sends its heartbeats and their responses without a level.
         if (envelope.Body is Heartbeat or HeartbeatResponse)
-        {
-            if (ReleaseShownBy(envelope) is { } level)
-                Record(envelope.From, level);
-            else
-                Ask(envelope.From);
-        }
+            Record(envelope.From, envelope.SenderLevel);
 
+        // This response can overtake that to the first heartbeat. Without it, the member gets only the first entry of the term.
+        if (envelope is { Body: AppendResponse, SenderLevel: 0 } && !_previous.Contains(envelope.From))
+            return false;
         return !Contains(envelope.From);
     }
 
-    /// <summary>Records the sender's release. Returns true if the hello only answers this component's question.</summary>
-    public bool OnHello(BootstrapHello hello)
-    {
-        var member = hello.Self.Identity;
-        Record(member, hello.SupportedVersion);
-        if (!_questions.GetValueOrDefault(member).IsOpen)
-            return false;
-        _questions[member] = (_host.Clock + (RecheckIntervals * Interval), IsOpen: false);
-        return true;
-    }
-
-    /// <summary>Returns a level that tells whether the sender's release is outdated; null if the message has none.</summary>
-    private int? ReleaseShownBy(Envelope envelope) => envelope switch
-    {
-        { SenderLevel: > 0 } => envelope.SenderLevel,
-
-        // Version 1.3.0 announces the level of 1.2.0 while it holds that level.
-        { Body: HeartbeatResponse response } => response.SupportedVersion == FeatureLevels.Oldest ? null : response.SupportedVersion,
-
-        // A leader announces no level, but it can read its group's log.
-        _ => incarnation.Core.VersionSeen >= FeatureLevels.Previous ? incarnation.Core.VersionSeen : null,
-    };
-
-    private void Ask(Identity member)
-    {
-        if (_host.Clock < _questions.GetValueOrDefault(member).NextAt)
-            return;
-        _questions[member] = (_host.Clock + Interval, IsOpen: true);
-        _host.Peers.Tell(member, new GetIdentity(_host.Settings.Name), _host.Me);
-    }
+    public void OnHello(BootstrapHello hello) => Record(hello.Self.Identity, hello.SupportedVersion);
 
     private void Record(Identity member, int level)
     {
+        if (level == FeatureLevels.Previous && IsMember(member))
+            _previous.Add(member);
+        else
+            _previous.Remove(member);
         var isOutdated = level < FeatureLevels.Previous && IsMember(member);
         if (isOutdated == Contains(member))
             return;
@@ -101,7 +72,7 @@ internal sealed class OutdatedMembers(IReplicaIncarnation incarnation) : Replica
         AskMembers();
     }
 
-    /// <summary>Finds further outdated members, and notices their upgrade or removal.</summary>
+    /// <summary>Finds further outdated members, and notices their upgrade or removal. No heartbeat shows either to a follower.</summary>
     private void AskMembers()
     {
         _outdated.RemoveAll(member => !IsMember(member));
@@ -111,7 +82,7 @@ internal sealed class OutdatedMembers(IReplicaIncarnation incarnation) : Replica
         var members = (incarnation.Core.Configuration?.Members.ToArray() ?? []).Select(static member => member.Identity);
         foreach (var member in members.Union(_outdated).Where(member => member != incarnation.Self))
             _host.Peers.Tell(member, new GetIdentity(_host.Settings.Name), _host.Me);
-        AskTimer.Start(Interval);
+        AskTimer.Start(_host.Settings.Raft.ElectionTimeoutMin);
     }
 
     private void UpdateHealth()

@@ -10,6 +10,9 @@ internal sealed record NodeFacts(TimeSpan Now, DateTimeOffset UtcNow)
     /// <inheritdoc cref="SiteContext.Local" />
     public LocalReports Local { get; init; } = LocalReports.None;
 
+    /// <inheritdoc cref="SiteContext.Outdated" />
+    public IReadOnlyList<string> Outdated { get; init; } = [];
+
     /// <inheritdoc cref="SiteLease.Mark" />
     public ThirdSiteMark? Mark { get; init; }
 

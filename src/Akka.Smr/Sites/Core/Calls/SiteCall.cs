@@ -38,7 +38,9 @@ internal abstract class SiteCall(NodeContext node)
     {
         if (Phase == CallPhase.New)
             return Inspect();
-        var answers = result is IReadOnlyList<SiteReport> reports ? new SitePicture(Settings, _sent!, reports, Node.Facts.UtcNow) : null;
+        var answers = result is IReadOnlyList<SiteReport> reports
+            ? new SitePicture(Settings, _sent!, reports, Node.Facts.UtcNow) { Outdated = Node.Facts.Outdated }
+            : null;
         if (Phase == CallPhase.Inspecting)
             (Picture, Term) = (answers!, answers!.Record.Term);
 

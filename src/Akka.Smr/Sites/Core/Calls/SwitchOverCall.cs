@@ -86,7 +86,7 @@ internal sealed class SwitchOverCall(NodeContext node) : TakeoverCall(node, Site
         SiteRole.Promoting => "Its promotion has not finished. Call SiteClient.Promote again.",
         _ => Picture.OwnMinority
             ?? (Picture.OtherMinority is { } minority ? $"{minority} If that site is lost, call SiteClient.Promote instead." : null)
-            ?? SitePicture.DescribeOutdated(Picture.Own.Concat(Picture.Others))
+            ?? Picture.DescribeOutdated(Picture.Own.Concat(Picture.Others))
             ?? MissingRegion(Picture.Groups)
             ?? MissingAtPrimary(),
     };
