@@ -7,14 +7,4 @@ internal static class RegionRetention
     public static GroupSettings UnlessSet(GroupSettings group) => group?.Feed is { } feed
         ? group with { Feed = feed with { IsUnlimitedByDefault = true } }
         : group!;
-
-    /// <summary>Gives each limit that was not set the default of plain groups, as version 1.0.0 did.</summary>
-    public static GroupSettings WithGroupDefaults(GroupSettings group) => group with
-    {
-        Feed = group.Feed with
-        {
-            MaxBytes = group.Feed.ExplicitMaxBytes ?? FeedOptions.DefaultMaxBytes,
-            MaxAge = group.Feed.ExplicitMaxAge ?? FeedOptions.DefaultMaxAge,
-        },
-    };
 }

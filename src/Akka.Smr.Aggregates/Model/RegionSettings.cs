@@ -12,7 +12,6 @@ public sealed record RegionSettings
 {
     internal const long DefaultPastStateBytes = 128 << 20;
 
-    private const int LegacyShards = 32;
 
     private const int AwakePerRegion = 32_000;
     private const int MinAwakePerShard = 1000;
@@ -59,12 +58,11 @@ public sealed record RegionSettings
 
     /// <summary>
     /// The number of shards of a new region. Unless it is set to a value other than zero, it is the number of nodes that bootstrap the
-    /// region, or 32 with <see cref="SmrSettings.LegacyDefaults"/>. An existing region keeps its shards; see
-    /// <see cref="RegionClient.Plan"/>.
+    /// region. An existing region keeps its shards; see <see cref="RegionClient.Plan"/>.
     /// </summary>
     public int Shards
     {
-        get => ExplicitShards != 0 ? ExplicitShards : HasLegacyShards ? LegacyShards : Math.Max(1, BootstrapNodes);
+        get => ExplicitShards != 0 ? ExplicitShards : Math.Max(1, BootstrapNodes);
         init => ExplicitShards = value;
     }
 
@@ -115,9 +113,6 @@ public sealed record RegionSettings
 
     /// <summary><see cref="Shards"/> as it was set; zero for a default, which may have changed since the bootstrap.</summary>
     internal int ExplicitShards { get; private init; }
-
-    /// <summary>True if <see cref="Shards"/> has the default of version 1.0.0.</summary>
-    internal bool HasLegacyShards { get; init; }
 
     /// <summary>The thresholds for shard splits and merges.</summary>
     public GrowthSettings Growth { get; init; } = new();

@@ -7,14 +7,12 @@ namespace Akka.Smr.Aggregates.Model;
 /// <summary>Parses the HOCON section of one region.</summary>
 internal static class RegionSettingsParser
 {
-    private const int LegacyAwakeAggregates = 1000;
-
     /// <summary>Reads <c>akka.smr.regions.NAME</c>, falling back to <c>akka.smr.region</c>.</summary>
     public static RegionSettings Read(string name, Config config)
     {
         RegionSettingsValidator.CheckName(name);
         var (reader, group, restoreFrom, restoreAt) = RegionSections.Read(name, config, RegionSettings.Reference);
-        var settings = new RegionSettings
+        return new RegionSettings
         {
             Name = name,
             Members = reader.Members("members"),
@@ -42,17 +40,7 @@ internal static class RegionSettingsParser
             Transactions = Transactions(reader.Section("transactions")),
             Group = group,
         };
-        return reader.IsLenient ? WithLegacyDefaults(settings) : settings;
     }
-
-    /// <summary>Replaces the automatic values with the defaults of version 1.0.0; see <see cref="SmrSettings.LegacyDefaults"/>.</summary>
-    public static RegionSettings WithLegacyDefaults(RegionSettings settings) => settings with
-    {
-        HasLegacyShards = true,
-        AwakeAggregates = settings.AwakeAggregates == 0 ? LegacyAwakeAggregates : settings.AwakeAggregates,
-        BootstrapsWithCommands = true,
-        Group = RegionRetention.WithGroupDefaults(settings.Group),
-    };
 
     private static GrowthSettings Growth(SettingsReader reader) => new()
     {

@@ -10,9 +10,6 @@ internal static class RegionNodeResolver
     /// <summary>Fills in the settings that were left unset.</summary>
     public static RegionSettings Complete(ExtendedActorSystem system, RegionSettings requested)
     {
-        // Settings that were created in code have not passed through the parser.
-        if (SmrSettings.HasLegacyDefaults(system.Settings.Config))
-            requested = RegionSettingsParser.WithLegacyDefaults(requested);
         var group = requested.Group with
         {
             Name = requested.Name,

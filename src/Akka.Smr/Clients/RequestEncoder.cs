@@ -16,7 +16,6 @@ internal sealed class RequestEncoder
 {
     private readonly Akka.Serialization.Serialization _serialization;
     private readonly LossGuard _guard;
-    private readonly bool _hasLegacyDefaults;
     private readonly bool _marks;
 
     public RequestEncoder(GroupSettings group, IActorContext proxy)
@@ -29,7 +28,6 @@ internal sealed class RequestEncoder
         var reported = new ConcurrentDictionary<string, bool>(StringComparer.Ordinal);
         _serialization = system.Serialization;
         _marks = group.StrictRequests;
-        _hasLegacyDefaults = SmrSettings.HasLegacyDefaults(system.Settings.Config);
         _guard = new LossGuard(ComparisonRule.Request, loss =>
         {
             if (reported.TryAdd(loss.Member, true))
@@ -80,7 +78,7 @@ internal sealed class RequestEncoder
             // Without type names no member can read the first format.
             if (format == PayloadFormatVersion.First && !UserJson.Of(_serialization).EncodesTypeNames)
                 format = PayloadFormatVersion.Second;
-            bytes = UserPayload.Encode(_serialization, message, RulesFor.Request(format, check, _hasLegacyDefaults), reservedBytes);
+            bytes = UserPayload.Encode(_serialization, message, RulesFor.Request(format, check), reservedBytes);
         }
         catch (LossyStateException lossy)
         {

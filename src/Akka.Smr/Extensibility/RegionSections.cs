@@ -33,12 +33,8 @@ internal static class RegionSections
         var defaults = whole.GetConfig(Defaults);
         var section = whole.HasPath(path) ? whole.GetConfig(path).SafeWithFallback(defaults) : defaults;
         var where = $"akka.smr.regions.{name}";
-        var isLegacy = SmrSettings.HasLegacyDefaults(whole);
-        var reader = new SettingsReader(section, where) { IsLenient = isLegacy };
-        var group = new SettingsReader(section.GetConfig("group").SafeWithFallback(whole.GetConfig("akka.smr.group")), $"{where}.group")
-        {
-            IsLenient = isLegacy,
-        };
+        var reader = new SettingsReader(section, where);
+        var group = new SettingsReader(section.GetConfig("group").SafeWithFallback(whole.GetConfig("akka.smr.group")), $"{where}.group");
         var groups = GroupSettingsParser.Read(name, whole.GetString("akka.smr.node-name", ""), group, section.GetConfig("group"));
 
         // The file in the defaults of groups also applies to regions. An empty key in the region's own section overrides it.

@@ -17,7 +17,6 @@ internal sealed class LossGuard(ComparisonRule rule, Action<StateLoss>? onPrivat
     private const string HowToTolerate = "To send it without this content, set lossy-state = warn.";
 
     private static readonly LossGuard Strict = new(ComparisonRule.Output);
-    private static readonly LossGuard Replicated = new(ComparisonRule.Output) { IsReplicated = true };
     private static readonly LossGuard Tolerant = new(ComparisonRule.Output) { IsTolerant = true };
 
     /// <summary>The guard for imported events and states, which must keep their private content too.</summary>
@@ -26,12 +25,8 @@ internal sealed class LossGuard(ComparisonRule rule, Action<StateLoss>? onPrivat
     /// <summary>True to report a loss with <see cref="StateLoss.ChangesBehavior"/>, instead of refusing it.</summary>
     public bool IsTolerant { get; init; }
 
-    /// <summary>True if every replica must reach the same verdict, so that this node's <c>legacy-defaults</c> does not apply.</summary>
-    public bool IsReplicated { get; init; }
-
     /// <summary>Returns the guard for the replies of handlers and effects.</summary>
-    public static LossGuard ForReplies(bool isTolerant, bool isReplicated = false) =>
-        isTolerant ? Tolerant : isReplicated ? Replicated : Strict;
+    public static LossGuard ForReplies(bool isTolerant) => isTolerant ? Tolerant : Strict;
 
     /// <inheritdoc />
     public void Verify(Akka.Serialization.Serialization serialization, object message, ReadOnlyMemory<byte> payload)
@@ -55,13 +50,13 @@ internal sealed class LossGuard(ComparisonRule rule, Action<StateLoss>? onPrivat
 
         if (!loss.IsPrivate)
             throw new LossyStateException(UserPayload.IsAkkaJson(payload.Span) ? WithUpgradeAdvice(loss) : loss);
-        var format = UserJson.Of(serialization);
-        if (loss.ChangesBehavior && !IsTolerant && (IsReplicated || !format.HasLegacyDefaults) && UserPayload.HasAllMembers(payload.Span))
+        if (loss.ChangesBehavior && !IsTolerant && UserPayload.HasAllMembers(payload.Span))
             throw new LossyStateException(loss with { Remedy = $"{loss.Remedy} {HowToTolerate}" });
         if (onPrivateLoss is not null)
             onPrivateLoss(loss);
         else
-            format.UnknownMembers.WarnOnce(model.Type, loss.Member, $"{loss.Description} The reply lacks this content. {loss.Remedy}");
+            UserJson.Of(serialization).UnknownMembers.WarnOnce(
+                model.Type, loss.Member, $"{loss.Description} The reply lacks this content. {loss.Remedy}");
     }
 
     private static StateLoss WithUpgradeAdvice(StateLoss loss) => loss with

@@ -34,7 +34,7 @@ internal sealed class LossPolicy
     public LossGuard Replies => LossGuard.ForReplies(_handling == LossyStateHandling.Warn || !IsChecked);
 
     /// <summary>Returns the guard for the reply to a logged command.</summary>
-    public LossGuard RepliesTo(EntryKind kind) => LossGuard.ForReplies(Tolerates(kind), isReplicated: true);
+    public LossGuard RepliesTo(EntryKind kind) => LossGuard.ForReplies(Tolerates(kind));
 
     /// <summary>Returns the guard for its timer messages, events or effects, which reports what it does not refuse.</summary>
     public LossGuard GuardFor(string purpose, EntryKind kind) => _guards.GetOrAdd(
@@ -42,7 +42,6 @@ internal sealed class LossPolicy
         static (key, self) => new(ComparisonRule.Output, loss => self.ReportMessage(loss, key.Purpose))
         {
             IsTolerant = key.IsTolerant,
-            IsReplicated = true,
         },
         this);
 

@@ -27,9 +27,6 @@ public sealed record SmrSettings
     /// </summary>
     public string RandomSeed { get; init; } = "";
 
-    /// <summary>If true, regions, the parsing of durations and the check of messages have the defaults of version 1.0.0.</summary>
-    public bool LegacyDefaults { get; init; }
-
     /// <summary>
     /// The feature level at which this node holds its groups, so that an upgrade can be rolled back; zero for none. It is read from
     /// <c>akka.smr-upgrade.hold-feature-level</c>.
@@ -119,7 +116,6 @@ public sealed record SmrSettings
             ZoneRole = reader.Text("zone-role"),
             RandomSeed = reader.Text("random-seed"),
             LowLatencyGc = reader.Switch("low-latency-gc"),
-            LegacyDefaults = reader.Switch("legacy-defaults"),
             HeldFeatureLevel = FeatureLevelHold.Read(whole),
             AutoStart = reader.Switch("auto-start"),
             HandOverTimeout = reader.Time("hand-over-timeout"),
@@ -137,13 +133,9 @@ public sealed record SmrSettings
         };
     }
 
-    /// <summary>Reads <see cref="LegacyDefaults"/> without merging any section. <see cref="Create"/> refuses an invalid value.</summary>
-    internal static bool HasLegacyDefaults(Config config) =>
-        ValueText.Switch(ByteOrderMark.Recover(config).GetString("akka.smr.legacy-defaults") ?? "") == true;
-
     /// <summary>Returns true if this node reads a reply or an event without a comparer that it lacks.</summary>
-    internal static bool ToleratesUnknownComparers(Config config) => HasLegacyDefaults(config)
-        || "warn".Equals(ByteOrderMark.Recover(config).GetString("akka.smr.group.lossy-state"), StringComparison.OrdinalIgnoreCase);
+    internal static bool ToleratesUnknownComparers(Config config) =>
+        "warn".Equals(ByteOrderMark.Recover(config).GetString("akka.smr.group.lossy-state"), StringComparison.OrdinalIgnoreCase);
 
     private static ClusterBackupSettings ReadBackup(SettingsReader reader) => new()
     {

@@ -11,15 +11,13 @@ public sealed class ComparerTests
 {
     private static readonly Props Code = Props.Create<Registry>();
 
-    [Theory]
-    [InlineData("akka.smr.group.lossy-state", "warn", "auto")]
-    [InlineData("akka.smr.legacy-defaults", "on", "off")]
-    public void Replay_keeps_each_outcome_after_the_tolerance_has_changed(string key, string on, string off) => Run("", (world, group) =>
+    [Fact]
+    public void Replay_keeps_each_outcome_after_the_tolerance_has_changed() => Run("", (world, group) =>
     {
         Assert.False(group.Await(group.Client("n1").Execute<object>(new Rank())).IsDone);
-        Restart(on);
+        Restart("warn");
         Assert.True(group.Await(group.Client("n1").Execute<object>(new Rank())).IsDone);
-        Restart(off);
+        Restart("auto");
 
         Assert.All(group.Group.Members, node => Assert.Equal(2, group.LocalFunds(node)));
 
@@ -28,7 +26,7 @@ public sealed class ComparerTests
             foreach (var node in group.Group.Members)
             {
                 world.RunFor(TimeSpan.FromSeconds(2));
-                world[node].Reconfigure($"{key} = {value}");
+                world[node].Reconfigure($"akka.smr.group.lossy-state = {value}");
                 group.Redeploy(Code, node);
                 group.LocalFunds(node);
             }

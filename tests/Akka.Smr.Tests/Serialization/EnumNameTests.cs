@@ -126,7 +126,7 @@ public sealed class EnumNameTests : ChangedTypesTest
         Assert.EndsWith("\"#1\"}", Json(Request(new Box<Converted>(Converted.B), format)), StringComparison.Ordinal);
 
     private byte[] Request(object value, int format) =>
-        UserPayload.Encode(Sys.Serialization, value, RulesFor.Request((PayloadFormatVersion)format, check: null, hasLegacyDefaults: false));
+        UserPayload.Encode(Sys.Serialization, value, RulesFor.Request((PayloadFormatVersion)format, check: null));
 
     public sealed record Box<T>(T Value);
 

@@ -51,14 +51,10 @@ public sealed class PayloadBytesTests() : ActorSystemTest(RuleSamples.Config)
 
     private void RecordRequests()
     {
-        using var legacy = ActorSystem.Create(Sys.Name, $"{RuleSamples.Config}\nakka.smr.legacy-defaults = on");
         var serialization = Sys.Serialization;
-        foreach (var (name, system) in new[] { ("request", Sys), ("request with legacy defaults", legacy) })
-        {
-            var encoder = InActor(system, static context => new RequestEncoder(Group, context));
-            foreach (var format in new[] { PayloadFormatVersion.First, PayloadFormatVersion.Second })
-                Record($"{name}, {format}", one => encoder.TryEncode(one, one.GetType(), 3, format, out var bytes, out _) ? bytes : null);
-        }
+        var encoder = InActor(Sys, static context => new RequestEncoder(Group, context));
+        foreach (var format in new[] { PayloadFormatVersion.First, PayloadFormatVersion.Second })
+            Record($"request, {format}", one => encoder.TryEncode(one, one.GetType(), 3, format, out var bytes, out _) ? bytes : null);
 
         Record("message", one => EntityMessages.Encode(serialization, one));
         Record("nested", one => EntityMessages.EncodeNested(serialization, one));

@@ -35,7 +35,7 @@ public sealed class ReplacedMemberTests : ChangedTypesTest
         bytes => Assert.DoesNotContain("$dropped", Json(bytes), StringComparison.Ordinal));
 
     private byte[] Send(object message) =>
-        UserPayload.Encode(Sys.Serialization, message, RulesFor.Request(PayloadFormatVersion.Second, null, hasLegacyDefaults: false));
+        UserPayload.Encode(Sys.Serialization, message, RulesFor.Request(PayloadFormatVersion.Second, null));
 
     public sealed record Booked(int Seats, string? Fax);
 

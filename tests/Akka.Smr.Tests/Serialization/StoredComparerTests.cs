@@ -130,17 +130,6 @@ public sealed class StoredComparerTests : ChangedTypesTest
     }
 
     [Fact]
-    public void Legacy_defaults_tolerate_a_comparer_that_cannot_be_written_or_read()
-    {
-        using var legacy = ActorSystem.Create("legacy", "akka.loglevel = OFF\nakka.smr.legacy-defaults = on");
-        var unknown = WithComparer(Write(new SortedSet<int>([1], new Descending()), 4), "Missing");
-        using var check = PayloadSession.Enter(new() { Check = LossGuard.ForReplies(isTolerant: false) });
-
-        Assert.Single((SortedSet<int>)UserPayload.Decode(legacy.Serialization, unknown)!);
-        Assert.NotEmpty(EntityMessages.Encode(legacy.Serialization, new SortedSet<string>(["a"], Ranking.Order)));
-    }
-
-    [Fact]
     public void Private_field_of_a_reply_is_refused_if_a_lookup_needs_it_and_is_logged_otherwise()
     {
         var (granted, cached) = (new Rights(), new Rights());
@@ -153,12 +142,10 @@ public sealed class StoredComparerTests : ChangedTypesTest
         Assert.StartsWith("Rights._lengths", Assert.Single(WarningsOf(() => Encode(cached, PayloadUse.Reply))), StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData("legacy-defaults = on")]
-    [InlineData("group.lossy-state = warn")]
-    public void Unknown_comparer_is_tolerated_by_a_client_but_never_in_a_logged_command(string setting)
+    [Fact]
+    public void Unknown_comparer_is_tolerated_by_a_client_but_never_in_a_logged_command()
     {
-        using var node = ActorSystem.Create("tolerant", $"akka.loglevel = OFF\nakka.smr.{setting}");
+        using var node = ActorSystem.Create("tolerant", "akka.loglevel = OFF\nakka.smr.group.lossy-state = warn");
         var unknown = WithComparer(Write(new SortedSet<int>([1], new Descending()), 4), "Missing");
         var replica = new CommandReader(new HandlerTable(), node.Serialization, failureClassifier: null!);
 

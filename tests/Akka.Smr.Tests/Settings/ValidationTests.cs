@@ -175,6 +175,15 @@ public class ValidationTests() : ActorSystemTest(Basis)
         Assert.StartsWith(key, Assert.Throws<ConfigurationException>(() => GroupSettings.Create("g", config)).Message);
     }
 
+    [Fact]
+    public void Key_of_an_earlier_release_is_refused_with_the_remedy()
+    {
+        var error = Assert.Throws<ConfigurationException>(() => SmrSettings.Create("akka.smr.legacy-defaults = on"));
+
+        Assert.StartsWith("akka.smr.legacy-defaults is not a known setting. Delete it.", error.Message, StringComparison.Ordinal);
+        Assert.Contains("Before you upgrade", error.Message, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("")]
     [InlineData("-a")]

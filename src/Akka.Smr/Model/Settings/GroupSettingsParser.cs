@@ -17,7 +17,7 @@ internal static class GroupSettingsParser
         var path = $"akka.smr.groups.\"{name}\"";
         var defaults = whole.GetConfig("akka.smr.group");
         var section = whole.HasPath(path) ? whole.GetConfig(path).SafeWithFallback(defaults) : defaults;
-        var reader = new SettingsReader(section, $"akka.smr.groups.{name}") { IsLenient = SmrSettings.HasLegacyDefaults(whole) };
+        var reader = new SettingsReader(section, $"akka.smr.groups.{name}");
         return Read(name, whole.GetString("akka.smr.node-name", ""), reader, whole.HasPath(path) ? whole.GetConfig(path) : Config.Empty);
     }
 

@@ -89,7 +89,8 @@ internal static class KnownKeys
         known.MinBy(other => EditDistance(key.ToLowerInvariant(), other)) is { } nearest
         && EditDistance(key.ToLowerInvariant(), nearest) <= Math.Max(1, key.Length / 3)
             ? $"The closest valid key is {nearest}."
-            : $"The valid keys are: {string.Join(", ", known)}.";
+            : "Delete it. If an earlier release had this key, \"Before you upgrade\" in the changelog says what replaces it. "
+                + $"The valid keys are: {string.Join(", ", known)}.";
 
     /// <summary>Returns the Levenshtein distance between two words.</summary>
     public static int EditDistance(string from, string to)

@@ -16,9 +16,6 @@ internal sealed class SettingsReader(Config section, string path)
     // Data is deleted when one of these durations has passed.
     private static readonly string[] RetentionKeys = ["max-age", "erase-after", "expire-after"];
 
-    /// <summary>True to accept any duration without a unit, as version 1.0.0 does.</summary>
-    public bool IsLenient { get; init; }
-
     public string Text(string key) => section.GetValue(key) is { Values.Count: > 0 } value && !value.IsString()
         ? throw InvalidValue(key, "a string", "\"name\"")
         : section.GetString(key, "") ?? "";
@@ -72,7 +69,7 @@ internal sealed class SettingsReader(Config section, string path)
     public TimeSpan Time(string key)
     {
         var time = Read(key, "a duration", "250 ms or 2 s", ValueText.Duration);
-        if (!IsLenient && time < TimeSpan.FromMinutes(1) && RetentionKeys.Contains(key.Split('.')[^1]) && ValueText.LacksUnit(Text(key)))
+        if (time < TimeSpan.FromMinutes(1) && RetentionKeys.Contains(key.Split('.')[^1]) && ValueText.LacksUnit(Text(key)))
         {
             throw new ConfigurationException(
                 $"{path}.{key} = {Written(key)} has no unit, so it means {ValidationErrors.Show(time)}, and data is deleted after "
@@ -100,7 +97,7 @@ internal sealed class SettingsReader(Config section, string path)
         throw InvalidValue(key, "one of the allowed values", string.Join(", ", Enum.GetValues<T>().Select(KeyOf)));
     }
 
-    public SettingsReader Section(string key) => new(section.GetConfig(key), $"{path}.{key}") { IsLenient = IsLenient };
+    public SettingsReader Section(string key) => new(section.GetConfig(key), $"{path}.{key}");
 
     /// <summary>Returns the HOCON spelling of an enum value.</summary>
     public static string KeyOf<T>(T value)

@@ -34,9 +34,6 @@ internal readonly record struct PayloadRules
     /// </summary>
     public bool OmitsComparers { get; init; }
 
-    /// <summary>True if only the comparers that every process has are written.</summary>
-    public bool OmitsNamedComparers { get; init; }
-
     /// <summary>True if stored comparers are not read.</summary>
     public bool IgnoresComparers { get; init; }
 

@@ -108,9 +108,8 @@ internal static class RulesFor
 
     // Payloads that one node chooses, for UserPayload.Encode.
 
-    /// <summary>A client's request. Version 1.0.0 did not require the replicas to have the class or the culture of its comparers.</summary>
-    public static PayloadRules Request(PayloadFormatVersion format, IPayloadCheck? check, bool hasLegacyDefaults) =>
-        Sent() with { Format = format, Check = check, OmitsNamedComparers = hasLegacyDefaults };
+    /// <summary>A client's request.</summary>
+    public static PayloadRules Request(PayloadFormatVersion format, IPayloadCheck? check) => Sent() with { Format = format, Check = check };
 
     /// <summary>The reply to a query or in a decision.</summary>
     public static PayloadRules LocalReply(PayloadFormatVersion format, IPayloadCheck? check) =>

@@ -1,5 +1,4 @@
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Sessions;
@@ -30,8 +29,5 @@ internal static class CommandKinds
 
     /// <summary>Returns the strict variant that records whether this leader's settings tolerate a loss in the command's outputs.</summary>
     public static EntryKind StrictOf(EntryKind kind, IReplicaIncarnation leader) =>
-        leader.Host.Settings.LossyState == LossyStateHandling.Warn
-        || UserJson.Of(leader.Host.Context.System.Serialization).HasLegacyDefaults
-            ? kind.Tolerant
-            : kind.Strict;
+        leader.Host.Settings.LossyState == LossyStateHandling.Warn ? kind.Tolerant : kind.Strict;
 }

@@ -68,7 +68,7 @@ internal sealed class WorkEncoder
     {
         try
         {
-            var guard = Losses?.GuardFor(purpose, _kind) ?? LossGuard.ForReplies(_kind.IsTolerant, isReplicated: true);
+            var guard = Losses?.GuardFor(purpose, _kind) ?? LossGuard.ForReplies(_kind.IsTolerant);
             return UserPayload.Encode(_serialization!, message, RulesFor.Output(_kind, _formatVersion, guard));
         }
         catch (LossyStateException lossy)

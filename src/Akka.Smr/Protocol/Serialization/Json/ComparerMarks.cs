@@ -70,8 +70,6 @@ internal sealed class ComparerMarks(UserTypeNames names)
             return null;
         if (Array.IndexOf(Standard, comparer as StringComparer) is >= 0 and var position)
             return (position + 1).ToString(CultureInfo.InvariantCulture);
-        if (PayloadSession.Rules.OmitsNamedComparers)
-            return null;
         return comparer is StringComparer text && StringComparer.IsWellKnownCultureAwareComparer(text, out var culture, out var options)
             ? string.Create(CultureInfo.InvariantCulture, $"{OfCulture}{(int)options}.{culture.Name}")
             : _ofTypes.GetOrAdd(comparer.GetType(), static (type, self) => self.OfComparerType(type), this);

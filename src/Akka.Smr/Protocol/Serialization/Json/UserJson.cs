@@ -77,7 +77,6 @@ internal sealed class UserJson
         _treesWithoutUnset = JsonSerializer.Create(
             Settings(akka.Settings, new UserContracts(system, converters, isGraph: false, omitsUnset: true, sorts: true)));
         _graphs = Settings(akka.Settings, new UserContracts(system, converters, isGraph: true));
-        HasLegacyDefaults = SmrSettings.HasLegacyDefaults(system.Settings.Config);
         var marks = new ComparerMarks(new UserTypeNames(akka.Settings.SerializationBinder));
         var comparers = new StoredComparers(marks, SmrSettings.ToleratesUnknownComparers(system.Settings.Config));
         _converting = Settings(akka.Settings, new UserContracts(system, converters, isGraph: false) { Converts = true });
@@ -112,9 +111,6 @@ internal sealed class UserJson
 
     /// <summary>False if the user has replaced Akka's JSON serializer, for example with a subclass that has the same id.</summary>
     public bool IsAkkaSerializerRegistered { get; }
-
-    /// <summary>See <see cref="SmrSettings.LegacyDefaults"/>.</summary>
-    public bool HasLegacyDefaults { get; }
 
     /// <summary>The serializer whose contracts list the stored members. Stored hashes depend on them, so they have no stand-ins.</summary>
     public JsonSerializer MemberModel => _withoutCommonTypes.Trees;
