@@ -39,11 +39,11 @@ internal static class Node
     /// <summary>Starts the shop, a proxy-only node that sends commands and reads events.</summary>
     public static (ActorSystem System, IActorRef Orders) StartShop(IReadOnlyList<int> ports)
     {
-        var system = Start(0, ports, "akka.smr.group.strict-requests = on");
+        var system = Start(0, ports);
         return (system, Smr.Get(system).StartAggregatesProxy(Region));
     }
 
-    private static ActorSystem Start(int port, IReadOnlyList<int> ports, string more) =>
+    private static ActorSystem Start(int port, IReadOnlyList<int> ports, string more = "") =>
         ActorSystem.Create("shop", ConfigurationFactory.ParseString($$"""
         akka {
           loglevel = ERROR

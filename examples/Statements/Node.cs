@@ -30,12 +30,12 @@ public static class Node
     public static ActorSystem StartOutside(IReadOnlyList<int> ports)
     {
         ArgumentNullException.ThrowIfNull(ports);
-        var system = Start(0, ports, "akka.smr.group.strict-requests = on");
+        var system = Start(0, ports);
         Smr.Get(system).StartProxy(Group);
         return system;
     }
 
-    private static ActorSystem Start(int port, IReadOnlyList<int> ports, string more) =>
+    private static ActorSystem Start(int port, IReadOnlyList<int> ports, string more = "") =>
         ActorSystem.Create("bank", ConfigurationFactory.ParseString($$"""
         akka {
           loglevel = WARNING

@@ -34,12 +34,12 @@ internal static class Node
     /// <summary>Starts a proxy-only node, which runs the transactions.</summary>
     public static ActorSystem StartClient(IReadOnlyList<int> ports)
     {
-        var system = Start(0, ports, "akka.smr.group.strict-requests = on");
+        var system = Start(0, ports);
         Smr.Get(system).StartAggregatesProxy(Region);
         return system;
     }
 
-    private static ActorSystem Start(int port, IReadOnlyList<int> ports, string more) =>
+    private static ActorSystem Start(int port, IReadOnlyList<int> ports, string more = "") =>
         ActorSystem.Create("bank", ConfigurationFactory.ParseString($$"""
         akka {
           loglevel = ERROR

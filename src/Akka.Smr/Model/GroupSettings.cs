@@ -343,7 +343,7 @@ public sealed record GroupSettings
     /// If true, a replica that lacks a property which this node's request fills rejects it as <see cref="SmrRejection.NotYetHandled"/>,
     /// instead of ignoring the value. It applies to JSON, from feature level 9 on. A node that hosts the group or region always does so.
     /// </summary>
-    public bool StrictRequests { get; init; }
+    public bool StrictRequests { get; init; } = true;
 
     /// <summary>
     /// Reads <c>akka.smr.groups.NAME</c> from a complete configuration, falling back to <c>akka.smr.group</c> and then to the reference

@@ -72,7 +72,7 @@ public sealed class StrictRequestTests
     });
 
     [Theory]
-    [InlineData("on", "off", true)]
+    [InlineData("", "off", true)]
     [InlineData("off", "off", false)]
     [InlineData("on", "8", false)]
     public void Client_is_protected_only_with_the_setting_and_at_level_9(string setting, string hold, bool isProtected) =>
@@ -95,7 +95,7 @@ public sealed class StrictRequestTests
             Assert.Equal("NotHandled", OutcomeOf(world, client.Query<int>(new NextSell([]), new StateAt(plain.Index))));
             var ofUnknownValue = isProtected ? "NotYetHandled" : "NotHandled";
             Assert.Equal(ofUnknownValue, OutcomeOf(world, client.Query<int>(new NextQuote(Hall: NextHall.Studio))));
-            var ofNewType = setting == "on" ? "NotYetHandled" : "NotHandled";
+            var ofNewType = setting == "off" ? "NotHandled" : "NotYetHandled";
             Assert.Equal(ofNewType, OutcomeOf(world, client.Execute<int>(new Reset())));
             Assert.Equal(ofNewType, OutcomeOf(world, client.Query<int>(new CountSeats())));
         });
@@ -135,7 +135,8 @@ public sealed class StrictRequestTests
     private static SmrClient StartClient(SimulatedWorld world, string setting)
     {
         var node = world.AddNode("client", SimulatedGroup.NodeSettings);
-        node.Install(ConfigurationFactory.ParseString($"akka.smr.group.strict-requests = {setting}"), ChangedTypeBinder.SetupFor(Next));
+        var own = setting.Length > 0 ? ConfigurationFactory.ParseString($"akka.smr.group.strict-requests = {setting}") : null;
+        node.Install(own, ChangedTypeBinder.SetupFor(Next));
         var smr = Smr.Get(node.Start());
         var members = GroupSettings.Create("show", world["n1"].System.Settings.Config).Members;
         smr.StartProxy(GroupSettings.Create("show", smr.System.Settings.Config) with { Members = members });

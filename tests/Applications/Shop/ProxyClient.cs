@@ -86,7 +86,7 @@ internal sealed class ProxyClient(string folder, int[] ports)
         var till = _node.Till;
         Expect("members in the status", 3, (await till.Status()).Members.Count);
         Expect("exception in a handler", SmrOutcome.Failed, (await till.Execute<decimal>(new Sell(decimal.MaxValue))).Outcome);
-        ExpectRejection(SmrRejection.NotHandled, nameof(AddItem), await till.Execute<int>(new AddItem(1)));
+        ExpectRejection(SmrRejection.NotYetHandled, nameof(AddItem), await till.Execute<int>(new AddItem(1)));
         ExpectRejection(SmrRejection.InvalidChange, "nobody", await till.RemoveMember("nobody"));
         ExpectRejection(SmrRejection.StateTooOld, "1000000", await till.Query<decimal>(new GetSum(), ReadBound.AtLeast(1_000_000)));
 

@@ -124,7 +124,7 @@ internal abstract class ShapeComparison(TypeDescription recorded, TypeDescriber 
             Report(
                 before, $"{name} in requests",
                 $"{before.Name} has the new member {name}. During the deployment, a request that fills it is rejected as NotYetHandled. "
-                + "That is safe, so accept this change unless a node that has only a proxy lacks strict-requests = on, or a feature level "
+                + "That is safe, so accept this change unless a node that has only a proxy has strict-requests = off, or a feature level "
                 + "below 9 is held. In those cases the previous code would ignore the value, so accept it only if callers fill the member "
                 + $"after the deployment, or if no result depends on it.{timers}");
         }

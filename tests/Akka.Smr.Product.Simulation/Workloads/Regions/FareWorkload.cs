@@ -25,8 +25,6 @@ internal sealed class FareWorkload(IRun run) : IWorkload
 
     public long Acknowledged { get; private set; }
 
-    public string Settings(Host host) => host.IsClient ? $"akka.smr.regions.{Region}.group.strict-requests = on" : "";
-
     public ActorSystemSetup? Setup(Host host) => host.Release > 0 ? ChangedTypeBinder.SetupFor(Next) : null;
 
     public void Start(Host host)
