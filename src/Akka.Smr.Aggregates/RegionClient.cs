@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Protocol;
@@ -140,28 +139,6 @@ public sealed class RegionClient
 
         return warning is null ? null : $"Shard {shard.Number} on {node.Name}: {warning}";
     }
-
-    /// <summary>The former name of <see cref="PauseRebalancing"/>.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public Task<SmrResult<RegionPlan>> Hold(CancellationToken cancellationToken = default) => PauseRebalancing(cancellationToken);
-
-    /// <summary>The former name of <see cref="ResumeRebalancing"/>.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public Task<SmrResult<RegionPlan>> Release(CancellationToken cancellationToken = default) => ResumeRebalancing(cancellationToken);
-
-    /// <summary>The former name of <see cref="Drain"/>.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public Task<SmrResult<RegionPlan>> Dismiss(string node, CancellationToken cancellationToken = default) =>
-        Drain(node, cancellationToken);
-
-    /// <summary>The former name of <see cref="Undrain"/>.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public Task<SmrResult<RegionPlan>> Recall(string node, CancellationToken cancellationToken = default) =>
-        Undrain(node, cancellationToken);
-
-    /// <summary>The former name of <see cref="GetLoad"/>.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public Task<SmrResult<RegionLoad>> Load(CancellationToken cancellationToken = default) => GetLoad(cancellationToken);
 
     /// <summary>
     /// Writes a backup of all shards to one file, with their aggregates, sessions, timers, effects and events, while the region keeps

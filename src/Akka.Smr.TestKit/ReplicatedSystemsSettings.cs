@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Akka.Actor;
 using Akka.Configuration;
 
@@ -26,8 +25,4 @@ public sealed record ReplicatedSystemsSettings
     /// busy machines.
     /// </summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromMinutes(1);
-
-    /// <summary>The former name of <see cref="Timeout"/>.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public TimeSpan Patience { get => Timeout; init => Timeout = value; }
 }

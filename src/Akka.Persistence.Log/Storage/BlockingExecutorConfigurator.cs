@@ -7,7 +7,7 @@ namespace Akka.Persistence.Log.Storage;
 /// A single-thread executor that blocks when idle. Akka's dedicated threads and the .NET thread pool poll for work fifty times before they
 /// sleep, which costs more than the work of an actor that receives messages only occasionally.
 /// </summary>
-internal class BlockingExecutorConfigurator(Config config, IDispatcherPrerequisites prerequisites)
+internal sealed class BlockingExecutorConfigurator(Config config, IDispatcherPrerequisites prerequisites)
     : ExecutorServiceConfigurator(config, prerequisites)
 {
     /// <summary>Called by Akka, for each dispatcher that names this type as its executor.</summary>

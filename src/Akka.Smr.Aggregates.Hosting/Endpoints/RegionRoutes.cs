@@ -3,7 +3,6 @@ using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Regions;
-using Akka.Smr.Hosting;
 using Akka.Smr.Hosting.Dashboard;
 using Akka.Smr.Hosting.Dashboard.Api;
 using Akka.Smr.Hosting.Sites;
@@ -44,32 +43,31 @@ internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, st
             "/admin/merge", WithBody(static (region, request, aborted) =>
                 region.Merge(Number(request.Shard, "shard"), Number(request.Into, "into"), aborted)));
 
-        var added = routes.YieldingToTheApplication();
-        added.MapPost("/admin/drain-pods", WithBody(DrainPods(isLeaving: true)));
-        added.MapPost("/admin/undrain-pods", WithBody(DrainPods(isLeaving: false)));
-        added.MapGet("/shards", responder.Handle(Shards));
-        added.MapGet("/decisions", responder.Handle(async http =>
+        routes.MapPost("/admin/drain-pods", WithBody(DrainPods(isLeaving: true)));
+        routes.MapPost("/admin/undrain-pods", WithBody(DrainPods(isLeaving: false)));
+        routes.MapGet("/shards", responder.Handle(Shards));
+        routes.MapGet("/decisions", responder.Handle(async http =>
             Results.Json(await Region(http).GetDecisions(http.RequestAborted).ConfigureAwait(false), RegionJson.Default)));
-        added.MapPost(
+        routes.MapPost(
             "/admin/replicate-decisions",
             responder.HandleProtected(http => Respond(Region(http).ReplicateDecisions(http.RequestAborted), PlanView.Of)));
-        added.MapGet("/aggregate", responder.HandleProtected(Aggregate));
-        added.MapGet("/transactions", responder.HandleProtected(http =>
+        routes.MapGet("/aggregate", responder.HandleProtected(Aggregate));
+        routes.MapGet("/transactions", responder.HandleProtected(http =>
             Respond(Region(http).GetTransactions(http.RequestAborted), TransactionsView.Of)));
-        added.MapGet("/set-aside", responder.HandleProtected(http =>
+        routes.MapGet("/set-aside", responder.HandleProtected(http =>
             Respond(Region(http).GetSetAsideWork(http.RequestAborted), static report => report)));
-        added.MapPost("/admin/retry-work", responder.HandleProtected(http => Resolve(http, Region(http).RetrySetAsideWork)));
-        added.MapPost("/admin/discard-work", responder.HandleProtected(http => Resolve(http, Region(http).DiscardSetAsideWork)));
-        added.MapPost("/admin/rebuild", responder.HandleProtected(http => RebuildRoute.Serve(Smr, Name(http), http)));
-        added.MapGet("/events", responder.HandleProtected(Events));
-        added.MapGet("/backup", responder.HandleProtected(http => BackupDownload.Serve(http, Name(http), Region(http).Backup)));
-        added.MapPost("/admin/retire", responder.HandleProtected(Retire));
-        added.MapGet("/survivors", responder.HandleProtected(http =>
+        routes.MapPost("/admin/retry-work", responder.HandleProtected(http => Resolve(http, Region(http).RetrySetAsideWork)));
+        routes.MapPost("/admin/discard-work", responder.HandleProtected(http => Resolve(http, Region(http).DiscardSetAsideWork)));
+        routes.MapPost("/admin/rebuild", responder.HandleProtected(http => RebuildRoute.Serve(Smr, Name(http), http)));
+        routes.MapGet("/events", responder.HandleProtected(Events));
+        routes.MapGet("/backup", responder.HandleProtected(http => BackupDownload.Serve(http, Name(http), Region(http).Backup)));
+        routes.MapPost("/admin/retire", responder.HandleProtected(Retire));
+        routes.MapGet("/survivors", responder.HandleProtected(http =>
             RecoveryRoutes.Inspect(http, responder.Node.System, Region(http).InspectSurvivors)));
-        added.MapPost("/admin/recover", responder.HandleProtected(http =>
+        routes.MapPost("/admin/recover", responder.HandleProtected(http =>
             RecoveryRoutes.Recover<RegionRecoveryPlan, RegionRecoveryReport>(http, Region(http).Recover)));
-        added.MapPost("/admin/discard-replicas", responder.HandleProtected(DiscardReplicas));
-        added.MapPost("/admin/resume", responder.HandleProtected(http => RegionResumeRoute.Serve(Smr, Name(http), http.RequestAborted)));
+        routes.MapPost("/admin/discard-replicas", responder.HandleProtected(DiscardReplicas));
+        routes.MapPost("/admin/resume", responder.HandleProtected(http => RegionResumeRoute.Serve(Smr, Name(http), http.RequestAborted)));
     }
 
     private static async Task<IResult> Respond<T, TView>(Task<SmrResult<T>> call, Func<T, TView> view)

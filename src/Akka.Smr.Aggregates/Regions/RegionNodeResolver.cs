@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Extensibility;
 
 namespace Akka.Smr.Aggregates.Regions;

@@ -1,5 +1,4 @@
 using Akka.Smr.Calls;
-using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates.Testing;
 
@@ -9,13 +8,10 @@ namespace Akka.Smr.Aggregates.Testing;
 /// <param name="Refusal">The reason for the refusal, or the message of the handler's exception; null if the command succeeded.</param>
 public sealed record AggregateOutcome(IReadOnlyList<object> Events, object? Reply, string? Refusal)
 {
-    private readonly Uncompared<SmrFailure> _failure;
-
     /// <summary>
     /// Tells a refusal, a conflict and an exception apart. It is unspecified after a success, and if a cluster would reject the request.
     /// </summary>
-    /// <remarks>Equality ignores it.</remarks>
-    public SmrFailure Failure { get => _failure.Value; init => _failure = new(value); }
+    public SmrFailure Failure { get; init; }
 
     /// <summary>The value that the handler has passed to <c>Refuse</c>, after serialization; null if it gave none.</summary>
     public object? RefusalValue { get; init; }

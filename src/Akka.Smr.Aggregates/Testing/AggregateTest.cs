@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Smr.Aggregates.Model;
@@ -248,10 +247,6 @@ public sealed class AggregateTest
             test.TransactionEvents = test.Outcome(default).Events;
         return result;
     }
-
-    /// <summary>The former name of <see cref="AdvanceTime"/>.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public IReadOnlyList<AggregateOutcome> Pass(TimeSpan time) => AdvanceTime(time);
 
     /// <summary>
     /// Begins to declare a transaction across the aggregates of some tests. It runs the same protocol as in a cluster, on the caller's

@@ -33,23 +33,22 @@ internal static class GroupRoutes
         routes.MapPost("/admin/commit-quorum", With(ChangeCommitQuorum));
         routes.MapPost("/admin/sessions", With(ChangeSessions));
 
-        var added = routes.YieldingToTheApplication();
-        added.MapGet("/events", Protected(GroupEvents.Serve));
-        added.MapGet("/journal", Protected(IJournalEndpoint.Handle));
-        added.MapGet("/backup", Protected(Backup));
-        added.MapGet("/survivors", Protected((client, http) => RecoveryRoutes.Inspect(http, client.System, client.InspectSurvivors)));
-        added.MapPost(
+        routes.MapGet("/events", Protected(GroupEvents.Serve));
+        routes.MapGet("/journal", Protected(IJournalEndpoint.Handle));
+        routes.MapGet("/backup", Protected(Backup));
+        routes.MapGet("/survivors", Protected((client, http) => RecoveryRoutes.Inspect(http, client.System, client.InspectSurvivors)));
+        routes.MapPost(
             "/admin/recover", Protected((client, http) => RecoveryRoutes.Recover<RecoveryPlan, RecoveryReport>(http, client.Recover)));
-        added.MapPost("/admin/replace-state", With(static (client, http) => OnMember(client, http, client.ReplaceDivergedState)));
-        added.MapPost("/admin/accept-results", Protected(static (client, http) => OnMember(client, http, client.AcceptChangedResults)));
-        added.MapPost("/admin/discard-replica", Protected(DiscardRoutes.Replica));
-        added.MapPost("/admin/discard-lost-events", Protected(DiscardRoutes.LostEvents));
-        added.MapPost("/admin/resume", Protected(ResumeRoute.Serve));
-        added.MapPost("/admin/import-etcd", Protected(ImportRoute.Serve));
-        added.MapGet("/ledger", Protected(ILedgerEndpoint.Handle));
-        added.MapPost("/admin/ledger", Protected(ILedgerEndpoint.Handle));
-        added.MapPost("/admin/scrub", responder.Handle(http => ScrubRoute.Serve(responder.Node.Group(groupOf(http)), http)));
-        ITopicsEndpoints.Installed?.Map(added, responder, groupOf);
+        routes.MapPost("/admin/replace-state", With(static (client, http) => OnMember(client, http, client.ReplaceDivergedState)));
+        routes.MapPost("/admin/accept-results", Protected(static (client, http) => OnMember(client, http, client.AcceptChangedResults)));
+        routes.MapPost("/admin/discard-replica", Protected(DiscardRoutes.Replica));
+        routes.MapPost("/admin/discard-lost-events", Protected(DiscardRoutes.LostEvents));
+        routes.MapPost("/admin/resume", Protected(ResumeRoute.Serve));
+        routes.MapPost("/admin/import-etcd", Protected(ImportRoute.Serve));
+        routes.MapGet("/ledger", Protected(ILedgerEndpoint.Handle));
+        routes.MapPost("/admin/ledger", Protected(ILedgerEndpoint.Handle));
+        routes.MapPost("/admin/scrub", responder.Handle(http => ScrubRoute.Serve(responder.Node.Group(groupOf(http)), http)));
+        ITopicsEndpoints.Installed?.Map(routes, responder, groupOf);
 
         RequestDelegate With(RouteHandler handler) => responder.Handle(http => handler(responder.Node.Group(groupOf(http)).Client, http));
 

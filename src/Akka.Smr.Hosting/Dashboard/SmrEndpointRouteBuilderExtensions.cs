@@ -45,14 +45,13 @@ public static class SmrEndpointRouteBuilderExtensions
         GroupRoutes.Map(routes.MapGroup("/{group}"), responder, static http => (string)http.Request.RouteValues["group"]!);
 
         var regions = responder.Node.Regions;
-        var added = routes.YieldingToTheApplication();
-        added.MapGet("/regions", responder.Handle(_ =>
+        routes.MapGet("/regions", responder.Handle(_ =>
             Task.FromResult(Results.Json(new RegionsView(regions?.List(Smr.Get(responder.Node.System)) ?? []), ApiJson.Default))));
-        added.MapGet("/overview", responder.Handle(_ => Overview.Serve(responder.Node, regions)));
-        added.MapGet("/backup", responder.HandleProtected(http =>
+        routes.MapGet("/overview", responder.Handle(_ => Overview.Serve(responder.Node, regions)));
+        routes.MapGet("/backup", responder.HandleProtected(http =>
             BackupDownload.Serve(http, "cluster", Smr.Get(responder.Node.System).Backup)));
-        new SiteRoutes(responder).Map(added);
-        regions?.Map(added.MapGroup("/regions/{region}"), responder);
+        new SiteRoutes(responder).Map(routes);
+        regions?.Map(routes.MapGroup("/regions/{region}"), responder);
         return routes;
     }
 
@@ -78,12 +77,6 @@ public static class SmrEndpointRouteBuilderExtensions
         GroupRoutes.Map(routes, responder, _ => group);
         return routes;
     }
-
-    /// <summary>
-    /// Returns the builder for routes that version 1.0.0 did not have. An application may already serve such a path under the same prefix,
-    /// and its route then takes precedence instead of becoming ambiguous.
-    /// </summary>
-    internal static RouteGroupBuilder YieldingToTheApplication(this IEndpointRouteBuilder routes) => routes.MapGroup("").WithOrder(1);
 
     internal static (RouteGroupBuilder Routes, JsonResponder Responder) CreateRouteGroup(
         IEndpointRouteBuilder endpoints, string pattern, string mapMethod)

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Akka.Smr.TestKit.Linearizability;
 
 /// <summary>
@@ -76,8 +74,4 @@ public sealed class CallHistory<TState, TInput, TOutput>(TState initial, Func<TS
             $"[{InvokedAt}-{(Outcome == Outcome.Done ? ReturnedAt : "?")}] {input} -> "
             + $"{(Outcome == Outcome.Done ? Output?.ToString() : Outcome.ToString())}";
     }
-
-    /// <summary>The former name of <see cref="Check"/>.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public Verdict Judge(long budget = 20_000_000) => Check(budget);
 }

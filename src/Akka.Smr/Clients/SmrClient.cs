@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Smr.Clients;
@@ -339,12 +338,4 @@ public sealed partial class SmrClient
     /// <summary>Sends a <see cref="DemandSnapshot.PurgeUpTo"/>. The value is a <see cref="FilesPurged"/>.</summary>
     internal Task<SmrResult<object>> PurgeFilesOn(GroupMember member, long upTo, CancellationToken cancellationToken) =>
         Calls.Administer<object>(new DemandSnapshot { PurgeUpTo = new LogIndex(upTo) }, cancellationToken, member.Address);
-
-    /// <summary>The former name of <see cref="WaitForIndexAfter"/>.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public Task<long> WaitForNews(long index, CancellationToken cancellationToken = default) => WaitForIndexAfter(index, cancellationToken);
-
-    /// <summary>The former name of <see cref="ResumeAfterRestore"/>.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public Task<SmrResult<bool>> ReleaseRestored(CancellationToken cancellationToken = default) => ResumeAfterRestore(cancellationToken);
 }

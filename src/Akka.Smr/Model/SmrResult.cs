@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using Akka.Smr.Calls;
-using Akka.Smr.Runtime;
 
 namespace Akka.Smr;
 
@@ -11,8 +10,6 @@ namespace Akka.Smr;
 /// <typeparam name="T">The type of the reply.</typeparam>
 public readonly record struct SmrResult<T>
 {
-    private readonly Uncompared<SmrFailure> _failure;
-
     /// <summary>The outcome, as far as it is known.</summary>
     public SmrOutcome Outcome { get; init; }
 
@@ -30,8 +27,7 @@ public readonly record struct SmrResult<T>
     public long Term { get; init; }
 
     /// <summary>Tells a refusal from an exception, if the outcome is <see cref="SmrOutcome.Failed"/>.</summary>
-    /// <remarks>Equality ignores it.</remarks>
-    public SmrFailure Failure { get => _failure.Value; init => _failure = new(value); }
+    public SmrFailure Failure { get; init; }
 
     /// <summary>The value with which the handler has refused the request; null if it gave none.</summary>
     public object? RefusalValue { get; init; }

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Clients;
 using Akka.Smr.Clients.Backups;
-using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Randomness;
@@ -46,7 +45,7 @@ internal sealed class CutRound(SiteSettings settings) : TimerActor
                 break;
             case Start start when _caller is not null:
                 start.Caller.Answer(
-                    Results.Rejected(SmrRejection.Overloaded, ReleasedTexts.CutInProgress) with { Code = ReasonCode.CutInProgress });
+                    Results.Rejected(SmrRejection.Overloaded, "another cut is in progress.") with { Code = ReasonCode.CutInProgress });
                 break;
             case Start start:
                 OnStart(start);

@@ -46,23 +46,6 @@ public sealed class RouteAccessTests : IAsyncLifetime
         });
     }
 
-    [Theory]
-    [InlineData("/smr/overview")]
-    [InlineData("/group/backup")]
-    [InlineData("/region/events")]
-    public async Task Route_of_the_application_takes_precedence_over_one_that_was_added_after_the_first_release(string path)
-    {
-        await using var site = await Site.Start(_system, app =>
-        {
-            app.MapSmr("/smr");
-            app.MapSmrGroup("/group", "accounts");
-            app.MapSmrRegion("/region", "orders");
-            app.MapGet(path, static () => "own");
-        });
-
-        Assert.Equal("own", await site.Http.GetStringAsync(path));
-    }
-
     public Task InitializeAsync() => Task.CompletedTask;
 
     public Task DisposeAsync() => _system.Terminate();

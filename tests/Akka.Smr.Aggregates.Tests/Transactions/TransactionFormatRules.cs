@@ -5,7 +5,6 @@ using Akka.Smr.Aggregates.Shards;
 using Akka.Smr.Aggregates.Shards.Transactions;
 using Akka.Smr.Aggregates.Testing;
 using Akka.Smr.Aggregates.Tests.Examples;
-using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Serialization;
 using Xunit;
 
@@ -27,7 +26,7 @@ public sealed class TransactionFormatRules(OneSystem one)
     [Fact]
     public void Only_an_unavailable_shard_asks_for_a_comparison_and_the_code_is_not_stored()
     {
-        var reply = new TransactionReply(ReplyStatus.Unavailable) { Detail = $"{ReleasedTexts.RegionNotCompared} a with b." };
+        var reply = new TransactionReply(ReplyStatus.Unavailable) { Detail = $"{ErrorTextAdapter.RegionNotCompared} a with b." };
 
         Assert.True(Stored(reply).AwaitsComparison);
         Assert.False(Stored(reply with { Detail = "Another reason." }).AwaitsComparison);

@@ -45,7 +45,7 @@ public sealed class BadDiskTests
         var rejected = group.Await(group[leader].Execute<int>(new Increment()));
 
         Assert.Equal((SmrOutcome.Rejected, SmrRejection.Overloaded), (rejected.Outcome, rejected.Rejection));
-        Assert.StartsWith(Protocol.ReleasedTexts.FullDisk, rejected.Detail, StringComparison.Ordinal);
+        Assert.StartsWith("The group rejects commands, because a disk is full.", rejected.Detail, StringComparison.Ordinal);
         Assert.Contains("has 50 MiB free in data, and the last 128 MiB", rejected.Detail, StringComparison.Ordinal);
         Assert.Equal(HealthLevel.Unavailable, VerdictOf(group).Level);
         Assert.Equal(13, group.Await(group[leader].Query<Counted>(new GetCount())).Value!.Count);

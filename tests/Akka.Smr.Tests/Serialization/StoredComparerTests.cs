@@ -4,7 +4,6 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Runtime.Serialization;
 using Akka.Actor;
-using Akka.Smr.Extensibility;
 using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;

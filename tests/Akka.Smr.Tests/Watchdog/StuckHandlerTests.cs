@@ -2,7 +2,6 @@ using System.Text;
 using Akka.Actor;
 using Akka.Smr.Model.Health;
 using Akka.Smr.Observability;
-using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Replicas.Lifecycle;
 using Akka.Smr.Runtime.Dispatchers;
@@ -108,7 +107,7 @@ public sealed class StuckHandlerTests() : ReplicaTest(
         replica.Tell(new PastQuery(Query(new BlockingQuery()), new StateAt(1)), CreateTestProbe().Ref);
 
         var status = AwaitStuck(replica, typeof(BlockingQuery).FullName!);
-        Assert.EndsWith(ReleasedTexts.StuckHistoricalQuery, status.Fault);
+        Assert.EndsWith("It runs for a historical query, and delays only other such queries. Fix the handler.", status.Fault);
         Assert.Equal(HealthLevel.Degraded, HealthRules.Judge(new GroupObservation(status.Members, [status])).Level);
         Assert.Equal(new Total(1), Value<Total>(Execute(replica, new Pay(1))));
         _gate.Open();

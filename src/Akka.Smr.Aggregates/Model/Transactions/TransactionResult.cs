@@ -1,13 +1,10 @@
 using Akka.Smr.Calls;
-using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates;
 
 /// <summary>The result of a transaction, or of a read of several aggregates. Expected failures are returned as values.</summary>
 public sealed record TransactionResult
 {
-    private readonly Uncompared<SmrFailure> _failure;
-
     /// <summary>
     /// The outcome, as far as it is known. <see cref="SmrOutcome.Done"/>: all steps have taken effect. <see cref="SmrOutcome.Failed"/>: a
     /// step was refused, and none has taken effect. <see cref="SmrOutcome.Rejected"/>: this call has had no effect and never will.
@@ -37,8 +34,7 @@ public sealed record TransactionResult
     public bool IsConflict { get; init; }
 
     /// <summary>Tells a refusal, a conflict and an exception apart, if the outcome is <see cref="SmrOutcome.Failed"/>.</summary>
-    /// <remarks>Equality ignores it.</remarks>
-    public SmrFailure Failure { get => _failure.Value; init => _failure = new(value); }
+    public SmrFailure Failure { get; init; }
 
     /// <summary>The value with which a step's handler has refused; null if it gave none.</summary>
     public object? RefusalValue { get; init; }

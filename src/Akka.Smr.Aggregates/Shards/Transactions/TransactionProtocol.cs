@@ -1,6 +1,6 @@
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol.Transactions;
-using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.StateMachines.Scheduling;
@@ -56,7 +56,7 @@ internal sealed class TransactionProtocol(
         {
             // A caller of version 1.1.0 does not start the comparison itself.
             options.CompareWith(system, other);
-            return $"{ReleasedTexts.RegionNotCompared} \"{options.Region}\" with \"{other}\". The comparison has started, so send the "
+            return $"{ErrorTextAdapter.RegionNotCompared} \"{options.Region}\" with \"{other}\". The comparison has started, so send the "
                 + $"transaction again. If it is still rejected, the leader of shard {options.Number} has logged the reason.";
         }
 

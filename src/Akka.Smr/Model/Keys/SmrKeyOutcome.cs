@@ -1,5 +1,4 @@
 using Akka.Smr.Calls;
-using Akka.Smr.Runtime;
 
 namespace Akka.Smr;
 
@@ -19,8 +18,6 @@ public enum SmrKeyState : byte
 /// <summary>The recorded outcome of the first request with an idempotency key.</summary>
 public sealed record SmrKeyOutcome
 {
-    private readonly Uncompared<SmrFailure> _failure;
-
     /// <summary>The outcome of a key that has no record.</summary>
     public static SmrKeyOutcome NotFound { get; } = new();
 
@@ -37,8 +34,7 @@ public sealed record SmrKeyOutcome
     public string? Detail { get; init; }
 
     /// <summary>Tells a refusal from an exception, if the request has failed.</summary>
-    /// <remarks>Equality ignores it.</remarks>
-    public SmrFailure Failure { get => _failure.Value; init => _failure = new(value); }
+    public SmrFailure Failure { get; init; }
 
     /// <summary>The value with which the handler has refused the request; null if it gave none.</summary>
     public object? RefusalValue { get; init; }

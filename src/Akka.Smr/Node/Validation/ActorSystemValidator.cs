@@ -122,7 +122,7 @@ internal static class ActorSystemValidator
     private static bool IsOnTheSharedPool(Config config, string dispatcher) =>
         (config.GetString($"{dispatcher}.type", "Dispatcher"), config.GetString($"{dispatcher}.executor", ""))
             is ("Dispatcher" or "TaskDispatcher", not "fork-join-executor")
-            or (BlockingDispatcherConfigurator.TypeName or Groups.SleepingThreads.FormerTypeName, not ("" or "fork-join-executor"));
+            or (BlockingDispatcherConfigurator.TypeName, not ("" or "fork-join-executor"));
 
     private static void CheckSpelling(ExtendedActorSystem system, GroupSettings settings, bool hostsReplica, ValidationErrors errors)
     {

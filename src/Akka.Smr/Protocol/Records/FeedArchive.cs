@@ -25,7 +25,7 @@ internal static class FeedArchive
         var bytes = state.Closed.Where(chunk => chunk.Last > position).Sum(static chunk => (long)chunk.Length);
         return bytes <= options.MaxBytes
             ? null
-            : $"{ReleasedTexts.ArchiveBacklog} {bytes} bytes of events are not archived, and feed.max-bytes is {options.MaxBytes}. "
+            : $"The history lags too far behind: {bytes} bytes of events are not archived, and feed.max-bytes is {options.MaxBytes}. "
                 + "Commands are accepted again when the archive catches up. Check the history's journal, and the log of the leader of "
                 + "group 0.";
     }

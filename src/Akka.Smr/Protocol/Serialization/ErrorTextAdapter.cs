@@ -5,7 +5,10 @@ namespace Akka.Smr.Protocol.Serialization;
 /// </summary>
 internal static class ErrorTextAdapter
 {
+    /// <summary>Starts the text of <see cref="ReasonCode.RegionNotCompared"/>. Stored replies have it, so it must never change.</summary>
+    public const string RegionNotCompared = "A restored region has not been compared with another region yet:";
+
     /// <summary>Returns the code for the reason why a shard cannot take part in a transaction. No user's text starts that reason.</summary>
     public static ReasonCode CodeOfUnavailableShard(string detail) =>
-        detail.StartsWith(ReleasedTexts.RegionNotCompared, StringComparison.Ordinal) ? ReasonCode.RegionNotCompared : ReasonCode.None;
+        detail.StartsWith(RegionNotCompared, StringComparison.Ordinal) ? ReasonCode.RegionNotCompared : ReasonCode.None;
 }

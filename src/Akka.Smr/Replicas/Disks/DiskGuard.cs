@@ -1,6 +1,5 @@
 using Akka.Event;
 using Akka.Smr.Model.Health;
-using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
@@ -168,7 +167,7 @@ internal sealed class DiskGuard(
                 cause ?? "");
         }
 
-        requests.Admission.Capacity.FullDisk = cause is null ? null : $"{ReleasedTexts.FullDisk} {cause}";
+        requests.Admission.Capacity.FullDisk = cause is null ? null : $"The group rejects commands, because a disk is full. {cause}";
 
         // No writes drive the checks while commands are refused.
         if (cause is not null && !Timer.IsActive)

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Event;
-using Akka.Smr.Protocol;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Replicas.Requests;
@@ -31,7 +30,7 @@ internal sealed class StuckHandlerMonitor(IReplicaIncarnation incarnation, IActo
     /// <summary>Handles a report about the copy that runs a historical query.</summary>
     public void OnHistoricalStuck(HandlerStuck stuck)
     {
-        _historical = Report(_historical, stuck, ReleasedTexts.StuckHistoricalQuery);
+        _historical = Report(_historical, stuck, "It runs for a historical query, and delays only other such queries. Fix the handler.");
         UpdateHealth();
     }
 

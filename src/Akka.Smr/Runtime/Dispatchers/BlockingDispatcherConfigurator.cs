@@ -12,7 +12,7 @@ namespace Akka.Smr.Runtime;
 /// task, which used half of the CPU on a node with a sequential workload. With <c>event-loop</c>, tasks run on the event loops of the
 /// socket transport instead, while that transport is running.
 /// </summary>
-internal class BlockingDispatcherConfigurator : MessageDispatcherConfigurator
+internal sealed class BlockingDispatcherConfigurator : MessageDispatcherConfigurator
 {
     /// <summary>The name of this type in HOCON.</summary>
     public const string TypeName = "Akka.Smr.Runtime.BlockingDispatcherConfigurator, Akka.Smr";

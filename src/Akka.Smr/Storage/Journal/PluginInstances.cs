@@ -27,7 +27,6 @@ internal static class PluginInstances
     private const string SnapshotStore = "akka.persistence.snapshot-store.plugin";
     private const string EmbeddedDispatcher = "akka.persistence.log.dispatcher";
     private const string EmbeddedExecutor = "Akka.Persistence.Log.Storage.BlockingExecutorConfigurator, Akka.Persistence.Log";
-    private const string FormerEmbeddedExecutor = "Akka.Persistence.Log.Storage.SleepingThread, Akka.Persistence.Log";
 
     /// <summary>
     /// Declares and validates the instances, and returns the settings with their ids. Throws <see cref="ConfigurationException"/> if they
@@ -98,7 +97,7 @@ internal static class PluginInstances
     {
         var isAsShipped = journal.GetString($"{id}.class") == EmbeddedJournal
             && journal.GetString($"{id}.plugin-dispatcher") == EmbeddedDispatcher
-            && system.Settings.Config.GetString($"{EmbeddedDispatcher}.executor") is EmbeddedExecutor or FormerEmbeddedExecutor;
+            && system.Settings.Config.GetString($"{EmbeddedDispatcher}.executor") == EmbeddedExecutor;
         return isAsShipped
             ? ConfigurationFactory.ParseString(
                 $"{id}.plugin-dispatcher = \"{HighThroughputDispatcher.On(system, SmrDispatchers.Replicas)}\"").WithFallback(journal)
