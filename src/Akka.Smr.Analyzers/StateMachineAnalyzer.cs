@@ -29,7 +29,6 @@ public sealed class StateMachineAnalyzer : DiagnosticAnalyzer
                 return;
             DiscardedTransaction.Register(start);
             StaticCompute.Register(start);
-            start.RegisterCompilationEndAction(RuleLevel.Check);
             var options = start.Options.AnalyzerConfigOptionsProvider;
             var findings = new ProjectDiagnostics(start.Compilation, HasCultures(start.Compilation, options.GlobalOptions), options);
             start.RegisterSemanticModelAction(file =>

@@ -27,19 +27,16 @@ public sealed class LostReferenceTests
         }
         """;
 
-    [Theory]
-    [InlineData("1.2.0", DiagnosticSeverity.Info)]
-    [InlineData("latest", DiagnosticSeverity.Info)]
-    [InlineData("1.3.0", DiagnosticSeverity.Warning)]
-    public async Task Singleton_is_reported_only_with_Hyperion_and_is_a_warning_from_its_level(string level, DiagnosticSeverity severity)
+    [Fact]
+    public async Task Singleton_is_reported_only_with_Hyperion()
     {
-        var project = new UserProject(("Tickets.cs", $"// editorconfig: akka_smr.rule_level = {level}\n{Tickets}")).Compiles();
+        var project = new UserProject(("Tickets.cs", Tickets)).Compiles();
         var hyperion = CSharpCompilation.Create("Akka.Serialization.Hyperion").ToMetadataReference();
 
         var found = Assert.Single(await UserProject.DiagnosticsOf(project.Compilation.AddReferences(hyperion)));
 
         Assert.Empty(await project.Diagnostics());
-        Assert.Equal(("SMR0023", severity), (found.Id, found.Severity));
+        Assert.Equal(("SMR0023", DiagnosticSeverity.Warning), (found.Id, found.Severity));
         Assert.Matches("'Closed.Instance' .* ISurrogated", found.GetMessage(CultureInfo.InvariantCulture));
     }
 

@@ -49,16 +49,13 @@ public sealed class PlatformRuleTests
         }
         """;
 
-    [Theory]
-    [InlineData("1.2.0", DiagnosticSeverity.Info)]
-    [InlineData("latest", DiagnosticSeverity.Info)]
-    [InlineData("1.3.0", DiagnosticSeverity.Warning)]
-    public async Task Results_that_depend_on_the_platform_are_warnings_from_their_level(string level, DiagnosticSeverity severity)
+    [Fact]
+    public async Task Results_that_depend_on_the_platform_are_warnings()
     {
-        var project = new UserProject(("Loans.cs", $"// editorconfig: akka_smr.rule_level = {level}\n{Loans}"));
+        var project = new UserProject(("Loans.cs", Loans));
 
         await project.AssertExpectedDiagnostics();
 
-        Assert.All(await UserProject.DiagnosticsOf(project.Compilation), found => Assert.Equal(severity, found.Severity));
+        Assert.All(await UserProject.DiagnosticsOf(project.Compilation), found => Assert.Equal(DiagnosticSeverity.Warning, found.Severity));
     }
 }

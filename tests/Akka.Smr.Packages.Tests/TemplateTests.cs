@@ -28,7 +28,6 @@ public sealed class TemplateTests(Feed feed)
             await File.ReadAllTextAsync(Path.Combine(folder, name, "bin", "Debug", "net10.0", $"{name}.runtimeconfig.json")),
             StringComparison.Ordinal);
         Assert.Contains($"ENTRYPOINT [\"dotnet\", \"{name}.dll\"]", await File.ReadAllLinesAsync(Path.Combine(folder, "Dockerfile")));
-        Assert.Contains("akka_smr.rule_level = 1.4.0", await File.ReadAllLinesAsync(Path.Combine(folder, ".editorconfig")));
         Assert.Contains(
             $"namespace {name}.Tests;",
             await File.ReadAllTextAsync(Path.Combine(folder, $"{name}.Tests", "AccountTests.cs")),

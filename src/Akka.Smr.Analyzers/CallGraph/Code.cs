@@ -25,8 +25,6 @@ internal sealed class Code(Compilation compilation, bool hasCultures, AnalyzerCo
 
     public CancellationToken Cancellation => cancellation;
 
-    public AnalyzerConfigOptions OptionsOf(SyntaxTree file) => options.GetOptions(file);
-
     /// <summary>Returns true if the aggregates in this file belong to a region in which every replica runs the command handlers.</summary>
     public bool HasDeterministicCommands(SyntaxTree file) =>
         options.GetOptions(file).TryGetValue(DeterministicCommands, out var text) && bool.TryParse(text, out var isSet) && isSet;

@@ -37,8 +37,8 @@ internal sealed class Report(AggregateFields fields)
             : ImmutableDictionary<string, string?>.Empty;
         _diagnostics.Add(
             Diagnostic.Create(
-                finding.Rule.Descriptor, LocationOf(finding.Value), finding.Severity ?? finding.Rule.Descriptor.DefaultSeverity,
-                additionalLocations: null, properties, NameOf(finding.Value), advice, step.Path, finding.Rule.ReasonFor(step.Kind)));
+                finding.Rule.Descriptor, LocationOf(finding.Value), properties, NameOf(finding.Value), advice, step.Path,
+                finding.Rule.ReasonFor(step.Kind)));
     }
 
     /// <summary>Adds a diagnostic whose first argument is the reported code.</summary>

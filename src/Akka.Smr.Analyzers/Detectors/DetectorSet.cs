@@ -11,7 +11,7 @@ internal static class DetectorSet
     public static void Detect(IOperation operation, Code code, ImmutableArray<Finding>.Builder findings)
     {
         if ((ApiDetector.Of(operation) ?? RandomDetector.Of(operation) ?? StaticStateDetector.Of(operation)
-            ?? HashCodeDetector.Of(operation) ?? TimeZoneDetector.Of(operation, code)) is { } finding)
+            ?? HashCodeDetector.Of(operation) ?? TimeZoneDetector.Of(operation)) is { } finding)
             findings.Add(finding);
         if (PlatformDetector.Of(operation, code) is { } platform)
             findings.Add(platform);

@@ -16,9 +16,6 @@ internal sealed class Finding(Rule rule, IOperation value, Fix? fix = null)
 
     public Fix? Fix => fix;
 
-    /// <summary>The severity at the file's rule level; null for that of the rule.</summary>
-    public DiagnosticSeverity? Severity { get; init; }
-
     /// <summary>True if the finding applies only where a handler itself returns the reply, and not in the methods that it calls.</summary>
     public bool AppliesToReplyOnly { get; init; }
 

@@ -17,8 +17,6 @@ internal static class PlatformDetector
         + "TanPi FromPolarCoordinates Phase ReciprocalEstimate ReciprocalSqrtEstimate MultiplyAddEstimate ConvertToIntegerNative "
         + "ClampNative MaxNative MinNative";
 
-    private static readonly Version Introduced = new(1, 3);
-
     private static readonly ILookup<string, (string Type, Rule Rule)> ByName = new (Rule Rule, string Types, string Members)[]
     {
         (Catalogue.PlatformMath, "Math MathF Double Single Half Numerics.Complex", InexactFunctions),
@@ -53,7 +51,7 @@ internal static class PlatformDetector
         if (member is null || ByName[member.Name].FirstOrDefault(known => member.ContainingType.Is(known.Type)).Rule is not { } rule
             || (rule == Catalogue.PlatformIcu && !code.HasCultures) || IsPortable(operation))
             return null;
-        return new Finding(rule, operation) { Severity = RuleLevel.SeverityOf(Introduced, code.OptionsOf(operation.Syntax.SyntaxTree)) };
+        return new Finding(rule, operation);
     }
 
     private static bool IsPortable(IOperation operation) => operation switch

@@ -1,4 +1,3 @@
-using Akka.Smr.Analyzers.CallGraph;
 using Akka.Smr.Analyzers.Rules;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Operations;
@@ -8,12 +7,8 @@ namespace Akka.Smr.Analyzers.Detectors;
 /// <summary>Detects the creation of local times, and conversions that assume one. Checking whether a time is local is allowed.</summary>
 internal static class TimeZoneDetector
 {
-    private static readonly Version ConversionsIntroduced = new(1, 2);
-
-    public static Finding? Of(IOperation operation, Code code) =>
-        CreatesLocalTime(operation)
-        || (ConvertedTime(operation) is { } time && time.Type.Is("System.DateTime") && !MentionsUtc(time)
-            && RuleLevel.Includes(ConversionsIntroduced, code.OptionsOf(operation.Syntax.SyntaxTree)))
+    public static Finding? Of(IOperation operation) =>
+        CreatesLocalTime(operation) || (ConvertedTime(operation) is { } time && time.Type.Is("System.DateTime") && !MentionsUtc(time))
             ? new Finding(Catalogue.TimeZone, operation)
             : null;
 

@@ -72,7 +72,7 @@ internal static class Catalogue
         + "snapshot: {1}{2}", Category, DiagnosticSeverity.Warning, true);
 
     private static readonly DiagnosticDescriptor PlatformDescriptor = new(
-        "SMR0025", "A state machine's result depends on the platform", "'{0}' {3}: {1}{2}", Category, DiagnosticSeverity.Info, true);
+        "SMR0025", "A state machine's result depends on the platform", "'{0}' {3}: {1}{2}", Category, DiagnosticSeverity.Warning, true);
 
     public static readonly Rule Clock = new(ClockDescriptor, "use Apply.UtcNow, or Apply.ClusterTime for durations", HandlerKinds.All);
 
@@ -143,7 +143,7 @@ internal static class Catalogue
         EnvironmentDescriptor,
         StaticStateDescriptor, HashCodeDescriptor, OrderDescriptor, FormattingDescriptor, ComparisonDescriptor, TimeZoneDescriptor,
         CommandContextDescriptor, StateRules.LostContent, StateRules.Mutation, StateRules.CopiedState, StateRules.AggregateField,
-        DiscardedTransaction.Descriptor, RuleLevel.Invalid, StateRules.IgnoredAttribute, StaticCompute.Descriptor,
+        DiscardedTransaction.Descriptor, StateRules.IgnoredAttribute, StaticCompute.Descriptor,
         StateRules.CopiedInstance, StateRules.LostSubscriber, PlatformDescriptor, UnreachableHandlers.Descriptor,
     ];
 

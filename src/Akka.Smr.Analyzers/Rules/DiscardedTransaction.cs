@@ -7,13 +7,11 @@ namespace Akka.Smr.Analyzers.Rules;
 /// <summary>Reports a call that adds to an immutable transaction, and whose result is discarded. It applies to all code.</summary>
 internal static class DiscardedTransaction
 {
-    /// <summary>Its argument is the method's name. <see cref="RuleLevel"/> raises its severity.</summary>
+    /// <summary>Its argument is the method's name.</summary>
     public static readonly DiagnosticDescriptor Descriptor = new(
         "SMR0019", "The result of a step of a transaction is discarded",
         "'{0}' returns a new transaction, and the original commits without this change: chain the calls, or assign the result",
-        "Akka.Smr", DiagnosticSeverity.Info, true);
-
-    private static readonly Version Introduced = new(1, 2);
+        "Akka.Smr", DiagnosticSeverity.Warning, true);
 
     public static void Register(CompilationStartAnalysisContext start)
     {
@@ -29,10 +27,7 @@ internal static class DiscardedTransaction
             return;
         if (!IsTransaction(call.Instance?.Type) && !method.Parameters.Any(one => one.RefKind == RefKind.None && IsTransaction(one.Type)))
             return;
-        var file = context.Options.AnalyzerConfigOptionsProvider.GetOptions(call.Syntax.SyntaxTree);
-        context.ReportDiagnostic(Diagnostic.Create(
-            Descriptor, call.Syntax.GetLocation(), RuleLevel.SeverityOf(Introduced, file), additionalLocations: null, properties: null,
-            method.Name));
+        context.ReportDiagnostic(Diagnostic.Create(Descriptor, call.Syntax.GetLocation(), method.Name));
 
         bool IsTransaction(ITypeSymbol? type) => SymbolEqualityComparer.Default.Equals(type, transaction);
     }

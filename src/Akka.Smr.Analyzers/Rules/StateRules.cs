@@ -28,20 +28,20 @@ internal static class StateRules
         "SMR0018", "An aggregate or a table state machine keeps data in a field",
         "'{0}' {1}, or mark a cache with [Transient]", Category, DiagnosticSeverity.Warning, true);
 
-    /// <summary>Its arguments are the attribute, its target, and the advice. <see cref="RuleLevel"/> makes it an error.</summary>
+    /// <summary>Its arguments are the attribute, its target, and the advice.</summary>
     public static readonly DiagnosticDescriptor IgnoredAttribute = new(
         "SMR0021", "An attribute of System.Text.Json has no effect on a replicated type",
-        "System.Text.Json's [{0}] has no effect when '{1}' is replicated: {2}", Category, DiagnosticSeverity.Info, true);
+        "System.Text.Json's [{0}] has no effect when '{1}' is replicated: {2}", Category, DiagnosticSeverity.Warning, true);
 
-    /// <summary>Its arguments are the instance, and the cause with the advice. <see cref="RuleLevel"/> makes it a warning.</summary>
+    /// <summary>Its arguments are the instance, and the cause with the advice.</summary>
     public static readonly DiagnosticDescriptor CopiedInstance = new(
         "SMR0023", "A static instance that is read back as a copy is compared by reference",
-        "'{0}' is compared by reference, but is read back as a copy {1}", Category, DiagnosticSeverity.Info, true);
+        "'{0}' is compared by reference, but is read back as a copy {1}", Category, DiagnosticSeverity.Warning, true);
 
-    /// <summary>Its argument is the event. <see cref="RuleLevel"/> makes it a warning.</summary>
+    /// <summary>Its argument is the event.</summary>
     public static readonly DiagnosticDescriptor LostSubscriber = new(
         "SMR0024", "A subscription to an event of a stored type is lost",
         "The subscribers of '{0}' are not stored, so a restored replica does not call this one: subscribe again in an [OnDeserialized] "
         + "method, or call it directly",
-        Category, DiagnosticSeverity.Info, true);
+        Category, DiagnosticSeverity.Warning, true);
 }

@@ -7,13 +7,11 @@ namespace Akka.Smr.Analyzers.Rules;
 /// <summary>Reports a compute step that is not static, and so could use the state from another thread.</summary>
 internal static class StaticCompute
 {
-    /// <summary><see cref="RuleLevel"/> raises its severity. At any level, the constructor refuses a step that captures anything.</summary>
+    /// <summary>The constructor of a state machine also refuses a step that captures anything.</summary>
     public static readonly DiagnosticDescriptor Descriptor = new(
         "SMR0022", "A compute step is not static",
         "The compute step may run on another thread: make it static, and pass its data in the command or from the read step",
-        "Akka.Smr", DiagnosticSeverity.Info, true);
-
-    private static readonly Version Introduced = new(1, 2);
+        "Akka.Smr", DiagnosticSeverity.Warning, true);
 
     public static void Register(CompilationStartAnalysisContext start) => start.RegisterOperationAction(Check, OperationKind.Argument);
 
@@ -24,10 +22,7 @@ internal static class StaticCompute
             && step.Target
                 is IAnonymousFunctionOperation { Symbol.IsStatic: false } or IMethodReferenceOperation { Method.IsStatic: false })
         {
-            var file = context.Options.AnalyzerConfigOptionsProvider.GetOptions(step.Syntax.SyntaxTree);
-            context.ReportDiagnostic(Diagnostic.Create(
-                Descriptor, step.Syntax.GetLocation(), RuleLevel.SeverityOf(Introduced, file), additionalLocations: null,
-                properties: null));
+            context.ReportDiagnostic(Diagnostic.Create(Descriptor, step.Syntax.GetLocation()));
         }
     }
 }

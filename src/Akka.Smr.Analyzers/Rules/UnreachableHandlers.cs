@@ -11,13 +11,11 @@ namespace Akka.Smr.Analyzers.Rules;
 /// </summary>
 internal sealed class UnreachableHandlers(Code code, Report report)
 {
-    /// <summary>Its arguments are the two types. <see cref="RuleLevel"/> raises its severity.</summary>
+    /// <summary>Its arguments are the two types.</summary>
     public static readonly DiagnosticDescriptor Descriptor = new(
         "SMR0026", "A handler is unreachable",
         "The handler of '{0}' never runs, because that of '{1}' is declared earlier and takes its messages: delete it, or declare it first",
-        "Akka.Smr", DiagnosticSeverity.Info, true);
-
-    private static readonly Version Introduced = new(1, 4);
+        "Akka.Smr", DiagnosticSeverity.Warning, true);
 
     // The methods that are being followed, so that recursion ends.
     private readonly HashSet<ISymbol> _entered = new(SymbolEqualityComparer.Default);
@@ -77,12 +75,7 @@ internal sealed class UnreachableHandlers(Code code, Report report)
     private void Declare(IInvocationOperation call, List<IMethodSymbol> earlier)
     {
         if (earlier.Find(other => Covers(other, call.TargetMethod)) is { } covering)
-        {
-            report.Add(Diagnostic.Create(
-                Descriptor, Report.LocationOf(call), RuleLevel.SeverityOf(Introduced, code.OptionsOf(call.Syntax.SyntaxTree)),
-                additionalLocations: null, properties: null, NameOf(call.TargetMethod), NameOf(covering)));
-        }
-
+            report.Add(Diagnostic.Create(Descriptor, Report.LocationOf(call), NameOf(call.TargetMethod), NameOf(covering)));
         earlier.Add(call.TargetMethod);
 
         static string NameOf(IMethodSymbol declaration) =>

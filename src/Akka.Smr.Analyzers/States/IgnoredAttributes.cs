@@ -19,8 +19,6 @@ internal sealed class IgnoredAttributes(Code code, Implementations implementatio
     /// <summary>Bounds the search, because a generic type can contain ever larger instantiations of itself.</summary>
     private const int MaxDepth = 12;
 
-    private static readonly Version Introduced = new(1, 2);
-
     private readonly HashSet<ITypeSymbol> _visited = new(SymbolEqualityComparer.Default);
 
     /// <summary>Checks the types that the state machines declare, and those that their handlers produce.</summary>
@@ -136,11 +134,7 @@ internal sealed class IgnoredAttributes(Code code, Implementations implementatio
         var location = attribute.ApplicationSyntaxReference is { } written && code.Compilation.ContainsSyntaxTree(written.SyntaxTree)
             ? Location.Create(written.SyntaxTree, written.Span)
             : use;
-        var severity = RuleLevel.Includes(Introduced, code.OptionsOf(location.SourceTree!))
-            ? DiagnosticSeverity.Error
-            : DiagnosticSeverity.Info;
-        report.Add(Diagnostic.Create(
-            StateRules.IgnoredAttribute, location, severity, additionalLocations: null, properties: null,
-            attribute.AttributeClass!.Name.Replace("Attribute", ""), target, advice));
+        var name = attribute.AttributeClass!.Name.Replace("Attribute", "");
+        report.Add(Diagnostic.Create(StateRules.IgnoredAttribute, location, name, target, advice));
     }
 }

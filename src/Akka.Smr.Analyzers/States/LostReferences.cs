@@ -12,8 +12,6 @@ namespace Akka.Smr.Analyzers.States;
 /// </summary>
 internal sealed class LostReferences(Code code, Implementations implementations, StoredTypes stored, Report report)
 {
-    private static readonly Version Introduced = new(1, 3);
-
     private readonly bool _mayUseHyperion = stored.MayUseHyperion;
 
     /// <summary>Checks the functions that handlers reach, and all methods of the types that handlers read.</summary>
@@ -87,7 +85,6 @@ internal sealed class LostReferences(Code code, Implementations implementations,
             ? (member as IFieldSymbol)?.Type ?? (member as IPropertySymbol)?.Type
             : SerializedMembers.TypeOf(member);
 
-    private void Add(DiagnosticDescriptor rule, IOperation at, params object[] arguments) => report.Add(Diagnostic.Create(
-        rule, at.Syntax.GetLocation(), RuleLevel.SeverityOf(Introduced, code.OptionsOf(at.Syntax.SyntaxTree)), additionalLocations: null,
-        properties: null, arguments));
+    private void Add(DiagnosticDescriptor rule, IOperation at, params object[] arguments) =>
+        report.Add(Diagnostic.Create(rule, at.Syntax.GetLocation(), arguments));
 }
