@@ -98,12 +98,8 @@ public sealed class ContentTests(Feed feed)
             File.WriteAllLines(file, actual);
         Assert.Equal(File.ReadAllLines(file), actual);
 
-        // The packed version of LightningDB depends on the feed, so the list has the one that the build asks for.
         static string VersionOf(string name, XElement dependency) =>
-            NamesOfLibraries.Contains(name) ? ""
-            : name != "LightningDB" ? dependency.Attribute("version")!.Value
-            : XDocument.Load(Path.Combine(Feed.Root, "Directory.Packages.props")).Descendants("PackageVersion")
-                .Single(package => package.Attribute("Include")!.Value == name).Attribute("Version")!.Value;
+            NamesOfLibraries.Contains(name) ? "" : dependency.Attribute("version")!.Value;
     }
 
     [Theory]

@@ -19,7 +19,8 @@ public sealed class TemplateTests(Feed feed)
             folder, "new", "install", Path.Combine(feed.Packages, $"Akka.Smr.Templates.{feed.Version}.nupkg"), "--debug:custom-hive", hive);
         await Cli.Run(folder, "new", "smr", "--aggregates", aggregates, "--debug:custom-hive", hive);
 
-        var output = await Cli.Run(folder, "test", "-warnaserror");
+        // A feed may lack the exact version of one of Akka.NET's dependencies.
+        var output = await Cli.Run(folder, "test", "-warnaserror", "-p:NoWarn=NU1603");
 
         Assert.Contains($"Passed:     {tests}", output, StringComparison.Ordinal);
         Assert.Contains($"state json {name}.Balance", await File.ReadAllLinesAsync(Path.Combine(folder, $"{name}.Tests", "Account.types")));
