@@ -66,9 +66,8 @@ public sealed class FeatureLevelTests
 
     [Theory]
     [InlineData("""[{"group":"a","upgrade":{"notes":["x"]}},{"region":"b","upgrade":{"notes":["x","y"]}}]""", "^x,b: y$")]
-    [InlineData("""[{"group":"a","members":[]},{"region":"b","shards":[]}]""", "^This node runs 1.2.0 or earlier")]
     [InlineData("""[{"region":"b","health":"unavailable"}]""", "^$")]
-    public void Notes_are_printed_once_and_an_older_node_is_explained(string views, string expected) =>
+    public void Notes_are_printed_once(string views, string expected) =>
         Assert.Matches(expected, string.Join(',', UpgradeNotes.Of([.. JsonNode.Parse(views)!.AsArray().OfType<JsonNode>()])));
 
     [Fact]

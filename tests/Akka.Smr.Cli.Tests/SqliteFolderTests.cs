@@ -43,7 +43,7 @@ public sealed class SqliteFolderTests(CrashedSqliteNode node) : DataFolderTests(
         var before = Fingerprint(copy);
 
         Node.MigrationWhileRunning.Expect(ExitCode.Refused, "is in use");
-        (await _smr.Run("migrate-journal", copy)).Expect(ExitCode.NotConfirmed, "1.0.0");
+        (await _smr.Run("migrate-journal", copy)).Expect(ExitCode.NotConfirmed, "cannot be undone");
         (await _smr.Run("migrate-journal --yes", Path.Combine(copy, "snapshots"))).Expect(ExitCode.Refused, "has no file events.db");
         (await _smr.Run("migrate-journal --yes", Path.Combine(copy, "nothing"))).Expect(ExitCode.Refused, "is not a folder");
         Assert.Equal(before, Fingerprint(copy));

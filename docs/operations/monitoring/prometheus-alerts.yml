@@ -2,14 +2,13 @@
 #
 # The rules combine the nodes of a group by its name. If one Prometheus scrapes several deployments with the same group names, add the
 # label that tells them apart to each "by" and "on" clause. Alerts about shards are reported once for the region: the first rule derives
-# the label "name" from a group's owner, so that the shard orders.7 counts as orders. For nodes before 1.2.0 it uses the group's name.
+# the label "name" from a group's owner, so that the shard orders.7 counts as orders.
 groups:
   - name: akka-smr
     rules:
       - record: smr_group:name
         expr: >-
           label_replace(group by (smr_group, smr_owner) (smr_replica_role{smr_owner!=""}), "name", "$1", "smr_owner", "(.+)")
-          or on (smr_group) label_replace(group by (smr_group) (smr_replica_role), "name", "$1", "smr_group", "(.+?)(?:\\.[0-9]+)?")
 
       # The replicas of a standby site and of a halted site (role 7) are not members, and have no leader.
       - record: smr_node:member_role

@@ -25,16 +25,15 @@ internal sealed class AcknowledgedEvents(ExportSource source)
         var location = await Locate(id, cancellation).ConfigureAwait(false);
 
         // A later lock belongs to a transaction that was not acknowledged before the call.
-        var (earlierLock, pace) = (location?.Lock, new PollingPace(source.Smr.System));
+        var (earlierLock, pace) = (location.Lock, new PollingPace(source.Smr.System));
         while (location is { Lock: > 0 } && location.Lock == earlierLock)
         {
             await pace.Pause(cancellation).ConfigureAwait(false);
             location = await Locate(id, cancellation).ConfigureAwait(false);
         }
 
-        return location?.Ends.GroupBy(static end => end.Shard, static end => end.Offset)
-                .ToDictionary(static shard => shard.Key, static shard => shard.Max())
-            ?? await OfAll(cancellation).ConfigureAwait(false);
+        return location.Ends.GroupBy(static end => end.Shard, static end => end.Offset)
+            .ToDictionary(static shard => shard.Key, static shard => shard.Max());
     }
 
     /// <summary>Lowers offsets that a fork has lost or skipped to their feed's last event, and drops those of abandoned shards.</summary>
@@ -53,12 +52,11 @@ internal sealed class AcknowledgedEvents(ExportSource source)
     private static async Task<long> LastEventOf(SmrClient feed, CancellationToken cancellation) =>
         await feed.FeedRange(count: null, cancellation).ConfigureAwait(false) is var (after, last) && last > after ? last : 0;
 
-    /// <summary>Returns null if the shard's leader runs version 1.3.0.</summary>
-    private async Task<EventLocation?> Locate(string id, CancellationToken cancellation)
+    private async Task<EventLocation> Locate(string id, CancellationToken cancellation)
     {
         var system = source.Smr.System;
         var query = new ShardingEnvelope(id, new SmrQuery(new InspectAggregate { OnlyLocation = true }, ReadConsistency.Linearizable));
         var report = RegionExtension.Of(system).Find(source.Name)!.Region.AskWithoutTimeout<AggregateReport>(system, query);
-        return (await report.WaitAsync(cancellation).ConfigureAwait(false)).Location;
+        return (await report.WaitAsync(cancellation).ConfigureAwait(false)).Location!;
     }
 }

@@ -6,7 +6,7 @@ namespace Akka.Smr.Aggregates.Protocol;
 /// <summary>An operator's query for an aggregate, which the shard answers for every type of aggregate.</summary>
 internal sealed record InspectAggregate : IRegionMessage
 {
-    /// <summary>Asks for nothing but <see cref="AggregateReport.Location"/>. Version 1.3.0 ignores it.</summary>
+    /// <summary>Asks for nothing but <see cref="AggregateReport.Location"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool OnlyLocation { get; init; }
 }

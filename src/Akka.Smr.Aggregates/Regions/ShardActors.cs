@@ -33,8 +33,6 @@ internal sealed record ShardActors(Func<int, RegionPlan, Props> Machine, Props? 
             MaxPastBytes = system => ShareOfPastBytes(system, settings),
             MaxReplyBytes = system => RegionExtension.Of(system).Find(settings.Name)?.Settings.Group.MaxCommandBytes ?? 0,
             IsRegionStarted = static (system, region) => RegionExtension.Find(system, region) is not null,
-            CompareWith = (system, other) => RegionExtension.Of(system).TransactionDriverFor(settings.Name)
-                .Tell(new Transactions.TransactionDriver.CompareRegions(settings.Name, other), ActorRefs.NoSender),
             DescribeHost = static system =>
                 new ShardHost(((ExtendedActorSystem)system).Provider.DefaultAddress.ToString(), RegionExtension.Of(system).Names),
         };

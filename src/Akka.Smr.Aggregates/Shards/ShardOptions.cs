@@ -20,9 +20,6 @@ internal sealed record ShardOptions
     /// <summary>Returns true if another region was started on this node, at least as a proxy.</summary>
     public Func<Actor.ActorSystem, string, bool> IsRegionStarted { get; init; } = static (_, _) => true;
 
-    /// <summary>Has this node compare the restored region with another one, in the background.</summary>
-    public Action<Actor.ActorSystem, string> CompareWith { get; init; } = static (_, _) => { };
-
     /// <summary>Describes this node; null for a shard outside a region.</summary>
     public Func<Actor.ActorSystem, Protocol.ShardHost?> DescribeHost { get; init; } = static _ => null;
 

@@ -13,12 +13,7 @@ internal static class GroupHealth
     private static readonly TimeSpan SecondLook = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Returns the response of the route <c>members</c>, which includes the verdict.</summary>
-    public static async Task<JsonNode> Read(Invocation call, Target group)
-    {
-        var view = await ReadTwiceIfSilent(call, group.Route("members"), NodesOf);
-        return view["health"] is not null ? view : throw new CommandException(
-            ExitCode.Refused, "The node runs a version before 1.2.0, which reports no verdict. Use the tool of the node's version.");
-    }
+    public static Task<JsonNode> Read(Invocation call, Target group) => ReadTwiceIfSilent(call, group.Route("members"), NodesOf);
 
     /// <summary>Reads a route, and reads it again if one of the replicas in the response does not answer.</summary>
     public static async Task<JsonNode> ReadTwiceIfSilent(Invocation call, string route, Func<JsonNode, IEnumerable<JsonNode>> replicasOf)
@@ -50,7 +45,7 @@ internal static class GroupHealth
 
     /// <summary>Returns the full text of a replica's fault or warning; null if it has neither.</summary>
     public static string? DetailOf(JsonNode? replica) =>
-        (replica.Text("fault") ?? WarningOf(replica)) is { } detail ? Remedies.InCommands(detail) : null;
+        (replica.Text("fault") ?? replica.Text("warning")) is { } detail ? Remedies.InCommands(detail) : null;
 
     /// <summary>Returns the faults that keep a group without known members from starting; null if there are none.</summary>
     public static string? ObstacleOf(JsonNode view) => view.Text("detail") is { } detail ? Remedies.InCommands(detail) : null;
@@ -111,7 +106,4 @@ internal static class GroupHealth
 
         T[] Zone<T>(T cell) => hasZones ? [cell] : [];
     }
-
-    // Version 1.0.0 reports only the failure of a snapshot.
-    private static string? WarningOf(JsonNode? replica) => replica.Text("warning") ?? replica.Text("snapshot_fault");
 }

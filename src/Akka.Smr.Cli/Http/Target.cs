@@ -71,12 +71,12 @@ internal sealed record Target(string Name, bool IsRegion)
 
     public override string ToString() => $"{(IsRegion ? "region" : "group")} {Name}";
 
-    /// <summary>The name decides only if the node has not started the group, or is older than 1.2.0 and reports no region.</summary>
-    private static bool IsShardOf(string region, string group, JsonNode? listed) => listed?.AsObject().ContainsKey("region") == true
+    /// <summary>The name decides only if the node has not started the group.</summary>
+    private static bool IsShardOf(string region, string group, JsonNode? listed) => listed is not null
         ? listed.Text("region") == region
         : group.Split('.') is [var prefix, ("0" or [not '0', ..]) and var number] && prefix == region && number.All(char.IsAsciiDigit);
 
-    // Version 1.0.0 does not have the route.
+    // An application that maps only single groups does not have the route.
     private static async Task<List<string>> RegionsOf(NodeApi api) =>
         (await api.GetIfServed("regions")).Items("regions").ConvertAll(static region => region.Text("name")!);
 }

@@ -12,7 +12,7 @@ internal static class JournalMigration
     {
         if (DataFolder.FormatOf(path) == JournalFormat.Segments)
             return false;
-        await call.Confirm($"The journal in {path} will be converted to segments. Version 1.0.0 can then no longer open the folder.");
+        await call.Confirm($"The journal in {path} will be converted to segments. That cannot be undone.");
         using var locked = PhysicalDisk.Instance.LockFolder(path)
             ?? throw new CommandException(ExitCode.Refused, $"{path} is in use. Stop its node first.");
 

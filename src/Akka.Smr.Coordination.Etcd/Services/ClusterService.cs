@@ -29,15 +29,8 @@ internal sealed partial class ClusterService(EtcdServiceContext etcd) : Protos.C
         return answer;
     }
 
-    private static string UrlFor(ServerCallContext context, string url)
-    {
-        var parts = url.Split(Uri.SchemeDelimiter, 2);
-        if (OldGoClient().IsMatch(context.RequestHeaders.GetValue("user-agent") ?? ""))
-            return parts[^1];
-
-        // A member that runs release 1.0.0 reports no scheme. It most likely uses the same one as this node.
-        return parts.Length == 2 ? url : $"{context.GetHttpContext().Request.Scheme}{Uri.SchemeDelimiter}{url}";
-    }
+    private static string UrlFor(ServerCallContext context, string url) =>
+        OldGoClient().IsMatch(context.RequestHeaders.GetValue("user-agent") ?? "") ? url.Split(Uri.SchemeDelimiter, 2)[^1] : url;
 
     /// <summary>
     /// Matches grpc-go before 1.38, which etcd's Go client used before 3.5. That client sends a member's whole URL as the HTTP/2

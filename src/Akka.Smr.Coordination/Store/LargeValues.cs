@@ -26,18 +26,8 @@ internal static class LargeValues
     public static Changes Changes(StoreState state, ReadChanges request, in CommandContext now)
     {
         var reply = HistoryReader.Read(state, request, now);
-        if (reply.Events is not [var only])
-            return reply;
-        if (Abridge(only.Kv, request.MaxEntryBytes) is { } abridged)
-        {
+        if (reply.Events is [var only] && Abridge(only.Kv, request.MaxEntryBytes) is { } abridged)
             reply.Events[0] = new Protos.Event { Type = only.Type, Kv = abridged };
-        }
-        else if (request is { MaxEntryBytes: 0, MaxBytes: > 1 and < MaxPageBytes } && reply.CalculateSize() > request.MaxBytes + SpareBytes)
-        {
-            // A client of 1.2.0 would ask for this reply forever, and all its watches would stall. This ends only those on the key.
-            return new Changes { Header = reply.Header, UpToRevision = request.AfterRevision, CompactRevision = only.Kv.ModRevision + 1 };
-        }
-
         return reply;
     }
 

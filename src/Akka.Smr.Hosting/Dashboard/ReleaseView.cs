@@ -10,8 +10,8 @@ namespace Akka.Smr.Hosting.Dashboard;
 internal sealed record ReleaseView(
     string Version, int? FeatureLevel, int SupportedFeatureLevel, int? HeldFeatureLevel, string? FormatWarning, string? VersionWarning)
 {
-    /// <summary>Returns null without a status, and for a member before 1.3.0.</summary>
-    public static ReleaseView? Of(GroupStatus? status) => status is null or { SupportedFeatureLevel: 0 }
+    /// <summary>Returns null without a status.</summary>
+    public static ReleaseView? Of(GroupStatus? status) => status is null
         ? null
         : new ReleaseView(
             status.Version,

@@ -50,7 +50,7 @@ internal sealed record UpgradeView(int? MinFeatureLevel, int? MaxFeatureLevel, I
     private static string DescribeVersions(List<GroupStatus> statuses)
     {
         var parts = statuses.GroupBy(static status => status.Version).OrderBy(static same => same.Key, StringComparer.Ordinal)
-            .Select(static same => $"{(same.Key.Length > 0 ? same.Key : "1.2.0 or earlier")} on {NodesOf(same)}");
+            .Select(static same => $"{(same.Key.Length > 0 ? same.Key : "unknown")} on {NodesOf(same)}");
         return $"Version: {string.Join("; ", parts)}.";
     }
 
@@ -85,11 +85,11 @@ internal sealed record UpgradeView(int? MinFeatureLevel, int? MaxFeatureLevel, I
         ?? group.MaxBy(static status => (status.Term, status.FormatWarning is not null))?.FormatWarning
         ?? DescribeEarlierReleases(group);
 
-    // A leader of an earlier release knows of no higher level. Version 1.2.0 reports no supported level.
+    // A leader of an earlier release knows of no higher level.
     private static string? DescribeEarlierReleases(IReadOnlyList<GroupStatus> group)
     {
         var level = LevelOf(group);
-        var unable = NodesOf(group.Where(status => Math.Max(status.SupportedFeatureLevel, FeatureLevels.Oldest) < level));
+        var unable = NodesOf(group.Where(status => status.SupportedFeatureLevel < level));
         if (unable.Length > 0)
         {
             return $"The version on {unable} cannot read level {level}. Start {FeatureLevels.ReleaseOf(level)} there, and do not wipe the "

@@ -74,7 +74,7 @@ internal sealed class JournalEnd(JournalClient client, bool isTarget, bool drops
             if (checks == VersionChecks)
             {
                 throw new JournalTransferException(
-                    $"Cannot import until all members of \"{client.Group.Group}\" run version 1.2.0. Start or upgrade them.");
+                    $"Cannot import until all members of \"{client.Group.Group}\" have reported their version. Start them.");
             }
 
             await client.Delay(VersionInterval).ConfigureAwait(false);

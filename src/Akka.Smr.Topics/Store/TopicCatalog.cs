@@ -123,7 +123,7 @@ internal sealed class TopicCatalog(TopicTables tables, ApplyContext apply, Clean
         var topics = query.Names.Count > 0
             ? query.Names.Select(tables.FindTopic).OfType<TopicEntry>()
             : tables.Topics.Range(query.After, Limits.PageTopics).Select(static row => TopicEntry.Parser.ParseFrom(row.Value));
-        return new TopicPage { Topics = { topics }, IsSelection = query.Names.Count > 0 };
+        return new TopicPage { Topics = { topics } };
     }
 
     public TopicDetails Describe(DescribeTopic query)

@@ -17,7 +17,7 @@ public static class SmrScrubExtensions
     /// The status after the scrub. The data is intact if <see cref="SmrStorageStatus.Repair"/>, <see cref="SmrStorageStatus.Corruption"/>
     /// and <see cref="SmrScrubStatus.Failure"/> are null.
     /// </returns>
-    /// <exception cref="SmrRejectedException">The replica does not answer, does not run, or is older than version 1.2.0.</exception>
+    /// <exception cref="SmrRejectedException">The replica does not answer, does not run, or has an outdated version.</exception>
     public static async Task<SmrStorageStatus> Scrub(
         this SmrClient client,
         GroupMember? member = null,

@@ -49,7 +49,7 @@ internal sealed class ClusterObservations : IExtension
     {
         var report = reply?.Find(part);
 
-        // Version 1.3.0 does not send the flag. Data alone is no proof, because a bootstrap may fail before it is stored.
+        // Data alone is no proof, because a bootstrap may fail before it is stored.
         if (report is { HasExisted: true } or { HasLeader: true })
             RecordExistence(part);
         _denials[(part, node)] = report is null or { State: <= PartState.Empty };

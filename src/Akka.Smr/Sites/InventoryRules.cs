@@ -38,7 +38,7 @@ internal sealed class InventoryRules(SiteSettings settings, IReadOnlyList<SiteRe
         };
     }
 
-    /// <summary>A node of version 1.1.0 has no inventory, so its cut and its running replicas count too.</summary>
+    /// <summary>A state that version 1.1.0 has stored has no inventory, so the cut and the running replicas count too.</summary>
     private static IEnumerable<string> DataOf(SiteReport report) =>
     [
         .. report.State.Inventory?.Held ?? [],

@@ -6,8 +6,6 @@ namespace Akka.Smr.Sites;
 /// <summary>Compares the keys of <c>akka.smr.site</c> that all nodes of both sites must share, and their cultures.</summary>
 internal static class SettingsComparison
 {
-    private const string LeaseMembers = "lease.members";
-
     /// <summary>Returns a node's values by key. The order within a list does not count.</summary>
     public static Dictionary<string, string> ValuesOf(SiteSettings settings)
     {
@@ -23,7 +21,7 @@ internal static class SettingsComparison
     public static IEnumerable<string> Differences(IEnumerable<SiteReport> reports, SiteTerms? terms)
     {
         var agreed = terms is { HasLease: true } ? ValuesOf(terms) : [];
-        var keys = reports.SelectMany(static report => ValuesOf(report).Select(one => (one.Key, one.Value, report.Node)))
+        var keys = reports.SelectMany(static report => report.Settings?.Select(one => (one.Key, one.Value, report.Node)) ?? [])
             .GroupBy(static one => one.Key).OrderBy(static key => key.Key, StringComparer.Ordinal);
         foreach (var key in keys)
         {
@@ -58,14 +56,10 @@ internal static class SettingsComparison
         select $"Handlers run without {NodePlatform.NameOf(data)} on {SitePicture.List(lack[true])}, unlike on "
             + $"{SitePicture.List(lack[false])}, and may give other results there. {NodePlatform.RemedyFor(data)}";
 
-    // A node of version 1.1.0 reports only whether it has a lease.
-    private static IReadOnlyDictionary<string, string> ValuesOf(SiteReport report) =>
-        report.Settings ?? (report.LeaseDuration > TimeSpan.Zero ? [] : new Dictionary<string, string> { [LeaseMembers] = "" });
-
     private static Dictionary<string, string> ValuesOf(SiteTerms terms)
     {
         var values = terms.Nodes.ToDictionary(static site => $"nodes.{site.Key}", static site => string.Join(", ", site.Value));
-        values[LeaseMembers] = terms.ThirdSiteAddresses;
+        values["lease.members"] = terms.ThirdSiteAddresses;
         if (!terms.HasLease)
             return values;
         values["lease.group"] = terms.Group;

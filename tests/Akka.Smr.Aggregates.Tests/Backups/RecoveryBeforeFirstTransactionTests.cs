@@ -1,11 +1,9 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Aggregates.Model;
-using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Aggregates.Regions.Transactions;
 using Akka.Smr.Aggregates.Tests.Examples;
-using Akka.Smr.Clients;
 using Akka.Smr.TestKit;
 using Xunit;
 using static Akka.Smr.Aggregates.Tests.Backups.Application;
@@ -72,36 +70,6 @@ public sealed class RecoveryBeforeFirstTransactionTests
         T Await<T>(Task<T> task) => world.RunUntil(task, TimeSpan.FromMinutes(5));
 
         void Start(string node) => StartRegions(world, node);
-    });
-
-    [Fact]
-    public void Shard_starts_the_comparison_for_a_caller_of_version_1_1_0() => SimulatedWorld.Run(1, static world =>
-    {
-        StartNodes(world);
-        world["n1"].Crash();
-        world["n2"].Crash();
-        world.RunFor(TimeSpan.FromSeconds(10));
-        var region = Smr.Get(world["n3"].System).Region(Orders);
-        Await(region.Recover(Await(region.InspectSurvivors()), new RecoveryOptions { MissingMembersAreStopped = true }));
-
-        Assert.True(Prepare().AwaitsComparison);
-        world.RunFor(TimeSpan.FromSeconds(2));
-        Assert.Equal(ReplyStatus.Done, Prepare().Status);
-
-        TransactionReply Prepare()
-        {
-            var caller = new TaskRequestCompletion<TransactionReply>(TaskCreationOptions.None);
-            Participant steps = new("ann", [new Step(0, StepKind.Command, new Deposit(1))]);
-            var prepare = new PrepareSteps([steps], new AggregateAddress(Vault, "bob"), TimeSpan.FromMinutes(1))
-            {
-                Attempt = new(world["n3"].Clock.UtcNow.UtcTicks, Nonce: 1),
-                Dependencies = [Dependency.OnRegion(Vault)],
-            };
-            RegionExtension.Of(world["n3"].System).Find(Orders)!.Region.Tell(new RouteUnordered(Slices.Of("ann"), prepare, caller));
-            return Await(caller.Result).Value!;
-        }
-
-        T Await<T>(Task<T> task) => world.RunUntil(task, TimeSpan.FromMinutes(5));
     });
 
     /// <summary>Here n6 hosts "orders" too, so that each of the four nodes lacks a shard.</summary>

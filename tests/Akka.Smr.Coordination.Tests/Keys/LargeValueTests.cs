@@ -82,15 +82,6 @@ public sealed class LargeValueTests
         Assert.Equal(StoreError.Compacted, Assert.IsType<StoreError>(LargeValues.Read(store.State, read, store.Now)).Code);
     }
 
-    [Fact]
-    public void Watch_of_the_previous_release_ends_at_a_value_that_it_cannot_receive()
-    {
-        var store = new UnreplicatedStore();
-        store.Execute(LargePut(1));
-        var query = new ReadChanges { AfterRevision = 1, Spans = { Span("large") }, MaxBytes = 120_000 };
-        Assert.Equal(3, LargeValues.Changes(store.State, query, store.Now).CompactRevision);
-    }
-
     private static PutRequest LargePut(int seed)
     {
         var value = new byte[700_000];

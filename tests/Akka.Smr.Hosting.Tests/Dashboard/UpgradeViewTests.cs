@@ -28,20 +28,6 @@ public sealed class UpgradeViewTests
     }
 
     [Fact]
-    public void Member_that_reports_no_version_is_named_as_an_earlier_release()
-    {
-        var view = UpgradeView.Of([[Previous, Upgraded(2, level: 7) with { HeldFeatureLevel = 7 }, Upgraded(3, level: 0)]]);
-
-        Assert.Equal(
-            [
-                "Feature level: 7 (1.2.0).", "Version: 1.2.0 or earlier on n1; 2.0.0 on n2, n3.", "Held at level 7 (1.2.0) by n2.",
-                "The level cannot rise until all nodes are upgraded.",
-            ],
-            view.Notes);
-        Assert.Null(ReleaseView.Of(Previous));
-    }
-
-    [Fact]
     public void Hundred_shards_with_different_obstacles_take_six_notes()
     {
         var view = UpgradeView.Of([.. Enumerable.Range(0, 100).Select(static number =>

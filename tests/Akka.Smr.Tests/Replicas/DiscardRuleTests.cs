@@ -90,18 +90,16 @@ public sealed class DiscardRuleTests
     [InlineData(15, 2, true)]
     [InlineData(21, 3, false)]
     [InlineData(15, 4, false)]
-    public void Messages_of_the_previous_release_keep_their_meaning(long index, long term, bool isDropped)
+    public void Fork_that_records_only_its_gap_keeps_its_meaning(long index, long term, bool isDropped)
     {
         var log = new LocalLog(Earlier, Id(index, term));
         var (presumes, rejoined) = (new Consent { AcceptsPresumption = true }, new Consent { DiscardEpoch = Successor.Epoch });
+        var ancestry = EarlierForks.OfGap(Gap);
 
-        Assert.All([EarlierForks.OfGap(Gap), EarlierForks.OfKeptEntry(Earlier, Id(20, 3))], ancestry =>
-        {
-            Assert.Equal(isDropped, DiscardRule.Decide(log, Successor, ancestry, presumes).Discards);
-            Assert.False(DiscardRule.Decide(log, Successor, ancestry, rejoined with { DiscardEpoch = 29_000 }).Discards);
-            Assert.True(DiscardRule.Decide(log, Successor, ancestry, rejoined).Discards);
-            Assert.True(DiscardRule.Decide(log, Successor, ancestry, new Consent { IsLeftByPromotion = true }).Discards);
-        });
+        Assert.Equal(isDropped, DiscardRule.Decide(log, Successor, ancestry, presumes).Discards);
+        Assert.False(DiscardRule.Decide(log, Successor, ancestry, rejoined with { DiscardEpoch = 29_000 }).Discards);
+        Assert.True(DiscardRule.Decide(log, Successor, ancestry, rejoined).Discards);
+        Assert.True(DiscardRule.Decide(log, Successor, ancestry, new Consent { IsLeftByPromotion = true }).Discards);
     }
 
     [Fact]

@@ -206,7 +206,6 @@ internal static class Samples
         new CommandBatch([new Request(1, EntryKind.SessionCommand, new byte[] { 1 }) { SessionRootId = ulong.MaxValue }]),
         new CommandBatch([new Request(1, EntryKind.SessionCommand, new byte[] { 1 }) { Order = new(-2, 5, 300, 299, 290, 3) }]),
         new ReplyBatch([], null, null, TimeSpan.Zero) { RootId = ulong.MaxValue },
-        new GroupExists("bank", new GroupId(Guid.AllBitsSet, 2000), LogIndex.Zero) { Kept = new EntryId(new LogIndex(9), new Term(2)) },
         new GetIdentity("bank"),
         new GetIdentity("bank") { IsAddressCheck = true },
         new GetIdentity("bank") { Copy = new Member(Bob, MemberRole.Voter), MemberAt = "akka.tcp://s@b:1" },

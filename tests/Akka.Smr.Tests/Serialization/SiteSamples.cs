@@ -1,5 +1,4 @@
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
@@ -37,7 +36,7 @@ internal static class SiteSamples
             new FetchedEntries(1, FetchAnswer.Snapshot, group)
             {
                 PrimaryIndex = 2, ObservedAfter = TimeSpan.FromTicks(-3), IsConnected = true, Previous = snapshot.Id, Entries = entries,
-                HasMore = true, Offer = (snapshot, member.Identity), Gap = new RestoreIndexGap(4, 5) { AfterTerm = 6 },
+                HasMore = true, Offer = (snapshot, member.Identity),
             },
             new CutRequest(-1, CutStep.Cut, 2),
             new CutReply(-1, CutStep.Cut, "bank.1", true) { Token = 2, Leader = "here", Position = position },

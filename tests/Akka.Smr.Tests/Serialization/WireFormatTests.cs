@@ -21,7 +21,10 @@ public sealed class WireFormatTests : ActorSystemTest
     private static readonly string File = Path.Combine(Path.GetDirectoryName(SourceFile())!, "Forms.txt");
 
     /// <summary>The fields that earlier versions wrote, and that this version does not read, by manifest.</summary>
-    private static readonly Dictionary<string, int[]> UnreadFields = new() { ["FI1"] = [100], ["RR1"] = [100], ["RS1"] = [100, 573, 600] };
+    private static readonly Dictionary<string, int[]> UnreadFields = new()
+    {
+        ["DE1"] = [12, 13, 14], ["FE1"] = [820], ["FI1"] = [100], ["RR1"] = [100], ["RS1"] = [100, 573, 600],
+    };
 
     private readonly SmrSerializer _serializer;
 

@@ -45,10 +45,8 @@ internal static class TypedCalls
             { IsDone: true } => Results.OfType(new SmrResult<object?> { Value = steps.Replies[0] }, typeof(T)),
             not null => TransactionResults.AsSingle(steps),
 
-            // Only a query gets this far.
-            null when answer.IsDone => Results.Rejected(
-                SmrRejection.NotYetHandled,
-                "The replica that has answered runs Akka.Smr 1.3.0, which reports no version. Upgrade all nodes, or use Ask until then."),
+            // Only an outdated replica answers a query without the version.
+            null when answer.IsDone => Results.Rejected(SmrRejection.NotYetHandled, FeatureLevels.DescribeOutdated("the shard's replica")),
             null => answer,
         };
         return new AggregateResult<T>

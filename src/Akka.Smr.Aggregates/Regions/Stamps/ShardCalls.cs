@@ -90,7 +90,7 @@ internal sealed class ShardCalls
             : result is { Outcome: SmrOutcome.Unknown, Unknown: UnknownReason.UnreadableReply } ? SmrRejection.TooLarge
             : SmrRejection.Unavailable;
         var advice = reason is SmrRejection.NotHandled or SmrRejection.NotYetHandled
-            ? " Reads at a stamp need version 1.3.0 and the types of their queries on all nodes of the region."
+            ? " Reads at a stamp need the types of their queries on all nodes of the region."
             : "";
         throw new SmrRejectedException(
             reason, $"A shard of the region \"{Region}\" could not be read: {result.Detail}{advice}", result.Leader, result.RetryAfter);

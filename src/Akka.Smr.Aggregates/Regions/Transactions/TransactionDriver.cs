@@ -99,9 +99,6 @@ internal sealed class TransactionDriver(RegionExtension regions, string node) : 
                     (LastStamp, _lastBegun) = (Math.Max(LastStamp, reply.Stamp), Math.Max(_lastBegun, reply.Fence));
                 callback.OnResult(Explain(result, callback.Message.GetType()));
                 break;
-            case CompareRegions request:
-                Compare(request.Region, [request.Other], static _ => { });
-                break;
             case Run run:
                 Start(run);
                 break;
@@ -304,9 +301,6 @@ internal sealed class TransactionDriver(RegionExtension regions, string node) : 
     /// <param name="Caller">Receives a <see cref="TransactionResult"/> as the value.</param>
     /// <param name="IsRead">True to take locks only if reading without them fails.</param>
     internal sealed record Run(TransactionRequest Request, RequestCompletion Caller, bool IsRead) : INoSerializationVerificationNeeded;
-
-    /// <summary>Compares a restored region with another one, for a shard of this node that has refused their transaction.</summary>
-    internal sealed record CompareRegions(string Region, string Other) : INoSerializationVerificationNeeded;
 
     /// <summary>Resolves overdue locks and records of a region.</summary>
     internal sealed record Resolve(string Region, IReadOnlyList<OpenPart> Parts) : INoSerializationVerificationNeeded;

@@ -54,8 +54,6 @@ internal sealed class TransactionProtocol(
         if (slices.Clock.Restored is not null
             && message.RegionsOtherThan(options.Region).FirstOrDefault(slices.Clock.AwaitsComparisonWith) is { } other)
         {
-            // A caller of version 1.1.0 does not start the comparison itself.
-            options.CompareWith(system, other);
             return $"{ErrorTextAdapter.RegionNotCompared} \"{options.Region}\" with \"{other}\". The comparison has started, so send the "
                 + $"transaction again. If it is still rejected, the leader of shard {options.Number} has logged the reason.";
         }

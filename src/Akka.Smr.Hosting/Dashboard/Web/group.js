@@ -7,7 +7,6 @@ const isLagging = (member, view) => hasProblem(member, view, "catching_up", "rep
 const isOut = (member, view) => hasProblem(member, view, "silent", "fault", "starting", "cut_off");
 const textOf = problems => problems.map(problem => problem.text).join(" ");
 
-/** Behind a load balancer, the response may come from a node of 1.2.0, which reports no versions. */
 const upgradeOf = view => view.upgrade?.notes.join(" ") || "The versions and the feature level are unknown.";
 
 /** Describes the slots, spares and moves of a group or region; empty unless it follows the cluster. */

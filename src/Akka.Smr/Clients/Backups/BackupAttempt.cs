@@ -78,7 +78,6 @@ internal sealed class BackupAttempt : IDisposable
     /// <summary>Pins the data of all groups at one cut.</summary>
     public async Task CutTogether()
     {
-        // A leader of version 1.1.0 pins nothing without a pause.
         var cut = new CutSequence(_system.Scheduler, needsPause: !_isSegment || _sources.Count > 1);
         do
         {

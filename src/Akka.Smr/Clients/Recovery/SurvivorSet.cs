@@ -56,8 +56,8 @@ internal sealed class SurvivorSet
                 return $"{NameOf(starting)} is still reading its storage, and may have the best log. Inspect the survivors again.";
             if (Source is not { } source)
             {
-                return $"No replica with data of the group \"{_group}\" has answered. Start a surviving member, name its address if it has "
-                    + "moved, or upgrade it if it runs version 1.0.0. If none has survived, restore a backup.";
+                return $"No replica with data of the group \"{_group}\" has answered. Start a surviving member, or name its address if it "
+                    + "has moved. If none has survived, restore a backup.";
             }
 
             if (All.FirstOrDefault(report => report.Group != default && report.Group.Id != source.Group.Id) is { } other)

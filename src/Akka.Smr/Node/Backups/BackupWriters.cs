@@ -33,7 +33,7 @@ internal sealed class BackupWriters(ActorSystem system, CancellationToken stoppe
         }
         catch (SmrRejectedException)
         {
-            // The group has no leader, or one of a version before 1.2.0. The next check asks again.
+            // The group has no leader. The next check asks again.
         }
     }
 

@@ -87,7 +87,7 @@ internal sealed class InventorySurvey(SurveyInventories request) : Survey<int>(r
         {
             Context.GetLogger().Warning(
                 "A backup has asked other nodes for their groups and regions, and these have not answered within {0} s: {1}. They are "
-                + "down or unreachable, or run version 1.1.0 or earlier. The backup lacks any group or region that only they know.",
+                + "down or unreachable. The backup lacks any group or region that only they know.",
                 Timeout.TotalSeconds, string.Join(", ", _awaited.Select(number => request.Nodes[number])));
         }
 

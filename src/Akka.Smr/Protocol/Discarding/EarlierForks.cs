@@ -10,13 +10,9 @@ namespace Akka.Smr.Protocol.Discarding;
 /// </summary>
 internal static class EarlierForks
 {
-    /// <summary>Returns the ancestry for which a replica of version 1.3.0 sends its last gap; null if it has not read that yet.</summary>
-    public static LogAncestry? OfGap(RestoreIndexGap gap) => gap == default ? null : Of(new Fork(default, gap));
-
-    /// <summary>Returns the ancestry for which a leader of version 1.3.0 sends the last entry that it has kept of an epoch.</summary>
-    public static LogAncestry? OfKeptEntry(GroupId earlier, EntryId kept) => kept == default
-        ? null
-        : Of(new Fork(earlier, new RestoreIndexGap(kept.Index.Value, kept.Index.Value) { AfterTerm = kept.Term.Value }));
+    /// <summary>Returns the ancestry that consists of a replica's last gap; null if it has not read that yet.</summary>
+    public static LogAncestry? OfGap(RestoreIndexGap gap) =>
+        gap == default ? null : new LogAncestry(LogLineage.Unknown, [new Fork(default, gap)]) { Events = EventCoverage.Complete };
 
     /// <summary>Compares a log with the fork that has ended its epoch.</summary>
     public static LogRelation Compare(EntryId last, RestoreIndexGap gap) =>
@@ -49,8 +45,6 @@ internal static class EarlierForks
     public static bool HaveEnded(GroupId own, LogAncestry ancestry) => ancestry.NearestFork(own) is { } fork && IsEarlier(fork);
 
     private static bool IsEarlier(Fork fork) => fork is { Kept: null, IsMerged: false };
-
-    private static LogAncestry Of(Fork fork) => new(LogLineage.Unknown, [fork]) { Events = EventCoverage.Complete };
 
     private static bool IsOfEpochBefore(RestoreIndexGap gap, EntryId entry) =>
         entry.Term.Value / RestoreIndexGap.TermGap == gap.AfterTerm / RestoreIndexGap.TermGap && gap.AfterTerm > 0;

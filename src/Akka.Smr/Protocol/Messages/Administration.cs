@@ -56,7 +56,7 @@ internal sealed record DemandSnapshot : ISmrMessage, IReplicaRequest
 
     /// <summary>
     /// Unless null, the replica takes no snapshot. It removes the entries up to this index and all earlier states from its files, and
-    /// replies with <see cref="FilesPurged"/>. Version 1.1.0 ignores the index, which its ordinary reply reveals.
+    /// replies with <see cref="FilesPurged"/>.
     /// </summary>
     public LogIndex? PurgeUpTo { get; init; }
 

@@ -5,14 +5,14 @@ namespace Akka.Smr.Protocol.Messages;
 
 /// <summary>
 /// Asks a replica for a step of a backup. The reply is a <see cref="BackupPart"/> or an <see cref="AdministrationDone"/> with an error.
-/// Every step is idempotent. Version 1.0.0 sends and reads only the cursor.
+/// Every step is idempotent.
 /// </summary>
 /// <param name="Cursor">The cursor that the previous part returned; empty for the first part.</param>
 internal sealed record ReadBackup(ReadOnlyMemory<byte> Cursor) : ISmrMessage, IReplicaRequest
 {
     public BackupStep Step { get; init; }
 
-    /// <summary>The caller's random number for this attempt; zero from version 1.0.0.</summary>
+    /// <summary>The caller's random number for this attempt; zero if it only asks for the group's id.</summary>
     public long Id { get; init; }
 
     /// <summary>The <see cref="BackupPart.Token"/> of the previous step.</summary>
@@ -24,7 +24,7 @@ internal sealed record ReadBackup(ReadOnlyMemory<byte> Cursor) : ISmrMessage, IR
     /// <summary>True if the caller stores the parts after the events, which hold the tables of a state on disk.</summary>
     public bool WithTables { get; init; }
 
-    /// <summary>Set if the data is for a segment of an archive. Versions before 1.2.0 ignore it.</summary>
+    /// <summary>Set if the data is for a segment of an archive.</summary>
     public ArchivePosition? Archived { get; init; }
 
     bool IReplicaRequest.NeedsState => Cursor.IsEmpty;
@@ -64,18 +64,17 @@ internal enum BackupStep : byte
 internal sealed record BackupPart(ReadOnlyMemory<byte> Bytes, ReadOnlyMemory<byte> Next, string Address, long Index) : ISmrMessage
 {
     /// <summary>
-    /// The leader's term after <see cref="BackupStep.Prepare"/>, and the pause's number after <see cref="BackupStep.Pause"/>. Version 1.0.0
-    /// leaves it zero.
+    /// The leader's term after <see cref="BackupStep.Prepare"/>, and the pause's number after <see cref="BackupStep.Pause"/>.
     /// </summary>
     public long Token { get; init; }
 
-    /// <summary>Set in the first part, except by version 1.0.0.</summary>
+    /// <summary>Set in the first part.</summary>
     public BackupContents? Contents { get; init; }
 
     /// <summary>In the first part, the cursor of the receipts that follow the last index; empty if there are none.</summary>
     public ReadOnlyMemory<byte> Receipts { get; init; }
 
-    /// <summary>After <see cref="BackupStep.Prepare"/> for an archive, the group's id; the default before version 1.2.0.</summary>
+    /// <summary>After <see cref="BackupStep.Prepare"/> for an archive, the group's id.</summary>
     public GroupId Group { get; init; }
 
     /// <summary>In the first part, true if the data is only the log after <see cref="ReadBackup.Archived"/>.</summary>

@@ -81,9 +81,6 @@ internal sealed record GroupExists(string GroupName, GroupId Group, LogIndex Rem
 
     /// <summary>For a replica of an earlier epoch that is being added: the group's forks. Otherwise null.</summary>
     public LogAncestry? Ancestry { get; init; }
-
-    /// <summary>For version 1.3.0, in place of <see cref="Ancestry"/>: the last entry of that epoch that the group has kept.</summary>
-    public EntryId Kept { get; init; }
 }
 
 /// <summary>

@@ -16,7 +16,7 @@ internal sealed record ReadEvents(long Id, long After, TimeSpan Wait) : ISmrMess
     /// <summary>A position that no feed reaches. The answer to it gives the end of the feed.</summary>
     public const long BeyondAnyEvent = long.MaxValue - 1;
 
-    /// <summary>True if the sender understands <see cref="EventsAnswer.BeyondEnd"/>. Version 1.0.0 neither sets nor reads it.</summary>
+    /// <summary>True if the answer may be <see cref="EventsAnswer.BeyondEnd"/>. A replica that fetches a chunk does not set it.</summary>
     public bool ChecksPosition { get; init; }
 
     /// <summary>True if the sender has a replica of a group outside regions, so that a shard of that name must not serve it.</summary>

@@ -30,15 +30,15 @@ internal sealed record NodeInventory(int Number, IReadOnlyList<InventoryGroup> G
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasAdmittedMember { get; init; }
 
-    /// <summary>The node's roles; null outside Akka.Cluster, and from version 1.2.0.</summary>
+    /// <summary>The node's roles; null outside Akka.Cluster.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Roles { get; init; }
 
-    /// <summary>True from the start of a cluster node's shutdown until its proxies have closed. Version 1.3.0 never sets it.</summary>
+    /// <summary>True from the start of a cluster node's shutdown until its proxies have closed.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsStopping { get; init; }
 
-    /// <summary>See <see cref="ClusterObservations.Departed"/>; null if there are none, and from version 1.3.0.</summary>
+    /// <summary>See <see cref="ClusterObservations.Departed"/>; null if there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Departed { get; init; }
 

@@ -23,7 +23,7 @@ internal enum RecoveryStep : byte
     /// <summary>For a switch-over: makes the leader change the group's members to those of the request. No successor is founded.</summary>
     Move = 4,
 
-    /// <summary>Makes a superseded or corrupt replica give up its log for the successor. Version 1.3.0 cannot read it.</summary>
+    /// <summary>Makes a superseded or corrupt replica give up its log for the successor.</summary>
     Discard = 5,
 }
 
@@ -39,7 +39,7 @@ internal sealed record RecoveryRequest(string GroupName, RecoveryStep Step) : IS
     /// <inheritdoc cref="RecoveryFence.Round" />
     public ulong Round { get; init; }
 
-    /// <summary>The successor's configuration, or the target of a move. Version 1.2.0 omits it when it supersedes.</summary>
+    /// <summary>The successor's configuration, or the target of a move.</summary>
     public Raft.Membership.Configuration? Configuration { get; init; }
 
     /// <summary>For a promotion, the last entry that the successor keeps; null to keep the whole log.</summary>
@@ -110,7 +110,7 @@ internal sealed record SurvivorReport(Member Self, SurvivorStage Stage) : ISmrMe
 
     public long CommitIndex { get; init; }
 
-    /// <summary>The last entry that it knows to be committed, applied or not; the default if it is fenced or runs version 1.1.0.</summary>
+    /// <summary>The last entry that it knows to be committed, applied or not; the default if it is fenced.</summary>
     public EntryFingerprint LastCommitted { get; init; }
 
     /// <summary>The terms of its log, if it reports <see cref="LastCommitted"/>.</summary>
@@ -124,7 +124,7 @@ internal sealed record SurvivorReport(Member Self, SurvivorStage Stage) : ISmrMe
     /// <summary>The indexes that the group's last restore or recovery skipped, once the state machine has reported them.</summary>
     public RestoreIndexGap Gap { get; init; }
 
-    /// <summary>The forks of a running replica, if they were requested; null from version 1.3.0.</summary>
+    /// <summary>The forks of a running replica, if they were requested.</summary>
     public LogAncestry? Ancestry { get; init; }
 
     public string? Fault { get; init; }

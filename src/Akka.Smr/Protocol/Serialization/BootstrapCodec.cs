@@ -78,7 +78,6 @@ internal static class BootstrapCodec
             MemberAt = notification.MemberAt ?? "",
             RecordedAt = notification.RecordedAt.Value,
             Committed = notification.Committed == default ? null : CoreMessages.ToProto(new EntryFingerprint(notification.Committed, 0)),
-            Kept = notification.Kept == default ? null : CoreMessages.ToProto(new EntryFingerprint(notification.Kept, 0)),
             Ancestry = notification.Ancestry is { } ancestry ? AncestryCodec.ToProto(ancestry) : null,
             Lineage = { notification.Lineage.Starts.ToArray().Select(CoreMessages.ToProto) },
         }.ToByteArray();
@@ -92,7 +91,6 @@ internal static class BootstrapCodec
             MemberAt = OrNull(message.MemberAt),
             RecordedAt = new LogIndex(Count(message.RecordedAt)),
             Committed = message.Committed is { } committed ? CoreMessages.ToCore(committed).Id : default,
-            Kept = message.Kept is { } kept ? CoreMessages.ToCore(kept).Id : default,
             Ancestry = message.Ancestry is { } ancestry ? AncestryCodec.ToCore(ancestry) : null,
             Lineage = CoreMessages.ToLineage(message.Lineage),
         };

@@ -77,9 +77,6 @@ internal static class FetchCodec
             writer.Identity(11, from);
         }
 
-        writer.Int64(12, answer.Gap.After);
-        writer.Int64(13, answer.Gap.UpTo);
-        writer.Int64(14, answer.Gap.AfterTerm);
         if (answer.Committed.Id != default)
             writer.Position(15, answer.Committed.Id);
         writer.Fixed64(16, answer.Committed.TermHash);
@@ -115,9 +112,6 @@ internal static class FetchCodec
         7 => answer with { Previous = reader.Position() },
         8 => answer with { Entries = reader.Entries() },
         9 => answer with { HasMore = reader.Bool() },
-        12 => answer with { Gap = answer.Gap with { After = reader.Count() } },
-        13 => answer with { Gap = answer.Gap with { UpTo = reader.Count() } },
-        14 => answer with { Gap = answer.Gap with { AfterTerm = reader.Count() } },
         15 => answer with { Committed = answer.Committed with { Id = reader.Position() } },
         16 => answer with { Committed = answer.Committed with { TermHash = reader.Fixed64() } },
         180 => answer with { Term = new Term(reader.Count()) },

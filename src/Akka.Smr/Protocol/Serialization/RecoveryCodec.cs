@@ -65,7 +65,6 @@ internal static class RecoveryCodec
             GapAfter = report.Gap.After,
             GapUpTo = report.Gap.UpTo,
             GapAfterTerm = report.Gap.AfterTerm,
-            ReadsForks = true,
             IsLeader = report.IsLeader,
             FloorIndex = report.VoteFloor.Index.Value,
             FloorTerm = report.VoteFloor.Term.Value,

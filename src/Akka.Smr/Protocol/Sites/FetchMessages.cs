@@ -80,10 +80,10 @@ internal sealed record FetchedEntries(long Id, FetchAnswer Kind, GroupId Group) 
     /// </summary>
     public TimeSpan? ObservedAfter { get; init; }
 
-    /// <summary>The last entry that the replica knows to be committed; the default from version 1.1.0.</summary>
+    /// <summary>The last entry that the replica knows to be committed.</summary>
     public EntryFingerprint Committed { get; init; }
 
-    /// <summary>The replica's current term; zero from version 1.1.0.</summary>
+    /// <summary>The replica's current term.</summary>
     public Term Term { get; init; }
 
     /// <summary>False for a standby replica that does not receive the primary's entries now.</summary>
@@ -100,9 +100,6 @@ internal sealed record FetchedEntries(long Id, FetchAnswer Kind, GroupId Group) 
     /// <summary>For <see cref="FetchAnswer.Snapshot"/>: the snapshot, and the replica that sends it.</summary>
     public (SnapshotMeta Snapshot, Identity From)? Offer { get; init; }
 
-    /// <summary>For <see cref="FetchAnswer.Described"/>: where the log of the group's predecessor has ended.</summary>
-    public RestoreIndexGap Gap { get; init; }
-
-    /// <summary>Replaces <see cref="Gap"/> from version 1.4.0 on. It has forks only for a requester of an earlier epoch.</summary>
+    /// <summary>For <see cref="FetchAnswer.Described"/>. It has forks only for a requester of an earlier epoch.</summary>
     public LogAncestry? Ancestry { get; init; }
 }

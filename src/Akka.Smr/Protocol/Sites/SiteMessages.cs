@@ -103,7 +103,7 @@ internal sealed record SiteHello(string Site, SiteRecord Record, IReadOnlyList<s
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public IReadOnlyList<string>? Held { get; init; }
 
-    /// <summary>The sender's vote on the lease's terms; null from version 1.1.0.</summary>
+    /// <summary>The sender's vote on the lease's terms.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public LeaseVote? Vote { get; init; }
 
@@ -147,11 +147,11 @@ internal sealed record SiteRequest(long Id, SiteStep Step, SiteRecord Record) : 
     /// <summary>True if <see cref="NextCut"/> applies, even if it is null.</summary>
     public bool IsFromDriver { get; init; }
 
-    /// <summary>True to request <see cref="SiteReport.Settings"/>. Version 1.1.0 ignores it.</summary>
+    /// <summary>True to request <see cref="SiteReport.Settings"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool WantsSettings { get; init; }
 
-    /// <summary>The term with which the sender is about to replace the record. Version 1.1.0 ignores it.</summary>
+    /// <summary>The term with which the sender is about to replace the record.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long ReservedTerm { get; init; }
 

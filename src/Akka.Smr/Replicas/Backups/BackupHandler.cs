@@ -76,8 +76,7 @@ internal sealed class BackupHandler(
                 requester.Tell(Refusal($"{_host.Settings.NodeName} lacks data until its repair ends. Use another node."), _host.Me);
                 break;
             case BackupStep.Read when request.Cursor.IsEmpty:
-                // The backup covers every command that was acknowledged before the request. Their receipts are within its log, where
-                // earlier versions find them too.
+                // The backup covers every command that was acknowledged before the request. Their receipts are within its log.
                 queries.WhenCurrent(current => confirmations.WhenConfirmed(current, index => StartConfirmed(request, requester, index)));
                 break;
             case BackupStep.Read when request.Cursor.Span.SequenceEqual(BackupCursor.StartFromLocalState.Span):
@@ -122,7 +121,7 @@ internal sealed class BackupHandler(
             return repeated.FirstPart(_host.Address);
         if (_pins.Obstacle(request.WithEvents) is { } obstacle)
             return Deferral(obstacle);
-        return Served(_pins.Add(request, last), static (pin, address) => pin.FirstPart(address));
+        return _pins.Add(request, last).FirstPart(_host.Address);
     }
 
     /// <summary>
@@ -239,7 +238,7 @@ internal sealed class BackupHandler(
         var (address, maxBytes) = (_host.Address, _host.Settings.SnapshotChunkBytes);
         if (cursor.Stage is BackupStage.Log or BackupStage.Receipts)
         {
-            requester.Tell(Served(pin, (_, _) => pin.LogPart(cursor, maxBytes, address)), _host.Me);
+            requester.Tell(pin.LogPart(cursor, maxBytes, address), _host.Me);
         }
         else if (cursor.Stage == BackupStage.Snapshot)
         {
@@ -269,15 +268,6 @@ internal sealed class BackupHandler(
             Fetch(feed.Actor, new ReadChunk(chunk), requester, reply =>
                 reply is ChunkRead { Events.IsEmpty: false } read ? pin.EventsPart(cursor, read.Events, maxBytes, address) : missing);
         }
-    }
-
-    /// <summary>A caller of version 1.0.0 never releases its pin, so the pin ends with the last part where that is known here.</summary>
-    private BackupPart Served(BackupPin pin, Func<BackupPin, string, BackupPart> read)
-    {
-        var part = read(pin, _host.Address);
-        if (pin.Caller == 0 && part.Next.IsEmpty)
-            _pins.Remove(pin);
-        return part;
     }
 
     private void Fetch(IActorRef source, object request, IActorRef requester, Func<object, ISmrMessage> toAnswer) =>

@@ -20,15 +20,11 @@ internal sealed class ReplicaPurge(
     public override void Register(ComponentRoutes routes) =>
         routes.On<DemandSnapshot>(request => Start(request.PurgeUpTo!.Value), when: static request => request.PurgeUpTo is not null);
 
-    /// <summary>Starts the removal. A snapshot must already cover the index. Index zero is the probe of a caller of 1.2.0.</summary>
+    /// <summary>Starts the removal. A snapshot must already cover the index.</summary>
     private void Start(LogIndex index)
     {
         var success = new FilesPurged("", IsTransient: false, OtherPlugins());
-        if (index == LogIndex.Zero)
-        {
-            host.Sender.Tell(success, host.Me);
-        }
-        else if (host.IsRefilling || host.Replacement is not null)
+        if (host.IsRefilling || host.Replacement is not null)
         {
             host.Sender.Tell(success with { Obstacle = "It keeps corrupt data until its repair ends.", IsTransient = true }, host.Me);
         }

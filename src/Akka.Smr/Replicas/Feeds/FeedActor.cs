@@ -217,7 +217,7 @@ internal sealed class FeedActor : TimerActor
     {
         var next = NextFor(reader.Request);
         if (_state.GapAt(next) is { } gap)
-            AnswerInGap(reader, gap);
+            Answer(reader, EventsAnswer.NotRestored, gap.After);
         else if (next < _state.First)
             Answer(reader, EventsAnswer.Trimmed, _state.First);
         else if (next > _state.Last)
@@ -226,15 +226,6 @@ internal sealed class FeedActor : TimerActor
             Answer(reader, next, _state.Open.First, _state.Open.Events);
         else
             ServeFrom(_state.ChunkOf(next)!.Value, reader, next);
-    }
-
-    // A reader of version 1.0.0 does not know the precise answer.
-    private void AnswerInGap(ServeEvents reader, RestoreIndexGap gap)
-    {
-        if (reader.Request.ChecksPosition)
-            Answer(reader, EventsAnswer.NotRestored, gap.After);
-        else
-            Answer(reader, EventsAnswer.Trimmed, gap.UpTo + 1);
     }
 
     private void HoldReader(ServeEvents reader, long next)

@@ -92,7 +92,7 @@ internal sealed class ReplicaComponents
         if (host.Settings.ExternalOrder is { } order)
             External = new ExternalLog(incarnation, Machine, order.Source, Confirmations.OnConfirmedBySource);
         var retention = new LogRetention(incarnation);
-        Fetches = new FetchServer(incarnation, Follower, Snapshots, store, Requests.Queries, retention);
+        Fetches = new FetchServer(incarnation, Follower, Snapshots, store, retention);
         Describer = new GroupDescriber(incarnation, Versions, Tables, LeaderZone);
         MachineReports = new MachineReports(incarnation, this);
 

@@ -49,7 +49,7 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
         routes.On<Signal>(_ => AskSuccessorIfDormant());
         routes.On<SurvivorReport>(OnReport, when: _ => AsksLeader);
         routes.On<FetchedEntries>(
-            answer => OnGroupSeen(answer.Group, ancestry: answer.Ancestry ?? EarlierForks.OfGap(answer.Gap)),
+            answer => OnGroupSeen(answer.Group, ancestry: answer.Ancestry),
             when: answer => answer.Kind == FetchAnswer.Described && IsDormantAtStandby);
     }
 
@@ -150,8 +150,7 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
     private bool HasOutdatedNode(Raft.Membership.Configuration target) =>
         target.Members.ToArray().Select(MemberNames.AddressOf).Any(SiteContext.Of(Host.Context.System).IsOutdated);
 
-    private void OnGroupExists(GroupExists exists) =>
-        OnGroupSeen(exists.Group, IsStopped, exists.Ancestry ?? EarlierForks.OfKeptEntry(Describe(IsStopped).Group, exists.Kept));
+    private void OnGroupExists(GroupExists exists) => OnGroupSeen(exists.Group, IsStopped, exists.Ancestry);
 
     /// <summary>A fork without terms proves nothing, so its rule waits for an addition, as in version 1.3.0.</summary>
     private void OnReport(SurvivorReport report)

@@ -177,7 +177,7 @@ internal sealed class AdminRequests(IReplicaIncarnation incarnation) : ReplicaCo
         RefusalReason.NoLiveMajority when isQuorumChange =>
             $"too few voters respond to elect a leader with that commit quorum. Start or remove {UnresponsiveVoters()} first.",
         RefusalReason.NoLiveMajority when incarnation.Core.Configuration is { HasCommitQuorum: true } =>
-            $"it would leave no live majority that is large enough for an election with this commit quorum. Voters that do not "
+            "it would leave no live majority that is large enough for an election with this commit quorum. Voters that do not "
             + $"respond: {UnresponsiveVoters()}. Start or remove them first, or set force to make the change anyway.",
         RefusalReason.NoLiveMajority =>
             $"it would leave no live majority, so the group would stop. Voters that do not respond: {UnresponsiveVoters()}. "

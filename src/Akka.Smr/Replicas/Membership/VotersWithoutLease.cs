@@ -30,7 +30,7 @@ internal static class VotersWithoutLease
         var vote = hello?.Site == host.SiteSettings.Name ? hello.Vote : null;
         return vote?.CurrentVersion >= terms.Version && !vote.LocalGroups.Contains(host.Settings.Owner) ? null
             : $"Cannot make {MemberNames.NameOf(member)} a voter: its node, {address}, has not reported that it obeys the site lease. "
-                + $"Start it with version 1.2.0 or later and the akka.smr.site of {host.SiteSettings.Name}, and try again. It must be "
+                + $"Start it with the akka.smr.site of {host.SiteSettings.Name}, and try again. It must be "
                 + "in akka.smr.site.nodes at both sites.";
     }
 

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
@@ -53,9 +52,6 @@ internal sealed class QueryHandler
 
     /// <summary>The long polls that wait for the next applied entry.</summary>
     public AppliedIndexWaiters Progress { get; }
-
-    /// <inheritdoc cref="ForkHistory.LastGap" />
-    public RestoreIndexGap IndexGap => _incarnation.Forks.LastGap;
 
     private readonly record struct Query(Waiter Waiter, ReadOnlyMemory<byte> Payload)
     {

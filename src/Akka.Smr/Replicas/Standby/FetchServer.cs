@@ -8,7 +8,6 @@ using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Replicas.Backups;
 using Akka.Smr.Replicas.Durability;
-using Akka.Smr.Replicas.Requests;
 using Akka.Smr.Storage.Snapshots;
 
 namespace Akka.Smr.Replicas.Standby;
@@ -18,8 +17,7 @@ namespace Akka.Smr.Replicas.Standby;
 /// serves its own. The requester drives every transfer and has one request in flight, so a slow link queues nothing here.
 /// </summary>
 internal sealed class FetchServer(
-    IReplicaIncarnation incarnation, StandbyFollower follower, ReplicaSnapshots snapshots, IActorRef store, QueryHandler queries,
-    LogRetention retention)
+    IReplicaIncarnation incarnation, StandbyFollower follower, ReplicaSnapshots snapshots, IActorRef store, LogRetention retention)
     : ReplicaComponent
 {
     private const int MaxRequesters = 128;
@@ -69,7 +67,7 @@ internal sealed class FetchServer(
         if (!isAvailable || request.Group != incarnation.Core.Group || Find(request) is not { } requester)
         {
             var kind = isAvailable && request.Group != incarnation.Core.Group ? FetchAnswer.Described : FetchAnswer.Unavailable;
-            var answer = Describe(request.Id, kind, _host.Clock) with { Gap = queries.IndexGap };
+            var answer = Describe(request.Id, kind, _host.Clock);
             _host.Sender.Tell(answer with { Ancestry = kind == FetchAnswer.Described ? AncestryFor(request) : null }, _host.Me);
             return;
         }

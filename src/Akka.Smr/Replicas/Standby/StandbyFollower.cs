@@ -268,7 +268,7 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
     /// <summary>Handles an answer from another group or epoch. Returns true if its sender is worth asking again.</summary>
     private bool OnOtherGroup(FetchedEntries answer)
     {
-        var (own, ancestry) = (Core.Group, answer.Ancestry ?? EarlierForks.OfGap(answer.Gap));
+        var (own, ancestry) = (Core.Group, answer.Ancestry);
         var report = SurvivorReports.Of(Core, _host) with { CommitIndex = LogIndex.Max(Core.CopiedIndex, stateAt() ?? default).Value };
         var consent = DiscardFacts.ConsentFor(_host, own, report);
         var verdict = DiscardRule.Decide(DiscardFacts.LogOf(_host, report, incarnation), answer.Group, ancestry, consent);

@@ -21,14 +21,14 @@ internal sealed class AgreementPicture(IReadOnlyList<SiteReport> reports)
         if (Agreement.Next is not null)
         {
             return "The lease's terms are being changed. That needs a majority of the nodes of each site, and also either the previous "
-                + "third site, with version 1.2.0 or later, or a majority of each previous list of nodes. Start them. If they are lost, "
+                + "third site, or a majority of each previous list of nodes. Start them. If they are lost, "
                 + $"call SiteClient.Promote at {primary} with PromotionOptions.OtherSiteIsStopped, then SiteClient.Rejoin at {standby}.";
         }
 
         if (Agreement.Current is not { HasLease: true } terms)
         {
-            return "The sites have not agreed on a lease. They do when a majority of each is up, and all nodes that are up have version "
-                + "1.2.0 or later, and the same akka.smr.site.lease and akka.smr.site.nodes. SiteClient.Status names the differences.";
+            return "The sites have not agreed on a lease. They do when a majority of each is up, and all nodes that are up have "
+                + "the same akka.smr.site.lease and akka.smr.site.nodes. SiteClient.Status names the differences.";
         }
 
         var unlisted = reports.Where(report => report.State.Site == standby).SelectMany(static report => report.Replicas)
@@ -51,7 +51,7 @@ internal sealed class AgreementPicture(IReadOnlyList<SiteReport> reports)
 
         return terms.IsMajority(standby, observers.Where(static one => one.Value.Count == 0).Select(static one => one.Key)) ? null
             : $"These nodes of {primary} have not told a majority of {standby} that they obey the lease's terms: "
-                + $"{SitePicture.List(observers.Values.SelectMany(static unknown => unknown).Distinct())}. Start them with version 1.2.0 "
-                + "or later and the same akka.smr.site, or remove them from akka.smr.site.nodes at both sites.";
+                + $"{SitePicture.List(observers.Values.SelectMany(static unknown => unknown).Distinct())}. Start them with "
+                + "the same akka.smr.site, or remove them from akka.smr.site.nodes at both sites.";
     }
 }

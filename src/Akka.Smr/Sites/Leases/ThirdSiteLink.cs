@@ -40,8 +40,7 @@ internal sealed class ThirdSiteLink(IActorContext context, SiteContext site, Sit
         _isWriting &= !answered.IsWrite;
         if (answered.Result.Value is not LeaseState state)
         {
-            // A third site of version 1.1.0 refuses to retire terms, but still grants leases. The status reports the pending change.
-            if (answered.SentAt.Monotonic >= _answeredAt && answered is not { IsWrite: true, Result.Outcome: SmrOutcome.Rejected })
+            if (answered.SentAt.Monotonic >= _answeredAt)
                 SetProblem(LeaseFence.Unreachable(terms, answered.Result));
             return null;
         }

@@ -53,8 +53,8 @@ internal sealed class EmbeddedAppender : IRunnable, IDisposable
     }
 
     /// <summary>
-    /// Opens a persistence id for direct appends. Returns null if the journal is another one or an older version, if its
-    /// <c>direct-append</c> is off, or if an event adapter must see the records.
+    /// Opens a persistence id for direct appends. Returns null if the journal is another one, if its <c>direct-append</c> is off, or
+    /// if an event adapter must see the records.
     /// </summary>
     public static EmbeddedAppender? TryOpen(ExtendedActorSystem system, string journalId, string persistenceId)
     {
@@ -102,17 +102,9 @@ internal sealed class EmbeddedAppender : IRunnable, IDisposable
     public void Delete(long toSequenceNr, Action<Exception> failed) => _delete(toSequenceNr, failed);
 
     /// <summary>Deletes events, and removes their bytes from the files. The callback gets null, or a sentence with the failure.</summary>
-    public void Scrub(long toSequenceNr, Action<string?> completed)
-    {
-        if (_appender.GetType().GetMethod(nameof(Scrub)) is null)
-        {
-            completed("Its Akka.Persistence.Log is older than version 1.2.0, and keeps deleted bytes.");
-            return;
-        }
-
+    public void Scrub(long toSequenceNr, Action<string?> completed) =>
         Bind<Action<long, Action<Exception?>>>(nameof(Scrub))(
             toSequenceNr, failure => completed(failure is null ? null : $"Its journal keeps deleted bytes: {failure.Message}"));
-    }
 
     /// <summary>Flushes on the calling thread.</summary>
     public void Run() => _flushHere();

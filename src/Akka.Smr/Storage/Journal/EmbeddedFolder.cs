@@ -17,7 +17,7 @@ internal sealed class EmbeddedFolder : IDisposable
     /// <summary>The folder's path, which is the same for all plugins that share the folder.</summary>
     public string Path => Bind<Func<string>>("get_Path")();
 
-    /// <summary>Opens the folder of a journal or snapshot store. Returns null for another plugin or an older version.</summary>
+    /// <summary>Opens the folder of a journal or snapshot store. Returns null for another plugin.</summary>
     public static EmbeddedFolder? TryOpen(ExtendedActorSystem system, string pluginId)
     {
         var config = system.Settings.Config;
