@@ -51,6 +51,12 @@ internal static class FeatureLevels
         + $"nodes to {ReleaseOf(Previous)} first, or stop all nodes and start them with {ReleaseOf(Newest)}. Keep their storage: no data "
         + "is lost.";
 
+    /// <summary>Explains why the requests of a node before <see cref="Previous"/> are rejected, with both ways forward.</summary>
+    public static string DescribeOutdatedProxy(string node) =>
+        $"The requests of {node} are rejected, because its Akka.Smr is older than {ReleaseOf(Previous)}, and this member runs "
+        + $"{ReleaseOf(Newest)}. Upgrade that node to {ReleaseOf(Previous)} or {ReleaseOf(Newest)}. While the group is held at feature "
+        + $"level {Previous}, you can instead roll its members back to {ReleaseOf(Previous)}.";
+
     /// <summary>Returns the reason why a node cannot have a replica of a group, with the remedy; null if it can.</summary>
     public static string? RefusalOf(string node, int supported, int levelOfGroup) =>
         supported < Previous ? DescribeOutdated(node)

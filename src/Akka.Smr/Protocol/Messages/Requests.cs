@@ -57,6 +57,9 @@ internal sealed record CommandBatch(IReadOnlyList<Request> Requests) : ISmrMessa
     /// <summary>The proxy's zone; empty for none, and before version 1.2.0.</summary>
     public string Zone { get; init; } = "";
 
+    /// <summary>The feature level of the proxy's release; zero before version 2.0.0.</summary>
+    public int SenderLevel { get; init; } = FeatureLevels.Newest;
+
     bool IReplicaRequest.NeedsState => true;
 
     void IReplicaRequest.Refuse(IRefusingReplica replica) => replica.RefuseAll(Requests);
@@ -67,6 +70,9 @@ internal sealed record QueryBatch(ReadConsistency Consistency, IReadOnlyList<Req
 {
     /// <summary>If true, bounded queries are answered immediately, with <see cref="ReplyKind.TooOld"/> if the state is too stale.</summary>
     public bool AnswerImmediately { get; init; }
+
+    /// <inheritdoc cref="CommandBatch.SenderLevel" />
+    public int SenderLevel { get; init; } = FeatureLevels.Newest;
 
     bool IReplicaRequest.NeedsState => true;
 

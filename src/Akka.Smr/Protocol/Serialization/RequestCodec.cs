@@ -21,6 +21,7 @@ internal static class RequestCodec
         writer.String(671, batch.Zone);
         if (batch.TraceStates is not null)
             Spans(ref writer, 672, batch.Requests, batch.TraceStates);
+        writer.Int64(900, batch.SenderLevel);
         return writer.ToArray();
     }
 
@@ -30,6 +31,7 @@ internal static class RequestCodec
         writer.Int64(1, (byte)batch.Consistency);
         Requests(ref writer, 2, batch.Requests);
         writer.Bool(3, batch.AnswerImmediately);
+        writer.Int64(900, batch.SenderLevel);
         return writer.ToArray();
     }
 
@@ -40,6 +42,7 @@ internal static class RequestCodec
         Dictionary<long, string>? states = null;
         string? replier = null;
         var zone = "";
+        var level = 0;
         for (var reader = new ProtoReader(bytes); reader.Next();)
         {
             switch (reader.Field)
@@ -61,16 +64,20 @@ internal static class RequestCodec
                     var (request, state) = ReadSpan(reader.Message());
                     (states ??= [])[request] = state;
                     break;
+                case 900:
+                    level = reader.Small(int.MaxValue);
+                    break;
             }
         }
 
-        return new CommandBatch(requests) { Spans = spans, TraceStates = states, Replier = replier, Zone = zone };
+        return new CommandBatch(requests) { Spans = spans, TraceStates = states, Replier = replier, Zone = zone, SenderLevel = level };
     }
 
     public static QueryBatch ReadQueries(ReadOnlyMemory<byte> bytes)
     {
         var consistency = ReadConsistency.Linearizable;
         var answerImmediately = false;
+        var level = 0;
         var requests = new List<Request>();
         for (var reader = new ProtoReader(bytes); reader.Next();)
         {
@@ -85,10 +92,13 @@ internal static class RequestCodec
                 case 3:
                     answerImmediately = reader.Bool();
                     break;
+                case 900:
+                    level = reader.Small(int.MaxValue);
+                    break;
             }
         }
 
-        return new QueryBatch(consistency, requests) { AnswerImmediately = answerImmediately };
+        return new QueryBatch(consistency, requests) { AnswerImmediately = answerImmediately, SenderLevel = level };
     }
 
     public static byte[] Write(ReplyBatch batch)

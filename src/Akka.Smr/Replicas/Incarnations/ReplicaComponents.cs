@@ -50,6 +50,7 @@ internal sealed class ReplicaComponents
         }
 
         OutdatedMembers = new OutdatedMembers(incarnation);
+        OutdatedProxies = new OutdatedProxies(incarnation);
         Versions = new VersionNegotiator(incarnation, Machine, isNew: startup.State.Entries is []);
         Requests = new CommandHandler(incarnation, Machine, stateMachine, waiters, Versions);
         LeaderFailureDetector = new LeaderFailureDetector(incarnation);
@@ -115,7 +116,7 @@ internal sealed class ReplicaComponents
             new CampaignHold(incarnation, store, startup.State.Snapshot),
             new RepairProgress(incarnation, Membership, Snapshots),
             new CutHandler(incarnation, cuts),
-            disk, Memory, MemoryShare, Platform, scrubber, Requests.Levels, OutdatedMembers,
+            disk, Memory, MemoryShare, Platform, scrubber, Requests.Levels, OutdatedMembers, OutdatedProxies,
             new StatusResponder(incarnation, AddStatus, scrubber),
         ];
         if (External is not null)
@@ -140,6 +141,8 @@ internal sealed class ReplicaComponents
     public IActorRef Machine { get; } = ActorRefs.Nobody;
 
     public OutdatedMembers OutdatedMembers { get; }
+
+    public OutdatedProxies OutdatedProxies { get; }
 
     public VersionNegotiator Versions { get; }
 

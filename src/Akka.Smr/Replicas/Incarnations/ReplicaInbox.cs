@@ -40,6 +40,8 @@ internal sealed class ReplicaInbox(ReplicaIncarnation incarnation, ReplicaCompon
             case EntriesApplied applied when IsFrom(components.Machine):
                 components.MachineReports.OnEntriesApplied(applied);
                 return true;
+            case CommandBatch { SenderLevel: 0 } batch when !components.OutdatedProxies.Admits(batch, batch.Requests):
+                return true;
             case CommandBatch batch:
                 components.LeaderZone.OnCommands(batch);
                 components.Requests.OnBatch(batch);
@@ -50,6 +52,8 @@ internal sealed class ReplicaInbox(ReplicaIncarnation incarnation, ReplicaCompon
             case QueryBatch batch when components.Tables.AreUnusable || (_host.IsRefilling && !incarnation.IsCopy)
                 || components.Fetches.IsAheadOfSibling:
                 _host.Replies.RefuseAll(batch.Requests);
+                return true;
+            case QueryBatch { SenderLevel: 0 } batch when !components.OutdatedProxies.Admits(batch, batch.Requests):
                 return true;
             case QueryBatch batch:
                 components.Requests.Queries.OnBatch(batch);
