@@ -9,15 +9,21 @@ internal sealed class ApplicationNode(string folder, int[] ports, int number) : 
 {
     private const string ReplyPrefix = "reply ";
 
-    private ChildProcess? _process;
+    private readonly Dictionary<FileInfo, ChildProcess> _processes = [];
+    private FileInfo? _program;
 
     /// <summary>Gets each command with its duration, and the errors that each process has logged.</summary>
     public ITestOutputHelper? Log { get; init; }
 
-    private ChildProcess Process => _process ?? throw new InvalidOperationException($"n{number} is not running.");
+    private ChildProcess Process => _processes[_program!];
 
-    public void Start(FileInfo program) =>
-        _process = StoreProcess.Start(program, null, ["node", folder, string.Join(',', ports), $"{number}"]);
+    /// <summary>Directs the following commands to a process of this program. It is started unless it still runs.</summary>
+    public void Start(FileInfo program)
+    {
+        _program = program;
+        if (!_processes.ContainsKey(program))
+            _processes[program] = StoreProcess.Start(program, null, ["node", folder, string.Join(',', ports), $"{number}"]);
+    }
 
     /// <summary>Executes a command and returns its reply. The node checks the results itself, and ends if one is wrong.</summary>
     public async Task<string> Run(string command)
@@ -31,23 +37,27 @@ internal sealed class ApplicationNode(string folder, int[] ports, int number) : 
         return reply[ReplyPrefix.Length..];
     }
 
-    public Task Kill() => DisposeAsync().AsTask();
+    public Task Kill() => End(_program!);
 
-    /// <summary>Stops the node by a coordinated shutdown.</summary>
+    /// <summary>Stops Market by a coordinated shutdown.</summary>
     public async Task Stop()
     {
         Process.WriteLine("stop");
         await Process.ExpectExit(0);
-        await DisposeAsync();
+        await End(_program!);
     }
 
     public async ValueTask DisposeAsync()
     {
-        if (_process is null)
-            return;
-        foreach (var line in _process.Output.Where(static line => !line.StartsWith(ReplyPrefix, StringComparison.Ordinal)))
+        foreach (var program in _processes.Keys.ToList())
+            await End(program);
+    }
+
+    private async Task End(FileInfo program)
+    {
+        await using var process = _processes[program];
+        _processes.Remove(program);
+        foreach (var line in process.Output.Where(static line => !line.StartsWith(ReplyPrefix, StringComparison.Ordinal)))
             Log?.WriteLine($"n{number}: {line}");
-        await _process.DisposeAsync();
-        _process = null;
     }
 }

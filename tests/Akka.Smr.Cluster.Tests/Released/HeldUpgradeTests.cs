@@ -14,33 +14,39 @@ public sealed class HeldUpgradeTests(ITestOutputHelper output)
     private ApplicationNode[] _nodes = [];
     private int _rounds;
 
+    /// <summary>The three upgrades share their processes, because most of a process's time goes into compiling its code.</summary>
     [Fact]
-    public async Task Finished_upgrade_with_the_level_held_is_rolled_back_and_repeated_with_every_write_once()
+    public async Task Cluster_that_holds_level_8_is_upgraded_at_level_9_rolled_back_and_upgraded_without_a_hold_with_every_write_once()
     {
         using var folder = new TemporaryFolder();
-        using var released = new ReleasedVersion(ReleasedVersion.Previous, TestProgram.Harbor);
-        var old = released.Program;
+        using var released = new ReleasedVersion(TestProgram.Harbor);
         var current = TestProgram.Harbor.Current;
+        (FileInfo, string) oldHeld = (released.Program, $"{ReleasedVersion.PreviousLevel}");
+        (FileInfo, string) currentHeld = (current, $"{ReleasedVersion.PreviousLevel}");
         var ports = FreePorts.Take(9);
         await using ApplicationNode n1 = NewNode(1), n2 = NewNode(2), n3 = NewNode(3);
         _nodes = [n1, n2, n3];
         foreach (var node in _nodes)
-            node.Start(old);
+            node.Start(released.Program);
+        await RunOnAll("start 8");
         await n1.Run("set-up");
         await RunOnAll("join");
         await Write(n1);
+        await AwaitLevel(8);
 
-        // The current version installs the released one's snapshots, leads its nodes and splits a shard.
-        await Replace(n1, n1.Stop, current, snapshotsOf: n2);
+        // The current version installs the released one's snapshots, leads its nodes past their hold, and splits a shard.
+        await Replace(n1, n1.Run("shut-down"), currentHeld, snapshotsOf: n2);
         await n1.Run("lead");
         await UnderLoad(n2, n2.Run("split"));
+        await AwaitLevel(ReleasedVersion.PreviousLevel);
+        await n2.Run("call 1");
         await AwaitEqualDigests();
-        await Replace(n2, n2.Stop, current);
-        await Replace(n3, n3.Stop, current);
+        await Replace(n2, n2.Run("shut-down"), currentHeld);
+        await Replace(n3, n3.Run("shut-down"), currentHeld);
 
         // All nodes are upgraded. Only n3 takes no snapshot, so the released version will replay all these entries there.
         await UnderLoad(n1, n1.Run("lead"));
-        await Write(n1);
+        await Task.WhenAll(Write(n1), n3.Run("call 2"));
         await Task.WhenAll(n1.Run("snapshot"), n2.Run("snapshot"));
         await n1.Run("start-archive");
         await Write(n2);
@@ -50,34 +56,33 @@ public sealed class HeldUpgradeTests(ITestOutputHelper output)
         await AwaitLevel(ReleasedVersion.PreviousLevel);
 
         // The released version recovers from a log, from snapshots that it is sent, and from a clean stop.
-        await Replace(n3, n3.Kill, old);
+        await Replace(n3, n3.Kill(), oldHeld);
         await AwaitEqualDigests();
         await n3.Run($"restore {roundsInBackup}");
-        await Replace(n2, n2.Kill, old, snapshotsOf: n1);
+        await Replace(n2, n2.Run("shut-down"), oldHeld, snapshotsOf: n1);
         await n3.Run("lead");
         await UnderLoad(n2, n2.Run("merge"));
-        await Replace(n1, n1.Stop, old);
+        await Replace(n1, n1.Run("shut-down"), oldHeld);
+        await n1.Run("call 3");
         await Verify(n1);
 
         foreach (var node in _nodes)
-            await Replace(node, node.Stop, current);
-        foreach (var node in _nodes)
         {
             await AwaitLevel(ReleasedVersion.PreviousLevel);
-            await UnderLoad(node, node.Run("release-hold"));
-            await UnderLoad(node, node.Run("join"));
+            await Replace(node, node.Run("shut-down"), (current, "off"));
         }
 
         await AwaitLevel(ReleasedVersion.CurrentLevel);
+        await n1.Run("call 4");
         await Verify(n1);
 
         ApplicationNode NewNode(int number) => new(folder.Path, ports, number) { Log = output };
     }
 
     /// <summary>Restarts a node. If another is named, that one leads and truncates the entries that the stopped node has missed.</summary>
-    private async Task Replace(ApplicationNode node, Func<Task> stop, FileInfo program, ApplicationNode? snapshotsOf = null)
+    private async Task Replace(ApplicationNode node, Task stop, (FileInfo Program, string Hold) next, ApplicationNode? snapshotsOf = null)
     {
-        await UnderLoad(node, stop());
+        await UnderLoad(node, stop);
         if (snapshotsOf is not null)
         {
             await snapshotsOf.Run("lead");
@@ -86,8 +91,8 @@ public sealed class HeldUpgradeTests(ITestOutputHelper output)
         }
 
         // Load would only take processor time from a process that has no replica yet.
-        node.Start(program);
-        await node.Run("started");
+        node.Start(next.Program);
+        await node.Run($"start {next.Hold}");
         await UnderLoad(node, node.Run("join"));
     }
 

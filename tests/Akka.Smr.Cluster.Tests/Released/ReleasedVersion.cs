@@ -4,29 +4,27 @@ using System.IO.Compression;
 namespace Akka.Smr.Cluster.Tests.Released;
 
 /// <summary>
-/// A program and the product assemblies of a released version in a temporary folder, beside links to the current third-party packages.
+/// A program and the product assemblies of the previous release in a temporary folder, beside links to the current third-party packages.
 /// The README here lists what is kept of each version and how it was built.
 /// </summary>
 internal sealed class ReleasedVersion : IDisposable
 {
-    /// <summary>The release from which members can roll: 1.3.0.</summary>
-    public const string Previous = "6a11dbfe";
+    /// <summary>The release from which members can roll: 1.4.0.</summary>
+    public const string Previous = "ed3995bc";
 
-    public const int OldestLevel = 7;
-    public const int PreviousLevel = 8;
+    public const int PreviousLevel = 9;
     public const int CurrentLevel = 10;
 
     private static readonly string[] ProductPrefixes = ["Akka.Smr.", "Akka.Persistence.Log.", "Akka.Remote.Sockets."];
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("akka-smr-released-");
 
-    /// <param name="version">The commit that was released.</param>
     /// <param name="program">The program; null for the key-value example.</param>
-    public ReleasedVersion(string version, TestProgram? program = null)
+    public ReleasedVersion(TestProgram? program = null)
     {
         program ??= TestProgram.KeyValue;
-        Unpack(version, "program.tgz", _folder.FullName);
-        Program = new FileInfo(Path.Combine(_folder.FullName, program.ArchivedName));
+        Unpack(Previous, "program.tgz", _folder.FullName);
+        Program = new FileInfo(Path.Combine(_folder.FullName, program.ArchivedName!));
         Program.MoveTo(Path.Combine(_folder.FullName, program.Current.Name), overwrite: true);
         foreach (var file in program.Current.Directory!.EnumerateFileSystemInfos())
         {

@@ -14,7 +14,7 @@ public sealed class RollbackTests(ITestOutputHelper output)
     [Trait("Category", "Long")]
     public async Task Late_rollback_is_refused_without_harm_to_the_log_or_the_snapshot(bool hasTables)
     {
-        using var released = new ReleasedVersion(ReleasedVersion.Previous);
+        using var released = new ReleasedVersion();
         await using var group = new StoreGroup(["--snapshot-trailing", "0", .. hasTables ? ["--test-tables"] : Array.Empty<string>()]);
         var node = group["n1"];
         await group.Bootstrap();

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Released;
 
-/// <summary>Checks that nodes of the previous release and current nodes work in one group, at each level that both have.</summary>
+/// <summary>Checks that nodes of the previous release and current nodes work in one group.</summary>
 [Collection(TestCollections.Processes)]
 [Hazard(60)]
 public sealed class RollingUpgradeTests
@@ -19,36 +19,37 @@ public sealed class RollingUpgradeTests
     /// </summary>
     private const string AsJson = """akka.actor.serialization-bindings."KeyValue.Store.IStoreMessage, KeyValue" = json""";
 
-    [Fact]
+    /// <summary>Only the nodes of the previous release have the hold.</summary>
+    [Theory]
+    [InlineData("off", ReleasedVersion.PreviousLevel)]
+    [InlineData("8", 8)]
     [Trait("Category", "Long")]
-    public async Task Rolling_upgrade_from_a_held_level_keeps_the_history_linearizable_and_raises_the_level_as_far_as_all_members_agree()
+    public async Task Rolling_upgrade_keeps_the_history_linearizable_and_raises_the_level_with_the_last_member(string hold, int firstLevel)
     {
-        using var hold = new TemporaryFile($"akka.smr-upgrade.hold-feature-level = {ReleasedVersion.OldestLevel}");
-        using var released = new ReleasedVersion(ReleasedVersion.Previous);
+        using var config = new TemporaryFile($"akka.smr-upgrade.hold-feature-level = {hold}");
+        using var released = new ReleasedVersion();
         await using var group = new StoreGroup();
-        string[] held = ["--config", hold.Path];
-        await Start(group, released, ["n1", "n2", "n3"], held);
+        await Start(group, released, ["n1", "n2", "n3"], "--config", config.Path);
         await AssertKeysWork(group);
         await using var load = new Load([.. group.Nodes]);
         await load.AwaitProgress(100);
+        await AwaitLevel(group["n1"], firstLevel);
 
-        await Restart(group["n1"], StoreProcess.CurrentBuild, held, ReleasedVersion.OldestLevel);
-        await Restart(group["n2"], StoreProcess.CurrentBuild, [], ReleasedVersion.OldestLevel);
-        await Restart(group["n1"], StoreProcess.CurrentBuild, [], ReleasedVersion.OldestLevel);
-        await Restart(group["n3"], released.Program, [], ReleasedVersion.PreviousLevel);
-        await Restart(group["n3"], StoreProcess.CurrentBuild, [], ReleasedVersion.CurrentLevel);
+        await Upgrade(group["n1"], ReleasedVersion.PreviousLevel);
+        await Upgrade(group["n2"], ReleasedVersion.PreviousLevel);
+        await Upgrade(group["n3"], ReleasedVersion.CurrentLevel);
 
         await load.Verify();
         await AssertKeysWork(group);
         await StoreGroup.AwaitEqualDigests([.. group.Nodes]);
 
-        async Task Restart(StoreNode node, FileInfo program, string[] options, int level)
+        async Task Upgrade(StoreNode node, int level)
         {
             await load.AwaitProgress(20);
             node.Process.Terminate();
             Assert.Equal(0, await node.Process.WaitForExit(Polling.DefaultTimeout));
-            node.Program = program;
-            group.StartNode(node, options);
+            node.Program = StoreProcess.CurrentBuild;
+            group.StartNode(node);
 
             // Each version leads the other for a while.
             foreach (var leader in group.Nodes.DistinctBy(static one => one.Program))
@@ -57,7 +58,7 @@ public sealed class RollingUpgradeTests
                 await load.AwaitProgress(100);
             }
 
-            await Polling.Until($"{node.Name} is at level {level}", node.Status, status => status?.FeatureLevel == level);
+            await AwaitLevel(node, level);
             await load.WhilePaused(() => StoreGroup.AwaitEqualDigests([.. group.Nodes]));
         }
     }
@@ -69,7 +70,7 @@ public sealed class RollingUpgradeTests
     public async Task Mixed_version_group_supports_retries_leases_and_snapshot_transfer(string configuration)
     {
         using var config = new TemporaryFile(configuration);
-        using var released = new ReleasedVersion(ReleasedVersion.Previous);
+        using var released = new ReleasedVersion();
         await using var group = new StoreGroup("--config", config.Path, "--snapshot-trailing", "0");
         await Start(group, released, ["n1", "n2"]);
         await using var load = new Load([.. group.Nodes]);
@@ -90,6 +91,9 @@ public sealed class RollingUpgradeTests
         await load.Verify();
         await StoreGroup.AwaitEqualDigests([.. group.Nodes]);
     }
+
+    private static async Task AwaitLevel(StoreNode node, int level) =>
+        await Polling.Until($"{node.Name} is at level {level}", node.Status, status => status?.FeatureLevel == level);
 
     private static async Task AssertKeysWork(StoreGroup group)
     {

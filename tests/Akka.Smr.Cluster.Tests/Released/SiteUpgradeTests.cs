@@ -12,7 +12,7 @@ public sealed class SiteUpgradeTests
     public async Task Sites_of_both_versions_switch_over_and_the_level_waits_for_the_standby()
     {
         using var folder = new TemporaryFolder();
-        using var released = new ReleasedVersion(ReleasedVersion.Previous, TestProgram.Market);
+        using var released = new ReleasedVersion(TestProgram.Market);
         ReleasedVersion.UnpackFolders("8417ec7c", folder.Path);
         var ports = FreePorts.Take(6);
         await using ApplicationNode east = new(folder.Path, ports, 4), west = new(folder.Path, ports, 5);

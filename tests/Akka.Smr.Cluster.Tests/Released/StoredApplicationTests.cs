@@ -23,7 +23,16 @@ public sealed class StoredApplicationTests
     [Fact]
     public Task Folders_backup_and_archive_of_1_3_0_open_after_a_crash() => Check("6a11dbfe", TestProgram.Warehouse, ports: 0);
 
-    private static async Task Check(string version, TestProgram program, int ports)
+    [Fact]
+    public async Task Folders_slots_backup_and_archive_of_1_4_0_open_after_a_crash()
+    {
+        var lines = await Check("ed3995bc", TestProgram.Mall, ports: 0);
+
+        Assert.Equal(PostgreSqlServer.IsAvailable, lines.Contains("ok       slots: states"));
+    }
+
+    /// <summary>Returns the program's output, which has a line for each comparison.</summary>
+    private static async Task<IReadOnlyList<string>> Check(string version, TestProgram program, int ports)
     {
         using var folder = new TemporaryFolder();
         ReleasedVersion.UnpackFolders(version, folder.Path);
@@ -32,5 +41,6 @@ public sealed class StoredApplicationTests
 
         var exitCode = await check.WaitForExit(3 * Polling.DefaultTimeout);
         Assert.True(exitCode == 0 && check.Output.Contains("0 differences"), string.Join('\n', check.Output));
+        return check.Output;
     }
 }

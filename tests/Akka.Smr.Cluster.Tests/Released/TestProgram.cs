@@ -2,27 +2,25 @@ using Akka.Smr.Cluster.Tests.Processes;
 
 namespace Akka.Smr.Cluster.Tests.Released;
 
-/// <summary>A program that runs with both the current and a released version.</summary>
+/// <summary>A program that checks the data of a release, or also runs with the previous release.</summary>
 /// <param name="Current">Its current build.</param>
-/// <param name="ArchivedName">Its name in <c>program.tgz</c>. Four programs have the same assembly name.</param>
-internal sealed record TestProgram(FileInfo Current, string ArchivedName)
+/// <param name="ArchivedName">Its name in <c>program.tgz</c>, if it is there. The applications have the same assembly name.</param>
+internal sealed record TestProgram(FileInfo Current, string? ArchivedName = null)
 {
     public static TestProgram KeyValue { get; } = new(StoreProcess.CurrentBuild, "KeyValue.dll");
 
-    public static TestProgram Shop { get; } = new(new FileInfo(Path.Combine(AppContext.BaseDirectory, "released.dll")), "shop.dll");
+    public static TestProgram Shop { get; } = new(new FileInfo(Path.Combine(AppContext.BaseDirectory, "released.dll")));
 
-    public static TestProgram Market { get; } = new(Built("tests/Applications/Market", "released.dll"), "market.dll");
+    public static TestProgram Market { get; } = new(Built("Market"), "market.dll");
 
-    public static TestProgram Harbor { get; } = new(Built("tests/Applications/Harbor", "released.dll"), "harbor.dll");
+    public static TestProgram Harbor { get; } = new(Built("Harbor"), "harbor.dll");
 
-    /// <summary>No archive has it, because it only checks stored data.</summary>
-    public static TestProgram Warehouse { get; } = new(Built("tests/Applications/Warehouse", "released.dll"), "warehouse.dll");
+    public static TestProgram Warehouse { get; } = new(Built("Warehouse"));
 
-    /// <summary>The current build of the tool.</summary>
-    public static FileInfo Tool { get; } = Built("src/Akka.Smr.Cli", "Akka.Smr.Cli.dll");
+    public static TestProgram Mall { get; } = new(Built("Mall"));
 
-    private static FileInfo Built(string project, string file) => new(Path.Combine(
-        Repository.PathOf(project),
+    private static FileInfo Built(string application) => new(Path.Combine(
+        Repository.PathOf($"tests/Applications/{application}"),
         Path.GetRelativePath(Repository.PathOf("tests/Akka.Smr.Cluster.Tests"), AppContext.BaseDirectory),
-        file));
+        "released.dll"));
 }

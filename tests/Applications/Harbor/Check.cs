@@ -13,7 +13,7 @@ using static Released.Support;
 
 namespace Released;
 
-/// <summary>Compares the stored folders, the backup and the archive with what <see cref="Write"/> has written.</summary>
+/// <summary>Compares the stored folders, the backup and the archive with what version 1.2.0 has written.</summary>
 internal static class Check
 {
     private static int _differences;

@@ -10,26 +10,9 @@ namespace Released;
 /// <summary>Four parties. Each has a validator of the till, and one of the ledger "register".</summary>
 internal static class Consortium
 {
-    public static readonly string[] Parties = ["north", "east", "south", "west"];
+    private static readonly string[] Parties = ["north", "east", "south", "west"];
 
     private static readonly Lazy<ActorSystem> Clients = new(NewSystem);
-
-    public static void Found()
-    {
-        VerifyingKey[] parties = [.. Parties.Select(name => Keys.Of(name).PublicKey)];
-        File.WriteAllText("client/register.policy", LedgerPolicy.Create("example.com/register", 3, parties).ToString());
-        foreach (var group in new[] { "till", "register" })
-        {
-            File.WriteAllText($"client/{group}.genesis", Genesis.Create(group, new ValidatorRoster
-            {
-                Validators = [.. Parties.Select(name =>
-                    new ValidatorEndpoint(Keys.Of($"{name}-{group}").PublicKey, new Uri($"https://{Endpoint(group, name)}")))],
-                Clients = [Keys.Of("ann").PublicKey, .. parties],
-                Operators = parties,
-                ClockTolerance = TimeSpan.FromSeconds(20),
-            }).ToJson());
-        }
-    }
 
     /// <summary>Returns the validators of the till. The key files exist only during the start, so the stored folders have none.</summary>
     public static async Task<Validator[]> Start()

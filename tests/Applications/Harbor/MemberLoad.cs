@@ -1,5 +1,6 @@
 using Akka.Smr;
 using Akka.Smr.Aggregates;
+using Akka.Smr.Calls;
 using Akka.Smr.Ledger;
 using Akka.Smr.Ledger.Verification;
 using Akka.Streams.Dsl;
@@ -34,6 +35,25 @@ internal sealed class MemberLoad(Node node)
         WithRetry(round, AddWithKeys),
         WithRetry(round, Buy),
         WithRetry(round, async number => RequireEqual($"offset {number - 1}", await node.Click(number - 1))));
+
+    /// <summary>Retries the earlier typed calls, which need level 9, and makes the next. Each depends on the one before it.</summary>
+    public async Task Call(int last)
+    {
+        foreach (var region in Node.Regions)
+        {
+            var version = AggregateVersion.None;
+            foreach (var number in UpTo(last))
+            {
+                AggregateCallOptions options = new() { Key = $"c{number}", IfVersion = version, Metadata = { ["call"] = $"{number}" } };
+                var result = await node.Smr.Aggregates(region).Execute<Slip>("typed", new Add(Parcel.Of(number)), options);
+                RequireEqual(Check.Slip(number), result.ValueOrThrow());
+                version = result.Version;
+            }
+
+            var events = await node.All(node.Smr.AggregateEventsById(region, "typed").Take(last));
+            RequireEqual(UpTo(last), events.Select(e => e.Happened.Metadata["call"]));
+        }
+    }
 
     /// <summary>Checks that every round is there once, and that the first round's keys still have their replies.</summary>
     public async Task Verify(int rounds, LedgerPolicy policy)

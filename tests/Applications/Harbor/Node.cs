@@ -98,15 +98,15 @@ internal sealed class Node
         $"akka.smr.groups.till.members = [{Addresses(4)}]\n{(number == 4 ? "" : KafkaAndArchive(number, seconds: 5))}",
         new LedgerSettings(LedgerPolicy.Load("client/audit.policy"), [Keys.Of($"n{number}")])))];
 
-    /// <summary>Starts a member of a rolling upgrade, with the key file and stamps of 1.3.0. A snapshot truncates its whole log.</summary>
-    public static Node Member(int number, bool holdsLevel, bool archives) => new(
+    /// <summary>Starts a member of a rolling upgrade, with a key file and stamps. A snapshot truncates its whole log.</summary>
+    public static Node Member(int number, string hold, bool archives) => new(
         $"n{number}", number, Addresses(3), $"""
             {KafkaAndArchive(number, seconds: archives ? 1 : 0)}
             akka.smr.groups.coordination.members = [{Addresses(3)}]
             akka.smr.group.raft.trailing-entries = 0
             akka.smr.groups.till.tables.keys-above-bytes = 1 KiB
             akka.smr.regions.carts.past-states = 5 m
-            {(holdsLevel ? "akka.smr-upgrade.hold-feature-level = \"1.3.0\"" : "")}
+            akka.smr-upgrade.hold-feature-level = {hold}
             """,
         new LedgerSettings(Policy(quorum: 2), [Keys.Of($"n{number}")]));
 

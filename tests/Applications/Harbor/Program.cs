@@ -1,11 +1,8 @@
-using System.Diagnostics;
-
 namespace Released;
 
 /// <summary>
-/// <c>write FOLDER PORTS</c> runs <see cref="Write"/>, and then kills its own process. <c>check FOLDER PORTS</c> runs <see cref="Check"/>.
-/// <c>node FOLDER PORTS NUMBER</c> runs an <see cref="UpgradeNode"/>, or for the number 0 a <see cref="ServerClient"/> of the first port.
-/// PORTS are <see cref="Node.Ports"/>, separated by commas.
+/// <c>check FOLDER PORTS</c> runs <see cref="Check"/>. <c>node FOLDER PORTS NUMBER</c> runs an <see cref="UpgradeNode"/>. PORTS are
+/// <see cref="Node.Ports"/>, separated by commas.
 /// </summary>
 internal static class Program
 {
@@ -16,31 +13,28 @@ internal static class Program
         Directory.CreateDirectory("client");
         Directory.CreateDirectory("backups");
         Node.Ports = [.. args[2].Split(',').Select(int.Parse)];
-        switch (args)
-        {
-            case ["node", .., "0"]:
-                await Serve(new ServerClient(Node.Ports[0]).Execute);
-                return 0;
-            case ["node", .., var number]:
-                var node = new UpgradeNode(int.Parse(number));
-                await Serve(node.Execute);
-                await node.Stop();
-                return 0;
-            case ["write", ..]:
-                await Write.Everything();
-                Process.GetCurrentProcess().Kill();
-                return 1;
-            default:
-                var differences = await Check.Everything();
-                Console.WriteLine($"{differences} differences");
-                return Math.Min(differences, 100);
-        }
+        if (args is ["node", .., var number])
+            return await Serve(int.Parse(number));
+
+        var differences = await Check.Everything();
+        Console.WriteLine($"{differences} differences");
+        return Math.Min(differences, 100);
     }
 
-    /// <summary>Reads one command per line and prints <c>reply TEXT</c> for each. A wrong result ends the process.</summary>
-    private static async Task Serve(Func<string[], Task<string>> execute)
+    /// <summary>
+    /// Reads one command per line and prints <c>reply TEXT</c> for each. A wrong result ends the process. <c>start HOLD</c> starts the
+    /// node, also after <c>shut-down</c>, which saves the time to compile the code again.
+    /// </summary>
+    private static async Task<int> Serve(int number)
     {
-        while (Console.ReadLine() is { } line and not "stop")
-            Console.WriteLine($"reply {await execute(line.Split(' '))}");
+        UpgradeNode? node = null;
+        while (Console.ReadLine()?.Split(' ') is { } words)
+        {
+            if (words is ["start", var hold])
+                node = new UpgradeNode(number, hold);
+            Console.WriteLine($"reply {await node!.Execute(words)}");
+        }
+
+        return 0;
     }
 }

@@ -8,7 +8,7 @@ using static Released.Support;
 
 namespace Released;
 
-/// <summary>Numbered rounds of writes to coordination, the replicated journal and a topic, which <c>smr serve</c> also hosts.</summary>
+/// <summary>Numbered rounds of writes to coordination, the replicated journal and a topic.</summary>
 internal sealed class ServiceLoad(ActorSystem system)
 {
     private readonly Coordination _coordination = Coordination.Get(system);

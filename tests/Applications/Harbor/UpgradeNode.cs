@@ -6,39 +6,40 @@ using static Released.Support;
 
 namespace Released;
 
-/// <summary>One member of a rolling upgrade. It starts with the feature level held, in the same configuration for every version.</summary>
+/// <summary>One member of a rolling upgrade. Its configuration is the same for every version, except for the hold.</summary>
 internal sealed class UpgradeNode
 {
     private readonly int _number;
+    private readonly string _hold;
     private Node _node;
     private MemberLoad _load;
 
-    public UpgradeNode(int number)
+    public UpgradeNode(int number, string hold)
     {
         _number = number;
-        _node = Node.Member(number, holdsLevel: true, archives: false);
+        _hold = hold;
+        _node = Node.Member(number, hold, archives: false);
         _load = new MemberLoad(_node);
     }
 
-    public Task Stop() => CoordinatedShutdown.Get(_node.System).Run(CoordinatedShutdown.ClrExitReason.Instance);
-
     public Task<string> Execute(string[] words) => words switch
     {
-        ["started"] => Done(Task.CompletedTask),
+        ["start", _] => Done(Task.CompletedTask),
+        ["shut-down"] => Done(Stop()),
         ["set-up"] => Done(_load.SetUp()),
         ["join"] => Done(Join()),
         ["write", var round] => Done(_load.Write(int.Parse(round))),
+        ["call", var number] => Done(_load.Call(int.Parse(number))),
         ["verify", var rounds] => Done(Verify(int.Parse(rounds))),
         ["lead"] => EachGroup(group => Done(Lead(group))),
         ["snapshot"] => EachGroup(group => Done(Snapshot(group))),
         ["digests"] => EachGroup(async group => $"{await group.Digest()}"),
-        ["levels"] => EachGroup(Level),
+        ["levels"] => EachGroup(async group => $"{(await group.Status()).FeatureLevel}"),
         ["split"] => Done(ChangeShards("orders", region => region.Split(1), expected: 2)),
         ["merge"] => Done(ChangeShards("carts", region => region.Merge(2, into: 1), expected: 1)),
         ["start-archive"] => Done(StartArchive()),
         ["backup"] => Done(Backup()),
         ["restore", var rounds] => Done(Restore(int.Parse(rounds))),
-        ["release-hold"] => Done(Restart(holdsLevel: false, archives: false)),
         _ => throw new ArgumentException($"Unknown command: {string.Join(' ', words)}"),
     };
 
@@ -47,10 +48,6 @@ internal sealed class UpgradeNode
         await work;
         return "done";
     }
-
-    // Version 1.2.0 lacks this property.
-    private static async Task<string> Level(SmrClient group) =>
-        $"{typeof(GroupStatus).GetProperty("FeatureLevel")?.GetValue(await group.Status())}";
 
     private static async Task Snapshot(SmrClient group)
     {
@@ -100,7 +97,7 @@ internal sealed class UpgradeNode
 
     private async Task StartArchive()
     {
-        await Restart(holdsLevel: true, archives: true);
+        await Restart(archives: true);
         await Join();
         await AwaitNewSegments(1);
     }
@@ -113,16 +110,20 @@ internal sealed class UpgradeNode
         Save("segment", Segments().MaxBy(File.GetLastWriteTimeUtc)!.Replace('\\', '/'));
 
         // A replica retains entries for an archive until it restarts, which would keep it from sending snapshots.
-        await Restart(holdsLevel: true, archives: false);
+        await Restart(archives: false);
         await Join();
     }
 
-    // A new actor system in this process saves the time to compile the code again.
-    private async Task Restart(bool holdsLevel, bool archives)
+    private async Task Stop()
+    {
+        await CoordinatedShutdown.Get(_node.System).Run(CoordinatedShutdown.ClrExitReason.Instance);
+        await _node.System.WhenTerminated;
+    }
+
+    private async Task Restart(bool archives)
     {
         await Stop();
-        await _node.System.WhenTerminated;
-        _node = Node.Member(_number, holdsLevel, archives);
+        _node = Node.Member(_number, _hold, archives);
         _load = new MemberLoad(_node);
     }
 

@@ -17,6 +17,8 @@ namespace Released;
 
 internal static class Check
 {
+    private const int OrderCount = 40;
+
     private static readonly JsonSerializerOptions Json = new()
     {
         Converters = { new JsonStringEnumConverter(), new Sorted<KeyValuePair<string, int>, ImmutableDictionary<string, int>>(),
@@ -33,7 +35,7 @@ internal static class Check
 
     public static async Task<int> Everything()
     {
-        Node[] members = [.. Enumerable.Range(1, 3).Select(number => Node.Member(number, "check"))];
+        Node[] members = [.. Enumerable.Range(1, 3).Select(Node.Member)];
         foreach (var member in members)
             await Commands(member);
         await Contents(members[1]);
@@ -68,8 +70,8 @@ internal static class Check
                 Value(await till.Execute<int>(new Sell(Parcel.Of(9)), "clerk", 9)) });
         await Expect($"{at}: tables' repeated command", 20, async () =>
             Value(await depot.Execute<int>(new Store(Parcel.Of(20)), "porter", 20)));
-        await Expect($"{at}: aggregates' timers", Enumerable.Range(0, Write.Orders).Select(order => order != 1), () =>
-            Task.WhenAll(Enumerable.Range(0, Write.Orders).Select(order => node.Ask<bool>("orders", $"order-{order}", new HasTimer()))));
+        await Expect($"{at}: aggregates' timers", Enumerable.Range(0, OrderCount).Select(order => order != 1), () =>
+            Task.WhenAll(Enumerable.Range(0, OrderCount).Select(order => node.Ask<bool>("orders", $"order-{order}", new HasTimer()))));
     }
 
     /// <summary>What both the members and the node that was restored from the backups must hold.</summary>
@@ -102,11 +104,11 @@ internal static class Check
                     booked = e.Happened.Event,
                     InTransaction = e.Happened is { TransactionId: not null, Stamp: > 0 },
                 }));
-        await Expect($"{at}: events across a split", Enumerable.Range(2, Write.Orders - 2).Select(order => Parcels(order + 1, 2)),
+        await Expect($"{at}: events across a split", Enumerable.Range(2, OrderCount - 2).Select(order => Parcels(order + 1, 2)),
             async () =>
         {
-            var events = await All(node, node.Smr.AggregateEvents("orders").Take(2 * Write.Orders + 4));
-            return Enumerable.Range(2, Write.Orders - 2).Select(order =>
+            var events = await All(node, node.Smr.AggregateEvents("orders").Take(2 * OrderCount + 4));
+            return Enumerable.Range(2, OrderCount - 2).Select(order =>
                 events.Where(e => e.Happened.AggregateId == $"order-{order}").Select(e => ((Packed)e.Happened.Event).Parcel));
         });
 
@@ -221,10 +223,10 @@ internal static class Check
 
     /// <summary>Order 0 ended after the first round and started again, and order 1 ended after the second.</summary>
     private static IEnumerable<IEnumerable<Parcel>> Orders() =>
-        [Parcels(2, 1), [], .. Enumerable.Range(2, Write.Orders - 2).Select(order => Parcels(order + 1, 2)), Parcels(1, 2)];
+        [Parcels(2, 1), [], .. Enumerable.Range(2, OrderCount - 2).Select(order => Parcels(order + 1, 2)), Parcels(1, 2)];
 
     private static async Task<IEnumerable<IEnumerable<Parcel>>> Orders(Node node, object query) =>
-        (await Task.WhenAll(Enumerable.Range(0, Write.Orders).Select(order => $"order-{order}").Append("bought")
+        (await Task.WhenAll(Enumerable.Range(0, OrderCount).Select(order => $"order-{order}").Append("bought")
             .Select(id => node.Ask<Contents>("orders", id, query)))).Select(contents => contents.Parcels);
 
     private static Task<Funds> Funds(Node node, string id) => node.Ask<Funds>("accounts", id, new GetState());

@@ -51,7 +51,7 @@ internal sealed class Node
     public Smr Smr => Smr.Get(System);
 
     /// <summary>Starts one of the shop's three members.</summary>
-    public static Node Member(int number, string verb)
+    public static Node Member(int number)
     {
         var members = string.Join(", ", Enumerable.Range(1, 3).Select(i => Address($"n{i}", i)));
         return new Node($"n{number}", $$"""
@@ -67,7 +67,7 @@ internal sealed class Node
               regions.accounts { members = [{{members}}], shards = 2, history = history }
               regions.orders { members = [{{members}}], shards = 2, state = disk, awake-aggregates = 4, beacon-interval = 1 s }
             }
-            """).StartShop(verb);
+            """).StartShop();
     }
 
     /// <summary>Starts a single node on empty storage from the backups.</summary>
@@ -81,7 +81,7 @@ internal sealed class Node
           regions.accounts.restore-from = "regions.backup"
           regions.orders { restore-from = "regions.backup", state = disk }
         }
-        """).StartShop("check");
+        """).StartShop();
 
     /// <summary>Starts the only node of the site east, which is the initial primary, or of the site west.</summary>
     public static Node Site(string site)
@@ -175,14 +175,12 @@ internal sealed class Node
         akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{Ports[number - 1]}} }
         """;
 
-    private Node StartShop(string verb)
+    private Node StartShop()
     {
-        var printerWorks = verb == "check";
         ReplicatedJournal.Get(System);
         Smr.Start("till", Props.Create<Till>());
         Smr.Start("depot", Props.Create<Depot>());
-        _regions["accounts"] = Smr.StartAggregates(
-            "accounts", Props.Create(() => new Account(verb)), effects: Props.Create(() => new Printer(printerWorks)));
+        _regions["accounts"] = Smr.StartAggregates("accounts", Props.Create<Account>(), effects: Props.Create<Printer>());
         _regions["orders"] = Smr.StartAggregates("orders", Props.Create<Order>());
         return this;
     }

@@ -1,11 +1,8 @@
-using System.Diagnostics;
-
 namespace Released;
 
 /// <summary>
-/// <c>write FOLDER PORTS</c> fills the folders of five nodes and four backups, and then kills its own process. <c>check FOLDER PORTS</c>
-/// starts the nodes on those folders, restores the backups, and compares what they hold. <c>node FOLDER PORTS NUMBER</c> runs one
-/// <see cref="SiteNode"/>. PORTS are six ports, separated by commas.
+/// <c>check FOLDER PORTS</c> starts five nodes on the stored folders, restores four backups, and compares what they hold.
+/// <c>node FOLDER PORTS NUMBER</c> runs one <see cref="SiteNode"/>. PORTS are six ports, separated by commas.
 /// </summary>
 internal static class Program
 {
@@ -16,11 +13,6 @@ internal static class Program
         Node.Ports = [.. args[2].Split(',').Select(int.Parse)];
         if (args[0] == "node")
             return await new SiteNode(int.Parse(args[3])).Serve();
-        if (args[0] == "write")
-        {
-            await Write.Everything();
-            Process.GetCurrentProcess().Kill();
-        }
 
         var differences = await Check.Everything();
         Console.WriteLine($"{differences} differences");

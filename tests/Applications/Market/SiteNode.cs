@@ -25,8 +25,7 @@ internal sealed class SiteNode(int number)
         switch (words)
         {
             case ["level"]:
-                // The released versions lack this property.
-                return $"{typeof(GroupStatus).GetProperty("FeatureLevel")?.GetValue(await Till.Status())}";
+                return $"{(await Till.Status()).FeatureLevel}";
             case ["sell", var count]:
                 var sell = new Sell(Parcel.Of(int.Parse(count)));
                 await Node.Until("it is sold", async () => (await Till.Execute<int>(sell, "clerk", sell.Parcel.Number)).IsDone);

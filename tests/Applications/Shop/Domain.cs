@@ -5,7 +5,7 @@ using Akka.Smr.StateMachines;
 
 namespace Released;
 
-// Stored data and the archived build depend on the names and the behaviour of these types. Do not change them.
+// Stored data depends on the names and the behaviour of these types. Do not change them.
 public sealed record Sell(decimal Price);
 public sealed record Sold(decimal Price);
 public sealed record Close;

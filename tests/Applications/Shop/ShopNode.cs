@@ -10,12 +10,9 @@ using ShardingEnvelope = Akka.Cluster.Sharding.ShardingEnvelope;
 
 namespace Released;
 
-/// <summary>One of three members of the group "till", the region "carts" and the coordination group, or their client.</summary>
-public sealed class ShopNode
+/// <summary>One of three members of the group "till", the region "carts" and the coordination group.</summary>
+internal sealed class ShopNode
 {
-    /// <summary>The number of a node that is no member.</summary>
-    public const int ProxyOnly = 0;
-
     /// <summary>The timeout of every request. Clients retry within it.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(90);
 
@@ -28,7 +25,7 @@ public sealed class ShopNode
         System = ActorSystem.Create("shop", ConfigurationFactory.ParseString($$"""
             akka {
               actor.provider = remote
-              remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{(number == ProxyOnly ? 0 : ports[number - 1])}} }
+              remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{ports[number - 1]}} }
               extensions = ["Akka.Smr.Coordination.CoordinationProvider, Akka.Smr.Coordination"]
               smr.node-name = {{Name}}
               smr.groups.till.members = [{{members}}]
@@ -36,13 +33,6 @@ public sealed class ShopNode
               smr.regions.carts { members = [{{members}}], shards = 4, group.request-timeout = 80 s }
             }
             """).WithFallback(Storage(Path.Combine(folder, Name))));
-        if (number == ProxyOnly)
-        {
-            _carts = Smr.Get(System).StartAggregatesProxy("carts");
-            Smr.Get(System).StartProxy("till");
-            return;
-        }
-
         _carts = Smr.Get(System).StartAggregates("carts", Props.Create<Cart>());
         Smr.Get(System).Start("till", Props.Create<Till>());
     }
@@ -52,8 +42,6 @@ public sealed class ShopNode
     public ActorSystem System { get; }
 
     public SmrClient Till => Smr.Get(System).Client("till");
-
-    public RegionClient Region => Smr.Get(System).Region("carts");
 
     public Coordination Coordination => Coordination.Get(System);
 
@@ -69,19 +57,6 @@ public sealed class ShopNode
           }
         }
         """).WithFallback(SmrDefaults.Config).WithFallback(LogPersistence.DefaultConfig);
-
-    /// <summary>Polls until the condition holds.</summary>
-    public static async Task Until(string expected, Func<Task<bool>> condition)
-    {
-        using var timeout = new CancellationTokenSource(Timeout);
-        using var poll = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
-        while (!await condition())
-        {
-            if (timeout.IsCancellationRequested)
-                throw new TimeoutException($"Timed out after {Timeout} waiting until {expected}.");
-            await poll.WaitForNextTickAsync();
-        }
-    }
 
     /// <summary>Adds an item with the price <c>cart + round</c>, idempotently, and returns the total after it.</summary>
     public Task<int> Add(int cart, int round) => AskCart(cart, new SmrCommand(new AddItem(cart + round), "shopper", round));
@@ -99,11 +74,6 @@ public sealed class ShopNode
 
     /// <summary>The prices in the till's events.</summary>
     public async Task<string> Sales() => string.Join(' ', (await Till.ReadEvents(after: 0)).Select(read => (int)((Sold)read.Event).Price));
-
-    /// <summary>Waits until the region has that many shards and no handover is in progress.</summary>
-    public Task HasShards(int count) => Until(
-        $"the region has {count} shards",
-        async () => (await Region.Plan()).Value is { Handovers: [] } plan && plan.Slices.Distinct().Count() == count);
 
     private Task<int> AskCart(int cart, object message) => _carts.Ask<int>(new ShardingEnvelope($"cart-{cart}", message), Timeout);
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr;
@@ -6,7 +5,7 @@ using Akka.Smr.Coordination.Keys;
 
 namespace Released;
 
-/// <summary>Three nodes in one process, which write every kind of stored data or check what an earlier version wrote.</summary>
+/// <summary>Three nodes in one process, which check what version 1.0.0 has stored.</summary>
 internal sealed class StoredData
 {
     private const int Carts = 200;
@@ -28,35 +27,6 @@ internal sealed class StoredData
     private KeyStore Keys => _nodes[1].Coordination.Keys;
 
     private string BackupFile => Path.Combine(_folder, "till.backup").Replace('\\', '/');
-
-    /// <summary>Fills the folders and a backup file, then kills this process, so that the folders are as a crash leaves them.</summary>
-    public async Task<int> WriteAndCrash()
-    {
-        await Till.Execute<decimal>(new Sell(10), "clerk", 1);
-        await Till.Execute<decimal>(new Sell(20), "clerk", 2);
-        await Till.TakeSnapshot();
-        await Till.Execute<decimal>(new Sell(12), "clerk", 3);
-        await Till.Subscribe("mailer");
-        await Till.CommitEvents("mailer", 2);
-        await Till.Backup(BackupFile);
-
-        await EachCart((node, cart) => node.Add(cart, 1));
-        await _nodes[0].Region.Split(1);
-        await _nodes[0].HasShards(5);
-        await EachCart((node, cart) => node.Add(cart, 2));
-
-        await Keys.Put("config/colour", "red");
-        await Keys.Put("config/colour", "green");
-        await Keys.Put("config/gone", "soon");
-        await Keys.Delete("config/gone");
-
-        foreach (var line in new[] { "one", "two", "snapshot", "three" })
-            await _diary.Ask<string>(line, ShopNode.Timeout);
-
-        Console.WriteLine("written");
-        Process.GetCurrentProcess().Kill();
-        return 1;
-    }
 
     /// <summary>Compares the contents of the folders with what was written. Returns the number of differences.</summary>
     public async Task<int> Check()

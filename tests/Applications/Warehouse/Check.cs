@@ -13,7 +13,7 @@ using static Released.Support;
 
 namespace Released;
 
-/// <summary>A later version may raise the level further, so only the held group must have an exact one.</summary>
+/// <summary>A later version may raise the level further, so no group must have an exact one.</summary>
 internal static class Check
 {
     private static int _differences;
@@ -33,11 +33,11 @@ internal static class Check
 
     private static async Task Files()
     {
-        await Expect("the files of stored types pass", "done", () => Task.FromResult(Try(Write.CompareTypes)));
+        await Expect("the files of stored types pass", "done", () => Task.FromResult(Try(CompareTypes)));
         File.WriteAllText(
             "client/Depot.types", File.ReadAllText("client/Depot.types").Replace("  Price: decimal", "  Price: decimal\n  Tax: string"));
         await Expect("a member that the code lacks fails them", nameof(StoredTypesException), () =>
-            Task.FromResult(Try(Write.CompareTypes)));
+            Task.FromResult(Try(CompareTypes)));
         await Expect("groups in the backup", Node.Groups.Where(group => !group.EndsWith(".0")).Order(StringComparer.Ordinal), () =>
             Task.FromResult(SmrBackups.Verify("cluster.backup").Groups.Select(group => group.Group).Order(StringComparer.Ordinal)));
         await Expect("replay of a region in the backup", true, () =>
@@ -47,6 +47,13 @@ internal static class Check
         await Expect("audit of a static copy", 3, async () =>
             (await new LedgerVerifier(LedgerPolicy.Load("client/audit.policy")).Audit(new FolderLedgerSource("client/mirror")))
                 .AppliedTransactions);
+
+        static void CompareTypes()
+        {
+            StoredTypesCheck.Of<Till>(Path.GetFullPath("client/Till.types"), results: [typeof(Slip), typeof(Added)]);
+            StoredTypesCheck.Of<Depot>(Path.GetFullPath("client/Depot.types"), results: [typeof(Slip)]);
+            StoredTypesCheck.Of(Props.Create<Basket>(), Path.GetFullPath("client/Basket.types"), [typeof(Slip)]);
+        }
 
         static string Try(Action action)
         {
@@ -80,7 +87,7 @@ internal static class Check
 
     private static async Task Members()
     {
-        var members = Node.Members(Release.WithKioskAgain);
+        var members = Node.Members();
         var node = members[1];
         var kafka = new Kafka(members[1]);
         await Contents(node, last: 13);
@@ -250,12 +257,10 @@ internal static class Check
     {
         var held = Host.Held();
         var abroad = Host.Abroad(hasForeignNames: false);
-        await Expect("held: state, a retry and a command of level 8", $"{Stock.Of(UpTo(2))} {Slip(1)} NotYetHandled", async () =>
+        await Expect("held: state, a retry and a command of level 8", $"{Stock.Of(UpTo(2))} {Slip(1)} {Slip(3)}", async () =>
             $"{await held.State("till")} {(await held.AddWithKey("till", 1)).ValueOrThrow()} "
-            + $"{(await held.AddWithKey("till", 3)).Rejection}");
-        await Expect("held: levels", "7 7 7 True", async () => await held.Smr.Status("till") is var status
-            ? $"{status.FeatureLevel} {status.HeldFeatureLevel} {held.Smr.Settings.HeldFeatureLevel} {status.SupportedFeatureLevel >= 8}"
-            : "");
+            + $"{(await held.AddWithKey("till", 3)).ValueOrThrow()}");
+        await Expect("held: the level has risen", true, async () => (await held.Smr.Status("till")).FeatureLevel >= 9);
 
         // The replica reads no row at its start. Only the description in its snapshot tells it that the rows' type is gone.
         await Expect("recorded types: a node that lacks one stops", "MachineFailed True", async () =>
@@ -266,7 +271,7 @@ internal static class Check
         await Task.WhenAll(held.System.Terminate(), abroad.System.Terminate());
         abroad = Host.Abroad(hasForeignNames: true).WithFolderOf<Till>("till", "held");
         await Expect("recorded types: with the type it continues", Stock.Of(UpTo(3)), () => abroad.State("depot"));
-        await Expect("a second group of the node opens a second folder", Stock.Of(UpTo(2)), () => abroad.State("till"));
+        await Expect("a second group of the node opens a second folder", Stock.Of(UpTo(3)), () => abroad.State("till"));
         await abroad.System.Terminate();
     }
 

@@ -9,15 +9,6 @@ internal static class Consortium
 {
     private static readonly string[] Parties = ["north", "east", "south", "west"];
 
-    public static void Found() => File.WriteAllText("client/till.genesis", Genesis.Create("till", new ValidatorRoster
-    {
-        Validators =
-            [.. Parties.Select(name => new ValidatorEndpoint(Keys.Of($"{name}-till").PublicKey, new Uri($"https://{Endpoint(name)}")))],
-        Clients = [Keys.Of("ann").PublicKey],
-        Operators = [.. Parties.Select(name => Keys.Of(name).PublicKey)],
-        ClockTolerance = TimeSpan.FromSeconds(20),
-    }).ToJson());
-
     /// <summary>The key files exist only during the start, so the stored folders have none.</summary>
     public static async Task<Validator[]> Start()
     {

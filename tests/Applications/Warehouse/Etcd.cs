@@ -23,11 +23,6 @@ internal sealed class Etcd(int port, string? token = null)
     public async Task<byte[]> Get(string key) =>
         Convert.FromBase64String((string)(await Call("kv/range", new { key = Bytes(key) }))["kvs"]![0]!["value"]!);
 
-    /// <summary>Returns the file of <c>etcdctl snapshot save</c>.</summary>
-    public async Task<byte[]> Snapshot() =>
-        [.. (await Post("maintenance/snapshot", new { })).Split('\n', StringSplitOptions.RemoveEmptyEntries)
-            .SelectMany(line => Convert.FromBase64String((string?)JsonNode.Parse(line)!["result"]!["blob"] ?? ""))];
-
     public async Task<JsonNode> Call(string path, object request) => JsonNode.Parse(await Post(path, request))!;
 
     /// <summary>Returns etcd's text for the refusal of a call, or "done".</summary>

@@ -17,8 +17,6 @@ namespace Released;
 /// <summary>One actor system, with its data in the folder of its name.</summary>
 internal class Host
 {
-    public const string Hold = "akka.smr-upgrade.hold-feature-level = \"1.2.0\"\n";
-
     private static readonly Dictionary<string, int> Ports = new()
     {
         ["n1"] = 26451,
@@ -74,8 +72,8 @@ internal class Host
     public static string Addresses(params string[] names) =>
         $"[{string.Join(", ", names.Select(name => $"\"{name}=akka.tcp://shop@127.0.0.1:{Ports[name]}\""))}]";
 
-    /// <summary>The only member of a till, under the hold.</summary>
-    public static Host Held() => new Host("held", $"{Hold}akka.smr.groups.till.members = {Addresses("held")}").With<Till>("till");
+    /// <summary>The only member of a till, which was held at level 7.</summary>
+    public static Host Held() => new Host("held", $"akka.smr.groups.till.members = {Addresses("held")}").With<Till>("till");
 
     /// <summary>The only member of a depot, whose snapshot describes the type of its rows.</summary>
     public static Host Abroad(bool hasForeignNames) =>
@@ -129,10 +127,4 @@ internal class Host
     public Task UntilLevel(int level, params string[] groups) => Task.WhenAll(groups.Select(group =>
         Until($"{group} has level {level} on {Name}", async () =>
             await Smr.Status(group) is { Leader: not null } status && status.FeatureLevel >= level)));
-
-    public async Task Snapshot(string group, long upTo) => await Until($"{group} has a snapshot on {Name}", async () =>
-    {
-        await Smr.Client(group).TakeSnapshot();
-        return (await Smr.Status(group)).SnapshotIndex >= upTo;
-    });
 }

@@ -44,25 +44,8 @@ internal sealed class Kafka(Node node)
             errorAt: 14 + topic.Length);
     }
 
-    /// <summary>AddOffsetsToTxn and TxnOffsetCommit.</summary>
-    public async Task Move(Producer producer, string group, string topic, long offset)
-    {
-        await Call(25, 0, [.. Of(producer), .. String(group)], errorAt: 4);
-        await Call(
-            28, 0,
-            [
-                .. String(producer.Name), .. String(group), .. Number(producer.Id, 8), .. Number(producer.Epoch, 2),
-                .. One, .. String(topic), .. One, .. Partition, .. Number(offset, 8), .. String(""),
-            ],
-            errorAt: 18 + topic.Length);
-    }
-
     /// <summary>EndTxn.</summary>
     public Task End(Producer producer, bool commits) => Call(26, 0, [.. Of(producer), (byte)(commits ? 1 : 0)], errorAt: 4);
-
-    /// <summary>IncrementalAlterConfigs.</summary>
-    public Task Set(string topic, string key, string value) =>
-        Call(44, 0, [.. One, 2, .. String(topic), .. One, .. String(key), 0, .. String(value), 0], errorAt: 8);
 
     /// <summary>DescribeConfigs. The value is the reply's last text, before three flags.</summary>
     public async Task<string> Get(string topic, string key)

@@ -10,9 +10,6 @@ using static Released.Support;
 
 namespace Released;
 
-/// <summary>The releases of the application. The first holds level 7. The second removes the kiosk, and adds three parts.</summary>
-internal enum Release { First, Second, WithKioskAgain }
-
 /// <summary>A node of the main cluster, or one that restores it.</summary>
 internal sealed class Node : Host
 {
@@ -21,18 +18,19 @@ internal sealed class Node : Host
     public static readonly string[] Groups =
         [.. Lasting, "depot", "carts.0", "carts.1", "carts.2", "orders.0", "orders.1", "shelves.0", "shelves.1"];
 
-    private Node(string name, Release release, string members, int etcdPort, string hocon, Func<string, LedgerSettings> ledgers)
-        : base(name, Settings(release, members, etcdPort) + hocon)
+    private Node(string name, bool hasKiosk, string members, int etcdPort, string hocon, SigningKey[] keys)
+        : base(name, Settings(hasKiosk, members, etcdPort) + hocon)
     {
         Etcd = new Etcd(etcdPort);
         With<Till>("till").WithRegion<Basket>("carts");
         ReplicatedJournal.Get(System);
         ReplicatedTopics.Get(System);
-        ReplicatedLedgers.Get(System).Start<Bank>("audit", ledgers("audit"));
-        ReplicatedLedgers.Get(System).Start("notary", ledgers("notary"));
-        if (release != Release.First)
-            With<Depot>("depot").WithRegion<Basket>("orders").WithRegion<Shelf>("shelves");
-        if (release != Release.Second)
+        ReplicatedLedgers.Get(System).Start<Bank>("audit", Ledger("audit", keys));
+        ReplicatedLedgers.Get(System).Start("notary", Ledger("notary", keys));
+        With<Depot>("depot").WithRegion<Basket>("orders").WithRegion<Shelf>("shelves");
+
+        // The application had removed this group before it took the backup.
+        if (hasKiosk)
             With<Till>("kiosk");
     }
 
@@ -52,8 +50,8 @@ internal sealed class Node : Host
     /// Returns n1 to n3. The first two move the till's keys to a key file, and n3 keeps them in memory. It starts first, so that it replays
     /// its own log before a leader could offer it a snapshot.
     /// </summary>
-    public static Node[] Members(Release release) => [.. UpTo(3).Reverse().Select(number => new Node(
-        $"n{number}", release, Addresses("n1", "n2", "n3"), 26460 + number, $$"""
+    public static Node[] Members() => [.. UpTo(3).Reverse().Select(number => new Node(
+        $"n{number}", hasKiosk: true, Addresses("n1", "n2", "n3"), 26460 + number, $$"""
             akka.extensions = ["{{Etcd.Extension}}", "Akka.Smr.Topics.Kafka.KafkaListenerProvider, Akka.Smr.Topics.Kafka"]
             akka.smr {
               topics.kafka { port = {{26456 + number}}, max-transaction-timeout = 1 d }
@@ -61,13 +59,13 @@ internal sealed class Node : Host
               backup { directory = "backups", interval = 30 d, archive-interval = 5 s }
             }
             """,
-        ledger => Ledger(ledger, release, [Keys.Of($"n{number}")]))).Reverse()];
+        [Keys.Of($"n{number}")])).Reverse()];
 
     /// <summary>Starts a single node on empty storage, with the ledger keys of all members.</summary>
     public static Node Restored(string name, string settings) => new(
-        name, Release.Second, Addresses(name), 26465,
+        name, hasKiosk: false, Addresses(name), 26465,
         $"akka.extensions = [\"{Etcd.Extension}\"]\nakka.smr {{ region.replicas = 1, group {{ {settings} }} }}",
-        ledger => Ledger(ledger, Release.Second, [.. UpTo(3).Select(number => Keys.Of($"n{number}"))]));
+        [.. UpTo(3).Select(number => Keys.Of($"n{number}"))]);
 
     public IActorRef Diary(string id) => System.ActorOf(Props.Create(() => new Diary(id)));
 
@@ -79,31 +77,25 @@ internal sealed class Node : Host
     public Task<TransactionResult> Buy(int number) => Smr.Transaction().WithIdempotencyKey("orders", "bought", $"buy {number}")
         .Execute("carts", "bought", new Add(Parcel.Of(number))).Execute("orders", "bought", new Add(Parcel.Of(number))).Commit();
 
-    /// <summary>The audit keeps its origin. The second release ends the notary's first origin, and gives it a witness.</summary>
-    private static LedgerSettings Ledger(string name, Release release, SigningKey[] keys) =>
+    /// <summary>The audit keeps its origin. The notary has ended its first origin, and has a witness.</summary>
+    private static LedgerSettings Ledger(string name, SigningKey[] keys) =>
         name == "audit" ? new(LedgerPolicy.Load("client/audit.policy"), keys) { KeepOrigin = true }
-        : release == Release.First ? new(LedgerPolicy.Load("client/notary-1.policy"), keys) { KeepOrigin = true }
         : new(LedgerPolicy.Load("client/notary-2.policy"), keys)
         {
             OriginToEnd = LedgerProof.Load("client/notary-0.proof").Checkpoint.Origin,
             WitnessHttp = new HttpMessageInvoker(new Witness()),
         };
 
-    private static string Settings(Release release, string members, int etcdPort) => $$"""
-        {{(release == Release.First ? Hold : "")}}
+    private static string Settings(bool hasKiosk, string members, int etcdPort) => $$"""
         akka.smr {
           {{string.Join('\n', Lasting.Select(group => $"groups.{group}.members = {members}"))}}
-          {{(release == Release.Second ? "" : $"groups.kiosk.members = {members}")}}
+          {{(hasKiosk ? $"groups.kiosk.members = {members}" : "")}}
+          groups.depot.members = {{members}}
           coordination.etcd.port = {{etcdPort}}
           regions.carts { members = {{members}}, shards = 2, past-states = 5 m }
+          regions.orders { members = {{members}}, shards = 1, state = disk, past-states = 5 m, max-past-state-bytes = 16 MiB }
+          regions.shelves { members = {{members}}, shards = 1 }
         }
-        {{(release == Release.First ? "" : $$"""
-            akka.smr {
-              groups.depot.members = {{members}}
-              regions.orders { members = {{members}}, shards = 1, state = disk, past-states = 5 m, max-past-state-bytes = 16 MiB }
-              regions.shelves { members = {{members}}, shards = 1 }
-            }
-            """)}}
 
         """;
 }

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
 
@@ -18,15 +17,7 @@ internal static class Support
     public static IEnumerable<int> UpTo(int last) => Enumerable.Range(1, last);
 
     /// <summary>The folder "client" has what callers keep outside the cluster: offsets, positions, proofs and policies.</summary>
-    public static void Save<T>(string name, T value) => File.WriteAllText($"client/{name}.json", JsonSerializer.Serialize(value));
-
     public static T Load<T>(string name) => JsonSerializer.Deserialize<T>(File.ReadAllText($"client/{name}.json"))!;
-
-    public static void Require(bool condition, [CallerArgumentExpression(nameof(condition))] string what = "")
-    {
-        if (!condition)
-            throw new InvalidOperationException($"Not as planned: {what}");
-    }
 
     /// <summary>Repeats a step until it returns true without an exception.</summary>
     public static async Task Until(string what, Func<Task<bool>> step)

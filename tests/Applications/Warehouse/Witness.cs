@@ -13,8 +13,6 @@ internal sealed class Witness : HttpMessageHandler
 
     private static readonly SigningKey Key = Keys.Of("witness");
 
-    public static string PolicyLines => $"witnesses 1\nwitness {Key.PublicKey} http://127.0.0.1:26466/witness\n";
-
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         var checkpoint = (await request.Content!.ReadAsStringAsync(cancellationToken)).Split("\n\n")[1];
@@ -23,21 +21,5 @@ internal sealed class Witness : HttpMessageHandler
         var signature = Key.Sign(Bytes($"cosignature/v1\ntime {Time}\n{checkpoint}\n"));
         var line = $"— witness {Convert.ToBase64String([.. id, .. time, .. signature])}\n";
         return new(HttpStatusCode.OK) { Content = new StringContent(line) };
-    }
-}
-
-/// <summary>Saves each file that a verifier fetches, which gives a static copy of the ledger.</summary>
-internal sealed class Mirror(ILedgerSource source, string folder) : ILedgerSource
-{
-    public async Task<byte[]?> Fetch(string path, int maxBytes, CancellationToken cancellationToken = default)
-    {
-        var bytes = await source.Fetch(path, maxBytes, cancellationToken);
-        if (bytes is not null)
-        {
-            Directory.CreateDirectory(Path.GetDirectoryName($"{folder}/{path}")!);
-            File.WriteAllBytes($"{folder}/{path}", bytes);
-        }
-
-        return bytes;
     }
 }
