@@ -121,7 +121,4 @@
     - href: reference/follow-cluster.md
     - href: reference/helm-chart.md
     - href: reference/benchmarks.md
-    - href: reference/upgrade-notes-1-3.md
-    - href: reference/upgrade-notes-1-2.md
-    - href: reference/upgrade-notes-1-1.md
     - href: reference/earlier-data.md

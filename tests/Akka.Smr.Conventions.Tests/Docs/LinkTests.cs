@@ -7,11 +7,9 @@ namespace Akka.Smr.Conventions.Tests.Docs;
 public sealed partial class LinkTests
 {
     private const string IndexPage = "docs/index.md";
+    private const string EarlierDataPage = "docs/reference/earlier-data.md";
 
     private static readonly string[] Pages = [.. FindPages(Repository.Root).Select(RelativeToRoot)];
-
-    private static readonly string[] PagesOfOldVersions =
-        ["docs/reference/upgrade-notes-1-1.md", "docs/reference/upgrade-notes-1-2.md", "docs/reference/earlier-data.md"];
 
     private static readonly string[] PackageReadmes = [.. Pages.Where(IsPackageReadme)];
 
@@ -27,7 +25,7 @@ public sealed partial class LinkTests
     [Fact]
     public void Index_links_to_every_page_of_the_manual()
     {
-        var linked = LinksOf(IndexPage).Select(link => TargetOf(IndexPage, link)).Append(IndexPage).Concat(PagesOfOldVersions);
+        var linked = LinksOf(IndexPage).Select(link => TargetOf(IndexPage, link)).Append(IndexPage).Append(EarlierDataPage);
         AssertNone($"Not linked from {IndexPage}", Pages.Where(page => page.StartsWith("docs/", StringComparison.Ordinal)).Except(linked));
     }
 
@@ -41,10 +39,10 @@ public sealed partial class LinkTests
     }
 
     [Fact]
-    public void Only_the_upgrade_guide_and_its_notes_link_to_the_pages_of_old_versions()
+    public void Only_the_upgrade_guide_and_the_changelog_link_to_the_page_on_earlier_data()
     {
-        var linking = Pages.Except(PagesOfOldVersions).Except(["CHANGELOG.md", "docs/reference/upgrade-notes-1-3.md"])
-            .Where(page => LinksOf(page).Any(link => PagesOfOldVersions.Contains(TargetOf(page, link))));
+        var linking = Pages.Except([EarlierDataPage, "CHANGELOG.md"])
+            .Where(page => LinksOf(page).Any(link => TargetOf(page, link) == EarlierDataPage));
         Assert.Equal(["docs/operations/upgrading.md"], linking);
     }
 
