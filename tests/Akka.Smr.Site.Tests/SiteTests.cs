@@ -77,7 +77,7 @@ public sealed class SiteTests
 
     private static async Task Dotnet(params string[] arguments)
     {
-        var result = await new ProcessLauncher("dotnet", arguments) { Folder = Repository.Root }.Run(TimeSpan.FromMinutes(9));
+        var result = await new ProcessLauncher("dotnet", arguments) { Folder = Repository.Root }.Run(TimeSpan.FromMinutes(50));
         Assert.True(result.ExitCode == 0, $"{result.CommandLine}: {result.StandardOutput}{result.StandardError}");
     }
 }

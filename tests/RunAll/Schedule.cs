@@ -3,7 +3,7 @@ using System.Collections.Concurrent;
 namespace RunAll;
 
 /// <summary>
-/// Runs each round of the quick tests, then the short runs on other platforms, and then the slow tests. If there are slow tests, the first
+/// Runs each round of the quick tests, then the slow tests, and then the short runs on other platforms. If there are slow tests, the first
 /// round runs together with them.
 /// </summary>
 internal sealed class Schedule(IReadOnlyList<Project> projects, Options options, Progress progress)
@@ -20,8 +20,11 @@ internal sealed class Schedule(IReadOnlyList<Project> projects, Options options,
     {
         // The largest projects start first, so that no long run is left to end alone.
         var ordered = projects.OrderByDescending(static project => project.Size).ToList();
-        List<TestRun> slow = options.IncludesSlow ? [.. ordered.SelectMany(QuickAndSlowRunsOf)] : [];
+        var withSlowTests = ordered.FindAll(project => options.IncludesLong || !project.SlowTestsAreLong);
+        List<TestRun> slow = options.IncludesSlow ? [.. withSlowTests.SelectMany(QuickAndSlowRunsOf)] : [];
         var shortRuns = options.IncludesShortRuns ? await PrepareShortRuns() : [];
+        if (options.IncludesSlow)
+            shortRuns.AddRange(ordered.Except(withSlowTests).Select(static project => TestRun.Quick(project.Name, round: 1)));
         var firstRound = options.IncludesSlow ? 2 : 1;
         progress.Total = ((options.Rounds - firstRound + 1) * projects.Count) + shortRuns.Count + slow.Count;
         for (var round = firstRound; round <= options.Rounds; round++)
@@ -35,17 +38,18 @@ internal sealed class Schedule(IReadOnlyList<Project> projects, Options options,
         if (options.IncludesSlow)
             progress.Report(options.IncludesLong ? "Running all tests." : "Running all tests but the long ones, which --all adds.");
         var background = Run(slow.Where(static run => run.IsBackground), ParallelBackgroundRuns);
-        await Run(shortRuns, ParallelQuickRuns);
 
         // Slow tests of real processes time out if another project competes with them at equal priority.
         await Run(slow.Where(static run => !run.IsBackground), parallelRuns: 1);
+
+        // These come last, because two at a time keep the cores busy when the background runs have ended.
+        await Run(shortRuns, ParallelQuickRuns);
         await background;
         return _results;
     }
 
-    private IEnumerable<TestRun> QuickAndSlowRunsOf(Project project) =>
-        options.IncludesLong ? TestRun.QuickAndSlow(project.Name)
-        : project.SlowTestsAreLong ? [TestRun.Quick(project.Name, round: 1)]
+    private IEnumerable<TestRun> QuickAndSlowRunsOf(Project project) => options.IncludesLong
+        ? TestRun.QuickAndSlow(project.Name)
         : TestRun.QuickAndSlow(project.Name).Select(static run => run.WithoutLongTests());
 
     /// <summary>Each run on a platform that is not available counts as one skipped test.</summary>

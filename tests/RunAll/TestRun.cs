@@ -12,6 +12,9 @@ internal sealed record TestRun(string Project, string Name, string Filter, bool 
 {
     private const string QuickFilter = "Category!=Slow|Category=Quick";
 
+    // A simulation's nodes live for seconds, so most of them end before a collection would have to copy them.
+    private const string BackgroundAllocationBudget = "RunConfiguration.EnvironmentVariables.DOTNET_GCgen0size=30000000";
+
     /// <summary>Null for the usual environment.</summary>
     public Platform? Platform { get; init; }
 
@@ -25,7 +28,7 @@ internal sealed record TestRun(string Project, string Name, string Filter, bool 
         return project switch
         {
             "Akka.Smr.Simulation" or "Akka.Smr.Product.Simulation" or "Akka.Smr.Explorers" or "Akka.Smr.Raft.Tests" => [background],
-            "Akka.Smr.Analyzers.Tests" or "Akka.Smr.Corpus.Tests" => [background],
+            "Akka.Smr.Analyzers.Tests" or "Akka.Smr.Corpus.Tests" or "Akka.Smr.Site.Tests" => [background],
             "Akka.Smr.Aggregates.Tests" => [background.Where("Clock=Virtual"), foreground.Where("Clock!=Virtual")],
             "Akka.Smr.TestKit.Scenarios" => [background.Where("Clock!=Real"), foreground.Where("Clock=Real")],
 
@@ -50,7 +53,7 @@ internal sealed record TestRun(string Project, string Name, string Filter, bool 
                 .. Filter is "" ? Array.Empty<string>() : ["--filter", Filter],
                 "--settings", "tests/tests.runsettings", "--results-directory", "artifacts/test-results",
                 "--logger", $"trx;LogFileName={Name}.trx", "--blame-hang-timeout", IsBackground ? "60min" : "10min",
-                .. Platform?.Arguments ?? [],
+                .. Platform?.Arguments ?? (IsBackground ? ["--", BackgroundAllocationBudget] : []),
             ],
             hasLowPriority: IsBackground,
             Platform?.Variable);
