@@ -1,8 +1,7 @@
 namespace Akka.Smr.Raft;
 
 /// <summary>The outcome of a membership change or a leadership transfer.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum ChangeOutcome : byte
+internal enum ChangeOutcome : byte
 {
     /// <summary>The operation is complete and committed.</summary>
     Succeeded,

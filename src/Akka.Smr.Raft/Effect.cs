@@ -9,8 +9,7 @@ namespace Akka.Smr.Raft;
 /// <summary>
 /// An action that a replica asks its host to perform. Valid until the replica's next step. The objects that it refers to are immutable.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly struct Effect
+internal readonly struct Effect
 {
     private readonly object? _body;
 

@@ -1,8 +1,7 @@
 namespace Akka.Smr.Raft;
 
 /// <summary>The kinds of action that a replica asks its host to perform. The list is closed, and a host must handle every kind.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum EffectKind : byte
+internal enum EffectKind : byte
 {
     /// <summary>Make <see cref="Effect.Record"/> durable, then report <see cref="InputKind.Persisted"/>.</summary>
     Persist,

@@ -1,8 +1,7 @@
 namespace Akka.Smr.Raft;
 
 /// <summary>The reason why a replica stopped.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum HaltReason : byte
+internal enum HaltReason : byte
 {
     /// <summary>A write failed or its outcome is unknown. The host must recover the replica from storage, as a follower.</summary>
     StorageFailed,

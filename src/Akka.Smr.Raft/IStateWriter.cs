@@ -4,8 +4,7 @@ namespace Akka.Smr.Raft;
 /// Receives the canonical encoding of a replica's protocol state, so that a model checker can recognize equal states. Times are encoded as
 /// "expired or pending", never as numbers.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IStateWriter
+internal interface IStateWriter
 {
     /// <summary>Writes a number.</summary>
     void Write(long value);

@@ -6,8 +6,7 @@ using Akka.Smr.Raft.Snapshots;
 namespace Akka.Smr.Raft;
 
 /// <summary>An event that the host passes to a replica.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly struct Input
+internal readonly struct Input
 {
     internal const byte RoutineFlag = 2;
     internal const byte PacedFlag = 3;

@@ -1,8 +1,7 @@
 namespace Akka.Smr.Raft;
 
 /// <summary>The kinds of event that a host passes to a replica. The list is closed, and a host must handle every kind.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum InputKind : byte
+internal enum InputKind : byte
 {
     /// <summary>The first input of every replica.</summary>
     Started,

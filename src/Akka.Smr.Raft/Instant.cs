@@ -3,8 +3,7 @@ namespace Akka.Smr.Raft;
 /// <summary>The time of a step, supplied by the host. The core's decisions use only the monotonic part.</summary>
 /// <param name="Monotonic">Time since an arbitrary fixed origin. Never less than in the previous step.</param>
 /// <param name="UtcTicks">The wall clock, which entries carry for information only.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct Instant(TimeSpan Monotonic, long UtcTicks = 0)
+internal readonly record struct Instant(TimeSpan Monotonic, long UtcTicks = 0)
 {
     /// <inheritdoc />
     public override string ToString() => Monotonic.ToString("c", System.Globalization.CultureInfo.InvariantCulture);

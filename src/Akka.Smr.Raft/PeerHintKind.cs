@@ -1,8 +1,7 @@
 namespace Akka.Smr.Raft;
 
 /// <summary>An observation that the host made about a peer outside the protocol.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum PeerHintKind : byte
+internal enum PeerHintKind : byte
 {
     /// <summary>The connection to the peer is lost. Its process has most likely died.</summary>
     Lost,

@@ -9,12 +9,9 @@ namespace Akka.Smr.Raft;
 
 /// <summary>
 /// One member of a Raft group, as a pure, deterministic state machine. All events enter through <see cref="Step"/>, and all actions leave
-/// as effects. It has no clock, thread or random source of its own. The public types of this assembly are internal API, public only so that
-/// the plugin can call them. The exceptions are <see cref="RaftOptions"/>, <see cref="LeaseTerms"/> and
-/// <see cref="Sessions.SessionOptions"/>.
+/// as effects. It has no clock, thread or random source of its own.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RaftReplica
+internal sealed class RaftReplica
 {
     private readonly RaftState _state;
     private readonly ActiveRole _role;

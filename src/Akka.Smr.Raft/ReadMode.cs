@@ -1,8 +1,7 @@
 namespace Akka.Smr.Raft;
 
 /// <summary>The way in which a linearizable read is confirmed.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum ReadMode : byte
+internal enum ReadMode : byte
 {
     /// <summary>By a heartbeat round that is sent after the read arrived (§6.4).</summary>
     ReadIndex,

@@ -1,8 +1,7 @@
 namespace Akka.Smr.Raft;
 
 /// <summary>The reason why a request was definitely not executed.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum RefusalReason : byte
+internal enum RefusalReason : byte
 {
     /// <summary>Nothing was refused.</summary>
     None,

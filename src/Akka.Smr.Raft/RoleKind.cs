@@ -1,8 +1,7 @@
 namespace Akka.Smr.Raft;
 
 /// <summary>The Raft roles (§3.3), plus pre-candidate (§9.6) and halted.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum RoleKind : byte
+internal enum RoleKind : byte
 {
     /// <summary>Responds to the leader and to candidates, and campaigns after an election timeout.</summary>
     Follower,

@@ -4,8 +4,7 @@ namespace Akka.Smr.Raft.Log;
 /// One entry of the replicated log (§3.5). It is immutable, so the log, the messages to peers and the state machine share one object.
 /// <see cref="EntryCodec"/> serializes it together with its hash.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Entry
+internal sealed class Entry
 {
     /// <summary>Creates an entry and computes its hash.</summary>
     public Entry(EntryId id, EntryKind kind, long clusterTimeTicks, long utcTicks, ReadOnlyMemory<byte> payload)

@@ -7,8 +7,7 @@ namespace Akka.Smr.Raft.Log;
 /// and payload, all little-endian. A reader rejects unknown versions. All versions share this layout. Versions 2 and 4 to 8 mark kinds
 /// that an older reader would silently skip. Version 3 marks a configuration in a format that older readers cannot read.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class EntryCodec
+internal static class EntryCodec
 {
     /// <summary>The newest version that can be read. It is also the feature level of this release.</summary>
     public const byte Version = 10;

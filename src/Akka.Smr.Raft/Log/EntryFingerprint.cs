@@ -6,5 +6,4 @@ namespace Akka.Smr.Raft.Log;
 /// </summary>
 /// <param name="Id">The entry's index and term.</param>
 /// <param name="TermHash">The hash of the first entry of that term, which includes the time of the election; zero if unknown.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct EntryFingerprint(EntryId Id, ulong TermHash);
+internal readonly record struct EntryFingerprint(EntryId Id, ulong TermHash);

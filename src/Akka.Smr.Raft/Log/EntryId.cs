@@ -3,8 +3,7 @@ namespace Akka.Smr.Raft.Log;
 /// <summary>Permanently identifies an entry. Two logs that contain the same id have the same prefix up to it (§3.5).</summary>
 /// <param name="Index">The entry's position in the log.</param>
 /// <param name="Term">The term of the leader that created it.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct EntryId(LogIndex Index, Term Term)
+internal readonly record struct EntryId(LogIndex Index, Term Term)
 {
     /// <summary>The id that every log starts from.</summary>
     public static EntryId Zero => default;

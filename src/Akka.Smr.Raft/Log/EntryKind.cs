@@ -5,8 +5,7 @@ namespace Akka.Smr.Raft.Log;
 /// belongs to the host and passes through unchanged.
 /// </summary>
 /// <param name="Value">The number that is stored and sent. Numbers are never reused.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct EntryKind(byte Value)
+internal readonly record struct EntryKind(byte Value)
 {
     private const byte TolerantOffset = 12;
     private const byte CheckedOffset = 16;

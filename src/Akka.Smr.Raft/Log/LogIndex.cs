@@ -2,8 +2,7 @@ namespace Akka.Smr.Raft.Log;
 
 /// <summary>A position in the replicated log. The first entry has index 1; zero means "before the first".</summary>
 /// <param name="Value">The index; never negative.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct LogIndex(long Value) : IComparable<LogIndex>
+internal readonly record struct LogIndex(long Value) : IComparable<LogIndex>
 {
     /// <summary>The index before the first entry.</summary>
     public static LogIndex Zero => default;

@@ -4,8 +4,7 @@ namespace Akka.Smr.Raft.Log;
 /// The first entry of each term in a log, oldest first. A snapshot keeps it, so two logs can be compared at an index that one of them has
 /// compacted. It is immutable. An item without a hash is the earliest known entry of a term whose start is unknown.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class LogLineage : IEquatable<LogLineage>
+internal sealed class LogLineage : IEquatable<LogLineage>
 {
     /// <summary>The maximum number of terms that a snapshot keeps.</summary>
     public const int MaxTerms = 256;

@@ -4,8 +4,7 @@ namespace Akka.Smr.Raft.Log;
 /// Consecutive entries, stored in a few arrays that contain no references. The garbage collector would otherwise trace and move two objects
 /// for each retained entry. The arrays are never changed or reused, so any thread may keep the block, or an entry that it has returned.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PackedEntries
+internal sealed class PackedEntries
 {
     // Below the size of large objects, whose allocation can wait for a background collection.
     private const int MaxBufferBytes = 64 * 1024;

@@ -2,8 +2,7 @@ namespace Akka.Smr.Raft.Log;
 
 /// <summary>A Raft term. At most one leader is elected in each term (§3.3).</summary>
 /// <param name="Value">The term number; never negative.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct Term(long Value) : IComparable<Term>
+internal readonly record struct Term(long Value) : IComparable<Term>
 {
     /// <summary>The term before the first election.</summary>
     public static Term Zero => default;

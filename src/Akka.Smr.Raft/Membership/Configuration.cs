@@ -6,8 +6,7 @@ namespace Akka.Smr.Raft.Membership;
 /// The members of a group (§4.1). In a joint configuration (§4.3), a voter is outgoing, incoming or both. Immutable. Members are sorted by
 /// id, with one entry per identity.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Configuration
+internal sealed class Configuration
 {
     /// <summary>The maximum number of voters in each half.</summary>
     public const int MaxVoters = 7;

@@ -10,8 +10,7 @@ namespace Akka.Smr.Raft.Membership;
 /// after each set of lease parameters, and is written only if there are session limits. Version 3 ends with the active and
 /// the intended commit quorum, and is written only if there is one.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ConfigurationCodec
+internal static class ConfigurationCodec
 {
     private const byte InitialVersion = 1;
     private const byte WithSessions = 2;

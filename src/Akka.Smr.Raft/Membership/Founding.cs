@@ -8,8 +8,7 @@ namespace Akka.Smr.Raft.Membership;
 /// no member votes for itself before it is durable. If two halves of one deployment each bootstrap a group, the groups have different ids
 /// and ignore each other's messages.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Founding
+internal sealed class Founding
 {
     private readonly SortedDictionary<MemberId, Member?> _expected = [];
     private readonly LeaseTerms? _lease;

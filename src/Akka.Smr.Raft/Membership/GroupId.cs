@@ -6,8 +6,7 @@ namespace Akka.Smr.Raft.Membership;
 /// </summary>
 /// <param name="Id">Chosen at random when the group is bootstrapped.</param>
 /// <param name="Epoch">Distinguishes the groups that were founded with this id. A later one has a higher epoch.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct GroupId(Guid Id, long Epoch)
+internal readonly record struct GroupId(Guid Id, long Epoch)
 {
     /// <inheritdoc />
     public override string ToString() => $"{Id:N}#{Epoch}";

@@ -6,8 +6,7 @@ namespace Akka.Smr.Raft.Membership;
 /// <param name="Kind">Full member or witness.</param>
 /// <param name="Priority">Members of lower priority wait longer before they campaign. 0 to <see cref="MaxPriority"/>.</param>
 /// <param name="Address">The address at which the host reaches the member. The core does not interpret it.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Member(Identity Identity, MemberRole Role, MemberKind Kind = MemberKind.Full, byte Priority = 0, string Address = "")
+internal sealed record Member(Identity Identity, MemberRole Role, MemberKind Kind = MemberKind.Full, byte Priority = 0, string Address = "")
 {
     /// <summary>The highest priority.</summary>
     public const byte MaxPriority = 3;

@@ -2,8 +2,7 @@ namespace Akka.Smr.Raft.Membership;
 
 /// <summary>The id of a member in its group. It does not identify the member's storage; see <see cref="StorageId"/>.</summary>
 /// <param name="Value">The id; positive.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct MemberId(long Value) : IComparable<MemberId>
+internal readonly record struct MemberId(long Value) : IComparable<MemberId>
 {
     /// <summary>No member.</summary>
     public static MemberId None => default;

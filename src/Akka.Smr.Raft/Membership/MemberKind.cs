@@ -1,8 +1,7 @@
 namespace Akka.Smr.Raft.Membership;
 
 /// <summary>Specifies what a member stores. The kind belongs to the identity and never changes in place.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum MemberKind : byte
+internal enum MemberKind : byte
 {
     /// <summary>Stores the log and the state machine.</summary>
     Full = 0,

@@ -2,8 +2,7 @@ namespace Akka.Smr.Raft.Membership;
 
 /// <summary>A member's role in a configuration.</summary>
 [Flags]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum MemberRole : byte
+internal enum MemberRole : byte
 {
     /// <summary>Receives the log but counts towards no quorum (§4.2.1).</summary>
     Learner = 0,

@@ -9,8 +9,7 @@ namespace Akka.Smr.Raft.Membership;
 /// </summary>
 /// <param name="Members">All intended members.</param>
 /// <param name="Lease">The parameters of lease reads, or null to disable them.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MembershipIntent(IReadOnlyList<Member> Members, LeaseTerms? Lease = null)
+internal sealed record MembershipIntent(IReadOnlyList<Member> Members, LeaseTerms? Lease = null)
 {
     /// <summary>
     /// New limits for client sessions, or null to keep the active ones. Once a group has agreed on limits, they can be changed but not

@@ -4,8 +4,7 @@ namespace Akka.Smr.Raft.Membership;
 /// The number of voters that a commit and an election need, in one half of a configuration. An election quorum intersects every commit
 /// quorum (Howard et al., Flexible Paxos). It is also a majority, so that a term has one leader.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class QuorumSizes
+internal static class QuorumSizes
 {
     /// <summary>The smallest commit quorum. With one, the loss of a single disk would lose acknowledged entries.</summary>
     public const int MinCommitQuorum = 2;

@@ -5,8 +5,7 @@ namespace Akka.Smr.Raft.Membership;
 /// makes its member unknown to the group: the votes and acknowledgements of the old storage must not count for the new one.
 /// </summary>
 /// <param name="Value">The id; never zero.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct StorageId(long Value) : IComparable<StorageId>
+internal readonly record struct StorageId(long Value) : IComparable<StorageId>
 {
     /// <inheritdoc />
     public int CompareTo(StorageId other) => Value.CompareTo(other.Value);

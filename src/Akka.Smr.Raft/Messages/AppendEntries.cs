@@ -7,8 +7,7 @@ namespace Akka.Smr.Raft.Messages;
 /// <param name="Previous">The entry just before the first one.</param>
 /// <param name="Commit">The leader's commit index.</param>
 /// <param name="Entries">Contiguous entries after <paramref name="Previous"/>.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AppendEntries(long Session, EntryId Previous, LogIndex Commit, ReadOnlyMemory<Entry> Entries) : Message
+internal sealed record AppendEntries(long Session, EntryId Previous, LogIndex Commit, ReadOnlyMemory<Entry> Entries) : Message
 {
     /// <summary>The <see cref="EntryFingerprint.TermHash"/> of <see cref="Previous"/>.</summary>
     public ulong PreviousTermHash { get; init; }
@@ -28,8 +27,7 @@ public sealed record AppendEntries(long Session, EntryId Previous, LogIndex Comm
 /// entry.
 /// </param>
 /// <param name="Hint">On failure, the last entry at which the follower's log may match, after skipping its conflicting term (§3.5).</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AppendResponse(long Session, bool Success, LogIndex Index, EntryId Hint) : Message
+internal sealed record AppendResponse(long Session, bool Success, LogIndex Index, EntryId Hint) : Message
 {
     /// <summary>On failure, see <see cref="HeartbeatResponse.RepairIncarnation"/>.</summary>
     public long RepairIncarnation { get; init; }

@@ -12,8 +12,7 @@ namespace Akka.Smr.Raft.Messages;
 /// <param name="To">The recipient and its expected storage id.</param>
 /// <param name="Term">The sender's term. In a pre-vote request and in a granted pre-vote response, the requested term.</param>
 /// <param name="Body">The message itself.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Envelope(GroupId Group, Identity From, Identity To, Term Term, Message Body)
+internal sealed record Envelope(GroupId Group, Identity From, Identity To, Term Term, Message Body)
 {
     /// <summary>
     /// The first entry of the sender's term, if the sender is its leader; otherwise the default. The recipient compares it with its log.

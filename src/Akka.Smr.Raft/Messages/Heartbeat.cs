@@ -10,8 +10,7 @@ namespace Akka.Smr.Raft.Messages;
 /// <param name="Round">The heartbeat round. Round numbers only increase within a term (§6.4).</param>
 /// <param name="Commit">The leader's commit index, or this follower's match index if that is less.</param>
 /// <param name="ClusterTimeTicks">The leader's cluster time.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Heartbeat(long Session, long Round, LogIndex Commit, long ClusterTimeTicks) : Message
+internal sealed record Heartbeat(long Session, long Round, LogIndex Commit, long ClusterTimeTicks) : Message
 {
     /// <summary>
     /// True if the response is not urgent, so that it may be delayed briefly and batched with those of other groups for the same node.
@@ -41,8 +40,8 @@ public sealed record Heartbeat(long Session, long Round, LogIndex Commit, long C
 /// The time for which the follower withholds its vote from now on, under its active lease parameters; zero for none (§6.4.1).
 /// </param>
 /// <param name="SupportedVersion">The follower's <see cref="RaftReplica.AnnouncedVersion"/>.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record HeartbeatResponse(long Session, long Round, LogIndex Verified, long LeasePromiseTicks, int SupportedVersion) : Message
+internal sealed record HeartbeatResponse(long Session, long Round, LogIndex Verified, long LeasePromiseTicks, int SupportedVersion)
+    : Message
 {
     /// <summary>Copied from the request.</summary>
     public bool MayWait { get; init; }

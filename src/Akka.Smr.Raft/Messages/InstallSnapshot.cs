@@ -10,8 +10,7 @@ namespace Akka.Smr.Raft.Messages;
 /// </summary>
 /// <param name="Session">Identifies the leader's progress record for this follower.</param>
 /// <param name="Meta">The offered snapshot.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record InstallSnapshot(long Session, SnapshotMeta Meta) : Message
+internal sealed record InstallSnapshot(long Session, SnapshotMeta Meta) : Message
 {
     /// <inheritdoc />
     public override string ToString() => $"InstallSnapshot(s{Session} {Meta.Id})";
@@ -24,8 +23,7 @@ public sealed record InstallSnapshot(long Session, SnapshotMeta Meta) : Message
 /// True if everything up to <paramref name="Index"/> is durable. False if the follower is waiting for the chunks.
 /// </param>
 /// <param name="Index">The index up to which the log is verified and durable.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record InstallSnapshotResponse(long Session, TransferId Transfer, bool Installed, LogIndex Index) : Message
+internal sealed record InstallSnapshotResponse(long Session, TransferId Transfer, bool Installed, LogIndex Index) : Message
 {
     /// <inheritdoc />
     public override string ToString() =>

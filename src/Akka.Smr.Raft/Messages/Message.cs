@@ -1,5 +1,4 @@
 namespace Akka.Smr.Raft.Messages;
 
 /// <summary>The body of an <see cref="Envelope"/>. Bodies are immutable and are shared by sender, transport and receiver.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record Message;
+internal abstract record Message;

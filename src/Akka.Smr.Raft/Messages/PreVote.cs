@@ -6,8 +6,7 @@ namespace Akka.Smr.Raft.Messages;
 /// Asks whether the recipient would grant its vote, before the sender increments its term (§9.6). The envelope carries the requested term.
 /// </summary>
 /// <param name="Last">The last entry of the sender's log.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PreVote(EntryId Last) : Message
+internal sealed record PreVote(EntryId Last) : Message
 {
     /// <inheritdoc />
     public override string ToString() => $"PreVote(last {Last})";
@@ -18,8 +17,7 @@ public sealed record PreVote(EntryId Last) : Message
 /// current term.
 /// </summary>
 /// <param name="Granted">True if a vote would be granted.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PreVoteResponse(bool Granted) : Message
+internal sealed record PreVoteResponse(bool Granted) : Message
 {
     /// <inheritdoc />
     public override string ToString() => Granted ? "PreVoteGranted" : "PreVoteRefused";

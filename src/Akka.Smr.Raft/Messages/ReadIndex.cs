@@ -6,8 +6,7 @@ namespace Akka.Smr.Raft.Messages;
 /// <param name="Incarnation">The follower's incarnation, so that no context is ever used twice.</param>
 /// <param name="Context">The number of the request within the incarnation.</param>
 /// <param name="Lease">True if the leader may answer from its lease.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ReadIndexRequest(long Incarnation, long Context, bool Lease) : Message
+internal sealed record ReadIndexRequest(long Incarnation, long Context, bool Lease) : Message
 {
     /// <inheritdoc />
     public override string ToString() => $"ReadIndex({Incarnation}:{Context})";
@@ -18,8 +17,7 @@ public sealed record ReadIndexRequest(long Incarnation, long Context, bool Lease
 /// <param name="Context">Copied from the request.</param>
 /// <param name="Confirmed">True if the leader could confirm the read index.</param>
 /// <param name="Index">The index that must be applied before the read is served.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ReadIndexResponse(long Incarnation, long Context, bool Confirmed, LogIndex Index) : Message
+internal sealed record ReadIndexResponse(long Incarnation, long Context, bool Confirmed, LogIndex Index) : Message
 {
     /// <inheritdoc />
     public override string ToString() =>

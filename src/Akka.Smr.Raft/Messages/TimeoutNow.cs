@@ -1,8 +1,7 @@
 namespace Akka.Smr.Raft.Messages;
 
 /// <summary>Tells the target of a leadership transfer to start a forced election immediately, without a pre-vote (§3.10).</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TimeoutNow : Message
+internal sealed record TimeoutNow : Message
 {
     /// <inheritdoc />
     public override string ToString() => "TimeoutNow";

@@ -12,8 +12,7 @@ namespace Akka.Smr.Raft.Sessions;
 /// <param name="After">The number of the last earlier command of the lane that has no result yet; zero for none.</param>
 /// <param name="Floor">All commands of the sender up to this number have their results, and are never sent again.</param>
 /// <param name="Epoch">The last <see cref="SenderTable.EpochOf"/> that the sender was told.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct OrderStamp(long Sender, uint Lane, long Number, long After, long Floor, long Epoch)
+internal readonly record struct OrderStamp(long Sender, uint Lane, long Number, long After, long Floor, long Epoch)
 {
     /// <summary>The size of a buffer that can hold any stamp.</summary>
     public const int MaxBytes = sizeof(long) + (5 * Varint.MaxBytes);

@@ -1,8 +1,7 @@
 namespace Akka.Smr.Raft.Sessions;
 
 /// <summary>The <see cref="SenderTable"/>'s decision about a command.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum OrderVerdict : byte
+internal enum OrderVerdict : byte
 {
     /// <summary>The command may run.</summary>
     InOrder,

@@ -10,8 +10,7 @@ namespace Akka.Smr.Raft.Sessions;
 /// Forgetting a sender starts a new epoch, and an unknown sender must present the current one. A sender stamps only commands whose callers
 /// still wait, so a command that has timed out cannot run once the table has forgotten its successors.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SenderTable
+internal sealed class SenderTable
 {
     // Active senders would evict each other if the table followed a very low limit on sessions.
     private const int MinCapacity = 1024;

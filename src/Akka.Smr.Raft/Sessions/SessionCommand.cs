@@ -11,8 +11,7 @@ namespace Akka.Smr.Raft.Sessions;
 /// <param name="Sequence">The command's sequence number in the session, starting at one.</param>
 /// <param name="LowWater">The low-water mark: the client has the replies to all commands up to this number and will not retry them.</param>
 /// <param name="Body">The command itself.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct SessionCommand(
+internal readonly record struct SessionCommand(
     long SessionId, ReadOnlyMemory<byte> Name, long Sequence, long LowWater, ReadOnlyMemory<byte> Body)
 {
     private const byte Version = 1;

@@ -1,7 +1,7 @@
 namespace Akka.Smr.Raft.Sessions;
 
 /// <summary>
-/// The limits of a <see cref="SessionTable"/>, which deduplicates client commands; unrelated to the lease-like sessions of the coordination
+/// The limits of a group's session table, which deduplicates client commands; unrelated to the lease-like sessions of the coordination
 /// package. The limits affect which commands are applied, so all replicas must use the same ones. A group agrees on them through its log.
 /// </summary>
 public sealed record SessionOptions

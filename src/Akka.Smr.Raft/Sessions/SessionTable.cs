@@ -21,8 +21,7 @@ namespace Akka.Smr.Raft.Sessions;
 /// are above the low-water mark. No command therefore executes again; a retry only gets the outcome without the reply.
 /// </para>
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SessionTable
+internal sealed class SessionTable
 {
     private SessionOptions _options;
     private readonly Dictionary<long, LinkedListNode<Session>> _byId = [];

@@ -1,8 +1,7 @@
 namespace Akka.Smr.Raft.Sessions;
 
 /// <summary>The session table's decision about a command.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum SessionVerdict : byte
+internal enum SessionVerdict : byte
 {
     /// <summary>The command is new: execute it, then record its reply.</summary>
     Execute,

@@ -1,8 +1,7 @@
 namespace Akka.Smr.Raft.Snapshots;
 
 /// <summary>The action that a receiver takes for a snapshot chunk.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum ChunkVerdict : byte
+internal enum ChunkVerdict : byte
 {
     /// <summary>The chunk is the next one: append it, then acknowledge <see cref="SnapshotTransfer.Received"/>.</summary>
     Write,

@@ -8,8 +8,7 @@ namespace Akka.Smr.Raft.Snapshots;
 /// Computes the digest of a snapshot incrementally. The result does not depend on chunk boundaries. It is persisted and sent to peers, so
 /// it must never change for a given input.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public struct SnapshotDigest : IEquatable<SnapshotDigest>
+internal struct SnapshotDigest : IEquatable<SnapshotDigest>
 {
     private const ulong Prime1 = 0x9E3779B185EBCA87;
     private const ulong Prime2 = 0xC2B2AE3D27D4EB4F;

@@ -17,8 +17,7 @@ namespace Akka.Smr.Raft.Snapshots;
 /// </param>
 /// <param name="Length">Number of bytes.</param>
 /// <param name="Digest">Hash of the bytes.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SnapshotMeta(
+internal sealed record SnapshotMeta(
     GroupId Group,
     EntryId Id,
     Configuration Configuration,

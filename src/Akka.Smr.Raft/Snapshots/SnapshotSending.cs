@@ -4,8 +4,7 @@ namespace Akka.Smr.Raft.Snapshots;
 /// The sending side of a snapshot transfer (§5.3). Keeps a window of chunks in flight, which are acknowledged by offset. Rewinds to the
 /// last acknowledged offset if there is no progress for a while or the receiver reports a gap.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SnapshotSending
+internal sealed class SnapshotSending
 {
     private readonly int _chunkBytes;
     private readonly int _windowChunks;

@@ -5,8 +5,7 @@ namespace Akka.Smr.Raft.Snapshots;
 /// and content, it returns the action to take. Chunks are accepted only in order, so only an offset needs to be tracked. The sender rewinds
 /// if a chunk is missing.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SnapshotTransfer
+internal sealed class SnapshotTransfer
 {
     private SnapshotDigest _digest;
 

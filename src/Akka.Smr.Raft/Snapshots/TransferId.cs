@@ -8,8 +8,7 @@ namespace Akka.Smr.Raft.Snapshots;
 /// <param name="Id">The last entry that the snapshot covers.</param>
 /// <param name="Length">Number of bytes.</param>
 /// <param name="Digest">Hash of the bytes.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct TransferId(StorageId Creator, EntryId Id, long Length, ulong Digest)
+internal readonly record struct TransferId(StorageId Creator, EntryId Id, long Length, ulong Digest)
 {
     /// <inheritdoc />
     public override string ToString() => $"{Id} of {Creator}, {Length} bytes";

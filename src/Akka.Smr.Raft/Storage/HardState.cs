@@ -6,8 +6,7 @@ namespace Akka.Smr.Raft.Storage;
 /// <summary>The state that a member must persist besides its log (§3.4): its current term and its vote in that term.</summary>
 /// <param name="Term">The latest term seen.</param>
 /// <param name="Vote">The candidate that got this term's vote, or <see cref="Identity.None"/>.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct HardState(Term Term, Identity Vote)
+internal readonly record struct HardState(Term Term, Identity Vote)
 {
     /// <inheritdoc />
     public override string ToString() => Vote == Identity.None ? $"term {Term}" : $"term {Term}, vote {Vote}";

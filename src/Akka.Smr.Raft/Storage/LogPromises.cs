@@ -9,5 +9,4 @@ namespace Akka.Smr.Raft.Storage;
 /// <param name="Committed">The last entry that the member knows to be committed. A log without it belongs to another history.</param>
 /// <param name="Lease">The time for which the member may have promised to withhold its vote (§6.4.1).</param>
 /// <param name="IsRepairing">True if the member has discarded a log, and the stored one does not reach the floor yet.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct LogPromises(EntryId Floor, EntryFingerprint Committed, TimeSpan Lease, bool IsRepairing);
+internal readonly record struct LogPromises(EntryId Floor, EntryFingerprint Committed, TimeSpan Lease, bool IsRepairing);

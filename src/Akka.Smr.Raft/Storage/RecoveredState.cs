@@ -8,8 +8,7 @@ namespace Akka.Smr.Raft.Storage;
 /// identically. Start from <see cref="Blank"/> for empty storage, or from <see cref="Founded"/> for storage that holds only the group's
 /// initial snapshot.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RecoveredState
+internal sealed class RecoveredState
 {
     private readonly List<Entry> _entries = [];
 

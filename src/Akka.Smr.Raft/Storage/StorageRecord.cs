@@ -8,8 +8,7 @@ namespace Akka.Smr.Raft.Storage;
 /// One record is in flight at a time. Replaying the records in order (see <see cref="RecoveredState"/>) yields the durable state. The parts
 /// of a record apply in the order in which they are declared here.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class StorageRecord
+internal sealed class StorageRecord
 {
     /// <summary>Creates a record.</summary>
     public StorageRecord(long number, HardState? hardState, SnapshotMeta? snapshot, LogIndex? truncateFrom, ReadOnlyMemory<Entry> entries)

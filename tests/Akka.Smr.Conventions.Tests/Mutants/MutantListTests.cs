@@ -98,6 +98,7 @@ public sealed partial class MutantListTests
         return names;
     }
 
-    [GeneratedRegex(@"^public [a-z ]*class (?<type>\w+)|^    public (?:async )?(?:void|Task) (?<method>\w+)\(", RegexOptions.Multiline)]
+    [GeneratedRegex(
+        @"^public [a-z ]*class (?<type>\w+)|^    (?:public|internal) (?:async )?(?:void|Task) (?<method>\w+)\(", RegexOptions.Multiline)]
     private static partial Regex Declaration();
 }

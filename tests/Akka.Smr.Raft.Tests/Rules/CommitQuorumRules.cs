@@ -56,7 +56,7 @@ public sealed class CommitQuorumRules
     [Theory]
     [InlineData(0, RefusalReason.TimedOut)]
     [InlineData(5, RefusalReason.NoLiveMajority)]
-    public void Transfer_without_an_election_quorum_leaves_the_leader_in_office(int secondsDown, RefusalReason reason)
+    internal void Transfer_without_an_election_quorum_leaves_the_leader_in_office(int secondsDown, RefusalReason reason)
     {
         var group = TestGroup.WithLeader(5);
         Change(group, 2);

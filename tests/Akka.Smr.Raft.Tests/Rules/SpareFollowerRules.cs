@@ -203,7 +203,7 @@ public sealed class SpareFollowerRules
     [Theory]
     [InlineData(MemberRole.Voter, MemberKind.Witness)]
     [InlineData(MemberRole.Learner, MemberKind.Full)]
-    public void Witness_or_learner_does_not_make_a_data_voter_spare(MemberRole role, MemberKind kind)
+    internal void Witness_or_learner_does_not_make_a_data_voter_spare(MemberRole role, MemberKind kind)
     {
         var group = new TestGroup(Configuration.Create([Voter(1), new Member(TestGroup.Named(2), role, kind), Voter(3)]), Delaying);
         group.StartAll();

@@ -29,7 +29,7 @@ public sealed class WitnessRules
     [Theory]
     [InlineData(MemberKind.Full, MemberKind.Witness)]
     [InlineData(MemberKind.Witness, MemberKind.Full)]
-    public void Member_added_with_the_wrong_kind_halts(MemberKind kind, MemberKind said)
+    internal void Member_added_with_the_wrong_kind_halts(MemberKind kind, MemberKind said)
     {
         var group = TestGroup.WithLeader(1);
         var added = group.AddBlank(TestGroup.Named(2), kind);

@@ -11,7 +11,7 @@ namespace Akka.Smr.Raft.Tests.Support;
 /// A group of replicas under full test control. Time advances and messages are delivered only when the test says so. There is no randomness
 /// and there are no threads, so a rule can be tested in a few lines.
 /// </summary>
-public sealed class TestGroup
+internal sealed class TestGroup
 {
     private readonly List<Envelope> _inFlight = [];
     private readonly HashSet<(MemberId From, MemberId To)> _cut = [];

@@ -7,7 +7,7 @@ using Akka.Smr.Raft.Storage;
 namespace Akka.Smr.Raft.Tests.Support;
 
 /// <summary>One replica with an in-memory disk and state machine. Records all of the replica's effects.</summary>
-public sealed class TestMember
+internal sealed class TestMember
 {
     private readonly List<StorageRecord> _disk = [];
     private readonly TestGroup _group;

@@ -73,7 +73,7 @@ public sealed class BoundedQueryTests : ProxyTest
     [Theory]
     [InlineData(RefusalReason.Halted)]
     [InlineData(RefusalReason.NotLeader)]
-    public void Local_replica_that_refuses_is_skipped(RefusalReason reason)
+    internal void Local_replica_that_refuses_is_skipped(RefusalReason reason)
     {
         var proxy = ProxyWithLocalReplica(_local, Group, _n1);
         proxy.Tell(new SmrBoundedQuery(new Get("x"), SomeBound), TestActor);

@@ -23,7 +23,7 @@ public sealed class ProxyLeaderNotificationTests : ProxyTest
     [InlineData(RefusalReason.NotLeader)]
     [InlineData(RefusalReason.Transferring)]
     [Hazard(22)]
-    public void Refused_command_is_retried_on_the_new_leader_as_soon_as_it_is_announced(RefusalReason reason)
+    internal void Refused_command_is_retried_on_the_new_leader_as_soon_as_it_is_announced(RefusalReason reason)
     {
         Proxy(LongTimeouts, _n1, _n2, _n3).Tell(new Add(3), TestActor);
         var first = _n1.Commands();
@@ -68,7 +68,7 @@ public sealed class ProxyLeaderNotificationTests : ProxyTest
     [Theory]
     [InlineData(RefusalReason.NotLeader)]
     [InlineData(RefusalReason.Transferring)]
-    public void A_late_refusal_by_the_old_leader_delays_nothing(RefusalReason reason)
+    internal void A_late_refusal_by_the_old_leader_delays_nothing(RefusalReason reason)
     {
         var proxy = Proxy(LongTimeouts with { MaxInflightBatches = 1 }, _n1, _n2);
         proxy.Tell(new Add(3), TestActor);

@@ -96,7 +96,7 @@ public sealed class QueryTests : ProxyTest
     [Theory]
     [InlineData(RefusalReason.NotLeader)]
     [InlineData(RefusalReason.Halted)]
-    public void Local_replica_that_refuses_is_skipped_temporarily(RefusalReason reason)
+    internal void Local_replica_that_refuses_is_skipped_temporarily(RefusalReason reason)
     {
         Clock.Pause();
         var proxy = ProxyWithLocalReplica(_local, ShortTimeouts, _n1);

@@ -80,7 +80,7 @@ public sealed class RetryTests : ProxyTest
     [Theory]
     [InlineData(RefusalReason.StorageStalled)]
     [InlineData(RefusalReason.Halted)]
-    public void Stalled_or_halted_replica_is_skipped(RefusalReason reason)
+    internal void Stalled_or_halted_replica_is_skipped(RefusalReason reason)
     {
         Proxy(ShortBackoff, _n1, _n2).Tell(new Add(3), TestActor);
         _n1.Refuse(_n1.Commands(), reason);
@@ -93,7 +93,7 @@ public sealed class RetryTests : ProxyTest
     [InlineData(RefusalReason.Transferring)]
     [InlineData(RefusalReason.TermNotCommitted)]
     [InlineData(RefusalReason.Overloaded)]
-    public void Temporary_refusal_is_retried_on_the_same_leader(RefusalReason reason)
+    internal void Temporary_refusal_is_retried_on_the_same_leader(RefusalReason reason)
     {
         Proxy(ShortBackoff, _n1, _n2).Tell(new Add(3), TestActor);
         _n1.Refuse(_n1.Commands(), reason);
@@ -214,7 +214,7 @@ public sealed class RetryTests : ProxyTest
     [InlineData(RefusalReason.NotLeader, SmrRejection.NoLeader)]
     [InlineData(RefusalReason.Overloaded, SmrRejection.Overloaded)]
     [InlineData(RefusalReason.StorageStalled, SmrRejection.Unavailable)]
-    public void Command_refused_until_the_timeout_is_rejected(RefusalReason reason, SmrRejection rejection)
+    internal void Command_refused_until_the_timeout_is_rejected(RefusalReason reason, SmrRejection rejection)
     {
         Clock.Pause();
         var result = Client(Proxy(ShortTimeouts, _n1, _n2)).Execute<Total>(new Add(3));

@@ -66,7 +66,7 @@ public sealed class StartPacingTests
     [InlineData(RoleKind.Leader, 50, 350)]
     [InlineData(RoleKind.Leader, 500, 100)]
     [InlineData(RoleKind.Follower, 50, 100)]
-    public void Late_timer_extends_only_an_idle_leaders_interval_and_counts_towards_it(RoleKind role, int lateness, int interval)
+    internal void Late_timer_extends_only_an_idle_leaders_interval_and_counts_towards_it(RoleKind role, int lateness, int interval)
     {
         Tick(at: 0, role);
         Assert.Equal(Ms(interval), Tick(100 + lateness, role));
