@@ -1,5 +1,4 @@
 using Akka.Smr.Aggregates;
-using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Calls;
 
@@ -29,17 +28,4 @@ public static class SmrCallExtensions
         ArgumentNullException.ThrowIfNull(aggregate);
         return aggregate.AggregateContext.Current;
     }
-
-    // An overload of the protected method would make an application's cref="Refuse" ambiguous.
-
-    /// <summary>
-    /// Refuses the command with an object that the caller gets as <c>RefusalValue</c>. It is serialized like a reply, to at most 12 KiB.
-    /// Return <c>this.Refuse(value)</c> from a command or query handler.
-    /// </summary>
-    /// <typeparam name="TState">The type of the aggregate's state.</typeparam>
-    /// <param name="aggregate">The aggregate whose handler is running.</param>
-    /// <param name="value">Describes the refusal, such as a record or an enum value.</param>
-    /// <param name="reason">The message for the caller. By default, the name of the value's type, or of the enum value.</param>
-    public static Decision<TState> Refuse<TState>(this Aggregate<TState> aggregate, object value, string? reason = null) =>
-        new() { Refusal = CommandFailure.Of(value, reason) };
 }

@@ -130,8 +130,11 @@ public sealed class ReplicatedSystems : IAsyncDisposable
         }
     }
 
-    /// <inheritdoc cref="ReplicatedRegionExtensions.Leader" />
-    internal async Task<string> LeaderOf(string region, string id)
+    /// <summary>Waits until a node that is running and not isolated leads the shard of an aggregate, and returns its name.</summary>
+    /// <param name="region">The region's name.</param>
+    /// <param name="id">The aggregate's id.</param>
+    /// <exception cref="TimeoutException">The shard has no leader in time. There is none without a majority.</exception>
+    public async Task<string> Leader(string region, string id)
     {
         ArgumentException.ThrowIfNullOrEmpty(id);
         var (found, started) = (_regions.Named(region), Stopwatch.GetTimestamp());
@@ -155,8 +158,12 @@ public sealed class ReplicatedSystems : IAsyncDisposable
     /// <exception cref="SmrUnknownOutcomeException">It is unknown whether the message was executed.</exception>
     public Task<T> Ask<T>(object message) => Reachable()[0].RefOf(OnlyName).Ask<T>(message, _settings.Timeout);
 
-    /// <inheritdoc cref="ReplicatedRegionExtensions.Ask" />
-    internal Task<T> AskAggregate<T>(string region, string id, object message) =>
+    /// <summary>Like <see cref="Ask{T}(object)"/>, for an aggregate.</summary>
+    /// <typeparam name="T">The type of the reply.</typeparam>
+    /// <param name="region">The region's name.</param>
+    /// <param name="id">The aggregate's id.</param>
+    /// <param name="message">The command or query, without an envelope.</param>
+    public Task<T> Ask<T>(string region, string id, object message) =>
         Region(Reachable()[0].Name, region).Ask<T>(_regions.Named(region).Envelope(id, message), _settings.Timeout);
 
     /// <summary>

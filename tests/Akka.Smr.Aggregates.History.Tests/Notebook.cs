@@ -1,4 +1,3 @@
-using Akka.Smr.Calls;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.History.Tests;
@@ -51,7 +50,7 @@ internal sealed class Notebook : Aggregate<Pages>
         });
         Command<Quote>((state, _) => Reply(state.Last));
         Command<Complain>((state, _) => Refuse(state.Last));
-        Command<ComplainOf>((_, complaint) => this.Refuse(new Written(complaint.Text)));
+        Command<ComplainOf>((_, complaint) => Refuse(new Written(complaint.Text)));
         Command<Mail>((_, mail) =>
         {
             Effects.Run(mail);

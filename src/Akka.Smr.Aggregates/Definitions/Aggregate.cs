@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.StateMachines;
@@ -158,6 +159,15 @@ public abstract class Aggregate<TState> : AggregateBase
         ArgumentException.ThrowIfNullOrEmpty(reason);
         return new Decision<TState> { Refusal = new CommandFailure(reason) };
     }
+
+    /// <summary>
+    /// Like <see cref="Refuse(string)"/>, with an object that the caller gets as <c>RefusalValue</c>. It is serialized like a reply, to at
+    /// most 12 KiB.
+    /// </summary>
+    /// <param name="value">Describes the refusal, such as a record or an enum value.</param>
+    /// <param name="reason">The message for the caller. By default, the name of the value's type, or of the enum value.</param>
+    [SuppressMessage("Performance", "CA1822", Justification = "Applications call it as this.Refuse(value).")]
+    protected Decision<TState> Refuse(object value, string? reason = null) => new() { Refusal = CommandFailure.Of(value, reason) };
 
     /// <summary>
     /// Declares the previous version of the aggregate and how to convert its state. This class must have a

@@ -138,8 +138,13 @@ public sealed class AggregateTest
             : (null, rejection.Detail));
     }
 
-    /// <inheritdoc cref="AggregateTestExtensions.When" />
-    internal AggregateOutcome WhenCalled(object command, AggregateCallOptions options)
+    /// <summary>
+    /// Like <see cref="When(object)"/>, but runs the command as <see cref="AggregateClient"/> sends it, with an expected version, a key or
+    /// metadata.
+    /// </summary>
+    /// <param name="command">The command.</param>
+    /// <param name="options">The options of the call.</param>
+    public AggregateOutcome When(object command, AggregateCallOptions options)
     {
         ArgumentNullException.ThrowIfNull(command);
         ArgumentNullException.ThrowIfNull(options);

@@ -20,12 +20,8 @@ internal static class HarmlessSinks
         method = method.ReducedFrom ?? method;
         if (method.MethodKind == MethodKind.Constructor)
             return method.ContainingType.IsOrDerivesFrom("System.Exception");
-        if (method is { Name: "Fail", ContainingType.Name: "StateMachineBase" or "SmrRefusalExtensions" }
-            or { Name: "Refuse", ContainingType.Name: "Aggregate" or "SmrCallExtensions" })
-        {
+        if (method is { Name: "Fail", ContainingType.Name: "StateMachineBase" } or { Name: "Refuse", ContainingType.Name: "Aggregate" })
             return true;
-        }
-
         return IsOutputType(method.ContainingType) || (method.IsStatic && method.Parameters.Any(parameter => IsOutputType(parameter.Type)));
     }
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.ComponentModel;
+using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Runtime.Platforms;
@@ -102,6 +103,15 @@ public abstract class StateMachineBase : ActorBase
         ArgumentException.ThrowIfNullOrEmpty(reason);
         return new CommandFailure(reason);
     }
+
+    /// <summary>
+    /// Like <see cref="Fail(string)"/>, with an object that the caller gets as <see cref="SmrResult{T}.RefusalValue"/>. It is serialized
+    /// like a reply, to at most 12 KiB.
+    /// </summary>
+    /// <param name="value">Describes the refusal, such as a record or an enum value.</param>
+    /// <param name="reason">The text for the caller. By default, the name of the value's type, or of the enum value.</param>
+    [SuppressMessage("Performance", "CA1822", Justification = "Applications call it as this.Fail(value).")]
+    protected object Fail(object value, string? reason = null) => CommandFailure.Of(value, reason);
 
     private protected void DeclareDigest(Action<IBufferWriter<byte>> write)
     {

@@ -15,7 +15,7 @@ public sealed class Profile : Aggregate<ProfileState>
     public Profile()
     {
         Command<SetName>((_, c) => Persist(new NameSet(c.Name)));
-        Command<SetBio>((_, c) => this.Current().Exists ? Persist(new BioSet(c.Text)) : this.Refuse(new NoProfile()));
+        Command<SetBio>((_, c) => this.Current().Exists ? Persist(new BioSet(c.Text)) : Refuse(new NoProfile()));
         Event<NameSet>((state, e) => state with { Name = e.Name });
         Event<BioSet>((state, e) => state with { Bio = e.Text });
         Query<GetProfile>(state => state);

@@ -16,7 +16,7 @@ public sealed class Reservation : Aggregate<Holder>
     public Reservation()
     {
         Command<Claim>((state, c) =>
-            state.Owner is null ? Persist(new Claimed(c.Owner)) : state.Owner == c.Owner ? Reply(null) : this.Refuse(new Taken()));
+            state.Owner is null ? Persist(new Claimed(c.Owner)) : state.Owner == c.Owner ? Reply(null) : Refuse(new Taken()));
         Command<Free>((state, c) => state.Owner == c.Owner ? Persist(new Freed()).End() : Reply(null));
         Event<Claimed>((_, e) => new Holder(e.Owner));
         Event<Freed>((_, _) => new Holder(null));

@@ -1,5 +1,4 @@
 using Akka.Smr.Aggregates;
-using Akka.Smr.Calls;
 
 namespace SmrApp;
 
@@ -22,7 +21,7 @@ public sealed class Account : Aggregate<Balance>
         Command<Deposit>((_, deposit) => Persist(new Deposited(deposit.Amount)).Reply(balance => balance));
         Command<Withdraw>((before, withdraw) => withdraw.Amount <= before.Value
             ? Persist(new Withdrawn(withdraw.Amount)).Reply(balance => balance)
-            : this.Refuse(new InsufficientFunds(before.Value), $"There are only {before.Value} in the account."));
+            : Refuse(new InsufficientFunds(before.Value), $"There are only {before.Value} in the account."));
         Event<Deposited>((balance, deposited) => new Balance(balance.Value + deposited.Amount));
         Event<Withdrawn>((balance, withdrawn) => new Balance(balance.Value - withdrawn.Amount));
         Query<GetBalance>(balance => balance);
