@@ -1,4 +1,5 @@
 using System.Text;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates.Model;
 
@@ -27,10 +28,8 @@ internal static class Slices
     /// <inheritdoc cref="Of(string)" />
     public static int Of(ReadOnlySpan<byte> bytes)
     {
-        // 64-bit FNV-1a, followed by the MurmurHash3 finalizer so that every byte affects the low bits.
-        var hash = 14695981039346656037UL;
-        foreach (var b in bytes)
-            hash = (hash ^ b) * 1099511628211UL;
+        // The MurmurHash3 finalizer lets every byte affect the low bits.
+        var hash = Fnv.Hash64(bytes);
         hash = (hash ^ (hash >> 33)) * 0xFF51AFD7ED558CCDUL;
         hash = (hash ^ (hash >> 33)) * 0xC4CEB9FE1A85EC53UL;
         return (int)((hash ^ (hash >> 33)) % Count);

@@ -1,3 +1,5 @@
+using Akka.Smr.Runtime;
+
 namespace Akka.Smr.Coordination.Services;
 
 /// <summary>Sorts service instances in the order in which a node should prefer them.</summary>
@@ -16,14 +18,10 @@ internal sealed class LocalityOrder(string node, string zone)
         _ => 2,
     };
 
-    // FNV-1a over the node address and the id. Without the final mixing step, similar ids would sort the same way on all nodes.
+    // Without the final mixing step, similar ids would sort the same way on all nodes.
     private uint TieBreakHash(string id)
     {
-        var hash = 2166136261u;
-        foreach (var character in node)
-            hash = (hash ^ character) * 16777619;
-        foreach (var character in id)
-            hash = (hash ^ character) * 16777619;
+        var hash = Fnv.Hash32(id, Fnv.Hash32(node));
         hash = (hash ^ (hash >> 16)) * 0x85ebca6b;
         return hash ^ (hash >> 13);
     }

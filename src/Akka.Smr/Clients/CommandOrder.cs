@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Akka.Smr.Raft.Sessions;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Clients;
 
@@ -16,13 +17,7 @@ internal sealed class CommandOrder(long sender)
     public long Epoch { get; set; }
 
     /// <summary>Returns the lane of an entity. Entities with the same hash share their order, which only costs time.</summary>
-    public static uint LaneOf(string entity)
-    {
-        var hash = 2166136261;
-        foreach (var character in entity)
-            hash = (hash ^ character) * 16777619;
-        return hash;
-    }
+    public static uint LaneOf(string entity) => Fnv.Hash32(entity);
 
     /// <summary>Appends a request to a lane. Requests must be added in the order of their arrival.</summary>
     public void Add(PendingRequest request, uint lane)

@@ -14,7 +14,7 @@ internal sealed class PackageSection(string path, Config reference)
     /// <summary>Returns the section over its defaults. Throws a <see cref="ConfigurationException"/> for an unknown key.</summary>
     public SettingsReader Read(Config config)
     {
-        var whole = ByteOrderMark.Over(config, reference);
+        var whole = config.SafeWithFallback(reference);
         KnownKeys.Check(whole, reference, path);
         return new SettingsReader(whole.GetConfig(path), path);
     }

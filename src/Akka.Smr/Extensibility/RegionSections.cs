@@ -25,7 +25,7 @@ internal static class RegionSections
     public static (SettingsReader Section, GroupSettings Groups, string RestoreFrom, DateTimeOffset? RestoreAt) Read(
         string name, Config config, Config reference)
     {
-        var whole = ByteOrderMark.Over(ByteOrderMark.Over(config, reference), SmrSettings.Reference);
+        var whole = config.SafeWithFallback(reference).SafeWithFallback(SmrSettings.Reference);
         CheckKeys(whole, reference);
 
         // The region's own section, if there is one, overrides the defaults for all regions.

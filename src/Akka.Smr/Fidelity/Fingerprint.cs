@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Numerics;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Fidelity;
 
@@ -51,10 +52,10 @@ internal static class Fingerprint
     /// <summary>Returns the hash of all characters of a text.</summary>
     public static ulong OfText(ReadOnlySpan<char> text)
     {
-        // FNV-1a. UTF-8 turns half of a surrogate pair into the replacement character, so all surrogates count as that.
+        // UTF-8 turns half of a surrogate pair into the replacement character, so all surrogates count as that.
         var hash = 0UL;
         foreach (var character in text)
-            hash = (hash ^ (char.IsSurrogate(character) ? '\uFFFD' : character)) * 0x100000001B3;
+            hash = Fnv.Add(hash, char.IsSurrogate(character) ? '\uFFFD' : character);
         return Mix(hash);
     }
 

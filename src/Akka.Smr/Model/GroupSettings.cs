@@ -352,7 +352,7 @@ public sealed record GroupSettings
     /// value is malformed or a key is unknown.
     /// </summary>
     public static GroupSettings Create(string name, Config config) =>
-        GroupSettingsParser.Read(name, ByteOrderMark.Over(config, SmrSettings.Reference));
+        GroupSettingsParser.Read(name, config.SafeWithFallback(SmrSettings.Reference));
 
     /// <summary>
     /// If true, the group's ref keeps serving while its node leaves, until the actor system terminates. Other groups start rejecting

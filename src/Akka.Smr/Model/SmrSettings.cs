@@ -101,7 +101,7 @@ public sealed record SmrSettings
     /// </summary>
     public static SmrSettings Create(Config config)
     {
-        var whole = ByteOrderMark.Over(config, Reference);
+        var whole = config.SafeWithFallback(Reference);
         KnownKeys.Check(whole);
         FeatureLevelHold.CheckPlace(whole);
         var reader = new SettingsReader(whole.GetConfig("akka.smr"), "akka.smr");
@@ -135,7 +135,7 @@ public sealed record SmrSettings
 
     /// <summary>Returns true if this node reads a reply or an event without a comparer that it lacks.</summary>
     internal static bool ToleratesUnknownComparers(Config config) =>
-        "warn".Equals(ByteOrderMark.Recover(config).GetString("akka.smr.group.lossy-state"), StringComparison.OrdinalIgnoreCase);
+        "warn".Equals(config.GetString("akka.smr.group.lossy-state"), StringComparison.OrdinalIgnoreCase);
 
     private static ClusterBackupSettings ReadBackup(SettingsReader reader) => new()
     {

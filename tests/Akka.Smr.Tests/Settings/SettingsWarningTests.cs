@@ -17,27 +17,26 @@ public sealed class SettingsWarningTests() : ActorSystemTest(Settings)
         akka.scheduler.implementation = "Akka.Smr.Tests.Groups.ManualScheduler, Akka.Smr.Tests"
         akka.smr {
           pulse-timeout = 2000
+          hand-over-timeout = 5
           group { raft.sleep-after = 0, trim-records = 500, max-batch-bytes = 4096 }
           groups { Accounts.request-timeout = 5000, "a.b".retry-interval = 100, started.request-timeout = 5 s }
           regions { Orders.shards = 2, carts.shards = 2 }
         }
-        """).WithFallback("\uFEFFakka { remote.dot-netty.tcp.port = 4051, smr.hand-over-timeout = 5 }");
+        """);
 
     [Fact]
-    public void Nonzero_durations_without_a_unit_and_settings_lost_to_a_byte_order_mark_are_reported()
+    public void Nonzero_durations_without_a_unit_are_reported()
     {
         Sys.EventStream.Subscribe(TestActor, typeof(Warning));
 
         Smr.Get(Sys);
 
-        var warnings = Warnings();
-        Assert.Contains("byte order mark, so Akka.NET ignores these settings of its first block: remote.", warnings[0]);
         Assert.Equal(
             [
                 "akka.smr.groups.\"a.b\".retry-interval = 100", "akka.smr.groups.Accounts.request-timeout = 5000",
                 "akka.smr.hand-over-timeout = 5", "akka.smr.pulse-timeout = 2000",
             ],
-            warnings.Skip(1).Select(warning => warning.Split(" has no unit")[0]).Order(StringComparer.Ordinal));
+            Warnings().Select(warning => warning.Split(" has no unit")[0]).Order(StringComparer.Ordinal));
     }
 
     [Fact]

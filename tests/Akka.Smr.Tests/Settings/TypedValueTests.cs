@@ -1,3 +1,4 @@
+using System.Text;
 using Akka.Configuration;
 using Akka.Smr.Model.Settings;
 using Xunit;
@@ -72,15 +73,20 @@ public sealed class TypedValueTests
     }
 
     [Theory]
-    [InlineData("\uFEFFakka { smr.group { read = local, trim-records = 7 } }")]
-    [InlineData("\uFEFF# comment\nakka { smr.group { read = local, trim-records = 7 } }")]
-    public void Settings_after_a_byte_order_mark_replace_defaults_but_not_overrides(string text)
+    [InlineData("utf-8", "")]
+    [InlineData("utf-8", "# comment\r\n")]
+    [InlineData("utf-16", "")]
+    public void File_with_a_byte_order_mark_is_read_like_one_without(string encoding, string comment)
     {
-        var config =
-            ConfigurationFactory.ParseString("akka.smr.group.trim-records = 9").WithFallback(text).WithFallback(SmrSettings.Reference);
+        using var folder = new TemporaryFolder();
+        var file = Path.Combine(folder.Path, "app.conf");
+        var text = comment + "akka { smr.group { read = local, trim-records = 7 } }";
+        File.WriteAllBytes(file, Encoding.GetEncoding(encoding).GetBytes($"\uFEFF{text}"));
+        var expected = GroupSettings.Create("g", text);
 
-        var settings = GroupSettings.Create("g", config);
-        Assert.Equal((ReadConsistency.Local, 9), (settings.Read, settings.TrimRecords));
+        Assert.True(expected.IsSameAs(GroupSettings.Create("g", SmrConfig.Parse(File.ReadAllText(file)))));
+        Assert.True(expected.IsSameAs(GroupSettings.Create("g", ConfigurationFactory.ParseString(File.ReadAllText(file)))));
+        Assert.Equal(7, expected.TrimRecords);
     }
 
     [Fact]

@@ -31,9 +31,6 @@ public sealed class FeatureLevelTests
     public void Application_may_have_a_key_of_the_same_name() =>
         Assert.Equal(7, Read("shop.hold-feature-level = 7\nakka.smr-upgrade.hold-feature-level = ${shop.hold-feature-level}"));
 
-    [Fact]
-    public void Hold_is_not_lost_after_a_byte_order_mark() => Assert.Equal(7, Read("\uFEFFakka { smr-upgrade.hold-feature-level = 7 }"));
-
     [Theory]
     [InlineData("akka.smr-upgrade.hold-feature-level = on", "as in \"1.4.0\", or off")]
     [InlineData("akka.smr-upgrade.hold-feature-level = 1.1.0", "only the levels from 7 (1.2.0) to 10 (2.0.0)")]

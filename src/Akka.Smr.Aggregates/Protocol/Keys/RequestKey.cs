@@ -4,6 +4,7 @@ using System.Text;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates.Protocol.Keys;
 
@@ -64,15 +65,9 @@ internal sealed record RequestKey(UInt128 Id, RequestFingerprint Fingerprint)
 
     public static ulong SubjectOf(string region, string id) => SubjectOf($"{region}|{id}");
 
-    /// <summary>Returns the hash by which a purge recognizes an aggregate. A collision only removes another reply.</summary>
-    public static ulong SubjectOf(string persistenceId)
-    {
-        // 64-bit FNV-1a, never zero.
-        var hash = 14695981039346656037UL;
-        foreach (var character in persistenceId.AsSpan(0, Math.Min(persistenceId.Length, SubjectCharacters)))
-            hash = (hash ^ character) * 1099511628211UL;
-        return Math.Max(hash, 1);
-    }
+    /// <summary>Returns the nonzero hash by which a purge recognizes an aggregate. A collision only removes another reply.</summary>
+    public static ulong SubjectOf(string persistenceId) =>
+        Math.Max(Fnv.Hash64(persistenceId.AsSpan(0, Math.Min(persistenceId.Length, SubjectCharacters))), 1);
 
     public static UInt128 ReadId(ReadOnlyMemory<byte> bytes) => bytes.Length == IdBytes
         ? BinaryPrimitives.ReadUInt128BigEndian(bytes.Span)

@@ -21,7 +21,6 @@ internal static class FeatureLevelHold
     /// <summary>Returns the held level, or zero. Throws <see cref="ConfigurationException"/> for an unknown key or level.</summary>
     public static int Read(Config config)
     {
-        config = ByteOrderMark.Recover(config);
         if (!config.HasPath(Section))
             return 0;
         KnownKeys.Check(config, SmrSettings.Reference, Section);

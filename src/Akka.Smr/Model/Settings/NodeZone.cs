@@ -13,7 +13,7 @@ internal static class NodeZone
     /// <param name="rolePrefix">Replaces <c>akka.smr.zone-role</c>.</param>
     public static string Of(ExtendedActorSystem system, string? rolePrefix = null)
     {
-        var config = ByteOrderMark.Recover(system.Settings.Config);
+        var config = system.Settings.Config;
         var zone = config.GetString("akka.smr.zone", "") ?? "";
         var prefix = rolePrefix ?? config.GetString("akka.smr.zone-role", DefaultRolePrefix) ?? "";
         if (zone.Length > 0 || prefix.Length == 0 || !BootstrapValidator.IsInCluster(system))

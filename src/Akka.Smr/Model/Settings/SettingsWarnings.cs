@@ -38,8 +38,6 @@ internal static class SettingsWarnings
     /// <summary>Logs the warnings about <c>akka.smr</c> and the sections of its groups.</summary>
     public static void Log(ActorSystem system)
     {
-        if (ByteOrderMark.Warning(system.Settings.Config) is { } ignored)
-            system.Log.Warning("{0}", ignored);
         foreach (var warning in Attached(system.Settings.Config))
             system.Log.Warning("{0}", warning);
         Log(system, "akka.smr", SmrSettings.Reference.GetValue("akka.smr"));
@@ -53,8 +51,7 @@ internal static class SettingsWarnings
     /// <param name="reference">The section's defaults. A key is a duration if its default is one.</param>
     public static void Log(ActorSystem system, string path, HoconValue reference)
     {
-        var whole = ByteOrderMark.Recover(system.Settings.Config);
-        foreach (var warning in DurationsWithoutUnit(whole.GetValue(path), reference, path))
+        foreach (var warning in DurationsWithoutUnit(system.Settings.Config.GetValue(path), reference, path))
             system.Log.Warning("{0}", warning);
     }
 
@@ -102,8 +99,7 @@ internal static class SettingsWarnings
     }
 
     private static IEnumerable<string> Sections(Config config, string parent) =>
-        ByteOrderMark.Recover(config).GetValue(parent)?.GetObject()?.Items.Keys.Order(StringComparer.Ordinal)
-        ?? Enumerable.Empty<string>();
+        config.GetValue(parent)?.GetObject()?.Items.Keys.Order(StringComparer.Ordinal) ?? Enumerable.Empty<string>();
 
     private static string Quoted(string name) => name.Contains('.', StringComparison.Ordinal) ? $"\"{name}\"" : name;
 }

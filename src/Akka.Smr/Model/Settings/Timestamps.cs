@@ -4,7 +4,7 @@ using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Model.Settings;
 
-/// <summary>Reads times as logs, databases and file names print them, and shows them in one form.</summary>
+/// <summary>Reads times with the parser of .NET, also from the names of backups, and shows them in one form.</summary>
 [ExtensionApi]
 internal static partial class Timestamps
 {
@@ -12,81 +12,47 @@ internal static partial class Timestamps
 
     private const string Utc = "yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'";
 
-    private const string Year = "(?<year>[0-9]{4})";
-    private const string Day = "(?<day>[0-9]{1,2})";
-    private const string MonthName = "(?<month>jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*";
-    private const string Weekday = "((mon|tue|wed|thu|fri|sat|sun)[a-z]*,? )?";
+    // With this style, only a time without an offset keeps the kind Unspecified.
+    private const DateTimeStyles Style = DateTimeStyles.AdjustToUniversal | DateTimeStyles.AllowWhiteSpaces;
 
-    private const string Date =
-        $"({Year}[-/.](?<month>[0-9]{{1,2}})[-/.]{Day}|{Year}(?<month>[0-9]{{2}})(?<day>[0-9]{{2}})" +
-        $"|{Day}[-/ ]{MonthName}[-/ ]{Year}|{MonthName} {Day},? {Year}|{Day}[-/.](?<either>[0-9]{{1,2}})[-/.]{Year})";
+    // The basic format of ISO 8601, which .NET reads only by an exact pattern. A segment's name has no point before the milliseconds.
+    private static readonly string[] BasicFormats = ["yyyyMMdd'T'HHmmss.FFFFFFFK", "yyyyMMdd'T'HHmmssfffK", "yyyyMMdd'T'HHmmK"];
 
-    // A file name has hyphens or nothing in place of the colons. That of an archive's segment has no point before the milliseconds.
-    private const string Clock =
-        "((?<hour>[0-9]{1,2}):(?<minute>[0-9]{2})(:(?<second>[0-9]{2})([.,](?<fraction>[0-9]*))?)?( ?(?<half>[ap])m\\b)?" +
-        "|(?<hour>[0-9]{2})-(?<minute>[0-9]{2})-(?<second>[0-9]{2})([.,](?<fraction>[0-9]+)|[-_](?<fraction>([0-9]{3})+))?" +
-        "|(?<hour>[0-9]{2})(?<minute>[0-9]{2})((?<second>[0-9]{2})([.,]?(?<fraction>[0-9]+)|[-_](?<fraction>([0-9]{3})+))?)?)";
-
-    // Go, Java and JavaScript print the name of the zone after the offset. Go may add a reading of the monotonic clock.
-    private const string Zone =
-        "( ?(utc|gmt)?(?<sign>[-+])(?<hours>[0-9]{1,2})(:?(?<minutes>[0-9]{2}))?" +
-        "( [a-z]{2,5}| \\k<sign>\\k<hours>\\k<minutes>?| \\([a-z ]+\\))?( m=[-+][0-9.]+)?| ?(?<zone>[a-z][a-z/_]*))?";
+    private static readonly DateTimeFormatInfo DayFirst = DateTimeFormatInfo.ReadOnly(new() { ShortDatePattern = "dd/MM/yyyy" });
 
     /// <summary>Returns null unless the text names exactly one instant. A time without an offset would depend on the node's zone.</summary>
-    public static DateTimeOffset? Parse(string text) => Read(text).Time;
+    public static DateTimeOffset? Parse(string text) => Readings(text) is [{ Kind: DateTimeKind.Utc } time] ? time : null;
 
-    /// <summary>Returns a sentence, with a leading space, that says why a time is ambiguous or impossible; otherwise nothing.</summary>
-    public static string Explain(string text) => Read(text).Problem is { } problem ? $" {problem}" : "";
+    /// <summary>Returns a sentence, with a leading space, that says why a time is ambiguous; otherwise nothing.</summary>
+    public static string Explain(string text) => Readings(text) switch
+    {
+        [var one, var other] => $" Either {one.Month} or {other.Month} could be the month. Start with the year.",
+        [{ Kind: DateTimeKind.Unspecified }] =>
+            " It has no offset, so it is a different instant in each time zone. Add Z for UTC, or an offset such as +01:00.",
+        _ => "",
+    };
 
     public static string Show(DateTimeOffset time) => time.UtcDateTime.ToString(Utc, CultureInfo.InvariantCulture);
 
-    private static (DateTimeOffset? Time, string? Problem) Read(string text)
+    /// <summary>Returns the distinct results of reading the month first and the day first.</summary>
+    private static DateTime[] Readings(string text)
     {
-        text = string.Join(' ', ValueText.Trim(text).Trim('"', '\'', '[', ']').Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
-        text = FileName().Match(text) is { Success: true } file ? file.Groups[1].Value : text.Replace('\u2212', '-');
-        if (Time().Match(text) is not { Success: true, Groups: var parts })
-            return (null, text.Length > 8 && text.All(char.IsAsciiDigit) ? "A number has neither a unit nor an offset." : null);
-
-        var (day, either) = (Number("day"), Number("either"));
-        if (!parts["hour"].Success)
-            return (null, "It has no time of day.");
-        if (either is > 0 and <= 12 && day <= 12 && day != either)
-            return (null, $"Either {day} or {either} could be the month. Start with the year.");
-        if (!parts["sign"].Success && !parts["zone"].Success)
-            return (null, "It has no offset, so it is a different instant in each time zone. Add Z for UTC, or an offset such as +01:00.");
-        if (Counter().Match(text) is { Success: true } counter)
-            return (null, $"Its end, {counter.Groups[1].Value}, may be a counter. Replace it with Z for UTC, or an offset such as -05:00.");
-        if (parts["zone"].Value.ToUpperInvariant() is not ("" or "Z" or "UTC" or "GMT"))
-            return (null, $"The name {parts["zone"].Value} can stand for several offsets. Replace it with an offset such as +01:00.");
-
-        (var month, day) = parts["either"].Success ? (Math.Min(day, either), Math.Max(day, either)) : (Month(parts["month"].Value), day);
-        var hour = parts["half"].Success && Number("hour") <= 12
-            ? (Number("hour") % 12) + (parts["half"].Value is "p" or "P" ? 12 : 0)
-            : Number("hour");
-        var offset = parts["sign"].Success ? $"{parts["sign"].Value}{Number("hours"):d2}:{Number("minutes"):d2}" : "+00:00";
-        var fraction = parts["fraction"].Value.PadRight(7, '0')[..7];
-        var standard = $"{Number("year"):d4}-{month:d2}-{day:d2}T{hour:d2}:{Number("minute"):d2}:{Number("second"):d2}.{fraction}{offset}";
-        return DateTimeOffset.TryParseExact(standard, "O", CultureInfo.InvariantCulture, DateTimeStyles.None, out var time)
-            ? (time, null)
-            : (null, "Its date, time of day or offset does not exist.");
-
-        int Number(string name) => parts[name].Success ? int.Parse(parts[name].ValueSpan, CultureInfo.InvariantCulture) : 0;
+        text = ValueText.Trim(text);
+        text = FileName().Match(text) is { Success: true } file
+            ? file.Groups[1].Value
+            : text.Replace("UTC", "Z", StringComparison.OrdinalIgnoreCase);
+        return [.. new[] { Read(text, DateTimeFormatInfo.InvariantInfo), Read(text, DayFirst) }.OfType<DateTime>().Distinct()];
     }
 
-    private static int Month(string text) => int.TryParse(text, CultureInfo.InvariantCulture, out var number)
-        ? number
-        : 1 + Array.FindIndex(
-            DateTimeFormatInfo.InvariantInfo.AbbreviatedMonthNames, name => name.Equals(text, StringComparison.OrdinalIgnoreCase));
+    private static DateTime? Read(string text, DateTimeFormatInfo order) =>
+        DateTime.TryParseExact(text, BasicFormats, order, Style, out var time)
+        || (YearAndClock().IsMatch(text) && DateTime.TryParse(text, order, Style, out time))
+            ? time
+            : null;
 
-    // The second form is that of the programs date and git. The closing bracket after a zone's name has been trimmed.
-    [GeneratedRegex(
-        $"^{Weekday}({Date}((,? |[t_:-]){Clock}{Zone}(\\[[a-z/_]+)?)?|{MonthName} {Day} {Clock}({Zone} {Year}| {Year}{Zone}))$",
-        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
-    private static partial Regex Time();
-
-    // A number after the time in a file name, unless it has the form of -0500, or the whole text is in the basic format of ISO 8601.
-    [GeneratedRegex("^(?![0-9]{8}T[0-9.,]+-[0-9]{2}$)[^:]*[0-9](-(?![0-9]{2}[03]0$)[0-9]+)$")]
-    private static partial Regex Counter();
+    // The parser would take a missing year or date from the node's clock.
+    [GeneratedRegex(@"\d{4}.*[\sTt]\d\d?:\d\d")]
+    private static partial Regex YearAndClock();
 
     [GeneratedRegex(@"-([0-9]{8}T[0-9]{6,9}Z)[^/\\]*\.(?:backup|segment)$")]
     private static partial Regex FileName();

@@ -44,7 +44,7 @@ internal sealed class RestoreAudit : IExtension
     /// <param name="config">The configuration of the actor system.</param>
     public RestoreAudit(Config config)
     {
-        var smr = ByteOrderMark.Recover(config).GetValue("akka.smr");
+        var smr = config.GetValue("akka.smr");
         _groupDefaults = smr?.GetChildObject("group");
         var sections = Sections(smr, "groups", isRegion: false).Concat(Sections(smr, "regions", isRegion: true))
             .Append((Target: new RestoreTarget("", IsRegion: true), Values: smr?.GetChildObject("region")));

@@ -1,3 +1,5 @@
+using Akka.Smr.Runtime;
+
 namespace Akka.Smr.Protocol.Records;
 
 /// <summary>
@@ -11,8 +13,5 @@ internal readonly record struct ZeroMember(uint Subject, uint Name)
     public const int Bytes = 2 * sizeof(uint);
 
     /// <summary>Hashes the names. Receipts store the result, so the algorithm cannot change.</summary>
-    public static ZeroMember Of(string subject, string? name) => new(HashOf(subject), name is null ? 0 : HashOf(name));
-
-    // FNV-1a over the UTF-16 units.
-    private static uint HashOf(string text) => text.Aggregate(2166136261, static (hash, unit) => (hash ^ unit) * 16777619);
+    public static ZeroMember Of(string subject, string? name) => new(Fnv.Hash32(subject), name is null ? 0 : Fnv.Hash32(name));
 }

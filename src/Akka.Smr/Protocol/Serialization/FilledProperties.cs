@@ -3,6 +3,7 @@ using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Runtime;
 using Newtonsoft.Json.Converters;
 using Newtonsoft.Json.Serialization;
 
@@ -109,7 +110,7 @@ internal sealed class FilledProperties(IContractResolver contracts)
         ];
         return new Shape
         {
-            Name = RequestMark.Hash(type.ToString()),
+            Name = Fnv.Hash32(type.ToString()),
             Properties = properties,
             MayRecur = !type.IsValueType && Array.Exists(properties, static property => !property.IsScalar),
 

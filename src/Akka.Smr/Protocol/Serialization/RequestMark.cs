@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Protocol.Serialization;
 
@@ -37,14 +38,5 @@ internal readonly record struct RequestMark(ReadOnlyMemory<byte> Bytes)
     public static ulong IdOf(uint place, uint name) => ((ulong)place << 32) | name;
 
     /// <summary>Returns true if an id may stand for a property with this stored name.</summary>
-    public static bool HasName(ulong property, string name) => property == AnyProperty || (uint)property == Hash(name);
-
-    /// <summary>Returns the 32-bit FNV-1a hash of a text's UTF-16 units.</summary>
-    public static uint Hash(string text)
-    {
-        var hash = 2166136261;
-        foreach (var unit in text)
-            hash = unchecked((hash ^ unit) * 16777619);
-        return hash;
-    }
+    public static bool HasName(ulong property, string name) => property == AnyProperty || (uint)property == Fnv.Hash32(name);
 }

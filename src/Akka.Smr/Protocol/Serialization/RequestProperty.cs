@@ -2,6 +2,7 @@ using System.Collections;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Runtime;
 using Newtonsoft.Json.Serialization;
 
 namespace Akka.Smr.Protocol.Serialization;
@@ -23,7 +24,7 @@ internal sealed class RequestProperty
         var isConstructed = contract.CreatorParameters.Count > 0 && contract is { OverrideCreator: not null } or { DefaultCreator: null };
         var parameter = isConstructed ? contract.CreatorParameters.GetClosestMatchProperty(property.PropertyName!) : null;
         _property = property;
-        Name = RequestMark.Hash(property.PropertyName!);
+        Name = Fnv.Hash32(property.PropertyName!);
         MayBeDropped = HasAttribute(property) || HasAttribute(parameter) || HasAttributeInConstructor(sample.GetType(), property);
 
         // The defaults of a struct's parameters are applied after its creation, which StaysDefault cannot see.

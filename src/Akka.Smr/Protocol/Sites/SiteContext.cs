@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Runtime;
 
@@ -20,7 +21,7 @@ internal sealed class SiteContext : IExtension
     private SiteContext(ExtendedActorSystem system)
     {
         _system = system;
-        Settings = SiteSettingsParser.Read(ByteOrderMark.Over(system.Settings.Config, SmrSettings.Reference));
+        Settings = SiteSettingsParser.Read(system.Settings.Config.SafeWithFallback(SmrSettings.Reference));
         _view = Settings.IsEnabled ? new SiteView(SiteRole.Starting, SiteRecord.Initial(Settings.InitialPrimary)) : SiteView.None;
         Lease = Settings.IsEnabled ? new SiteLease(this, system) : null;
     }

@@ -14,10 +14,8 @@ internal static class MemberNames
     /// <summary>Returns the member's id, which is positive and depends only on the name.</summary>
     public static MemberId IdOf(string name)
     {
-        // FNV-1a with a final multiplication, so that a difference in the last character affects all bits.
-        var hash = 14695981039346656037UL;
-        foreach (var b in Encoding.UTF8.GetBytes(name))
-            hash = (hash ^ b) * 1099511628211UL;
+        // The final multiplication lets a difference in the last character affect all bits.
+        var hash = Fnv.Hash64(Encoding.UTF8.GetBytes(name));
         hash ^= hash >> 32;
         hash *= 0x9E3779B97F4A7C15UL;
         var id = (long)(hash >> 1);

@@ -24,10 +24,7 @@ internal sealed class RandomSource
     /// <summary>Creates a generator from a text seed.</summary>
     public static RandomSource FromSeed(string seed)
     {
-        // FNV-1a over the text.
-        var state = 14695981039346656037UL;
-        foreach (var b in Encoding.UTF8.GetBytes(seed))
-            state = (state ^ b) * 1099511628211UL;
+        var state = Fnv.Hash64(Encoding.UTF8.GetBytes(seed));
         return new RandomSource(Xoshiro.From(ref state));
     }
 

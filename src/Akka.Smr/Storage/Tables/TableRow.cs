@@ -43,16 +43,7 @@ internal readonly record struct TableRow(byte[] Key, byte[] Stored)
     public int Version => BinaryPrimitives.ReadInt32LittleEndian(Stored.AsSpan(sizeof(uint) + sizeof(long)));
 
     /// <summary>The row's contribution to the digest. It leaves out the value, whose JSON may differ between replicas.</summary>
-    public ulong Hash
-    {
-        get
-        {
-            var hash = 14695981039346656037UL;
-            foreach (var one in Key)
-                hash = (hash ^ one) * 1099511628211UL;
-            return Mix(Mix(hash) + BinaryPrimitives.ReadUInt64LittleEndian(Stored.AsSpan(sizeof(uint))));
-        }
-    }
+    public ulong Hash => Mix(Mix(Fnv.Hash64(Key)) + BinaryPrimitives.ReadUInt64LittleEndian(Stored.AsSpan(sizeof(uint))));
 
     public static TableRow Removal(byte[] key) => new(key, []);
 
