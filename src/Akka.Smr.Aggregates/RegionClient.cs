@@ -83,7 +83,7 @@ public sealed class RegionClient
     public Task<SmrResult<RegionPlan>> Move(int group, string from, string to, CancellationToken cancellationToken = default) =>
         Execute(new MoveMember(group, from, to), cancellationToken);
 
-    /// <summary>Returns the size and load of each shard as last measured; see <see cref="GrowthSettings.WeighInterval"/>.</summary>
+    /// <summary>Returns the size and load of each shard as last measured; see the setting <c>growth.weigh-interval</c>.</summary>
     /// <param name="cancellationToken">Cancels the wait.</param>
     public Task<SmrResult<RegionLoad>> GetLoad(CancellationToken cancellationToken = default) =>
         _coordinator.Query<RegionLoad>(new ShowLoad(), cancellationToken: cancellationToken);
@@ -144,7 +144,7 @@ public sealed class RegionClient
     /// Writes a backup of all shards to one file, with their aggregates, sessions, timers, effects and events, while the region keeps
     /// running. The backup is one consistent cut, also during a split or merge: it has every command that was acknowledged before the call,
     /// and if it has a command, it has all that were acknowledged before that one was sent. New commands wait briefly while the cut is
-    /// fixed; see <see cref="BackupSettings.MaxPause"/>. Restore the file with <see cref="RegionSettings.RestoreFrom"/>.
+    /// fixed; see the setting <c>backup.max-pause</c>. Restore the file with <see cref="RegionSettings.RestoreFrom"/>.
     /// The file also holds, in the same cut, the journal of the region's history, the other regions of this node that use that journal, and
     /// every region that has shared a transaction with one of them. Each is restored from this file under its own name.
     /// </summary>

@@ -24,7 +24,7 @@ public class MistakeTests
         Assert.Contains("may be in memory", Assert.Throws<ConfigurationException>(() => nodes.Start("n1")).Message);
 
         await nodes.Stop("n1");
-        nodes.Adjust = static settings => settings with { Group = settings.Group with { AllowVolatileJournal = true } };
+        nodes.Overrides += "\nakka.smr.region.group.allow-volatile-journal = on";
         nodes.Start("n1");
     }
 

@@ -2,8 +2,9 @@ namespace Akka.Smr.Aggregates;
 
 /// <summary>
 /// Controls automatic shard splits and merges: the <c>growth</c> section. The settings of the node that reported last apply.
+/// The plan stores them as JSON, so the properties must stay public.
 /// </summary>
-public sealed record GrowthSettings
+internal sealed record GrowthSettings
 {
     internal const long DefaultSplitBytes = 64L << 20;
     internal const long LargeSplitBytes = 512L << 20;

@@ -49,7 +49,7 @@ public sealed record RegionSettings
     /// <summary>
     /// The prefix of the cluster roles that name zones. Any value but the default replaces <see cref="SmrSettings.ZoneRole"/>.
     /// </summary>
-    public string ZoneRole { get; init; } = "zone-";
+    internal string ZoneRole { get; init; } = "zone-";
 
     /// <summary>
     /// The zone in which the shards' leaders are placed. Empty means <see cref="GroupSettings.LeaderZone"/> of <see cref="Group"/>.
@@ -70,26 +70,26 @@ public sealed record RegionSettings
     public int Replicas { get; init; } = 3;
 
     /// <summary>The maximum number of concurrent replica moves, and separately of concurrent splits and merges.</summary>
-    public int MovesAtOnce { get; init; } = 2;
+    internal int MovesAtOnce { get; init; } = 2;
 
     /// <summary>The interval at which a node sends a heartbeat to the coordinator group and checks for a new plan.</summary>
-    public TimeSpan BeaconInterval { get; init; } = TimeSpan.FromSeconds(5);
+    internal TimeSpan BeaconInterval { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>A node that has sent no heartbeat for this long receives no new replicas.</summary>
-    public TimeSpan AwayAfter { get; init; } = TimeSpan.FromSeconds(20);
+    internal TimeSpan AwayAfter { get; init; } = TimeSpan.FromSeconds(20);
 
     /// <summary>The replicas of a node that has sent no heartbeat for this long are moved to other nodes.</summary>
-    public TimeSpan ReplaceAfter { get; init; } = TimeSpan.FromMinutes(30);
+    internal TimeSpan ReplaceAfter { get; init; } = TimeSpan.FromMinutes(30);
 
     /// <summary>The delay after which a node erases the data of a shard that has moved away. Zero means never; at most 30 days.</summary>
-    public TimeSpan EraseAfter { get; init; } = TimeSpan.FromMinutes(10);
+    internal TimeSpan EraseAfter { get; init; } = TimeSpan.FromMinutes(10);
 
     /// <summary>
     /// The maximum number of active aggregates, which are kept as objects, per shard and node. Zero means 32,000 divided by the number of
     /// shards when the replica starts, but at least 1,000. On disk it means 1,000, because a checkpoint
     /// serializes the changed ones at once, or fewer in a process with less than 2 GiB.
     /// </summary>
-    public int AwakeAggregates { get; init; }
+    internal int AwakeAggregates { get; init; }
 
     /// <summary>
     /// The place where the shards keep their aggregates. The region moves to disk when all its nodes have that setting, and stays there.
@@ -115,7 +115,7 @@ public sealed record RegionSettings
     internal int ExplicitShards { get; private init; }
 
     /// <summary>The thresholds for shard splits and merges.</summary>
-    public GrowthSettings Growth { get; init; } = new();
+    internal GrowthSettings Growth { get; init; } = new();
 
     /// <summary>True if HOCON gives <see cref="GrowthSettings.SplitAboveBytes"/> a size, which may equal the default.</summary>
     internal bool HasExplicitSplitBytes { get; init; }
@@ -124,7 +124,7 @@ public sealed record RegionSettings
     internal bool DerivesSplitBytes => !HasExplicitSplitBytes && Growth.SplitAboveBytes == GrowthSettings.DefaultSplitBytes;
 
     /// <summary>The settings of transactions.</summary>
-    public TransactionSettings Transactions { get; init; } = new();
+    internal TransactionSettings Transactions { get; init; } = new();
 
     /// <summary>The group settings of each shard. The region sets the name, members and bootstrap mode itself.</summary>
     /// <remarks>Of the limits in <see cref="GroupSettings.Feed"/>, only those that were set explicitly apply.</remarks>

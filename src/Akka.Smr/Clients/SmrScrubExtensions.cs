@@ -3,7 +3,7 @@ using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr;
 
-/// <summary>Runs a scrub now, without waiting for <see cref="GroupSettings.ScrubInterval"/>.</summary>
+/// <summary>Runs a scrub now, without waiting for the setting <c>scrub-interval</c>.</summary>
 public static class SmrScrubExtensions
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);

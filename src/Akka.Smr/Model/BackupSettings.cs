@@ -16,10 +16,10 @@ public sealed record BackupSettings
     public TimeSpan ArchiveInterval { get; init; }
 
     /// <summary>The longest time for which one attempt to back up a region delays a shard's commands.</summary>
-    public TimeSpan MaxPause { get; init; } = TimeSpan.FromSeconds(2);
+    internal TimeSpan MaxPause { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>A replica releases the data of a backup when the caller has been silent for this long.</summary>
-    public TimeSpan PinTimeout { get; init; } = TimeSpan.FromMinutes(1);
+    internal TimeSpan PinTimeout { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>
     /// With <see cref="FollowMode.Moves"/>, the directory of the founding markers: <see cref="Directory"/>, or else that of the cluster's

@@ -6,7 +6,7 @@ namespace Akka.Smr.StateMachines;
 
 /// <summary>
 /// Asks a group's effect actor to execute a side effect. The actor replies to the sender with a command for the state machine, and has
-/// until <see cref="EffectOptions.AttemptTimeout"/> to do so. The attempt fails if the actor replies with <see cref="Status.Failure"/>,
+/// until the setting <c>effects.attempt-timeout</c> to do so. The attempt fails if the actor replies with <see cref="Status.Failure"/>,
 /// throws, or stops without replying.
 /// </summary>
 /// <param name="Message">The message that was passed to <see cref="ReplicatedEffects.Run"/>.</param>

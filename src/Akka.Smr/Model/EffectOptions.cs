@@ -11,17 +11,17 @@ public sealed record EffectOptions
     public string Actor { get; init; } = "";
 
     /// <summary>The maximum number of effects that run concurrently. Further effects wait in order.</summary>
-    public int MaxConcurrent { get; init; } = 16;
+    internal int MaxConcurrent { get; init; } = 16;
 
     /// <summary>An effect is abandoned after this many consecutive failed attempts on one leader.</summary>
-    public int MaxAttempts { get; init; } = 10;
+    internal int MaxAttempts { get; init; } = 10;
 
     /// <summary>An attempt fails if there is no reply within this time.</summary>
-    public TimeSpan AttemptTimeout { get; init; } = TimeSpan.FromMinutes(10);
+    internal TimeSpan AttemptTimeout { get; init; } = TimeSpan.FromMinutes(10);
 
     /// <summary>The delay after the first failed attempt. It doubles with each further failure.</summary>
-    public TimeSpan RetryInterval { get; init; } = TimeSpan.FromSeconds(1);
+    internal TimeSpan RetryInterval { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>The maximum delay between two attempts.</summary>
-    public TimeSpan MaxRetryInterval { get; init; } = TimeSpan.FromMinutes(1);
+    internal TimeSpan MaxRetryInterval { get; init; } = TimeSpan.FromMinutes(1);
 }

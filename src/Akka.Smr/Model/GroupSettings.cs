@@ -8,7 +8,8 @@ namespace Akka.Smr;
 
 /// <summary>
 /// All settings of one group on one node: <c>akka.smr.groups.NAME</c>, with the defaults from <c>akka.smr.group</c>. The comments in
-/// <c>reference.conf</c> give the valid range and the consequences of each setting.
+/// <c>reference.conf</c> give the valid range and the consequences of each setting. Most limits and intervals can be set only in HOCON, so
+/// start from <see cref="Create"/> to change a setting in code.
 /// </summary>
 public sealed record GroupSettings
 {
@@ -48,7 +49,7 @@ public sealed record GroupSettings
     public bool FollowCluster { get; init; }
 
     /// <summary>With <see cref="FollowCluster"/>, the time for which a new node must be up in the cluster before it is ready.</summary>
-    public TimeSpan ReadyAfter { get; init; } = TimeSpan.FromSeconds(10);
+    internal TimeSpan ReadyAfter { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>The mechanism of <see cref="FollowCluster"/>. It is filled in when the group starts.</summary>
     internal FollowMode FollowMode { get; init; }
@@ -75,28 +76,28 @@ public sealed record GroupSettings
     /// flushes, but a write failure can then affect all of them. If empty, the group has its own instances, except that groups on the
     /// embedded journal share theirs if they have the same folder and plugin settings.
     /// </summary>
-    public string StorageName { get; init; } = "";
+    internal string StorageName { get; init; } = "";
 
     /// <summary>The dispatcher of replica and proxy. Empty: <c>akka.smr.dispatchers.replicas</c>.</summary>
-    public string UseDispatcher { get; init; } = "";
+    internal string UseDispatcher { get; init; } = "";
 
     /// <summary>Repairs corrupt storage without an operator. If false, a replica with a corrupt journal or snapshot stops.</summary>
     public bool Repair { get; init; } = true;
 
     /// <summary>The time between two scrubs, each of which reads and checks all of a replica's stored data. Zero disables them.</summary>
-    public TimeSpan ScrubInterval { get; init; } = TimeSpan.FromHours(24);
+    internal TimeSpan ScrubInterval { get; init; } = TimeSpan.FromHours(24);
 
     /// <summary>The bytes per second that all scrubs of a node read together.</summary>
-    public long ScrubRate { get; init; } = 8 << 20;
+    internal long ScrubRate { get; init; } = 8 << 20;
 
     /// <summary>The free bytes that commands may not use. Zero selects the snapshot's size plus at most 128 MiB.</summary>
-    public long DiskReserve { get; init; }
+    internal long DiskReserve { get; init; }
 
     /// <summary>Allows an in-memory journal.</summary>
-    public bool AllowVolatileJournal { get; init; }
+    internal bool AllowVolatileJournal { get; init; }
 
     /// <summary>Allows Akka.NET's default snapshot store, which writes to a folder below the working directory.</summary>
-    public bool AllowLocalSnapshotStore { get; init; }
+    internal bool AllowLocalSnapshotStore { get; init; }
 
     /// <summary>The zone of this node in this group. If empty, the node's zone is used; see <see cref="SmrSettings.Zone"/>.</summary>
     public string Zone { get; init; } = "";
@@ -108,10 +109,10 @@ public sealed record GroupSettings
     public string LeaderZone { get; init; } = "";
 
     /// <summary>The time for which a voter in <see cref="LeaderZone"/> must be healthy and caught up before it gets leadership.</summary>
-    public TimeSpan LeaderZoneDelay { get; init; } = TimeSpan.FromSeconds(10);
+    internal TimeSpan LeaderZoneDelay { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>The time for which <see cref="LeaderZone"/> does not undo <see cref="SmrClient.TransferLeadership"/>.</summary>
-    public TimeSpan LeaderZonePause { get; init; } = TimeSpan.FromMinutes(5);
+    internal TimeSpan LeaderZonePause { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>
     /// Lets a follower on the caller's node or in its zone answer commands, which saves a round trip to a distant leader. The two must be a
@@ -120,7 +121,7 @@ public sealed record GroupSettings
     public bool FollowerReplies { get; init; }
 
     /// <summary>If true, each batch that a replica applies starts a trace of its own, with the span <c>smr.apply</c>.</summary>
-    public bool TraceApply { get; init; } = true;
+    internal bool TraceApply { get; init; } = true;
 
     /// <summary>The consistency level of queries that do not specify one.</summary>
     public ReadConsistency Read { get; init; } = ReadConsistency.Linearizable;
@@ -144,7 +145,7 @@ public sealed record GroupSettings
     /// The time after which an aggregate's asynchronous command handler is cancelled and its command fails. It must be less than
     /// <see cref="RequestTimeout"/>. Zero means three quarters of that.
     /// </summary>
-    public TimeSpan CommandAsyncTimeout { get; init; }
+    internal TimeSpan CommandAsyncTimeout { get; init; }
 
     internal TimeSpan EffectiveCommandAsyncTimeout => CommandAsyncTimeout > TimeSpan.Zero ? CommandAsyncTimeout : RequestTimeout * 0.75;
 
@@ -158,37 +159,37 @@ public sealed record GroupSettings
     internal ExternalOrder? ExternalOrder { get; init; }
 
     /// <summary>The time for which a proxy waits for any response from a replica before it tries another replica.</summary>
-    public TimeSpan RetryInterval { get; init; } = TimeSpan.FromMilliseconds(500);
+    internal TimeSpan RetryInterval { get; init; } = TimeSpan.FromMilliseconds(500);
 
     /// <summary>The maximum number of batches that a proxy has in flight to the leader. With the default, queries have two.</summary>
-    public int MaxInflightBatches { get; init; } = DefaultMaxInflightBatches;
+    internal int MaxInflightBatches { get; init; } = DefaultMaxInflightBatches;
 
     /// <summary>The maximum number of requests in one batch.</summary>
-    public int MaxBatchRequests { get; init; } = 1024;
+    internal int MaxBatchRequests { get; init; } = 1024;
 
     /// <summary>The maximum size of one batch, in bytes. It must fit in a remoting frame. A larger request is sent alone.</summary>
-    public int MaxBatchBytes { get; init; } = 64 * 1024;
+    internal int MaxBatchBytes { get; init; } = 64 * 1024;
 
     /// <summary>The maximum number of pending requests in one proxy. Further requests are rejected as overloaded.</summary>
-    public int MaxPendingRequests { get; init; } = 65_536;
+    internal int MaxPendingRequests { get; init; } = 65_536;
 
     /// <summary>
     /// The expected wait in a saturated group at which a proxy starts to reject excess commands as overloaded. Zero means
     /// <see cref="RequestTimeout"/>.
     /// </summary>
-    public TimeSpan MaxQueueDelay { get; init; }
+    internal TimeSpan MaxQueueDelay { get; init; }
 
     /// <summary>
     /// The maximum serialized size of the pending requests in one proxy, at least <see cref="MaxCommandBytes"/>. Further requests are
     /// rejected as overloaded.
     /// </summary>
-    public long MaxPendingBytes { get; init; } = 64L << 20;
+    internal long MaxPendingBytes { get; init; } = 64L << 20;
 
     /// <summary>
     /// The maximum size of a serialized command or query. With its envelope it must fit in a remoting frame. Zero means the largest size
     /// that fits.
     /// </summary>
-    public int MaxCommandBytes { get; init; }
+    internal int MaxCommandBytes { get; init; }
 
     /// <summary>
     /// The session limits. The group adopts those of the member that bootstraps it. After that, only <see cref="SmrClient.ChangeSessions"/>
@@ -198,7 +199,7 @@ public sealed record GroupSettings
     public SessionOptions Sessions { get; init; } = new();
 
     /// <summary>How long an idempotency key is kept after its first use. The value of the leader at that time applies.</summary>
-    public TimeSpan IdempotencyKeyRetention { get; init; } = TimeSpan.FromHours(24);
+    internal TimeSpan IdempotencyKeyRetention { get; init; } = TimeSpan.FromHours(24);
 
     /// <summary>Settings for executing the state machine's side effects; see <see cref="StateMachines.ReplicatedEffects"/>.</summary>
     public EffectOptions Effects { get; init; } = new();
@@ -227,7 +228,7 @@ public sealed record GroupSettings
     /// The highest state machine version that this node accepts; zero for the highest that its code supports. The group does not move to a
     /// version until every member accepts it. See <see cref="StateMachines.StateMachineVersionAttribute"/>.
     /// </summary>
-    public int StateMachineVersionLimit { get; init; }
+    internal int StateMachineVersionLimit { get; init; }
 
     /// <summary>The schedule and the limits of backups.</summary>
     public BackupSettings Backup { get; init; } = new();
@@ -242,108 +243,108 @@ public sealed record GroupSettings
     /// While a timer is pending, the leader writes the cluster time to the log at least this often. It bounds the elapsed time that
     /// timers lose when all members stop. Zero disables these writes.
     /// </summary>
-    public TimeSpan TimerCheckpointInterval { get; init; } = TimeSpan.FromMinutes(1);
+    internal TimeSpan TimerCheckpointInterval { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>Time-outs and limits of the Raft protocol.</summary>
     public RaftOptions Raft { get; init; } = RaftDefaults.Options;
 
     /// <summary>The size of the chunks in which a snapshot is stored and sent. Must fit in a remoting frame.</summary>
-    public int SnapshotChunkBytes { get; init; } = 64 * 1024;
+    internal int SnapshotChunkBytes { get; init; } = 64 * 1024;
 
     /// <summary>The maximum number of snapshot chunks in flight to one follower.</summary>
-    public int SnapshotWindowChunks { get; init; } = 8;
+    internal int SnapshotWindowChunks { get; init; } = 8;
 
     /// <summary>The delay before an unacknowledged snapshot chunk is resent.</summary>
-    public TimeSpan SnapshotRetryInterval { get; init; } = TimeSpan.FromSeconds(1);
+    internal TimeSpan SnapshotRetryInterval { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
     /// A snapshot is taken after this many journal records since the last one. This limits the records that a restart must read. With the
     /// default, the records must also have half the size of the last snapshot.
     /// </summary>
-    public long SnapshotAfterRecords { get; init; } = DefaultSnapshotAfterRecords;
+    internal long SnapshotAfterRecords { get; init; } = DefaultSnapshotAfterRecords;
 
     /// <summary>
     /// The minimum number of recent log entries for which queries with a <see cref="StateAt"/> can be answered. With zero, they reach back
     /// only as far as the data that is retained anyway.
     /// </summary>
-    public long PastEntries { get; init; }
+    internal long PastEntries { get; init; }
 
     /// <summary>
     /// The number of journal records that a recovering replica reads at a time. They are held in memory in addition to the log.
     /// </summary>
-    public int ReplayRecords { get; init; } = 64;
+    internal int ReplayRecords { get; init; } = 64;
 
     /// <summary>The number of journal records that are deleted at a time.</summary>
-    public int TrimRecords { get; init; } = 1000;
+    internal int TrimRecords { get; init; } = 1000;
 
     /// <summary>When a write takes longer than this, the replica gives up leadership.</summary>
-    public TimeSpan JournalStallTimeout { get; init; } = TimeSpan.FromSeconds(1);
+    internal TimeSpan JournalStallTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>When a write takes longer than this, the replica abandons the journal instance and restarts it.</summary>
-    public TimeSpan JournalWriteTimeout { get; init; } = TimeSpan.FromSeconds(10);
+    internal TimeSpan JournalWriteTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
     /// The delay before a replica restarts after its journal or state machine has failed. It doubles with each further failure, up to 32
     /// times this value.
     /// </summary>
-    public TimeSpan JournalRestartInterval { get; init; } = TimeSpan.FromSeconds(1);
+    internal TimeSpan JournalRestartInterval { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>A handler that has not returned after this time is reported as <see cref="ReplicaFault.HandlerStuck"/>.</summary>
-    public TimeSpan StuckHandlerReportAfter { get; init; } = TimeSpan.FromSeconds(5);
+    internal TimeSpan StuckHandlerReportAfter { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
     /// A handler whose message is not in the log, such as a query, is abandoned after this time. The replica then restarts with a new state
     /// machine.
     /// </summary>
-    public TimeSpan StuckHandlerTimeout { get; init; } = TimeSpan.FromSeconds(15);
+    internal TimeSpan StuckHandlerTimeout { get; init; } = TimeSpan.FromSeconds(15);
 
     /// <summary>Random delay, at most this, between losing the leader's connection and considering an election.</summary>
-    public TimeSpan FaultHintJitter { get; init; } = TimeSpan.FromMilliseconds(20);
+    internal TimeSpan FaultHintJitter { get; init; } = TimeSpan.FromMilliseconds(20);
 
     /// <summary>
     /// While a group has no receipts, replicas compare digests whenever the applied index is a multiple of this. Zero disables both checks.
     /// </summary>
-    public long DigestIntervalEntries { get; init; } = 10_000;
+    internal long DigestIntervalEntries { get; init; } = 10_000;
 
     /// <summary>The interval at which a replica with empty storage sends its bootstrap hello to the listed members.</summary>
-    public TimeSpan IntroductionInterval { get; init; } = TimeSpan.FromMilliseconds(250);
+    internal TimeSpan IntroductionInterval { get; init; } = TimeSpan.FromMilliseconds(250);
 
     /// <summary>
     /// Used only with <see cref="BootstrapExpect"/>. To detect a second group with the same name, members probe other cluster nodes for
     /// their group id. This is the probe interval for a node that has replied. Until it replies, it is probed after
     /// <see cref="IntroductionInterval"/> and then with increasing delays.
     /// </summary>
-    public TimeSpan EncounterInterval { get; init; } = TimeSpan.FromMinutes(1);
+    internal TimeSpan EncounterInterval { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>
     /// The maximum size of the in-memory checkpoint that is used to roll back failed commands. A larger checkpoint is read from the
     /// snapshot store.
     /// </summary>
-    public int RollbackCheckpointBytes { get; init; } = 1 << 20;
+    internal int RollbackCheckpointBytes { get; init; } = 1 << 20;
 
     /// <summary>
     /// A new checkpoint is taken after this many bytes of commands. Rolling back a failed command replays the commands since the last
     /// checkpoint.
     /// </summary>
-    public int RollbackLogBytes { get; init; } = 4 << 20;
+    internal int RollbackLogBytes { get; init; } = 4 << 20;
 
     /// <summary>The number of workers that run the compute steps of handlers early. With zero, all steps run in place.</summary>
     public int ComputeThreads { get; init; }
 
     /// <summary>The size of the commands and rows at which a replica stops reading ahead for those workers.</summary>
-    public int ComputeBytes { get; init; } = 16 << 20;
+    internal int ComputeBytes { get; init; } = 16 << 20;
 
     /// <summary>The average duration below which a compute step is not worth a worker.</summary>
     internal TimeSpan MinComputeTime { get; init; } = TimeSpan.FromMicroseconds(50);
 
     /// <summary>Determines whether a state that loses content in serialization is stored anyway.</summary>
-    public LossyStateHandling LossyState { get; init; }
+    internal LossyStateHandling LossyState { get; init; }
 
     /// <summary>
     /// If true, a replica that lacks a property which this node's request fills rejects it as <see cref="SmrRejection.NotYetHandled"/>,
     /// instead of ignoring the value. It applies to JSON, from feature level 9 on. A node that hosts the group or region always does so.
     /// </summary>
-    public bool StrictRequests { get; init; } = true;
+    internal bool StrictRequests { get; init; } = true;
 
     /// <summary>
     /// Reads <c>akka.smr.groups.NAME</c> from a complete configuration, falling back to <c>akka.smr.group</c> and then to the reference

@@ -4,7 +4,7 @@ namespace Akka.Smr;
 /// Determines what a replica does with a state that differs from its own deserialized copy. The difference is always logged, and is
 /// reported in <see cref="GroupStatus.SerializationLoss"/>.
 /// </summary>
-public enum LossyStateHandling
+internal enum LossyStateHandling
 {
     /// <summary>
     /// Like <see cref="Block"/>, with an exception for groups that version 1.0.0 bootstrapped. There, a difference in a private field or a

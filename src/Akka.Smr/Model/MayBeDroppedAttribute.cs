@@ -3,7 +3,7 @@ namespace Akka.Smr;
 /// <summary>
 /// Declares that a command or query is still right without this property, such as a hint for tracing. A replica with older code, which
 /// lacks the property, then serves the request. Otherwise it rejects a request that fills the property as
-/// <see cref="SmrRejection.NotYetHandled"/>; see <see cref="GroupSettings.StrictRequests"/>.
+/// <see cref="SmrRejection.NotYetHandled"/>; see the setting <c>strict-requests</c>.
 /// </summary>
 [AttributeUsage(AttributeTargets.Property | AttributeTargets.Field | AttributeTargets.Parameter)]
 public sealed class MayBeDroppedAttribute : Attribute;

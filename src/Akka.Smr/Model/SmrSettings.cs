@@ -14,18 +14,18 @@ public sealed record SmrSettings
 
     /// <summary>
     /// The zone of this node, such as a rack or a data centre. If empty, it is the node's first cluster role that starts with
-    /// <see cref="ZoneRole"/>.
+    /// the setting <c>zone-role</c>.
     /// </summary>
     public string Zone { get; init; } = "";
 
     /// <summary>The prefix of the cluster roles that name zones. If empty, roles are ignored.</summary>
-    public string ZoneRole { get; init; } = NodeZone.DefaultRolePrefix;
+    internal string ZoneRole { get; init; } = NodeZone.DefaultRolePrefix;
 
     /// <summary>
     /// The seed of all random numbers in the plugin, for simulations. It is combined with the node's address and start time. If empty, the
     /// operating system provides the seeds.
     /// </summary>
-    public string RandomSeed { get; init; } = "";
+    internal string RandomSeed { get; init; } = "";
 
     /// <summary>
     /// The feature level at which this node holds its groups, so that an upgrade can be rolled back; zero for none. It is read from
@@ -34,49 +34,49 @@ public sealed record SmrSettings
     public int HeldFeatureLevel { get; private init; }
 
     /// <summary>If true, loading the extension calls <c>SmrGarbageCollection.UseLowLatency</c>, which affects the whole process.</summary>
-    public bool LowLatencyGc { get; init; }
+    internal bool LowLatencyGc { get; init; }
 
     /// <summary>If true, groups that name their state machine in HOCON start when the extension is loaded.</summary>
-    public bool AutoStart { get; init; } = true;
+    internal bool AutoStart { get; init; } = true;
 
     /// <summary>
     /// The maximum time for which a leaving node waits for its replicas to transfer leadership and for its pending requests to complete.
     /// </summary>
-    public TimeSpan HandOverTimeout { get; init; } = TimeSpan.FromSeconds(3);
+    internal TimeSpan HandOverTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
     /// <summary>The maximum time for which a stopping node waits for its replicas to take snapshots. Zero disables them.</summary>
-    public TimeSpan StopSnapshotTimeout { get; init; } = TimeSpan.FromSeconds(5);
+    internal TimeSpan StopSnapshotTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
     /// If no Akka cluster has formed after this time, the leader's node starts one and the other nodes join it. Zero disables this.
     /// With <c>form-cluster-after = auto</c>, the default, it applies only to an application that has no other way to join a cluster.
     /// </summary>
-    public TimeSpan FormClusterAfter { get; init; } = AutomaticFormClusterAfter;
+    internal TimeSpan FormClusterAfter { get; init; } = AutomaticFormClusterAfter;
 
     /// <summary>The interval of the liveness probe, which checks that another node still leads its quiesced groups.</summary>
-    public TimeSpan PulseInterval { get; init; } = TimeSpan.FromMilliseconds(250);
+    internal TimeSpan PulseInterval { get; init; } = TimeSpan.FromMilliseconds(250);
 
     /// <summary>A node that does not reply to liveness probes for this long is considered failed.</summary>
     /// <remarks>With the default, each group uses its minimum election timeout instead.</remarks>
-    public TimeSpan PulseTimeout { get; init; } = TimeSpan.FromSeconds(1);
+    internal TimeSpan PulseTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>Akka.Remote's messages about one unreachable node are logged at most once in this time. Zero logs all of them.</summary>
-    public TimeSpan UnreachableLogInterval { get; init; } = TimeSpan.FromMinutes(1);
+    internal TimeSpan UnreachableLogInterval { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>Selects the messages that this node compresses.</summary>
     public CompressionPolicy Compression { get; init; }
 
     /// <summary>Messages below this size are never compressed.</summary>
-    public int CompressionMinBytes { get; init; } = 1024;
+    internal int CompressionMinBytes { get; init; } = 1024;
 
     /// <summary>
     /// If true, the JSON of commands and queries may name only types that the state machine declares, and
     /// <see cref="AllowedPayloadTypes"/>. A non-empty list, and Akka's <c>encode-type-names = false</c>, have the same effect.
     /// </summary>
-    public bool RestrictPayloadTypes { get; init; }
+    internal bool RestrictPayloadTypes { get; init; }
 
     /// <summary>Further types that commands and queries may contain: full type names, or namespaces followed by <c>.*</c>.</summary>
-    public IReadOnlyList<string> AllowedPayloadTypes { get; init; } = [];
+    internal IReadOnlyList<string> AllowedPayloadTypes { get; init; } = [];
 
     /// <summary>The settings of the primary and the standby site.</summary>
     public SiteSettings Site { get; init; } = new();

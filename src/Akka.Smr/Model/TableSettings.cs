@@ -12,7 +12,7 @@ public sealed record TableSettings
     /// A checkpoint is written when the changes in memory have this size. Commands wait if twice as much is unwritten. Unless it is set to
     /// a value other than zero, this property returns 8 MiB, and the replica uses a share of the process's memory.
     /// </summary>
-    public long OverlayBytes
+    internal long OverlayBytes
     {
         get => ExplicitOverlayBytes ?? NominalBytes;
         init => ExplicitOverlayBytes = value == 0 ? null : value;
@@ -22,19 +22,19 @@ public sealed record TableSettings
     /// The size of the engine's page cache for reads. Checkpoints have another of the same size. Its default works like that of
     /// <see cref="OverlayBytes"/>.
     /// </summary>
-    public long CacheBytes
+    internal long CacheBytes
     {
         get => ExplicitCacheBytes ?? NominalBytes;
         init => ExplicitCacheBytes = value == 0 ? null : value;
     }
 
     /// <summary>The number of checkpoints whose changed keys are listed. A member that lags by more must copy all rows.</summary>
-    public int KeptCheckpoints { get; init; } = 32;
+    internal int KeptCheckpoints { get; init; } = 32;
 
     /// <summary>
     /// A state machine in memory moves its idempotency keys to a table file when they have this size. Zero keeps them in memory.
     /// </summary>
-    public long KeysAboveBytes { get; init; } = 4 << 20;
+    internal long KeysAboveBytes { get; init; } = 4 << 20;
 
     internal long? ExplicitOverlayBytes { get; private init; }
 

@@ -8,7 +8,7 @@ namespace Akka.Smr.StateMachines;
 /// <remarks>
 /// <para>
 /// Timers use <see cref="ApplyContext.ClusterTime"/>. They never fire early. They fire late by the time that the group had no leader, plus
-/// a few milliseconds. Stopping all members delays them further, by at most <see cref="GroupSettings.TimerCheckpointInterval"/>.
+/// a few milliseconds. Stopping all members delays them further, by at most the setting <c>timer-checkpoint-interval</c>.
 /// </para>
 /// <para>
 /// A timer is part of the state, and takes up the serialized size of its message. If the command that starts or cancels it fails, the timer

@@ -21,7 +21,7 @@ public sealed class LossyStateTests : MachineTest
     [InlineData(true, LossyStateHandling.Warn, false)]
     [InlineData(false, LossyStateHandling.Auto, false)]
     [InlineData(false, LossyStateHandling.Block, true)]
-    public void Private_loss_is_always_reported_and_blocks_the_snapshot_by_origin_and_setting(
+    internal void Private_loss_is_always_reported_and_blocks_the_snapshot_by_origin_and_setting(
         bool isNew, LossyStateHandling handling, bool blocks)
     {
         Settings = Settings with { LossyState = handling };

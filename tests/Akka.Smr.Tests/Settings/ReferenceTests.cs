@@ -17,6 +17,14 @@ public partial class ReferenceTests
     // RestoreAtTime shares the key of RestoreAt.
     private static readonly string[] WithoutKey = ["Name", "RestoreAtTime", "NodeName", "Zone", "Raft.Seed", "Raft.MaxCommandBytes"];
 
+    // Internal properties that are no settings. The node fills them in, or they record how another setting was written.
+    private static readonly string[] NoSettings =
+    [
+        "AccessChanges", "AnswersWhileLeaving", "AwaitsPlan", "ExemptMessages", "ExplicitCacheBytes", "ExplicitMaxAge", "ExplicitMaxBytes",
+        "ExplicitOverlayBytes", "ExternalOrder", "Fence", "FencedNodes", "FollowMode", "HasParsedRestoreFrom", "IsArchived",
+        "IsFormClusterAfterExplicit", "IsShard", "IsUnlimitedByDefault", "MarkerDirectory", "MinComputeTime", "Region", "WantsDecisions",
+    ];
+
     // By default there is no lease, so the drift setting has no effect.
     private static readonly Config WithLease = "akka.smr.group.lease.duration = 900 ms";
 
@@ -148,13 +156,17 @@ public partial class ReferenceTests
         : string.Join(
             '.', key.Split('.').Select(part => string.Concat(part.Split('-').Select(word => char.ToUpperInvariant(word[0]) + word[1..]))));
 
+    private static IEnumerable<PropertyInfo> SettingsOf(Type type) =>
+        type.GetProperties(BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance)
+            .Where(static property => property.CanWrite && !NoSettings.Contains(property.Name));
+
     private static IEnumerable<string> Properties(Type type, string path) =>
-        type.GetProperties(BindingFlags.Public | BindingFlags.Instance).SelectMany(property =>
+        SettingsOf(type).SelectMany(property =>
             IsSection(property) ? Properties(property.PropertyType, $"{path}{property.Name}.") : [path + property.Name]);
 
     private static IEnumerable<string> Differences(object first, object second, string path)
     {
-        foreach (var property in first.GetType().GetProperties(BindingFlags.Public | BindingFlags.Instance))
+        foreach (var property in SettingsOf(first.GetType()))
         {
             var (a, b) = (property.GetValue(first), property.GetValue(second));
             if (IsSection(property))

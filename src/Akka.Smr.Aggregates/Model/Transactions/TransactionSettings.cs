@@ -3,7 +3,7 @@ namespace Akka.Smr.Aggregates;
 /// <summary>
 /// The settings of the transactions that a node starts. A transaction across regions uses the shortest timeout and the longest wait.
 /// </summary>
-public sealed record TransactionSettings
+internal sealed record TransactionSettings
 {
     /// <summary>The time that a transaction has to get all its locks. After that it is rejected, and has no effect.</summary>
     public TimeSpan LockTimeout { get; init; } = TimeSpan.FromSeconds(3);

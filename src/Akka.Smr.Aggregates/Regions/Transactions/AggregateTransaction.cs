@@ -61,7 +61,7 @@ public sealed class AggregateTransaction
     public AggregateTransaction Expect(string region, string id, AggregateVersion version) =>
         With(region, id, StepKind.Expect, message: null, version);
 
-    /// <summary>Replaces <see cref="TransactionSettings.LockTimeout"/> for this transaction.</summary>
+    /// <summary>Replaces the setting <c>transactions.lock-timeout</c> for this transaction.</summary>
     /// <param name="timeout">From zero, for a transaction that waits for no lock, to one minute.</param>
     public AggregateTransaction WithLockTimeout(TimeSpan timeout)
     {

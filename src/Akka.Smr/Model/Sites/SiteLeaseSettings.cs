@@ -17,7 +17,7 @@ public sealed record SiteLeaseSettings
     /// <summary>
     /// The most that two nodes' clocks drift apart within <see cref="Duration"/>. The primary's lease is this much shorter.
     /// </summary>
-    public TimeSpan MaxDrift { get; init; } = TimeSpan.FromMilliseconds(500);
+    internal TimeSpan MaxDrift { get; init; } = TimeSpan.FromMilliseconds(500);
 
     /// <summary>True if the primary serves only under the lease.</summary>
     public bool IsEnabled => Members.Count > 0;

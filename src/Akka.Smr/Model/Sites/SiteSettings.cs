@@ -31,19 +31,19 @@ public sealed record SiteSettings
     public TimeSpan CutInterval { get; init; } = TimeSpan.FromMilliseconds(250);
 
     /// <summary>The longest time for which a leader holds back commands for one cut.</summary>
-    public TimeSpan MaxPause { get; init; } = TimeSpan.FromMilliseconds(100);
+    internal TimeSpan MaxPause { get; init; } = TimeSpan.FromMilliseconds(100);
 
     /// <summary>The interval at which the nodes of both sites exchange their roles, and an idle replica renews its request.</summary>
-    public TimeSpan HeartbeatInterval { get; init; } = TimeSpan.FromMilliseconds(500);
+    internal TimeSpan HeartbeatInterval { get; init; } = TimeSpan.FromMilliseconds(500);
 
     /// <summary>The time after which a node that does not answer counts as down.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(3);
 
     /// <summary>The maximum size of the entries that one replica has in flight, before compression.</summary>
-    public int WindowBytes { get; init; } = 2 << 20;
+    internal int WindowBytes { get; init; } = 2 << 20;
 
     /// <summary>The time for which the primary keeps entries for a standby that has stopped asking for them.</summary>
-    public TimeSpan RetainFor { get; init; } = TimeSpan.FromMinutes(10);
+    internal TimeSpan RetainFor { get; init; } = TimeSpan.FromMinutes(10);
 
     /// <summary>The settings of the optional lease at a third site.</summary>
     public SiteLeaseSettings Lease { get; init; } = new();
