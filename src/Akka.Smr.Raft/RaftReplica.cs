@@ -128,12 +128,6 @@ internal sealed class RaftReplica
     /// <summary>The active configuration, or null for a member that has not joined a group yet.</summary>
     public Configuration? Configuration => _state.Configurations.Latest;
 
-    /// <summary>
-    /// On the leader: the newest entry version that all members can read, or null if a member has not reported its version in this term and
-    /// the log does not reveal it either (<c>tests/HAZARDS.md</c>, 60). Null in other roles.
-    /// </summary>
-    public int? CommonVersion => CurrentRole is Leader leader ? VersionRule.CommonVersion(_state, leader.Followers) : null;
-
     /// <summary>The highest feature level that this member agrees to. It reads up to <see cref="EntryCodec.Version"/> regardless.</summary>
     public int AnnouncedVersion { get => _state.AnnouncedVersion; init => _state.AnnouncedVersion = value; }
 
@@ -187,20 +181,6 @@ internal sealed class RaftReplica
     /// previous one. The effects are valid until the next step.
     /// </summary>
     public ReadOnlySpan<Effect> Step(in Input input, Instant now) => _inputs.Step(input, now);
-
-    /// <summary>True if a member has last reported an earlier entry version to this leader, even if that member is down now.</summary>
-    public bool HasMemberBefore(int version)
-    {
-        if (CurrentRole is not Leader leader)
-            return false;
-        foreach (var follower in leader.Followers.All)
-        {
-            if (follower.SupportedVersion > 0 && follower.SupportedVersion < version)
-                return true;
-        }
-
-        return false;
-    }
 
     /// <summary>
     /// On the leader: the newest entry version that a member has reported it can read. Zero if the member has not responded in this term,

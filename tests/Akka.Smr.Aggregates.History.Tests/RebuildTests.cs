@@ -171,20 +171,17 @@ public sealed class RebuildTests : IDisposable
     }
 
     [Fact]
-    public async Task Held_level_and_replicated_commands_are_refused_and_their_aggregates_need_acceptance_later()
+    public async Task Replicated_commands_are_refused_and_their_aggregates_need_acceptance_later()
     {
         await using var nodes = new HistoryNodes(more: "shards = 1")
         {
             Aggregate = Props.Create<WrongAccount>(),
-            Overrides = "akka.smr-upgrade.hold-feature-level = 8",
             Adjust = static settings => settings with { BootstrapsWithCommands = true },
         }.Start();
         await nodes.Send("old", new Book(-2));
         foreach (var command in new object[] { new Book(100), new Close(), new Book(-3) })
             await nodes.Send("reused", command);
-        Assert.Contains("hold-feature-level", (await Assert.ThrowsAsync<SmrRejectedException>(() => Rebuild(nodes, 1, null))).Message);
 
-        nodes.Overrides = "";
         await Deploy(nodes);
         Assert.Contains("ReplicateDecisions", (await Assert.ThrowsAsync<SmrRejectedException>(() => Rebuild(nodes, 2, null))).Message);
         Assert.True((await nodes.Smr.Region(HistoryNodes.Region).ReplicateDecisions()).IsDone);

@@ -64,7 +64,7 @@ public sealed class ProductSimulationTests(ITestOutputHelper output)
     [
         Plan.Parse("801/3+held/table/restore:801,recover:801,isolate:801,release-hold:801"),
         Plan.Parse("802/1+1+held/decisions/promote:802,cut-sites:802,release-hold:802"),
-        Plan.Parse("803/1+1+held+previous/decisions/split:803,promote:803,release-hold:803"),
+        Plan.Parse("803/1+1+held/decisions/split:803,promote:803,release-hold:803"),
     ]);
 
     [Fact]

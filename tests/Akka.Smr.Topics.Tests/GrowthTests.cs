@@ -11,11 +11,8 @@ public sealed class GrowthTests
 {
     private const int Partitions = 40;
 
-    [Theory]
-    [InlineData("off", 1, Partitions / 4)]
-    [InlineData("7", Partitions, 2 * Partitions)]
-    public void Cleaner_visits_many_partitions_in_one_command_unless_the_level_is_held(string held, int least, int most) => Run(
-        more: $"akka.smr-upgrade.hold-feature-level = {held}", script: topics =>
+    [Fact]
+    public void Cleaner_visits_many_partitions_in_one_command() => Run(static topics =>
     {
         topics.Create(Partitions, new TopicOptions { Retention = TimeSpan.FromSeconds(2) });
         for (var partition = 0; partition < Partitions; partition++)
@@ -27,7 +24,7 @@ public sealed class GrowthTests
         var before = topics.Await(topics.Client.Group.Status()).CommitIndex;
         topics.RunFor(3);
 
-        Assert.InRange(topics.Await(topics.Client.Group.Status()).CommitIndex - before, least, most);
+        Assert.InRange(topics.Await(topics.Client.Group.Status()).CommitIndex - before, 1, Partitions / 4);
         Assert.Empty(topics.Records());
     });
 

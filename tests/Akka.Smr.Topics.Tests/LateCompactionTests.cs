@@ -12,23 +12,14 @@ public sealed class LateCompactionTests
     private const int MaxBytes = 4096;
 
     [Fact]
-    public void Topic_with_records_becomes_compacted_only_from_level_9()
+    public void Topic_with_records_becomes_compacted() => Run(static topics =>
     {
-        Run(static topics =>
-        {
-            topics.Create();
-            topics.Send("a", "b", "a");
-            topics.Await(topics.Client.Alter("t", options: Compacted));
-            topics.RunFor(5);
-            Assert.Equal(["b", "a"], topics.Values());
-        });
-        Run(more: "akka.smr-upgrade.hold-feature-level = 8", script: static topics =>
-        {
-            topics.Create();
-            topics.Send("a");
-            Assert.Equal(TopicError.InvalidConfig, topics.ErrorOf(topics.Client.Alter("t", options: Compacted)));
-        });
-    }
+        topics.Create();
+        topics.Send("a", "b", "a");
+        topics.Await(topics.Client.Alter("t", options: Compacted));
+        topics.RunFor(5);
+        Assert.Equal(["b", "a"], topics.Values());
+    });
 
     [Theory]
     [InlineData(0)]

@@ -72,11 +72,6 @@ public sealed class StaticMemberTests
         Assert.Equal("a", Sync(topics, topics.Await(Join(topics, "a"))));
     });
 
-    [Fact]
-    public void Under_a_held_level_a_member_is_dynamic() => Run(
-        more: "akka.smr-upgrade.hold-feature-level = 7",
-        script: static topics => Assert.Equal(ErrorCode.MemberIdRequired, topics.Await(Join(topics, "a")).Error));
-
     private static (Joined A, Joined B) JoinBoth(TopicsWorld topics)
     {
         topics.Create();

@@ -44,16 +44,6 @@ public sealed class TransactionFaultTests
         Assert.Equal(ErrorCode.ProducerFenced, dead.End(commits: true));
     });
 
-    [Fact]
-    public void Held_level_rejects_transactions_and_lets_a_last_tombstone_expire() => Run(
-        more: "akka.smr-upgrade.hold-feature-level = 7", script: static topics =>
-    {
-        topics.Create(options: Compacted);
-        Assert.Throws<SmrRejectedException>(() => new Transactor(topics.Execute<object>));
-        topics.Send([new TopicRecord("t", "a", null)]);
-        topics.Eventually(() => topics.Fetch(0).SkipsToEnd);
-    });
-
     [Theory]
     [InlineData(Fork.Restore)]
     [InlineData(Fork.Recovery)]

@@ -70,7 +70,7 @@ internal readonly record struct EntryKind(byte Value)
     /// </summary>
     public static EntryKind AllUpgraded => new(17);
 
-    /// <summary>Raises the feature level to the payload (int32, little-endian). It is admitted only if all members announce it.</summary>
+    /// <summary>Raises the feature level to the payload (int32, little-endian). The newest needs every member's announcement.</summary>
     public static EntryKind FeatureLevel => new(30);
 
     /// <summary>True for an entry that a leader also logs in a group without requests.</summary>

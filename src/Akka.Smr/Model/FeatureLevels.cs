@@ -11,11 +11,12 @@ namespace Akka.Smr;
 [ExtensionApi]
 internal static class FeatureLevels
 {
-    /// <summary>The lowest level that a group can have, and that a node can hold.</summary>
+    /// <summary>The lowest level that a group can have. Only validators still write it.</summary>
     public const int Oldest = EntryCodec.StrictVersion;
 
     /// <summary>
-    /// The level of the previous release. A member or standby of an earlier release is refused. One that holds a lower level is not.
+    /// The level of the previous release, and the lowest that a leader writes or a node can hold. A member or standby of an earlier
+    /// release is refused. One of that release is not, even if it holds a lower level.
     /// </summary>
     public const int Previous = Newest - 1;
 

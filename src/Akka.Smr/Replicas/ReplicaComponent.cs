@@ -33,6 +33,14 @@ internal abstract class ReplicaComponent
     }
 
     /// <summary>
+    /// Called after <see cref="OnLeaderReady"/>, once the group has a feature level that this release writes. A component logs nothing
+    /// before that whose result depends on the level. It may step the core.
+    /// </summary>
+    public virtual void OnLevelReady()
+    {
+    }
+
+    /// <summary>
     /// Called when this replica has lost its leadership, while the core's effects are executed. Use <see cref="ReplicaTimer.Post"/> to step
     /// the core afterwards.
     /// </summary>

@@ -11,14 +11,14 @@ namespace Akka.Smr.Aggregates.Tests.Decisions;
 public sealed class ChangedTypesWorldTests
 {
     [Theory]
-    [InlineData("unrelated members", false, "")]
-    [InlineData("optional text", true, "akka.smr-upgrade.hold-feature-level = \"1.2.0\"")]
-    [InlineData("enum in a shared type", true, "")]
-    public void Only_a_value_that_old_members_would_lose_waits_for_the_last_of_them(string change, bool isKept, string settings) =>
+    [InlineData("unrelated members", false)]
+    [InlineData("optional text", true)]
+    [InlineData("enum in a shared type", true)]
+    public void Only_a_value_that_old_members_would_lose_waits_for_the_last_of_them(string change, bool isKept) =>
         SimulatedWorld.Run(1, world =>
         {
             var (old, next) = Named(change);
-            var shops = new WalletRegion(world, aggregate: old.StateMachine, ofSystems: settings);
+            var shops = new WalletRegion(world, aggregate: old.StateMachine);
             shops.Region.Ask<int>("a", new Buy(1));
             foreach (var node in shops.Region.Nodes)
             {

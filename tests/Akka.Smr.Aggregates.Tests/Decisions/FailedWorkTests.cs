@@ -160,12 +160,10 @@ public sealed class FailedWorkTests
         Assert.Equal(2, _invoices.Calls);
     });
 
-    [Theory]
-    [InlineData(false, "A retry needs feature level 9.")]
-    [InlineData(true, "is lost, because the handler of")]
-    public void Work_that_cannot_be_kept_is_reported_as_lost(bool replicatesCommands, string words) => SimulatedWorld.Run(1, world =>
+    [Fact]
+    public void Work_that_cannot_be_kept_is_reported_as_lost() => SimulatedWorld.Run(1, world =>
     {
-        var region = Start(world, ofSystems: "akka.smr-upgrade.hold-feature-level = \"1.3.0\"", replicatesCommands: replicatesCommands);
+        var region = Start(world, replicatesCommands: true);
         region.Ask<bool>("a", new Begin(Work.RefusedTimer));
         region.Ask<bool>("b", new Begin(Work.PeriodicTimer));
         world.RunFor(TimeSpan.FromSeconds(3));
@@ -174,7 +172,7 @@ public sealed class FailedWorkTests
         region.Ask<bool>("c", new Begin(Work.Effect));
         world.RunFor(TimeSpan.FromSeconds(3));
 
-        Assert.Contains(words, LeaderOf(region).ScheduledWorkLoss, StringComparison.Ordinal);
+        Assert.Contains("is lost, because the handler of", LeaderOf(region).ScheduledWorkLoss, StringComparison.Ordinal);
         Assert.True(region.Ask<AggregateReport>("c", new InspectAggregate()) is { Timers: [], PendingEffects: 0 });
         Assert.Null(LeaderOf(region).Warning());
     });
@@ -204,8 +202,8 @@ public sealed class FailedWorkTests
 
     private static string StageOf(SimulatedRegion region, string id) => region.Ask<string>(id, new GetStage());
 
-    private SimulatedRegion Start(SimulatedWorld world, string settings = "", string ofSystems = "", bool replicatesCommands = false) =>
-        new SimulatedRegion(world, 3, $"shards = 1, group.effects.max-attempts = 1\n{settings}", ofSystems)
+    private SimulatedRegion Start(SimulatedWorld world, string settings = "", bool replicatesCommands = false) =>
+        new SimulatedRegion(world, 3, $"shards = 1, group.effects.max-attempts = 1\n{settings}")
         {
             Aggregate = Props.Create<Purchase>(_invoices),
             Effects = Props.Create<Cashier>(_invoices),

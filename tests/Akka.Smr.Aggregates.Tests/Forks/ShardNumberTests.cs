@@ -10,9 +10,6 @@ namespace Akka.Smr.Aggregates.Tests.Forks;
 [Hazard(98)]
 public sealed class ShardNumberTests
 {
-    // The simulated clock starts in 2026.
-    private const int SecondsIn2025 = 365 * 24 * 3600;
-
     [Theory]
     [InlineData(1970)]
     [InlineData(2030)]
@@ -85,24 +82,6 @@ public sealed class ShardNumberTests
 
         Assert.Distinct(numbers);
     }
-
-    [Fact]
-    [Trait("Category", "Slow")]
-    public void Numbers_jump_only_once_the_feature_level_is_no_longer_held() => Run(Orders, Replacement.Restore, static world =>
-    {
-        world.World[Solo].Reconfigure("akka.smr-upgrade.hold-feature-level = \"1.2.0\"");
-        world.Restore("");
-        world.Restore(world.Backup());
-        Assert.Equal(1001, Split(world));
-
-        world.World[Solo].Reconfigure("akka.smr-upgrade.hold-feature-level = off");
-        world.Restart();
-        world.Settle();
-
-        var skipped = world.Done(() => world.Smr.Client($"{Orders}.0").Query<PlanUpdate>(new GetPlan(0))).Value!.LastShard;
-        Assert.InRange(skipped, SecondsIn2025, SecondsIn2025 + world.World.Now.TotalSeconds);
-        Assert.Equal(skipped + 1, Split(world));
-    });
 
     private static int Split(ForkWorld world) => world.Reshape(static region => region.Split(1)).LastNumber;
 }

@@ -26,13 +26,13 @@ internal sealed class FollowingRegion : IDisposable
     private bool _isWriting = true;
 
     /// <summary>Bootstraps the region on n1, n2 and n3, with the default intervals.</summary>
-    public FollowingRegion(SimulatedWorld world, string more = "", string ofNodes = "")
-        : this(world, more, ofNodes, static region => region.Add("n1", "n2", "n3").AwaitMembers("n1", "n2", "n3"))
+    public FollowingRegion(SimulatedWorld world, string more = "")
+        : this(world, more, static region => region.Add("n1", "n2", "n3").AwaitMembers("n1", "n2", "n3"))
     {
     }
 
     /// <summary>Bootstraps the region on the nodes that a function adds.</summary>
-    public FollowingRegion(SimulatedWorld world, string more, string ofNodes, Action<FollowingRegion> addNodes)
+    public FollowingRegion(SimulatedWorld world, string more, Action<FollowingRegion> addNodes)
     {
         _world = world;
         Cluster = new ClusterWorld(world);
@@ -46,7 +46,6 @@ internal sealed class FollowingRegion : IDisposable
               group { follow-cluster = on, backup.directory = "{{_backups.Path.Replace('\\', '/')}}" }
               {{more}}
             }
-            {{ofNodes}}
 
             """;
         _proxy = Smr.Get(Cluster.AddPlain(Web, _settings)).StartAggregatesProxy(Region);

@@ -102,7 +102,7 @@ public sealed class FollowingRegionTests
     public void Shards_are_bootstrapped_although_one_of_the_first_nodes_is_lost(string lost, string one, string other) =>
         SimulatedWorld.Run(10, world =>
         {
-            using var region = new FollowingRegion(world, "beacon-interval = 1 s, away-after = 3 s", "", starting =>
+            using var region = new FollowingRegion(world, "beacon-interval = 1 s, away-after = 3 s", starting =>
             {
                 starting.Add("n1", "n2", "n3");
                 world[lost].Kill();
@@ -160,19 +160,6 @@ public sealed class FollowingRegionTests
         region.AwaitMembers(nodes);
         Assert.DoesNotContain(region.Plan.Groups, static group => group.HasMoved);
         region.Verify(isOrderly: false);
-    });
-
-    [Fact]
-    public void Held_feature_level_keeps_a_departure_out_of_the_plan() => SimulatedWorld.Run(7, world =>
-    {
-        using var region = new FollowingRegion(world, ofNodes: "akka.smr-upgrade.hold-feature-level = 8");
-        var warnings = new List<string>();
-        world.Trace.Logged = (_, text) => warnings.Add(text);
-
-        region.Cluster.Leave("n1");
-
-        Assert.False(region.Plan.Find("n1")!.IsDeparting);
-        Assert.Contains(warnings, static text => text.Contains("without handing over its replicas", StringComparison.Ordinal));
     });
 
     [Fact]

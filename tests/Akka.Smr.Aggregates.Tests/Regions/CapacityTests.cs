@@ -8,19 +8,16 @@ namespace Akka.Smr.Aggregates.Tests.Regions;
 [Trait("Category", "Slow")]
 public sealed class CapacityTests
 {
-    [Theory]
-    [InlineData("off", null)]
-    [InlineData("7", SmrRejection.TooManySessions)]
-    public void Node_opens_its_session_in_a_table_full_of_named_ones_from_level_8(string hold, SmrRejection? rejection) =>
-        SimulatedWorld.Run(1, world =>
-        {
-            var region = new SimulatedRegion(world, 3, "group.sessions.max-sessions = 4", $"akka.smr-upgrade.hold-feature-level = {hold}");
-            region.StartAll();
-            Assert.All(Enumerable.Range(0, 4), name => Assert.Null(Rejection(region, "a", new SmrCommand(new Add(1), $"{name}", 1))));
+    [Fact]
+    public void Node_opens_its_session_in_a_table_full_of_named_ones() => SimulatedWorld.Run(1, world =>
+    {
+        var region = new SimulatedRegion(world, 3, "group.sessions.max-sessions = 4");
+        region.StartAll();
+        Assert.All(Enumerable.Range(0, 4), name => Assert.Null(Rejection(region, "a", new SmrCommand(new Add(1), $"{name}", 1))));
 
-            Assert.Equal(rejection, Rejection(region, "a", new Add(1))?.Reason);
-            Assert.Equal(SmrRejection.TooManySessions, Rejection(region, "a", new SmrCommand(new Add(1), "more", 1))?.Reason);
-        });
+        Assert.Null(Rejection(region, "a", new Add(1)));
+        Assert.Equal(SmrRejection.TooManySessions, Rejection(region, "a", new SmrCommand(new Add(1), "more", 1))?.Reason);
+    });
 
     [Fact]
     public void Shard_that_fills_the_heap_rejects_only_new_aggregates_and_new_keys() => SimulatedWorld.Run(1, world =>

@@ -140,21 +140,18 @@ public sealed class GrowthWorldTests
         Assert.All(plan.Groups.Skip(1), group => Assert.True(region.StatusOf(group.Number, "n1").IsAsleep));
     });
 
-    [Theory]
-    [InlineData("", 2)]
-    [InlineData("akka.smr-upgrade.hold-feature-level = \"1.2.0\"", 3)]
-    public void Busy_shard_without_an_idle_core_splits_only_under_the_rules_of_the_previous_release(string hold, int shards) =>
-        SimulatedWorld.Run(5, world =>
-        {
-            new SimulatedRegion(world, 3, "", hold).StartAll();
-            world.RunFor(TimeSpan.FromSeconds(5));
-            var smr = Smr.Get(world["n1"].System);
-            var busy = new ShardLoad(1, 512, 1, 1, Commands: 9000) { LacksIdleCore = true };
+    [Fact]
+    public void Busy_shard_without_an_idle_core_does_not_split() => SimulatedWorld.Run(5, world =>
+    {
+        new SimulatedRegion(world, 3).StartAll();
+        world.RunFor(TimeSpan.FromSeconds(5));
+        var smr = Smr.Get(world["n1"].System);
+        var busy = new ShardLoad(1, 512, 1, 1, Commands: 9000) { LacksIdleCore = true };
 
-            world.RunUntil(smr.Client("orders.0").Execute<object>(new ShardStatsReport("n1", new GrowthSettings(), [busy])), Long);
+        world.RunUntil(smr.Client("orders.0").Execute<object>(new ShardStatsReport("n1", new GrowthSettings(), [busy])), Long);
 
-            Assert.Equal(shards, world.RunUntil(smr.Region("orders").Plan(), Long).Value!.Shards.Count());
-        });
+        Assert.Equal(2, world.RunUntil(smr.Region("orders").Plan(), Long).Value!.Shards.Count());
+    });
 
     [Fact]
     public void Split_whose_new_shard_loses_an_initial_member_blocks_no_writes_and_can_be_retried() => SimulatedWorld.Run(6, world =>

@@ -10,20 +10,17 @@ public sealed class IdleRegionTests
 {
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(30);
 
-    [Theory]
-    [InlineData("off", false)]
-    [InlineData("7", true)]
-    public void Idle_region_writes_nothing_from_level_8_and_still_reports_a_new_load(string hold, bool writes) =>
-        SimulatedWorld.Run(1, world =>
-        {
-            var region = new SimulatedRegion(world, 3, "growth.weigh-interval = 2 s", $"akka.smr-upgrade.hold-feature-level = {hold}");
-            region.StartAll().Ask<int>("a", new Add(1));
-            Assert.Equal(writes, WritesWhenSettled(world));
+    [Fact]
+    public void Idle_region_writes_nothing_and_still_reports_a_new_load() => SimulatedWorld.Run(1, world =>
+    {
+        var region = new SimulatedRegion(world, 3, "growth.weigh-interval = 2 s");
+        region.StartAll().Ask<int>("a", new Add(1));
+        Assert.False(WritesWhenSettled(world));
 
-            region.Ask<int>("b", new Add(1));
-            world.RunFor(TimeSpan.FromSeconds(6));
-            Assert.Equal(2, region.RunAdmin(static client => client.GetLoad()).Shards.Sum(static shard => shard.Aggregates));
-        });
+        region.Ask<int>("b", new Add(1));
+        world.RunFor(TimeSpan.FromSeconds(6));
+        Assert.Equal(2, region.RunAdmin(static client => client.GetLoad()).Shards.Sum(static shard => shard.Aggregates));
+    });
 
     [Fact]
     [Trait("Category", "Long")]

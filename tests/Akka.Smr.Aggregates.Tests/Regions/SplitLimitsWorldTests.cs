@@ -14,7 +14,6 @@ namespace Akka.Smr.Aggregates.Tests.Regions;
 [Trait("Category", "Slow")]
 public sealed class SplitLimitsWorldTests
 {
-    private const string Hold = "akka.smr-upgrade.hold-feature-level = \"1.3.0\"";
     private const string Growth = "shards = 1, growth { weigh-interval = 1 s, merge-after = 3 s }";
 
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(1);
@@ -56,13 +55,12 @@ public sealed class SplitLimitsWorldTests
     });
 
     [Theory]
-    [InlineData(1, 1, "", false)]
-    [InlineData(240, 1, "", true)]
-    [InlineData(120, 120, Hold, false)]
-    public void Cheap_handlers_one_hot_aggregate_and_a_held_level_cause_no_split(int first, int second, string hold, bool isHot) =>
+    [InlineData(1, 1, false)]
+    [InlineData(240, 1, true)]
+    public void Cheap_handlers_and_one_hot_aggregate_cause_no_split(int first, int second, bool isHot) =>
         SimulatedWorld.Run(3, world =>
         {
-            var region = Start(world, ofSystems: hold);
+            var region = Start(world);
             Send(world, region, (100, first), (900, second));
             world.RunFor(SeveralMeasurements);
 
@@ -71,14 +69,13 @@ public sealed class SplitLimitsWorldTests
         });
 
     [Theory]
-    [InlineData("state = disk", "", 512)]
-    [InlineData("state = disk, growth.split-above-bytes = 64 MiB", "", 64)]
-    [InlineData("state = disk", Hold, 64)]
-    [InlineData("state = memory", "", 64)]
-    public void Only_a_region_that_is_bootstrapped_on_disk_gets_large_shards(string atBootstrap, string hold, long mebibytes) =>
+    [InlineData("state = disk", 512)]
+    [InlineData("state = disk, growth.split-above-bytes = 64 MiB", 64)]
+    [InlineData("state = memory", 64)]
+    public void Only_a_region_that_is_bootstrapped_on_disk_gets_large_shards(string atBootstrap, long mebibytes) =>
         SimulatedWorld.Run(4, world =>
         {
-            var region = Start(world, atBootstrap, hold);
+            var region = Start(world, atBootstrap);
             foreach (var node in region.Nodes)
                 world[node].Reconfigure(ConfigurationFactory.ParseString("akka.smr.regions.orders.state = disk"));
             region.RestartAll();
@@ -93,10 +90,10 @@ public sealed class SplitLimitsWorldTests
             Assert.Equal(mebibytes == 512, load.SessionBytes > 0);
         });
 
-    private SimulatedRegion Start(SimulatedWorld world, string more = "", string ofSystems = "", Action? prepare = null)
+    private SimulatedRegion Start(SimulatedWorld world, string more = "", Action? prepare = null)
     {
         Action<int> work = milliseconds => _handlerTime += TimeSpan.FromMilliseconds(milliseconds);
-        var region = new SimulatedRegion(world, 3, $"{Growth}\n{more}", ofSystems) { Aggregate = Props.Create(() => new Worker(work)) };
+        var region = new SimulatedRegion(world, 3, $"{Growth}\n{more}") { Aggregate = Props.Create(() => new Worker(work)) };
 
         // This clock also runs between the messages of a state machine, as it does while an asynchronous handler waits.
         foreach (var node in world.Nodes)

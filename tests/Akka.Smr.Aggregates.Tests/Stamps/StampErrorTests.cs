@@ -125,20 +125,6 @@ public sealed class StampErrorTests
     });
 
     [Fact]
-    public void Held_feature_level_keeps_stamps_out_of_the_log() => SimulatedWorld.Run(7, world =>
-    {
-        var nodes = new SimulatedRegion(world, 3, Kept, "akka.smr-upgrade.hold-feature-level = \"1.2.0\"").StartAll();
-        nodes.Ask<int>(Ann, new Add(1));
-        var smr = Smr.Get(world["n1"].System);
-
-        var result = world.RunUntil(smr.CurrentStamp(Orders), Long);
-
-        Assert.Equal(SmrRejection.NotYetHandled, result.Rejection);
-        Assert.Contains("Reading at a stamp needs", result.Detail, StringComparison.Ordinal);
-        Assert.Equal(0, world.RunUntil(smr.Client("orders.1").Query<ShardStamp>(new GetStamp(0, [])), Long).Value!.Stamp);
-    });
-
-    [Fact]
     public void Refusal_wrong_query_and_wrong_arguments_name_their_cause() => SimulatedWorld.Run(8, world =>
     {
         var bank = new AccountRegions(world, Kept, aggregate: Props.Create<Discreet>());

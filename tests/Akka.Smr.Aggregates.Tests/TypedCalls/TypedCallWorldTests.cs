@@ -128,25 +128,6 @@ public sealed class TypedCallWorldTests
         static string Show(IReadOnlyDictionary<string, string> entries) => string.Join(' ', entries.Select(e => $"{e.Key}={e.Value}"));
     });
 
-    [Fact]
-    public void Below_its_level_a_typed_command_is_not_yet_handled_and_a_session_stores_no_cause() => SimulatedWorld.Run(5, world =>
-    {
-        var nodes = new SimulatedRegion(world, 3, ofSystems: "akka.smr-upgrade.hold-feature-level = 8") { Aggregate = Pages }.StartAll();
-        var smr = Smr.Get(world["n1"].System);
-        nodes.Ask<string>(Ann, new Edit("plain"));
-
-        var call = world.RunUntil(smr.Aggregates(Orders).Execute(Ann, new Edit("typed")), Long);
-        var transaction = world.RunUntil(smr.Transaction().WithMetadata("user", "ann").Execute(Orders, Ann, new Edit("a")).Commit(), Long);
-
-        Assert.Equal((SmrRejection.NotYetHandled, SmrRejection.NotYetHandled), (call.Rejection, transaction.Rejection));
-        Assert.Contains("needs feature level 9", call.Detail, StringComparison.Ordinal);
-        Assert.Equal("plain", world.RunUntil(smr.Aggregates(Orders).Query<string>(Ann, new ReadPage()), Long).Value);
-        Assert.Equal([SmrFailure.Refused, SmrFailure.Unspecified], [InSession(), InSession()]);
-
-        SmrFailure InSession() =>
-            Assert.Throws<SmrCommandFailedException>(() => nodes.Ask<object>(Ann, new SmrCommand(new Protest(1), "s", 1))).Failure;
-    });
-
     private static AggregateClient Client(AccountRegions site, string node = "n1") => site.On(node).Aggregates(Orders);
 
     private sealed class Stamper(List<EffectCall> calls) : UntypedActor

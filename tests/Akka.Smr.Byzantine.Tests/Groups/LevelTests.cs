@@ -20,46 +20,30 @@ public sealed class LevelTests
             Assert.Contains(FeatureLevelHold.Path, refused.Detail);
             Assert.Contains($"{FeatureLevelHold.Path} holds it", group.StatusOf("v0").FormatWarning);
             Assert.Contains("no higher one: v0.", group.StatusOf("v1").FormatWarning);
-            AssertIdle(group, height: 2, level: 7);
+            AssertIdle(group, height: 3, level: 9);
 
             // An announcement that reaches all but the next proposer causes no empty block.
             group.Network.Filter = static (from, to, frame) => (from, to) is ("v0", "v3") && frame.Heartbeat is not null ? null : frame;
             group.Hold("v0", "off");
             group.Restart("v0");
-            AssertIdle(group, height: 2, level: 7);
+            AssertIdle(group, height: 3, level: 9);
             group.Network.Filter = static (_, _, frame) => frame;
-            AssertIdle(group, height: 3, level: 10);
+            AssertIdle(group, height: 4, level: 10);
             Assert.Equal(2, group.Execute(new NewCommand()).ValueOrThrow());
 
             // The level survives a snapshot, a late hold, and the replay of a new validator.
             group.Await(group["v1"].Replica.TakeSnapshot());
-            group.Hold("v2", "1.2.0");
+            group.Hold("v2", "1.4.0");
             var roster = group.RestartAll().Genesis.Roster;
             var amended = group.Genesis.Amended(roster with { Validators = [.. roster.Validators, Parties.Endpoint("v4")] });
             group.Await(group.Client("op0").Amend(amended)).ValueOrThrow();
             group.Restart("v4", amended);
             Assert.Equal(4, group.Execute(new NewCommand()).ValueOrThrow());
-            AssertIdle(group, height: 6, level: 10);
+            AssertIdle(group, height: 7, level: 10);
             Assert.Equal((10, 4), (group.StatusOf("v4").FeatureLevel, group.LocalTotal("v4")));
             Assert.All(group.Names, name => Assert.Null(group.StatusOf(name).FormatWarning));
         },
         machine: static _ => Props.Create<GatedCounter>(), held: "v0");
-
-    [Fact]
-    public void Level_rises_to_a_hold_on_the_previous_release_and_again_after_its_release() => VirtualGroup.Run(
-        static group =>
-        {
-            Assert.Equal(1, group.Add());
-            group.Hold("v0", "1.4.0");
-            group.Restart("v0");
-            AssertIdle(group, height: 2, level: 9);
-            Assert.Contains("no higher one: v0.", group.StatusOf("v1").FormatWarning);
-
-            group.Hold("v0", "off");
-            group.Restart("v0");
-            AssertIdle(group, height: 3, level: 10);
-        },
-        held: "v0");
 
     private static void AssertIdle(VirtualGroup group, long height, int level)
     {
@@ -69,7 +53,7 @@ public sealed class LevelTests
 
     public sealed record NewCommand : IVersionedCommand
     {
-        Feature? IVersionedCommand.RequiredFeature => Feature.RecordedLevel;
+        Feature? IVersionedCommand.RequiredFeature => new("This command", FeatureLevels.Newest);
     }
 
     private sealed class GatedCounter : StateMachineActor

@@ -83,15 +83,6 @@ public sealed class StoredUsersTests
         folder.Delete(recursive: true);
     }
 
-    [Fact]
-    public async Task Held_feature_level_refuses_roles_with_the_remedy_and_serves_keys()
-    {
-        await using var node = new EtcdNode("", akka: "smr-upgrade.hold-feature-level = 7");
-        using var client = new ApiClient(node.Server.Address);
-        await client.Run("kv/put {'key':`a`}");
-        Assert.Contains("hold-feature-level", await client.Post("auth/role/add {'name':'shop'}"), StringComparison.Ordinal);
-    }
-
     [EtcdFact]
     public async Task Etcdctl_manages_users_and_roles_as_on_etcd()
     {

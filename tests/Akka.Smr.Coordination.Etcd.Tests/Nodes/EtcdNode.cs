@@ -17,10 +17,9 @@ public sealed class EtcdNode : IAsyncLifetime, IAsyncDisposable
 
     /// <param name="settings">HOCON of <c>akka.smr.coordination.etcd</c>.</param>
     /// <param name="group">HOCON of the store's group.</param>
-    /// <param name="akka">HOCON of <c>akka</c>.</param>
-    internal EtcdNode(string settings, string group = "", string akka = "")
+    internal EtcdNode(string settings, string group = "")
     {
-        _system = Start(settings, group: group, akka: akka);
+        _system = Start(settings, group: group);
         Server = EtcdServer.Get(_system);
         Channel = GrpcChannel.ForAddress(Server.Address);
     }
@@ -36,10 +35,9 @@ public sealed class EtcdNode : IAsyncLifetime, IAsyncDisposable
     /// <summary>Starts an actor system with these settings. By default it listens on a free loopback port.</summary>
     public static ActorSystem Start(
         string settings, string extensions = "\"Akka.Smr.Coordination.Etcd.EtcdServerProvider, Akka.Smr.Coordination.Etcd\"",
-        string group = "", string akka = "") =>
+        string group = "") =>
         ActorSystem.Create("served", ConfigurationFactory.ParseString($$"""
             akka {
-              {{akka}}
               loglevel = ERROR
               extensions = [{{extensions}}]
               coordinated-shutdown { run-by-clr-shutdown-hook = off, exit-clr = off }

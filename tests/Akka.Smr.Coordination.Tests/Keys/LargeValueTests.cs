@@ -42,17 +42,6 @@ public sealed class LargeValueTests
         });
 
     [Fact]
-    public void Large_value_and_import_are_rejected_while_the_feature_level_is_held() => SimulatedWorld.Run(1, world =>
-    {
-        var nodes = new SimulatedNodes(world, ConfigurationFactory.ParseString("akka.smr-upgrade.hold-feature-level = 7"));
-        foreach (var command in new IMessage[] { LargePut(1), new ImportStep() })
-        {
-            var rejected = Assert.Throws<SmrRejectedException>(() => nodes.Await(nodes["n1"].Store.ExecuteAnySize<IMessage>(command)));
-            Assert.Contains("needs feature level", rejected.Message, StringComparison.Ordinal);
-        }
-    });
-
-    [Fact]
     public void Staged_parts_survive_a_snapshot_in_any_order_until_they_expire()
     {
         var (store, command) = (new UnreplicatedStore(), new LargeCommand { Put = LargePut(1) });

@@ -114,40 +114,37 @@ public sealed class AccessTests
         Coordination At(string node) => Coordination.Get(world[node].System);
     });
 
-    [Theory]
-    [InlineData("off", Served)]
-    [InlineData("8", Refused)]
-    public void Lease_from_before_enabling_is_renewed_without_a_token_for_five_minutes(string hold, string expected) =>
-        SimulatedWorld.Run(5, world =>
+    [Fact]
+    public void Lease_from_before_enabling_is_renewed_without_a_token_for_five_minutes() => SimulatedWorld.Run(5, world =>
+    {
+        var nodes = new SimulatedNodes(world);
+        nodes.Await(AddRoot(nodes["n1"].Store));
+        Open(1);
+        nodes.Await(Enable(nodes["n1"].Store));
+        Open(2);
+        SnapshotAll(world, nodes);
+        Array.ForEach(Members, name => world[name].Kill());
+        Array.ForEach(Members, nodes.Start);
+        world.RunFor(TimeSpan.FromSeconds(280));
+
+        Assert.Equal([Served, Refused, Refused], [Renew(new(), 1), Renew(new(), 2), Renew(new(), 1, 2)]);
+        Assert.Equal("invalid-token", Renew(new() { HasInvalidToken = true }, 1));
+        nodes.Await(Enable(nodes["n1"].Store));
+        world.RunFor(TimeSpan.FromSeconds(30));
+        Assert.Equal(Refused, Renew(new(), 1));
+
+        void Open(long id)
         {
-            var nodes = new SimulatedNodes(world, hold == "off" ? Config.Empty : $"akka.smr-upgrade.hold-feature-level = {hold}");
-            nodes.Await(AddRoot(nodes["n1"].Store));
-            Open(1);
-            nodes.Await(Enable(nodes["n1"].Store));
-            Open(2);
-            SnapshotAll(world, nodes);
-            Array.ForEach(Members, name => world[name].Kill());
-            Array.ForEach(Members, nodes.Start);
-            world.RunFor(TimeSpan.FromSeconds(280));
+            nodes.Await(nodes["n1"].Store.Execute<SessionList>(new OpenSession { Id = id, TimeToLiveMs = 900_000 }));
+            nodes.Await(nodes["n1"].Store.Execute<PutResponse>(new PutRequest { Key = Bytes($"{id}"), Lease = id }));
+        }
 
-            Assert.Equal([expected, Refused, Refused], [Renew(new(), 1), Renew(new(), 2), Renew(new(), 1, 2)]);
-            Assert.Equal("invalid-token", Renew(new() { HasInvalidToken = true }, 1));
-            nodes.Await(Enable(nodes["n1"].Store));
-            world.RunFor(TimeSpan.FromSeconds(30));
-            Assert.Equal(Refused, Renew(new(), 1));
-
-            void Open(long id)
-            {
-                nodes.Await(nodes["n1"].Store.Execute<SessionList>(new OpenSession { Id = id, TimeToLiveMs = 900_000 }));
-                nodes.Await(nodes["n1"].Store.Execute<PutResponse>(new PutRequest { Key = Bytes($"{id}"), Lease = id }));
-            }
-
-            string Renew(Principal principal, params long[] ids) => nodes.Await(OutcomeOf(async () =>
-            {
-                var alive = await nodes["n2"].Store.Execute<SessionList>(new KeepAlive { Ids = { ids }, Principal = principal });
-                Assert.Equal(ids, alive.Sessions_.Select(static session => session.Id));
-            }));
-        });
+        string Renew(Principal principal, params long[] ids) => nodes.Await(OutcomeOf(async () =>
+        {
+            var alive = await nodes["n2"].Store.Execute<SessionList>(new KeepAlive { Ids = { ids }, Principal = principal });
+            Assert.Equal(ids, alive.Sessions_.Select(static session => session.Id));
+        }));
+    });
 
     private static async Task AddRoot(StoreClient store)
     {

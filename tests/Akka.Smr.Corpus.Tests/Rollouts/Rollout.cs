@@ -19,21 +19,21 @@ public sealed class Rollout
     private readonly IReadOnlyList<Deployed> _deployed;
     private readonly ImmutableDictionary<Type, Type> _originals;
 
-    private Rollout(SimulatedWorld world, IReadOnlyList<Deployed> deployed, string settings)
+    private Rollout(SimulatedWorld world, IReadOnlyList<Deployed> deployed)
     {
         (_world, _deployed) = (world, deployed);
         _originals = deployed.SelectMany(static one => one.Change.Originals).ToImmutableDictionary();
         var names = deployed.Select(static one => (one.Name, one.IsActor)).ToList();
         foreach (var node in Nodes)
-            world.AddNode(node, ConfigurationFactory.ParseString(settings).WithFallback(CorpusCluster.ConfigurationOf(node, names)));
+            world.AddNode(node, CorpusCluster.ConfigurationOf(node, names));
     }
 
     /// <summary>Runs changes through an orderly and an unclean restart, with commands and a leader of each build.</summary>
-    public static IReadOnlyList<Deployed> Run(IEnumerable<Change> changes, string settings = "")
+    public static IReadOnlyList<Deployed> Run(IEnumerable<Change> changes)
     {
         var deployed = changes.SelectMany(static one => new Deployed[] { new(one, isActor: false), new(one, isActor: true) })
             .Where(static one => one.Expected is not null).ToList();
-        SimulatedWorld.Run(1, world => new Rollout(world, deployed, settings).Play());
+        SimulatedWorld.Run(1, world => new Rollout(world, deployed).Play());
         return deployed;
     }
 

@@ -145,24 +145,21 @@ public sealed class TransactionTests
         Throws<ArgumentException>(static () => ContractJson.Write(new Add("\uD800", 1), ContractFormat.Stable), "would lose content");
     }
 
-    [Theory]
-    [InlineData(0, """{"Day":"Friday"}""", "\"Friday\"")]
-    [InlineData(7, """{"Day":5}""", "5")]
-    public void Enums_are_stored_by_name_unless_the_feature_level_is_held(int held, string arguments, string value) => Run(
+    [Fact]
+    public void Enums_are_stored_by_name() => Run(
         ledger =>
         {
             var verdict = ledger.Submit(new SetDay(DayOfWeek.Friday));
             var (transaction, _) = SignedTransaction.FromEntry(verdict.Entry.ToArray());
             var (proposal, execution) = (transaction.Proposal, transaction.Execution);
-            Assert.Equal((held == 0 ? "ChooseDay" : "SetDay", arguments), (proposal.Type, proposal.Arguments.ToStringUtf8()));
-            Assert.Equal((value, value), (execution.Writes[0].Value.ToStringUtf8(), execution.Reply.ToStringUtf8()));
+            Assert.Equal(("ChooseDay", """{"Day":"Friday"}"""), (proposal.Type, proposal.Arguments.ToStringUtf8()));
+            Assert.Equal(("\"Friday\"", "\"Friday\""), (execution.Writes[0].Value.ToStringUtf8(), execution.Reply.ToStringUtf8()));
             var entry = TransactionEntry.Parse(verdict.Entry.Span);
             Assert.Equal((true, new SetDay(DayOfWeek.Friday)), (entry.HasType<SetDay>(), entry.ReadArguments<SetDay>()));
             Assert.Equal(DayOfWeek.Friday, verdict.Reply<DayOfWeek>());
             Assert.Equal(DayOfWeek.Friday, ledger.Await(ledger.Client.Get<DayOfWeek>("day")));
             Assert.Equal(1, Audit(ledger, ledger.Client).AppliedTransactions);
-        },
-        ledger => ledger.Settings = held == 0 ? "" : $"akka.smr-upgrade.hold-feature-level = {held}");
+        });
 
     private static EndorsedTransaction Endorse(LedgerWorld ledger, object transaction) => ledger.Await(ledger.Client.Endorse(transaction));
 

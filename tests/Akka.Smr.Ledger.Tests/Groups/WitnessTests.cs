@@ -134,17 +134,11 @@ public sealed class WitnessTests
         static ledger => (ledger.Policy, ledger.Witnesses[0].KnowsOrigin) = (ledger.Policy.With(ledger.Witnesses[0]), static _ => false));
 
     [Fact]
-    public void Witness_is_added_once_the_level_allows_and_it_cosigns_and_can_be_moved_and_replaced() => Run(
+    public void Witness_is_added_once_it_cosigns_and_can_be_moved_and_replaced() => Run(
         static ledger =>
         {
             var (x, y) = (ledger.Witnesses[0], ledger.Witnesses[1]);
             var (verifier, first) = (new LedgerVerifier(ledger.Policy), ledger.Append("first"));
-            Deploy(x, version: 2, expected: 1);
-            Assert.Contains("needs feature level 8", ledger.WarningOf("n1"));
-            var early = new ApprovePolicy { Policy = ledger.Policy.Text };
-            Throws<SmrCommandFailedException>(() => ledger.Await(ledger.Client.Calls.Execute(early, default)), "after, and a value");
-
-            Array.ForEach(Members, name => ledger.World[name].Reconfigure("akka.smr-upgrade.hold-feature-level = off"));
             x.IsDown = true;
             Deploy(x, version: 2, expected: 1);
             Assert.Contains("does not answer", ledger.WarningOf("n1"));
@@ -165,8 +159,7 @@ public sealed class WitnessTests
                 ledger.Append("more");
                 Assert.Equal(expected, ledger.Await(ledger.Client.Status()).Policy!.Version);
             }
-        },
-        static ledger => ledger.Settings = "akka.smr-upgrade.hold-feature-level = \"1.2.0\"");
+        });
 
     [Fact]
     public void Ledger_whose_witnesses_are_gone_is_restored_under_a_later_policy() => RunWitnessed(static ledger =>

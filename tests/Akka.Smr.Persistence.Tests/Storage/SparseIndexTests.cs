@@ -1,7 +1,7 @@
-using Akka.Configuration;
 using Akka.Smr.Persistence.Protos;
 using Akka.Smr.Persistence.Tests.Support;
 using Akka.Smr.Storage.Tables;
+using Akka.Smr.TestKit.Scenarios.Deployments;
 using Xunit;
 
 namespace Akka.Smr.Persistence.Tests.Storage;
@@ -9,12 +9,8 @@ namespace Akka.Smr.Persistence.Tests.Storage;
 [Trait("Category", "Slow")]
 public sealed class SparseIndexTests
 {
-    private const string Hold = "akka.smr-upgrade.hold-feature-level";
-
-    [Theory]
-    [InlineData("off", 2)]
-    [InlineData("7", 64)]
-    public void Index_has_one_row_for_32_events_from_level_8(string hold, int indexRows) => JournalWorld.Run(
+    [Fact]
+    public void Index_has_one_row_for_32_events() => JournalWorld.Run(
         journal =>
         {
             var actor = journal.Start("p1", "a");
@@ -23,9 +19,8 @@ public sealed class SparseIndexTests
             for (var i = 0; i < 64; i++)
                 journal.Await(actor.Persist("next"));
 
-            Assert.Equal(64 + indexRows, CountRows(journal) - before);
-        },
-        $"{Hold} = {hold}");
+            Assert.Equal(64 + 2, CountRows(journal) - before);
+        });
 
     [Fact]
     public void Pages_match_a_model_across_an_upgrade_gaps_long_writes_and_deletions() => JournalWorld.Run(
@@ -36,7 +31,7 @@ public sealed class SparseIndexTests
             for (var step = 0; step < 90; step++)
             {
                 if (step == 8)
-                    ReleaseHold(journal);
+                    UpgradeFromLevel7(journal);
                 var (count, text) = step % 20 == 19 ? (40, new string('x', 4000)) : (random.Next(1, 20), "event");
                 journal.Await(actor.Persist([.. Enumerable.Repeat(text, count)]));
                 journal.Await(other.Persist("between"));
@@ -64,15 +59,14 @@ public sealed class SparseIndexTests
             // The head and the two streams remain.
             Assert.Equal(3, CountRows(journal));
         },
-        $"{Hold} = 7");
+        $"akka.smr-upgrade.hold-feature-level = {FeatureLevels.Previous}");
 
-    private static void ReleaseHold(JournalWorld journal)
+    /// <summary>The members replay the events so far into an index with one row for each.</summary>
+    private static void UpgradeFromLevel7(JournalWorld journal)
     {
+        EarlierLevel.Leave(7, JournalWorld.Members.Select(name => journal.World[name]));
         foreach (var node in JournalWorld.Members)
-        {
-            journal.World[node].Reconfigure(ConfigurationFactory.ParseString($"{Hold} = off"));
-            journal.Restart(node);
-        }
+            ReplicatedJournal.Get(journal.World[node].Start());
     }
 
     private static List<long> Read(JournalWorld journal, long after, long until, bool backwards)

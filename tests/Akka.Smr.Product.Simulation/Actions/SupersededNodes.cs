@@ -16,7 +16,7 @@ internal static class SupersededNodes
         if (!Advises(status, nameof(SmrClient.DiscardSupersededReplica)) || Advises(status, "drops that data if"))
             return false;
         var host = HostOf(run, status);
-        var mayKeepPrefix = Advises(status, "published events") || (run.Plan.Layout.IsHeld && run.Groups.Contains(status.Group));
+        var mayKeepPrefix = Advises(status, "published events");
         return run.Forks.Exists(fork => fork.StartedAt > run.Fleet[host].WipedAt
             && (fork.MayMissNodes || (fork.Kind == ForkKind.Recovery && (mayKeepPrefix || !run.Logs.IsKnownToBeKept(host, status.Group)))));
     }

@@ -24,8 +24,7 @@ internal sealed class DroppedLogs(ProductRun run)
     {
         foreach (var (host, log, fork) in _logs.Where(one => run.Fleet[one.Host].WipedAt < one.Fork.StartedAt))
         {
-            // Below the level that records terms, a region erases the shards that have moved away without a comparison.
-            if (LostCommandIn(log, fork) is not { } lost || (run.Plan.Layout.IsHeld && !run.Groups.Contains(log.Group)))
+            if (LostCommandIn(log, fork) is not { } lost)
                 continue;
             run.Count($"log with a command that a {fork.Kind} has lost is checked");
             run.Require(

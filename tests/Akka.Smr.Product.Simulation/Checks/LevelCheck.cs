@@ -7,7 +7,7 @@ internal static class LevelCheck
 {
     public static void VerifyHeld(ProductRun run, SurveyedGroup group)
     {
-        if (group.Seen.Statuses.FirstOrDefault(status => status.FeatureLevel > run.Plan.Layout.HeldLevel) is { } risen)
+        if (group.Seen.Statuses.FirstOrDefault(status => status.FeatureLevel > FeatureLevels.Previous) is { } risen)
             run.Fail("held level has risen", $"{group.Name} on {risen.Node} is at feature level {risen.FeatureLevel}.");
     }
 

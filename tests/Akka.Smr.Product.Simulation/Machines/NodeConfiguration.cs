@@ -18,7 +18,7 @@ internal static class NodeConfiguration
             akka.remote.dot-netty.tcp { port = {{run.Fleet[host].Port}}, connection-timeout = 3 s }
             akka.remote.transport-failure-detector { heartbeat-interval = 4 s, acceptable-heartbeat-pause = 6 s }
             akka.remote.log-remote-lifecycle-events = off
-            akka.smr-upgrade.hold-feature-level = {{(run.Fleet[host].HoldsLevel ? $"{run.Plan.Layout.HeldLevel}" : "off")}}
+            akka.smr-upgrade.hold-feature-level = {{(run.Fleet[host].HoldsLevel ? $"{FeatureLevels.Previous}" : "off")}}
             akka.smr {
               node-name = "{{(run.Plan.Layout.IsInCluster ? "" : run.Fleet[host].Member)}}"
               random-seed = "{{run.Plan.Seed}}"

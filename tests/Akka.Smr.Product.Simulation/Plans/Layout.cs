@@ -10,8 +10,7 @@ namespace Akka.Smr.Product.Simulation.Plans;
 /// <param name="HasZones">True if each site has three zones, and prefers one for its leaders.</param>
 internal sealed record Layout(int East, int West = 0, bool HasLease = false, bool HasWitness = false, bool HasZones = false)
 {
-    private static readonly string[] Options =
-        ["lease", "witness", "zones", "quorum", "replies", "auto", "held", "previous", "folders", "slots"];
+    private static readonly string[] Options = ["lease", "witness", "zones", "quorum", "replies", "auto", "held", "folders", "slots"];
     private static readonly Layout[] TwoSites = [new(1, 1), new(1, 1), new(1, 3), new(3, 1), new(3, 1), new(3, 1), new(3, 3), new(4, 3)];
 
     /// <summary>True if the groups outside regions have a commit quorum of two.</summary>
@@ -22,18 +21,13 @@ internal sealed record Layout(int East, int West = 0, bool HasLease = false, boo
     /// <summary>True if the leaders of groups outside regions follow the callers. It needs zones.</summary>
     public bool HasAutoZone { get; init; }
 
-    /// <summary>True if all nodes start with a hold on the feature level.</summary>
+    /// <summary>True if all nodes start with a hold on the level of the previous release.</summary>
     public bool IsHeld { get; init; }
-
-    /// <summary>True if the hold is on the level of the previous release, and not on the oldest one.</summary>
-    public bool HoldsPrevious { get; init; }
 
     /// <summary>The mechanism with which the members follow an Akka.Cluster. <see cref="East"/> is then their number.</summary>
     public FollowMode Follows { get; init; }
 
     public bool IsInCluster => Follows != FollowMode.None;
-
-    public int HeldLevel => HoldsPrevious ? FeatureLevels.Previous : FeatureLevels.Oldest;
 
     public bool HasStandby => West > 0;
 
@@ -57,8 +51,7 @@ internal sealed record Layout(int East, int West = 0, bool HasLease = false, boo
             HasFollowerReplies = has[4],
             HasAutoZone = has[5],
             IsHeld = has[6],
-            HoldsPrevious = has[7],
-            Follows = has[8] ? FollowMode.Moves : has[9] ? FollowMode.Slots : FollowMode.None,
+            Follows = has[7] ? FollowMode.Moves : has[8] ? FollowMode.Slots : FollowMode.None,
         };
     }
 
@@ -73,6 +66,6 @@ internal sealed record Layout(int East, int West = 0, bool HasLease = false, boo
     public override string ToString() =>
         $"{East}{(HasStandby ? $"+{West}" : "")}{(HasLease ? "+lease" : "")}{(HasWitness ? "+witness" : "")}{(HasZones ? "+zones" : "")}"
         + (HasCommitQuorum ? "+quorum" : "") + (HasFollowerReplies ? "+replies" : "") + (HasAutoZone ? "+auto" : "")
-        + (IsHeld ? "+held" : "") + (HoldsPrevious ? "+previous" : "")
+        + (IsHeld ? "+held" : "")
         + (Follows == FollowMode.Moves ? "+folders" : "") + (Follows == FollowMode.Slots ? "+slots" : "");
 }

@@ -35,6 +35,6 @@ internal static class WorkloadCatalog
     public static readonly (string Name, Func<IRun, IWorkload> Create) Validators =
         ("validators", static run => new ValidatorWorkload(run));
 
-    /// <summary>A workload that no seed draws. It needs level 9, and its binder would keep the others off the fast path of JSON.</summary>
+    /// <summary>A workload that no seed draws. Its binder would keep the others off the fast path of JSON.</summary>
     public static readonly (string Name, Func<IRun, IWorkload> Create) Fares = ("fares", static run => new FareWorkload(run));
 }

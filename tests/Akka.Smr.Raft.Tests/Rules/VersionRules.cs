@@ -5,11 +5,13 @@ using Xunit;
 namespace Akka.Smr.Raft.Tests.Rules;
 
 /// <summary>
-/// The feature level rises only once every member announces it. An entry is never skipped by a member that cannot read it.
+/// The newest feature level needs every member's announcement. An entry is never skipped by a member that cannot read it.
 /// </summary>
 [Hazard(60)]
 public sealed class VersionRules
 {
+    private const byte Previous = EntryCodec.Version - 1;
+
     private static readonly Entry Vetted = new(new EntryId(new LogIndex(1), new Term(1)), EntryKind.VettedCommand, 0, 0, new byte[] { 7 });
 
     [Fact]
@@ -31,21 +33,19 @@ public sealed class VersionRules
     }
 
     [Fact]
-    public void Leader_knows_the_common_version_once_all_members_have_answered_a_heartbeat()
+    public void Leader_knows_the_version_of_a_member_once_it_has_answered_a_heartbeat()
     {
         var group = TestGroup.Of(3);
         group.Isolate(group[3]);
         group.Elect(1);
-        Assert.Null(group[1].Replica.CommonVersion);
         Assert.Equal(
             (EntryCodec.Version, 0),
             (group[1].Replica.VersionReadBy(group[2].Identity), group[1].Replica.VersionReadBy(group[3].Identity)));
-        Assert.Null(group[2].Replica.CommonVersion);
 
         group.Heal();
         group.Run(group.Options.HeartbeatInterval * 2);
 
-        Assert.Equal(EntryCodec.Version, group[1].Replica.CommonVersion);
+        Assert.Equal(EntryCodec.Version, group[1].Replica.VersionReadBy(group[3].Identity));
     }
 
     [Theory]
@@ -54,23 +54,25 @@ public sealed class VersionRules
     public void Level_is_refused_while_the_leader_or_a_follower_announces_a_lower_one(long held)
     {
         var group = TestGroup.WithLeader(3);
-        Announce(group, held, 7);
+        Announce(group, held, Previous);
         Assert.False(TryRaise(group));
 
-        Announce(group, held, 8);
+        Announce(group, held, EntryCodec.Version);
 
         Assert.True(TryRaise(group));
-        Assert.Equal(8, group[1].Replica.VersionSeen);
+        Assert.Equal(EntryCodec.Version, group[1].Replica.VersionSeen);
     }
 
     [Fact]
-    public void Level_above_the_version_of_its_entry_counts_as_seen()
+    public void Level_of_the_previous_release_needs_no_announcement()
     {
         var group = TestGroup.WithLeader(3);
-        Announce(group, 3, 9);
+        group.Isolate(group[3]);
+        Announce(group, 2, 7);
+        group.Run(group.Options.ElectionTimeoutMin);
 
-        Assert.True(TryRaise(group, level: 9));
-        Assert.Equal(9, group[1].Replica.VersionSeen);
+        Assert.True(TryRaise(group, Previous));
+        Assert.Equal(Previous, group[1].Replica.VersionSeen);
     }
 
     [Fact]
@@ -84,9 +86,9 @@ public sealed class VersionRules
     }
 
     [Theory]
-    [InlineData(7)]
+    [InlineData(Previous - 1)]
     [InlineData(EntryCodec.Version + 1)]
-    public void Level_that_has_no_such_entry_is_refused(byte level) => Assert.False(TryRaise(TestGroup.WithLeader(3), level));
+    public void Level_that_this_release_does_not_write_is_refused(byte level) => Assert.False(TryRaise(TestGroup.WithLeader(3), level));
 
     [Theory]
     [InlineData(6, 22)]
@@ -112,19 +114,6 @@ public sealed class VersionRules
     }
 
     [Fact]
-    public void Version_of_a_silent_member_is_inferred_from_the_log()
-    {
-        var group = TestGroup.WithLeader(3);
-        Propose(group);
-        group.Settle();
-        group.Isolate(group[1]);
-        group.Elect(2);
-
-        Assert.Equal(0, group[2].Replica.VersionReadBy(group[1].Identity));
-        Assert.Equal(2, group[2].Replica.CommonVersion);
-    }
-
-    [Fact]
     public void Reported_version_expires_after_an_election_timeout()
     {
         var group = TestGroup.WithLeader(3);
@@ -143,8 +132,6 @@ public sealed class VersionRules
         return bytes;
     }
 
-    private static TestMember Propose(TestGroup group) => Propose(group, group[1], EntryKind.VettedCommand.Value);
-
     private static TestMember Propose(TestGroup group, TestMember leader, byte kind)
     {
         group.ClearRecorded();
@@ -152,7 +139,7 @@ public sealed class VersionRules
         return leader;
     }
 
-    private static bool TryRaise(TestGroup group, byte level = 8)
+    private static bool TryRaise(TestGroup group, byte level = EntryCodec.Version)
     {
         var before = group[1].Replica.LastEntry;
         group[1].Step(Input.Proposed(new[] { new Proposal(1, EntryKind.FeatureLevel, new byte[] { level, 0, 0, 0 }) }));

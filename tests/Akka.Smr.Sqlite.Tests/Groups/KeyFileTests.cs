@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Sqlite.Tests.Machines;
 using Akka.Smr.Storage.Tables;
+using Akka.Smr.TestKit.Scenarios.Deployments;
 using Xunit;
 
 namespace Akka.Smr.Sqlite.Tests.Groups;
@@ -183,25 +184,21 @@ public sealed class KeyFileTests
         },
         Early, machine: Props.Create<TillInMemory>());
 
-    [Theory]
-    [InlineData(typeof(TillInMemory), 2 * Keys)]
-    [InlineData(typeof(TillOnDisk), Keys)]
-    public void Keys_keep_the_released_format_under_a_hold_and_their_outcomes_after_it(Type machine, int indexed) => TableGroup.Run(
+    [Fact]
+    public void Keys_of_level_7_keep_their_rows_and_their_outcomes() => TableGroup.Run(
         group =>
         {
-            Reconfigure(group, "akka.smr-upgrade.hold-feature-level = \"1.2.0\"", "n1");
             Pay(group);
-            group.Snapshot();
-            Assert.Equal(0, IndexedRows(group, "n1"));
+            EarlierLevel.Leave(7, [group.World["n1"]]);
+            group.Group.Start("n1");
 
-            Reconfigure(group, "akka.smr-upgrade.hold-feature-level = off", "n1");
             Pay(group, 2 * Keys);
             group.Snapshot();
-            Assert.Equal(indexed, IndexedRows(group, "n1"));
+            Assert.Equal(Keys, IndexedRows(group, "n1"));
             Restart(group, "n1");
             Pay(group, 2 * Keys);
         },
-        Early, members: 1, machine: Props.Create(machine));
+        members: 1, machine: Props.Create<TillOnDisk>());
 
     [Fact]
     public void Tables_keep_the_keys_beyond_the_limit_of_their_index() => TableGroup.Run(

@@ -21,7 +21,7 @@ public sealed class StrictRequestTests
     [InlineData("n2", "n1 can't run it")]
     public void Filled_property_is_rejected_until_every_member_has_it(string leader, string objector) => SimulatedWorld.Run(1, world =>
     {
-        var group = Deploy(world, "", "n2", "n3");
+        var group = Deploy(world, "n2", "n3");
         world.MakeLeader(group, leader);
 
         Assert.Equal(0, group.Ask<int>("n3", new NextSell([]), Minute));
@@ -40,7 +40,7 @@ public sealed class StrictRequestTests
     [Fact]
     public void Status_shows_the_objection_of_a_dead_member_until_it_expires() => SimulatedWorld.Run(2, world =>
     {
-        var group = Deploy(world, "", "n2", "n3");
+        var group = Deploy(world, "n2", "n3");
         world.MakeLeader(group, "n3");
         RejectionOf(() => group.Ask<int>("n3", Reduced, Minute));
 
@@ -59,7 +59,7 @@ public sealed class StrictRequestTests
     [Fact]
     public void Member_that_is_rolled_back_before_the_first_use_objects() => SimulatedWorld.Run(3, world =>
     {
-        var group = Deploy(world, "", "n1", "n2", "n3");
+        var group = Deploy(world, "n1", "n2", "n3");
         world.MakeLeader(group, "n3");
         group.Ask<int>("n3", new NextSell([new NextSeat(1)]), Minute);
 
@@ -72,13 +72,12 @@ public sealed class StrictRequestTests
     });
 
     [Theory]
-    [InlineData("", "off", true)]
-    [InlineData("off", "off", false)]
-    [InlineData("on", "8", false)]
-    public void Client_is_protected_only_with_the_setting_and_at_level_9(string setting, string hold, bool isProtected) =>
+    [InlineData("", true)]
+    [InlineData("off", false)]
+    public void Client_is_protected_unless_the_setting_is_off(string setting, bool isProtected) =>
         SimulatedWorld.Run(4, world =>
         {
-            Deploy(world, $"akka.smr-upgrade.hold-feature-level = {hold}");
+            Deploy(world);
             var client = StartClient(world, setting);
             var plain = world.RunUntil(client.Execute<int>(new NextSell([new NextSeat(1)])), Minute);
             var quote = new NextQuote(IsReduced: true);
@@ -103,7 +102,7 @@ public sealed class StrictRequestTests
     [Fact]
     public void Host_tells_a_type_of_its_own_code_from_an_unknown_one() => SimulatedWorld.Run(5, world =>
     {
-        var group = Deploy(world, "", "n3");
+        var group = Deploy(world, "n3");
         world.MakeLeader(group, "n1");
         var client = Smr.Get(world["n3"].System).Client(group.Name);
 
@@ -113,9 +112,9 @@ public sealed class StrictRequestTests
         Assert.Equal("NotYetHandled", OutcomeOf(world, client.Execute<int>(new Reset())));
     });
 
-    private static SimulatedGroup Deploy(SimulatedWorld world, string settings, params string[] upgraded)
+    private static SimulatedGroup Deploy(SimulatedWorld world, params string[] upgraded)
     {
-        var group = new SimulatedGroup(world, "show", Props.Create<Show>(), ["n1", "n2", "n3"], ConfigurationFactory.ParseString(settings));
+        var group = new SimulatedGroup(world, "show", Props.Create<Show>(), ["n1", "n2", "n3"]);
         group.Start();
         group.Ask<int>("n1", new Sell([]), Minute);
         world.RunFor(TimeSpan.FromSeconds(3));

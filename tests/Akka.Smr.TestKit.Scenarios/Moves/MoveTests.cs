@@ -201,18 +201,6 @@ public sealed class MoveTests
     });
 
     [Fact]
-    public void Held_feature_level_moves_no_member_and_the_status_says_so() => MoveWorld.Run(9, moves =>
-    {
-        moves.Settings = "akka.smr-upgrade.hold-feature-level = 8";
-        Founded(moves).Add("d").RunFor(2);
-        Assert.All(["a", "b"], node => Assert.Contains("needs feature level 9", moves.ReportOf(node).Move, StringComparison.Ordinal));
-
-        Assert.True(moves.Leave("a"));
-
-        Assert.Contains(moves.StatusAt("b").Members, static member => member.Address == SimulatedGroup.AddressOf("a"));
-    });
-
-    [Fact]
     public void Listed_group_opts_in_and_out_by_rolling_updates_and_keeps_its_names() => MoveWorld.Run(10, moves =>
     {
         string[] nodes = ["a", "b", "c"];

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Storage.Tables;
+using Akka.Smr.TestKit.Scenarios.Deployments;
 using Xunit;
 using static Akka.Smr.TestKit.Scenarios.Recovery.RecoveryWorld;
 
@@ -112,13 +113,19 @@ public sealed class SupersededReplicaTests
     [Fact]
     public void Old_member_keeps_its_log_after_a_fork_that_records_no_terms() => Run(4, 3, group =>
     {
-        RecoverWithoutN1(group, losesCommands: false);
+        group.Write("n1", 1, 2);
+        group.World.RunFor(TimeSpan.FromSeconds(2));
+        EarlierLevel.Leave(8, group.World.Nodes);
+        group.Start("n3");
+        group.Recover("n3");
+        group.Write("n3", 5, 1);
+        Return(group);
 
         Assert.False(group.Await(group["n3"].AddMember("n1", Old)).IsDone);
 
         Assert.Contains("cannot show that it has all", group.Await(group["n1"].Status()).Fault, StringComparison.Ordinal);
         Assert.True(group.Await(group["n3"].DiscardSupersededReplica(Old, discardLostCommands: true)).Value);
-    }, "akka.smr-upgrade.hold-feature-level = 8");
+    }, $"akka.smr-upgrade.hold-feature-level = {FeatureLevels.Previous}");
 
     [Fact]
     public void Old_member_keeps_events_that_the_recovery_has_trimmed() => Run(5, 3, group =>

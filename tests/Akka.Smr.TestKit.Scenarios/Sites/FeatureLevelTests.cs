@@ -6,16 +6,17 @@ using static Akka.Smr.TestKit.Scenarios.Sites.SiteWorld;
 
 namespace Akka.Smr.TestKit.Scenarios.Sites;
 
-/// <summary>A group raises its feature level only when all members and the whole standby agree, and never lowers it.</summary>
+/// <summary>A group gets the newest feature level only when all members and the whole standby agree, and never lowers it.</summary>
 [Hazard(60)]
 public sealed class FeatureLevelTests
 {
     private const string Key = "akka.smr-upgrade.hold-feature-level";
-    private const string Hold = $"{Key} = \"1.2.0\"";
-    private const string HoldPrevious = $"{Key} = \"1.4.0\"";
+    private const string Hold = $"{Key} = \"1.4.0\"";
 
     // The cuts of a standby would keep the group awake.
     private const string Quiescing = "akka.smr.site.local-groups = [notes]\nakka.smr.group.raft.sleep-after = 3 s";
+
+    private static readonly Feature Newest = new("This command", FeatureLevels.Newest);
 
     [Fact]
     public void New_group_runs_its_first_command_at_the_newest_level() => Run("", sites =>
@@ -34,7 +35,7 @@ public sealed class FeatureLevelTests
         {
             sites.Start([.. East, .. West]);
             Assert.Equal(0, Execute(sites, "old").Value);
-            AssertRefused(sites, $"needs feature level 8 (1.3.0). The group stays at feature level 7 (1.2.0), because {Key} holds it.");
+            AssertRefused(sites, $"needs feature level 10 (2.0.0). The group stays at feature level 9 (1.4.0), because {Key} holds it.");
 
             Restart(sites, [.. East.Concat(West).Except([last])], $"{Key} = off");
             sites.Until(() => sites["e1"].TransferLeadership("e1"), static result => result.IsDone);
@@ -51,36 +52,23 @@ public sealed class FeatureLevelTests
             Assert.Equal(2, Execute(sites, "new").Value);
         });
 
-    [Fact]
-    public void New_group_that_holds_the_previous_release_runs_its_first_command_at_that_level() => Run(HoldPrevious, sites =>
-    {
-        sites.Start([.. East, .. West]);
-
-        Assert.Equal(1, Execute(sites, new NewCommand()).Value);
-        Assert.Contains(
-            $"needs feature level 10 (2.0.0). The group stays at feature level 9 (1.4.0), because {Key} holds it.",
-            Execute(sites, new NewestCommand()).Detail,
-            StringComparison.Ordinal);
-    });
-
     [Theory]
     [InlineData("e3", "e3")]
     [InlineData("w3", "w3 (standby)")]
-    public void One_leader_raises_the_level_each_time_that_the_lowest_announcement_rises(string holder, string shown) => Run("", sites =>
+    public void One_leader_logs_the_previous_level_and_then_the_newest(string holder, string shown) => Run("", sites =>
     {
         sites.World[holder].Reconfigure(ConfigurationFactory.ParseString(Hold));
         sites.Start([.. East, .. West]);
         sites.Until(() => sites["e1"].TransferLeadership("e1"), static result => result.IsDone);
         var term = sites.Await(sites["e1"].Status()).Term;
 
-        Restart(sites, [holder], HoldPrevious);
         sites.Until(() => sites["e1"].Status(), static status => status.FeatureLevel == FeatureLevels.Previous);
-        Assert.Equal(1, Execute(sites, new NewCommand()).Value);
-        Assert.EndsWith($"remove their {Key}: {shown}.", Execute(sites, new NewestCommand()).Detail, StringComparison.Ordinal);
+        Assert.Equal(0, Execute(sites, "old").Value);
+        Assert.EndsWith($"remove their {Key}: {shown}.", Execute(sites, new NewCommand()).Detail, StringComparison.Ordinal);
 
         Restart(sites, [holder], $"{Key} = off");
         AwaitLevel(sites, [.. East, .. West], FeatureLevels.Newest);
-        Assert.Equal(2, Execute(sites, new NewestCommand()).Value);
+        Assert.Equal(1, Execute(sites, new NewCommand()).Value);
         Assert.Equal(term, sites.Await(sites["e1"].Status()).Term);
     });
 
@@ -121,7 +109,7 @@ public sealed class FeatureLevelTests
             sites.World.RunFor(TimeSpan.FromSeconds(15));
 
             var status = sites.Await(sites["e1"].Status());
-            Assert.Equal(7, status.FeatureLevel);
+            Assert.Equal(FeatureLevels.Previous, status.FeatureLevel);
             Assert.EndsWith($"have not announced their level: {shown}.", status.FormatWarning, StringComparison.Ordinal);
         });
 
@@ -194,15 +182,10 @@ public sealed class FeatureLevelTests
 
     public sealed record NewCommand : IVersionedCommand
     {
-        Feature? IVersionedCommand.RequiredFeature => Feature.RecordedLevel;
+        Feature? IVersionedCommand.RequiredFeature => Newest;
     }
 
-    public sealed record NewestCommand : IVersionedCommand
-    {
-        Feature? IVersionedCommand.RequiredFeature => new("This command", FeatureLevels.Newest);
-    }
-
-    /// <summary>Counts the commands that have run above the oldest level.</summary>
+    /// <summary>Counts the commands that have run at the newest level.</summary>
     public sealed class Machine : StateMachineActor
     {
         private int _count;
@@ -212,10 +195,9 @@ public sealed class FeatureLevelTests
             var api = new StateMachineApi(this);
             Command<string>(text => text == "throw" ? throw new InvalidOperationException(text) : Count());
             Command<NewCommand>(_ => Count());
-            Command<NewestCommand>(_ => Count());
             Snapshot(() => _count, count => _count = count);
 
-            int Count() => _count += api.CommandHas(Feature.RecordedLevel) ? 1 : 0;
+            int Count() => _count += api.CommandHas(Newest) ? 1 : 0;
         }
     }
 }

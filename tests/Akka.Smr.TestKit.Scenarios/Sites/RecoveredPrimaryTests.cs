@@ -8,10 +8,8 @@ namespace Akka.Smr.TestKit.Scenarios.Sites;
 /// <summary>The primary is recovered while nodes of the standby are down.</summary>
 public sealed class RecoveredPrimaryTests
 {
-    [Theory]
-    [InlineData("")]
-    [InlineData("akka.smr-upgrade.hold-feature-level = 8")]
-    public void Standby_that_was_down_during_two_recoveries_follows_without_a_rejoin(string config) => Run(1, sites =>
+    [Fact]
+    public void Standby_that_was_down_during_two_recoveries_follows_without_a_rejoin() => Run(1, sites =>
     {
         sites.Write("e1", 1, 2);
         sites.AwaitNotes([.. East, .. West], [1, 2]);
@@ -28,7 +26,7 @@ public sealed class RecoveredPrimaryTests
         sites.Start(West);
 
         sites.AwaitNotes(West, [1, 2, 3, 4]);
-    }, config);
+    });
 
     [Fact]
     public void Standby_whose_only_lost_entry_is_that_of_an_election_follows_without_a_rejoin() => Run(4, sites =>

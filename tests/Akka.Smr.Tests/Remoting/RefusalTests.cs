@@ -14,10 +14,8 @@ public sealed class RefusalTests : RemotingTest
         Locked,
     }
 
-    [Theory]
-    [InlineData(8, false)]
-    [InlineData(9, true)]
-    public async Task Refusal_has_its_value_and_differs_from_an_exception_and_a_retry_repeats_that_from_level_9(int level, bool isStored)
+    [Fact]
+    public async Task Refusal_has_its_value_and_differs_from_an_exception_and_a_retry_repeats_that()
     {
         var port = FreePorts.Take(1)[0];
         var group = $$"""
@@ -26,7 +24,6 @@ public sealed class RefusalTests : RemotingTest
         var server = Start($"""
             akka.remote.dot-netty.tcp.port = {port}
             akka.persistence.snapshot-store.plugin = "akka.persistence.snapshot-store.inmem"
-            akka.smr-upgrade.hold-feature-level = {level}
             {group}
             """);
         Smr.Get(server).Start("door", Props.Create<Door>());
@@ -37,14 +34,13 @@ public sealed class RefusalTests : RemotingTest
         foreach (var (how, expected) in new (string, (SmrFailure, object?))[]
             { ("value", (SmrFailure.Refused, Obstacle.Locked)), ("text", (SmrFailure.Refused, null)), ("bug", (SmrFailure.Threw, null)) })
         {
-            var stored = isStored ? expected : (SmrFailure.Unspecified, null);
             Assert.Equal(expected, Of(await client.Query<object>(new Knock(how))));
             Assert.Equal(expected, Of(await client.Execute<object>(new Open(how), $"session {how}", 1)));
-            Assert.Equal(stored, Of(await client.Execute<object>(new Open(how), $"session {how}", 1)));
+            Assert.Equal(expected, Of(await client.Execute<object>(new Open(how), $"session {how}", 1)));
             Assert.Equal(expected, Of(await client.ExecuteWithKey<object>(new Open(how), how)));
-            Assert.Equal(stored, Of(await client.ExecuteWithKey<object>(new Open(how), how)));
+            Assert.Equal(expected, Of(await client.ExecuteWithKey<object>(new Open(how), how)));
             var first = (await client.LookUpKey(how)).Value!;
-            Assert.Equal(stored, (first.Failure, first.RefusalValue));
+            Assert.Equal(expected, (first.Failure, first.RefusalValue));
         }
 
         Assert.Equal("Locked", (await client.ExecuteWithKey<object>(new Open("value"), "value")).Detail);

@@ -21,7 +21,7 @@ public sealed class AdministrationTests : PeeredTest
         var asker = Tell(replica, new TransferLeadership("n2"));
 
         N2.FishBody<TimeoutNow>(_ => true);
-        N2.Send(3, new RequestVote(new EntryId(new LogIndex(1), new Term(2)), Force: true));
+        N2.Send(3, new RequestVote(new EntryId(new LogIndex(2), new Term(2)), Force: true));
         N2.FishBody<RequestVoteResponse>(vote => vote.Granted);
         N2.Send(3, new Heartbeat(9, 1, LogIndex.Zero, 0));
 
@@ -146,7 +146,7 @@ public sealed class AdministrationTests : PeeredTest
         N3.Tell(new BootstrapHello(Name, N3.Member with { Kind = kind }, MayBootstrap: false, Group: default));
 
         Assert.Contains(words, Answer(asker).Error, StringComparison.Ordinal);
-        Assert.Equal(1, Status(replica).LastLogIndex);
+        Assert.Equal(2, Status(replica).LastLogIndex);
     }
 
     [Fact]
@@ -204,7 +204,7 @@ public sealed class AdministrationTests : PeeredTest
 
         N3.Tell(new BootstrapHello(Name, N3.Member, MayBootstrap: false, Group: default));
 
-        AwaitStatus(replica, status => status.LastLogIndex == 2);
+        AwaitStatus(replica, status => status.LastLogIndex == 3);
     }
 
     [Theory]
@@ -225,7 +225,7 @@ public sealed class AdministrationTests : PeeredTest
         Assert.Contains(
             $"n3 belongs to another group of this name, {theirs}, but this group is {GroupId}.", answer.Error, StringComparison.Ordinal);
         Assert.Contains("wipe its disk, start it with bootstrap = join, and add it again", answer.Error, StringComparison.Ordinal);
-        Assert.Equal((1, true), (Status(replica).LastLogIndex, Status(replica).IsHealthy));
+        Assert.Equal((2, true), (Status(replica).LastLogIndex, Status(replica).IsHealthy));
     }
 
     [Fact]
@@ -252,7 +252,7 @@ public sealed class AdministrationTests : PeeredTest
     {
         var (replica, _) = StartReadyLeader();
         var asker = Tell(replica, new ChangeMembership(MembershipStep.Remove, "n3", "") { Force = true });
-        AwaitStatus(replica, status => status.LastLogIndex == 2);
+        AwaitStatus(replica, status => status.LastLogIndex == 3);
 
         N2.Send(3, new Heartbeat(9, 1, LogIndex.Zero, 0));
 
@@ -278,7 +278,7 @@ public sealed class AdministrationTests : PeeredTest
 
         // A late reply changes nothing, and the requester is not answered twice.
         N3.Tell(new BootstrapHello(Name, N3.Member, MayBootstrap: false, Group: default));
-        Assert.Equal(1, Status(replica).LastLogIndex);
+        Assert.Equal(2, Status(replica).LastLogIndex);
         Assert.True(Answer(Tell(replica, new ChangeMembership(MembershipStep.Add, "n3", N3.NodeAddress))).IsRetryable);
         Assert.False(asker.HasMessages);
     }
@@ -289,7 +289,7 @@ public sealed class AdministrationTests : PeeredTest
     {
         var (replica, _) = StartReadyLeader();
         Tell(replica, new ChangeMembership(MembershipStep.Remove, "n3", "") { Force = true });
-        AwaitStatus(replica, status => status.LastLogIndex == 2);
+        AwaitStatus(replica, status => status.LastLogIndex == 3);
 
         var second = Answer(Tell(replica, new ChangeMembership(MembershipStep.Remove, "n2", "")));
 

@@ -106,7 +106,7 @@ public sealed class BehaviourTests() : PeeredTest(Unserialized)
     {
         var (replica, _) = StartReadyLeader();
         var appended = Send(replica, new Pay(1));
-        AwaitStatus(replica, status => status.LastLogIndex == 2);
+        AwaitStatus(replica, status => status.LastLogIndex == 3);
 
         N2.Send(3, new Heartbeat(9, 1, LogIndex.Zero, 0));
         AwaitStatus(replica, status => status is { Role: "Follower", Term: 3 });
@@ -116,9 +116,9 @@ public sealed class BehaviourTests() : PeeredTest(Unserialized)
         // The new leader's entry replaces the appended one.
         N2.Append(
             3,
-            new EntryId(new LogIndex(1), new Term(2)),
-            1,
-            new Entry(new EntryId(new LogIndex(2), new Term(3)), EntryKind.Noop, 2, 0, default));
+            new EntryId(new LogIndex(2), new Term(2)),
+            2,
+            new Entry(new EntryId(new LogIndex(3), new Term(3)), EntryKind.Noop, 3, 0, default));
         Assert.Equal(ReplyKind.Unknown, ReplyTo(appended).Kind);
     }
 

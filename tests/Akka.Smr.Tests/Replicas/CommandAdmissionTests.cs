@@ -19,26 +19,26 @@ public sealed class CommandAdmissionTests : PeeredTest
     [Fact]
     public void Only_the_first_command_of_a_signature_waits_for_the_support_check()
     {
-        var (replica, session) = StartLeaderWithPeerVersions(n2: 7, n3: 7);
+        var (replica, session) = StartLeaderWithPeerVersions(n2: 9, n3: 9);
         var command = Command(new Pay(1));
         replica.Tell(new CommandBatch([command]), CreateTestProbe().Ref);
 
         Answer(ExpectSupportCheck(N2), N2);
         var question = ExpectSupportCheck(N3);
         Assert.Equal(command.Payload.ToArray(), question.Command.ToArray());
-        Assert.Equal(1, Status(replica).LastLogIndex);
+        Assert.Equal(2, Status(replica).LastLogIndex);
         Answer(question, N3);
 
-        var first = Appended(2);
+        var first = Appended(3);
         Assert.Equal((EntryKind.VettedCommand.Strict, session), (first.Entries.Span[0].Kind, first.Session));
         Send(replica, new Pay(2));
-        Assert.Equal(EntryKind.VettedCommand.Strict, Appended(3).Entries.Span[^1].Kind);
+        Assert.Equal(EntryKind.VettedCommand.Strict, Appended(4).Entries.Span[^1].Kind);
     }
 
     [Fact]
     public void Order_stamp_is_logged_with_its_command()
     {
-        var (replica, _) = StartLeaderWithPeerVersions(n2: 7, n3: 7);
+        var (replica, _) = StartLeaderWithPeerVersions(n2: 9, n3: 9);
         var command = new SessionCommand(0, "s"u8.ToArray(), 1, 0, Command(new Pay(1)).Payload).Encode();
         replica.Tell(new CommandBatch([new Request(1, EntryKind.SessionCommand, command) { Order = new(7, 0, 1, 0, 0, 0) }]), TestActor);
         Answer(ExpectSupportCheck(N2), N2);
@@ -51,7 +51,7 @@ public sealed class CommandAdmissionTests : PeeredTest
     [Fact]
     public void Command_that_needs_a_higher_level_is_refused_without_asking_an_older_member_to_object()
     {
-        var (replica, _) = StartLeaderWithPeerVersions(n2: 8, n3: 7);
+        var (replica, _) = StartLeaderWithPeerVersions(n2: 10, n3: 9);
 
         Assert.True(Execute(replica, new PayAtNewLevel()) is { Code: ReasonCode.LowFeatureLevel, IsUnsupportedByMember: true });
         Assert.Null(TryReceiveSupportCheck(N3));
@@ -60,7 +60,7 @@ public sealed class CommandAdmissionTests : PeeredTest
     [Fact]
     public void Command_unsupported_by_a_member_is_refused_with_its_name_until_it_is_supported()
     {
-        var (replica, _) = StartLeaderWithPeerVersions(n2: 7, n3: 7);
+        var (replica, _) = StartLeaderWithPeerVersions(n2: 9, n3: 9);
         var asked = Send(replica, new Pay(1));
         Answer(ExpectSupportCheck(N2), N2);
         Answer(ExpectSupportCheck(N3), N3, "Pay is not handled here.");
@@ -69,7 +69,7 @@ public sealed class CommandAdmissionTests : PeeredTest
         Assert.Equal((ReplyKind.Invalid, true, EntryId.Zero), (refused.Kind, refused.IsUnsupportedByMember, refused.At));
         Assert.StartsWith(
             "n3 can't run it: Pay is not handled here.", Encoding.UTF8.GetString(refused.Payload.Span), StringComparison.Ordinal);
-        Assert.Equal(1, Status(replica).LastLogIndex);
+        Assert.Equal(2, Status(replica).LastLogIndex);
 
         // A member that objected is asked again, because its node may have been upgraded since.
         var again = default(CheckCommandSupport);
@@ -79,27 +79,27 @@ public sealed class CommandAdmissionTests : PeeredTest
         Answer(again!, N3);
         N3.AwaitProcessed();
         Send(replica, new Pay(1));
-        Assert.Equal(EntryKind.VettedCommand.Strict, Appended(2).Entries.Span[0].Kind);
+        Assert.Equal(EntryKind.VettedCommand.Strict, Appended(3).Entries.Span[0].Kind);
     }
 
     [Fact]
     public void Unresponsive_member_delays_admission_only_briefly()
     {
-        var (replica, _) = StartLeaderWithPeerVersions(n2: 7, n3: 0);
+        var (replica, _) = StartLeaderWithPeerVersions(n2: 9, n3: 0);
         Send(replica, new Pay(1));
         Answer(ExpectSupportCheck(N2), N2);
 
-        Assert.Equal(2, Appended(2).Entries.Span[0].Index.Value);
+        Assert.Equal(3, Appended(3).Entries.Span[0].Index.Value);
     }
 
     [Fact]
     public void Commands_keep_their_order_while_one_waits_for_a_support_check()
     {
-        var (replica, _) = StartLeaderWithPeerVersions(n2: 7, n3: 7);
+        var (replica, _) = StartLeaderWithPeerVersions(n2: 9, n3: 9);
         Send(replica, new Pay(1));
         foreach (var peer in Peers)
             Answer(ExpectSupportCheck(peer), peer);
-        Appended(2);
+        Appended(3);
 
         var proxy = CreateTestProbe();
         replica.Tell(new CommandBatch([Command(new Print(1))]), proxy.Ref);
@@ -107,7 +107,7 @@ public sealed class CommandAdmissionTests : PeeredTest
         foreach (var peer in Peers)
             Answer(ExpectSupportCheck(peer), peer);
 
-        var entries = Appended(4).Entries;
+        var entries = Appended(5).Entries;
         Assert.Contains("Print", Encoding.UTF8.GetString(entries.Span[^2].Payload.Span), StringComparison.Ordinal);
         Assert.Contains("Pay", Encoding.UTF8.GetString(entries.Span[^1].Payload.Span), StringComparison.Ordinal);
     }

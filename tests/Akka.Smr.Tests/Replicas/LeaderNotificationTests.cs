@@ -66,7 +66,7 @@ public sealed class LeaderNotificationTests : PeeredTest
         var proxy = Send(replica, new Pay(1));
         Assert.Equal(RefusalReason.Transferring, ReplyTo(proxy).Reason);
 
-        N2.Send(3, new RequestVote(new EntryId(new LogIndex(1), new Term(2)), Force: true));
+        N2.Send(3, new RequestVote(new EntryId(new LogIndex(2), new Term(2)), Force: true));
         Assert.True(N2.FishBody<RequestVoteResponse>(_ => true).Granted);
         Assert.False(node.HasMessages);
 
@@ -81,7 +81,7 @@ public sealed class LeaderNotificationTests : PeeredTest
     {
         var (replica, _) = StartReadyLeader();
         var proxy = Send(replica, new Pay(1));
-        AwaitStatus(replica, status => status.LastLogIndex == 2);
+        AwaitStatus(replica, status => status.LastLogIndex == 3);
 
         N2.Send(3, new Heartbeat(9, 1, LogIndex.Zero, 0));
         Assert.Equal(ReplyKind.Unknown, ReplyTo(proxy).Kind);

@@ -52,20 +52,21 @@ public sealed class MembershipTests : PeeredTest
     {
         var (replica, _) = StartReadyLeader();
         AcknowledgeNext(N3, 1);
+        AcknowledgeNext(N3, 2);
         N3.AwaitProcessed();
         replica.Tell(new ChangeMembership(MembershipStep.Remove, "n1", "") { Force = true }, CreateTestProbe().Ref);
-        AcknowledgeNext(N2, 2);
-        AcknowledgeNext(N3, 2);
-        AwaitStatus(replica, status => status.LastLogIndex == 3);
-        Assert.True(Status(replica).IsHealthy);
         AcknowledgeNext(N2, 3);
         AcknowledgeNext(N3, 3);
+        AwaitStatus(replica, status => status.LastLogIndex == 4);
+        Assert.True(Status(replica).IsHealthy);
+        AcknowledgeNext(N2, 4);
+        AcknowledgeNext(N3, 4);
 
         ExpectRemoved();
         Assert.False(Status(replica).IsHealthy);
 
         // The followers alone can commit the removal. The replica applies it only when its own write is durable.
-        AwaitStatus(replica, status => status.AppliedIndex == 3);
+        AwaitStatus(replica, status => status.AppliedIndex == 4);
         StopReplica(replica);
         replica = StartReplica(Settings);
         ExpectRemoved();
@@ -77,16 +78,16 @@ public sealed class MembershipTests : PeeredTest
     {
         var (replica, _) = StartReadyLeader();
         replica.Tell(new ChangeMembership(MembershipStep.Remove, "n3", "") { Force = true }, CreateTestProbe().Ref);
-        AcknowledgeNext(N2, 2);
-        AwaitStatus(replica, status => status.LastLogIndex == 3);
-        N3.Send(3, new PreVote(new EntryId(new LogIndex(2), new Term(2))));
         AcknowledgeNext(N2, 3);
+        AwaitStatus(replica, status => status.LastLogIndex == 4);
+        N3.Send(3, new PreVote(new EntryId(new LogIndex(3), new Term(2))));
+        AcknowledgeNext(N2, 4);
 
-        ExpectRemovalNotice(3);
-        N3.Send(3, new PreVote(new EntryId(new LogIndex(2), new Term(2))));
-        ExpectRemovalNotice(3);
+        ExpectRemovalNotice(4);
+        N3.Send(3, new PreVote(new EntryId(new LogIndex(3), new Term(2))));
+        ExpectRemovalNotice(4);
         N3.Tell(new BootstrapHello(Name, N3.Member, MayBootstrap: false, GroupId));
-        ExpectRemovalNotice(3);
+        ExpectRemovalNotice(4);
 
         void ExpectRemovalNotice(long at)
         {

@@ -23,6 +23,7 @@ internal sealed class Peer : IDisposable
     private readonly HashSet<Type> _skipped = [typeof(GetIdentity)];
     private IActorRef _replica = ActorRefs.Nobody;
     private GroupId _group;
+    private LogIndex _verified = new(1);
 
     public Peer(string name, TestProbe probe, Config config)
     {
@@ -70,15 +71,20 @@ internal sealed class Peer : IDisposable
     public void AnswerHeartbeat(int level)
     {
         var beat = FishBody<Heartbeat>(static beat => beat.Round > 0);
-        Send(2, new HeartbeatResponse(beat.Session, beat.Round, new LogIndex(1), 0, level));
+        Send(2, new HeartbeatResponse(beat.Session, beat.Round, _verified, 0, level));
     }
 
     public void Append(long term, EntryId previous, long commit, params Entry[] entries) =>
         Send(term, new AppendEntries(7, previous, new LogIndex(commit), entries));
 
     /// <summary>Acknowledges all entries of an append as durable on this member.</summary>
-    public void Acknowledge(long term, AppendEntries append) =>
-        Send(term, new AppendResponse(append.Session, true, append.Entries.Span[^1].Index, EntryId.Zero));
+    public void Acknowledge(long term, AppendEntries append) => Acknowledge(term, append.Session, append.Entries.Span[^1].Index);
+
+    public void Acknowledge(long term, long session, LogIndex upTo)
+    {
+        _verified = upTo;
+        Send(term, new AppendResponse(session, true, upTo, EntryId.Zero));
+    }
 
     /// <summary>Expects the next message that is not skipped to have this type.</summary>
     public T Expect<T>() => Assert.IsType<T>(Next());

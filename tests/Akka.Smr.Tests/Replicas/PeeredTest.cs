@@ -103,14 +103,18 @@ public abstract class PeeredTest : ReplicaTest
         return (replica, first);
     }
 
-    /// <summary>Like <see cref="StartLeader"/>, but also commits the first entry of the term.</summary>
+    /// <summary>Like <see cref="StartLeader"/>, but n2 also acknowledges the first entry of the term and then the level.</summary>
     private protected (IActorRef Replica, long Session) StartReadyLeader(GroupSettings? settings = null)
     {
         var (replica, first) = StartLeader(settings);
         N2.Acknowledge(2, first);
-        AwaitStatus(replica, status => status is { Role: "Leader", AppliedIndex: 1 });
+        N2.Acknowledge(2, N2.FishBody<AppendEntries>(HasLevel));
+        AwaitStatus(replica, status => status is { Role: "Leader", FeatureLevel: FeatureLevels.Previous });
         return (replica, first.Session);
     }
+
+    private protected static bool HasLevel(AppendEntries append) =>
+        append.Entries.ToArray().Any(static entry => entry.Kind == EntryKind.FeatureLevel);
 
     private protected static Entry CommandEntry(long index, long term, byte[] payload) =>
         new(new EntryId(new LogIndex(index), new Term(term)), EntryKind.Command, index, 0, payload);

@@ -73,13 +73,14 @@ public sealed class PersistBeforeSendTests : PeeredTest
     {
         var (replica, _) = StartReadyLeader();
         N3.Acknowledge(2, AppendOf(N3, 1));
+        N3.Acknowledge(2, AppendOf(N3, 2));
         var writes = HangWrites();
 
         var proxy = Send(replica, new Pay(3));
         writes.ExpectMsg<JournalReached>();
         foreach (var peer in Peers)
-            peer.Acknowledge(2, AppendOf(peer, 2));
-        Assert.Equal(1, AwaitStatus(replica, status => status.CommitIndex == 2).AppliedIndex);
+            peer.Acknowledge(2, AppendOf(peer, 3));
+        Assert.Equal(2, AwaitStatus(replica, status => status.CommitIndex == 3).AppliedIndex);
         Assert.False(proxy.HasMessages);
 
         ReleaseWrites();

@@ -69,8 +69,8 @@ public sealed class ReadTests : PeeredTest
         for (var rounds = 0; !first.HasMessages; rounds++)
         {
             Assert.True(rounds < 1000, "The confirmed read was not answered.");
-            var beat = N2.FishBody<Heartbeat>(beat => beat is { Commit.Value: 2, Round: > 0 });
-            N2.Send(2, new HeartbeatResponse(session, beat.Round, new LogIndex(2), terms.Duration.Ticks, 7));
+            var beat = N2.FishBody<Heartbeat>(beat => beat is { Commit.Value: 3, Round: > 0 });
+            N2.Send(2, new HeartbeatResponse(session, beat.Round, new LogIndex(3), terms.Duration.Ticks, 7));
         }
 
         // No heartbeat round is answered from here on.

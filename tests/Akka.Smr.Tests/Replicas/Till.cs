@@ -6,7 +6,7 @@ internal sealed record Pay(long Amount);
 
 internal sealed record PayAtNewLevel : IVersionedCommand
 {
-    Feature? IVersionedCommand.RequiredFeature => Feature.RecordedLevel;
+    Feature? IVersionedCommand.RequiredFeature => new("This command", FeatureLevels.Newest);
 }
 
 internal sealed record GetTotal;

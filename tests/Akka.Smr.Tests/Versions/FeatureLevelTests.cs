@@ -16,12 +16,10 @@ public sealed class FeatureLevelTests
     [Theory]
     [InlineData("off", 0)]
     [InlineData("\"\"", 0)]
-    [InlineData("7", 7)]
-    [InlineData("1.2", 7)]
-    [InlineData("1.2.0", 7)]
-    [InlineData("\"v1.2.3\"", 7)]
-    [InlineData("\"1.3.0\"", 8)]
-    [InlineData("8", 8)]
+    [InlineData("9", 9)]
+    [InlineData("1.4", 9)]
+    [InlineData("1.4.0", 9)]
+    [InlineData("\"v1.4.3\"", 9)]
     [InlineData("\"1.4.0\"", 9)]
     [InlineData("\"2.0.0\"", 10)]
     public void Hold_names_a_release_or_a_level(string value, int level) =>
@@ -29,12 +27,14 @@ public sealed class FeatureLevelTests
 
     [Fact]
     public void Application_may_have_a_key_of_the_same_name() =>
-        Assert.Equal(7, Read("shop.hold-feature-level = 7\nakka.smr-upgrade.hold-feature-level = ${shop.hold-feature-level}"));
+        Assert.Equal(9, Read("shop.hold-feature-level = 9\nakka.smr-upgrade.hold-feature-level = ${shop.hold-feature-level}"));
 
     [Theory]
     [InlineData("akka.smr-upgrade.hold-feature-level = on", "as in \"1.4.0\", or off")]
-    [InlineData("akka.smr-upgrade.hold-feature-level = 1.1.0", "only the levels from 7 (1.2.0) to 10 (2.0.0)")]
-    [InlineData("akka.smr-upgrade.hold-feature-level = 11", "only the levels from 7 (1.2.0) to 10 (2.0.0)")]
+    [InlineData("akka.smr-upgrade.hold-feature-level = 1.1.0", "only the levels 9 (1.4.0) and 10 (2.0.0)")]
+    [InlineData("akka.smr-upgrade.hold-feature-level = 7", "Set it to \"1.4.0\" or off. This version then raises every group")]
+    [InlineData("akka.smr-upgrade.hold-feature-level = 1.3.0", "While you need that rollback, run 1.4.0 with this hold.")]
+    [InlineData("akka.smr-upgrade.hold-feature-level = 11", "only the levels 9 (1.4.0) and 10 (2.0.0)")]
     [InlineData("akka.smr-upgrade.hold-feature-levels = 7", "The closest valid key is hold-feature-level")]
     [InlineData("akka.smr.hold-feature-level = 7", "set akka.smr-upgrade.hold-feature-level")]
     [InlineData("akka.smr.upgrade.hold-feature-level = 7", "set akka.smr-upgrade.hold-feature-level")]

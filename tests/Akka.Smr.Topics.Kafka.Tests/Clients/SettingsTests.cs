@@ -107,23 +107,6 @@ public sealed class SettingsTests(KafkaNode node) : IClassFixture<KafkaNode>, ID
         Assert.Equal(1, (await node.Gateway.Records.FindTime(topic, 0, time)).Offset);
     }
 
-    [Fact]
-    public async Task Under_a_held_level_only_the_settings_of_the_previous_release_are_applied()
-    {
-        await using var held = new KafkaNode("smr-upgrade.hold-feature-level = 7");
-        var topic = await held.NewTopic();
-        using var admin = Admin(held.Server);
-        await Change(admin, topic, AlterConfigOpType.Set, "retention.ms=5", "segment.jitter.ms=5");
-        var refused = await Assert.ThrowsAsync<IncrementalAlterConfigsException>(
-            () => Change(admin, topic, AlterConfigOpType.Set, "message.timestamp.type=LogAppendTime"));
-
-        Assert.Matches("feature level 8", refused.Results[0].Error.Reason);
-        Assert.Equal(["retention.ms=5"], await Own(admin, topic));
-        using var client = new RawClient(held.Server);
-        var deleted = client.Ask<Messages.OffsetDeleteResponse>(new Messages.OffsetDeleteRequest("g", []));
-        Assert.Equal(Wire.KafkaError.UnsupportedVersion, deleted.Error);
-    }
-
     public void Dispose() => _admin.Dispose();
 
     private static ConfigResource Resource(string topic) => new() { Type = ResourceType.Topic, Name = topic };

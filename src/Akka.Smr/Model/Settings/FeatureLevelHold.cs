@@ -27,16 +27,17 @@ internal static class FeatureLevelHold
         var text = ValueText.Trim(new SettingsReader(config.GetConfig(Section), Section).Text(Key));
         if (text.Length == 0 || ValueText.Switch(text) == false)
             return 0;
-        for (var level = FeatureLevels.Oldest; level <= FeatureLevels.Newest; level++)
-        {
-            if (ValueText.Count(text) == level || IsSameRelease(text, FeatureLevels.ReleaseOf(level)))
-                return level;
-        }
-
+        var level = Enumerable.Range(1, FeatureLevels.Newest).LastOrDefault(candidate => Names(text, candidate));
+        if (level >= FeatureLevels.Previous)
+            return level;
+        var previous = FeatureLevels.ReleaseOf(FeatureLevels.Previous);
+        var remedy = level == 0
+            ? $"Write the release to which you may have to roll back, as in \"{previous}\", or off."
+            : $"Set it to \"{previous}\" or off. This version then raises every group to at least level {FeatureLevels.Previous}, which "
+                + $"rules out a rollback to a release before {previous}. While you need that rollback, run {previous} with this hold.";
         throw new ConfigurationException(
-            $"{Path} is \"{text}\", but this version can hold only the levels from {FeatureLevels.Show(FeatureLevels.Oldest)} to "
-            + $"{FeatureLevels.Show(FeatureLevels.Newest)}. Write the release to which you may have to roll back, as in "
-            + $"\"{FeatureLevels.ReleaseOf(FeatureLevels.Previous)}\", or off.");
+            $"{Path} is \"{text}\", but this version can hold only the levels {FeatureLevels.Show(FeatureLevels.Previous)} and "
+            + $"{FeatureLevels.Show(FeatureLevels.Newest)}. {remedy}");
     }
 
     /// <summary>
@@ -65,6 +66,7 @@ internal static class FeatureLevelHold
     }
 
     // A patch release has the level of its minor release.
-    private static bool IsSameRelease(string text, string release) =>
-        Version.TryParse(text.TrimStart('v'), out var version) && version.ToString(2) == Version.Parse(release).ToString(2);
+    private static bool Names(string text, int level) => ValueText.Count(text) == level
+        || (Version.TryParse(text.TrimStart('v'), out var version) && Version.TryParse(FeatureLevels.ReleaseOf(level), out var release)
+            && version.ToString(2) == release.ToString(2));
 }

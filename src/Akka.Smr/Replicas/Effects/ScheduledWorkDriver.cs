@@ -55,7 +55,7 @@ internal sealed class ScheduledWorkDriver(
     }
 
     /// <summary>Takes over the scheduled work once the leader is ready.</summary>
-    public override void OnLeaderReady()
+    public override void OnLevelReady()
     {
         _isLeaderReady = true;
         machine.Tell(DescribeScheduledWork.Instance, _host.Me);
@@ -67,7 +67,7 @@ internal sealed class ScheduledWorkDriver(
         if (!_host.Site.TakesCommands)
             Deactivate();
         else if (_isLeaderReady && !_isActive)
-            OnLeaderReady();
+            OnLevelReady();
     }
 
     /// <summary>Stops driving the scheduled work when leadership is lost.</summary>
@@ -89,7 +89,7 @@ internal sealed class ScheduledWorkDriver(
         _host.Health.WorkLoss = update.Lost.Last ?? _host.Health.WorkLoss;
 
         // Ignore changes before the first full update, which includes them.
-        if (incarnation.Role != RoleKind.Leader || !(_isActive || update.IsFull) || !_host.Site.TakesCommands)
+        if (!_isLeaderReady || !(_isActive || update.IsFull) || !_host.Site.TakesCommands)
             return;
         if (!_isActive)
             (_leaderSinceTicks, _persistedTicks) = (incarnation.Core.ClusterTimeAt(_host.Now).Ticks, 0);

@@ -28,6 +28,7 @@ internal sealed class ReplicaIncarnation : IReplicaIncarnation
     private Identity _lastLeader;
     private bool _isExecutingEffects;
     private bool _hasBecomeReady;
+    private bool _awaitsLevel;
     private (HaltReason Reason, string Detail)? _halted;
 
     /// <param name="host">The state that outlives the incarnation.</param>
@@ -107,6 +108,8 @@ internal sealed class ReplicaIncarnation : IReplicaIncarnation
         StepCore(input);
         if (_hasBecomeReady)
             AnnounceLeaderReady();
+        if (_awaitsLevel && _components.Requests.Levels.MayWrite)
+            AnnounceLevelReady();
         _components.Membership.Check();
         _components.Quiescence.ReportChanges();
         SendAnswers();
@@ -213,6 +216,14 @@ internal sealed class ReplicaIncarnation : IReplicaIncarnation
         _hasBecomeReady = false;
         foreach (var component in _components.All.TakeWhile(_ => Role == RoleKind.Leader && !HasEnded))
             component.OnLeaderReady();
+        _awaitsLevel = Role == RoleKind.Leader;
+    }
+
+    private void AnnounceLevelReady()
+    {
+        _awaitsLevel = false;
+        foreach (var component in _components.All.TakeWhile(_ => Role == RoleKind.Leader && !HasEnded))
+            component.OnLevelReady();
     }
 
     /// <summary>Executes an effect of the core, here or in the responsible component. An unknown effect throws.</summary>
@@ -250,6 +261,7 @@ internal sealed class ReplicaIncarnation : IReplicaIncarnation
                 _hasBecomeReady = true;
                 break;
             case EffectKind.LeadershipLost:
+                _awaitsLevel = false;
                 foreach (var component in _components.All)
                     component.OnLeadershipLost();
                 break;

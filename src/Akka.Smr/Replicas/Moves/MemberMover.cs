@@ -61,7 +61,7 @@ internal sealed class MemberMover(
         CheckTimer.Post();
     }
 
-    public override void OnLeaderReady()
+    public override void OnLevelReady()
     {
         _isLeading = true;
         _watch = null;
@@ -103,7 +103,10 @@ internal sealed class MemberMover(
         // An election takes a few timeouts at most. Without a majority, no wait would help.
         var hasLeader = _host.Clock - _leaderKnownAt < IdleInterval + (3 * _host.Settings.Raft.ElectionTimeoutMax);
         var canMove = nodes is null || (!_watch!.HasFixedMember && MembershipRules.CanReplaceLeavers(nodes.ConvertAll(one => one.Node)));
-        _isNeeded = IsVoter && obstacle is null && hasLeader && canMove;
+
+        // A leader of the previous release may hold a level at which it moves no member.
+        var hasLevel = levels.Level == 0 || levels.MayWrite;
+        _isNeeded = IsVoter && obstacle is null && hasLeader && canMove && hasLevel;
         _host.Replies.NotifyLocalProxy(new LocalMembership(IsVoter));
         Report(obstacle ?? (step is null ? DescribeWait() : Describe(step)), isLogged: step is not null);
         _watch?.Ask();
@@ -186,14 +189,9 @@ internal sealed class MemberMover(
     {
         if (Array.Find(Members, static member => member.IsWitness) is { } witness)
             return $"No member moves while {MemberNames.NameOf(witness)} is a witness. Remove that member.";
-        if (Core.Configuration is { HasCommitQuorum: true })
-            return "No member moves while the group has a commit quorum. Change it to 0.";
-        if (!IsVoter || levels.Level == 0 || levels.Level >= Feature.MovingMembers.Level)
-            return null;
-        return _isLeading
-            ? levels.ObjectionTo(Feature.MovingMembers)
-            : $"{Feature.MovingMembers.Name} needs feature level {FeatureLevels.Show(Feature.MovingMembers.Level)}. The leader's status "
-                + "says what holds the group back.";
+        return Core.Configuration is { HasCommitQuorum: true }
+            ? "No member moves while the group has a commit quorum. Change it to 0."
+            : null;
     }
 
     private string? DescribeWait() => !_host.IsSpare && Array.Find(Members, static member => !member.IsVoter) is { } learner

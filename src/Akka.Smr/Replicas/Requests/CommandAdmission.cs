@@ -51,9 +51,6 @@ internal sealed class CommandAdmission
     // The leader's log may have the entry that raises the level before the state machine has applied it.
     private bool EnforcesMarks => Math.Max(_requests.Levels.Level, _incarnation.Core.VersionSeen) >= Feature.StrictRequests.Level;
 
-    // The leader of a new group waits briefly for each member's first reply, so that the first command already runs at their level.
-    private bool HasWaitedForFirstReplies => _incarnation.Core.CommonVersion is not null || !Survey.IsTermNew;
-
     /// <summary>Sets the reader of the state machine's active version, once the state machine has started.</summary>
     public void SetReader(CommandReader? reader)
     {
@@ -95,7 +92,8 @@ internal sealed class CommandAdmission
             return;
         }
 
-        if (IsPaused || _versions.HoldsCommands)
+        _requests.Levels.Check();
+        if (!_requests.Levels.MayWrite || IsPaused || _versions.HoldsCommands)
             return;
 
         // A state machine that has not started yet triggers another attempt when it has.
@@ -104,7 +102,6 @@ internal sealed class CommandAdmission
         if (!_requests.Rounds.TryStart(_proposals))
             return;
         _requests.Switch.RecordUpgrade();
-        _requests.Levels.Check();
         for (var i = _candidates.Count; i < _proposals.Count; i++)
             _candidates.Add(Read(_proposals[i], _marks[i], reader));
         if (!CheckCandidates())
@@ -137,8 +134,7 @@ internal sealed class CommandAdmission
             var signature = Survey.Table.SignatureOf(messages[i].Type, messages[i].Payload.Span, messages[i].Variant);
             if (signature.IsSettled)
                 continue;
-            var step = Survey.Check(signature, messages[i].Payload);
-            var isAdmitted = step == AdmissionStep.Admit && HasWaitedForFirstReplies;
+            var isAdmitted = Survey.Check(signature, messages[i].Payload) == AdmissionStep.Admit;
             objection = signature.Objection;
             isAwaited |= !isAdmitted;
             signature.IsAdmitted |= isAdmitted;
@@ -315,14 +311,12 @@ internal sealed class CommandAdmission
     private bool CheckCandidates()
     {
         var isReady = true;
-        var hasCommands = false;
         var enforcesMarks = EnforcesMarks;
         Survey.BeginPass();
         foreach (var candidate in _candidates)
         {
             if (candidate.Signature is null)
                 continue;
-            hasCommands = true;
 
             // The members are not asked about a feature before its level, because their objection would only cause a false warning.
             if (candidate.RequiredFeature is { } feature && _requests.Levels.ObjectionTo(feature) is not null)
@@ -332,7 +326,7 @@ internal sealed class CommandAdmission
         }
 
         Survey.EndPass();
-        return isReady && (!hasCommands || HasWaitedForFirstReplies);
+        return isReady;
     }
 
     private void ScheduleRetry()

@@ -43,7 +43,7 @@ internal sealed class CommandHandler : ReplicaComponent
         Decisions = new DecisionProposer(incarnation, this, machine, waiters);
         Rounds = new CommandRounds(incarnation, Decisions, Admission.ProposeAgain);
         Switch = new DecisionSwitch(incarnation, this, Decisions);
-        Levels = new FeatureLevelDriver(incarnation, () => Admission.IsPaused);
+        Levels = new FeatureLevelDriver(incarnation, () => Admission.IsPaused, () => Admission.Survey.IsTermNew);
         versions.HoldMayHaveEnded += Admission.ProposeAgain;
         if (!_host.Settings.FollowerReplies || incarnation.IsWitness)
             return;
@@ -153,7 +153,10 @@ internal sealed class CommandHandler : ReplicaComponent
     public void OnApplied(EntriesApplied applied)
     {
         Switch.OnApplied(applied.Decisions, applied.Has(Feature.StrictFormats));
+        var awaitedLevel = !Levels.MayWrite;
         Levels.OnApplied(applied.FeatureLevel);
+        if (awaitedLevel)
+            Admission.ProposeAgain();
         _replies.SetRootId(RootId);
         _host.Metrics.IdempotencyKeys = applied.IdempotencyKeys;
         _replier?.OnApplied(applied);

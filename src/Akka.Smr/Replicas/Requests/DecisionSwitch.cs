@@ -72,7 +72,7 @@ internal sealed class DecisionSwitch(IReplicaIncarnation incarnation, CommandHan
             CheckLater(TimeSpan.Zero);
     }
 
-    public override void OnLeaderReady()
+    public override void OnLevelReady()
     {
         (_isReady, _readySince) = (true, _host.Clock);
         if (CanDecide)

@@ -8,12 +8,13 @@ using Akka.Smr.StateMachines;
 namespace Akka.Smr.Replicas.Upgrades;
 
 /// <summary>
-/// Raises the group's feature level through the log, to the lowest that the members and the listed nodes of the standby announce. A node
-/// announces the level of its release, or the level that it holds, so one node can keep the whole group back.
+/// Raises the group's feature level through the log, by <see cref="LevelRules"/>. The level of this release needs the announcements of all
+/// members and of the listed nodes of the standby, so one node that is silent or holds the previous level keeps the group at that level.
 /// </summary>
 /// <param name="incarnation">The replica.</param>
 /// <param name="isPaused">Returns true while the leader must log nothing, as during a cut.</param>
-internal sealed class FeatureLevelDriver(IReplicaIncarnation incarnation, Func<bool> isPaused) : ReplicaComponent
+/// <param name="isTermNew">Returns true while the leader waits for the first replies of its term.</param>
+internal sealed class FeatureLevelDriver(IReplicaIncarnation incarnation, Func<bool> isPaused, Func<bool> isTermNew) : ReplicaComponent
 {
     private readonly ReplicaContext _host = incarnation.Host;
     private readonly SiteContext _sites = SiteContext.Of(incarnation.Host.Context.System);
@@ -27,12 +28,16 @@ internal sealed class FeatureLevelDriver(IReplicaIncarnation incarnation, Func<b
     /// <summary>The level of the applied log; zero until the state machine has reported.</summary>
     public int Level => _level;
 
+    /// <inheritdoc cref="LevelRules.MayWrite" />
+    public bool MayWrite => LevelRules.MayWrite(new LevelFacts { Applied = _level });
+
     private RaftReplica Core => incarnation.Core;
 
-    // The level that the group has once this leader's proposal is applied.
-    private int ExpectedLevel => Math.Max(Math.Max(_level, FeatureLevels.Oldest), _proposal.Term == Core.Term ? _proposal.Level : 0);
+    private int Proposed => _proposal.Term == Core.Term ? _proposal.Level : 0;
 
-    // Such a group is raised before its first command. Any other first shows that this release can apply its log.
+    // The level that the group has once this leader's proposal is applied.
+    private int ExpectedLevel => Math.Max(_level, Proposed);
+
     private bool IsNewGroup => Core.SnapshotId.Index == LogIndex.Zero && Core.VersionSeen <= 1;
 
     private ReplicaTimer CheckTimer => field ??= new(incarnation, Check);
@@ -48,29 +53,39 @@ internal sealed class FeatureLevelDriver(IReplicaIncarnation incarnation, Func<b
     public override GroupStatus AddStatus(GroupStatus status) => status with
     {
         FeatureLevel = _level,
-        FormatWarning = _readySince is not null && ExpectedLevel < FeatureLevels.Newest ? DescribeObstacles() : null,
+        FormatWarning = _readySince is not null && MayWrite && ExpectedLevel < FeatureLevels.Newest ? DescribeObstacles() : null,
     };
 
     /// <summary>Handles the state machine's progress, before the core learns of it.</summary>
     public void OnApplied(int level)
     {
-        if (_host.IsFollowed && level > Math.Max(_sites.LoggedLevel, FeatureLevels.Oldest))
+        if (_host.IsFollowed && level > Math.Max(_sites.LoggedLevel, FeatureLevels.Previous))
             _sites.LoggedLevel = level;
         _host.Metrics.FeatureLevel = _level = Math.Max(level, FeatureLevels.Oldest);
     }
 
-    /// <summary>Logs a higher level if all nodes agree to one. Called after each announcement of a member.</summary>
+    /// <summary>Logs a higher level if the rules call for one. Called after each announcement of a member.</summary>
     public void Check()
     {
-        if (!MayPropose(ExpectedLevel + 1) || (_readySince is null && !IsNewGroup))
+        if (!MayPropose(ExpectedLevel + 1))
             return;
-        var ofMembers = Lowest(Members());
-        var agreed = Math.Min(ofMembers, Lowest(StandbyNodes()));
-        if (agreed > ExpectedLevel && !isPaused())
-            Propose(agreed);
+        var facts = new LevelFacts(_level, Proposed, Lowest(Members()), Lowest(StandbyNodes()))
+        {
+            IsReady = _readySince is not null,
+            IsNewGroup = IsNewGroup,
+            IsTermNew = isTermNew(),
+            IsPaused = isPaused(),
+        };
+        if (LevelRules.Next(facts) is { } level)
+            Propose(level);
+        if (incarnation.HasEnded)
+            return;
 
-        // The standby announces its level to the site's actor, and a quiesced group gets no further responses.
-        if (ofMembers > ExpectedLevel && !CheckTimer.IsActive && !incarnation.HasEnded)
+        // The end of a pause or of the first wait sends no message. The standby announces its level to the site's actor, and a quiesced
+        // group gets no further responses.
+        if (facts.IsReady && ExpectedLevel < FeatureLevels.Previous)
+            CheckTimer.Start(_host.Settings.Raft.HeartbeatInterval);
+        else if (facts.OfMembers > ExpectedLevel && !CheckTimer.IsActive)
             CheckTimer.Start(_host.Settings.Raft.ElectionTimeoutMin);
     }
 
@@ -110,7 +125,7 @@ internal sealed class FeatureLevelDriver(IReplicaIncarnation incarnation, Func<b
     private string? DescribeObstacles()
     {
         var stays = $"The group stays at feature level {FeatureLevels.Show(_level)}";
-        if (_host.AnnouncedLevel <= Math.Max(_level, FeatureLevels.Oldest))
+        if (_host.AnnouncedLevel <= _level)
             return $"{stays}, because {FeatureLevelHold.Path} holds it. Remove that setting from all nodes once you need no rollback.";
         var nodes = Members().Concat(StandbyNodes().Select(static node => node with { Name = $"{node.Name} (standby)" }))
             .Where(node => node.Level <= ExpectedLevel && node.Level < _host.AnnouncedLevel)

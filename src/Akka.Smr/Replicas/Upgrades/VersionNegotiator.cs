@@ -48,9 +48,9 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation, IActorR
     // The index of the last version change in the log that was recovered at start-up; zero once that no longer matters.
     private LogIndex _recorded;
 
-    // No version is proposed until this index is applied. Code that cannot run the existing log must stop before it makes a rollback
-    // impossible.
-    private LogIndex _termStart;
+    // False until this leader has applied the earlier terms and the feature level. Code that cannot run the existing log must stop before
+    // it makes a rollback impossible, and the result of a conversion depends on the level.
+    private bool _maySwitch;
 
     /// <summary>Raised when <see cref="IsChanging"/> or <see cref="HoldsCommands"/> may have become false.</summary>
     public event Action? HoldMayHaveEnded;
@@ -113,7 +113,13 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation, IActorR
 
     public override void OnLeaderKnown() => BeginHoldIfNew();
 
-    public override void OnLeaderReady() => CheckForUpgrade();
+    public override void OnLevelReady()
+    {
+        _maySwitch = true;
+        CheckForUpgrade();
+    }
+
+    public override void OnLeadershipLost() => _maySwitch = false;
 
     public override GroupStatus AddStatus(GroupStatus status) => status with { StateMachineVersion = ActiveVersion };
 
@@ -142,7 +148,6 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation, IActorR
     {
         _newestOf.Clear();
         _leadsSince = _host.Clock;
-        _termStart = incarnation.Core.LastEntry.Index;
         _announced = Math.Max(ActiveVersion, LastChange().Version);
     }
 
@@ -239,7 +244,7 @@ internal sealed class VersionNegotiator(IReplicaIncarnation incarnation, IActorR
 
     private void Decide(bool isAfterTrial = false)
     {
-        if (incarnation.Role != RoleKind.Leader || Newest <= ActiveVersion || IsChanging || incarnation.Core.AppliedIndex < _termStart)
+        if (!_maySwitch || Newest <= ActiveVersion || IsChanging)
             return;
         _awaitsLastTrial = false;
         if (NeedsTrial && !_trial.HasPassed)

@@ -12,9 +12,7 @@ internal class ListMachine : StateMachineActor
         Command(compute: static (Append append) => append with { }, apply: (_, copy) => Handle(copy));
         Command<EffectGivenUp>(givenUp => Handle(((Charge)givenUp.Message).Cause.FollowUp()));
         Query<ReadList>(read => Numbers.Of(Lists.GetValueOrDefault(read.List, [])));
-        var api = new StateMachineApi(this);
-        Snapshot<SummarizedList>(
-            () => [.. Lists.Select(list => SummarizedList.Of(list.Key, [.. list.Value], api.Has(Feature.CommonTypes)))], Lists.Clear, Take);
+        Snapshot<SummarizedList>(() => [.. Lists.Select(list => SummarizedList.Of(list.Key, [.. list.Value]))], Lists.Clear, Take);
     }
 
     private SortedDictionary<string, List<int>> Lists { get; } = new(StringComparer.Ordinal);

@@ -8,13 +8,13 @@ namespace Akka.Smr.Product.Simulation.Workloads.Groups;
 /// <param name="Values">Its values.</param>
 /// <param name="Parity">The parity of its length.</param>
 /// <param name="Newest">Its last two values.</param>
-/// <param name="Total">The sum of its values; null while the feature level cannot store it.</param>
-internal sealed record SummarizedList(string Name, int[] Values, Parity Parity, HashSet<int> Newest, Total? Total)
+/// <param name="Total">The sum of its values.</param>
+internal sealed record SummarizedList(string Name, int[] Values, Parity Parity, HashSet<int> Newest, Total Total)
 {
-    public static SummarizedList Of(string name, int[] values, bool hasTotal) => new(
-        name, values, values.Length % 2 == 0 ? Parity.Even : Parity.Odd, [.. values.TakeLast(2)], hasTotal ? Total.Of(values) : null);
+    public static SummarizedList Of(string name, int[] values) =>
+        new(name, values, values.Length % 2 == 0 ? Parity.Even : Parity.Odd, [.. values.TakeLast(2)], Total.Of(values));
 
-    public bool IsConsistent() => Of(Name, Values, Total is not null) is var right
+    public bool IsConsistent() => Of(Name, Values) is var right
         && ReferenceEquals(Parity, right.Parity) && Newest.SetEquals(right.Newest) && Total == right.Total;
 }
 

@@ -42,7 +42,7 @@ internal sealed class LedgerWorkload(IRun run) : IWorkload
     {
         _hasRotated |= host.Release >= 2;
         if (Policies.Length == 0)
-            SetUp(isHeld: host.System.Settings.Config.GetString("akka.smr-upgrade.hold-feature-level") != "off");
+            SetUp();
         var settings = new LedgerSettings(Policies[host.Release / 2], Keys) { WitnessHttp = ModelWitness.Connect(host.System, _witness) };
         ReplicatedLedgers.Get(host.System).Start<Counting>(Name, settings);
     }
@@ -67,9 +67,9 @@ internal sealed class LedgerWorkload(IRun run) : IWorkload
 
     private static LedgerClient ClientOn(Host host) => ReplicatedLedgers.Get(host.System).Client(Name);
 
-    private void SetUp(bool isHeld)
+    private void SetUp()
     {
-        var first = isHeld ? 2 : run.Choose("first version of the ledger with a witness", 1, 1, 1, 2);
+        var first = run.Choose("first version of the ledger with a witness", 1, 1, 1, 2);
         Policies = [PolicyOf(1), PolicyOf(2)];
 
         // The witness has stored the checkpoint although the member sees a failure.

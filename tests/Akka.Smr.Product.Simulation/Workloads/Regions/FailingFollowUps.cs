@@ -48,8 +48,8 @@ internal sealed class FailingFollowUps(ClientPool clients, string region)
         return report is { UnreachableShards: [] };
     }
 
-    /// <summary>A shard that replicates commands, or has an earlier feature level, loses work to an exception.</summary>
+    /// <summary>A shard that replicates commands loses work to an exception.</summary>
     private static bool KeepsWork() =>
         AkkaInternals.Current.ActorOf(InternalCurrentActorCellKeeper.Current!) is StateMachineBase machine
-        && new StateMachineApi(machine) is { ReplicatesDecisions: true } shard && shard.Has(Feature.SetAsideWork);
+        && new StateMachineApi(machine) is { ReplicatesDecisions: true };
 }

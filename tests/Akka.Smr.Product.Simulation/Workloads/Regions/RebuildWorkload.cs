@@ -14,7 +14,7 @@ namespace Akka.Smr.Product.Simulation.Workloads.Regions;
 
 /// <summary>
 /// Rebuilds the states of purses while they get payments and transfers, end and are erased. A rebuild must not change the list of amounts,
-/// and must refuse only what a fork or a low feature level explains. In the end, each state must equal a fold of the shards' feeds.
+/// and must refuse only what a fork explains. In the end, each state must equal a fold of the shards' feeds.
 /// Some seeds have no history, so that the rebuilds read the feeds.
 /// </summary>
 internal sealed class RebuildWorkload(IRun run) : IWorkload
@@ -33,7 +33,6 @@ internal sealed class RebuildWorkload(IRun run) : IWorkload
     private string? _position;
     private int _amount;
     private (TimeSpan SentAt, TimeSpan DoneAt)? _opening;
-    private bool _wasHeld;
 
     public IReadOnlyList<Part> Parts => field ??=
         HasHistory ? [new Part(Region, IsRegion: true), new Part(Journal)] : [new Part(Region, IsRegion: true)];
@@ -65,7 +64,6 @@ internal sealed class RebuildWorkload(IRun run) : IWorkload
     {
         // The archiver's first stream would otherwise block the simulation while the materializer starts.
         host.System.Materializer();
-        _wasHeld |= host.System.Settings.Config.GetString("akka.smr-upgrade.hold-feature-level") != "off";
         var openings = run.World.RandomOf($"openings of {host} {host.Starts}");
         var purse = host.Release < 2 ? Props.Create<Purse>(openings) : Props.Create<CorrectedPurse>(openings);
         _regions[host] = host.IsClient ? host.Smr.StartAggregatesProxy(Region) : host.Smr.StartAggregates(Region, purse);
@@ -109,9 +107,8 @@ internal sealed class RebuildWorkload(IRun run) : IWorkload
     {
         Eventually(() => AreOpenSince(run.World.Now) || Await(Probe(Server)) ? null : "The purses cannot be opened again.");
 
-        // A hold ends only after the workloads' checks.
         Dictionary<string, RebuildOutcome> outcomes = [];
-        Eventually(() => Await(Try(() => RebuildAll(Server, outcomes))) || _wasHeld ? null : "The last rebuild does not complete.");
+        Eventually(() => Await(Try(() => RebuildAll(Server, outcomes))) ? null : "The last rebuild does not complete.");
         if (MayLackEvents)
             return;
         var (server, fed) = (Server, new Dictionary<string, List<AggregateEvent>>());
@@ -203,7 +200,7 @@ internal sealed class RebuildWorkload(IRun run) : IWorkload
             var options = new RebuildOptions { DryRun = _random.Chance(0.2), After = _position, AcceptUnverified = !MayHaveOtherHistory };
             await foreach (var result in host.Smr.Aggregates(Region).Rebuild(Version, options))
             {
-                Judge(host, result, options);
+                Judge(result, options);
                 _position = result.Id;
                 if (_random.Chance(0.1))
                     return;
@@ -223,7 +220,7 @@ internal sealed class RebuildWorkload(IRun run) : IWorkload
         outcomes.Clear();
         await foreach (var result in host.Smr.Aggregates(Region).Rebuild(Version, options))
         {
-            Judge(host, result, options);
+            Judge(result, options);
             if (!outcomes.TryAdd(result.Id, result.Outcome) || result.Outcome == RebuildOutcome.Busy)
                 run.Fail(Violations.Rebuild, $"The last rebuild has {result}, twice or although nothing else happens.");
         }
@@ -241,7 +238,7 @@ internal sealed class RebuildWorkload(IRun run) : IWorkload
         var result = await host.Smr.Aggregates(Region).RebuildOne(id, version, options);
         isOver = true;
         if (result.Outcome != RebuildOutcome.NotFound || AreOpenSince(startedAt))
-            Judge(host, result, options);
+            Judge(result, options);
         if (result.Outcome is not (RebuildOutcome.Rebuilt or RebuildOutcome.WouldChange))
             return;
         var before = JsonSerializer.Deserialize<PurseState>(result.StateBefore!)!;
@@ -257,21 +254,17 @@ internal sealed class RebuildWorkload(IRun run) : IWorkload
         }
     }
 
-    private void Judge(Host host, RebuildResult result, RebuildOptions options)
+    private void Judge(RebuildResult result, RebuildOptions options)
     {
         run.Count($"rebuild from the {(HasHistory ? "history" : "feeds")}: {result.Outcome}");
-
-        // The shard that a split creates has a low level until all its members have answered. The lasting purses are older.
-        var hasSplit = RegionExtension.Find(host.System, Region)?.Plan is { } plan && plan.Groups.Count > plan.InitialShards + 1;
-        var mayLackHash = _wasHeld || MayLackEvents || (hasSplit && Reused.Contains(result.Id));
         var isExplained = result.Outcome switch
         {
             RebuildOutcome.Unchanged or RebuildOutcome.Busy => true,
             RebuildOutcome.Rebuilt => !options.DryRun,
             RebuildOutcome.WouldChange => options.DryRun,
             RebuildOutcome.NotFound => MayLackEvents || Reused.Contains(result.Id),
-            RebuildOutcome.Unverified => mayLackHash && !options.AcceptUnverified,
-            RebuildOutcome.Incomplete => MayHaveOtherHistory || (mayLackHash && Reused.Contains(result.Id)),
+            RebuildOutcome.Unverified => MayLackEvents && !options.AcceptUnverified,
+            RebuildOutcome.Incomplete => MayHaveOtherHistory || (MayLackEvents && Reused.Contains(result.Id)),
             _ => false,
         };
         if (!isExplained)

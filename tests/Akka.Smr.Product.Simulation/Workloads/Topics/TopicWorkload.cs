@@ -114,14 +114,13 @@ internal sealed class TopicWorkload : ListWorkload
         }
     }
 
-    /// <summary>Returns false if it has failed. Compaction is turned off only where it can return, and once all topics exist.</summary>
+    /// <summary>Returns false if it has failed. Compaction is turned off only once all topics exist.</summary>
     private static async Task<bool> SetCompaction(TopicsClient client, bool isOn)
     {
         try
         {
             await client.Describe(Input);
-            if ((await client.Group.Status()).FeatureLevel >= Feature.LateCompaction.Level)
-                await client.Alter(Latest, options: Compacted with { Compact = isOn });
+            await client.Alter(Latest, options: Compacted with { Compact = isOn });
             return true;
         }
         catch (AkkaException)
