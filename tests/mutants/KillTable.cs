@@ -19,8 +19,8 @@ public static class KillTable
 
     private const string Columns = """
 
-        | mutant | rules | scenarios | explorer | simulation | spec | plugin | coordination | aggregates | product | byzantine |
-        |---|---|---|---|---|---|---|---|---|---|---|
+        | mutant | rules | scenarios | explorer | simulation | spec | plugin | coordination | aggregates | product | byzantine | replay |
+        |---|---|---|---|---|---|---|---|---|---|---|---|
         """;
 
     private const string WholeRun = "The last run over all mutants and suites was made from commit ";

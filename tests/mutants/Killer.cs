@@ -32,6 +32,9 @@ public enum Suite
 
     /// <summary>The tests of Byzantine groups.</summary>
     Byzantine,
+
+    /// <summary>The replay of recorded logs of old feature levels.</summary>
+    Replay,
 }
 
 /// <summary>A test that is expected to kill a mutant.</summary>

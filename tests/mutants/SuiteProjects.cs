@@ -13,6 +13,7 @@ public static class SuiteProjects
         Suite.Aggregates => "Akka.Smr.Aggregates.Tests",
         Suite.Product => "Akka.Smr.Product.Simulation",
         Suite.Byzantine => "Akka.Smr.Byzantine.Tests",
+        Suite.Replay => "Akka.Smr.Replay.Tests",
         _ => "Akka.Smr.Simulation",
     };
 }
