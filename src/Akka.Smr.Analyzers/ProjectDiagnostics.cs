@@ -1,11 +1,10 @@
 using Akka.Smr.Analyzers.CallGraph;
 using Microsoft.CodeAnalysis;
-using Microsoft.CodeAnalysis.Diagnostics;
 
 namespace Akka.Smr.Analyzers;
 
 /// <summary>The diagnostics of a project. They are computed once, when the first file is analyzed.</summary>
-internal sealed class ProjectDiagnostics(Compilation compilation, bool hasCultures, AnalyzerConfigOptionsProvider options)
+internal sealed class ProjectDiagnostics(Compilation compilation, bool hasCultures)
 {
     private readonly object _lock = new();
     private ILookup<SyntaxTree, Diagnostic>? _all;
@@ -14,6 +13,6 @@ internal sealed class ProjectDiagnostics(Compilation compilation, bool hasCultur
     public IEnumerable<Diagnostic> In(SyntaxTree file, CancellationToken cancellation)
     {
         lock (_lock)
-            return (_all ??= CallGraphWalker.Analyze(new Code(compilation, hasCultures, options, cancellation)))[file];
+            return (_all ??= CallGraphWalker.Analyze(new Code(compilation, hasCultures, cancellation)))[file];
     }
 }

@@ -30,7 +30,7 @@ public sealed class StateMachineAnalyzer : DiagnosticAnalyzer
             DiscardedTransaction.Register(start);
             StaticCompute.Register(start);
             var options = start.Options.AnalyzerConfigOptionsProvider;
-            var findings = new ProjectDiagnostics(start.Compilation, HasCultures(start.Compilation, options.GlobalOptions), options);
+            var findings = new ProjectDiagnostics(start.Compilation, HasCultures(start.Compilation, options.GlobalOptions));
             start.RegisterSemanticModelAction(file =>
             {
                 foreach (var diagnostic in findings.In(file.SemanticModel.SyntaxTree, file.CancellationToken))

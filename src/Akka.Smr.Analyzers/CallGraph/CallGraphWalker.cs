@@ -116,7 +116,7 @@ internal sealed class CallGraphWalker
             return null;
         var lambda = call.Site as IAnonymousFunctionOperation;
         if (step.Kind == HandlerKinds.Construction && call.Site is IAnonymousFunctionOperation or IMethodReferenceOperation
-            && Declaration.Enclosing(call.Site, _code) is { } declaration)
+            && Declaration.Enclosing(call.Site) is { } declaration)
         {
             if (declaration.Message is { } message)
                 _code.AddMessage(message);
@@ -133,9 +133,6 @@ internal sealed class CallGraphWalker
 
         // A static field is initialized once per process, by whichever code first accesses it.
         var kind = target is IMethodSymbol ? step.Kind : HandlerKinds.Construction;
-        return new Step(target, kind, lambda is null
-            ? step.Path.To(target.DisplayName())
-            : step.Path)
-        { Lambda = lambda, IsHandler = DigestSinks.IsReply(call.Site) };
+        return new Step(target, kind, lambda is null ? step.Path.To(target.DisplayName()) : step.Path) { Lambda = lambda };
     }
 }

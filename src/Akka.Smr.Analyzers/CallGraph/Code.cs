@@ -1,7 +1,6 @@
 using Akka.Smr.Analyzers.Detectors;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
-using Microsoft.CodeAnalysis.Diagnostics;
 using Microsoft.CodeAnalysis.Operations;
 
 namespace Akka.Smr.Analyzers.CallGraph;
@@ -9,12 +8,9 @@ namespace Akka.Smr.Analyzers.CallGraph;
 /// <summary>The source code of a project, bound on demand. Not thread-safe.</summary>
 /// <param name="compilation">The project.</param>
 /// <param name="hasCultures">True if the program can run with different cultures.</param>
-/// <param name="options">The project's <c>.editorconfig</c> settings.</param>
 /// <param name="cancellation">Cancels the analysis with an exception.</param>
-internal sealed class Code(Compilation compilation, bool hasCultures, AnalyzerConfigOptionsProvider options, CancellationToken cancellation)
+internal sealed class Code(Compilation compilation, bool hasCultures, CancellationToken cancellation)
 {
-    private const string DeterministicCommands = "akka_smr.deterministic_commands";
-
     private readonly Dictionary<SyntaxTree, SemanticModel> _models = [];
     private readonly Dictionary<ISymbol, bool> _returnsUnordered = new(SymbolEqualityComparer.Default);
     private readonly HashSet<ISymbol> _messages = new(SymbolEqualityComparer.Default);
@@ -24,10 +20,6 @@ internal sealed class Code(Compilation compilation, bool hasCultures, AnalyzerCo
     public bool HasCultures => hasCultures;
 
     public CancellationToken Cancellation => cancellation;
-
-    /// <summary>Returns true if the aggregates in this file belong to a region in which every replica runs the command handlers.</summary>
-    public bool HasDeterministicCommands(SyntaxTree file) =>
-        options.GetOptions(file).TryGetValue(DeterministicCommands, out var text) && bool.TryParse(text, out var isSet) && isSet;
 
     /// <summary>Returns true if this project declares the symbol. An IDE also has the source of other projects.</summary>
     public bool Declares(ISymbol symbol) =>

@@ -32,10 +32,9 @@ internal sealed class Declaration(HandlerKinds kind, string name, ITypeSymbol? m
     /// Returns the declaration that encloses a lambda or method group, or null. A delegate that is stored in a local or a field, returned,
     /// or passed to the base class may be declared as a handler later, so it is treated as a command handler.
     /// </summary>
-    public static Declaration? Enclosing(IOperation function, Code code)
+    public static Declaration? Enclosing(IOperation function)
     {
         var signature = (function as IAnonymousFunctionOperation)?.Symbol ?? (function as IMethodReferenceOperation)?.Method;
-        var decision = code.HasDeterministicCommands(function.Syntax.SyntaxTree) ? HandlerKinds.Command : HandlerKinds.Decision;
         for (var at = function.Parent; at is not null and not IAnonymousFunctionOperation and not IBlockOperation; at = at.Parent)
         {
             // The factory of the previous version is construction code, which declares its own handlers.
@@ -45,31 +44,26 @@ internal sealed class Declaration(HandlerKinds kind, string name, ITypeSymbol? m
             if (at is IInvocationOperation { TargetMethod: { MethodKind: MethodKind.Ordinary } method }
                 && method.ContainingType.Name
                     is "StateMachineActor" or "TableStateMachine" or "StateMachineBase" or "Aggregate" or "AggregateBase")
-                return Of(method, signature, decision);
+                return Of(method, signature);
             if (at is IInvocationOperation { TargetMethod.MethodKind: MethodKind.Constructor })
-                return Assumed(signature, decision);
+                return Assumed(signature);
             if (at is IVariableInitializerOperation or IAssignmentOperation or IFieldInitializerOperation or IPropertyInitializerOperation
                 or IReturnOperation)
-                return function.Parent is IDelegateCreationOperation delegated && delegated.Parent == at
-                    ? Assumed(signature, decision)
-                    : null;
+                return function.Parent is IDelegateCreationOperation delegated && delegated.Parent == at ? Assumed(signature) : null;
         }
 
         return null;
     }
 
     /// <summary>Only an aggregate's command handler returns a decision.</summary>
-    private static Declaration Assumed(IMethodSymbol? signature, HandlerKinds decision) => signature?.ReturnType switch
+    private static Declaration Assumed(IMethodSymbol? signature) => signature?.ReturnType switch
     {
-        var result when result.Is(DecisionType) && decision == HandlerKinds.Decision => AssumedDecision,
+        var result when result.Is(DecisionType) => AssumedDecision,
         INamedTypeSymbol { Name: "Task", TypeArguments.Length: 1 } task when task.TypeArguments[0].Is(DecisionType) => AssumedAsyncDecision,
         _ => AssumedCommandHandler,
     };
 
-    /// <param name="method">The method that declares the handler.</param>
-    /// <param name="signature">The handler.</param>
-    /// <param name="decision">The kind of an aggregate's synchronous command handlers.</param>
-    private static Declaration Of(IMethodSymbol method, IMethodSymbol? signature, HandlerKinds decision)
+    private static Declaration Of(IMethodSymbol method, IMethodSymbol? signature)
     {
         var isAggregate = method.ContainingType.Name is "Aggregate" or "AggregateBase";
         var kind = method.Name switch
@@ -78,7 +72,7 @@ internal sealed class Declaration(HandlerKinds kind, string name, ITypeSymbol? m
             "Snapshot" => HandlerKinds.Snapshot,
             "Digest" => HandlerKinds.Digest,
             "Upgrade" when method.ContainingType.Name == "Aggregate" => HandlerKinds.Upgrade,
-            "Command" or "Tag" when isAggregate => decision,
+            "Command" or "Tag" when isAggregate => HandlerKinds.Decision,
             "CommandAsync" when isAggregate => HandlerKinds.AsyncDecision,
             _ => HandlerKinds.Command,
         };

@@ -1,5 +1,4 @@
 using Microsoft.CodeAnalysis;
-using Microsoft.CodeAnalysis.Operations;
 
 namespace Akka.Smr.Analyzers.Detectors;
 
@@ -15,11 +14,4 @@ internal static class DigestSinks
             "Publish") or ("ReplicatedEffects" or "AggregateEffects", "Run")
         or ("ReplicatedTimers" or "AggregateTimers", "StartSingleTimer" or "StartPeriodicTimer" or "Cancel")
         && method.ContainingType.IsIn("Akka.Smr");
-
-    /// <summary>
-    /// Returns true if a lambda or method group creates an aggregate's reply, as in <c>Persist(e).Reply(s => s.Total)</c>.
-    /// </summary>
-    public static bool IsReply(IOperation function) =>
-        function.Parent is IDelegateCreationOperation { Parent: IArgumentOperation { Parent: IInvocationOperation call } }
-            && Contains(call.TargetMethod);
 }

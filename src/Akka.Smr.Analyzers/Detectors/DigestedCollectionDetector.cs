@@ -7,22 +7,22 @@ namespace Akka.Smr.Analyzers.Detectors;
 
 /// <summary>
 /// Detects unordered collections that enter the digest, directly or nested in another value. Only the serializer enumerates them, so this
-/// detector starts at the call and inspects its arguments. A whole set or dictionary is harmless in a reply, which no handler reads.
+/// detector starts at the call and inspects its arguments.
 /// </summary>
 internal static class DigestedCollectionDetector
 {
     public static IEnumerable<Finding> Of(IOperation operation, Code code) => operation is IInvocationOperation call
         && DigestSinks.Contains(call.TargetMethod)
-        ? call.Arguments.SelectMany(argument => In(argument.Value, code, isReply: call.TargetMethod.Name == "Reply")).Select(
+        ? call.Arguments.SelectMany(argument => In(argument.Value, code)).Select(
             found => new Finding(Catalogue.Order, found) { SkipsFlowCheck = true, OnlyIn = HandlerKinds.Command })
         : [];
 
-    private static IEnumerable<IOperation> In(IOperation value, Code code, bool isReply) => PartsOf(value, code) is { } parts
-        ? parts.SelectMany(part => In(part, code, isReply))
-        : HasNoOrder(value, code, isReply) ? [value] : [];
+    private static IEnumerable<IOperation> In(IOperation value, Code code) => PartsOf(value) is { } parts
+        ? parts.SelectMany(part => In(part, code))
+        : HasNoOrder(value, code) ? [value] : [];
 
     /// <summary>Returns the expressions from which a value is built here, or null if only its type shows what it contains.</summary>
-    private static IEnumerable<IOperation>? PartsOf(IOperation value, Code code) => value switch
+    private static IEnumerable<IOperation>? PartsOf(IOperation value) => value switch
     {
         IDefaultValueOperation or IThrowOperation or ICollectionExpressionOperation { Elements.IsEmpty: true }
             or IMemberReferenceOperation { Instance: null, Member.Name: "Empty" } => [],
@@ -34,9 +34,6 @@ internal static class DigestedCollectionDetector
             or IArrayCreationOperation
             or IArrayInitializerOperation => value.ChildOperations,
         ICollectionExpressionOperation list when Unordered.IsList(list.Type) => list.Elements,
-        IDelegateCreationOperation { Target: IAnonymousFunctionOperation lambda } => ReturnedBy(lambda),
-        IDelegateCreationOperation { Target: IMethodReferenceOperation named } when DigestSinks.IsReply(named) =>
-            code.BodiesOf(named.Method.OriginalDefinition).SelectMany(ReturnedBy),
         IObjectCreationOperation { Type: { } type } creation when !type.IsIn("System.Collections") => StoredBy(creation, type),
 
         // A copy has the order of its source.
@@ -53,17 +50,9 @@ internal static class DigestedCollectionDetector
         .Select(argument => argument.Value)
         .Concat(creation.Initializer?.Initializers ?? []);
 
-    private static IEnumerable<IOperation> ReturnedBy(IOperation function) => function.ChildOperations.SelectMany(step => step switch
-    {
-        IReturnOperation { ReturnedValue: { } value } => [value],
-        IAnonymousFunctionOperation or ILocalFunctionOperation => [],
-        _ => ReturnedBy(step),
-    });
-
-    private static bool HasNoOrder(IOperation value, Code code, bool isReply) => value.Type is { } type
-        && SerializedMembers.TypesIn(type).Any(part => Unordered.Is(part)
-            && !(isReply && (Unordered.Is(type) ? OrderDetector.IsPassedWhole(value) : Unordered.IsSortedForReceipts(part)))
-            && (OrderDetector.IsHashOrdered(part) || IsFromState(value, code)));
+    private static bool HasNoOrder(IOperation value, Code code) => value.Type is { } type
+        && SerializedMembers.TypesIn(type).Any(part =>
+            Unordered.Is(part) && (OrderDetector.IsHashOrdered(part) || IsFromState(value, code)));
 
     /// <summary>A <c>Dictionary</c> that arrives in the command has the same order on all replicas.</summary>
     private static bool IsFromState(IOperation value, Code code) =>

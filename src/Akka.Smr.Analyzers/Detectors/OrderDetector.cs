@@ -34,7 +34,7 @@ internal static class OrderDetector
         IsOrigin(operation, code) && (OrderFlow.Of(operation) & ValueSinks.Returned) != 0;
 
     /// <summary>Returns true if a set or dictionary stays one. A recipient that takes it as a sequence may make a list of it.</summary>
-    public static bool IsPassedWhole(IOperation collection) => Unordered.IsSortedForReceipts(collection.Type)
+    private static bool IsPassedWhole(IOperation collection) => Unordered.IsSortedForReceipts(collection.Type)
         && (collection.Parent is not IConversionOperation { Type: { } to } || to.SpecialType == SpecialType.System_Object
             || Unordered.IsSortedForReceipts(to) || Unordered.Is(collection.Parent.Parent?.Parent?.Type));
 

@@ -1,6 +1,5 @@
-// editorconfig: akka_smr.deterministic_commands = true
 using System.Collections.Immutable;
-using Akka.Smr.Aggregates;
+using Akka.Smr.StateMachines;
 using Newtonsoft.Json;
 
 namespace Carts;
@@ -37,57 +36,51 @@ public sealed class Summary(CartState state)
 }
 
 /// <summary>Replicas compare replies and events. They ignore the order of a whole set or dictionary in a reply.</summary>
-public sealed class Cart : Aggregate<CartState>
+public sealed class Cart : StateMachineActor<CartState>
 {
-    public Cart()
+    public Cart(CartState initial)
+        : base(initial)
     {
-        Command<Go>((s, _) => Reply(s.Items));
-        Command<Go>((s, _) => Reply(s.Weights));
-        Command<Go>((s, _) => Reply(new Dictionary<string, int>(s.Weights)));
-        Command<Go>((s, _) => Reply(s.Lines));
-        Command<Go>((s, _) => Reply(s.Weights.Keys)); // SMR0010
-        Command<Go>((s, _) => Reply(new Sequence(s.Weights))); // SMR0010
-        Command<Go>((s, _) => Reply(s.Items.Keys.ToList())); // SMR0010
-        Command<Go>((s, _) => Reply(s.Items.IsEmpty ? null : new { Both = (1, s.Items) }));
-        Command<Go>((s, c) => Persist(c).Reply(s.Items));
-        Command<Go>((_, c) => Persist(c).Reply(n => n.Items));
-        Command<Go>((_, c) => Persist(c).Reply(n => n));
-        Command<Go>((_, c) => Persist(c).Reply(n => n.Items.Keys.ToList())); // SMR0010
-        Command<Go>((_, c) => Persist(c).Reply(Describe));
-        Command<Go>((s, _) => Persist(new All(s.Items))); // SMR0010
-        Command<Go>((s, c) => Persist(c, new Box(null) { Value = s.Items.Remove("a") })); // SMR0010
-        Command<Go>((s, _) => Persist(s.Items.Select(item => new Removed(item.Key)))); // SMR0010
-        Command<Go>((s, _) => Decide(s));
-        Command<Label>((_, c) => Persist(c)); // SMR0010
-        Command<Label>((_, c) => Persist(new Line("a", c.Labels))); // SMR0010
-        Command<Go>((s, _) =>
+        Command<Go>((s, _) => (s, s.Items));
+        Command<Go>((s, _) => (s, s.Weights));
+        Command<Go>((s, _) => (s, new Dictionary<string, int>(s.Weights)));
+        Command<Go>((s, _) => (s, s.Lines));
+        Command<Go>((s, _) => (s, s.Weights.Keys)); // SMR0010
+        Command<Go>((s, _) => (s, new Sequence(s.Weights))); // SMR0010
+        Command<Go>((s, _) => (s, s.Items.Keys.ToList())); // SMR0010
+        Command<Label>((s, c) =>
         {
+            Publish(c); // SMR0010
+            Publish(new Line("a", c.Labels)); // SMR0010
+            Publish(new All(s.Items)); // SMR0010
+            Publish(new Box(null) { Value = s.Items.Remove("a") }); // SMR0010
+            Publish(s.Items.Select(item => new Removed(item.Key))); // SMR0010
             Timers.StartSingleTimer("all", new All(s.Items), TimeSpan.Zero); // SMR0010
             Effects.Run(s); // SMR0010
             Effects.Tell("/user/mailer", s);
             var all = new All(s.Items);
-            return Persist(all); // SMR0010
+            Publish(all); // SMR0010
+            return (s, null);
         });
 
         // What has an order, or leaves the collection behind.
-        Command<Go>((s, _) => Reply(s.Places));
-        Command<Go>((s, _) => Reply(s.Endless));
-        Command<Go>((s, _) => Reply(new Summary(s)));
-        Command<Go>((s, _) => Reply(s.Items.Keys.Order(StringComparer.Ordinal).ToList()));
-        Command<Go>((s, _) => Persist(new Box(s.Notes)).Reply(n => n.Items.Count));
-        Command<Go>((_, c) => Persist(c).Reply(n => n.Lines.Select(line => { return line; }).Count()));
-        Command<Go>((_, _) => Persist(new All(ImmutableDictionary<string, int>.Empty), new Line("a", [])));
-        Command<Weigh>((_, c) => Persist(c, new Box(c.Weights)));
-        Command<Go>((s, _) => Refuse($"There are {string.Join(',', s.Items.Keys)}."));
+        Command<Weigh>((s, c) =>
+        {
+            Publish(s.Places);
+            Publish(s.Endless);
+            Publish(new Summary(s));
+            Publish(s.Items.Keys.Order(StringComparer.Ordinal).ToList());
+            Publish(new Box(s.Notes));
+            Publish(new All(ImmutableDictionary<string, int>.Empty));
+            Publish(new Line("a", []));
+            Publish(c);
+            Publish(new Box(c.Weights));
+            return (s, s.Items.Count);
+        });
 
         // The next state may hold it, and one replica alone answers a query.
-        Event<All>((s, e) => new CartState(e.Items, s.Weights, s.Lines, s.Places, s.Notes, s.Endless));
-        Query<int>(s => s.Items);
-        Query<long>(s => s);
-        Query<short>(s => Reply(s.Items));
+        Command<All>((s, c) => (new CartState(c.Items, s.Weights, s.Lines, s.Places, s.Notes, s.Endless), null));
+        Query<int>((s, _) => s.Items);
+        Query<long>((s, _) => s);
     }
-
-    private static object Describe(CartState state) => new All(state.Items);
-
-    private static Decision<CartState> Decide(CartState state) => Reply(state.Items);
 }

@@ -1,4 +1,3 @@
-// editorconfig: akka_smr.deterministic_commands = true
 using System.Collections.Immutable;
 using Akka.Smr.Aggregates;
 
@@ -12,14 +11,14 @@ public sealed record GetArticle;
 
 public sealed record OrderState(string? Article, DateTimeOffset At, ImmutableList<Guid> Receipts);
 
-/// <summary>Aggregates are run by all replicas, too.</summary>
+/// <summary>All replicas run an aggregate's event handlers, but only the leader runs its command handlers.</summary>
 public sealed class Order : Aggregate<OrderState>
 {
     public Order()
         : base(new OrderState(null, default, []))
     {
         Command<Place>((state, c) => state.Article is null
-            ? Persist(new Placed(c.Article, DateTimeOffset.UtcNow)) // SMR0001
+            ? Persist(new Placed(c.Article, DateTimeOffset.UtcNow))
             : Refuse($"It was placed already, and is asked for at {DateTimeOffset.UtcNow}."));
         Command<Cancel>((_, _) => Persist(new Cancelled(Apply.NewGuid())).Reply(s => s.Receipts.Count));
         Event<Placed>((state, e) => state with { Article = e.Article, At = e.At });

@@ -108,10 +108,7 @@ internal sealed class UserProject
     {
         public override AnalyzerConfigOptions GlobalOptions { get; } = new Values(values);
 
-        /// <summary>A file gets its <c>.editorconfig</c> settings from lines such as <c>// editorconfig: key = value</c>.</summary>
-        public override AnalyzerConfigOptions GetOptions(SyntaxTree tree) => new Values(
-            tree.GetText().Lines.Select(line => line.ToString().Split(' ')).Where(words => words is ["//", "editorconfig:", _, "=", _])
-                .ToDictionary(words => words[2], words => words[4]));
+        public override AnalyzerConfigOptions GetOptions(SyntaxTree tree) => GlobalOptions;
 
         public override AnalyzerConfigOptions GetOptions(AdditionalText textFile) => GlobalOptions;
     }
