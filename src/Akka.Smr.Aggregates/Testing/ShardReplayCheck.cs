@@ -69,7 +69,7 @@ public static class ShardReplayCheck
         {
             try
             {
-                var options = new ShardOptions { Number = shard.Number, InitialShards = plan.InitialShards };
+                var options = new ShardOptions { Region = region, Number = shard.Number, InitialShards = plan.InitialShards };
                 var (compared, uncompared, decoded) = Replay(system, aggregate, backup, options, $"{region}.{shard.Number}");
                 total = new(total.ComparedEntries + compared, total.UncomparedEntries + uncompared, total.DecodedStates + decoded);
             }
@@ -111,7 +111,8 @@ public static class ShardReplayCheck
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(initialShards);
         var region = SmrBackups.Describe(backup).Region;
         using var system = StartSystem(config);
-        return Replay(system, aggregate, backup, new ShardOptions { Number = shard, InitialShards = initialShards }, $"{region}.{shard}");
+        var options = new ShardOptions { Region = region ?? "", Number = shard, InitialShards = initialShards };
+        return Replay(system, aggregate, backup, options, $"{region}.{shard}");
     }
 
     private static ActorSystem StartSystem(Config? config)
