@@ -87,8 +87,8 @@ public sealed class AggregateClient
     /// <param name="cancellationToken">Ends the rebuild. A few aggregates after the last result may have been rebuilt too.</param>
     /// <returns>One result for each aggregate that exists throughout, always in the same order.</returns>
     /// <exception cref="SmrRejectedException">
-    /// During the enumeration: a shard runs another version, holds its feature level or replicates commands, or a group has been
-    /// unavailable for a minute. The latter may also be an <see cref="SmrUnknownOutcomeException"/>.
+    /// During the enumeration: a shard runs another version, or a group has been unavailable for a minute. The latter may also be an
+    /// <see cref="SmrUnknownOutcomeException"/>.
     /// </exception>
     /// <exception cref="SmrInvalidPositionException">During the enumeration: the region's history has stopped.</exception>
     /// <exception cref="InvalidOperationException">The region was not started on this node.</exception>

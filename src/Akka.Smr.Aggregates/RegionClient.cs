@@ -186,15 +186,9 @@ public sealed class RegionClient
         new RegionBackup(_coordinator, _groups).Resume(acceptsPartialTransactions: false, cancellationToken);
 
     /// <summary>
-    /// Switches a region that version 1.0.0 has created to decisions: from then on, only a shard's leader runs command handlers. The
-    /// switch cannot be undone, and is rejected until all members of group 0 are upgraded. Each shard switches shortly afterwards. Command
-    /// handlers may change once <see cref="GetDecisions"/> reports that they may. A new region needs no switch.
+    /// Asks every member of every shard whether a deployment may change command handlers. In a region that has replicated commands under an
+    /// earlier release, a member replays those commands until it has a snapshot after them.
     /// </summary>
-    /// <param name="cancellationToken">Cancels the wait, not the command.</param>
-    public Task<SmrResult<RegionPlan>> ReplicateDecisions(CancellationToken cancellationToken = default) =>
-        Execute(new EnableDecisions(OnlyIfNew: false), cancellationToken);
-
-    /// <summary>Asks every member of every shard whether a deployment may change command handlers.</summary>
     /// <param name="cancellationToken">Cancels the wait.</param>
     public async Task<RegionDecisions> GetDecisions(CancellationToken cancellationToken = default)
     {
@@ -202,7 +196,7 @@ public sealed class RegionClient
         if (result is not { IsDone: true, Value: { } plan })
             return new RegionDecisions(IsSwitched: false, [$"The plan of the region could not be read: {result.Detail}"]);
         if (!plan.ReplicatesDecisions)
-            return new RegionDecisions(IsSwitched: false, ["The region has not been switched to decisions."]);
+            return new RegionDecisions(IsSwitched: false, ["The region has not switched to decisions yet."]);
 
         List<string> warnings = [];
         foreach (var shards in plan.Groups.Where(static group => group.Number > 0).Chunk(ShardsAskedAtOnce))

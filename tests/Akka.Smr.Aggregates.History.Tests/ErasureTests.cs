@@ -9,13 +9,10 @@ public class ErasureTests
     private const string Secret = "Jane Roe, 12 Elm Street";
     private const string Kept = "Order 4711 of another customer";
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Erasure_removes_the_state_and_the_events_of_all_lives_of_one_id(bool replicatesCommands)
+    [Fact]
+    public async Task Erasure_removes_the_state_and_the_events_of_all_lives_of_one_id()
     {
-        await using var nodes = new HistoryNodes { Adjust = settings => settings with { BootstrapsWithCommands = replicatesCommands } };
-        nodes.Start();
+        await using var nodes = new HistoryNodes().Start();
         foreach (var command in new object[] { new Write(Secret, "red"), new Close(), new Write(Secret, "red") })
             await nodes.Send("jane", command);
         await nodes.Send("jane2", new Write(Kept, "red"));

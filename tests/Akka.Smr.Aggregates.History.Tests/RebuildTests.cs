@@ -170,30 +170,6 @@ public sealed class RebuildTests : IDisposable
         Assert.Contains("Give the region a history", refused.Message);
     }
 
-    [Fact]
-    public async Task Replicated_commands_are_refused_and_their_aggregates_need_acceptance_later()
-    {
-        await using var nodes = new HistoryNodes(more: "shards = 1")
-        {
-            Aggregate = Props.Create<WrongAccount>(),
-            Adjust = static settings => settings with { BootstrapsWithCommands = true },
-        }.Start();
-        await nodes.Send("old", new Book(-2));
-        foreach (var command in new object[] { new Book(100), new Close(), new Book(-3) })
-            await nodes.Send("reused", command);
-
-        await Deploy(nodes);
-        Assert.Contains("ReplicateDecisions", (await Assert.ThrowsAsync<SmrRejectedException>(() => Rebuild(nodes, 2, null))).Message);
-        Assert.True((await nodes.Smr.Region(HistoryNodes.Region).ReplicateDecisions()).IsDone);
-        await Polling.Until("the switch", () => nodes.Smr.Status("notes.1"), static status => status.ReplicatesDecisions);
-        await nodes.Send("old", new Book(-1));
-
-        Assert.Equal("old Unverified, reused Incomplete", Summary(await Rebuild(nodes, 2, Writing)));
-        Assert.Equal([1, 3], await Balances(nodes, "old reused"));
-        Assert.Equal("old Rebuilt, reused Incomplete", Summary(await Rebuild(nodes, 2, Writing with { AcceptUnverified = true })));
-        Assert.Equal([-3, 3], await Balances(nodes, "old reused"));
-    }
-
     private static string Summary(List<RebuildResult> results) =>
         string.Join(", ", results.Select(static result => $"{result.Id} {result.Outcome}").Order(StringComparer.Ordinal));
 

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests;
 
-/// <summary>In a shard that replicates commands, event handlers change a mutable state in place.</summary>
+/// <summary>In the replay of logged commands, event handlers change a mutable state in place.</summary>
 public sealed class MutableStateTests
 {
     [Fact]

@@ -4,6 +4,7 @@ using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Aggregates.Shards;
 using Akka.Smr.Aggregates.Testing;
+using Akka.Smr.Aggregates.Tests.Decisions.Recorded;
 using Akka.Smr.Aggregates.Tests.Examples;
 using Xunit;
 
@@ -17,15 +18,21 @@ public sealed class ShardReplayCheckTests : IDisposable
     public void Dispose() => File.Delete(_file);
 
     [Fact]
-    public async Task Check_decodes_every_aggregate_and_names_the_command_whose_result_differs()
+    public void Check_of_logged_commands_names_the_command_whose_result_differs()
     {
-        var last = await Backup(wantsDecisions: false);
+        Assert.InRange(ShardReplayCheck.OfRegion(Till.PropsOf([]), RecordedRegion.Backup).DecodedStates, 4, long.MaxValue);
+
+        var differs = Assert.Throws<ReplayException>(() => ShardReplayCheck.OfRegion(Till.PropsOf([], factor: 2), RecordedRegion.Backup));
+        Assert.NotNull(differs.Index);
+        Assert.Contains($"The command {typeof(Put)} has", differs.Message);
+    }
+
+    [Fact]
+    public async Task Check_decodes_every_aggregate()
+    {
+        await Backup();
 
         Assert.Equal(new ReplayReport(1, 0, 3), ShardReplayCheck.Of<CounterV1>(_file, shard: 1, initialShards: 1));
-
-        var differs = Assert.Throws<ReplayException>(() => ShardReplayCheck.Of<DoublingCounter>(_file, shard: 1, initialShards: 1));
-        Assert.Equal(last, differs.Index);
-        Assert.Contains($"The command {typeof(Count)} has", differs.Message);
 
         var unreadable = Assert.Throws<ReplayException>(() => ShardReplayCheck.Of<RetypedCounter>(_file, shard: 1, initialShards: 1));
         Assert.Null(unreadable.Index);
@@ -35,13 +42,13 @@ public sealed class ShardReplayCheckTests : IDisposable
     [Fact]
     public async Task Check_of_decisions_allows_changed_command_handlers_but_not_changed_event_handlers()
     {
-        var last = await Backup(wantsDecisions: true);
+        var last = await Backup();
 
         Assert.Equal(new ReplayReport(1, 0, 3), ShardReplayCheck.Of<DoublingCounter>(_file, shard: 1, initialShards: 1));
         Assert.Equal(last, Assert.Throws<ReplayException>(() => ShardReplayCheck.Of<SubtractingCounter>(_file, 1, 1)).Index);
     }
 
-    private async Task<long> Backup(bool wantsDecisions)
+    private async Task<long> Backup()
     {
         var system = ActorSystem.Create("shard", ConfigurationFactory.ParseString("""
             akka {
@@ -60,7 +67,6 @@ public sealed class ShardReplayCheckTests : IDisposable
             var settings = GroupSettings.Create("shard", system.Settings.Config) with
             {
                 Members = [new MemberAddress("n1", ((ExtendedActorSystem)system).Provider.DefaultAddress.ToString())],
-                WantsDecisions = wantsDecisions,
             };
             Smr.Get(system).Start(settings, ShardMachine.Props(Props.Create<CounterV1>(), new ShardOptions { MaxActive = 1 }));
             var client = Smr.Get(system).Client("shard");

@@ -167,10 +167,11 @@ public sealed class RunningNodeTests(ThreeNodes nodes) : IClassFixture<ThreeNode
     }
 
     [Fact]
-    public async Task Switch_to_decisions_needs_confirmation_and_reports_when_handlers_may_change()
+    public async Task Decisions_report_that_handlers_may_change()
     {
-        (await _smr.Run("region replicate-decisions orders")).Expect(ExitCode.NotConfirmed, "cannot be undone");
-        Assert.True((await _smr.Json("region replicate-decisions orders --yes --wait")).Is("handlers_may_change"));
+        await Polling.Until("the shards' switch", () => _smr.Run("region decisions orders"), static run => run.Code == ExitCode.Success);
+
+        Assert.True((await _smr.Json("region decisions orders")).Is("handlers_may_change"));
         (await _smr.Run("region decisions orders")).Expect(ExitCode.Success, "Command handlers may change.");
     }
 

@@ -48,9 +48,6 @@ internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, st
         routes.MapGet("/shards", responder.Handle(Shards));
         routes.MapGet("/decisions", responder.Handle(async http =>
             Results.Json(await Region(http).GetDecisions(http.RequestAborted).ConfigureAwait(false), RegionJson.Default)));
-        routes.MapPost(
-            "/admin/replicate-decisions",
-            responder.HandleProtected(http => Respond(Region(http).ReplicateDecisions(http.RequestAborted), PlanView.Of)));
         routes.MapGet("/aggregate", responder.HandleProtected(Aggregate));
         routes.MapGet("/transactions", responder.HandleProtected(http =>
             Respond(Region(http).GetTransactions(http.RequestAborted), TransactionsView.Of)));

@@ -36,7 +36,7 @@ internal sealed class RegionLivenessCheck(string region) : IAkkaHealthCheck
             .ToList();
         if (faulty.Find(static status => status.FaultKind == ReplicaFault.Quarantined) is { } quarantined)
             return new HealthCheckResult(context.Registration.FailureStatus, quarantined.Fault);
-        if ((local.PartialTransactions ?? local.NameConflict) is { } problem)
+        if ((local.PartialTransactions ?? local.NameConflict ?? local.HoldRefusal) is { } problem)
             return HealthCheckResult.Degraded(problem);
         return faulty is [var first, ..]
             ? HealthCheckResult.Degraded(

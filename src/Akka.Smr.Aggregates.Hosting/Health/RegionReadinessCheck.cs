@@ -34,7 +34,8 @@ internal sealed class RegionReadinessCheck(string region) : IAkkaHealthCheck
         if (!plan.IsFounded)
         {
             var wait = RegionWait.Describe(RegionExtension.Of(system).GroupsOf(region), plan);
-            return new HealthCheckResult(failure, local.NameConflict ?? $"This node has no plan of {region} yet. {wait}");
+            var refusal = local.HoldRefusal ?? local.NameConflict;
+            return new HealthCheckResult(failure, refusal ?? $"This node has no plan of {region} yet. {wait}");
         }
 
         if (BootstrapRecords.LossIn(plan, region) is { } loss)

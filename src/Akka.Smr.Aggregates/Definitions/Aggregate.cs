@@ -29,8 +29,7 @@ namespace Akka.Smr.Aggregates;
 /// <para>
 /// The shard's leader runs a command handler, and replicates its decision: events, timers, effects and reply. A command handler may
 /// therefore use clocks, random numbers and injected services, and may change with any deployment. It may run more than once for a command,
-/// or without its decision being committed, so changes to other systems belong in <see cref="AggregateBase.Effects"/>. In a region that has
-/// not switched to decisions, command handlers must be deterministic too; see <see cref="RegionClient.ReplicateDecisions"/>.
+/// or without its decision being committed, so changes to other systems belong in <see cref="AggregateBase.Effects"/>.
 /// </para>
 /// <para>
 /// Event handlers run on every replica and again after a restart. They must be deterministic: no clocks, random numbers, I/O or

@@ -194,10 +194,10 @@ internal sealed class AggregateDefinition(Type state, object? initial)
         handlers.Add(new Handler<InspectAggregate>(HandledByShard, isQuery: true));
         handlers.Add(Erasure.Command());
 
-        // Only a shard that still replicates commands runs this handler, and it sets nothing aside.
+        // Only the replay of a logged command runs this handler, and such a shard had set nothing aside.
         handlers.Add(new Handler<ResolveSetAsideWork>(static _ => new Decision<object>().Reply(false), isQuery: false));
 
-        // The same holds for this handler. Such a shard cannot rebuild a state.
+        // The same holds for this handler. Such a shard could not rebuild a state.
         handlers.Add(new Handler<RebuildAggregate>(
             static _ => new Decision<object>().Reply(new RebuildReply(RebuildStatus.ReplicatesCommands)), isQuery: false));
         return handlers;

@@ -1,3 +1,4 @@
+using Akka.Smr.Aggregates.Model;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Definitions;
@@ -13,5 +14,5 @@ internal sealed class AsyncHandler(Type type, Func<object?, object, Cancellation
 
     public override object? Run(object message) => throw new InvalidOperationException(
         $"{message.GetType().Name} has an asynchronous handler, but this shard still replicates commands. "
-        + "Switch the region with RegionClient.ReplicateDecisions once all its nodes are upgraded.");
+        + $"Switch the region with {LoggedTexts.SwitchMethod} once all its nodes are upgraded.");
 }

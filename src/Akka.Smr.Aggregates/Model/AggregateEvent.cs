@@ -44,8 +44,8 @@ public sealed record AggregateEvent(string AggregateId, long Sequence, object Ev
 
     /// <summary>
     /// The number of events between this one and the aggregate's previous published event that no feed has, because a migration imported a
-    /// snapshot in their place. A projection that needs them must read the aggregate's state. A region that replicates commands does not
-    /// count them.
+    /// snapshot in their place. A projection that needs them must read the aggregate's state. They were not counted while a region
+    /// replicated commands.
     /// </summary>
     /// <remarks>
     /// A stream without a start position also counts a moved aggregate's trimmed events since the last one that it has delivered, for up to

@@ -18,7 +18,7 @@ public sealed record RegionPlan : IRegionMessage
     /// <summary>True if an operator has paused automatic moves.</summary>
     public bool IsHeld { get; init; }
 
-    /// <summary>True if the shards replicate decisions, or switch to them; see <see cref="RegionClient.ReplicateDecisions"/>.</summary>
+    /// <summary>True if the shards replicate decisions, or switch to them; see <see cref="RegionClient.GetDecisions"/>.</summary>
     [OmittedWhileEmpty]
     public bool ReplicatesDecisions { get; init; }
 

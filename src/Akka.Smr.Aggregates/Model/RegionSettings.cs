@@ -108,9 +108,6 @@ public sealed record RegionSettings
     /// <summary>The name of the replicated journal into which the region's events are archived. Empty for none.</summary>
     public string History { get; init; } = "";
 
-    /// <summary>True to bootstrap a region that replicates commands, as version 1.0.0 does.</summary>
-    internal bool BootstrapsWithCommands { get; init; }
-
     /// <summary><see cref="Shards"/> as it was set; zero for a default, which may have changed since the bootstrap.</summary>
     internal int ExplicitShards { get; private init; }
 

@@ -28,6 +28,9 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
     private bool _isRegistered;
     private IActorRef? _diskUpkeep;
 
+    // A site starts shards before it has read the plan. Under the hold, only a plan that this node follows lets them switch to decisions.
+    private bool _isSwitchForbidden = DecisionHold.AppliesTo(smr);
+
     // The shards whose load group 0 has measured; null until it has answered. Only a plan that records no bootstraps needs them.
     private HashSet<int>? _measured;
 
@@ -56,7 +59,7 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
 
         _orphans.ApplyPlan(plan, Now);
         WarnOfSingleSeedNode(before, plan);
-        ApplyDecisions(before, plan);
+        AllowSwitch(plan);
         foreach (var removed in before.Groups.Where(
             group => (group.IsUnused || plan.AbandonedShards.Contains(group.Number)) && plan.Find(group.Number) is null
                 && smr.HasReplica(groups.NameOf(group.Number))))
@@ -136,6 +139,7 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
     public void LeavePlan(SiteView view, RegionPlan plan)
     {
         (_site, _isRegistered) = ((view, plan), false);
+        AllowSwitch(plan);
         if (view.HostedShardsOf(settings.Name) is var (initialShards, numbers))
             StartHosted(initialShards, numbers);
         if (view.Role is SiteRole.Starting or SiteRole.Halted)
@@ -156,19 +160,18 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
                 if (!wanted.Contains(number))
                     StopReplica(number, placement.AddressesOf(number));
                 else if (!members.SequenceEqual(placement.MembersOf(number)))
-                    UpdateMembers(number, groups.ForStandby(number, replicatesDecisions: false));
+                    UpdateMembers(number, groups.ForStandby(number));
             }
         }
 
         foreach (var number in wanted.Where(number => !_running.ContainsKey(number) && number != _orphans.Current))
         {
-            var parameters = shards.GetValueOrDefault(number) ?? new ShardParameters(0, ReplicatesDecisions: false);
-            var outline = new RegionPlan { FoundedWith = parameters.InitialShards, Slices = [.. shards.Keys] };
-            TryStartReplica(number, groups.ForStandby(number, parameters.ReplicatesDecisions), outline);
+            var outline = new RegionPlan { FoundedWith = shards.GetValueOrDefault(number), Slices = [.. shards.Keys] };
+            TryStartReplica(number, groups.ForStandby(number), outline);
         }
 
         if (shards.Count > 0)
-            ReportHosted(shards.Values.First().InitialShards);
+            ReportHosted(shards.Values.First());
         TrackUnplacedCopies(view);
     }
 
@@ -180,7 +183,7 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
         _site = null;
         foreach (var number in _running.Keys.Where(number => number > 0 && plan.Find(number) is null).ToList())
             StopReplica(number, groups.Standby!.AddressesOf(number));
-        ApplyPlan(before with { ReplicatesDecisions = false }, plan);
+        ApplyPlan(before, plan);
     }
 
     /// <summary>
@@ -196,21 +199,13 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
         }
     }
 
-    /// <summary>Passes the switch to decisions on to the running shards, or warns once that it is still to be made.</summary>
-    private void ApplyDecisions(RegionPlan before, RegionPlan plan)
+    private void AllowSwitch(RegionPlan plan)
     {
-        if (plan.ReplicatesDecisions && !before.ReplicatesDecisions)
-        {
-            foreach (var shard in plan.Shards.Select(group => groups.NameOf(group.Number)).Where(smr.HasReplica))
-                groups.Node.RequestDecisions(shard);
-        }
-        else if (!plan.ReplicatesDecisions && plan.IsFounded && !before.IsFounded)
-        {
-            smr.System.Log.Warning(
-                "Region {0} replicates commands and runs their handlers again at every restart, so command handlers must not change. "
-                + "Once all nodes are upgraded, switch it with RegionClient.ReplicateDecisions. The switch cannot be undone.",
-                settings.Name);
-        }
+        if (!_isSwitchForbidden || !plan.IsFounded)
+            return;
+        _isSwitchForbidden = false;
+        foreach (var number in _running.Keys.Where(static number => number > 0))
+            groups.Node.AllowSwitch(groups.NameOf(number));
     }
 
     /// <summary>
@@ -247,7 +242,7 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
         {
             // A replica that has data must start even while group 0 has no leader.
             var awaitsPlan = number > 0 && replica.Bootstrap == BootstrapMode.New && !IsNew(number, plan);
-            StartReplica(number, replica with { AwaitsPlan = awaitsPlan }, plan);
+            StartReplica(number, replica with { AwaitsPlan = awaitsPlan, IsSwitchForbidden = _isSwitchForbidden }, plan);
             if (awaitsPlan)
                 _awaitingPlan.Add(number);
         }
@@ -288,20 +283,22 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
     {
         var outline = new RegionPlan { FoundedWith = initialShards, Slices = numbers };
         foreach (var number in numbers.Where(number => !_running.ContainsKey(number) && number != _orphans.Current))
-            TryStartReplica(number, groups.ForStandby(number, replicatesDecisions: false), outline);
+            TryStartReplica(number, groups.ForStandby(number), outline);
     }
 
-    /// <summary>Returns the shards of the cuts and of the plan. A node may lack either, after a restart or in a new role.</summary>
-    private SortedDictionary<int, ShardParameters> ShardsAtStandby(SiteView view, RegionPlan plan)
+    /// <summary>
+    /// Returns the shards of the cuts and of the plan, each with the region's initial number of shards. A node may lack either source,
+    /// after a restart or in a new role.
+    /// </summary>
+    private SortedDictionary<int, int> ShardsAtStandby(SiteView view, RegionPlan plan)
     {
-        var shards = new SortedDictionary<int, ShardParameters>();
-        var parameters = new ShardParameters(plan.InitialShards, plan.ReplicatesDecisions);
+        var shards = new SortedDictionary<int, int>();
         foreach (var shard in RestoredPlan.ShardsOf(plan).Where(shard => !shard.IsUnused || !view.HasCopies))
-            shards[shard.Number] = parameters;
+            shards[shard.Number] = plan.InitialShards;
         foreach (var (name, json) in view.GroupsToCopyOf(settings.Name))
         {
             if (groups.NumberOf(name) is { } number and > 0 && !shards.ContainsKey(number))
-                shards[number] = JsonSerializer.Deserialize<ShardParameters>(json, ReflectedJson.Options)!;
+                shards[number] = JsonSerializer.Deserialize<ShardParameters>(json, ReflectedJson.Options)!.InitialShards;
         }
 
         return shards;

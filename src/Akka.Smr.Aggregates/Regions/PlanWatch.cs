@@ -29,6 +29,7 @@ internal sealed class PlanWatch
     private readonly bool _mayBeCoordinator;
     private readonly StoredBootstrapId? _bootstrapId;
     private readonly ClusterFollower? _cluster;
+    private readonly DecisionHold _hold;
     private bool _isRefreshing;
 
     // True if the reply to the poll in flight may be outdated already.
@@ -56,14 +57,17 @@ internal sealed class PlanWatch
         _log = context.System.Log;
         _cluster = ClusterFollower.Start(context, groups, _hasAggregates);
         _restore = new RestoreSource(settings, Smr.Get(context.System));
-        _hasRequestedDecisions = settings.BootstrapsWithCommands;
+        _hold = new DecisionHold(Smr.Get(context.System), groups);
         _address = ((ExtendedActorSystem)context.System).Provider.DefaultAddress.ToString();
         CopyCheck = new NodeCopyCheck((ExtendedActorSystem)context.System, context.Self, timers, groups);
         _mayBeCoordinator = _hasAggregates && Smr.Get(context.System).HasReplica(RegionGroups.NameOf(settings.Name, 0));
     }
 
     /// <summary>The reason why this node cannot obtain a newer plan; null if there is no known problem.</summary>
-    public string? LastError => CopyCheck.Refusal ?? _readError ?? (MayRoute ? null : CopyCheck.Obstacle);
+    public string? LastError => HoldRefusal ?? CopyCheck.Refusal ?? _readError ?? (MayRoute ? null : CopyCheck.Obstacle);
+
+    /// <inheritdoc cref="DecisionHold.Refusal" />
+    public string? HoldRefusal => _hold.Refusal;
 
     /// <summary>False while requests must wait, because the plan may not be that of this node's region.</summary>
     public bool MayRoute => Loss is null && !(SendsHeartbeats && CopyCheck.Obstacle is not null);
@@ -144,11 +148,14 @@ internal sealed class PlanWatch
         RecordError(completed.Result);
         if (completed is { About: NodeHeartbeat, Result.Value: PlanUpdate reply } && !IsForeign(reply.Plan ?? plan, plan))
             _isBootstrapIdConfirmed = true;
+        var isHeldBack = newer is not null && _hasAggregates && !_hold.Admits(newer, plan, IsLinearizable(completed));
+        if (isHeldBack)
+            newer = null;
         if ((newer is not null || completed.About is NodeCopyCheck) && _hasAggregates && SendsHeartbeats
             && !CopyCheck.Admits(newer ?? plan))
             newer = null;
         if (completed.About is NodeHeartbeat or NodeCopyCheck)
-            _knowsOwnEntry = completed.Result.IsDone || PlanRequest.IsUnreadable(completed.Result);
+            _knowsOwnEntry = !isHeldBack && (completed.Result.IsDone || PlanRequest.IsUnreadable(completed.Result));
         if (completed.Result.Value is PlanUpdate { Plan: { IsFounded: true } received } update)
             RecordArrival(received, update.IsFromMovedNode);
         if (SendsHeartbeats && BootstrapIdOf(newer ?? plan) is { } bootstrapId)
@@ -165,8 +172,8 @@ internal sealed class PlanWatch
             OnStatus(completed.Result, plan);
         else if (completed is { About: NodeHeartbeat, Result.IsDone: true } && MustRequestDecisions(newer ?? plan))
             Ask(new RecordBootstraps([]), MessageKind.Command);
-        else if (completed.About is RecordBootstraps && IsSettled(completed.Result))
-            Ask(new EnableDecisions(OnlyIfNew: true), MessageKind.Command);
+        else if (completed is { About: RecordBootstraps, Result.IsDone: true })
+            Ask(new EnableDecisions(OnlyIfNew: !plan.IsFounded), MessageKind.Command);
         else if (completed.About is EnableDecisions)
             OnDecisionsRequested(completed.Result, plan);
         else if (completed.About is NodeCopyCheck && _knowsOwnEntry)
@@ -177,10 +184,6 @@ internal sealed class PlanWatch
     }
 
     private static string? BootstrapIdOf(RegionPlan plan) => plan.IsFounded ? plan.BootstrapId ?? "" : null;
-
-    /// <summary>Returns true if a command was applied, or if a member of the coordinator group is too old for it.</summary>
-    private static bool IsSettled(in SmrResult<object?> result) =>
-        result is { IsDone: true } or { Outcome: SmrOutcome.Rejected, Rejection: SmrRejection.NotHandled or SmrRejection.NotYetHandled };
 
     /// <summary>
     /// Returns true if a plan replaces this node's. To keep its shards' data, a node follows no plan of another bootstrap.
@@ -217,16 +220,17 @@ internal sealed class PlanWatch
     /// <summary>Requests any plan until the node has arrived, because a reply without one does not show what its sender has.</summary>
     private GetPlan PlanAfter(RegionPlan plan) => new(ArrivedAt is null && plan.IsFounded ? plan.Version - 1 : plan.Version);
 
-    private bool MustRequestDecisions(RegionPlan plan) =>
-        plan is { IsFounded: false, ReplicatesDecisions: false } && !_hasRequestedDecisions;
+    private bool IsLinearizable(RequestCompleted completed) =>
+        completed.About is NodeHeartbeat or NodeCopyCheck or SmrQuery || (completed.About is PollDue && IsAtPrimary);
 
-    /// <summary>
-    /// Continues the bootstrap. If a member of the coordinator group is too old for decisions, the region starts without them.
-    /// </summary>
+    /// <summary>The leaders of this release switch their shards without the plan, but those of 1.4.0 wait for it.</summary>
+    private bool MustRequestDecisions(RegionPlan plan) => !plan.ReplicatesDecisions && (plan.IsFounded || !_hasRequestedDecisions);
+
+    /// <summary>Continues a bootstrap at once.</summary>
     private void OnDecisionsRequested(in SmrResult<object?> result, RegionPlan plan)
     {
-        _hasRequestedDecisions = IsSettled(result);
-        if (_hasRequestedDecisions)
+        _hasRequestedDecisions = result.IsDone;
+        if (_hasRequestedDecisions && !plan.IsFounded)
             Poll(plan);
         else
             SchedulePoll(plan);

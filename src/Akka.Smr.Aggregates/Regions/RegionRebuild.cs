@@ -170,9 +170,7 @@ internal sealed class RegionRebuild
                 + "deployed class. A shard switches to a version once all its members run it and no state-machine-version-limit "
                 + "holds it back."),
             RebuildStatus.ReplicatesCommands => throw Refusal(
-                SmrRejection.NotHandled,
-                "It still replicates commands, as version 1.0.0 does, and a rebuild needs decisions. Call "
-                + "RegionClient.ReplicateDecisions first."),
+                SmrRejection.Unavailable, "A node of 1.4.0 leads a shard that has not switched to decisions yet. Finish the upgrade."),
             _ => reply,
         };
     }

@@ -18,12 +18,13 @@ internal sealed class RestoreSource(RegionSettings settings, Smr smr)
     private string _file = "";
     private DateTimeOffset? _unreportedCut;
     private string? _fault;
-    private string? _unusedSetting;
+    private string? _refusal;
+    private RegionPlan _saved = new();
     private string? _logged;
 
     /// <summary>Returns the backup for this node's heartbeat; null if there is none or the region exists.</summary>
     public BackupSeed? SeedFor(RegionPlan plan) => plan.IsFounded ? null
-        : (_unusedSetting = _backups.FindUnusedSetting(settings.RestoreFrom, settings.Group)) is null ? Seed()
+        : (_refusal = _backups.FindUnusedSetting(settings.RestoreFrom, settings.Group) ?? FindHoldRefusal()) is null ? Seed()
         : new BackupSeed("", []);
 
     /// <summary>Returns the reason why the nodes' files keep the region from starting, with the remedy; null if there is none.</summary>
@@ -45,7 +46,7 @@ internal sealed class RestoreSource(RegionSettings settings, Smr smr)
                 + "that backup. To restore it, stop all nodes, empty their storage, and start them again.";
             Log(LogLevel.WarningLevel, warning);
         }
-        else if (!plan.IsFounded && own is { Backup: "" } && (warning = _unusedSetting ?? _fault) is not null)
+        else if (!plan.IsFounded && own is { Backup: "" } && (warning = _refusal ?? _fault) is not null)
         {
             Log(LogLevel.ErrorLevel, warning);
         }
@@ -91,6 +92,11 @@ internal sealed class RestoreSource(RegionSettings settings, Smr smr)
         var id => $"the backup {id}",
     };
 
+    private string? FindHoldRefusal() =>
+        DecisionHold.AppliesTo(smr) && Seed() is not null && DecisionHold.RefusalOf(_saved, smr, settings.Name) is { } refusal
+            ? $"it cannot be restored from \"{settings.RestoreFrom}\": {refusal}"
+            : null;
+
     private BackupSeed? Seed()
     {
         if (settings.RestoreFrom.Length == 0 || _seed is not null)
@@ -98,7 +104,7 @@ internal sealed class RestoreSource(RegionSettings settings, Smr smr)
         try
         {
             (var id, _file, _unreportedCut, var plan) = _backups.OpenForRestore(settings.RestoreFrom, settings.RestoreAtTime);
-            PackedPlan.Read(plan);
+            _saved = PackedPlan.Read(plan);
             return _seed = new BackupSeed(id, plan);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or InvalidDataException or ArgumentException

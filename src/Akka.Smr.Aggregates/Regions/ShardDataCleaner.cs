@@ -105,7 +105,7 @@ internal sealed class ShardDataCleaner(RegionGroups groups, RegionPlan plan, int
     }
 
     private void Erase() =>
-        _replica.Erase(isStandby ? groups.ForStandby(shard, replicatesDecisions: false) : groups.ForReplica(plan.Find(shard)!, plan));
+        _replica.Erase(isStandby ? groups.ForStandby(shard) : groups.ForReplica(plan.Find(shard)!, plan));
 
     private void Finish(bool isClean)
     {

@@ -177,7 +177,6 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
         return Of(group.Number) with
         {
             Members = [.. members],
-            WantsDecisions = group.Number > 0 && plan.ReplicatesDecisions,
             Bootstrap = hasExisted || !group.Members.Contains(settings.NodeName) ? BootstrapMode.Join : BootstrapMode.New,
         };
     }
@@ -195,14 +194,14 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
     /// Returns the settings of a replica of the <see cref="Standby"/> placement. The listed members of group 0 keep their usual settings,
     /// so that they bootstrap a region that does not exist yet when their site becomes the primary.
     /// </summary>
-    public GroupSettings ForStandby(int number, bool replicatesDecisions)
+    public GroupSettings ForStandby(int number)
     {
         var members = Standby!.MembersOf(number);
 
         // A halted node may have a replica that had moved to it, and that this placement does not list.
         return number == 0 && Standby.IsHere(0) && members.SequenceEqual(settings.CoordinatorMembers)
             ? ForCoordinator()
-            : Of(number) with { Members = members, WantsDecisions = replicatesDecisions, Bootstrap = BootstrapMode.Join };
+            : Of(number) with { Members = members, Bootstrap = BootstrapMode.Join };
     }
 
     private string[] ExcludedFrom(int number) => number == 0 ? _former : [.. _former, .. _unjudged, .. _addresses.Unconfirmed];

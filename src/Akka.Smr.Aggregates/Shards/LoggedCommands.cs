@@ -8,8 +8,8 @@ using Akka.Smr.StateMachines;
 namespace Akka.Smr.Aggregates.Shards;
 
 /// <summary>
-/// Runs the commands of aggregates on every replica, in a shard that has not switched to decisions. A command changes nothing until its
-/// reply is serialized, so a command that throws at any point needs no rollback.
+/// Replays the commands of aggregates that an earlier release has logged before a shard's switch to decisions. Their results must never
+/// change, including the texts. A command changes nothing until its reply is serialized, so one that throws needs no rollback.
 /// </summary>
 internal sealed class LoggedCommands(ShardContext shard, Action<AggregateEvent> publish)
 {
@@ -36,7 +36,7 @@ internal sealed class LoggedCommands(ShardContext shard, Action<AggregateEvent> 
         {
             Attempt = attempt,
             Detail = $"The region still replicates commands, as version 1.0.0 does, and {feature} need decisions. Upgrade all nodes, "
-                + "and call RegionClient.ReplicateDecisions.",
+                + $"and call {LoggedTexts.SwitchMethod}.",
         };
 
     /// <summary>Runs a timer's command. The timer counts as fired even if the command fails.</summary>

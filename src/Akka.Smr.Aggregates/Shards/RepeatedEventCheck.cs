@@ -1,12 +1,13 @@
 using System.Numerics;
 using Akka.Smr.Aggregates.Definitions;
+using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Fidelity;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Shards;
 
 /// <summary>
-/// Finds an aggregate root that applies the events that it raises, in a shard that replicates commands. Handlers get no copy of the state
+/// Finds an aggregate root that applies the events that it raises, in the replay of a logged command. Handlers get no copy of the state
 /// there, so each event would count twice. A copy for every command would slow all other programs, so an aggregate is checked only when it
 /// has no events, or 1, 2, 4 and so on.
 /// </summary>
@@ -37,7 +38,7 @@ internal sealed class RepeatedEventCheck(ShardContext shard)
             var wouldRepeat = hasApplied && shard.Hasher.IsChanged(shard.Trials.ResultOf(StateCopy.Of(after), [.. events], turn), after);
             return wouldRepeat
                 ? $"The handler has applied {events[0].GetType().Name} to its {shard.Definition.StateType.Name} already, and a region that "
-                    + "still replicates commands would apply it again. Switch the region with RegionClient.ReplicateDecisions."
+                    + $"still replicates commands would apply it again. Switch the region with {LoggedTexts.SwitchMethod}."
                 : null;
         }
         catch (Exception thrown) when (!StateMachineApi.IsNonDeterministic(thrown))

@@ -27,7 +27,6 @@ internal static class RegionCommands
         RebuildCommand.Define(verbs),
         RetireCommand.Define(verbs),
         DecisionCommands.Show(verbs),
-        DecisionCommands.Switch(verbs),
     };
 
     /// <summary>Describes what is in progress in a plan; empty if nothing is.</summary>

@@ -15,7 +15,6 @@ internal static partial class Remedies
         ["DiscardLostEvents"] = "smr discard lost-events",
         ["ReplaceDivergedState"] = "smr diverged replace-state",
         ["AcceptChangedResults"] = "smr diverged accept-results",
-        ["ReplicateDecisions"] = "smr region replicate-decisions",
         ["turning off BackupOptions.RequireLeader"] = "adding --without-leader",
         ["setting BackupOptions.WithoutEvents"] = "adding --without-events",
         ["BackupOptions.Except"] = "--except",
@@ -37,7 +36,7 @@ internal static partial class Remedies
 
     [GeneratedRegex(
         @"\b((Region|Smr)Client\.)?(?<name>InspectSurvivors|(?<=InspectSurvivors and )Recover|ResumeAfterRestore|ReplaceDivergedState"
-        + @"|AcceptChangedResults|ReplicateDecisions|turning off BackupOptions\.RequireLeader|setting BackupOptions\.WithoutEvents"
+        + @"|AcceptChangedResults|turning off BackupOptions\.RequireLeader|setting BackupOptions\.WithoutEvents"
         + @"|BackupOptions\.Except|RetireRegion|setting acceptOpenTransactions|DiscardSupersededReplicas?|DiscardLostEvents"
         + @"|SiteClient\.(Status|Promote|Resume|SwitchOver|Rejoin)|RecoveryOptions\.Revision or PromotionOptions\.Revision"
         + @"|PromotionOptions\.(OtherSiteIsStopped|AcceptInconsistentCut|AcceptLossOfShards))\b")]

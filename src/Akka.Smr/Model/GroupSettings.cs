@@ -149,8 +149,8 @@ public sealed record GroupSettings
 
     internal TimeSpan EffectiveCommandAsyncTimeout => CommandAsyncTimeout > TimeSpan.Zero ? CommandAsyncTimeout : RequestTimeout * 0.75;
 
-    /// <summary>True if the group's leader is to switch it to decisions, unless it has switched already.</summary>
-    internal bool WantsDecisions { get; init; }
+    /// <summary>True if a shard's replica logs no switch to decisions until its region has checked that the hold allows it.</summary>
+    internal bool IsSwitchForbidden { get; init; }
 
     /// <summary>True if a shard's replica takes no part in a bootstrap until its region has checked that the shard is new.</summary>
     internal bool AwaitsPlan { get; init; }

@@ -33,7 +33,7 @@ internal sealed class ReplicaContext
         Context = context;
         Settings = settings;
         HeldLevel = FeatureLevelHold.Read(system.Settings.Config);
-        WantsDecisions = settings.WantsDecisions;
+        IsSwitchForbidden = settings.IsSwitchForbidden;
         AwaitsPlan = settings.AwaitsPlan;
         Me = context.Self;
         Log = context.GetLogger();
@@ -144,8 +144,8 @@ internal sealed class ReplicaContext
     /// <summary>The corruption that an earlier incarnation found in the table file; null once the file has been replaced.</summary>
     public string? TableDamage { get; set; }
 
-    /// <inheritdoc cref="GroupSettings.WantsDecisions" />
-    public bool WantsDecisions { get; set; }
+    /// <inheritdoc cref="GroupSettings.IsSwitchForbidden" />
+    public bool IsSwitchForbidden { get; set; }
 
     /// <summary>The repair for which the storage id was created; null once the corrupt data has been erased.</summary>
     public Protocol.Records.StorageReplacement? Replacement { get; set; }

@@ -17,14 +17,11 @@ internal sealed record DeactivateReplica : ILocalMessage
 /// <param name="Settings">The completed and validated settings.</param>
 internal sealed record ReactivateReplica(GroupSettings Settings) : ILocalMessage;
 
-/// <summary>To a replica: switch the group to decisions when it is the leader; see <see cref="GroupSettings.WantsDecisions"/>.</summary>
-internal sealed record RequestDecisions : ILocalMessage;
+/// <summary>To a shard's replica: it may log the switch to decisions; see <see cref="GroupSettings.IsSwitchForbidden"/>.</summary>
+internal sealed record AllowSwitch : ILocalMessage;
 
 /// <summary>To a shard's replica: the shard has never been bootstrapped; see <see cref="GroupSettings.AwaitsPlan"/>.</summary>
 internal sealed record AllowBootstrap : ILocalMessage;
 
 /// <summary>To a replica: member addresses that are more recent than the list that it started with.</summary>
 internal sealed record UpdateMemberAddresses(IReadOnlyList<MemberAddress> Members) : ILocalMessage;
-
-/// <summary>To a replica, from itself: <see cref="ReplicaContext.WantsDecisions"/> has been set.</summary>
-internal sealed record DecisionsWanted : ILocalMessage;

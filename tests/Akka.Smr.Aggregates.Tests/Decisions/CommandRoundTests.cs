@@ -1,4 +1,6 @@
+using Akka.Actor;
 using Akka.Cluster.Sharding;
+using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Pipeline;
 using Akka.Smr.TestKit;
 using Xunit;
@@ -6,9 +8,7 @@ using Xunit.Abstractions;
 
 namespace Akka.Smr.Aggregates.Tests.Decisions;
 
-/// <summary>
-/// The leader logs in rounds, both decisions and commands. A shard that replicates commands takes the same path as a replicated actor.
-/// </summary>
+/// <summary>The leader logs in rounds, both the decisions of a shard and the commands of a replicated actor.</summary>
 [Trait("Clock", "Virtual")]
 [Trait("Category", "Slow")]
 public sealed class CommandRoundTests(ITestOutputHelper output)
@@ -19,20 +19,20 @@ public sealed class CommandRoundTests(ITestOutputHelper output)
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Commands_wait_for_the_commit_of_the_previous_round(bool replicatesCommands) =>
+    public void Commands_wait_for_the_commit_of_the_previous_round(bool isActor) =>
         SimulatedWorld.Run(1, world =>
         {
-            var shard = new Shard(world, LongHold, replicatesCommands);
-            shard.Wallets.Region.Kill(shard.Followers[1]);
+            var group = new Group(world, LongHold, isActor);
+            group.Wallets.Region.Kill(group.Followers[1]);
 
             // The commit then follows an acknowledgement in the first case, and the leader's own write in the second.
-            foreach (var slowest in new[] { shard.Followers[0], shard.Leader })
+            foreach (var slowest in new[] { group.Followers[0], group.Leader })
             {
-                shard.SetDisks(1);
+                group.SetDisks(1);
                 world[slowest].Disk.WriteLatency = Latency.Of(Milliseconds(10));
-                var alone = shard.Send(1).Latencies().Single();
+                var alone = group.Send(1).Latencies().Single();
 
-                var burst = shard.Send(3);
+                var burst = group.Send(3);
 
                 Assert.Equal(1, burst.Logged);
                 Assert.InRange(burst.Latencies().Max() / alone, 1.5, 2.1);
@@ -43,7 +43,7 @@ public sealed class CommandRoundTests(ITestOutputHelper output)
     [InlineData(false, 20, 0.2)]
     [InlineData(true, 20, 0.2)]
     [InlineData(false, 0.1, 30)]
-    public void No_command_waits_if_the_link_or_the_disk_is_slower_than_the_hold(bool replicatesCommands, double link, double disk)
+    public void No_command_waits_if_the_link_or_the_disk_is_slower_than_the_hold(bool isActor, double link, double disk)
     {
         var (withRounds, without) = (LatencyInBurst(""), LatencyInBurst("group.raft.max-append-hold = 0 ms"));
 
@@ -55,13 +55,13 @@ public sealed class CommandRoundTests(ITestOutputHelper output)
             var mean = 0.0;
             SimulatedWorld.Run(1, world =>
             {
-                var shard = new Shard(world, settings, replicatesCommands);
+                var group = new Group(world, settings, isActor);
                 world.Network.All.Delay(Latency.Of(Milliseconds(link)));
-                shard.SetDisks(disk);
-                shard.MoveLeader();
-                shard.Settle();
+                group.SetDisks(disk);
+                group.MoveLeader();
+                group.Settle();
 
-                var burst = shard.Send(8);
+                var burst = group.Send(8);
 
                 Assert.Equal(8, burst.Logged);
                 mean = burst.Latencies().Average(static latency => latency.TotalMilliseconds);
@@ -74,42 +74,42 @@ public sealed class CommandRoundTests(ITestOutputHelper output)
     [InlineData(false, "max-append-entries = 2", 3)]
     [InlineData(true, "max-append-entries = 2", 3)]
     [InlineData(false, "max-append-hold = 0 ms", 4)]
-    public void Commands_that_fill_an_append_do_not_wait(bool replicatesCommands, string setting, int logged) =>
+    public void Commands_that_fill_an_append_do_not_wait(bool isActor, string setting, int logged) =>
         SimulatedWorld.Run(1, world =>
         {
-            var shard = new Shard(world, $"{LongHold}\ngroup.raft.{setting}", replicatesCommands);
-            shard.SetDisks(10);
+            var group = new Group(world, $"{LongHold}\ngroup.raft.{setting}", isActor);
+            group.SetDisks(10);
 
-            Assert.Equal(logged, shard.Send(4).Logged);
+            Assert.Equal(logged, group.Send(4).Logged);
         });
 
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Waiting_commands_survive_a_lost_quorum_and_a_new_leader_and_the_group_then_quiesces(bool replicatesCommands) =>
+    public void Waiting_commands_survive_a_lost_quorum_and_a_new_leader_and_the_group_then_quiesces(bool isActor) =>
         SimulatedWorld.Run(1, world =>
         {
-            var shard = new Shard(world, $"{LongHold}\ngroup.raft.sleep-after = 3 s", replicatesCommands);
-            world.Network.Around(shard.Leader).Partition();
-            var cutOff = shard.Send(3);
+            var group = new Group(world, $"{LongHold}\ngroup.raft.sleep-after = 3 s", isActor);
+            world.Network.Around(group.Leader).Partition();
+            var cutOff = group.Send(3);
             Assert.Equal(1, cutOff.Logged);
             world.RunFor(Milliseconds(150));
-            Assert.Equal(cutOff.LastIndexBefore + 3, shard.Status.LastLogIndex);
+            Assert.Equal(cutOff.LastIndexBefore + 3, group.Status.LastLogIndex);
             world.Network.All.Heal();
             cutOff.Latencies();
 
-            shard.Settle();
-            shard.SetDisks(10);
-            var handedOver = shard.Send(3);
+            group.Settle();
+            group.SetDisks(10);
+            var handedOver = group.Send(3);
             Assert.Equal(1, handedOver.Logged);
-            shard.MoveLeader();
+            group.MoveLeader();
             handedOver.Latencies();
 
-            shard.Settle();
+            group.Settle();
             world.RunFor(TimeSpan.FromSeconds(10));
-            Assert.True(shard.Status.IsAsleep);
-            shard.Send(3).Latencies();
-            shard.Wallets.AssertPayments("a", [.. Enumerable.Range(1, shard.Payments)]);
+            Assert.True(group.Status.IsAsleep);
+            group.Send(3).Latencies();
+            group.AssertPayments();
         });
 
     [Theory]
@@ -125,15 +125,23 @@ public sealed class CommandRoundTests(ITestOutputHelper output)
     /// <summary>Commands that were sent a millisecond apart, and the number of entries that the leader had logged after the last.</summary>
     private sealed record Burst(long LastIndexBefore, long Logged, Func<List<TimeSpan>> Latencies);
 
-    private sealed class Shard
+    /// <summary>A shard, or a replicated actor with the same nodes and settings.</summary>
+    private sealed class Group
     {
-        private readonly SimulatedWorld _world;
+        private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
 
-        public Shard(SimulatedWorld world, string settings, bool replicatesCommands)
+        private readonly SimulatedWorld _world;
+        private readonly bool _isActor;
+        private int _payments;
+
+        public Group(SimulatedWorld world, string settings, bool isActor)
         {
             _world = world;
-            Wallets = new WalletRegion(world, settings, replicatesCommands);
-            Leader = Wallets.Leader;
+            _isActor = isActor;
+            Wallets = new WalletRegion(world, settings);
+            if (isActor)
+                StartActor();
+            Leader = FindLeader();
             Send(1).Latencies();
             world.RunFor(TimeSpan.FromSeconds(1));
         }
@@ -144,22 +152,24 @@ public sealed class CommandRoundTests(ITestOutputHelper output)
 
         public string[] Followers => [.. Wallets.Region.Nodes.Where(node => node != Leader)];
 
-        public GroupStatus Status => Wallets.Region.StatusOf(1, Leader);
+        public GroupStatus Status => StatusOn(Leader);
 
-        public int Payments { get; private set; }
+        private string Name => _isActor ? "payments" : "orders.1";
 
         /// <summary>Transfers the leadership. The new leader measures its followers anew.</summary>
         public void MoveLeader()
         {
             Leader = Followers[0];
-            Wallets.MakeLeader(Leader);
+            while (StatusOn(Leader).Role != "Leader")
+                _world.RunUntil(ClientOn(Leader).TransferLeadership(Leader), Timeout);
+            _world.RunFor(TimeSpan.FromSeconds(1));
         }
 
         /// <summary>Waits until the region has placed the leader, and opens the session of that node's proxy.</summary>
         public void Settle()
         {
             _world.RunFor(TimeSpan.FromSeconds(20));
-            Leader = Wallets.Leader;
+            Leader = FindLeader();
             Send(1).Latencies();
         }
 
@@ -178,7 +188,7 @@ public sealed class CommandRoundTests(ITestOutputHelper output)
             for (var i = 0; i < count; i++)
             {
                 var sentAt = _world.Now;
-                Wallets.Region.Tell(Leader, new ShardingEnvelope("a", new Pay(++Payments)), _ => latencies.Add(_world.Now - sentAt));
+                Tell(new Pay(++_payments), () => latencies.Add(_world.Now - sentAt));
                 _world.RunFor(Milliseconds(1));
             }
 
@@ -188,5 +198,55 @@ public sealed class CommandRoundTests(ITestOutputHelper output)
                 return latencies;
             });
         }
+
+        public void AssertPayments()
+        {
+            int[] expected = [.. Enumerable.Range(1, _payments)];
+            if (_isActor)
+                Assert.Equal(expected, _world.RunUntil(ClientOn(Leader).Query<int[]>(new GetPayments()), Timeout).Value);
+            else
+                Wallets.AssertPayments("a", expected);
+        }
+
+        private void Tell(Pay pay, Action onReply)
+        {
+            if (_isActor)
+                ClientOn(Leader).Proxy.Tell(pay, _world[Leader].System.ActorOf(Props.Create(() => new Caller(onReply))));
+            else
+                Wallets.Region.Tell(Leader, new ShardingEnvelope("a", pay), _ => onReply());
+        }
+
+        private SmrClient ClientOn(string node) => Smr.Get(_world[node].System).Client(Name);
+
+        private GroupStatus StatusOn(string node) => _world.RunUntil(Smr.Get(_world[node].System).Status(Name), Timeout);
+
+        private string FindLeader() => Wallets.Region.Refs.Single(at => StatusOn(at.Node).Role == "Leader").Node;
+
+        private void StartActor()
+        {
+            foreach (var node in _world.Nodes)
+            {
+                var region = RegionSettings.Create("orders", node.System.Settings.Config);
+                Smr.Get(node.System).Start(region.Group with { Name = Name, Members = region.Members }, Props.Create<PaymentList>());
+            }
+
+            _world.RunFor(TimeSpan.FromSeconds(5));
+        }
+    }
+
+    private sealed class PaymentList : StateMachineActor<int[]>
+    {
+        public PaymentList()
+            : base([])
+        {
+            Command<Pay>(static (payments, pay) => ([.. payments, pay.Amount], payments.Length));
+            Query<GetPayments>(static (payments, _) => payments);
+            Snapshot(static payments => payments, static payments => payments);
+        }
+    }
+
+    private sealed class Caller(Action onReply) : UntypedActor
+    {
+        protected override void OnReceive(object message) => onReply();
     }
 }

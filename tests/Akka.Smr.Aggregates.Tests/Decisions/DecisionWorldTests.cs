@@ -302,35 +302,4 @@ public sealed class DecisionWorldTests
         Assert.Contains("raft.max-uncommitted-bytes", failure.Message, StringComparison.Ordinal);
         wallets.AssertPayments("a");
     });
-
-    [Fact]
-    public void Existing_region_warns_until_it_is_switched_and_every_member_has_a_snapshot() => SimulatedWorld.Run(1, world =>
-    {
-        var wallets = new WalletRegion(world, replicatesCommands: true);
-        var region = wallets.Region;
-        region.Ask<int>("a", new Pay(5000));
-        region.Ask<int>("a", new PayLater(7, 60_000));
-        var early = Assert.Throws<SmrCommandFailedException>(() => region.Ask<string>("a", new PayIfApproved("x")));
-        Assert.Contains("ReplicateDecisions", early.Message, StringComparison.Ordinal);
-        wallets.Deploy(new WalletRelease());
-        Assert.Equal([5000, 5000, 5000], wallets.Release.Decided);
-        Assert.All(region.Nodes, node =>
-            Assert.Contains("must not change", region.StatusOf(1, node).HandlerChangeWarning, StringComparison.Ordinal));
-        Assert.False(Decisions().IsSwitched);
-
-        region.Kill("n3");
-        Assert.True(region.RunAdmin(static client => client.ReplicateDecisions()).ReplicatesDecisions);
-        world.RunFor(TimeSpan.FromSeconds(5));
-        Assert.Contains("n3", Assert.Single(Decisions().Warnings), StringComparison.Ordinal);
-        region.Start("n3");
-        world.RunFor(TimeSpan.FromSeconds(10));
-        Assert.True(Decisions().HandlersMayChange);
-
-        wallets.Deploy(new WalletRelease { Limit = 1000 });
-        world.RunFor(TimeSpan.FromSeconds(60));
-        wallets.AssertPayments("a", 5000, 7);
-        Assert.Equal([7], wallets.Release.Decided);
-
-        RegionDecisions Decisions() => world.RunUntil(region.Operator("n1").GetDecisions(), TimeSpan.FromMinutes(1));
-    });
 }

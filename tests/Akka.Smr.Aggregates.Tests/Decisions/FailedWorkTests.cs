@@ -161,20 +161,19 @@ public sealed class FailedWorkTests
     });
 
     [Fact]
-    public void Work_that_cannot_be_kept_is_reported_as_lost() => SimulatedWorld.Run(1, world =>
+    public void Timer_of_a_replicated_actor_whose_handler_throws_is_reported_as_lost() => SimulatedWorld.Run(1, static world =>
     {
-        var region = Start(world, replicatesCommands: true);
-        region.Ask<bool>("a", new Begin(Work.RefusedTimer));
-        region.Ask<bool>("b", new Begin(Work.PeriodicTimer));
-        world.RunFor(TimeSpan.FromSeconds(3));
-        Assert.Null(LeaderOf(region).ScheduledWorkLoss);
+        var system = new SimulatedRegion(world, 1).StartWithoutRegion("n1");
+        var region = RegionSettings.Create("orders", system.Settings.Config);
+        var smr = Smr.Get(system);
+        smr.Start(region.Group with { Name = "alarm", Members = [region.Members[0]] }, Props.Create<BrokenAlarm>());
 
-        region.Ask<bool>("c", new Begin(Work.Effect));
+        Assert.True(world.RunUntil(smr.Client("alarm").Execute<bool>(new Begin(Work.Timer)), TimeSpan.FromMinutes(1)).IsDone);
         world.RunFor(TimeSpan.FromSeconds(3));
 
-        Assert.Contains("is lost, because the handler of", LeaderOf(region).ScheduledWorkLoss, StringComparison.Ordinal);
-        Assert.True(region.Ask<AggregateReport>("c", new InspectAggregate()) is { Timers: [], PendingEffects: 0 });
-        Assert.Null(LeaderOf(region).Warning());
+        var status = world.RunUntil(smr.Status("alarm"), TimeSpan.FromMinutes(1));
+        Assert.Contains("is lost, because the handler of", status.ScheduledWorkLoss, StringComparison.Ordinal);
+        Assert.Null(status.Warning());
     });
 
     [Theory]
@@ -202,13 +201,27 @@ public sealed class FailedWorkTests
 
     private static string StageOf(SimulatedRegion region, string id) => region.Ask<string>(id, new GetStage());
 
-    private SimulatedRegion Start(SimulatedWorld world, string settings = "", bool replicatesCommands = false) =>
+    private SimulatedRegion Start(SimulatedWorld world, string settings = "") =>
         new SimulatedRegion(world, 3, $"shards = 1, group.effects.max-attempts = 1\n{settings}")
         {
             Aggregate = Props.Create<Purchase>(_invoices),
             Effects = Props.Create<Cashier>(_invoices),
-            BootstrapsWithCommands = replicatesCommands,
         }.StartAll();
+
+    private sealed class BrokenAlarm : StateMachineActor<int>
+    {
+        public BrokenAlarm()
+            : base(0)
+        {
+            Command<Begin>((state, _) =>
+            {
+                Timers.StartSingleTimer("alarm", new Due(IsRefused: false), TimeSpan.FromSeconds(1));
+                return (state, true);
+            });
+            Command<Due>(static (_, _) => throw new InvalidOperationException("The bell is broken."));
+            Snapshot(static state => state, static state => state);
+        }
+    }
 
     internal sealed record Begin(Work Work);
 

@@ -8,13 +8,11 @@ namespace Akka.Smr.Aggregates.Tests.Decisions;
 /// <summary>A release adds a property to an aggregate's command, and a new command. Only n3 has it.</summary>
 public sealed class StrictRequestWorldTests
 {
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void Filled_property_needs_only_the_replicas_that_run_the_command(bool replicatesCommands) => SimulatedWorld.Run(1, world =>
+    [Fact]
+    public void Filled_property_needs_only_the_replicas_that_run_the_command() => SimulatedWorld.Run(1, world =>
     {
         var next = new SimulatedRelease(Props.Create<NextShow>()).WithChangedType<Sell, NextSell>();
-        var shows = new WalletRegion(world, replicatesCommands: replicatesCommands, aggregate: Props.Create<Show>());
+        var shows = new WalletRegion(world, aggregate: Props.Create<Show>());
         shows.Region.Kill("n3");
         world["n3"].Install(overrides: null, ChangedTypeBinder.SetupFor(next));
         shows.Region.Aggregate = next.StateMachine;
@@ -31,7 +29,7 @@ public sealed class StrictRequestWorldTests
         Assert.Equal(SmrRejection.NotYetHandled, OutcomeOf(new Reset()));
 
         shows.MakeLeader("n3");
-        Assert.Equal(replicatesCommands ? SmrRejection.NotYetHandled : (object)40, OutcomeOf(reduced));
+        Assert.Equal(40, OutcomeOf(reduced));
         shows.AssertHealthy();
         Assert.DoesNotContain(world.Trace.Lines, static line => line.Contains("its value is ignored", StringComparison.Ordinal));
 

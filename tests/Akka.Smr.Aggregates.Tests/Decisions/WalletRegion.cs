@@ -13,14 +13,12 @@ internal sealed class WalletRegion
 
     private readonly SimulatedWorld _world;
 
-    public WalletRegion(
-        SimulatedWorld world, string settings = "", bool replicatesCommands = false, Props? aggregate = null)
+    public WalletRegion(SimulatedWorld world, string settings = "", Props? aggregate = null)
     {
         _world = world;
         Region = new SimulatedRegion(world, 3, $"shards = 1\ngroup.max-inflight-batches = 16\n{settings}")
         {
             Aggregate = aggregate ?? Release.Props,
-            BootstrapsWithCommands = replicatesCommands,
         }.StartAll();
     }
 

@@ -17,7 +17,7 @@ public sealed class RouteAccessTests : IAsyncLifetime
     private static readonly string[] Protected =
     [
         "admin/discard-lost-events", "admin/discard-replica", "admin/import-etcd", "admin/ledger", "ledger",
-        "admin/accept-results", "admin/recover", "admin/replicate-decisions", "admin/resume", "admin/retire", "aggregate", "backup",
+        "admin/accept-results", "admin/recover", "admin/resume", "admin/retire", "aggregate", "backup",
         "admin/discard-replicas", "admin/discard-work", "admin/rebuild", "admin/retry-work", "set-aside",
         "events", "journal", "survivors", "transactions", "site/promote", "site/rejoin", "site/resume", "site/switch-over",
     ];

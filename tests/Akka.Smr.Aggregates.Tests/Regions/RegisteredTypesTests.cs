@@ -27,14 +27,14 @@ public sealed class RegisteredTypesTests
 
     /// <summary>A replica whose bytes differed from those in the log's receipts, or from another replica's, would stop.</summary>
     [Theory]
-    [InlineData(false, "", "n1 n2 n3")]
-    [InlineData(true, "", "n2")]
-    [InlineData(true, Hyperion, "n1")]
-    [InlineData(false, NoFallback, "")]
-    public void Region_starts_and_replays_its_log_with_the_setting_on_any_node(bool logsCommands, string fallback, string strictFirst) =>
+    [InlineData("", "n1 n2 n3")]
+    [InlineData("", "n2")]
+    [InlineData(Hyperion, "n1")]
+    [InlineData(NoFallback, "")]
+    public void Region_starts_and_replays_its_log_with_the_setting_on_any_node(string fallback, string strictFirst) =>
         SimulatedWorld.Run(1, world =>
         {
-            var region = new SimulatedRegion(world, 3, ofSystems: Bindings + fallback) { BootstrapsWithCommands = logsCommands };
+            var region = new SimulatedRegion(world, 3, ofSystems: Bindings + fallback);
             foreach (var node in strictFirst.Split(' ', StringSplitOptions.RemoveEmptyEntries))
                 world[node].Reconfigure(Strict);
             region.StartAll();

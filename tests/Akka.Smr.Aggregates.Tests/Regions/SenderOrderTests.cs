@@ -16,12 +16,12 @@ public sealed class SenderOrderTests
     private const string Settings = "group { request-timeout = 2 m, retry-interval = 300 ms }";
 
     [Theory]
-    [InlineData(1, false, false)]
-    [InlineData(2, true, false)]
-    [InlineData(3, false, true)]
-    public void Pipelined_commands_all_take_effect_in_order(ulong seed, bool logsCommands, bool moves) => SimulatedWorld.Run(seed, world =>
+    [InlineData(1, false)]
+    [InlineData(2, false)]
+    [InlineData(3, true)]
+    public void Pipelined_commands_all_take_effect_in_order(ulong seed, bool moves) => SimulatedWorld.Run(seed, world =>
     {
-        var wallets = new WalletRegion(world, Settings, logsCommands);
+        var wallets = new WalletRegion(world, Settings);
         var (node, random) = (wallets.Follower, world.RandomOf("faults"));
         string[] ids = [.. Enumerable.Range(0, 99).Select(static i => $"w{i}").Where(static id => Slices.Of(id) >= 512).Take(3)];
         wallets.Await(wallets.Send("first", new Pay(1), node));
@@ -62,7 +62,7 @@ public sealed class SenderOrderTests
             {
                 var pay = new Pay(++sent);
                 object command = sent % 4 == 0 ? new SmrCommand(pay, "session", sent / 4)
-                    : sent % 4 == 1 && !logsCommands ? new SmrKeyedCommand(pay, $"key {sent}")
+                    : sent % 4 == 1 ? new SmrKeyedCommand(pay, $"key {sent}")
                     : pay;
                 foreach (var id in ids)
                     wallets.Region.Refs.Single(at => at.Node == node).Region.Tell(new ShardingEnvelope(id, command), ActorRefs.NoSender);
@@ -70,12 +70,10 @@ public sealed class SenderOrderTests
         }
     });
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void Command_in_a_callers_session_waits_for_one_that_needs_a_new_session(bool logsCommands) => SimulatedWorld.Run(5, world =>
+    [Fact]
+    public void Command_in_a_callers_session_waits_for_one_that_needs_a_new_session() => SimulatedWorld.Run(5, world =>
     {
-        var wallets = new WalletRegion(world, "group.sessions.expire-after = 20 s", logsCommands);
+        var wallets = new WalletRegion(world, "group.sessions.expire-after = 20 s");
         var node = wallets.Follower;
         wallets.Await(wallets.Send("a", new Pay(1), node));
         world.RunFor(TimeSpan.FromSeconds(30));

@@ -4,6 +4,7 @@ using Akka.Configuration;
 using Akka.Persistence;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Aggregates.Tests.Backups;
+using Akka.Smr.Aggregates.Tests.Decisions.Recorded;
 using Akka.Smr.Aggregates.Tests.Examples;
 using Akka.Smr.Aggregates.Tests.Sites;
 using Akka.Smr.Aggregates.Tests.Transactions;
@@ -136,16 +137,14 @@ public sealed class ShardNameTests : IDisposable
 
     [Theory]
     [Hazard(114)]
-    [InlineData(false, false)]
-    [InlineData(true, false)]
-    [InlineData(false, true)]
-    public void Storage_without_a_recorded_owner_opens_only_for_its_own_kind(bool logsCommands, bool isCompacted) =>
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Storage_without_a_recorded_owner_opens_only_for_its_own_kind(bool isCompacted) =>
         SimulatedWorld.Run(8, world =>
         {
             var region = new SimulatedRegion(world, 1, $"{Members}, replicas = 1, shards = 1")
             {
                 Aggregate = Props.Create<Account>(),
-                BootstrapsWithCommands = logsCommands,
                 OnStart = _ => StartGroup(world, "orders.9"),
             }.StartAll();
             region.Ask<int>(AccountRegions.Abe, new Deposit(5));
@@ -165,6 +164,17 @@ public sealed class ShardNameTests : IDisposable
             region.Start("n1");
             Assert.Equal(5, BalanceIn(region));
         });
+
+    [Fact]
+    public void Group_does_not_open_the_logged_commands_of_a_shard_without_a_recorded_owner() => SimulatedWorld.Run(8, static world =>
+    {
+        RecordedRegion.Open(world, "commands.disks", runs: []).StartWithoutRegion("n1").ActorOf(Props.Create<OwnerRemover>("orders.2"));
+        world.RunFor(TimeSpan.FromSeconds(1));
+
+        StartGroup(world, "orders.2");
+
+        AssertNamesBoth("orders.2", AddSeven(world, "orders.2").Detail);
+    });
 
     [Theory]
     [Hazard(114)]

@@ -42,9 +42,6 @@ internal sealed class SimulatedRegion
     /// <summary>The aggregate for nodes that are started from now on.</summary>
     public Props Aggregate { get; set; } = Props.Create<Ledger>();
 
-    /// <inheritdoc cref="RegionSettings.BootstrapsWithCommands" />
-    public bool BootstrapsWithCommands { get; init; }
-
     /// <summary>The effect handler. Null selects a handler that replies after three seconds.</summary>
     public Props? Effects { get; init; }
 
@@ -65,7 +62,7 @@ internal sealed class SimulatedRegion
         var system = StartWithoutRegion(node, wiped);
         if (Observer is { } observer)
             system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new Listener(node, observer))), typeof(SmrEvent));
-        var settings = RegionSettings.Create(Name, system.Settings.Config) with { BootstrapsWithCommands = BootstrapsWithCommands };
+        var settings = RegionSettings.Create(Name, system.Settings.Config);
         _refs[node] = Smr.Get(system).StartAggregates(
             settings, Aggregate, effects: Effects ?? Props.Create(() => new SlowEffectHandler(Calls)));
         OnStart?.Invoke(system);

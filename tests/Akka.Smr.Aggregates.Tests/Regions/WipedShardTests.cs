@@ -152,15 +152,6 @@ public sealed class WipedShardTests : IDisposable
         });
     }
 
-    [Fact]
-    public void Region_that_was_created_without_the_records_gets_them() => SimulatedWorld.Run(8, world =>
-    {
-        var region = Started(new SimulatedRegion(world, 3, OneReplica) { BootstrapsWithCommands = true });
-        region.Until(static plan => plan.Groups.Skip(1).All(static shard => shard.IsBootstrapped), Long);
-
-        AssertStaysLost(world, region, 2);
-    });
-
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

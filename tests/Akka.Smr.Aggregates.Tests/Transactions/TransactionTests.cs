@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Akka.Smr.Aggregates.Tests.Decisions;
 using Akka.Smr.Aggregates.Tests.Examples;
 using Akka.Smr.Aggregates.Tests.Regions;
@@ -229,21 +228,5 @@ public sealed class TransactionTests
 
         Assert.Equal(SmrOutcome.Rejected, result.Outcome);
         Assert.Contains("has not started the region \"vault\"", result.Detail, StringComparison.Ordinal);
-    });
-
-    [Fact]
-    public void Region_that_replicates_commands_rejects_transactions_until_it_has_switched() => SimulatedWorld.Run(11, world =>
-    {
-        var region = new SimulatedRegion(world, 3) { Aggregate = Props.Create<Account>(), BootstrapsWithCommands = true }.StartAll();
-        var both =
-            Smr.Get(world["n1"].System).Transaction("s", 1).Execute(Orders, Ann, new Deposit(1)).Execute(Orders, Bob, new Deposit(2));
-
-        var early = world.RunUntil(both.Commit(), Long);
-        Assert.Equal(SmrOutcome.Rejected, early.Outcome);
-        Assert.Contains("ReplicateDecisions", early.Detail, StringComparison.Ordinal);
-
-        region.RunAdmin(static admin => admin.ReplicateDecisions());
-        world.RunFor(TimeSpan.FromSeconds(10));
-        Assert.Equal([1, 2], world.RunUntil(both.Commit(), Long).Replies);
     });
 }

@@ -22,7 +22,7 @@ public partial class ReferenceTests
     [
         "AccessChanges", "AnswersWhileLeaving", "AwaitsPlan", "ExemptMessages", "ExplicitCacheBytes", "ExplicitMaxAge", "ExplicitMaxBytes",
         "ExplicitOverlayBytes", "ExternalOrder", "Fence", "FencedNodes", "FollowMode", "HasParsedRestoreFrom", "IsArchived",
-        "IsFormClusterAfterExplicit", "IsShard", "IsUnlimitedByDefault", "MarkerDirectory", "MinComputeTime", "Region", "WantsDecisions",
+        "IsFormClusterAfterExplicit", "IsShard", "IsSwitchForbidden", "IsUnlimitedByDefault", "MarkerDirectory", "MinComputeTime", "Region",
     ];
 
     // By default there is no lease, so the drift setting has no effect.

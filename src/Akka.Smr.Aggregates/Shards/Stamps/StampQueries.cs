@@ -52,7 +52,7 @@ internal sealed class StampQueries(ShardContext shard, StepRunner steps, Transac
     private ShardStamp Undecided() => shard.Api.ReplicatesDecisions ? new(StampStatus.Open, 0) : new(StampStatus.NotHandled, 0)
     {
         Detail = $"The region \"{shard.Options.Region}\" still replicates commands, as version 1.0.0 does, and reads at a stamp need "
-            + "decisions. Upgrade all nodes, and call RegionClient.ReplicateDecisions.",
+            + $"decisions. Upgrade all nodes, and call {LoggedTexts.SwitchMethod}.",
     };
 
     private ShardStamp Current(GetStamp query) =>

@@ -169,6 +169,12 @@ internal sealed class ScheduledWorkDriver(
     {
         if (!_isActive || _due.IsEmpty)
             return;
+        if (decisions.IsPending)
+        {
+            DueTimer.Start(_host.Settings.Raft.HeartbeatInterval);
+            return;
+        }
+
         var now = incarnation.Core.ClusterTimeAt(_host.Now).Ticks;
         var due = 0;
 

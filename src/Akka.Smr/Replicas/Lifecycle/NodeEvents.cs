@@ -27,7 +27,7 @@ internal sealed class NodeEvents(ReplicaLifecycle replica)
         routes.On<UpdateMemberAddresses>(list => Host.UpdateMembers(list.Members));
         routes.On<AddressesExcluded>(excluded => Host.Peers.Excluded = excluded.Addresses);
         routes.On<LeaderPreference>(preference => Host.LeaderPreference = preference);
-        routes.On<RequestDecisions>(_ => OnDecisionsRequested());
+        routes.On<AllowSwitch>(_ => Host.IsSwitchForbidden = false);
     }
 
     /// <summary>
@@ -57,12 +57,6 @@ internal sealed class NodeEvents(ReplicaLifecycle replica)
     {
         replica.DuplicateGroups.OnPeerGroupId(answer.Group, answer.Member, OwnGroup);
         replica.Recovery.OnGroupSeen(answer.Group);
-    }
-
-    private void OnDecisionsRequested()
-    {
-        Host.WantsDecisions = true;
-        Host.Me.Tell(new DecisionsWanted(), Host.Me);
     }
 
     /// <summary>

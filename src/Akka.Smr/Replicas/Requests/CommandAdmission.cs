@@ -101,7 +101,6 @@ internal sealed class CommandAdmission
             return;
         if (!_requests.Rounds.TryStart(_proposals))
             return;
-        _requests.Switch.RecordUpgrade();
         for (var i = _candidates.Count; i < _proposals.Count; i++)
             _candidates.Add(Read(_proposals[i], _marks[i], reader));
         if (!CheckCandidates())

@@ -152,7 +152,7 @@ internal sealed class CommandHandler : ReplicaComponent
     /// <summary>Replies with the outcomes of the entries that the state machine has applied.</summary>
     public void OnApplied(EntriesApplied applied)
     {
-        Switch.OnApplied(applied.Decisions, applied.Has(Feature.StrictFormats));
+        Switch.OnApplied(applied.Decisions);
         var awaitedLevel = !Levels.MayWrite;
         Levels.OnApplied(applied.FeatureLevel);
         if (awaitedLevel)

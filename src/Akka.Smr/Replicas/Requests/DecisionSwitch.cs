@@ -8,13 +8,9 @@ using Akka.Smr.StateMachines.Pipeline;
 namespace Akka.Smr.Replicas.Requests;
 
 /// <summary>
-/// Tracks whether a group replicates commands or decisions, and logs the switch on request. The leader admits no command while it does not
-/// know which of the two applies at the end of its log.
+/// Logs the switch to decisions in a shard that is new, or that has replicated commands under an earlier release. The leader admits no
+/// command until its state machine decides. It waits for neither the plan nor a silent member.
 /// </summary>
-/// <remarks>
-/// The switch is an <see cref="EntryKind.AllUpgraded"/>, which also turns on <see cref="Feature.StrictFormats"/>. A shard that
-/// version 1.1.0 has switched gets that entry too.
-/// </remarks>
 internal sealed class DecisionSwitch(IReplicaIncarnation incarnation, CommandHandler requests, DecisionProposer proposer)
     : ReplicaComponent
 {
@@ -24,11 +20,8 @@ internal sealed class DecisionSwitch(IReplicaIncarnation incarnation, CommandHan
     private DecisionProgress _progress;
     private bool _isReady;
     private bool _isProposed;
-    private bool _isUpgradeApplied;
-    private bool _isUpgradeProposed;
     private bool _hasWarned;
     private int _snapshotRequests;
-    private TimeSpan _readySince;
 
     /// <summary>True if the state machine supports decisions.</summary>
     public bool CanDecide { get; set; }
@@ -38,50 +31,46 @@ internal sealed class DecisionSwitch(IReplicaIncarnation incarnation, CommandHan
 
     public bool IsOn => SwitchedAt > LogIndex.Zero;
 
-    /// <summary>True if the leader must hold back commands. A switch that the core refuses delays them only briefly.</summary>
-    public bool IsUndetermined => CanDecide && !proposer.IsActive
-        && (!_isReady || _isProposed || IsOn
-            || (_host.WantsDecisions && _host.Clock < _readySince + (2 * ElectionTimeout)));
+    /// <summary>True in a shard that has not applied the switch. Any entry that fires a timer would run its handler everywhere.</summary>
+    public bool IsPending => CanDecide && !IsOn;
+
+    /// <summary>True if the leader must hold back commands.</summary>
+    public bool IsUndetermined => CanDecide && !proposer.IsActive;
 
     /// <summary>See <see cref="GroupStatus.HandlerChangeWarning"/>.</summary>
     private string? Warning =>
-        !CanDecide ? null
-        : !IsOn ? "Command handlers must not change: this shard replicates commands, and runs their handlers again at every restart. "
-            + "Switch the region with RegionClient.ReplicateDecisions."
+        IsPending ? "Command handlers must not change until this member has applied its shard's switch to decisions."
         : NeedsSnapshot ? $"Command handlers must not change until this member has a snapshot after index {_progress.LastCommandAt}."
         : null;
 
     private bool NeedsSnapshot => IsOn && incarnation.Core.SnapshotId.Index < _progress.LastCommandAt;
 
-    private bool AwaitsUpgrade => _isReady && IsOn && !_isUpgradeApplied && !_isUpgradeProposed;
-
     private TimeSpan ElectionTimeout => _host.Settings.Raft.ElectionTimeoutMin;
 
     private ReplicaTimer CheckTimer => field ??= new(incarnation, Check);
 
-    public override void Register(ComponentRoutes routes) => routes.On<DecisionsWanted>(_ => Check());
-
     public override GroupStatus AddStatus(GroupStatus status) => status with { ReplicatesDecisions = IsOn, HandlerChangeWarning = Warning };
 
     /// <summary>Handles the state machine's progress, before the core learns of it.</summary>
-    public void OnApplied(in DecisionProgress progress, bool isUpgraded)
+    public void OnApplied(in DecisionProgress progress)
     {
         var wasOn = IsOn;
-        (_progress, _isUpgradeApplied) = (progress, isUpgraded);
+        _progress = progress;
         if (IsOn && !wasOn)
             CheckLater(TimeSpan.Zero);
     }
 
     public override void OnLevelReady()
     {
-        (_isReady, _readySince) = (true, _host.Clock);
+        _isReady = true;
         if (CanDecide)
             CheckLater(TimeSpan.Zero);
     }
 
     public override void OnLeadershipLost()
     {
-        (_isReady, _isProposed, _isUpgradeProposed) = (false, false, false);
+        _isReady = false;
+        _isProposed = false;
         proposer.Stop();
     }
 
@@ -92,22 +81,12 @@ internal sealed class DecisionSwitch(IReplicaIncarnation incarnation, CommandHan
         proposer.FailStuck(stuck, reason);
     }
 
-    /// <summary>Turns on the strict formats, unless the log already shows them.</summary>
-    public void RecordUpgrade()
-    {
-        if (AwaitsUpgrade && !requests.Admission.IsPaused)
-            _isUpgradeProposed = TryLog();
-    }
-
     /// <summary>Takes the next step of the switch, if there is one.</summary>
     private void Check()
     {
-        RecordUpgrade();
-        if (AwaitsUpgrade)
-            CheckLater(ElectionTimeout);
         if (_isReady && IsOn && !proposer.IsActive)
             proposer.Start();
-        if (_isReady && CanDecide && !IsOn && !_isProposed && _host.WantsDecisions)
+        if (_isReady && IsPending && !_isProposed)
             Propose();
         if (NeedsSnapshot)
         {
@@ -127,13 +106,11 @@ internal sealed class DecisionSwitch(IReplicaIncarnation incarnation, CommandHan
         requests.Admission.ProposeAgain();
     }
 
-    private bool TryLog() => incarnation.TryLog(EntryKind.AllUpgraded) && _isReady;
-
     private void Propose()
     {
-        _isProposed = TryLog();
+        _isProposed = !_host.IsSwitchForbidden && incarnation.TryLog(EntryKind.AllUpgraded) && _isReady;
         if (!_isProposed)
-            CheckLater(IsUndetermined ? _host.Settings.Raft.HeartbeatInterval / 4 : ElectionTimeout);
+            CheckLater(_host.Settings.Raft.HeartbeatInterval);
     }
 
     private void CheckLater(TimeSpan delay)

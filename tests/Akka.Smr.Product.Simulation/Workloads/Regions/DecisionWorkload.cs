@@ -1,4 +1,3 @@
-using Akka.Smr.Aggregates;
 using Akka.Smr.Product.Simulation.Oracle;
 using Akka.Smr.Product.Simulation.Workloads.Lists;
 
@@ -6,8 +5,7 @@ namespace Akka.Smr.Product.Simulation.Workloads.Regions;
 
 /// <summary>
 /// Sends pipelined commands to one region, so that decisions build on others that are not committed yet. Some have asynchronous handlers,
-/// and some need several entries. Under some seeds, the region starts by replicating commands, and is switched to decisions.
-/// Under others, the handlers of timers and effect results throw.
+/// and some need several entries. Under some seeds, the handlers of timers and effect results throw.
 /// </summary>
 internal sealed class DecisionWorkload : RegionWorkload
 {
@@ -15,8 +13,6 @@ internal sealed class DecisionWorkload : RegionWorkload
 
     public DecisionWorkload(IRun run)
         : base(run, listsPerPart: 4, new Part(Region, IsRegion: true)) => Project(Region);
-
-    protected override bool BootstrapsWithCommands => Run.Choose("stock starts with commands", false, false, true);
 
     protected override FailingFollowUps? Failures =>
         Run.Choose("stock has failing follow-ups", false, false, true) ? field ??= new(Clients, Region) : null;
@@ -45,8 +41,7 @@ internal sealed class DecisionWorkload : RegionWorkload
         """;
 
     protected override Task Operate(Host host, ListId list) =>
-        BootstrapsWithCommands && Random.Chance(0.02) ? host.Smr.Region(Region).ReplicateDecisions()
-        : Random.Chance(0.2) ? Pipeline(host, list)
+        Random.Chance(0.2) ? Pipeline(host, list)
         : Random.Chance(0.08) ? InPlaceOf(ticks: 2, Compete(list))
         : Random.Chance(0.06) ? InPlaceOf(ticks: 2, SendOutOfOrder(host, list))
         : base.Operate(host, list);

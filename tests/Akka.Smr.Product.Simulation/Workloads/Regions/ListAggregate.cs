@@ -9,8 +9,8 @@ namespace Akka.Smr.Product.Simulation.Workloads.Regions;
 /// <summary>The code of one node's release.</summary>
 /// <param name="Number">The release. Release 2 has a new version and a new type of event.</param>
 /// <param name="Clients">Provides the delays of asynchronous handlers.</param>
-/// <param name="Entropy">Stands for <see cref="Guid.NewGuid"/>: each run of a handler draws other values. Null for none.</param>
-internal sealed record AggregateRelease(int Number, ClientPool Clients, SeededRandom? Entropy)
+/// <param name="Entropy">Stands for <see cref="Guid.NewGuid"/>: each run of a handler draws other values.</param>
+internal sealed record AggregateRelease(int Number, ClientPool Clients, SeededRandom Entropy)
 {
     /// <summary>Null if no handler of a timer or an effect's result throws.</summary>
     public FailingFollowUps? Failures { get; init; }
@@ -91,7 +91,7 @@ internal abstract class ListAggregate<TState> : Aggregate<TState>
                 : Refuse(refusal);
         }
 
-        var id = _release.Entropy is { } entropy ? new Guid(entropy.Next(int.MaxValue), 0, 0, new byte[8]) : Apply.NewGuid();
+        var id = new Guid(_release.Entropy.Next(int.MaxValue), 0, 0, new byte[8]);
         if (append.Kind == AppendKind.StartsEffect)
             Effects.Run(new Charge(append, id));
         if (append.Kind == AppendKind.CancelsTimer && Timers.IsTimerActive($"{append.Target}"))
@@ -100,7 +100,7 @@ internal abstract class ListAggregate<TState> : Aggregate<TState>
             values = [-append.Target, .. values];
         }
 
-        var padding = $"{id}".PadRight(append.Padding + (_release.Entropy is null ? 0 : 40 + _release.Number));
+        var padding = $"{id}".PadRight(append.Padding + 40 + _release.Number);
         var events = values.Zip(values.Prepend(state.Values.LastOrDefault()), (value, after) =>
             state is CountedListState && value % 3 == 0
                 ? new AppendedAgain(append.List, value) { After = after, Padding = padding }

@@ -24,9 +24,6 @@ internal abstract class RegionWorkload : ListWorkload
 
     protected IEnumerable<string> Regions => Parts.Where(static part => part.IsRegion).Select(static part => part.Name);
 
-    /// <summary>True for a region as version 1.0.0 has created it, which runs command handlers on every replica.</summary>
-    protected virtual bool BootstrapsWithCommands => false;
-
     /// <inheritdoc cref="AggregateRelease.Failures" />
     protected virtual FailingFollowUps? Failures => null;
 
@@ -34,7 +31,7 @@ internal abstract class RegionWorkload : ListWorkload
 
     public override string Settings(Host host) => string.Concat(Regions.Select(region => $$"""
         akka.smr.regions.{{region}} {
-          state = {{(BootstrapsWithCommands ? "memory" : Run.Choose($"{region} state", "memory", "disk"))}}
+          state = {{Run.Choose($"{region} state", "memory", "disk")}}
           awake-aggregates = {{PerNode(host, "awake", 1, 1000)}}
           transactions.lock-timeout = {{PerNode(host, "lock timeout", 300, 1000, 3000)}} ms
           group {
@@ -51,12 +48,11 @@ internal abstract class RegionWorkload : ListWorkload
 
     public override void Start(Host host)
     {
-        var entropy = BootstrapsWithCommands ? null : Run.World.RandomOf($"handlers of {host} {host.Starts}");
+        var entropy = Run.World.RandomOf($"handlers of {host} {host.Starts}");
         var release = new AggregateRelease(host.Release, Clients, entropy) { Failures = host.IsClone ? null : Failures };
         foreach (var region in Regions)
         {
             var settings = RegionSettings.Create(region, host.System.Settings.Config);
-            settings = settings with { BootstrapsWithCommands = BootstrapsWithCommands };
             _regions[(host, region)] = host.IsClient
                 ? host.Smr.StartAggregatesProxy(settings)
                 : host.Smr.StartAggregates(settings, release.Props, effects: EffectWorker.PropsOn(host, Clients));
