@@ -19,7 +19,7 @@ public sealed record DepositedInCents(int Cents) : AccountEvent, IFormerEvent
     public object Today() => new Deposited(Cents / 100);
 }
 
-/// <summary>The initial state has other bytes at each level, and a replica that reads those of an old level gets copies.</summary>
+/// <summary>Records whether its first event found the named instances of the initial state, and not copies of them.</summary>
 public sealed class AccountState
 {
     public Closed? Singleton { get; set; } = Closed.Instance;
