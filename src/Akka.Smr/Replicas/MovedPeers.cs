@@ -13,6 +13,7 @@ namespace Akka.Smr.Replicas;
 /// <remarks>
 /// A process that was refused, or that the group has left for another, has missed votes and acknowledgements. It is never followed, even
 /// if the other one stops. A process is recognized by the uid of its replica actor.
+/// With slots, this node's database decides instead: the replica follows a slot's holder, and no other sender.
 /// </remarks>
 internal sealed class MovedPeers(ReplicaContext host)
 {
@@ -51,6 +52,8 @@ internal sealed class MovedPeers(ReplicaContext host)
     public bool OnHello(BootstrapHello hello)
     {
         var from = host.Sender.Path.Address;
+        foreach (var claim in _claims)
+            claim.HasSenderAnswered |= claim.Address.Equals(from) && hello.IsFrom(claim.Member);
         var claims = _claims.FindAll(claim => from.Equals(host.Peers.NodeOf(claim.Member)));
         foreach (var claim in claims)
         {
@@ -58,7 +61,7 @@ internal sealed class MovedPeers(ReplicaContext host)
             if (claim.Address.Equals(from))
                 _claims.Remove(claim);
             else if (hello.IsFrom(claim.Member))
-                Refuse(claim, from);
+                OnMemberAnswered(claim, from);
             else
                 claim.Unanswered = hello.MayBeFrom(claim.Member) ? 0 : Math.Max(claim.Unanswered, AddressProbes.Count);
         }
@@ -92,9 +95,13 @@ internal sealed class MovedPeers(ReplicaContext host)
     }
 
     /// <summary>Returns true if this node's own database names that address as the member's. A former holder is fenced.</summary>
-    private bool HoldsSlot(Identity member, Address address) => host.Settings.Fence is not null
-        && FollowReports.Of(host.Context.System).Find(host.Settings.Owner)!.Slots
-            .Any(slot => slot.Member == host.Peers.NameOf(member.Member) && slot.Holder == address.ToString());
+    private bool HoldsSlot(Identity member, Address address) => SlotOf(member)?.Holder == address.ToString();
+
+    /// <summary>Returns null also for a member that has not opted in yet, or whose slot is beyond this node's size.</summary>
+    private SlotStatus? SlotOf(Identity member) => host.Settings.Fence is null
+        ? null
+        : FollowReports.Of(host.Context.System).Find(host.Settings.Owner)!.Slots
+            .FirstOrDefault(slot => slot.Member == host.Peers.NameOf(member.Member));
 
     private bool AdmitFromNewAddress(Identity member, Address address, Address current)
     {
@@ -121,19 +128,29 @@ internal sealed class MovedPeers(ReplicaContext host)
 
         if (claim is not null && process != 0)
             claim.Sender = host.Sender;
-        if (claim is not { Unanswered: >= AddressProbes.Count } || (refused >= 0 && process == 0))
+        if (claim is not { Unanswered: >= AddressProbes.Count } || (refused >= 0 && process == 0) || SlotOf(member) is not null)
         {
             ScheduleProbe();
             return false;
         }
 
         _claims.RemoveAll(one => one.Member == member);
-
-        // A process that has lost a slot may claim it again, and then reads what its successor has stored.
-        if (host.Settings.Fence is null)
-            Remember(member, current, host.Peers.ProcessOf(member));
+        Remember(member, current, host.Peers.ProcessOf(member));
         host.Copies.Forget(address);
         return true;
+    }
+
+    /// <summary>
+    /// With slots, either process may be a former holder, which can send messages and hellos but answers no probe. So the sender is a copy
+    /// only if it has answered too, and the database names the other address.
+    /// </summary>
+    private void OnMemberAnswered(Claim claim, Address current)
+    {
+        claim.Unanswered = 0;
+        if (host.Settings.Fence is null || (claim.HasSenderAnswered && HoldsSlot(claim.Member, current)))
+            Refuse(claim, current);
+        else if (++claim.MemberAnswers > AddressProbes.Count)
+            _claims.Remove(claim);
     }
 
     private void Refuse(Claim claim, Address current)
@@ -145,7 +162,8 @@ internal sealed class MovedPeers(ReplicaContext host)
 
     private void Remember(Identity member, Address address, long process)
     {
-        if (process == 0)
+        // A process that has lost a slot may claim it again, and then reads what its successor has stored.
+        if (process == 0 || host.Settings.Fence is not null)
             return;
         _refused.RemoveAll(one => one.Member == member && one.Address.Equals(address));
         if (_refused.Count >= MaxRemembered)
@@ -192,5 +210,10 @@ internal sealed class MovedPeers(ReplicaContext host)
 
         /// <summary>The rounds of probes since the member was last heard at its old address.</summary>
         public int Unanswered { get; set; }
+
+        /// <summary>The number of hellos from the member's old address.</summary>
+        public int MemberAnswers { get; set; }
+
+        public bool HasSenderAnswered { get; set; }
     }
 }

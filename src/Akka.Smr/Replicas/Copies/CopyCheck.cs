@@ -41,6 +41,9 @@ internal sealed class CopyCheck(ReplicaContext host, Func<SurvivorReport> descri
     // Storage at its recorded address looks for a refusal only when a member doubts that address, so a usual start reads nothing.
     private bool _hasReadRefusal;
 
+    /// <summary>False with slots; see <see cref="StoredRefusal"/>.</summary>
+    private bool StoresRefusal => host.Settings.Fence is null;
+
     /// <summary>Calls <paramref name="proceed"/> unless the storage is a copy: at once if it has not moved.</summary>
     public void Start(StartupResult startup, Action<StartupResult> proceed)
     {
@@ -108,7 +111,8 @@ internal sealed class CopyCheck(ReplicaContext host, Func<SurvivorReport> descri
                 return OnHello(hello);
             case GroupExists { MemberAt: { } memberAt } notice:
                 // Version 1.2.0 can take a moved member for a copy of itself, and that notice may precede its own refusal.
-                if (memberAt != host.Address)
+                // A node that was seen to hold a slot uses this very database.
+                if (memberAt != host.Address && !host.Settings.FencedNodes.Contains(memberAt))
                     OnRefused(notice, memberAt);
                 return true;
             case Signal.ProbeDue:
@@ -130,6 +134,12 @@ internal sealed class CopyCheck(ReplicaContext host, Func<SurvivorReport> descri
         var (storage, incarnation) = (_self!.Identity.Storage, _incarnation);
         var id = _refusal.IdOf(storage);
         _hasReadRefusal = true;
+        if (!StoresRefusal)
+        {
+            ifNone?.Invoke();
+            return;
+        }
+
         _refusal.Load(storage, _startedWith, (originalAt, failure) =>
         {
             if (incarnation != _incarnation)
@@ -260,7 +270,7 @@ internal sealed class CopyCheck(ReplicaContext host, Func<SurvivorReport> descri
             + "stop its node before you copy its storage. To clone a cluster, restore a backup into empty storage. If your "
             + "platform starts a node's successor before it stops the node, turn follow-cluster on, in one rollout that stops each "
             + "node first. From then on, a successor waits.");
-        if (_self is not null)
+        if (_self is not null && StoresRefusal)
             _refusal.Save(_self.Identity.Storage, last > _startedWith ? last : _startedWith, originalAt);
         Report();
     }

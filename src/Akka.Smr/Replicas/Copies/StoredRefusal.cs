@@ -13,6 +13,8 @@ namespace Akka.Smr.Replicas.Copies;
 /// The copy may share a database with the original. So the record is in the snapshot store, and names the address of the original, to which
 /// it does not apply. Its sequence number is the index after the end of the copy's log. A log that has reached this index was continued by
 /// the original or copied again, and the refusal does not apply to it either.
+/// Slots have no such record: it would stop every later holder, and their members follow no copy anyway; see <see cref="MovedPeers"/>.
+/// Version 1.4.0 has stored some for a slot's rightful holder.
 /// </remarks>
 internal sealed class StoredRefusal(ReplicaContext host)
 {

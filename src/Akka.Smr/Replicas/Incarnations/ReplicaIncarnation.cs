@@ -188,6 +188,9 @@ internal sealed class ReplicaIncarnation : IReplicaIncarnation
         {
             _components.MemberChanges.CorrectAddressesLater();
             _components.Snapshots.OnPeerMoved(member, Host.Sender.Path.Address);
+
+            // The former process may be paused, so that its connection is still open.
+            _components.Requests.Admission.Survey.OnConnectionLost(member);
         }
 
         return isAdmitted;

@@ -305,8 +305,8 @@ internal sealed class QueryHandler
         if (mode == ReadMode.ReadIndex)
             _staleness.OnRequested(waiters[0], _host.Now);
 
-        // A leader counts itself when it confirms a read. A follower that is elected later passes a check with its vote.
-        if (_host.Settings.Fence is { } fence && _incarnation.Role != RoleKind.Follower)
+        // The reading replica counts toward the read's quorum in any role: a leader counts itself, and also the follower that asks it.
+        if (_host.Settings.Fence is { } fence)
             RequestAfterCheck(fence, waiters, mode);
         else
             _incarnation.Step(Input.ReadRequested(waiters, mode));

@@ -18,6 +18,8 @@ public sealed class FormerHolderTests
 
     public static TheoryData<ulong> Seeds => [.. Soak.Range(2, 100)];
 
+    public static TheoryData<ulong> FewSeeds => [.. Soak.Range(1, 30)];
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -45,23 +47,52 @@ public sealed class FormerHolderTests
     [Fact]
     public void Former_holder_does_not_confirm_a_deposed_leader_for_a_read() => SimulatedWorld.Run(2, world =>
     {
-        // With quiescence, the responses to heartbeats wait for a timer. The stopped clock would then make the leader step down.
-        var cluster = new SlotWorld(world, hasRegion: false) { Settings = "akka.smr.group.raft.sleep-after = 0" };
-        cluster.Add("a1", "a2", "a3").AwaitMembers("a1", "a2", "a3").Write("a1").Add("new");
-        cluster.Await(cluster["a1"].Client(Group).TransferLeadership(cluster.MemberOn("a1")!));
-        world.RunFor(Moment);
-        world["a2"].Clock.Drift(Stopped);
-        world.Network.Across(["a1", "a2"], ["a3", "new"]).Partition();
+        var cluster = DeposeLeaderOfFormerHolder(world, out _);
 
-        // The stopped clock also keeps the leader from stepping down, and from sending heartbeats except for reads.
-        world.RunUntil(() => cluster.StatusOf("new").Slots.Any(static slot => slot.Holder == SimulatedGroup.AddressOf("new")), Long);
-        world["a1"].Clock.Drift(Stopped);
-        cluster.AwaitMembers("new").Write("a3");
         var read = cluster.Read("a1");
         world.RunFor(Moment);
 
         Assert.False(read.IsCompleted);
         Assert.Null(cluster.MemberOn("a2"));
+    });
+
+    [Fact]
+    public void Former_holder_that_follows_a_deposed_leader_serves_no_stale_read() => SimulatedWorld.Run(2, world =>
+    {
+        var cluster = DeposeLeaderOfFormerHolder(world, out var partition);
+
+        var read = cluster.Read("a2");
+        world.RunFor(Moment);
+        partition.Heal();
+        world.RunFor(2 * Moment);
+        world["a1"].Clock.Drift(0);
+        world["a2"].Clock.Drift(0);
+
+        Assert.Equal([1, 2], cluster.Await(read).Value!);
+    });
+
+    [Fact]
+    public void Former_holder_does_not_vouch_for_the_commands_of_its_successor() => SimulatedWorld.Run(1, world =>
+    {
+        var cluster = new SlotWorld(world, hasRegion: false)
+        {
+            // With Akka.NET's default, the connection to the paused node outlasts the takeover.
+            Settings = "akka.remote.transport-failure-detector.acceptable-heartbeat-pause = 120 s",
+            StateMachineOn = static node => node is "a3" or "rolled-back" ? Props.Create<NumberList>() : Props.Create<NumberList>(true),
+        };
+        cluster.Add("a1", "a2", "a3").AwaitMembers("a1", "a2", "a3").Write("a1").Add("rolled-back");
+        var client = cluster["a1"].Client(Group);
+        cluster.Await(client.TransferLeadership(cluster.MemberOn("a1")!));
+        Assert.False(cluster.Await(client.Execute<int>(new Clear())).IsDone);
+        world["a2"].Pause();
+        cluster.AwaitMembers("rolled-back").Add("upgraded");
+        world["a3"].Kill();
+        cluster.AwaitMembers("upgraded");
+
+        var result = cluster.Await(client.Execute<int>(new Clear()));
+
+        Assert.Equal(SmrOutcome.Rejected, result.Outcome);
+        Assert.Contains($"{cluster.MemberOn("rolled-back")} can't run it", result.Detail, StringComparison.Ordinal);
     });
 
     [Fact]
@@ -81,6 +112,22 @@ public sealed class FormerHolderTests
         world["a2"].Kill();
         world.RunFor(5 * Moment);
         cluster.Write("a1").AssertHasAllWrites("a3");
+    });
+
+    [Theory]
+    [MemberData(nameof(FewSeeds))]
+    public void Node_that_was_paused_during_a_takeover_is_no_copy_when_it_claims_the_slot_again(ulong seed) =>
+        SimulatedWorld.Run(seed, world => ReturnSlotToPausedNode(world, hasRegion: true).AwaitMembers("a3").Write("a3"));
+
+    [Theory]
+    [MemberData(nameof(FewSeeds))]
+    public void Slot_that_has_returned_to_a_paused_node_serves_the_next_one(ulong seed) => SimulatedWorld.Run(seed, world =>
+    {
+        var cluster = ReturnSlotToPausedNode(world, hasRegion: false);
+
+        world.RunUntil(world["a3"].Leave(), Long);
+
+        cluster.Add("next").AwaitMembers("next").Write("next");
     });
 
     [Fact]
@@ -175,6 +222,42 @@ public sealed class FormerHolderTests
             acknowledged.AddRange(calls.Where(call => cluster.Await(call.Result).IsDone).Select(static call => call.Number));
         }
     });
+
+    /// <summary>The leader a1 still holds its slot, and follower a2 has lost its own. Neither knows of the second write.</summary>
+    private static SlotWorld DeposeLeaderOfFormerHolder(SimulatedWorld world, out Links partition)
+    {
+        // With quiescence, the responses to heartbeats wait for a timer. The stopped clock would then make the leader step down.
+        var cluster = new SlotWorld(world, hasRegion: false) { Settings = "akka.smr.group.raft.sleep-after = 0" };
+        cluster.Add("a1", "a2", "a3").AwaitMembers("a1", "a2", "a3").Write("a1").Add("new");
+        cluster.Await(cluster["a1"].Client(Group).TransferLeadership(cluster.MemberOn("a1")!));
+        world.RunFor(Moment);
+        world["a2"].Clock.Drift(Stopped);
+        partition = world.Network.Across(["a1", "a2"], ["a3", "new"]).Partition();
+
+        // The stopped clock also keeps the leader from stepping down, and from sending heartbeats except for reads.
+        world.RunUntil(() => cluster.StatusOf("new").Slots.Any(static slot => slot.Holder == SimulatedGroup.AddressOf("new")), Long);
+        world["a1"].Clock.Drift(Stopped);
+        return cluster.AwaitMembers("new").Write("a3");
+    }
+
+    private static SlotWorld ReturnSlotToPausedNode(SimulatedWorld world, bool hasRegion)
+    {
+        var cluster = new SlotWorld(world, hasRegion: hasRegion).Add("a1", "a2", "a3").AwaitMembers("a1", "a2", "a3").Add("new");
+        cluster.PauseDuringTakeover("a3", successor: "new");
+        world["a3"].Disk.Resume();
+        world.RunUntil(() => cluster.MemberOn("a3") is null, Long);
+        world.RunFor(10 * Moment);
+        world.RunUntil(world["new"].Leave(), Long);
+
+        // The members get the node's first messages before they can read its new claim.
+        world["a1"].Disk.Stall();
+        world["a2"].Disk.Stall();
+        world.RunFor(5 * Moment);
+        Assert.NotNull(cluster.MemberOn("a3"));
+        world["a1"].Disk.Resume();
+        world["a2"].Disk.Resume();
+        return cluster;
+    }
 
     private static SlotWorld MoveSlotAwayAndBack(SimulatedWorld world, bool hasRegion)
     {

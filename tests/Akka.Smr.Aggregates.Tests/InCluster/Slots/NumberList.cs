@@ -8,12 +8,21 @@ internal sealed record Append(int Number);
 
 internal sealed record GetNumbers;
 
+internal sealed record Clear;
+
 /// <summary>Records the numbers that it receives, and replies with their count.</summary>
 internal sealed class NumberList : StateMachineActor<ImmutableList<int>>
 {
     public NumberList()
+        : this(canClear: false)
+    {
+    }
+
+    public NumberList(bool canClear)
         : base([])
     {
+        if (canClear)
+            Command<Clear>(static (numbers, _) => (numbers.Clear(), 0));
         Command<Append>((numbers, append) =>
         {
             Publish($"{append.Number} {new string('.', 9000)}");

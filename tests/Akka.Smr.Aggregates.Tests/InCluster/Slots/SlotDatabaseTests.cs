@@ -1,12 +1,11 @@
 using Akka.Smr.TestKit;
 using Akka.Smr.TestKit.Scenarios.Recovery;
-using Akka.Smr.TestKit.Storage;
 using Xunit;
 using static Akka.Smr.Aggregates.Tests.InCluster.Slots.SlotWorld;
 
 namespace Akka.Smr.Aggregates.Tests.InCluster.Slots;
 
-/// <summary>Tests outages, failovers and copies of a database with slots.</summary>
+/// <summary>Tests outages and failovers of a database with slots.</summary>
 [Trait("Category", "Slow")]
 [Trait("Clock", "Virtual")]
 public sealed class SlotDatabaseTests
@@ -99,23 +98,6 @@ public sealed class SlotDatabaseTests
         cluster.Add("a2").AwaitMembers("a2").AssertHasAllWrites("a2");
     });
 
-    [Fact]
-    public void Cluster_on_a_copy_of_the_database_does_not_reach_its_source() => SimulatedWorld.Run(3, world =>
-    {
-        var source = new SlotWorld(world, hasRegion: false).Add(Holders).AwaitMembers(Holders).Write("a1");
-        var clone = new SlotWorld(world, hasRegion: false);
-        var disk = clone.Define("copy").Disk;
-        disk.Journal.Rows = Copy(world.Database.Journal);
-        disk.Snapshots.Rows = Copy(world.Database.Snapshots);
-
-        clone.Start("copy");
-
-        for (var attempt = 0; attempt < 7; attempt++)
-            Assert.False(clone.Await(clone["copy"].Client(Group).Execute<int>(new Append(-1))).IsDone);
-        Assert.Equal(ReplicaFault.CopiedStorage, clone.ReplicaOn("copy").FaultKind);
-        source.Write("a2").AssertHasAllWrites("a3");
-    });
-
     private static long CountRecords(SimulatedDisk disk) => disk.PersistenceIds.Sum(id => disk.EventsOf(id)[^1]);
 
     private static void Interrupt(SimulatedWorld world, Action meanwhile)
@@ -126,17 +108,5 @@ public sealed class SlotDatabaseTests
         meanwhile();
         foreach (var node in world.Nodes)
             node.Disk.Resume();
-    }
-
-    private static DiskRows Copy(DiskRows rows)
-    {
-        var copy = new DiskRows();
-        foreach (var key in rows.Keys)
-        {
-            foreach (var (number, row) in rows.Of(key))
-                copy.Set(key, number, row);
-        }
-
-        return copy;
     }
 }

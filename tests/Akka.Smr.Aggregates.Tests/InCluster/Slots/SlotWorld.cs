@@ -119,6 +119,25 @@ internal sealed class SlotWorld(SimulatedWorld world, int size = 3, bool hasRegi
         return this;
     }
 
+    /// <summary>
+    /// Pauses a holder until a spare has replaced it. It then runs for long enough to request votes, and its stalled connection to the
+    /// database keeps it from noticing the takeover.
+    /// </summary>
+    public void PauseDuringTakeover(string holder, string successor)
+    {
+        var node = world[holder];
+        Write(holder);
+        node.Disk.Stall();
+        node.Pause();
+        node.Clock.Drift(Stopped);
+        AwaitMembers(successor).Write(successor);
+        node.Clock.Drift(0);
+        node.Clock.Skew(TimeSpan.Zero);
+        node.Resume();
+        world.RunFor(TimeSpan.FromSeconds(5));
+        Assert.NotNull(MemberOn(holder));
+    }
+
     public Task<SmrResult<int[]>> Read(string node) => this[node].Client(Group).Query<int[]>(new GetNumbers());
 
     public void AssertHasAllWrites(string node)
