@@ -127,7 +127,7 @@ internal static class Orchestrator
         host => run.Admin.Call("become ready", static own => own.Smr.FindRolloutObstacle(), static obstacle => obstacle, [host]));
 
     /// <summary>Takes nodes out of service, sends SIGTERM after a delay, and kills them at the end of the grace period.</summary>
-    private static void Terminate(ProductRun run, SeededRandom random, List<Host> hosts)
+    public static void Terminate(ProductRun run, SeededRandom random, List<Host> hosts)
     {
         run.Hurry(1);
         foreach (var host in hosts)

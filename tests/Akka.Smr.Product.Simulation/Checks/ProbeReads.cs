@@ -2,10 +2,22 @@ using Akka.Smr.Product.Simulation.Runner;
 
 namespace Akka.Smr.Product.Simulation.Checks;
 
-/// <summary>Checks the weaker kinds of read: with a lease, with a bound, and of a past state. It judges states, not indexes.</summary>
+/// <summary>Checks reads: linearizable ones, with a lease, with a bound, and of a past state. It judges states, not indexes.</summary>
 internal static class ProbeReads
 {
-    /// <summary>Sends one read. No fork may be unjudged, and the reply is ignored if one begins meanwhile.</summary>
+    /// <summary>Sends one linearizable read, in a run without forks.</summary>
+    public static async Task CheckLinearizable(ProductRun run, ProbeHistory history, Host host, string group)
+    {
+        var least = history.Writes.Max(write => write.Group == group && write.Result is { IsDone: true } result ? result.Value : 0);
+        var read = await host.Smr.Client(group).Query<int[]>(new ReadNumbers(), ReadConsistency.Linearizable).ConfigureAwait(false);
+        if (!read.IsDone)
+            return;
+        run.Count("probe: linearizable read");
+        if (read.Value!.Length < least)
+            run.Fail("probe: linearizable read", $"{host} has read {read.Value.Length} numbers of {group}, instead of at least {least}.");
+    }
+
+    /// <summary>Sends one read of a weaker kind. No fork may be unjudged, and the reply is ignored if one begins meanwhile.</summary>
     public static async Task Check(ProductRun run, ProbeHistory history, SeededRandom random, Host host, string group)
     {
         var (client, query, forks) = (host.Smr.Client(group), new ReadNumbers(), run.Forks.Count);

@@ -77,6 +77,9 @@ internal sealed class ProbeWorkload(ProductRun run) : IWorkload
     public int[] Read(Host host, ReadConsistency consistency, string group = Group) =>
         run.Admin.Done("read", _ => host.Smr.Client(group).Query<int[]>(new ReadNumbers(), consistency), [host]);
 
+    /// <summary>Starts a linearizable read, which must have every write that was acknowledged before it.</summary>
+    public void StartLinearizableRead(Host host) => _ = ProbeReads.CheckLinearizable(run, _history, host, Group);
+
     /// <summary>Records a local read, which the history must contain.</summary>
     public async Task Observe(Host host, string group)
     {

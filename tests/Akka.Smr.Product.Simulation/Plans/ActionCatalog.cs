@@ -125,6 +125,7 @@ internal static class ActionCatalog
         Fault("lose-database", ClusterFaults.LoseDatabase, 2) with { Fits = HasSlots },
         new("long-outage", ActionClass.Runbook, ClusterFaults.LoseDatabaseForLong) { Fits = HasSlots },
         new("full-stop", ActionClass.Runbook, Orchestrator.FullStop, 2) { Fits = HasSlots },
+        new("suspend-majority", ActionClass.Runbook, SuspendedMajority.Perform, 4) { Fits = HasSlots },
     ];
 
     private static IEnumerable<ActionKind> Known => All.Concat(InCluster);
