@@ -74,7 +74,7 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
     {
         var proxy = smr.StartProxy(Of(number) with
         {
-            Members = [.. AtThisSite(number, addresses).Take(Raft.Membership.Configuration.MaxVoters).Select(
+            Members = [.. AtThisSite(number, addresses).Distinct().Take(Raft.Membership.Configuration.MaxVoters).Select(
                 static (address, index) => new MemberAddress($"{index + 1}", address))],
         });
         lock (_exclusions)

@@ -207,8 +207,10 @@ internal static class ActorSystemValidator
             settings.Members.Select(member => member.Name).Distinct(StringComparer.Ordinal).Count() == settings.Members.Count
             && settings.Members.Select(member => MemberNames.IdOf(member.Name)).Distinct().Count() == settings.Members.Count,
             "members", Names(settings), "every member needs a name of its own");
+
+        // A shard's list comes from the plan, which keeps the last address of a member that is down. Another may run there now.
         errors.Require(
-            settings.Members.Select(member => member.Address).Distinct(StringComparer.Ordinal).Count() == settings.Members.Count,
+            settings.IsShard || settings.Members.DistinctBy(member => member.Address).Count() == settings.Members.Count,
             "members", string.Join(", ", settings.Members.Select(member => member.Address)), "every member needs an address of its own");
     }
 

@@ -131,6 +131,19 @@ public sealed class FormerHolderTests
     });
 
     [Fact]
+    public void Node_runs_the_shards_of_another_slot_while_its_former_one_is_vacant() => SimulatedWorld.Run(1, world =>
+    {
+        var cluster = new SlotWorld(world).Add("a1", "a2", "a3").AwaitMembers("a1", "a2", "a3").Write("a1");
+        world["a3"].Reconfigure($"akka.smr.node-name = {cluster.ReplicaOn("a1", $"{Region}.0").Node}");
+        world.RunUntil(world["a1"].Leave(), Long);
+        world.RunUntil(world["a3"].Leave(), Long);
+
+        cluster.Start("a3");
+
+        cluster.AwaitMembers("a3").Write("a3").AssertHasAllWrites("a2");
+    });
+
+    [Fact]
     public void Journal_of_a_slot_that_has_returned_to_a_node_opens_on_the_next_one() => SimulatedWorld.Run(5, world =>
     {
         var cluster = MoveSlotAwayAndBack(world, hasRegion: true).Add("third");
