@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Calls;
 using Akka.Smr.Sqlite.Tests.Machines;
 using Akka.Smr.Storage.Tables;
 using Akka.Smr.TestKit;
@@ -170,7 +171,9 @@ public sealed class IdempotencyKeyTests
             var reused = Send(group, new Pay(500), "paid", node);
             Assert.Equal((SmrOutcome.Rejected, SmrRejection.KeyReused, first), (reused.Outcome, reused.Rejection, reused.FirstOutcome));
             Assert.Equal(first, LookUp(group, "paid", node));
-            Assert.Equal(new() { State = SmrKeyState.Failed, Detail = "overdrawn", Index = refused.Index }, LookUp(group, "refused", node));
+            Assert.Equal(
+                new() { State = SmrKeyState.Failed, Failure = SmrFailure.Threw, Detail = "overdrawn", Index = refused.Index },
+                LookUp(group, "refused", node));
             Assert.Equal(SmrKeyOutcome.NotFound, LookUp(group, "unused", node));
             Assert.Equal(SmrRejection.KeyReused, Send(group, new Pay(100), "in a session", node).Rejection);
             Assert.Equal(SmrRejection.InvalidSession, group.Await(group[node].Execute<long>(new Pay(10), "paid", 1)).Rejection);
