@@ -23,7 +23,7 @@ public sealed record ShardLoad(int Shard, int Slices, long Aggregates, long Byte
 
     /// <summary>
     /// The share of the time between the last two measurements that the state machine has spent on commands and queries, from 0 to 100.
-    /// It omits the time for which asynchronous handlers wait. Zero below feature level 9.
+    /// It omits the time for which asynchronous handlers wait.
     /// </summary>
     [OmittedWhileEmpty]
     public int BusyPercent { get; init; }

@@ -1,5 +1,4 @@
 using Akka.Smr.Aggregates.Model;
-using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Plans;
 
@@ -29,25 +28,16 @@ internal sealed record ReplicaRemoved(int Group, string Node) : IRegionMessage;
 internal sealed record ReplicaLost(int Group, string Node) : IRegionMessage;
 
 /// <summary>A leader's report of a member that its plan does not list, because a cancelled addition has taken effect late.</summary>
-internal sealed record UnplannedMember(int Group, string Node) : IRegionMessage, IVersionedCommand
-{
-    Feature? IVersionedCommand.RequiredFeature => Feature.DepartingNodes;
-}
+internal sealed record UnplannedMember(int Group, string Node) : IRegionMessage;
 
 /// <summary>Adds a node to a group's <see cref="Placement.RegionGroup.KeptOn"/>, and cancels the group's move to that node.</summary>
-internal sealed record ReplicaKept(int Group, string Node) : IRegionMessage, IVersionedCommand
-{
-    Feature? IVersionedCommand.RequiredFeature => Feature.KeptReplicas;
-}
+internal sealed record ReplicaKept(int Group, string Node) : IRegionMessage;
 
 /// <summary>Undoes <see cref="ReplicaKept"/>.</summary>
 /// <param name="Group">The group's number.</param>
 /// <param name="Node">The node's name.</param>
 /// <param name="IsEmpty">True if the replica is known to have no data, so that its storage may be erased.</param>
-internal sealed record ReplicaReleased(int Group, string Node, bool IsEmpty) : IRegionMessage, IVersionedCommand
-{
-    Feature? IVersionedCommand.RequiredFeature => Feature.KeptReplicas;
-}
+internal sealed record ReplicaReleased(int Group, string Node, bool IsEmpty) : IRegionMessage;
 
 /// <summary>An operator's command to pause or resume automatic moves. The reply is the plan.</summary>
 internal sealed record PauseMoves(bool IsHeld) : IRegionMessage;

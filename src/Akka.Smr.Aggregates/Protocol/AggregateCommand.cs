@@ -1,12 +1,11 @@
 using Akka.Smr.Aggregates.Protocol.Keys;
-using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Protocol;
 
 /// <summary>A command for one of a shard's aggregates. The shard returns the aggregate's reply.</summary>
 /// <param name="Id">The aggregate's id within its region.</param>
 /// <param name="Message">The user's command.</param>
-internal sealed record AggregateCommand(string Id, object Message) : AggregateEnvelope(Id, Message), IVersionedCommand
+internal sealed record AggregateCommand(string Id, object Message) : AggregateEnvelope(Id, Message)
 {
     /// <summary>The idempotency key; null for none. With a key, the reply is a <see cref="Transactions.TransactionReply"/>.</summary>
     public RequestKey? Key { get; init; }
@@ -19,9 +18,6 @@ internal sealed record AggregateCommand(string Id, object Message) : AggregateEn
 
     /// <summary>Null unless it is a typed call, whose reply is a <see cref="Transactions.TransactionReply"/> with the version.</summary>
     public TypedCall? Call { get; init; }
-
-    Feature? IVersionedCommand.RequiredFeature =>
-        Call is not null ? Feature.TypedCalls : Message is RebuildAggregate ? Feature.Rebuilds : null;
 }
 
 /// <summary>Marks a request whose caller gets the aggregate's version.</summary>

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Cluster;
-using Akka.Event;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Routing;
@@ -66,16 +65,7 @@ internal sealed class ClusterFollower(IActorContext region, RegionGroups groups,
 
         // No earlier plan shows that group 0 has not just assigned a replica to this node.
         var current = update.Plan ?? plan;
-        var own = current.Find(_settings.NodeName);
-        if (own is { IsDeparting: false })
-        {
-            region.System.Log.Warning(
-                "Region {0}: this node stops without handing over its replicas, because group 0 is below feature level {1}. Start it again "
-                + "with its folder. Upgrade all nodes and release their hold before you replace one.",
-                _settings.Name, Feature.DepartingNodes.Level);
-        }
-
-        if (own is not { IsDeparting: true } || current.HasOnlyDepartingNodes)
+        if (current.Find(_settings.NodeName) is not { IsDeparting: true } || current.HasOnlyDepartingNodes)
             _isReleased = true;
         else if (!_hasNotified)
             Notify(current);

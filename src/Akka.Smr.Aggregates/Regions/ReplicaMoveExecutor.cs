@@ -182,7 +182,7 @@ internal sealed class ReplicaMoveExecutor(RegionGroups groups) : TimerActor
         _group.AddMember(add.Node, add.Address, leader, new ActorCompletion(Self, Request.ChangeMembers));
     }
 
-    /// <summary>The coordinator cancels this effect. Below its feature level, it rejects the report, and the addition is retried.</summary>
+    /// <summary>The coordinator cancels this effect.</summary>
     private void ReportKeptReplica(string? refusal)
     {
         _refusal = refusal;

@@ -123,7 +123,7 @@ internal sealed class ChangeWriter(
 
     private static object? Unwrap(object? message) => message is AggregateEnvelope envelope ? envelope.Message : message;
 
-    private byte[] Encode(object message) => EntityMessages.EncodeDecided(serialization, shard, message);
+    private byte[] Encode(object message) => EntityMessages.EncodeDecided(serialization, message);
 
     /// <summary>Deserializes the user's message. Throws if it is unreadable, or has a loss that the group refuses.</summary>
     private object ReadBack(object written, ReadOnlyMemory<byte> bytes, string purpose)

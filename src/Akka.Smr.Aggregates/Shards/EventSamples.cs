@@ -3,7 +3,6 @@ using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Records;
-using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Decisions;
 
 namespace Akka.Smr.Aggregates.Shards;
@@ -13,7 +12,7 @@ namespace Akka.Smr.Aggregates.Shards;
 /// they can read a kind of value or an initial state that is not in the log yet, and whether their state has a place for each value that no
 /// logged state has had. <see cref="EventSupportCheck"/> answers them.
 /// </summary>
-internal sealed class EventSamples(Akka.Serialization.Serialization serialization, StateMachineApi shard)
+internal sealed class EventSamples(Akka.Serialization.Serialization serialization)
 {
     // The variants of paths are odd, and those of values are multiples of four.
     private const ulong InitialStateVariant = 2;
@@ -41,9 +40,7 @@ internal sealed class EventSamples(Akka.Serialization.Serialization serializatio
 
         // A question that exceeds the transport's limit would never be answered.
         var room = EventBytes.MaxPayloadBytes - read.Body.Length;
-
-        // For an earlier version, the initial state may have a form that replicas recognize but cannot read.
-        if (HasNewInitialState(change) && change.StartState.Length <= room && !shard.MayHaveEarlierReplicas)
+        if (HasNewInitialState(change) && change.StartState.Length <= room)
             Add(new EventSample(change.Id, read.Event) { StartState = change.StartState }, InitialStateVariant);
         if (change.Hashes.Outline.Length <= room && _paths.FindNew(change.Hashes, read.Body) is var (state, key))
             Add(new EventSample(change.Id, read.Event) { Outline = state.Outline, Doubts = state.Doubts }, key);
@@ -68,5 +65,5 @@ internal sealed class EventSamples(Akka.Serialization.Serialization serializatio
         change is { StartState.IsEmpty: false, Import: AggregateChange.ImportStage.None }
         && !change.StartState.Span.SequenceEqual(_loggedInitialState);
 
-    private byte[] Encode(EventSample sample) => EntityMessages.EncodeDecided(serialization, shard, sample);
+    private byte[] Encode(EventSample sample) => EntityMessages.EncodeDecided(serialization, sample);
 }

@@ -71,10 +71,6 @@ internal sealed class FailedWorkKeeper : IWorkKeeper
         };
         var isResult = WorkKeys.IsOfResult(work.Key);
         var what = $"The {(isResult ? "effect's result" : "timer")} {work.MessageType} of the aggregate \"{work.Id}\"";
-
-        // Work that was kept before may have moved to a new shard, whose level has yet to rise.
-        if (!attempt.MayKeep && earlier.Attempts == 0)
-            return new KeptWork(null, $"{what} has failed and is lost. A retry needs feature level {Feature.SetAsideWork.Level}.");
         if (work.Attempts <= PauseSeconds.Length && !attempt.IsStuck)
         {
             var pause = PauseSeconds[work.Attempts - 1];

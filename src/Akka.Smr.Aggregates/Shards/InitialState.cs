@@ -1,5 +1,4 @@
 using Akka.Smr.Extensibility;
-using Akka.Smr.StateMachines;
 using Newtonsoft.Json;
 
 namespace Akka.Smr.Aggregates.Shards;
@@ -10,7 +9,6 @@ namespace Akka.Smr.Aggregates.Shards;
 /// </summary>
 internal sealed class InitialState
 {
-    private readonly byte[] _newest;
     private readonly byte[] _common;
     private readonly byte[] _complete;
     private readonly byte[] _compatible;
@@ -18,7 +16,7 @@ internal sealed class InitialState
 
     public InitialState(object? state, EntityStateCodec codec)
     {
-        _newest = codec.EncodeWith(Feature.DomainValues, state);
+        Bytes = codec.EncodeWith(Feature.DomainValues, state);
         try
         {
             _common = codec.EncodeWith(Feature.CommonTypes, state);
@@ -27,15 +25,14 @@ internal sealed class InitialState
         catch (JsonSerializationException)
         {
             // No earlier version can write this state, so none has logged it. A member that cannot read it objects to the decision.
-            _common = _complete = _compatible = _earlier = _newest;
+            _common = _complete = _compatible = _earlier = Bytes;
         }
     }
 
-    public byte[] BytesFor(StateMachineApi shard) => shard.Has(Feature.DomainValues) ? _newest
-        : shard.Has(Feature.CommonTypes) ? _common
-        : EntityMessages.CheckLevel(shard, shard.MayHaveEarlierReplicas ? _compatible : _complete);
+    /// <summary>The form that a leader logs.</summary>
+    public byte[] Bytes { get; }
 
     /// <summary>True if a decision of any version holds this state.</summary>
-    public bool Matches(ReadOnlySpan<byte> logged) => logged.SequenceEqual(_newest) || logged.SequenceEqual(_common)
+    public bool Matches(ReadOnlySpan<byte> logged) => logged.SequenceEqual(Bytes) || logged.SequenceEqual(_common)
         || logged.SequenceEqual(_complete) || logged.SequenceEqual(_compatible) || logged.SequenceEqual(_earlier);
 }

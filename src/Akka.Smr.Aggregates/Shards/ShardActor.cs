@@ -132,13 +132,13 @@ internal sealed class ShardActor : StateMachineBase
     {
         var (aggregate, api, store, slices) = (Shard.Aggregate, Shard.Api, Shard.Store, Shard.Handovers);
         var serialization = system.Serialization;
-        var states = new StateBuilder(aggregate, Shard.Copies, api, Apply, serialization)
+        var states = new StateBuilder(aggregate, Shard.Copies, Apply, serialization)
         {
             TriesDeterminism = Shard.Options.TriesDeterminism,
             Hasher = Shard.Hasher,
             Trials = Shard.Trials,
         };
-        var samples = new EventSamples(serialization, api);
+        var samples = new EventSamples(serialization);
         var commands = new ShardDecider(aggregate, states, api, Apply, store, slices, serialization, samples)
         {
             Rebuilds = new Rebuilds.RebuildDecider(Shard, states, system),

@@ -81,7 +81,7 @@ internal sealed class ShardDecider(
         change.CreatedAtIndex = before is null ? metadata.CreatedAtIndex : 0;
         change.Fork = fork == metadata.Fork ? 0 : fork;
         change.Unpublished = metadata.Unpublished;
-        change.EventHash = record?.Sequence > 0 ? metadata.EventHash : shard.Has(Feature.Rebuilds) ? EventHash.Empty : EventHash.None;
+        change.EventHash = record?.Sequence > 0 ? metadata.EventHash : EventHash.Empty;
         var writer = new ChangeWriter(change, serialization, offsets, _definition, shard, samples) { Metadata = MetadataOf(command) };
         if (ImportBatch.Of(message) is { } import)
             return DecideImport(writer, import, record, out refusal);
@@ -179,7 +179,7 @@ internal sealed class ShardDecider(
             for (var i = 0; i < events.Length; i++)
                 (bodies[i], events[i]) = writer.RoundTrip(decision.Events[i]);
             turn.Answers = [];
-            change.StartState = record?.Sequence > 0 ? default : states.Initial.BytesFor(shard);
+            change.StartState = record?.Sequence > 0 ? default : states.Initial.Bytes;
             turn.Sequence = null;
             state = states.DecideEvents(change, record, events, turn);
             turn.Sequence = record?.Sequence ?? 0;
@@ -191,7 +191,7 @@ internal sealed class ShardDecider(
 
         ThrowIfChangeIsLost(handled, state);
         if (decision.Events.Count > 0)
-            change.Hashes = states.Hasher.Of(state, shard.MayHaveEarlierReplicas);
+            change.Hashes = states.Hasher.Of(state);
         var reply = decision.ReplyTo(decision.ReadsState ? StateCopy.Of(state) : null);
         if (decision.IsEnd)
             turn.End();
@@ -229,7 +229,7 @@ internal sealed class ShardDecider(
         if (batch.Snapshot is not null)
         {
             change.Unpublished += Math.Max(0, import.After - (record?.Sequence ?? 0));
-            change.EventHash = shard.Has(Feature.Rebuilds) ? EventHash.FromSnapshot : EventHash.None;
+            change.EventHash = EventHash.FromSnapshot;
         }
 
         var events = batch.Events.Select(imported => (imported.Sequence, imported.At, Read: writer.RoundTrip(imported.Event))).ToList();
@@ -239,7 +239,7 @@ internal sealed class ShardDecider(
         {
             change.StartState = batch.Snapshot is { } snapshot ? writer.EncodeState(states.RunEventHandlers(snapshot, batch.Repeated)!)
                 : record?.Sequence > 0 ? null
-                : states.Initial.BytesFor(shard);
+                : states.Initial.Bytes;
             var state = states.DecideEvents(change, record, [.. events.Select(static one => one.Read.Event)], turn);
             if (import.RefusesTimers && turn.Refusal is { } pendingTimer)
             {
@@ -251,7 +251,7 @@ internal sealed class ShardDecider(
                 writer.Publish(sequence, read, at, isLast: false);
             (change.Sequence, change.SnapshotId) = (batch.Sequence, batch.SnapshotId);
             change.UnstartedTimers = import.IsComplete ? null : turn.Metadata.Timers;
-            change.Hashes = states.Hasher.Of(state, shard.MayHaveEarlierReplicas);
+            change.Hashes = states.Hasher.Of(state);
             change.Import = import.IsComplete ? AggregateChange.ImportStage.Complete : AggregateChange.ImportStage.Partial;
             return Draft(writer, batch.Sequence, record, state, turn: null);
         }

@@ -7,7 +7,7 @@ namespace Akka.Smr.Aggregates.Shards;
 
 /// <summary>Computes an aggregate's next state from its events, in the same way on the leader and on every other replica.</summary>
 internal sealed class StateBuilder(
-    AggregateBase aggregate, StateCopies copies, StateMachineApi shard, ApplyContext apply, Akka.Serialization.Serialization serialization)
+    AggregateBase aggregate, StateCopies copies, ApplyContext apply, Akka.Serialization.Serialization serialization)
 {
     private readonly AggregateDefinition _definition = aggregate.Definition;
     private readonly EntityStateCodec _states = new(serialization, aggregate.Definition.StateType);
@@ -21,7 +21,7 @@ internal sealed class StateBuilder(
 
     public InitialState Initial => field ??= new InitialState(_definition.Initial, _states);
 
-    private CopyTrial CopyTrial => field ??= new(aggregate, shard, Trials, serialization);
+    private CopyTrial CopyTrial => field ??= new(aggregate, Trials, serialization);
 
     private DeterminismTrial DeterminismTrial => field ??= new(Trials, Hasher);
 
@@ -35,15 +35,11 @@ internal sealed class StateBuilder(
     /// <summary>Applies a change's events on the leader. Throws if a trial shows that other replicas would get another result.</summary>
     public object? DecideEvents(AggregateChange change, AggregateRecord? record, object[] events, AggregateTurn turn)
     {
-        if (shard.Has(Feature.UpcastInFamily))
-            events = _definition.UpcastInFamily(events) ?? events;
+        events = _definition.UpcastInFamily(events) ?? events;
         var start = StartOfEvents(change, record, out var hasDelegates, out var hasServices);
         if ((hasDelegates || hasServices) && events.Length > 0)
-            CopyTrial.Run(StateOf(change.StartState.IsEmpty ? record : null), events, turn, copies.SharesDelegates, hasDelegates);
-
-        // Copies that share their delegates are not independent, and the other trial has just compared two runs.
-        var areCopiesIndependent = !(hasDelegates && copies.SharesDelegates);
-        if (TriesDeterminism && areCopiesIndependent && DeterminismTrial.AreDue(events))
+            CopyTrial.Run(StateOf(change.StartState.IsEmpty ? record : null), events, turn);
+        if (TriesDeterminism && DeterminismTrial.AreDue(events))
             DeterminismTrial.Run(StartOfEvents(change, record), StartOfEvents(change, record), events, turn);
         return RunEventHandlers(start, events);
     }

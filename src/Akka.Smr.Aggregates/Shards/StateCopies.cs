@@ -16,7 +16,7 @@ internal sealed class StateCopies(object? initial, StateMachineApi shard, Entity
     // The states whose delegates may act on an earlier state, each with its deserialized copy once that is needed.
     private readonly ConditionalWeakTable<object, StrongBox<object?>> _misbound = [];
 
-    public bool SharesDelegates => !shard.Has(Feature.CopiedDelegates);
+    private bool SharesDelegates => !shard.Has(Feature.CopiedDelegates);
 
     // Shared delegates change the object from which a copy was made, and the initial state must survive that.
     private object? ExpendableInitial => field ??= StateCopy.Of(initial);

@@ -113,13 +113,6 @@ internal sealed class EtcdImport(EtcdSource source, ImportTarget target, Invocat
         _withoutPassword = [.. target.Status.UsersWithoutPassword];
         call.Printer.Note(
             $"Copied {access.Users.Count} users and {access.Roles.Count} roles{(access.Enabled ? ", and enabled authentication" : "")}.");
-        if (!target.Status.ReplacesPasswords && access.Users.FirstOrDefault(static user => !user.Password.Hash.IsEmpty) is { } own)
-        {
-            call.Printer.Warn(
-                $"The store is below feature level {Feature.ImportedPasswords.Level}, so {own.Name} keeps the password of the first run. "
-                + $"If you have changed it in etcd since, run this at the new store: etcdctl user passwd {own.Name}");
-        }
-
         if (_withoutPassword.Length > 0)
         {
             call.Printer.Warn(

@@ -30,7 +30,4 @@ internal partial class GetSessions : IGuardedRequest;
 internal partial class GetStoreStatus : IGuardedRequest;
 
 // A revocation must also work on a full disk.
-internal partial class ChangeAccess : IStoreMessage, IGuardedRequest, IVersionedCommand, IReserveUser
-{
-    Feature? IVersionedCommand.RequiredFeature => Feature.StoredUsers;
-}
+internal partial class ChangeAccess : IStoreMessage, IGuardedRequest, IReserveUser;

@@ -70,25 +70,14 @@ internal partial class StoreStatus : IStoreMessage;
 
 internal partial class StorePart : IStoreMessage;
 
-internal partial class StagePart : IStoreMessage, IVersionedCommand
-{
-    Feature? IVersionedCommand.RequiredFeature => Feature.StagedCommands;
-}
+internal partial class StagePart : IStoreMessage;
 
-internal partial class RunStaged : IStoreMessage, IVersionedCommand
-{
-    Feature? IVersionedCommand.RequiredFeature => Feature.StagedCommands;
-}
+internal partial class RunStaged : IStoreMessage;
 
-internal partial class DropStaged : IStoreMessage, IVersionedCommand, IReserveUser
-{
-    Feature? IVersionedCommand.RequiredFeature => Feature.StagedCommands;
-}
+internal partial class DropStaged : IStoreMessage, IReserveUser;
 
-internal partial class ImportStep : IStoreMessage, IVersionedCommand, IReserveUser
+internal partial class ImportStep : IStoreMessage, IReserveUser
 {
-    Feature? IVersionedCommand.RequiredFeature => Feature.EtcdImport;
-
     bool IReserveUser.MayUseReserve => Kind == Types.Kind.Abort;
 }
 

@@ -206,11 +206,10 @@ public sealed class LedgerMember
 
     private bool CanUseOwnPolicy(Head head) => Own.WitnessQuorum == 0 || head.AllowsWitnesses;
 
-    // A new group needs a moment to raise its level.
+    // Validators raise their level only once all have announced it.
     private string? FindLevelProblem(Head head) => CanUseOwnPolicy(head) || _calls.Clock.Now - _startedAt < StallTime
         ? null
-        : $"{Feature.LedgerWitnesses.Name} needs feature level {Feature.LedgerWitnesses.Level}. Run version 1.3.0 or later on all members, "
-            + "without hold-feature-level.";
+        : $"{Feature.LedgerWitnesses.Name} needs feature level {Feature.LedgerWitnesses.Level}. Upgrade and start all members.";
 
     private string? FindSettingProblem(LedgerPolicy policy, List<SigningKey> keys) =>
         Own.Version > policy.Version + 1

@@ -3,7 +3,6 @@ using Akka.Actor;
 using Akka.Serialization;
 using Akka.Smr.Clients;
 using Akka.Smr.Fidelity;
-using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Runtime;
@@ -36,19 +35,8 @@ internal static class EntityMessages
         UserPayload.Encode(serialization, reply, RulesFor.LocalReply(PayloadFormatVersion.Second, machine.Losses.Replies));
 
     /// <summary>Serializes a message of a decision, so that all of the group's replicas read the same from it.</summary>
-    public static byte[] EncodeDecided(Akka.Serialization.Serialization serialization, StateMachineApi machine, object message)
-    {
-        var rules = RulesFor.Sent() with { OmitsComparers = machine.MayHaveEarlierReplicas, PrecedesCommonTypes = false };
-        return CheckLevel(machine, UserPayload.Encode(serialization, message, rules));
-    }
-
-    /// <summary>Returns bytes for a decision. Throws if they have content that the group's feature level does not allow yet.</summary>
-    public static byte[] CheckLevel(StateMachineApi machine, byte[] bytes) =>
-        machine.Has(Feature.CommonTypes) || !UserPayload.NeedsCommonTypes(bytes)
-            ? bytes
-            : throw new InvalidOperationException(
-                $"{Feature.CommonTypes.Name} needs feature level {FeatureLevels.Show(Feature.CommonTypes.Level)}. Upgrade all members and "
-                + $"all listed nodes of a standby, and remove their {FeatureLevelHold.Path} once you need no rollback.");
+    public static byte[] EncodeDecided(Akka.Serialization.Serialization serialization, object message) =>
+        UserPayload.Encode(serialization, message, RulesFor.Sent());
 
     /// <summary>Deserializes the result of <see cref="EncodeDecided"/>, to check it before it is logged.</summary>
     public static object? ReadBack(Akka.Serialization.Serialization serialization, ReadOnlyMemory<byte> message)

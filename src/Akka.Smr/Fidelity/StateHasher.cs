@@ -20,19 +20,19 @@ internal sealed class StateHasher(Type declared, Akka.Serialization.Serializatio
     /// <summary>
     /// Returns no hashes for a state that may be stored with a loss. Replicas that have read it back would differ from the others.
     /// </summary>
-    /// <param name="state">The state.</param>
-    /// <param name="hasEarlierReplicas">True to include the hashes that version 1.1.0 compares.</param>
-    public StateHashes Of(object? state, bool hasEarlierReplicas = false)
+    public StateHashes Of(object? state)
     {
         if (Omits(state))
             return default;
         var full = InFull(state, out var hasher);
         var (outline, doubts) = hasher.Outline();
         var hashes = new StateHashes { Full = full, Outline = outline, Doubts = hasher.HasPartialOutline ? null : doubts };
-        return hasEarlierReplicas || !hasher.IsJson || hasher.HasPartialOutline
-            ? hashes with { Sample = Fingerprint.Of(state, declared), Summary = FingerprintSummary.Of(state) }
-            : hashes;
+        return !hasher.IsJson || hasher.HasPartialOutline ? WithSample(hashes, state) : hashes;
     }
+
+    /// <summary>Adds the hashes for a state whose outline does not cover it. Every decision of version 1.1.0 has them.</summary>
+    public StateHashes WithSample(in StateHashes hashes, object? state) =>
+        hashes with { Sample = Fingerprint.Of(state, declared), Summary = FingerprintSummary.Of(state) };
 
     /// <summary>Returns true if <see cref="Of"/> gives no hashes for a state.</summary>
     public bool Omits(object? state) => state is not null && losses.ToleratesPublicLoss(serialization, state);

@@ -4,7 +4,8 @@ namespace Akka.Smr;
 
 /// <summary>
 /// A stored format or a replicated rule, with the level from which a group may use it. This is the table for all packages: add a row for
-/// anything that the previous release could not read, or would apply differently.
+/// anything that the previous release could not read, or would apply differently. A row of an earlier level stays only while replay, a
+/// follower's snapshot or a validator needs it, because no leader writes such a level.
 /// </summary>
 /// <param name="Name">Names the feature in an error, as the subject of "needs".</param>
 /// <param name="Level">See <see cref="FeatureLevels"/>. It never changes once it is released.</param>
@@ -56,23 +57,11 @@ internal sealed record Feature(string Name, int Level)
     /// <summary>A region's plan records that a switch-over has stopped it, so that any node can return it to service.</summary>
     public static Feature RecordedPreparation { get; } = new("Recording the preparation of a switch-over", 8);
 
-    /// <summary>The stamp in each decision of a shard, and the shard's clock of those stamps.</summary>
-    public static Feature StampedDecisions { get; } = new("Reading at a stamp", 8);
-
-    /// <summary>The coordination store assembles a command from parts, so its values can exceed one message.</summary>
-    public static Feature StagedCommands { get; } = new("A request that exceeds one message", 8);
-
-    /// <summary>The coordination store takes keys with the revisions that they had in etcd, and records the progress.</summary>
-    public static Feature EtcdImport { get; } = new("An import from etcd", 8);
-
     /// <summary>One row of the replicated journal's index has the offsets of several events.</summary>
     public static Feature SparseJournalIndex { get; } = new("The journal's sparse index", 8);
 
     /// <summary>Rows of idempotency keys in the order of expiry, and a table file for the keys of a state machine in memory.</summary>
     public static Feature IndexedKeys { get; } = new("Writing each idempotency key once", 8);
-
-    /// <summary>The commands, tables and markers of Kafka's transactions.</summary>
-    public static Feature TopicTransactions { get; } = new("A transaction on topics", 8);
 
     /// <summary>A tombstone does not expire while it is the last record of its partition.</summary>
     public static Feature KeptLastRecord { get; } = new("Keeping a partition's last record", 8);
@@ -103,14 +92,8 @@ internal sealed record Feature(string Name, int Level)
     /// <summary>A topic with records can become compacted, so the compactor also reads compressed and keyless records.</summary>
     public static Feature LateCompaction { get; } = new("Enabling compaction for a topic that has records", 9);
 
-    /// <summary>Members move between folders, under names that the previous release does not find there.</summary>
-    public static Feature MovingMembers { get; } = new("Moving members with follow-cluster", 9);
-
     /// <summary>A region's plan records the nodes that depart or are lost, and a replica move follows a node to its new address.</summary>
     public static Feature DepartingNodes { get; } = new("Moving the replicas of a departing node", 9);
-
-    /// <summary>The leader, an actor's followers and a query's replica reject a marked request if they lack a filled property.</summary>
-    public static Feature StrictRequests { get; } = new("Rejecting a request for an unknown property", 9);
 
     /// <summary>The time of a shard's state machine decides about its splits and merges, and a single busy slice causes no split.</summary>
     public static Feature SplitsByBusyTime { get; } = new("Splitting a shard whose state machine is the limit", 9);
@@ -121,9 +104,6 @@ internal sealed record Feature(string Name, int Level)
     /// <summary>A recovery or a promotion records the terms of the log that it keeps, so that other logs can be compared with it.</summary>
     public static Feature ComparableForks { get; } = new("Recording the terms of a fork", 9);
 
-    /// <summary>A region's plan records the nodes that keep a superseded replica of a group, and moves that group elsewhere.</summary>
-    public static Feature KeptReplicas { get; } = new("Recording a superseded replica in a region's plan", 9);
-
     /// <summary><c>Persist</c> without events succeeds in a shard that replicates commands.</summary>
     public static Feature EmptyDecisions { get; } = new("Persisting no events", 9);
 
@@ -132,12 +112,6 @@ internal sealed record Feature(string Name, int Level)
 
     /// <summary>A former event is upcast although the handler of a base type would take it.</summary>
     public static Feature UpcastInFamily { get; } = new("Upcasting an event that the handler of its base type takes", 9);
-
-    /// <summary>An aggregate's timer or effect result whose handler throws is retried, and then waits for an operator.</summary>
-    public static Feature SetAsideWork { get; } = new("Retrying and setting aside failed timers and effect results", 9);
-
-    /// <summary>The hash of an aggregate's events, and the command and the event that rebuild its state.</summary>
-    public static Feature Rebuilds { get; } = new("Rebuilding a state from its events", 9);
 
     /// <summary>An aggregate's command with a version or metadata, and the cause of a failure in sessions and keys.</summary>
     public static Feature TypedCalls { get; } = new("A typed call, or a transaction with metadata,", 9);

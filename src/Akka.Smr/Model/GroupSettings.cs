@@ -342,7 +342,7 @@ public sealed record GroupSettings
 
     /// <summary>
     /// If true, a replica that lacks a property which this node's request fills rejects it as <see cref="SmrRejection.NotYetHandled"/>,
-    /// instead of ignoring the value. It applies to JSON, from feature level 9 on. A node that hosts the group or region always does so.
+    /// instead of ignoring the value. It applies to JSON. A node that hosts the group or region always does so.
     /// </summary>
     internal bool StrictRequests { get; init; } = true;
 

@@ -153,7 +153,7 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
     /// <summary>Runs a query, or looks up an idempotency key.</summary>
     public Outcome Query(ReadOnlyMemory<byte> payload, RequestMark mark = default) => KeyedPayload.TryDecodeLookup(payload.Span) is { } key
         ? Keys.LookUp(key, Position)
-        : versions.Current.Commands.Query(payload, Position, mark: Level.Has(Feature.StrictRequests) ? mark : default);
+        : versions.Current.Commands.Query(payload, Position, mark: mark);
 
     private Outcome Dispatch(Entry entry, object? read)
     {

@@ -266,8 +266,3 @@ internal sealed record PlatformChecked : ILocalMessage;
 /// <summary>From the state machine: a state or message loses content in serialization.</summary>
 /// <param name="Report">The member, the consequence and the remedy.</param>
 internal sealed record SerializationLossFound(string Report) : ILocalMessage;
-
-/// <summary>From the state machine: progress of the restore from a backup.</summary>
-/// <param name="ReceivedBytes">The number of bytes received.</param>
-/// <param name="Fault">The reason why the last backup was rejected; null if none was.</param>
-internal sealed record BackupAwaited(long ReceivedBytes, string? Fault) : ILocalMessage;

@@ -17,7 +17,7 @@ namespace Akka.Smr.StateMachines;
 /// I/O, threads or the current culture, and its replies must not depend on the order of a <c>Dictionary</c> or <c>HashSet</c>. Ordinary
 /// actor features, such as the sender, actor timers and children, are disabled and throw an exception that names the alternative. Messages
 /// sent directly to the actor are never applied. Replies are hashed to detect diverging replicas, so their serializer must write equal
-/// objects as equal bytes. Below feature level 8, a reply must not contain an unordered collection.
+/// objects as equal bytes.
 /// </remarks>
 public abstract class StateMachineBase : ActorBase
 {

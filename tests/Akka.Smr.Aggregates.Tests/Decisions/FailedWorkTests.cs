@@ -185,7 +185,7 @@ public sealed class FailedWorkTests
     public void Failed_timer_is_set_aside_after_its_retries_or_if_stuck_within_a_limit(int earlier, int count, bool isStuck, string words)
     {
         var command = new Protocol.Serialization.FailedWorkCodec { Id = "a", Key = "t", Attempts = earlier }.Write();
-        var attempt = new FailedAttempt(command, "", 0, 0) { MayKeep = true, IsStuck = isStuck, SetAside = new SetAsideCounts(count, 0) };
+        var attempt = new FailedAttempt(command, "", 0, 0) { IsStuck = isStuck, SetAside = new SetAsideCounts(count, 0) };
 
         var kept = new FailedWorkKeeper().Keep(new AggregateTimer("a", new Due(false), "t", IsPeriodic: false), attempt)!;
 

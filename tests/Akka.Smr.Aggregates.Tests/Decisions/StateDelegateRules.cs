@@ -33,6 +33,9 @@ public sealed class StateDelegateRules(OneSystem one)
     public void Handler_behind_a_lazy_value_changes_the_state() => AssertAddsUp<Deferring>();
 
     [Fact]
+    public void Comparer_that_the_constructor_creates_changes_the_state() => AssertAddsUp<Comparing>();
+
+    [Fact]
     public void Lazy_list_is_not_shared_between_aggregates() => AssertAddsUp<WithLazyList>();
 
     [Fact]
@@ -53,24 +56,9 @@ public sealed class StateDelegateRules(OneSystem one)
     }
 
     [Fact]
-    public void Change_that_level_7_would_lose_is_refused_until_the_level_rises()
+    public void Harmless_closure_and_lazy_value_work()
     {
-        LoggedShard[] shards =
-            [Start<Registering>(7), Start<WithOuterState>(7), Start<WithInnerState>(7), Start<Deferring>(7), Start<Comparing>(7)];
-        foreach (var shard in shards)
-        {
-            Assert.Contains("needs feature level 8", Refusal(shard, 1), StringComparison.Ordinal);
-            Raise(shard);
-            Assert.Equal(1, shard.Apply(shard.Decide("a", new Credit(1))));
-        }
-    }
-
-    [Theory]
-    [InlineData(7)]
-    [InlineData(8)]
-    public void Harmless_closure_and_lazy_value_work_at_every_level(int level)
-    {
-        var (leader, follower) = (Start<Harmless>(level), Start<Harmless>(level));
+        var (leader, follower) = (Start<Harmless>(level: 9), Start<Harmless>(level: 9));
 
         Assert.Equal([1, 3, 6], Enumerable.Range(1, 3).Select(amount => Replicate(leader, follower, "a", amount)).ToList());
     }

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Text;
 using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
@@ -62,7 +63,7 @@ public sealed class RestoringTests : MachineTest
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Unusable_backup_is_reported_and_the_restore_can_be_retried(bool isDamaged)
+    public void Unusable_backup_fails_and_a_later_one_is_restored(bool isDamaged)
     {
         Run(StartLedger(), 3);
         var backup = Backup(EntryId.Zero, []);
@@ -70,11 +71,9 @@ public sealed class RestoringTests : MachineTest
         unfit[^40] ^= isDamaged ? (byte)1 : (byte)0;
 
         var restored = AwaitBackup(StartLedger(), Script.Last);
-        restored.Tell(new ApplyEntries(new[] { Part(unfit, 0, isDamaged ? 0 : 4, isLast: true) }, WantReplies: false));
-        var awaited = restored.Probe.ExpectMsg<BackupAwaited>();
-        Assert.Equal(0, awaited.ReceivedBytes);
-        Assert.Contains(isDamaged ? "is corrupt" : "4 is to be restored", awaited.Fault, StringComparison.Ordinal);
-        restored.Probe.ExpectMsg<EntriesApplied>();
+        restored.Tell(new ApplyEntries(new[] { Part(unfit, 0, isDamaged ? 0 : 4, isLast: true) }, WantReplies: true));
+        var fault = Encoding.UTF8.GetString(restored.Probe.ExpectMsg<EntriesApplied>().Outcomes.Span[0].Payload.Span);
+        Assert.Contains(isDamaged ? "is corrupt" : "4 is to be restored", fault, StringComparison.Ordinal);
 
         Restore(restored, backup, at: 0);
         Assert.Equal(new Sum(3), restored.Value(new Get("key-02")));
@@ -116,7 +115,6 @@ public sealed class RestoringTests : MachineTest
     {
         var founding = new EntryId(new LogIndex(RestoreIndexGap.StartIndexAfter(last)), new Term(1));
         replica.Tell(new RestoreSnapshot(MetaOf(founding), replica.Self));
-        Assert.Equal(new BackupAwaited(0, null), replica.Probe.ExpectMsg<BackupAwaited>());
         Assert.True(replica.Probe.ExpectMsg<MachineStarted>().AwaitsBackup);
         replica.Probe.ExpectMsg<EntriesApplied>();
         _next = founding.Index.Next;
@@ -130,7 +128,6 @@ public sealed class RestoringTests : MachineTest
         var first = Part(backup[..half], 0, at, isLast: false);
         var again = Part(backup[..half], 0, at, isLast: false);
         replica.Tell(new ApplyEntries(new[] { first, again }, WantReplies: false));
-        Assert.Equal(new BackupAwaited(half, null), replica.Probe.ExpectMsg<BackupAwaited>());
         replica.Probe.ExpectMsg<EntriesApplied>();
 
         replica.Tell(new ApplyEntries(new[] { Part(backup[half..], half, at, isLast: true) }, WantReplies: false));

@@ -123,7 +123,7 @@ public sealed class DebugAndReleaseTests : ActorSystemTest
         return new AssemblyLoadContext($"{level}").LoadFromStream(image);
     }
 
-    private StateHashes Hashes(object state) => HasherOf(state).Of(state, hasEarlierReplicas: true);
+    private StateHashes Hashes(object state) => HasherOf(state).WithSample(HasherOf(state).Of(state), state);
 
     private StateHasher HasherOf(object state) => new(state.GetType(), Sys.Serialization, new LossPolicy());
 }

@@ -283,10 +283,10 @@ public sealed class StateOutlineTests : OutlineSamples
     }
 
     [Fact]
-    public void Decision_has_the_hashes_of_the_previous_version_only_while_a_replica_may_need_them()
+    public void Decision_with_only_the_hashes_of_version_1_1_is_still_checked()
     {
         var (hasher, state) = (HasherOf<Line>(), new Line(1, 2, 9));
-        var earlier = hasher.Of(state, hasEarlierReplicas: true) with { Full = default, Outline = default };
+        var earlier = hasher.WithSample(default, state);
 
         Assert.Equal(default, hasher.Of(state).Sample);
         Assert.False(hasher.Differs(earlier, state, out _));
@@ -306,7 +306,7 @@ public sealed class StateOutlineTests : OutlineSamples
     private bool Differ<TOld, TNew>(TOld before, TNew after)
     {
         var (old, changed) = (HasherOf<TOld>(), HasherOf<TNew>());
-        var differs = changed.Differs(old.Of(before, hasEarlierReplicas: true), after, out _);
+        var differs = changed.Differs(old.WithSample(old.Of(before), before), after, out _);
         Assert.Equal(differs, old.Differs(changed.Of(after), before, out _));
         return differs;
     }

@@ -94,7 +94,7 @@ public sealed class DiscardRuleTests
     {
         var log = new LocalLog(Earlier, Id(index, term));
         var (presumes, rejoined) = (new Consent { AcceptsPresumption = true }, new Consent { DiscardEpoch = Successor.Epoch });
-        var ancestry = EarlierForks.OfGap(Gap);
+        var ancestry = new LogAncestry(LogLineage.Unknown, [new Fork(default, Gap)]) { Events = EventCoverage.Complete };
 
         Assert.Equal(isDropped, DiscardRule.Decide(log, Successor, ancestry, presumes).Discards);
         Assert.False(DiscardRule.Decide(log, Successor, ancestry, rejoined with { DiscardEpoch = 29_000 }).Discards);

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Messages;
 using Akka.Smr.StateMachines;
@@ -52,6 +53,19 @@ public sealed class LeaderLevelTests : PeeredTest
 
         var next = N3.FishBody<AppendEntries>(static append => !append.Entries.IsEmpty && append.Entries.Span[0].Index.Value == 4);
         Assert.Equal(EntryKind.FeatureLevel, Assert.Single(next.Entries.ToArray()).Kind);
+    }
+
+    [Fact]
+    public void Leader_stops_with_the_remedy_if_its_log_lacks_the_end_of_a_restore()
+    {
+        ExpectError("start them with the same restore-from");
+        FoundedAt = IdOf(RestoreIndexGap.StartIndexAfter(5), 1);
+        N2.Skip<AppendResponse>();
+        var (replica, first) = StartLeader();
+
+        N2.Acknowledge(2, first);
+
+        Assert.Equal(ReplicaFault.MachineFailed, AwaitStatus(replica, static status => status.Role == "Stopped").FaultKind);
     }
 
     private static EntryId IdOf(long index, long term) => new(new LogIndex(index), new Term(term));

@@ -31,6 +31,9 @@ public abstract class PeeredTest : ReplicaTest
     /// <summary>The session limits of the bootstrap. Without them, a leader soon logs its own.</summary>
     private protected Raft.Sessions.SessionOptions? InitialSessions { get; set; } = new();
 
+    /// <summary>The position of the bootstrap. Version 1.0.0 has begun the log of a restored group after the indexes of its backup.</summary>
+    private protected EntryId FoundedAt { get; set; }
+
     private protected virtual GroupSettings Settings => WithoutReceipts with
     {
         Members = [new("n1", OwnAddress), new("n2", N2.NodeAddress), new("n3", N3.NodeAddress)],
@@ -59,7 +62,7 @@ public abstract class PeeredTest : ReplicaTest
     {
         var configuration = Raft.Membership.Configuration.Create(
             [replica with { Role = MemberRole.Voter }, N2.Member, N3.Member], sessions: InitialSessions);
-        return SnapshotMeta.Founding(group ?? GroupId, configuration);
+        return new SnapshotMeta(group ?? GroupId, FoundedAt, configuration, LogIndex.Zero, 0, default, 0, 0);
     }
 
     /// <summary>Starts the replica and completes its bootstrap from n2. The replica has no leader yet.</summary>

@@ -91,9 +91,8 @@ public sealed class PayloadBytesTests() : ActorSystemTest(RuleSamples.Config)
         var api = new StateMachineApi(machine);
         var runner = new EntryRunner(versions, Group.Sessions) { ApplyBackupPart = static _ => throw new NotSupportedException() };
         versions.Current.Definition.Runner = runner;
-        Record("decided without comparers", one => EntityMessages.EncodeDecided(Sys.Serialization, api, one));
         runner.Level.Restore(Feature.StrictFormats.Level);
-        Record("decided", one => EntityMessages.EncodeDecided(Sys.Serialization, api, one));
+        Record("decided", one => EntityMessages.EncodeDecided(Sys.Serialization, one));
         Record("local reply", one => EntityMessages.EncodeReply(Sys.Serialization, api, one));
         foreach (var format in new[] { PayloadFormatVersion.First, PayloadFormatVersion.Fourth })
         {

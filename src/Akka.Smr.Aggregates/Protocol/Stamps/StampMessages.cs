@@ -1,6 +1,5 @@
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol.Transactions;
-using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Protocol.Stamps;
 
@@ -39,10 +38,7 @@ internal sealed record GetStamp(int Slice, IReadOnlyList<string> Regions) : IReg
 /// True if some shard has reached the stamp, so that it is valid even after this leader's time. The replicas pin such a stamp even if it is
 /// closed already.
 /// </param>
-internal sealed record CloseStamp(int Slice, long Stamp, bool IsIssued) : IRegionMessage, IVersionedCommand
-{
-    Feature? IVersionedCommand.RequiredFeature => Feature.StampedDecisions;
-}
+internal sealed record CloseStamp(int Slice, long Stamp, bool IsIssued) : IRegionMessage;
 
 /// <summary>A shard's clock.</summary>
 /// <param name="Status"><see cref="StampStatus.Open"/> if some changes have no stamp yet.</param>

@@ -43,12 +43,9 @@ internal abstract record TransactionMessage(string Id) : IEntityMessage
 
 /// <summary>A message with steps, which the aggregates' handlers run.</summary>
 /// <param name="Participants">The steps by aggregate. The message addresses the last one.</param>
-internal abstract record StepsMessage(IReadOnlyList<Participant> Participants)
-    : TransactionMessage(Participants[^1].Id), IReserveUser, IVersionedCommand
+internal abstract record StepsMessage(IReadOnlyList<Participant> Participants) : TransactionMessage(Participants[^1].Id), IReserveUser
 {
     bool IReserveUser.MayUseReserve => false;
-
-    Feature? IVersionedCommand.RequiredFeature => Metadata is null ? null : Feature.TypedCalls;
 
     /// <inheritdoc cref="Participant.Metadata" />
     public IReadOnlyDictionary<string, string>? Metadata => Participants[0].Metadata;

@@ -5,9 +5,9 @@ using Akka.Smr.StateMachines.Decisions;
 namespace Akka.Smr.Aggregates.Shards.Stamps;
 
 /// <summary>
-/// Adds stamps to a shard's decider. A leader that keeps past states stamps every decision that changes something, once the shard's
-/// feature level allows that. The stamps of changes increase along the log, and that of a transaction's entry is the transaction
-/// protocol's own. A decision without a change closes its stamp, and pins it on every replica.
+/// Adds stamps to a shard's decider. A leader that keeps past states stamps every decision that changes something. The stamps of changes
+/// increase along the log, and that of a transaction's entry is the transaction protocol's own. A decision without a change closes its
+/// stamp, and pins it on every replica.
 /// </summary>
 internal sealed class StampDecider(ICommandDecider inner, ShardContext shard) : ICommandDecider
 {
@@ -45,7 +45,7 @@ internal sealed class StampDecider(ICommandDecider inner, ShardContext shard) : 
             return Close(close);
         var issued = Clock.LastIssued;
         var draft = inner.Decide(command, prepared, started, out refusal);
-        if (_past.Records is null || draft is not { Change.Length: > 0 } || !shard.Api.Has(Feature.StampedDecisions))
+        if (_past.Records is null || draft is not { Change.Length: > 0 })
             return draft;
         return WithStamp(draft, Clock.LastIssued != issued ? Clock.LastIssued : Clock.Issue(seen: 0, shard.Apply.UtcNow.UtcTicks));
     }

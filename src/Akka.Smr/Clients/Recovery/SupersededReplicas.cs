@@ -61,11 +61,8 @@ internal sealed class SupersededReplicas(SmrClient client, CancellationToken can
             throw Rejected(SmrRejection.Unavailable, address, $"it is still reading its storage. Call again. {own.Fault}");
         if (own.Stage is not (SurvivorStage.Unusable or SurvivorStage.Running) && !own.Fence.IsSuperseded)
             throw NotSuperseded(own, address);
-        if (own.SupportedLevel < Feature.ComparableForks.Level)
-        {
-            var needed = FeatureLevels.ReleaseOf(Feature.ComparableForks.Level);
-            throw Rejected(SmrRejection.InvalidChange, address, $"its node runs a version before {needed}. Upgrade that node first.");
-        }
+        if (own.IsOutdated)
+            throw Rejected(SmrRejection.InvalidChange, address, FeatureLevels.DescribeOutdated("its node"));
     }
 
     private async Task<SurvivorReport> FindLeader(SurvivorReport own, string address)

@@ -10,10 +10,6 @@ namespace Akka.Smr.Protocol.Discarding;
 /// </summary>
 internal static class EarlierForks
 {
-    /// <summary>Returns the ancestry that consists of a replica's last gap; null if it has not read that yet.</summary>
-    public static LogAncestry? OfGap(RestoreIndexGap gap) =>
-        gap == default ? null : new LogAncestry(LogLineage.Unknown, [new Fork(default, gap)]) { Events = EventCoverage.Complete };
-
     /// <summary>Compares a log with the fork that has ended its epoch.</summary>
     public static LogRelation Compare(EntryId last, RestoreIndexGap gap) =>
         last.Index.Value <= gap.After && last.Term.Value <= gap.AfterTerm ? LogRelation.PresumedPrefix : LogRelation.Diverged;

@@ -222,7 +222,6 @@ internal sealed class EffectExecutor : TimerActor
     /// </summary>
     private byte[]? TryEncodeAsCommand(EffectGivenUp givenUp)
     {
-        using var rules = PayloadSession.Enter(RulesFor.CheckingAt(Feature.DomainValues.Level - 1));
         try
         {
             var command = Encode(givenUp);

@@ -73,8 +73,7 @@ internal sealed class MachineReports(ReplicaIncarnation incarnation, ReplicaComp
         components.Requests.Switch.CanDecide = started.CanDecide;
         components.External?.Machine = started;
         incarnation.Forks = started.Forks;
-        if (!started.AwaitsBackup)
-            components.Restoring.Finish();
+        components.Restoring.OnMachineStarted(started);
         components.Feed.OnMachineStarted(started);
         components.Tables.OnMachineStarted(started);
         components.Versions.OnVersionReport(started);

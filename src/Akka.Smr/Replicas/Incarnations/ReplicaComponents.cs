@@ -67,7 +67,7 @@ internal sealed class ReplicaComponents
         var stuckHandlers = new StuckHandlerMonitor(incarnation, Machine, Requests.Switch);
         ScheduledWork = new ScheduledWorkDriver(incarnation, Machine, Requests.Switch, Versions);
         host.Health.MissingEvents = 0;
-        Restoring = new RestoreDriver(incarnation, Machine);
+        Restoring = new LoggedRestoreMonitor(incarnation);
         Feed = new ReplicaFeed(incarnation, $"{ChildNames.Feed}-{number}", Machine, Requests, Snapshots);
         Tables = new ReplicaTables(incarnation, $"{ChildNames.Tables}-{number}", Machine, store, Feed, Snapshots);
         ReceiptWriter = new ReceiptWriter(incarnation, Requests.Queries);
@@ -166,7 +166,7 @@ internal sealed class ReplicaComponents
 
     public ScheduledWorkDriver ScheduledWork { get; }
 
-    public RestoreDriver Restoring { get; }
+    public LoggedRestoreMonitor Restoring { get; }
 
     public ReplicaFeed Feed { get; }
 

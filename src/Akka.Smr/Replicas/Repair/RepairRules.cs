@@ -98,11 +98,9 @@ internal sealed class RepairRules(Salvage found, Member own, bool isStandby)
     {
         if (found.Group is { } group && group != source.Group)
         {
-            var isComparable = source.SupportedLevel >= Feature.ComparableForks.Level;
-            var ancestry = isComparable ? source.Ancestry : EarlierForks.OfGap(source.Gap);
             var consent = Consent with { IsMember = isMember, IsNamed = GivenUpFor == source.Group };
             var call = isStandby ? "SiteClient.Rejoin" : $"SmrClient.DiscardSupersededReplica with {MemberNames.AddressOf(own)}";
-            return DiscardRule.Decide(new LocalLog(group, Last: null), source.Group, ancestry, consent).Discards
+            return DiscardRule.Decide(new LocalLog(group, Last: null), source.Group, source.Ancestry, consent).Discards
                 ? null
                 : $"The group continues as {source.Group} without this replica, which may have commands that it lacks. Copy its storage if "
                     + $"you need them. Then call {call}.";

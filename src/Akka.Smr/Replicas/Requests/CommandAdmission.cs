@@ -48,9 +48,6 @@ internal sealed class CommandAdmission
 
     public SupportSurvey Survey { get; }
 
-    // The leader's log may have the entry that raises the level before the state machine has applied it.
-    private bool EnforcesMarks => Math.Max(_requests.Levels.Level, _incarnation.Core.VersionSeen) >= Feature.StrictRequests.Level;
-
     /// <summary>Sets the reader of the state machine's active version, once the state machine has started.</summary>
     public void SetReader(CommandReader? reader)
     {
@@ -177,7 +174,6 @@ internal sealed class CommandAdmission
     private void AdmitCandidates()
     {
         var toDecide = _requests.Decisions.IsActive ? new List<(Proposal, object?)>(_candidates.Count) : null;
-        var enforcesMarks = EnforcesMarks;
         _proposals.Clear();
         _marks.Clear();
         foreach (var candidate in _candidates)
@@ -188,7 +184,7 @@ internal sealed class CommandAdmission
                 continue;
             }
 
-            if ((candidate.Objection ?? (enforcesMarks ? candidate.Loss : null) ?? Survey.ObjectionTo(candidate)) is { } objection)
+            if ((candidate.Objection ?? candidate.Loss ?? Survey.ObjectionTo(candidate)) is { } objection)
             {
                 var (advice, code) = candidate.IsTypeForbidden ? ("", ReasonCode.Other) : (UpgradeAdvice, ReasonCode.UnsupportedByMember);
                 _requests.Decline(candidate.Proposal, objection + advice, code);
@@ -215,8 +211,7 @@ internal sealed class CommandAdmission
             }
 
             candidate.Signature?.IsAdmitted = true;
-            if (enforcesMarks)
-                candidate.NewProperties?.ForEach(static property => property.IsAdmitted = true);
+            candidate.NewProperties?.ForEach(static property => property.IsAdmitted = true);
             if (candidate.Signature is { Variant: not 0 })
                 _values.Add(MessageOf(candidate.Command!, CommandKinds.BodyOf(candidate.Proposal)!.Value).Payload.Span);
             var kind = CommandKinds.StrictOf(CommandKinds.Vetted(candidate.Proposal.Kind), _incarnation);
@@ -227,8 +222,7 @@ internal sealed class CommandAdmission
                 continue;
             }
 
-            // A command is read again if its entry may have a higher level than the one at which it was read.
-            if (candidate.Command is { } command && !(candidate.ReadWithout is { } lacked && _requests.Levels.MayReach(lacked)))
+            if (candidate.Command is { } command)
                 _decodedCommands.Propose(proposal.Waiter, command);
             _proposals.Add(proposal);
         }
@@ -252,18 +246,7 @@ internal sealed class CommandAdmission
 
     private CommandCandidate Read(in Proposal proposal, RequestMark mark, CommandReader reader)
     {
-        var candidate = ReadAt(_requests.Levels.Level, proposal, mark, reader);
-        return candidate is { Objection: not null, ReadWithout: not null }
-            && ReadAt(Feature.DomainValues.Level, proposal, mark, reader) is { Command: not null } readable
-                ? readable with { NeedsDomainValues = true }
-                : candidate;
-    }
-
-    private CommandCandidate ReadAt(int level, in Proposal proposal, RequestMark mark, CommandReader reader)
-    {
-        var marked = !mark.IsNone && _requests.Levels.MayReach(Feature.StrictRequests) ? new MarkedRead(mark) : null;
-        using var rules = PayloadSession.Enter(RulesFor.AtLevel(level));
-        using var checking = PayloadSession.Enter(RulesFor.CheckingAt(level));
+        var marked = mark.IsNone ? null : new MarkedRead(mark);
         using var reading = PayloadSession.Enter(RulesFor.ReadingMarked(marked));
 
         // An oversized command is refused, so there is no need to deserialize it.
@@ -310,7 +293,6 @@ internal sealed class CommandAdmission
     private bool CheckCandidates()
     {
         var isReady = true;
-        var enforcesMarks = EnforcesMarks;
         Survey.BeginPass();
         foreach (var candidate in _candidates)
         {
@@ -321,7 +303,7 @@ internal sealed class CommandAdmission
             if (candidate.RequiredFeature is { } feature && _requests.Levels.ObjectionTo(feature) is not null)
                 isReady &= !_requests.Levels.IsUndetermined(feature);
             else
-                isReady &= Survey.Check(candidate, Reader!.Kept, enforcesMarks);
+                isReady &= Survey.Check(candidate, Reader!.Kept);
         }
 
         Survey.EndPass();

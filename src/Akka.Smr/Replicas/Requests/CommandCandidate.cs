@@ -1,4 +1,3 @@
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft;
 using Akka.Smr.StateMachines;
 
@@ -19,17 +18,6 @@ internal readonly record struct CommandCandidate(
     bool IsOutOfMemory = false,
     bool IsTypeForbidden = false)
 {
-    /// <summary>The first feature that changes how a command is read, and that the rules of this one have lacked; null if none.</summary>
-    public Feature? ReadWithout { get; } = PayloadSession.Rules switch
-    {
-        { PrecedesCommonTypes: true } => Feature.CommonTypes,
-        { PrecedesDomainValues: true } => Feature.DomainValues,
-        _ => null,
-    };
-
-    /// <summary>True if the command is readable only with <see cref="Feature.DomainValues"/>.</summary>
-    public bool NeedsDomainValues { get; init; }
-
     /// <summary>Describes a property in the command's mark that this replica lacks; null if there is none.</summary>
     public string? Loss { get; init; }
 
@@ -37,8 +25,5 @@ internal readonly record struct CommandCandidate(
     public List<CommandSignature>? NewProperties { get; init; }
 
     /// <summary>The feature that the command needs and that the group may lack; null if there is none.</summary>
-    public Feature? RequiredFeature => NeedsDomainValues ? Feature.DomainValues
-        : Command is not null && ReadWithout == Feature.CommonTypes && UserPayload.NeedsCommonTypes(Proposal.Payload.Span)
-            ? Feature.CommonTypes
-        : (Command as IVersionedCommand)?.RequiredFeature;
+    public Feature? RequiredFeature => (Command as IVersionedCommand)?.RequiredFeature;
 }

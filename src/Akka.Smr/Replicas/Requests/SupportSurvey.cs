@@ -85,13 +85,12 @@ internal sealed class SupportSurvey(IReplicaIncarnation incarnation, VersionNego
     /// <summary>Checks a pending command, and asks the members if that is due. Returns false if the command must wait.</summary>
     /// <param name="candidate">The command, which has a signature.</param>
     /// <param name="kept">Describes the properties that the state keeps.</param>
-    /// <param name="isStrict">True if the members are also asked about the properties that the command fills.</param>
-    public bool Check(in CommandCandidate candidate, KeptMembers kept, bool isStrict)
+    public bool Check(in CommandCandidate candidate, KeptMembers kept)
     {
         var signature = candidate.Signature!;
         var toAsk = 0U;
         var isReady = CheckOnce(signature, ref toAsk);
-        var properties = isStrict && signature.Objection is null ? candidate.NewProperties : null;
+        var properties = signature.Objection is null ? candidate.NewProperties : null;
         for (var i = 0; i < properties?.Count; i++)
             isReady &= CheckOnce(properties![i], ref toAsk);
         if (toAsk == 0)

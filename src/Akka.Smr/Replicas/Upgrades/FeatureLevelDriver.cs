@@ -93,9 +93,6 @@ internal sealed class FeatureLevelDriver(IReplicaIncarnation incarnation, Func<b
     public bool IsUndetermined(Feature feature) => _level < feature.Level
         && (_readySince is not { } since || ExpectedLevel >= feature.Level || MayRiseSoon(feature.Level, since));
 
-    /// <summary>On the leader, returns false if an entry that it logs now is certainly applied without the feature.</summary>
-    public bool MayReach(Feature feature) => _level >= feature.Level || IsUndetermined(feature);
-
     /// <summary>On the leader, returns the reason why the group cannot use a feature, with the remedy; null if it can.</summary>
     public string? ObjectionTo(Feature feature) => _level >= feature.Level
         ? null

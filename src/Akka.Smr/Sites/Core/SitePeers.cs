@@ -41,9 +41,9 @@ internal sealed class SitePeers(SiteSettings settings, string ownAddress)
 
     public SiteHello? LastHelloOf(string address) => _heard.GetValueOrDefault(address).Hello;
 
-    /// <summary>Returns true if a node of this site can store waivers, and has last announced a lower number.</summary>
-    public bool LacksWaivers(string address, long number) => LastHelloOf(address) is { } last && last.Site == settings.Name
-        && last.WaiversNumber < number && (last.SupportedLevel ?? last.EntryVersion) >= Feature.ComparableForks.Level;
+    /// <summary>Returns true if a node of this site has last announced a lower number of waivers.</summary>
+    public bool LacksWaivers(string address, long number) =>
+        LastHelloOf(address) is { } last && last.Site == settings.Name && last.WaiversNumber < number;
 
     /// <summary>Remembers a hello. Returns false if its sender is not listed, and too many such nodes are known.</summary>
     public bool Record(string address, SiteHello hello, TimeSpan now)

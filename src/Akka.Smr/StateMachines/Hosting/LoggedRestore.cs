@@ -23,7 +23,6 @@ internal sealed class LoggedRestore(MachineContext context, BackupRunner runner,
             ? new MachineMode.AwaitingBackup(new MemoryStream())
             : new MachineMode.Running();
         _agreedSessions = initialSnapshot.Configuration.Sessions;
-        ReportBackupProgress(fault: null);
     }
 
     public Outcome ApplyPart(Entry entry)
@@ -41,10 +40,7 @@ internal sealed class LoggedRestore(MachineContext context, BackupRunner runner,
             return emptyOutcome;
         backup.Write(part.Bytes.Span);
         if (!part.IsLast)
-        {
-            ReportBackupProgress(fault: null);
             return emptyOutcome;
-        }
 
         try
         {
@@ -55,15 +51,8 @@ internal sealed class LoggedRestore(MachineContext context, BackupRunner runner,
         {
             // All replicas reach the same result and start over.
             backup.SetLength(0);
-            ReportBackupProgress(invalid.Message);
             return CommandRunner.TextOutcome(ReplyKind.Failed, entry.Id, invalid.Message);
         }
-    }
-
-    private void ReportBackupProgress(string? fault)
-    {
-        if (context.Mode is MachineMode.AwaitingBackup awaiting)
-            context.Report(new BackupAwaited(awaiting.Received.Length, fault));
     }
 
     private void Restore(Backup backup, long at, Entry entry)

@@ -119,7 +119,7 @@ internal sealed class DecisionMaker(PipelineContext context, EntityQueues queues
     {
         command.Failure = head with { Change = context.Runner.Decider.ChangeOfFailure(message) };
         if (!command.IsFromClient)
-            command.Work = new RunningWork(context.Runner.Keeper, message, context.Entries.Level.Has(Feature.SetAsideWork));
+            command.Work = new RunningWork(context.Runner.Keeper, message);
         context.Versions.Current.Definition.Watch.Enter(message, command);
     }
 

@@ -63,8 +63,7 @@ internal sealed class PendingCommand(long number, Proposal proposal, TimeSpan ar
 
     /// <inheritdoc cref="IWorkKeeper.Keep" />
     public KeptWork? Keep(string reason, SetAsideCounts setAside, bool isStuck = false) => Work?.Keeper.Keep(
-        Work.Command,
-        new FailedAttempt(Body, reason, Failure.Seed, Failure.UtcTicks) { MayKeep = Work.MayKeep, IsStuck = isStuck, SetAside = setAside });
+        Work.Command, new FailedAttempt(Body, reason, Failure.Seed, Failure.UtcTicks) { IsStuck = isStuck, SetAside = setAside });
 
     /// <summary>Returns the decision that fails the command, and keeps its work if it has any.</summary>
     public LoggedDecision FailureWith(string reason, KeptWork? kept) => kept is null
@@ -73,7 +72,7 @@ internal sealed class PendingCommand(long number, Proposal proposal, TimeSpan ar
 }
 
 /// <summary>The deserialized command of a timer or an effect, with what any thread needs to keep it after a failure.</summary>
-internal sealed record RunningWork(IWorkKeeper Keeper, object Command, bool MayKeep);
+internal sealed record RunningWork(IWorkKeeper Keeper, object Command);
 
 /// <summary>An asynchronous handler with its deadline.</summary>
 internal sealed record RunningHandler(IAsyncDecision Decision, TimeSpan Deadline, CancellationTokenSource Cancellation)

@@ -24,9 +24,6 @@ internal interface IWorkKeeper
 [ExtensionApi]
 internal sealed record FailedAttempt(ReadOnlyMemory<byte> Command, string Reason, ulong Seed, long UtcTicks)
 {
-    /// <summary>False while the group is below <see cref="Feature.SetAsideWork"/>.</summary>
-    public bool MayKeep { get; init; }
-
     /// <summary>True if the handler has never returned, so that a retry would block another leader.</summary>
     public bool IsStuck { get; init; }
 
