@@ -12,10 +12,7 @@ namespace Akka.Smr.Calls;
 /// Sends commands and queries to the aggregates of a region, and returns their replies with the aggregate's version. Every call ends with
 /// the outcome as far as it is known. Commands to one aggregate keep the order of the calls. Thread-safe.
 /// </summary>
-/// <remarks>
-/// The region must have been started on this node, at least as a proxy. Commands need feature level 9, and a region that replicates
-/// decisions.
-/// </remarks>
+/// <remarks>The region must have been started on this node, at least as a proxy.</remarks>
 public sealed class AggregateClient
 {
     private readonly Smr _smr;

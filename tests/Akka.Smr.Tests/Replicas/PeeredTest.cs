@@ -31,7 +31,7 @@ public abstract class PeeredTest : ReplicaTest
     /// <summary>The session limits of the bootstrap. Without them, a leader soon logs its own.</summary>
     private protected Raft.Sessions.SessionOptions? InitialSessions { get; set; } = new();
 
-    /// <summary>The position of the bootstrap. Version 1.0.0 has begun the log of a restored group after the indexes of its backup.</summary>
+    /// <summary>The position of the bootstrap. Version 1.0.0 began a restored log after the indexes of its backup.</summary>
     private protected EntryId FoundedAt { get; set; }
 
     private protected virtual GroupSettings Settings => WithoutReceipts with
