@@ -18,9 +18,9 @@ public sealed class LevelTests
             var refused = group.Execute(new NewCommand());
             Assert.Equal(SmrOutcome.Rejected, refused.Outcome);
             Assert.Contains(FeatureLevelHold.Path, refused.Detail);
+            AssertIdle(group, height: 3, level: 9);
             Assert.Contains($"{FeatureLevelHold.Path} holds it", group.StatusOf("v0").FormatWarning);
             Assert.Contains("no higher one: v0.", group.StatusOf("v1").FormatWarning);
-            AssertIdle(group, height: 3, level: 9);
 
             // An announcement that reaches all but the next proposer causes no empty block.
             group.Network.Filter = static (from, to, frame) => (from, to) is ("v0", "v3") && frame.Heartbeat is not null ? null : frame;
