@@ -1,4 +1,3 @@
-using Akka.Configuration;
 using Akka.Smr.Coordination.Clients;
 using Akka.Smr.Coordination.Keys;
 using Akka.Smr.Coordination.Model;
@@ -6,8 +5,6 @@ using Akka.Smr.Coordination.Protos;
 using Akka.Smr.Coordination.Store;
 using Akka.Smr.Coordination.Tests.Simulated;
 using Akka.Smr.Coordination.Tests.Store;
-using Akka.Smr.Coordination.Tests.Support;
-using Akka.Smr.TestKit;
 using Google.Protobuf;
 using Xunit;
 using static Akka.Smr.Coordination.Tests.Store.UnreplicatedStore;

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Akka.Actor.Setup;
-using Akka.Configuration;
 using Akka.Serialization;
 using Akka.Smr.TestKit;
 using Akka.Smr.TestKit.Clusters;
