@@ -84,7 +84,8 @@ public sealed class HandlerStyleRules(OneSystem one)
     [InlineData(9, Counts.OnlyFormer)]
     public void Logged_former_event_gives_the_logged_state_whichever_form_the_family_handler_counts(int level, Counts counts)
     {
-        var logged = Deciding(Props.Create(() => new Till(Counts.OnlyFormer)), level: 8).Decide("a", new Pay(5));
+        // A leader of version 1.3.0 has applied the former event as it is.
+        var logged = Deciding(Props.Create(() => new Till(Counts.FormerByItsOwnHandler)), level: 9).Decide("a", new Pay(5));
         var shard = Deciding(Props.Create(() => new Till(counts)), level);
 
         shard.Apply(logged);
@@ -93,12 +94,12 @@ public sealed class HandlerStyleRules(OneSystem one)
     }
 
     [Theory]
-    [InlineData(9, Counts.OnlyCurrent, 5)]
-    [InlineData(8, Counts.OnlyCurrent, 0)]
-    [InlineData(9, Counts.FormerByItsOwnHandler, -5)]
-    public void Leader_upcasts_a_former_event_from_its_level_unless_a_handler_names_the_type(int level, Counts counts, int expected)
+    [InlineData(Counts.OnlyCurrent, 5)]
+    [InlineData(Counts.OnlyFormer, 0)]
+    [InlineData(Counts.FormerByItsOwnHandler, 5)]
+    public void Leader_upcasts_a_former_event_unless_a_handler_names_the_type(Counts counts, int expected)
     {
-        var shard = Deciding(Props.Create(() => new Till(counts)), level);
+        var shard = Deciding(Props.Create(() => new Till(counts)), level: 9);
 
         shard.Apply(shard.Decide("a", new Pay(5)));
 
@@ -202,11 +203,11 @@ public sealed class HandlerStyleRules(OneSystem one)
             Command<Pay>((_, pay) => Persist(new Sold(pay.Amount)));
             Command<CancelPayment>((_, _) => Persist(new Voided()));
             if (counts == Counts.FormerByItsOwnHandler)
-                Event<Sold>(static (sum, sold) => sum - sold.Euros);
+                Event<Sold>(static (sum, sold) => sum + sold.Euros);
             Event<TillEvent>((sum, happened) => happened switch
             {
                 Sold sold when counts == Counts.OnlyFormer => sum + sold.Euros,
-                SoldFor sold when counts != Counts.OnlyFormer => sum + sold.Amount,
+                SoldFor sold when counts == Counts.OnlyCurrent => sum + sold.Amount,
                 Voided => sum - 1,
                 _ => sum,
             });

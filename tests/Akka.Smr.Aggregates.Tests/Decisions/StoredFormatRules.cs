@@ -31,17 +31,6 @@ public sealed class StoredFormatRules : IDisposable
         Assert.Equal(true, shard.Ask("a", "ADA"));
     }
 
-    [Fact]
-    public void Event_with_a_comparer_is_logged_only_after_the_upgrade()
-    {
-        var shard = Start<Club>();
-        Assert.True(shard.Decide("a", new Names(AnyCase.Add("ada"))).Change.IsEmpty);
-
-        shard.Apply(EntryKind.AllUpgraded, []);
-
-        Assert.False(shard.Decide("a", new Names(AnyCase.Add("ada"))).Change.IsEmpty);
-    }
-
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

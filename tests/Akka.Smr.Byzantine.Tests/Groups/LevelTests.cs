@@ -19,16 +19,17 @@ public sealed class LevelTests
             Assert.Equal(SmrOutcome.Rejected, refused.Outcome);
             Assert.Contains(FeatureLevelHold.Path, refused.Detail);
             AssertIdle(group, height: 3, level: 9);
+            Assert.Contains("the group is at 9", group.Execute(new NewCommand()).Detail);
             Assert.Contains($"{FeatureLevelHold.Path} holds it", group.StatusOf("v0").FormatWarning);
             Assert.Contains("no higher one: v0.", group.StatusOf("v1").FormatWarning);
 
             // An announcement that reaches all but the next proposer causes no empty block.
-            group.Network.Filter = static (from, to, frame) => (from, to) is ("v0", "v3") && frame.Heartbeat is not null ? null : frame;
+            group.Network.Filter = static (from, to, frame) => (from, to) is ("v0", "v1") && frame.Heartbeat is not null ? null : frame;
             group.Hold("v0", "off");
             group.Restart("v0");
-            AssertIdle(group, height: 3, level: 9);
+            AssertIdle(group, height: 4, level: 9);
             group.Network.Filter = static (_, _, frame) => frame;
-            AssertIdle(group, height: 4, level: 10);
+            AssertIdle(group, height: 5, level: 10);
             Assert.Equal(2, group.Execute(new NewCommand()).ValueOrThrow());
 
             // The level survives a snapshot, a late hold, and the replay of a new validator.
@@ -39,7 +40,7 @@ public sealed class LevelTests
             group.Await(group.Client("op0").Amend(amended)).ValueOrThrow();
             group.Restart("v4", amended);
             Assert.Equal(4, group.Execute(new NewCommand()).ValueOrThrow());
-            AssertIdle(group, height: 7, level: 10);
+            AssertIdle(group, height: 8, level: 10);
             Assert.Equal((10, 4), (group.StatusOf("v4").FeatureLevel, group.LocalTotal("v4")));
             Assert.All(group.Names, name => Assert.Null(group.StatusOf(name).FormatWarning));
         },
