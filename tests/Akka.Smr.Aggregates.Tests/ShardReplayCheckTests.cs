@@ -20,7 +20,8 @@ public sealed class ShardReplayCheckTests : IDisposable
     [Fact]
     public void Check_of_logged_commands_names_the_command_whose_result_differs()
     {
-        Assert.InRange(ShardReplayCheck.OfRegion(Till.PropsOf([]), RecordedRegion.Backup).DecodedStates, 4, long.MaxValue);
+        // Only the snapshot of shard 1 has states.
+        Assert.Equal(2, ShardReplayCheck.OfRegion(Till.PropsOf([]), RecordedRegion.Backup).DecodedStates);
 
         var differs = Assert.Throws<ReplayException>(() => ShardReplayCheck.OfRegion(Till.PropsOf([], factor: 2), RecordedRegion.Backup));
         Assert.NotNull(differs.Index);
