@@ -23,7 +23,11 @@ public sealed class WireFormatTests : ActorSystemTest
     /// <summary>The fields that earlier versions wrote, and that this version does not read, by manifest.</summary>
     private static readonly Dictionary<string, int[]> UnreadFields = new()
     {
-        ["DE1"] = [12, 13, 14], ["FE1"] = [820], ["FI1"] = [100], ["RR1"] = [100], ["RS1"] = [100, 573, 600],
+        ["DE1"] = [12, 13, 14],
+        ["FE1"] = [820],
+        ["FI1"] = [100],
+        ["RR1"] = [100],
+        ["RS1"] = [100, 573, 600],
     };
 
     private readonly SmrSerializer _serializer;

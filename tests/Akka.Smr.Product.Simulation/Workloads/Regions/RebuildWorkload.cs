@@ -3,7 +3,6 @@ using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Smr.Aggregates;
 using Akka.Smr.Aggregates.History;
-using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Calls;
 using Akka.Smr.Product.Simulation.Oracle;
 using Akka.Smr.Runtime.Dispatchers;
