@@ -1,3 +1,4 @@
+using System.Reflection;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Aggregates.Model;
@@ -170,6 +171,13 @@ public sealed class SettingsTests
     private static string Read(string hocon)
     {
         var settings = RegionSettings.Create("orders", ConfigurationFactory.ParseString(hocon));
-        return $"{settings} {string.Join(", ", settings.Members)}";
+        return $"{Describe(settings)} {Describe(settings.Group)} {string.Join(", ", settings.Members)}";
     }
+
+    /// <summary>A record's own text omits its internal properties.</summary>
+    private static string Describe(object settings) => string.Join(
+        ", ",
+        settings.GetType().GetProperties(BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance)
+            .Where(static property => property.CanWrite)
+            .Select(property => $"{property.Name} = {property.GetValue(settings)}"));
 }
