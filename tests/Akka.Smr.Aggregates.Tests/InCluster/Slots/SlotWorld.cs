@@ -127,6 +127,9 @@ internal sealed class SlotWorld(SimulatedWorld world, int size = 3, bool hasRegi
     {
         var node = world[holder];
         Write(holder);
+
+        // A replica with an unanswered write requests no votes.
+        world.RunFor(TimeSpan.FromMilliseconds(500));
         node.Disk.Stall();
         node.Pause();
         node.Clock.Drift(Stopped);
