@@ -16,7 +16,12 @@ internal static partial class Timestamps
     private const DateTimeStyles Style = DateTimeStyles.AdjustToUniversal | DateTimeStyles.AllowWhiteSpaces;
 
     // The basic format of ISO 8601, which .NET reads only by an exact pattern. A segment's name has no point before the milliseconds.
-    private static readonly string[] BasicFormats = ["yyyyMMdd'T'HHmmss.FFFFFFFK", "yyyyMMdd'T'HHmmssfffK", "yyyyMMdd'T'HHmmK"];
+    private static readonly string[] BasicFormats =
+    [
+        .. from clock in new[] { "HHmmss.FFFFFFF", "HHmmss,FFFFFFF", "HHmmssfff", "HHmm" }
+           from offset in new[] { "K", "zz" }
+           select $"yyyyMMdd'T'{clock}{offset}",
+    ];
 
     private static readonly DateTimeFormatInfo DayFirst = DateTimeFormatInfo.ReadOnly(new() { ShortDatePattern = "dd/MM/yyyy" });
 
