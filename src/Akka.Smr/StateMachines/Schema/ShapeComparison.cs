@@ -112,7 +112,7 @@ internal abstract class ShapeComparison(TypeDescription recorded, TypeDescriber 
             ReportAddedSubtype(before, added);
     }
 
-    // Nodes reject such a request only if its sender is strict, and the check knows neither the senders nor the feature level.
+    // Nodes reject such a request only if its sender is strict, and the check does not know the senders.
     private void ReportIgnoredMembers(TypeShape before, TypeShape now)
     {
         var timers = code.Versions[0].IsHosted
@@ -124,9 +124,9 @@ internal abstract class ShapeComparison(TypeDescription recorded, TypeDescriber 
             Report(
                 before, $"{name} in requests",
                 $"{before.Name} has the new member {name}. During the deployment, a request that fills it is rejected as NotYetHandled. "
-                + "That is safe, so accept this change unless a node that has only a proxy has strict-requests = off, or a feature level "
-                + "below 9 is held. In those cases the previous code would ignore the value, so accept it only if callers fill the member "
-                + $"after the deployment, or if no result depends on it.{timers}");
+                + "That is safe, so accept this change unless a node that has only a proxy has strict-requests = off. In that case "
+                + "the previous code would ignore the value, so accept it only if callers fill the member after the deployment, or if no "
+                + $"result depends on it.{timers}");
         }
     }
 
