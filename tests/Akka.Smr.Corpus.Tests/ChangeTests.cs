@@ -46,6 +46,13 @@ public sealed class ChangeTests
         });
 
     [Fact]
+    public void Member_that_Hyperion_would_misread_stops_the_upgraded_node_without_recorded_types() => Assert.All(
+        Rollout.Run([SerializerChanges.RenameInHyperionCommand], hasSnapshot: false),
+        static one => Assert.True(
+            one.Verdict == ChangeVerdict.Stops && one.Finding.Contains("as (Fees, Sum), but reads it as", StringComparison.Ordinal),
+            $"{one.Name}: {one.Verdict}. {one.Finding}"));
+
+    [Fact]
     public void Reply_that_differs_from_the_plain_functions_is_found_wrong() => Assert.Equal(
         [ChangeVerdict.Wrong, ChangeVerdict.Wrong],
         Results.Value.Where(static one => one.Change.Name == Unreliable.Name).Select(static one => one.Verdict));

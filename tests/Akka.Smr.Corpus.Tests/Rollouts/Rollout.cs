@@ -28,21 +28,24 @@ public sealed class Rollout
     }
 
     /// <summary>Runs changes through an orderly and an unclean restart, with commands and a leader of each build.</summary>
-    public static IReadOnlyList<Deployed> Run(IEnumerable<Change> changes)
+    /// <param name="changes">The changes.</param>
+    /// <param name="hasSnapshot">False if the first upgraded node has only a log, and so no description of the earlier types.</param>
+    public static IReadOnlyList<Deployed> Run(IEnumerable<Change> changes, bool hasSnapshot = true)
     {
         var deployed = changes.SelectMany(static one => new Deployed[] { new(one, isActor: false), new(one, isActor: true) })
             .Where(static one => one.Expected is not null).ToList();
-        SimulatedWorld.Run(1, world => new Rollout(world, deployed).Play());
+        SimulatedWorld.Run(1, world => new Rollout(world, deployed).Play(hasSnapshot));
         return deployed;
     }
 
-    private void Play()
+    private void Play(bool hasSnapshot)
     {
         Array.ForEach(Nodes, node => Start(node, isNew: false));
         Each(static one => one.AwaitLeader("n1"));
         Send(leader: "n1", "n2", "n2", "n2", "n2");
-        Each(static one => one.TakeSnapshot("n3"));
-        Upgrade("n3", isOrderly: true);
+        if (hasSnapshot)
+            Each(static one => one.TakeSnapshot("n3"));
+        Upgrade("n3", isOrderly: hasSnapshot);
         Send(leader: "n1", "n1", "n3");
         Send(leader: "n3", "n3", "n1", "n3");
         Upgrade("n1", isOrderly: false);
