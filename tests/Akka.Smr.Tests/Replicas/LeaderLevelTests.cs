@@ -82,6 +82,7 @@ public sealed class LeaderLevelTests : PeeredTest
         N2.Send(1, new TimeoutNow());
         N2.FishBody<RequestVote>(static _ => true);
         N2.Send(2, new RequestVoteResponse(true));
+        AwaitStatus(replica, static status => status.Role == "Leader");
         return replica;
     }
 
