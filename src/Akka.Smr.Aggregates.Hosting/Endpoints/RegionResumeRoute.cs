@@ -27,7 +27,7 @@ internal static class RegionResumeRoute
         var groups = RestoredPlan.ShardsOf(plan).Select(static shard => shard.Number).Prepend(0);
         var statuses = await Task.WhenAll(groups.Select(number => inspector.ClientOf(plan, number).Status(aborted))).ConfigureAwait(false);
 
-        // A replica that is still starting, or runs an earlier version, does not know its origin.
+        // A replica that is still starting does not know its origin.
         return Array.TrueForAll(statuses, static status => status.Origin is GroupOriginKind.Bootstrap or GroupOriginKind.Unknown)
             && Array.Exists(statuses, static status => status.Origin == GroupOriginKind.Bootstrap)
             && plan.Groups.All(static group => group.MembersSinceRecovery.Count == 0)

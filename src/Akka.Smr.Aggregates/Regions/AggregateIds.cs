@@ -35,8 +35,6 @@ internal sealed class AggregateIds(Smr smr, string region)
         {
             var result = await calls.Send<AggregateIdPage>(query.Slice, new SmrQuery(query, ReadConsistency.Linearizable))
                 .ConfigureAwait(false);
-            if (result is { Outcome: SmrOutcome.Rejected, Rejection: SmrRejection.NotHandled or SmrRejection.NotYetHandled })
-                result = result with { Detail = $"Listing aggregates needs version 1.4.0 on all nodes of the region. {result.Detail}" };
 
             // A query has no effect, so an unknown outcome would only mislead the caller.
             if (result.Outcome == SmrOutcome.Unknown)

@@ -157,10 +157,6 @@ internal sealed class RegionRebuild
         {
             return new RebuildReply(RebuildStatus.CommandFailed, RebuildOutcome.Failed, failure.Message);
         }
-        catch (SmrRejectedException failure) when (failure.Reason == SmrRejection.NotHandled)
-        {
-            throw Refusal(SmrRejection.NotHandled, $"A rebuild needs version 1.4.0 on all its nodes. {failure.Message}");
-        }
 
         return reply.Status switch
         {

@@ -68,10 +68,8 @@ internal sealed class SetAsideCalls(SmrClient coordinator, RegionGroups groups, 
         {
             var query = new ListSetAsideWork(after, PageBytes);
             var page = await shard.Query<SetAsidePage>(query, ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false);
-
-            // A version that does not know the query sets nothing aside.
             if (page is not { IsDone: true, Value: { } found })
-                return page is { Outcome: SmrOutcome.Rejected, Rejection: SmrRejection.NotHandled } ? work : null;
+                return null;
             work.AddRange(found.Items);
             after = found.Next;
         }

@@ -62,8 +62,7 @@ internal sealed record RegionClocks(string Region, IReadOnlyDictionary<int, Tran
         var clocks = new SortedDictionary<int, TransactionClock>();
         foreach (var (number, result) in numbers.Zip(results))
         {
-            // A version that does not know the query has no transactions.
-            if (!result.IsDone && result is not { Outcome: SmrOutcome.Rejected, Rejection: SmrRejection.NotHandled })
+            if (!result.IsDone)
                 throw new SmrRejectedException(SmrRejection.Unavailable, $"{groups.NameOf(number)} cannot be read. {result.Detail}");
             clocks[number] = result.Value?.Transactions ?? TransactionClock.Zero;
         }

@@ -55,10 +55,6 @@ internal static class TransactionSurvey
         var result = await shard.Query<ShardTransactions>(query, ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false);
         if (result.IsDone)
             return (number, result.Value, false);
-
-        // A version that does not know the query has no transactions.
-        if (result is { Outcome: SmrOutcome.Rejected, Rejection: SmrRejection.NotHandled })
-            return (number, new ShardTransactions([], 0, 0), false);
         result = await shard.Query<ShardTransactions>(query, ReadConsistency.Local, cancellationToken).ConfigureAwait(false);
         return (number, result.Value, true);
     }

@@ -55,7 +55,7 @@ internal sealed class TransactionProtocol(
             && message.RegionsOtherThan(options.Region).FirstOrDefault(slices.Clock.AwaitsComparisonWith) is { } other)
         {
             return $"{ErrorTextAdapter.RegionNotCompared} \"{options.Region}\" with \"{other}\". The comparison has started, so send the "
-                + $"transaction again. If it is still rejected, the leader of shard {options.Number} has logged the reason.";
+                + "transaction again. If it is still rejected, the node that has sent it has logged the reason.";
         }
 
         var missing = message switch

@@ -275,7 +275,7 @@ internal sealed class CopyCheck(ReplicaContext host, Func<SurvivorReport> descri
         Report();
     }
 
-    /// <summary>Keeps the members informed. The report has no effect on a member of version 1.1.0, which a hello would have.</summary>
+    /// <summary>Keeps the members informed that this replica is a copy.</summary>
     private void Report()
     {
         var report = new GetIdentity(host.Settings.Name) { Copy = _self, MemberAt = _originalAt };
