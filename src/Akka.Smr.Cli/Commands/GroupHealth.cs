@@ -13,7 +13,12 @@ internal static class GroupHealth
     private static readonly TimeSpan SecondLook = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Returns the response of the route <c>members</c>, which includes the verdict.</summary>
-    public static Task<JsonNode> Read(Invocation call, Target group) => ReadTwiceIfSilent(call, group.Route("members"), NodesOf);
+    public static async Task<JsonNode> Read(Invocation call, Target group)
+    {
+        var view = await ReadTwiceIfSilent(call, group.Route("members"), NodesOf);
+        return view["health"] is not null ? view : throw new CommandException(
+            ExitCode.Refused, "The node runs a version before 1.2.0, which reports no verdict. Use the tool of the node's version.");
+    }
 
     /// <summary>Reads a route, and reads it again if one of the replicas in the response does not answer.</summary>
     public static async Task<JsonNode> ReadTwiceIfSilent(Invocation call, string route, Func<JsonNode, IEnumerable<JsonNode>> replicasOf)
