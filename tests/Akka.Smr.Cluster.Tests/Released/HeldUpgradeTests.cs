@@ -38,6 +38,9 @@ public sealed class HeldUpgradeTests(ITestOutputHelper output)
         await Replace(n1, n1.Run("shut-down"), currentHeld, snapshotsOf: n2);
         await n1.Run("lead");
         await UnderLoad(n2, n2.Run("split"));
+
+        // The new shard stays at level 8 for as long as a node with that hold leads it.
+        await n1.Run("lead");
         await AwaitLevel(ReleasedVersion.PreviousLevel);
         await n2.Run("call 1");
         await AwaitEqualDigests();
