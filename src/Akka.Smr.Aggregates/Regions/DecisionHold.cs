@@ -27,7 +27,7 @@ internal sealed class DecisionHold(Smr smr, RegionGroups groups)
         .Where(group => groups.NumberOf(group.Name) > 0)
         .Any(static shard => !JsonSerializer.Deserialize<ShardParameters>(shard.Parameters, ReflectedJson.Options)!.ReplicatesDecisions);
 
-    /// <summary>Returns true if a node must not be the one that switches a region to decisions.</summary>
+    /// <summary>Returns true if a node must not switch a region to decisions.</summary>
     public static bool AppliesTo(Smr smr) => smr.Settings.HeldFeatureLevel is > 0 and <= LastLevelWithCommands;
 
     /// <summary>Returns the reason why a node cannot run the region of a plan, with both ways forward; null if it can.</summary>

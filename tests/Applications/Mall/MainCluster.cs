@@ -55,7 +55,7 @@ internal static class MainCluster
         await Host.Stop(members);
     }
 
-    /// <summary>What both the members and the restored nodes must hold. It adds the parcel after the last.</summary>
+    /// <summary>Checks the data of the members and of the restored nodes. It adds the parcel after the last.</summary>
     private static async Task Contents(Node node, int last, string projections)
     {
         var at = node.Name;

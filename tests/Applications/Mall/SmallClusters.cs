@@ -111,7 +111,7 @@ internal static class SmallClusters
         await Host.Stop(hosts);
     }
 
-    /// <summary>What the small clusters hold: four parcels and a refusal.</summary>
+    /// <summary>Checks the data of the small clusters: four parcels and a refusal.</summary>
     private static async Task TillAndCarts(string at, params Host[] hosts)
     {
         var host = hosts[0];

@@ -1,6 +1,6 @@
 namespace Akka.Smr.Replicas.Upgrades;
 
-/// <summary>What a leader knows about the feature level of its group.</summary>
+/// <summary>A leader's knowledge of the feature level of its group.</summary>
 /// <param name="Applied">The level of its applied log.</param>
 /// <param name="Proposed">The level that it has logged in this term; zero for none.</param>
 /// <param name="OfMembers">The lowest level that a member announces, the leader included; zero if one is silent.</param>
