@@ -42,12 +42,12 @@ public sealed class ProjectionTests
         _ = nodes.Smr.RunProjection(Region, new Texts("poisoned"), database.Source);
         var old = nodes.Smr.Projection("poisoned");
 
-        await Polling.Until(
+        var degraded = await Polling.Until(
             "it is degraded",
             () => Task.FromResult(old.Status),
             static status => status is { IsDegraded: true, Problem: { } text } && text.StartsWith("Event 3 of", StringComparison.Ordinal));
-        Assert.True(ExportLagTests.LagOf("poisoned") > 1);
-        Assert.DoesNotContain(Texts.Poison, old.Status.Problem);
+        Assert.DoesNotContain(Texts.Poison, degraded.Problem);
+        await Polling.Until("the metric shows the lag", static () => ExportLagTests.LagOf("poisoned") > 1);
         Assert.Equal("a b", (await database.TextsIn("poisoned"))["id"]);
 
         var proxy = Smr.Get(nodes.StartProxy(Settings));
