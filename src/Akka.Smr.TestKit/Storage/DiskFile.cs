@@ -21,6 +21,9 @@ internal sealed class DiskFile(SimulatedDisk disk, EventLoop loop, string name, 
 
     public int Pending => _waiting.Count + _inFlight.Count;
 
+    /// <summary>The descriptions of the writes that have not landed.</summary>
+    public IEnumerable<string> PendingWrites => _inFlight.Concat(_waiting).Select(static write => $"{write}");
+
     public void Submit(DiskWrite write)
     {
         loop.Record(TraceKind.Disk, write.Process, write.Hash, $"{name} {write}");

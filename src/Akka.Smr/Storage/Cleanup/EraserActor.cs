@@ -114,10 +114,8 @@ internal sealed class EraserActor(GroupSettings settings, SurvivorReport? leader
         {
             foreach (var step in KeepIfInConflict(self.Storage))
                 yield return step;
-            var note = new byte[sizeof(long)];
-            BinaryPrimitives.WriteInt64LittleEndian(note, self.Storage.Value);
             yield return () => Store.Call(StorageOwnerRegistry.RegistrationRequest(Settings, Context.System), OnStoreOutcome);
-            yield return () => Store.Save(JournalIds.Erasing(Settings), sequenceNr, new SnapshotPiece(note), OnStoreOutcome);
+            yield return NoteErasure(self.Storage, sequenceNr);
         }
 
         var kept = onlyReplaced ? StorageEnvelope.Write(StorageIdentity.Of(Settings.Name, self, Settings.Owner)) : null;

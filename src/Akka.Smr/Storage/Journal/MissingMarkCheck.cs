@@ -27,8 +27,22 @@ internal sealed class MissingMarkCheck(GroupSettings settings, MarkMissing missi
         : RecoveryFailureClassifier.Damaged("Its high-water mark is missing.", JournalIds.Records(Settings, missing.Storage));
 
     protected override IEnumerable<Action> Steps() => missing.Last == 0
-        ? ReplaceEvents(JournalIds.Identity(Settings), null)
+        ? DeleteStorageId()
         : [() => Store.Load(JournalIds.Owners(Settings), MemberNames.IdOf(Settings.NodeName).Value, OnStoreOutcome)];
+
+    /// <summary>In a slot, the deletion may land after a successor has found the mark. The note makes it store the id again.</summary>
+    private IEnumerable<Action> DeleteStorageId()
+    {
+        var id = JournalIds.Identity(Settings);
+        if (Settings.Fence is not null)
+        {
+            yield return ReadHighest(id);
+            yield return NoteErasure(missing.Storage, Highest);
+        }
+
+        foreach (var step in ReplaceEvents(id, null))
+            yield return step;
+    }
 
     /// <summary>The storage is empty now.</summary>
     internal sealed record StorageIdDeleted : ILocalMessage;

@@ -99,7 +99,7 @@ internal sealed class StorageIdActor : UntypedPersistentActor
                 var records = JournalIds.Records(_settings, _self!.Value.Storage);
                 Journal.Tell(new ReplayMessages(1, MaxBlankRecords, long.MaxValue, records, Self), Self);
                 break;
-            case RecoveryCompleted when _self is not null && _settings is { Fence: not null, Region.Length: > 0 }:
+            case RecoveryCompleted when _self is not null && _settings.Fence is not null:
                 var note = new LoadSnapshot(JournalIds.Erasing(_settings), SnapshotSelectionCriteria.Latest, long.MaxValue);
                 DurablePlugins.Of(Context.System).SnapshotStore(_settings).Tell(note, Self);
                 break;

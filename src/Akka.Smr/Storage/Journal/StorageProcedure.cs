@@ -1,8 +1,10 @@
+using System.Buffers.Binary;
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Persistence;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Raft.Membership;
 using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Timers;
 using Akka.Smr.Storage.Snapshots;
@@ -154,6 +156,14 @@ internal abstract class StorageProcedure(GroupSettings settings, int loadAttempt
             yield return Append(id, Highest + 1, bytes);
         if (Highest > 0)
             yield return DeleteEvents(id, Highest);
+    }
+
+    /// <summary>Notes that the event of a storage id is about to be deleted; see <see cref="JournalIds.Erasing"/>.</summary>
+    protected Action NoteErasure(StorageId storage, long sequenceNr)
+    {
+        var note = new byte[sizeof(long)];
+        BinaryPrimitives.WriteInt64LittleEndian(note, storage.Value);
+        return () => Store.Save(JournalIds.Erasing(settings), sequenceNr, new SnapshotPiece(note), OnStoreOutcome);
     }
 
     protected Action LoadHighest(string id) => () => Store.LoadHighest(id, long.MaxValue, OnStoreOutcome);
