@@ -113,6 +113,16 @@ public sealed class HoconFileTests
     }
 
     [Theory]
+    [InlineData("akka.smr.coordination.etcd.users.root", "\"${NAME}\"", "${NAME}")]
+    [InlineData("akka.smr.backup.directory", "'/backups'", "'/backups'")]
+    [InlineData("akka.persistence.log.folder", "\u201C/data\u201D", "\u201C/data\u201D")]
+    public void Wrong_quotes_in_a_setting_of_the_plugin_are_refused_unless_they_are_meant(string key, string written, string meant)
+    {
+        Assert.StartsWith("Line 2 ", Assert.Throws<FormatException>(() => Parse($"a.b = 1\n{key} = {written}")).Message);
+        Assert.Equal(meant, Parse($"{key} = \"\"\"{meant}\"\"\"").GetString(key));
+    }
+
+    [Theory]
     [InlineData("smr.backup { directory = smr }", "akka.smr")]
     [InlineData("backup { directory = backup }", "akka.smr.backup")]
     [InlineData("akka { backup.directory = x }", "akka.smr.backup")]

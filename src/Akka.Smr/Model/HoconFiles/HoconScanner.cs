@@ -138,7 +138,7 @@ internal sealed partial class HoconScanner(HoconText text)
             else if (Next == '$')
                 setting.Substitutions.Add(ReadSubstitution());
             else
-                ReadString();
+                ReadString(setting);
             if (setting.HasString && setting.IsSection)
                 throw Error(setting.Start, RunTogether);
             while (Next is ' ' or '\t')
@@ -179,7 +179,7 @@ internal sealed partial class HoconScanner(HoconText text)
         return new(match.Groups[2].Value, match.Groups[1].Success, _at, _at += match.Length);
     }
 
-    private void ReadString()
+    private void ReadString(HoconSetting setting)
     {
         var start = _at;
         if (IsAt(TripleQuote))
@@ -191,7 +191,7 @@ internal sealed partial class HoconScanner(HoconText text)
         {
             text.Strings.Add(ReadQuoted());
             if (SubstitutionSyntax().Match(text.Strings[^1]) is { Success: true } match && match.Length == text.Strings[^1].Length)
-                text.Warn(start, "a substitution in quotes is not replaced. To read a variable, remove the quotes.");
+                ReportQuotes(setting, start, "a substitution in quotes is not replaced. To read a variable, remove the quotes.");
         }
         else
         {
@@ -199,8 +199,16 @@ internal sealed partial class HoconScanner(HoconText text)
                 _at++;
             text.Strings.Add(_text[start.._at]);
             if (_text[start] is '\u201C' or '\u201E' or '\u2018' or '\'')
-                text.Warn(start, "typographic and single quotes are part of the value. To quote it, use plain double quotes.");
+                ReportQuotes(setting, start, "typographic and single quotes are part of the value. To quote it, use plain double quotes.");
         }
+    }
+
+    // In the plugin's own settings, such a value would be a password that anyone can guess, or a relative folder outside the volume.
+    private void ReportQuotes(HoconSetting setting, int start, string problem)
+    {
+        if (setting.IsAtOrBelow(["akka", "smr"]) || setting.IsAtOrBelow(["akka", "persistence", "log"]))
+            throw Error(start, $"{problem} To keep the value as it is, with all its characters, put it in triple quotes.");
+        text.Warn(start, problem);
     }
 
     private string ReadQuoted()
