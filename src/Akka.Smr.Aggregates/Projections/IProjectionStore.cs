@@ -23,6 +23,9 @@ internal sealed record ProjectionRow(int Version, string Source, long Token, IRe
 
     /// <summary>True if the last runner has found that the marks are lost.</summary>
     public bool IsStopped { get; init; }
+
+    /// <summary>True while the application writes a batch. It is stored only if the application commits, perhaps too early.</summary>
+    public bool IsIncomplete { get; init; }
 }
 
 /// <summary>An event on its way to a projection.</summary>

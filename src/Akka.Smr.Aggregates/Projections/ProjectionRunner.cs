@@ -89,6 +89,13 @@ internal sealed class ProjectionRunner(ProjectionContext context)
             return FirstPause;
         }
 
+        if (row.IsIncomplete && row.Version == Projection.Version)
+        {
+            throw new ProjectionStoppedException(
+                "Its code has committed the runner's transaction, so its tables may lack a part of that batch. Remove the commit from "
+                + "Apply and Reset, and raise its version to rebuild them.");
+        }
+
         if (!MayTakeOver(row))
         {
             _retention.Follow(null);

@@ -34,6 +34,9 @@ internal sealed class ProjectionTables(string name)
 
     private const int CreationAttempts = 3;
 
+    // The value of is_stopped for ProjectionRow.IsIncomplete.
+    private const int Incomplete = 2;
+
     /// <summary>Reads first, so that a user without the right to create tables can use existing ones.</summary>
     public async Task<ProjectionRow> Load(DbConnection connection, CancellationToken cancellation)
     {
@@ -75,19 +78,23 @@ internal sealed class ProjectionTables(string name)
             ("runner", next.Runner),
             ("lag", (long)next.Lag.TotalMilliseconds),
             ("problem", Storable(next.Problem)),
-            ("stopped", next.IsStopped ? 1 : 0),
+            ("stopped", StoppedOf(next)),
             ("expected", token ?? 0)).ConfigureAwait(false);
         return changed == 1;
     }
 
-    /// <summary>PostgreSQL turns the commit into a rollback, and reports no error, if the application has caught an earlier one.</summary>
-    public async Task CheckStillOpen(DbConnection connection, DbTransaction transaction, long token, CancellationToken cancellation)
+    /// <summary>
+    /// Clears <see cref="ProjectionRow.IsIncomplete"/>, and throws if the transaction has ended. PostgreSQL would turn the commit into a
+    /// rollback, and report no error, if the application has caught an earlier one.
+    /// </summary>
+    public async Task Complete(DbConnection connection, DbTransaction transaction, ProjectionRow next, CancellationToken cancellation)
     {
         const string Remedy = "A projection must not commit or roll back its transaction, and must not catch the error of a statement.";
         try
         {
-            using var command = Create(connection, transaction, "select token from smr_projections where name = @name");
-            if (await command.ExecuteScalarAsync(cancellation).ConfigureAwait(false) as long? == token)
+            const string Sql = "update smr_projections set is_stopped = @stopped where name = @name and token = @token";
+            var update = Execute(connection, transaction, Sql, cancellation, ("stopped", StoppedOf(next)), ("token", next.Token));
+            if (await update.ConfigureAwait(false) == 1)
                 return;
         }
         catch (Exception ended) when (ended is InvalidOperationException or DbException { SqlState: "25P02" })
@@ -112,6 +119,8 @@ internal sealed class ProjectionTables(string name)
         ("number", (failed.Event as AggregateEvent)?.Sequence ?? failed.At.Sequence),
         ("type", Storable((failed.Content as SmrUnreadableEventException)?.EventType ?? $"{failed.Content!.GetType()}")),
         ("error", Storable($"{failure.GetType()}: {failure.Message}")));
+
+    private static int StoppedOf(ProjectionRow row) => row.IsIncomplete ? Incomplete : row.IsStopped ? 1 : 0;
 
     private static string TextOf(ExportMark mark) =>
         string.Create(CultureInfo.InvariantCulture, $"{mark.Feed}:{mark.Sequence}:{mark.Timestamp}");
@@ -140,6 +149,7 @@ internal sealed class ProjectionTables(string name)
             Lag = TimeSpan.FromMilliseconds(rows.GetInt64(5)),
             Problem = rows.GetString(6),
             IsStopped = rows.GetInt32(7) != 0,
+            IsIncomplete = rows.GetInt32(7) == Incomplete,
         };
     }
 

@@ -48,7 +48,7 @@ internal sealed class SqlProjectionStore(DbDataSource database, string name, Pro
         Write(token, next, within => _tables.AddSkipped(within, failed, failure, cancellation), blamesEvents: false, cancellation);
 
     /// <summary>
-    /// The row is written first. Its lock then excludes other runners, and the position is included even if the application commits.
+    /// The row is written first, so that its lock excludes other runners. It is marked as incomplete until the work has returned.
     /// </summary>
     private async Task<bool> Write(
         long? token, ProjectionRow next, Func<DbTransaction, Task>? work, bool blamesEvents, CancellationToken cancellation)
@@ -57,14 +57,14 @@ internal sealed class SqlProjectionStore(DbDataSource database, string name, Pro
         await using var closing = connection.ConfigureAwait(false);
         var transaction = await connection.BeginTransactionAsync(cancellation).ConfigureAwait(false);
         await using var rollback = transaction.ConfigureAwait(false);
-        if (!await _tables.Replace(transaction, token, next, cancellation).ConfigureAwait(false))
+        if (!await _tables.Replace(transaction, token, next with { IsIncomplete = work is not null }, cancellation).ConfigureAwait(false))
             return false;
         try
         {
             if (work is not null)
             {
                 await work(transaction).ConfigureAwait(false);
-                await _tables.CheckStillOpen(connection, transaction, next.Token, cancellation).ConfigureAwait(false);
+                await _tables.Complete(connection, transaction, next, cancellation).ConfigureAwait(false);
             }
 
             await transaction.CommitAsync(cancellation).ConfigureAwait(false);

@@ -1,6 +1,7 @@
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Calls;
 using Akka.Smr.Projections;
+using Dapper;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.History.Tests.Projections;
@@ -60,6 +61,24 @@ public sealed class ProjectionTests
             await database.Query<(string, long, string)>(
                 "select aggregate_id, event_number, iif(error like '%Unreadable%', 'unreadable', event_type) from smr_skipped order by 2"));
         await Polling.Until("it is superseded", () => old.Status is { State: ProjectionState.Superseded, IsDegraded: false });
+    }
+
+    [Fact]
+    public async Task Projection_that_commits_within_a_batch_stops_until_it_is_rebuilt()
+    {
+        await using var database = await TestDatabase.Sqlite();
+        await using var nodes = new HistoryNodes(more: NoHistory) { Overrides = Settings }.Start(withJournal: false);
+        await nodes.Send("id", new Write("a"));
+        await nodes.Send("id", new Write("b"));
+
+        var run = nodes.Smr.RunProjection(Region, new Texts("early") { CommitsEachEvent = true }, database.Source);
+
+        var stop = await Assert.ThrowsAnyAsync<InvalidOperationException>(() => run.WaitAsync(nodes.Deadline));
+        Assert.Contains("has committed the runner's transaction", stop.Message);
+        Assert.True(nodes.Smr.Projection("early").Status.IsDegraded);
+        _ = nodes.Smr.RunProjection(Region, new Texts("early", version: 2), database.Source);
+        await nodes.Smr.Projection("early").WaitFor("id", nodes.Deadline);
+        Assert.Equal("a b", (await database.TextsIn("early"))["id"]);
     }
 
     [Fact]
@@ -161,6 +180,7 @@ public sealed class ProjectionTests
         texts.Faults.Enqueue(static async within =>
         {
             var connection = within.Connection!;
+            await connection.ExecuteAsync("update smr_projections set is_stopped = 0 where name = 'texts'", transaction: within);
             await within.CommitAsync();
             await connection.CloseAsync();
             throw new IOException("The connection has dropped.");

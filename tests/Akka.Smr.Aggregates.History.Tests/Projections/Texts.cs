@@ -20,6 +20,8 @@ internal sealed class Texts(string name, int version = 1) : SqlProjection(name, 
 
     public bool SkipsAll { get; init; }
 
+    public bool CommitsEachEvent { get; init; }
+
     public bool AcceptsTrimmed { get; init; }
 
     public override bool AcceptsTrimmedFeed => AcceptsTrimmed;
@@ -39,6 +41,8 @@ internal sealed class Texts(string name, int version = 1) : SqlProjection(name, 
                 $"insert into {Name} values (@Id, @Text) on conflict (id) do update set texts = {Name}.texts || ' ' || @Text",
                 new { Id = happened.AggregateId, Text = (happened.Event as Written)?.Text ?? happened.Event.GetType().Name },
                 transaction);
+            if (CommitsEachEvent)
+                await transaction.CommitAsync(cancellationToken);
         }
 
         if (Faults.TryDequeue(out var fault))
