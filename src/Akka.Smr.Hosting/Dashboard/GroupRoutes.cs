@@ -162,14 +162,23 @@ internal static class GroupRoutes
         return Json.Of(await client.ChangeCommitQuorum(size, http.RequestAborted).ConfigureAwait(false));
     }
 
-    /// <summary>Sets the lease parameters. A request without a duration disables leases.</summary>
+    /// <summary>
+    /// Sets the lease parameters. A request without a duration disables leases. An omitted drift is that of the settings, or that of the
+    /// current lease if it is greater.
+    /// </summary>
     private static async Task<IResult> ChangeLease(SmrClient client, HttpContext http)
     {
         var request = await Json.Read(http, DashboardJson.Default.LeaseRequest).ConfigureAwait(false);
         var lease = Time(request.DurationMs, "duration_ms") is { } duration
-            ? new LeaseTerms(duration, Time(request.MaxDriftMs, "max_drift_ms") ?? TimeSpan.Zero)
+            ? new LeaseTerms(duration, Time(request.MaxDriftMs, "max_drift_ms") ?? await DefaultDrift().ConfigureAwait(false))
             : null;
         return Json.Of(await client.ChangeLease(lease, http.RequestAborted).ConfigureAwait(false));
+
+        async Task<TimeSpan> DefaultDrift()
+        {
+            var current = (await client.Status(http.RequestAborted).ConfigureAwait(false)).Lease;
+            return current?.MaxDrift > client.LeaseMaxDrift ? current.MaxDrift : client.LeaseMaxDrift;
+        }
     }
 
     /// <summary>

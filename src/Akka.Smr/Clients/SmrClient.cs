@@ -47,6 +47,9 @@ public sealed partial class SmrClient
     /// <summary>The initial members, as this node's settings list them.</summary>
     internal IReadOnlyList<MemberAddress> ListedMembers { get; init; } = [];
 
+    /// <summary>The clock drift that this node's settings allow for during a lease.</summary>
+    internal TimeSpan LeaseMaxDrift { get; init; }
+
     /// <summary>The role of the nodes among which Akka.Cluster selects the members: empty for all nodes, and null with a list.</summary>
     internal string? ClusterRole { get; init; }
 

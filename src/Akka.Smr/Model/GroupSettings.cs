@@ -132,6 +132,9 @@ public sealed record GroupSettings
     /// </summary>
     public LeaseTerms? Lease { get; init; }
 
+    /// <summary>The setting <c>lease.max-drift</c>, also if leases are off.</summary>
+    internal TimeSpan LeaseMaxDrift { get; init; } = TimeSpan.FromMilliseconds(100);
+
     /// <summary>
     /// The number of voters that must store a command, from 2 to a majority; zero for a majority. The group adopts the value of the member
     /// that bootstraps it. After that, only <see cref="SmrClient.ChangeCommitQuorum"/> changes it.

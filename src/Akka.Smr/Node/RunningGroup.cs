@@ -39,6 +39,7 @@ internal sealed class RunningGroup
         Client = new SmrClient(requested.Name, proxy, system)
         {
             BackupSettings = requested.Backup,
+            LeaseMaxDrift = requested.Lease?.MaxDrift ?? requested.LeaseMaxDrift,
             ListedMembers = resolved.Members,
             ClusterRole = resolved.BootstrapExpect > 0 ? resolved.Role : null,
         };

@@ -58,6 +58,23 @@ public sealed class GroupRoutesTests(GroupOfOne group) : IClassFixture<GroupOfOn
     }
 
     [Fact]
+    public async Task Lease_without_a_drift_gets_that_of_the_settings_or_keeps_a_greater_one()
+    {
+        Assert.Equal(100, await DriftAfter("""{"duration_ms":900}"""));
+        Assert.Equal(0, await DriftAfter("""{"duration_ms":900,"max_drift_ms":0}"""));
+        Assert.Equal(100, await DriftAfter("""{"duration_ms":900}"""));
+        Assert.Equal(200, await DriftAfter("""{"duration_ms":900,"max_drift_ms":200}"""));
+        Assert.Equal(200, await DriftAfter("""{"duration_ms":950}"""));
+        await Done("lease", "{}");
+
+        async Task<int> DriftAfter(string request)
+        {
+            await Done("lease", request);
+            return (int)(await _site.Get("smr/store/status"))["lease"]!["max_drift_ms"]!;
+        }
+    }
+
+    [Fact]
     public async Task Commit_quorum_is_changed_unless_it_is_missing_or_too_large()
     {
         await Done("commit-quorum", """{"size":0}""");

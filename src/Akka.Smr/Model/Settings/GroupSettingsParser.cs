@@ -60,6 +60,7 @@ internal static class GroupSettingsParser
         TraceApply = reader.Switch("trace-apply"),
         Read = reader.Choice<ReadConsistency>("read"),
         Lease = ReadLease(reader.Section("lease")),
+        LeaseMaxDrift = reader.Section("lease").Time("max-drift"),
         CommitQuorum = reader.Count("commit-quorum"),
         RequestTimeout = reader.Time("request-timeout"),
         CommandAsyncTimeout = reader.Time("command-async-timeout"),
