@@ -1,7 +1,9 @@
+using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Smr.Hosting;
 using Akka.Smr.Hosting.Startup;
 using Akka.Smr.Persistence.Clients;
+using Akka.Smr.Persistence.Model;
 
 namespace Akka.Smr.Persistence.Hosting;
 
@@ -33,6 +35,8 @@ public static class ReplicatedJournalHostingExtensions
         var options = new ReplicatedJournalOptions();
         configure?.Invoke(options);
         var journals = builder.AddPackageGroup(JournalGroups.Kind, name, options.ToGroupOptions());
+        if (options.IsDefault is null && name == JournalPluginIds.DefaultName)
+            builder.AddSetup(new ImplicitDefault(ids, ConfigOf(builder), () => ConfigOf(builder)));
         var persistence = new HoconSection("akka");
         persistence.Add("smr.persistence.journals", journals);
         if (options.IsDefault ?? name == JournalPluginIds.DefaultName)
@@ -45,4 +49,6 @@ public static class ReplicatedJournalHostingExtensions
             .AddHocon(ids.Sections, HoconAddMode.Append)
             .StartActors((system, _) => Task.Run(() => JournalGroups.Of(system).Client(name)));
     }
+
+    private static Config ConfigOf(AkkaConfigurationBuilder builder) => builder.Configuration.GetOrElse(Config.Empty);
 }

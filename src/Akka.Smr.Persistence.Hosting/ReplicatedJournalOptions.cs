@@ -88,7 +88,8 @@ public sealed class ReplicatedJournalOptions
     public bool InMemory { get; set; }
 
     /// <summary>
-    /// Makes this the journal and snapshot store of all persistent actors that name no other. Null does so for the name "journal" only.
+    /// Makes this the journal and snapshot store of all persistent actors that name no other. Null does so for the name "journal" only,
+    /// and fails the start if that would replace a durable journal or snapshot store of the application.
     /// </summary>
     public bool? IsDefault { get; set; }
 

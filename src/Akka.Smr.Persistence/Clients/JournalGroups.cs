@@ -54,6 +54,8 @@ internal sealed class JournalGroups : IExtension
         var ids = JournalPluginIds.Of(name);
         if (name != JournalPluginIds.DefaultName)
             _system.Settings.InjectTopLevelFallback(ids.Sections);
+        else if (_system.Settings.Setup.Get<ImplicitDefault>() is { HasValue: true } implicitDefault)
+            implicitDefault.Value.Check();
         var group = new PackageGroup(_system, name, WithDefaults);
         var messageBytes = group.MaxMessageBytes;
         if (messageBytes < Limits.MessageBytes)
@@ -71,7 +73,7 @@ internal sealed class JournalGroups : IExtension
     private void WarnIfDefaultIsInMemory(string name, JournalPluginIds ids)
     {
         var config = _system.Settings.Config;
-        if (config.GetString("akka.persistence.journal.plugin", MemoryJournal) != MemoryJournal || IsHistory(config, name))
+        if (config.GetString(ImplicitDefault.JournalKey, MemoryJournal) != MemoryJournal || IsHistory(config, name))
             return;
         _system.Log.Warning(
             "The replicated journal \"{0}\" is not the default journal. Persistent actors that name no plugin use Akka's in-memory "

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Event;
 using Akka.Hosting;
 using Akka.Persistence;
@@ -18,6 +19,11 @@ namespace Akka.Smr.Persistence.Tests.Configuration;
 /// <summary>Tests the Akka.Hosting extensions.</summary>
 public sealed class HostingTests
 {
+    private const string OwnJournal = "akka.persistence.journal.plugin = akka.persistence.journal.log";
+    private const string OwnStore = "akka.persistence.snapshot-store.plugin = akka.persistence.snapshot-store.files";
+    private const string LocalStore = "akka.persistence.snapshot-store.plugin = akka.persistence.snapshot-store.local";
+    private const string Both = $"{OwnJournal}\n{OwnStore}";
+
     [Fact]
     public async Task Actors_use_the_journal_and_its_adapters_and_recover_from_the_data_folder()
     {
@@ -90,6 +96,38 @@ public sealed class HostingTests
             });
     }
 
+    [Theory]
+    [InlineData(OwnJournal, true, HoconAddMode.Prepend, "journal.log")]
+    [InlineData(OwnJournal, false, HoconAddMode.Append, "journal.log")]
+    [InlineData(OwnStore, true, HoconAddMode.Append, "snapshot-store.files")]
+    [InlineData(OwnStore, false, HoconAddMode.Append, "snapshot-store.files")]
+    [InlineData(LocalStore, true, HoconAddMode.Prepend, "snapshot-store.local")]
+    [InlineData(OwnJournal, false, HoconAddMode.Prepend, "snapshot-store.local")]
+    public async Task Journal_that_would_replace_a_durable_plugin_is_refused(string hocon, bool isFirst, HoconAddMode mode, string plugin)
+    {
+        var refusal = await Assert.ThrowsAsync<ConfigurationException>(
+            () => Run(akka => AddBeside(akka, hocon, isFirst, mode, isDefault: null), static _ => Task.CompletedTask));
+
+        Assert.Matches($"\"akka.persistence.{plugin}\".*IsDefault = false.*IsDefault = true", refusal.Message);
+    }
+
+    [Theory]
+    [InlineData(Both, true, true, "smr")]
+    [InlineData(Both, true, false, "log")]
+    [InlineData(Both, false, null, "log")]
+    [InlineData("akka.persistence.journal.plugin = akka.persistence.journal.inmem", true, null, "smr")]
+    [InlineData("akka.persistence.journal.plugin = akka.persistence.journal.smr", true, null, "smr")]
+    public Task Journal_starts_if_it_is_asked_for_or_replaces_no_durable_plugin(string hocon, bool isFirst, bool? isDefault, string used) =>
+        Run(
+            akka => AddBeside(
+                akka.AddHocon(Akka.Persistence.Persistence.DefaultConfig(), HoconAddMode.Append), hocon, isFirst, HoconAddMode.Prepend,
+                isDefault),
+            system =>
+            {
+                Assert.Equal($"akka.persistence.journal.{used}", system.Settings.Config.GetString("akka.persistence.journal.plugin"));
+                return Task.CompletedTask;
+            });
+
     [Fact]
     public void Invalid_options_are_refused()
     {
@@ -97,6 +135,19 @@ public sealed class HostingTests
         Assert.Contains("already been added", Assert.Throws<InvalidOperationException>(() => akka.WithReplicatedJournal()).Message);
         Assert.Throws<ArgumentException>(() => new ReplicatedJournalOptions().WithEventAdapter<string>(typeof(string)));
         Assert.Throws<ArgumentException>(() => new ReplicatedJournalOptions().WithEventAdapter<WordAdapter>());
+    }
+
+    private static void AddBeside(AkkaConfigurationBuilder akka, string hocon, bool isFirst, HoconAddMode mode, bool? isDefault)
+    {
+        if (isFirst)
+            akka.AddHocon(hocon, mode);
+        akka.WithReplicatedJournal(journal =>
+        {
+            journal.InMemory = true;
+            journal.IsDefault = isDefault;
+        });
+        if (!isFirst)
+            akka.AddHocon(hocon, mode);
     }
 
     private static async Task Run(Action<AkkaConfigurationBuilder> configure, Func<ActorSystem, Task> test)
