@@ -5,6 +5,7 @@ using Akka.Persistence;
 using Akka.Persistence.Journal;
 using Akka.Shared;
 using Akka.Smr.Persistence.Clients;
+using Akka.Smr.Persistence.Model;
 using Akka.Smr.Persistence.Protos;
 using Akka.Smr.Persistence.Serialization;
 
@@ -25,7 +26,9 @@ internal sealed class SmrJournal : WriteJournalBase
     // Cancels the replays of an actor that has stopped.
     private readonly Dictionary<IActorRef, CancellationTokenSource> _running = [];
     private readonly ConditionalWeakTable<IActorRef, FailedWrite> _failed = [];
-    private readonly Func<IActorRef, Props>? _replayFilter;
+    private readonly ReplayFilterRow _filter;
+    private readonly bool _debugsFilter;
+    private readonly bool _hasOwnFilter = ReplayFilterSettings.HasOwnMode(Context.System, Context.Self.Path.Name);
     private readonly IActorRef _self = Context.Self;
     private readonly bool _publishes = Akka.Persistence.Persistence.Instance.Apply(Context.System).Settings.Internal.PublishPluginCommands;
 
@@ -35,7 +38,8 @@ internal sealed class SmrJournal : WriteJournalBase
         _client = JournalGroups.Of(Context.System).Client(section.GetString("name", JournalPluginIds.DefaultName));
         _reader = new EventReader(_client);
         _foreignSnapshots = new ForeignSnapshotCheck(_client);
-        _replayFilter = ReplayFilterOf(section.GetConfig("replay-filter"));
+        _filter = ReplayFilterSettings.Of(Context.System, section);
+        _debugsFilter = section.GetBoolean($"{ReplayFilterSettings.Key}.debug");
         _serializer = PluginSettings.Read(Context, section);
     }
 
@@ -71,22 +75,6 @@ internal sealed class SmrJournal : WriteJournalBase
         }
     }
 
-    // Fencing prevents interleaved writers, but imported histories may have them.
-    private static Func<IActorRef, Props>? ReplayFilterOf(Config filter)
-    {
-        var text = filter.GetString("mode").ToLowerInvariant();
-        var mode = text switch
-        {
-            "off" => ReplayFilterMode.Disabled,
-            "repair-by-discard-old" => ReplayFilterMode.RepairByDiscardOld,
-            "fail" => ReplayFilterMode.Fail,
-            "warn" => ReplayFilterMode.Warn,
-            _ => throw new ConfigurationException($"replay-filter.mode = \"{text}\": it must be off, repair-by-discard-old, fail or warn."),
-        };
-        var (window, writers, debug) = (filter.GetInt("window-size"), filter.GetInt("max-old-writers"), filter.GetBoolean("debug"));
-        return mode == ReplayFilterMode.Disabled ? null : actor => ReplayFilter.Props(actor, mode, window, writers, debug);
-    }
-
     /// <summary>A long write continues after the requests that other actors have sent meanwhile.</summary>
     private void Serialize(JournalWrite write)
     {
@@ -112,7 +100,7 @@ internal sealed class SmrJournal : WriteJournalBase
         var actor = request.PersistentActor;
         if (!_running.TryGetValue(actor, out var replays))
             _running.Add(Context.Watch(actor), replays = new CancellationTokenSource());
-        var target = _replayFilter is null ? actor : Context.ActorOf(_replayFilter(actor));
+        var target = ReplayFilterSettings.PropsOf(_filter, actor, _debugsFilter) is { } filter ? Context.ActorOf(filter) : actor;
         Task<Answer<StreamRow>>? begun = null;
         _calls.Run([actor, request.PersistenceId], () => begun = Begin(request));
         _calls.Run([actor], () => Recover(request, begun!, target, replays.Token));
@@ -123,6 +111,8 @@ internal sealed class SmrJournal : WriteJournalBase
         try
         {
             var (stream, startedAt) = (await begun.ConfigureAwait(false), _client.System.Scheduler.Now);
+            if (stream.Value.SourceFilter is { } imported && !_hasOwnFilter && !imported.Equals(_filter))
+                target = ReplaceFilter(target, request.PersistentActor, imported);
             await Replay(request, stream, target, stopped).ConfigureAwait(false);
             _client.Writers.Recovered(request.PersistentActor, request.PersistenceId, stream, startedAt);
             target.Tell(new RecoverySuccess(stream.Value.Highest), _self);
@@ -132,6 +122,16 @@ internal sealed class SmrJournal : WriteJournalBase
         {
             target.Tell(new ReplayMessagesFailure(failure), _self);
         }
+    }
+
+    /// <summary>Returns the target of a replay with the filter of an import's source. It runs outside this actor's context.</summary>
+    private IActorRef ReplaceFilter(IActorRef configured, IActorRef actor, ReplayFilterRow imported)
+    {
+        if (!configured.Equals(actor))
+            configured.Tell(PoisonPill.Instance, _self);
+        return ReplayFilterSettings.PropsOf(imported, actor, _debugsFilter) is { } filter
+            ? ((ExtendedActorSystem)_client.System).SystemActorOf(filter)
+            : actor;
     }
 
     /// <summary>Reads the state of the id, and checks that its events continue the snapshot that the actor has loaded.</summary>

@@ -56,15 +56,16 @@ internal sealed class JournalMachine : TableStateMachine
         });
         Command<ExpireUploads>(_ => blobs.Expire());
         Query<GetHead>(query => tables.Refusal(query.WhileClosed) ?? (object)tables.Head);
-        Query<GetStream>(query => tables.Refusal(query.WhileClosed) ?? (object)marks.Describe(query));
+        Query<GetStream>(query => tables.Refusal(query.WhileClosed)
+            ?? (object)new StreamRow(marks.Describe(query)) { SourceFilter = importer.State.SourceFilter });
         Query<ReadPage>(query => tables.Refusal(query.WhileClosed) ?? marks.LostPosition(query) ?? (object)pages.Read(query));
         Query<FindSnapshot>(query => tables.Refusal(query.WhileClosed) ?? snapshots.Find(query.Range));
         Query<ReadPart>(blobs.Read);
 
         Command<BeginImport>(importer.Begin);
         Change<ImportRows>(importer.Import);
-        Command<FinishImport>(importer.Finish);
-        Query<GetImport>(_ => importer.State);
+        Command<FinishImport>(command => importer.Finish(command, api.CommandHas(Feature.ImportedReplayFilter)));
+        Query<GetImport>(_ => new ImportRow(importer.State) { TakesFilter = api.Has(Feature.ImportedReplayFilter) });
         Query<ListKeys>(pages.ListKeys);
         Change<AppendArchived>(command => tables.Refusal() ?? archives.Append(command));
         Query<GetArchive>(query => tables.Refusal() ?? (object)archives.Describe(query.Source));

@@ -34,11 +34,11 @@ internal sealed class RowImporter(JournalTables tables, OffsetMarks marks, Event
         return tables.Head;
     }
 
-    public object? Finish(FinishImport finish)
+    public object? Finish(FinishImport finish, bool takesFilter)
     {
         if (State is not { Running: true, ForkedAt: var forkedAt })
             return Finished;
-        State = new ImportRow { Finished = true };
+        State = new ImportRow { Finished = true, SourceFilter = takesFilter ? finish.SourceFilter : null };
         tables.Head = new HeadRow { LastOffset = Math.Max(tables.Head.LastOffset, finish.LastOffset) };
         if (marks.AreStored && forkedAt != 0)
             marks.SkipOffsets(forkedAt);

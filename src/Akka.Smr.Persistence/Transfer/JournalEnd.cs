@@ -26,6 +26,9 @@ internal sealed class JournalEnd(JournalClient client, bool isTarget, bool drops
 
     public bool KeepsWriters => true;
 
+    /// <summary>The replay filter of an import's source.</summary>
+    public ReplayFilterRow? SourceFilter { get; init; }
+
     public async Task<long> LastOffset() => (await _events.Head(cancellation).ConfigureAwait(false)).Value.LastOffset;
 
     public async Task<string> Fingerprint() => (await LastOffset().ConfigureAwait(false)).ToString(CultureInfo.InvariantCulture);
@@ -132,7 +135,13 @@ internal sealed class JournalEnd(JournalClient client, bool isTarget, bool drops
 
     public Task RemoveSnapshot(SnapshotKey key) => Execute(new ImportRows { RemovedSnapshot = RangeOf(key) });
 
-    public Task Complete(long lastOffset) => Execute(new FinishImport { LastOffset = lastOffset });
+    public async Task Complete(long lastOffset)
+    {
+        var takesFilter = (await client.Query<ImportRow>(new GetImport(), 0, cancellation).ConfigureAwait(false)).Value.TakesFilter;
+        if (!takesFilter)
+            RequireSameFilter();
+        await Execute(new FinishImport { LastOffset = lastOffset, SourceFilter = takesFilter ? SourceFilter : null }).ConfigureAwait(false);
+    }
 
     private static string Name(string text, string kind = "persistence id")
     {
@@ -177,6 +186,18 @@ internal sealed class JournalEnd(JournalClient client, bool isTarget, bool drops
         row.Payload.Data.Memory, row.Tags);
 
     private static SnapshotRange RangeOf(SnapshotKey key) => SnapshotClient.RangeOf(key.PersistenceId, key.SequenceNr);
+
+    private void RequireSameFilter()
+    {
+        var plugin = JournalPluginIds.Of(client.Group.Group).Journal;
+        var own = ReplayFilterSettings.Of(client.System, plugin);
+        if (own.Equals(SourceFilter) || ReplayFilterSettings.HasOwnMode(client.System, plugin))
+            return;
+        throw new JournalTransferException(
+            $"The source has the replay filter {SourceFilter}, and the replicated journal {own}, so actors could recover other states. "
+            + $"{Feature.ImportedReplayFilter.Name} needs feature level {Feature.ImportedReplayFilter.Level}. Upgrade all members and "
+            + $"remove any hold, or copy the source's {ReplayFilterSettings.Key} to {plugin} on all nodes. Then call Finish again.");
+    }
 
     private async IAsyncEnumerable<IReadOnlyList<T>> List<T>(bool ofSnapshots, int rows, Func<NumberKey, T> convert)
     {

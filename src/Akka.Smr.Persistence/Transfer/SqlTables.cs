@@ -1,11 +1,16 @@
 using System.Data.Common;
+using Akka.Actor;
 using Akka.Configuration;
+using Akka.Smr.Persistence.Model;
+using Akka.Smr.Persistence.Protos;
 
 namespace Akka.Smr.Persistence;
 
 /// <summary>The tables and columns of Akka.Persistence.Sql, as the configuration of its plugins names them.</summary>
 public sealed record SqlTables
 {
+    private const string DefaultJournalId = "akka.persistence.journal.sql";
+
     // The mappings that Akka.Persistence.Sql ships. They are repeated here, so that an application that has dropped it can still import.
     private static readonly Config JournalDefaults = ConfigurationFactory.ParseString("""
         table-mapping = default, tag-write-mode = TagTable, tag-separator = ";", delete-compatibility-mode = false
@@ -76,6 +81,9 @@ public sealed record SqlTables
 
     internal Config? Snapshots { get; }
 
+    /// <summary>The journal's section with the fallback of its configuration; null for <see cref="Default"/>.</summary>
+    private Config? Configured { get; init; }
+
     /// <summary>Reads the table mapping, the tag mode and the deletion mode from the sections of the plugins.</summary>
     /// <param name="config">The whole configuration.</param>
     /// <param name="journalPluginId">The path of the journal's section.</param>
@@ -83,18 +91,25 @@ public sealed record SqlTables
     /// <exception cref="ConfigurationException">A section or its table mapping does not exist.</exception>
     public static SqlTables FromConfig(
         Config config,
-        string journalPluginId = "akka.persistence.journal.sql",
+        string journalPluginId = DefaultJournalId,
         string? snapshotPluginId = "akka.persistence.snapshot-store.sql")
     {
         ArgumentNullException.ThrowIfNull(config);
         ArgumentException.ThrowIfNullOrEmpty(journalPluginId);
-        return new SqlTables(Section(journalPluginId), snapshotPluginId is null ? null : Section(snapshotPluginId));
+        return new SqlTables(Section(journalPluginId), snapshotPluginId is null ? null : Section(snapshotPluginId))
+        {
+            Configured = Section(journalPluginId).WithFallback(ReplayFilterSettings.SectionOf(config, ReplayFilterSettings.PluginFallback)),
+        };
 
         Config Section(string path) => config.HasPath(path)
             ? config.GetConfig(path)
             : throw new ConfigurationException(
                 $"The configuration has no section {path}. Pass the id of the SQL plugin, or use SqlTables.Default.");
     }
+
+    /// <summary>Returns the replay filter with which actors recover from these tables.</summary>
+    internal ReplayFilterRow ReplayFilterIn(ActorSystem system) =>
+        Configured is null ? ReplayFilterSettings.Of(system, DefaultJournalId) : ReplayFilterSettings.Of(system, Configured);
 
     private static Config MappingOf(Config plugin)
     {

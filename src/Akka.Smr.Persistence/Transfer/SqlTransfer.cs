@@ -13,7 +13,10 @@ internal sealed class SqlTransfer(ActorSystem system, DbConnection connection, S
         bool finishes, Action<JournalTransferProgress> report, CancellationToken cancellation)
     {
         ITransferEnd sql = await SqlEnd.Open(Client.System, connection, tables, Client.Group.Group, cancellation).ConfigureAwait(false);
-        ITransferEnd own = new JournalEnd(Client, isTarget: IsImport, tables.DropAdapterManifests, cancellation);
+        ITransferEnd own = new JournalEnd(Client, isTarget: IsImport, tables.DropAdapterManifests, cancellation)
+        {
+            SourceFilter = IsImport ? tables.ReplayFilterIn(Client.System) : null,
+        };
         var transfer = new JournalTransfer(IsImport ? sql : own, IsImport ? own : sql, hasSnapshots: tables.Snapshots is not null, report);
         return await (finishes ? transfer.Finish() : transfer.Copy()).ConfigureAwait(false);
     }

@@ -92,6 +92,9 @@ internal sealed record Feature(string Name, int Level)
     /// <summary>A topic with records can become compacted, so the compactor also reads compressed and keyless records.</summary>
     public static Feature LateCompaction { get; } = new("Enabling compaction for a topic that has records", 9);
 
+    /// <summary>An import into a replicated journal stores the replay filter of its source, with which actors then recover.</summary>
+    public static Feature ImportedReplayFilter { get; } = new("Keeping the replay filter of an import's source", 10);
+
     /// <summary>A region's plan records the nodes that depart or are lost, and a replica move follows a node to its new address.</summary>
     public static Feature DepartingNodes { get; } = new("Moving the replicas of a departing node", 9);
 

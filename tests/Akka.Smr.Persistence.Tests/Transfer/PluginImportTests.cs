@@ -14,6 +14,12 @@ namespace Akka.Smr.Persistence.Tests.Transfer;
 [Trait("Category", "Slow")]
 public class PluginImportTests
 {
+    private const string SourceFilter = "akka.persistence.journal.sql.replay-filter.mode";
+    private const string SourceOff = $"{SourceFilter} = off";
+    private const string TargetOff = "akka.persistence.journal.smr.replay-filter.mode = off";
+    private const string AllOff = "akka.persistence.journal-plugin-fallback.replay-filter.mode = off";
+    private const string Held = "akka.smr-upgrade.hold-feature-level = 9";
+
     [Fact]
     public async Task Interrupted_import_resumes_corrects_its_copy_and_refuses_old_offsets()
     {
@@ -100,17 +106,33 @@ public class PluginImportTests
         Assert.Equal(3, result.VerifiedEvents);
     }
 
-    [Fact]
-    public async Task Actor_that_has_returned_to_a_node_recovers_all_events_in_both_journals_without_the_filter()
+    [Theory]
+    [InlineData(false, SourceOff, "3: a1 a2 a3", "3: a1 a2 a3")]
+    [InlineData(true, SourceOff, "3: a1 a2 a3", "3: a1 a2 a3")]
+    [InlineData(true, AllOff, "3: a1 a2 a3", "3: a1 a2 a3")]
+    [InlineData(false, $"{AllOff}\n{SourceFilter} = repair-by-discard-old", "3: a1 a2", "3: a1 a2")]
+    [InlineData(false, TargetOff, "3: a1 a2", "3: a1 a2 a3")]
+    [InlineData(false, Held, "3: a1 a2", "3: a1 a2")]
+    [InlineData(false, $"{Held}\n{SourceOff}\n{TargetOff}", "3: a1 a2 a3", "3: a1 a2 a3")]
+    public async Task Actor_that_has_returned_to_a_node_recovers_with_the_filter_of_the_source_unless_the_target_has_its_own(
+        bool usesPlugin, string hocon, string before, string after)
     {
-        await using var journals = await Start(hocon: "akka.persistence.journal-plugin-fallback.replay-filter.mode = off");
-        await journals.Run(Sql, "a", new Add(["a1", "a2", "a3"]));
-        await journals.Execute("UPDATE journal SET writer_uuid = 'another node' WHERE sequence_number = 2");
+        await using var journals = await StartWithReturnedWriter(hocon);
 
-        await JournalImport.FromPlugin(journals.System, SourceOf(journals)).Finish();
+        await (usesPlugin ? JournalImport.FromPlugin(journals.System, SourceOf(journals)) : journals.Import).Finish();
 
-        Assert.Equal("3: a1 a2 a3", await journals.Show(Sql, "a"));
-        Assert.Equal("3: a1 a2 a3", await journals.Show(Replicated, "a"));
+        Assert.Equal(before, await journals.Show(Sql, "a"));
+        Assert.Equal(after, await journals.Show(Replicated, "a"));
+    }
+
+    [Fact]
+    public async Task Import_with_another_filter_is_refused_while_the_level_is_held()
+    {
+        await using var journals = await StartWithReturnedWriter($"{Held}\n{SourceOff}");
+
+        await Refused("needs feature level 10", journals.Import.Finish());
+
+        Assert.False(await journals.Import.IsFinished());
     }
 
     [Fact]
@@ -205,5 +227,13 @@ public class PluginImportTests
     {
         public IEventSequence FromJournal(object evt, string manifest) =>
             EventSequence.Create(((string)evt).Split('+', StringSplitOptions.RemoveEmptyEntries).Select(static object (one) => $"{one}!"));
+    }
+
+    private static async Task<TwoJournals> StartWithReturnedWriter(string hocon)
+    {
+        var journals = await Start(hocon: hocon);
+        await journals.Run(Sql, "a", new Add(["a1", "a2", "a3"]));
+        await journals.Execute("UPDATE journal SET writer_uuid = 'another node' WHERE sequence_number = 2");
+        return journals;
     }
 }

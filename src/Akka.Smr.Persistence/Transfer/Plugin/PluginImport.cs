@@ -1,4 +1,5 @@
 using Akka.Smr.Persistence.Clients;
+using Akka.Smr.Persistence.Model;
 
 namespace Akka.Smr.Persistence.Transfer.Plugin;
 
@@ -14,7 +15,10 @@ internal sealed class PluginImport(JournalClient client, JournalImportSource sou
         bool finishes, Action<JournalTransferProgress> report, CancellationToken cancellation)
     {
         var reader = new PluginReader(Client.System, source, cancellation);
-        var target = new JournalEnd(Client, isTarget: true, dropsManifests: true, cancellation);
+        var target = new JournalEnd(Client, isTarget: true, dropsManifests: true, cancellation)
+        {
+            SourceFilter = ReplayFilterSettings.Of(Client.System, source.JournalPluginId),
+        };
         var tally = new ImportTally(await target.BeginWithNewOffsets().ConfigureAwait(false), report);
         var copier = new StreamCopier(reader, new PluginEncoder(Client, source), target, tally, source.MayLackEvents);
         await Pass(JournalTransferStep.CopyingEvents).ConfigureAwait(false);
