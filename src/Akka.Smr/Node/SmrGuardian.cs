@@ -4,7 +4,6 @@ using Akka.Smr.Model.Settings;
 using Akka.Smr.Node.Clustering;
 using Akka.Smr.Node.Rollouts;
 using Akka.Smr.Node.Stopping;
-using Akka.Smr.Node.Validation;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Dispatchers;
@@ -31,7 +30,6 @@ internal sealed class SmrGuardian(SmrSettings settings) : TimerActor
 
     private readonly SortedDictionary<string, string> _notStarted = SettingsWarnings.ExpectedGroups(Context.System.Settings.Config);
     private readonly HashSet<(string Journal, string SnapshotStore)> _checkedStorage = [];
-    private readonly DatabaseWarnings _databases = new((ExtendedActorSystem)Context.System, Context.GetLogger());
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly bool _isInCluster = BootstrapValidator.IsInCluster((ExtendedActorSystem)Context.System);
     private IActorRef? _clusterObserver;
@@ -60,8 +58,6 @@ internal sealed class SmrGuardian(SmrSettings settings) : TimerActor
                 Add(started);
                 break;
             case CheckStorage check:
-                _databases.CheckLater(check.Settings);
-
                 // The check may wait for a busy database, so groups that share their plugins are checked once.
                 if (!OperatingSystem.IsWindows() || !_checkedStorage.Add((check.Settings.JournalPluginId, check.Settings.SnapshotPluginId)))
                     break;
@@ -96,7 +92,6 @@ internal sealed class SmrGuardian(SmrSettings settings) : TimerActor
             Timers.Cancel(Signal.StartOverdue);
         if (started.Replica is not null)
         {
-            _databases.CheckAtStart(started.Settings);
             Timers.StartSingleTimer(started.Settings.Name, new CheckStorage(started.Settings), StorageCheckDelay);
             _healthSurvey.Tell(started);
         }

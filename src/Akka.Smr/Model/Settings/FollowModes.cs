@@ -29,7 +29,7 @@ internal static class FollowModes
     {
         // An application that sets the connection in code names no provider.
         var provider = config.GetString($"{plugin}.provider-name", "") ?? "";
-        return config.GetString($"{plugin}.class", "")?.StartsWith("Akka.Persistence.Sql.", StringComparison.Ordinal) == true
+        return SqlPlugins.Includes(config, plugin)
             && (provider.Length == 0 || provider.Contains("PostgreSQL", StringComparison.OrdinalIgnoreCase));
     }
 

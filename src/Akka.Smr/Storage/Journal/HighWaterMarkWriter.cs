@@ -45,6 +45,8 @@ internal sealed class HighWaterMarkWriter(
     /// <summary>The last record that is known to have been acknowledged. Valid once loading has completed.</summary>
     public long Acknowledged => Math.Max(Saved, _sharedMark);
 
+    public bool IsSaving => _saving >= 0;
+
     public static string NotWritten(Exception cause) => $"The high-water mark could not be written: {cause.Message}";
 
     public static string NotAnswered(TimeSpan timeout) =>
@@ -93,6 +95,13 @@ internal sealed class HighWaterMarkWriter(
             Save();
         else if (_reached > Saved)
             sharedMarks?.Tell(new UpdateSharedMark(id, number), journal);
+    }
+
+    /// <summary>Saves the mark of the recovered records even if it is stored. The store must keep that one if the save fails.</summary>
+    public void SaveAgain()
+    {
+        if (!IsSaving)
+            Save();
     }
 
     /// <summary>

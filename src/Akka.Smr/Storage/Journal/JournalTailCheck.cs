@@ -3,7 +3,6 @@ using Akka.Configuration;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Timers;
-using Akka.Smr.Storage.Sql;
 
 namespace Akka.Smr.Storage.Journal;
 
@@ -63,8 +62,9 @@ internal sealed class JournalTailCheck
     private static bool IsOnServer(Config config, string journal)
     {
         var provider = $"{config.GetString($"{journal}.provider-name", "")} {config.GetString($"{journal}.class", "")}";
+        var isInDatabase = config.HasPath($"{journal}.connection-string") || SqlPlugins.Includes(config, journal);
         return config.GetBoolean($"{journal}.{FollowModes.SharedKey}")
-            || (JournalTable.Of(config, journal) is not null && !provider.Contains("SQLite", StringComparison.OrdinalIgnoreCase));
+            || (isInDatabase && !provider.Contains("SQLite", StringComparison.OrdinalIgnoreCase));
     }
 
     private void OnRead(Exception? failure)

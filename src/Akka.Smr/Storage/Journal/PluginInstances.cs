@@ -2,9 +2,11 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Akka.Persistence.Journal;
+using Akka.Smr.Model.Settings;
 using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.Runtime.Names;
+using Akka.Smr.Storage.Sql;
 
 namespace Akka.Smr.Storage.Journal;
 
@@ -54,9 +56,9 @@ internal static class PluginInstances
     {
         var name = InstanceNameOf(system, settings);
         var config = system.Settings.Config;
-        var (journalId, journal) = InstanceOf(config, PluginOf(config, settings.JournalPluginId, Journal), $"{Instances}.{name}.journal");
+        var (journalId, journal) = InstanceOf(system, PluginOf(config, settings.JournalPluginId, Journal), $"{Instances}.{name}.journal");
         var (snapshotsId, snapshots) =
-            InstanceOf(config, PluginOf(config, settings.SnapshotPluginId, SnapshotStore), $"{Instances}.{name}.snapshot-store");
+            InstanceOf(system, PluginOf(config, settings.SnapshotPluginId, SnapshotStore), $"{Instances}.{name}.snapshot-store");
 
         // Each injection reloads Akka's serializers, and a thousand groups may share one instance.
         var sections = ReplayFilters.DefaultFor(config, settings, journalId);
@@ -138,12 +140,16 @@ internal static class PluginInstances
     private static string PluginOf(Config config, string named, string defaultKey) =>
         named.Length > 0 ? named : config.GetString(defaultKey);
 
-    private static (string Id, Config Section) InstanceOf(Config config, string plugin, string own)
+    private static (string Id, Config Section) InstanceOf(ActorSystem system, string plugin, string own)
     {
+        var config = system.Settings.Config;
         var name = config.GetValue(plugin).GetChildObject("class").GetString();
         var type = Type.GetType(name) ?? throw new ConfigurationException($"{plugin}.class = \"{name}\": there is no such type.");
         var id = IsTiedToItsId(type) ? plugin : own;
-        return (id, CopyOf(config, plugin, id));
+        var section = CopyOf(config, plugin, id);
+        return SqlPlugins.Includes(config, plugin) || SqlPlugins.Includes(config, id)
+            ? SqlInstances.Substitute(system, id, section)
+            : (id, section);
     }
 
     /// <summary>

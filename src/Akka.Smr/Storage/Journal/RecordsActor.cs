@@ -9,6 +9,7 @@ using Akka.Smr.Raft.Storage;
 using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Timers;
 using Akka.Smr.Storage.Cleanup;
+using Akka.Smr.Storage.PostgreSql;
 using Akka.Smr.Storage.Slots;
 using Akka.Smr.Storage.Sqlite;
 
@@ -275,6 +276,10 @@ internal sealed class RecordsActor : UntypedPersistentActor
         }
 
         _mark.Advance(last);
+
+        // PostgreSQL shows the rows of a cancelled commit, which its synchronous standby may lack. A later commit confirms them.
+        if (PostgreSqlStorage.Of(Context.System).SnapshotStore(SnapshotPluginId) is not null)
+            _mark.SaveAgain();
         TellRecovered();
     }
 
@@ -284,7 +289,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
     /// </summary>
     private void TellRecovered()
     {
-        if (_replay is null || _records is null || _mark.Saved < _records.Last)
+        if (_replay is null || _records is null || _mark.Saved < _records.Last || _mark.IsSaving)
             return;
         _appender = EmbeddedAppender.TryOpen((ExtendedActorSystem)Context.System, JournalPluginId, PersistenceId);
         var growth = _records.Growth(force: true);

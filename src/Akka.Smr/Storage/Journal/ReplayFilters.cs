@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Runtime;
-using Akka.Smr.Storage.Sql;
 
 namespace Akka.Smr.Storage.Journal;
 
@@ -64,7 +63,7 @@ internal static class ReplayFilters
     {
         var config = settings.Config;
         var plugin = named.Length > 0 ? named : config.GetString("akka.persistence.journal.plugin", "");
-        if (!JournalTable.IsOfSqlPackage(config, plugin) || config.GetString($"{plugin}.{Mode}", "") == Off)
+        if (!SqlPlugins.Includes(config, plugin) || config.GetString($"{plugin}.{Mode}", "") == Off)
             return named;
         var copy = $"{plugin}-unfiltered";
         if (!config.HasPath(copy))

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Journal;
+using Akka.Smr.Storage.Sql;
 
 namespace Akka.Smr.Storage.Slots;
 
@@ -23,12 +24,11 @@ internal static class SlotJournal
         var id = $"akka.persistence.smr.{settings.Owner.Replace('.', '~')}.slots";
         var mapping = Text("table-compatibility-mode") ?? Text("table-mapping") ?? "default";
 
-        // The plugin creates the unique key only for a named provider, which an application with DataOptions need not name.
         // Claims have no tags, and are never deleted. Lost races must not open the circuit breaker, which would fail the checks.
         var overrides = ConfigurationFactory.ParseString($$"""
             {{id}} {
               {{mapping}}.journal.table-name = {{Table}}
-              provider-name = "{{Text("provider-name") ?? "PostgreSQL"}}"
+              {{OwnTableRules.HasOwnTable}} = on
               tag-write-mode = Csv
               delete-compatibility-mode = off
               circuit-breaker.max-failures = 1000000

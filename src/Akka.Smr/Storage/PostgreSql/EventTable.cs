@@ -1,0 +1,105 @@
+using Akka.Smr.Storage.Sql;
+
+namespace Akka.Smr.Storage.PostgreSql;
+
+/// <summary>The statements for one table of events, with the columns and rules of Akka.Persistence.Sql.</summary>
+internal sealed class EventTable : PostgreSqlTable, IEventTable
+{
+    private readonly string _deleted;
+    private readonly string _writer;
+    private readonly string _columns;
+    private readonly string _highest;
+    private readonly string _insertOne;
+    private readonly bool _hasWriter;
+
+    /// <param name="database">The database.</param>
+    /// <param name="settings">The journal's settings.</param>
+    /// <param name="name">The table's name in the mapping's schema.</param>
+    public EventTable(PostgreSqlDatabase database, SqlPluginSettings settings, string name)
+        : base(database, settings, name)
+    {
+        Id = Column("persistence-id");
+        Number = Column("sequence-number");
+        _deleted = Column("deleted");
+        _hasWriter = settings.NameOf("journal.use-writer-uuid-column") is "true" or "on" or "yes";
+        _writer = _hasWriter ? $", {Column("writer-uuid")}" : "";
+        _columns = $"{Number}, {Column("created")}, {Column("identifier")}, {Column("manifest")}, {Column("message")}{_writer}";
+        _highest = $"SELECT coalesce(max({Number}), 0) FROM {Name} WHERE {Id} = $1";
+        _insertOne = InsertOf(rows: 1);
+
+        // The application's plugin, or an earlier release, may use a table that this has created.
+        var hasTags = settings.Section.GetString("tag-write-mode").ToUpperInvariant() is "CSV" or "BOTH";
+        var tags = hasTags ? $", {Column("tags")} varchar(100)" : "";
+        Definition = $"CREATE TABLE {Name} ({Column("ordering")} bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, "
+            + $"{Column("created")} bigint NOT NULL, {_deleted} boolean NOT NULL, {Id} varchar(255) NOT NULL, {Number} bigint NOT NULL, "
+            + $"{Column("message")} bytea NOT NULL, {Column("manifest")} varchar(500), {Column("identifier")} integer{tags}"
+            + $"{(_hasWriter ? $"{_writer} varchar(128)" : "")}, CONSTRAINT {SqlStatement.Quote($"{name}_uq")} UNIQUE ({Id}, {Number}))";
+
+        string Column(string key) => SqlStatement.Quote(settings.NameOf($"journal.columns.{key}"));
+    }
+
+    public override string Definition { get; }
+
+    /// <summary>The quoted column of the persistence id.</summary>
+    public string Id { get; }
+
+    /// <summary>The quoted column of the sequence number.</summary>
+    public string Number { get; }
+
+    /// <summary>Returns the statements for <see cref="EventRow"/>s and <see cref="EventDeletion"/>s. Appends come first.</summary>
+    public IEnumerable<SqlStatement> StatementsOf(IEnumerable<RowChange> changes)
+    {
+        var all = changes.ToList();
+
+        // A deletion never covers an event that is appended after it.
+        return all.OfType<EventRow>().Chunk(RowsPerInsert).Select(Insert).Concat(all.OfType<EventDeletion>().Select(Delete));
+    }
+
+    public async Task<long> ReadHighest(string id, SqlStatement? guard = null) =>
+        (await Database.Read(new SqlStatement(_highest, id), static row => row.GetInt64(0), guard).ConfigureAwait(false))[0];
+
+    /// <summary>Returns the first events in a range of numbers, in order.</summary>
+    public Task<List<EventRow>> Read(string id, long from, long to, long max, SqlStatement? guard = null) => Database.Read(
+        new SqlStatement(
+            $"SELECT {_columns} FROM {Name} WHERE {Id} = $1 AND {Number} BETWEEN $2 AND $3 AND NOT {_deleted} ORDER BY {Number} LIMIT $4",
+            id, from, to, max),
+        row => new EventRow(id, row.GetInt64(0), row.GetInt64(1), PayloadAt(row, 2), _hasWriter ? $"{row.GetValue(5)}" : ""),
+        guard);
+
+    public async Task<bool> HasId(string id) => await Exists().ConfigureAwait(false) && await ReadHighest(id).ConfigureAwait(false) > 0;
+
+    public async Task<bool> HasIdWith(string prefix, string other)
+    {
+        // The index cannot serve a prefix in most collations, and they disagree on punctuation. Bounds of letters hold in all of them.
+        var query = new SqlStatement(
+            $"SELECT true FROM {Name} WHERE {Id} > 'smr' AND {Id} < 'sms' AND (left({Id}, length($1)) = $1 OR left({Id}, length($2)) = $2) "
+            + $"ORDER BY {Id} LIMIT 1",
+            prefix, other);
+        return await Exists().ConfigureAwait(false) && await Database.Read(query, static _ => true).ConfigureAwait(false) is [_];
+    }
+
+    private string InsertOf(int rows) =>
+        $"INSERT INTO {Name} ({Id}, {_columns}, {_deleted}) VALUES {SqlStatement.Values(rows, _hasWriter ? 7 : 6, ", false")}";
+
+    private SqlStatement Insert(EventRow[] rows)
+    {
+        var arguments = new List<object>(rows.Length * 7);
+        foreach (var row in rows)
+        {
+            var (serializer, manifest, bytes) = row.Payload;
+            arguments.AddRange(row.PersistenceId, row.SequenceNr, row.Time, serializer!, manifest, bytes);
+            if (_hasWriter)
+                arguments.Add(row.Writer);
+        }
+
+        return new SqlStatement(rows.Length == 1 ? _insertOne : InsertOf(rows.Length), [.. arguments]);
+    }
+
+    private SqlStatement Delete(EventDeletion deletion) => new(
+        $"""
+        WITH last AS (SELECT max({Number}) AS number FROM {Name} WHERE {Id} = $1 AND {Number} <= $2),
+          tombstone AS (UPDATE {Name} SET {_deleted} = true WHERE {Id} = $1 AND {Number} = (SELECT number FROM last))
+        DELETE FROM {Name} WHERE {Id} = $1 AND {Number} < (SELECT number FROM last)
+        """,
+        deletion.PersistenceId, deletion.UpTo);
+}

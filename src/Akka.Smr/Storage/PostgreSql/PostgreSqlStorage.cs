@@ -1,0 +1,65 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Smr.Model.Settings;
+using Akka.Smr.Storage.Sql;
+
+namespace Akka.Smr.Storage.PostgreSql;
+
+/// <summary>The tables of the plugin instances that are on PostgreSQL. A plugin shares them with code that writes past it.</summary>
+internal sealed class PostgreSqlStorage(ExtendedActorSystem system) : IExtension
+{
+    private readonly ConcurrentDictionary<string, EventTables> _journals = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, SnapshotTable> _stores = new(StringComparer.Ordinal);
+
+    private Config Config => system.Settings.Config;
+
+    public static PostgreSqlStorage Of(ActorSystem system) => system.WithExtension<PostgreSqlStorage, Provider>();
+
+    /// <summary>Runs statements and then changes of events and snapshots as one batch. All tables must be in one database.</summary>
+    public static async Task Commit(
+        EventTables events, SnapshotTable snapshots, IEnumerable<SqlStatement> first, IReadOnlyList<RowChange> changes)
+    {
+        await snapshots.Ensure().ConfigureAwait(false);
+        var ofEvents = await events.StatementsOf(changes).ConfigureAwait(false);
+        await events.Database.Commit([.. first, .. ofEvents, .. snapshots.StatementsOf(changes)]).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns the tables of a journal instance; null if it is not on PostgreSQL.</summary>
+    public EventTables? Journal(string id) =>
+        Config.GetString($"{id}.class") == SqlPlugins.PostgreSqlJournal ? _journals.GetOrAdd(id, CreateJournal) : null;
+
+    /// <summary>Returns the table of a snapshot store instance; null if it is not on PostgreSQL.</summary>
+    public SnapshotTable? SnapshotStore(string id) =>
+        Config.GetString($"{id}.class") == SqlPlugins.PostgreSqlSnapshotStore ? _stores.GetOrAdd(id, CreateStore) : null;
+
+    /// <summary>Returns true if a snapshot store and some journals are on PostgreSQL, and one transaction can change them all.</summary>
+    public bool AreInOneDatabase(string storeId, params string[] journalIds) => SnapshotStore(storeId) is { } store
+        && journalIds.All(id => Journal(id)?.Database.Connector.HasSameTargetAs(store.Database.Connector) == true);
+
+    public RowSerializer SerializerOf(string id) => new(system, Config.GetString($"{id}.serializer"));
+
+    private EventTables CreateJournal(string id)
+    {
+        var settings = SqlPluginSettings.OfJournal(Config, id);
+        return new EventTables(DatabaseOf(settings, "journal"), settings, FeatureLevelHold.AnnouncedBy(system) < OwnTableRules.Level);
+    }
+
+    private SnapshotTable CreateStore(string id)
+    {
+        var settings = SqlPluginSettings.OfSnapshotStore(Config, id);
+        return new SnapshotTable(DatabaseOf(settings, "snapshot-store"), settings);
+    }
+
+    /// <summary>A statement is cancelled when its caller has stopped waiting.</summary>
+    private PostgreSqlDatabase DatabaseOf(SqlPluginSettings settings, string kind)
+    {
+        var section = settings.Section.WithFallback(Config.GetConfig($"akka.persistence.{kind}-plugin-fallback"));
+        return new PostgreSqlDatabase(new SqlConnector(system, section), section.GetTimeSpan("circuit-breaker.call-timeout"));
+    }
+
+    private sealed class Provider : ExtensionIdProvider<PostgreSqlStorage>
+    {
+        public override PostgreSqlStorage CreateExtension(ExtendedActorSystem system) => new(system);
+    }
+}

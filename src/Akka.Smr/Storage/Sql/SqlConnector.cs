@@ -1,0 +1,128 @@
+using System.Data.Common;
+using System.Reflection;
+using Akka.Actor;
+using Akka.Actor.Setup;
+using Akka.Configuration;
+
+namespace Akka.Smr.Storage.Sql;
+
+/// <summary>
+/// Opens connections as a plugin of Akka.Persistence.Sql would: from the application's DataOptions, or else from the connection string.
+/// Npgsql and LinqToDB belong to the application, and are loaded by name.
+/// </summary>
+internal sealed class SqlConnector
+{
+    private const string Setups = "Akka.Persistence.Sql.Config";
+    private const BindingFlags Instance = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
+
+    private static readonly string[] TargetKeys = ["Host", "Server", "Port", "Database", "DB", "Search Path", "SearchPath", "Options"];
+    private static readonly string[] UserKeys = ["Username", "User Name", "UserId", "User Id", "UID"];
+    private static readonly Lazy<Type> Npgsql = new(static () => Load("Npgsql.NpgsqlConnection", "Npgsql"));
+    private static readonly Lazy<Type> LinqToDb = new(static () => Load("LinqToDB.Data.DataConnection", "linq2db"));
+
+    private readonly object? _options;
+    private readonly string _connectionString;
+
+    /// <param name="system">The node.</param>
+    /// <param name="plugin">The plugin's section, with its defaults.</param>
+    public SqlConnector(ActorSystem system, Config plugin)
+    {
+        _options = DataOptionsOf(system, plugin);
+        var given = _options is null
+            ? plugin.GetString("connection-string") ?? ""
+            : $"{Get(_options, "ConnectionOptions", "ConnectionString")}";
+        var provider = ProviderOf(system, plugin);
+        _connectionString = IsPostgreSql(provider) ? ForPrimary(given) : given;
+        if (_options is null && !IsPostgreSql(provider))
+            _options = UseConnectionString(Activator.CreateInstance(Load("LinqToDB.DataOptions", "linq2db"))!, provider, _connectionString);
+        else if (_options is not null && _connectionString != given)
+            _options = UseConnectionString(_options, _connectionString);
+    }
+
+    /// <summary>Returns LinqToDB's name of the database in a plugin's DataOptions, or else in its settings.</summary>
+    public static string ProviderOf(ActorSystem system, Config plugin)
+    {
+        var options = Get(DataOptionsOf(system, plugin), "ConnectionOptions");
+        return $"{Get(options, "ProviderName") ?? Get(options, "DataProvider", "Name") ?? plugin.GetString("provider-name")}";
+    }
+
+    public static bool IsPostgreSql(string provider) => provider.Contains("PostgreSQL", StringComparison.OrdinalIgnoreCase)
+        || provider.Contains("Npgsql", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Makes Npgsql choose the primary among several hosts. It would take a standby if the first is down or busy.</summary>
+    public static string ForPrimary(string connectionString)
+    {
+        var parts = new DbConnectionStringBuilder { ConnectionString = connectionString };
+        if (!ValuesOf(parts, ["Host", "Server"]).Contains(',', StringComparison.Ordinal))
+            return connectionString;
+        parts.Remove("TargetSessionAttributes");
+        parts["Target Session Attributes"] = "primary";
+        return parts.ConnectionString;
+    }
+
+    /// <summary>Returns true if both certainly reach the same tables with the same rights.</summary>
+    public bool HasSameTargetAs(SqlConnector other) => _connectionString.Length == 0
+        ? Equals(_options, other._options)
+        : TargetOf(_connectionString) == TargetOf(other._connectionString);
+
+    /// <summary>Returns an open connection, and the object whose disposal returns it to its pool.</summary>
+    public async Task<(DbConnection Connection, IAsyncDisposable Owner)> Open(CancellationToken cancellation)
+    {
+        var owner = (IAsyncDisposable)(_options is null ? Create(Npgsql.Value, _connectionString) : Create(LinqToDb.Value, _options));
+        try
+        {
+            if (owner is DbConnection connection)
+            {
+                await connection.OpenAsync(cancellation).ConfigureAwait(false);
+                return (connection, owner);
+            }
+
+            // This runs the application's connection factory and interceptors.
+            await ((Task)LinqToDb.Value.GetMethod("EnsureConnectionAsync", [typeof(CancellationToken)])!.Invoke(owner, [cancellation])!)
+                .ConfigureAwait(false);
+            return ((DbConnection)Get(owner, "Connection")!, owner);
+        }
+        catch
+        {
+            await owner.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    private static object UseConnectionString(params object[] arguments) => Load("LinqToDB.DataOptionsExtensions", "linq2db")
+        .GetMethod("UseConnectionString", [.. arguments.Select(static argument => argument.GetType())])!.Invoke(null, arguments)!;
+
+    private static object? DataOptionsOf(ActorSystem system, Config plugin)
+    {
+        object?[] arguments = [plugin.GetString("plugin-id") ?? "", null];
+        return SetupOf(system, "MultiDataOptionsSetup") is { } many
+            && many.GetType().GetMethod("TryGetDataOptionsFor")!.Invoke(many, arguments) is true
+                ? arguments[1]
+                : Get(SetupOf(system, "DataOptionsSetup"), "DataOptions");
+    }
+
+    private static object? SetupOf(ActorSystem system, string name)
+    {
+        var get = typeof(ActorSystemSetup).GetMethod(nameof(ActorSystemSetup.Get))!;
+        var option = get.MakeGenericMethod(Load($"{Setups}.{name}", "Akka.Persistence.Sql")).Invoke(system.Settings.Setup, null);
+        return Get(option, "HasValue") is true ? Get(option, "Value") : null;
+    }
+
+    private static string TargetOf(string connectionString)
+    {
+        var parts = new DbConnectionStringBuilder { ConnectionString = connectionString };
+        return $"{ValuesOf(parts, TargetKeys)};{ValuesOf(parts, UserKeys)}";
+    }
+
+    private static string ValuesOf(DbConnectionStringBuilder parts, string[] keys) =>
+        string.Join(';', keys.Where(parts.ContainsKey).Select(key => parts[key]));
+
+    private static object? Get(object? target, params string[] path) =>
+        path.Aggregate(target, static (value, name) => value?.GetType().GetProperty(name, Instance)!.GetValue(value));
+
+    private static object Create(Type type, object argument) => Activator.CreateInstance(
+        type, BindingFlags.Instance | BindingFlags.Public | BindingFlags.DoNotWrapExceptions, null, [argument], null)!;
+
+    private static Type Load(string type, string package) => Type.GetType($"{type}, {package}")
+        ?? throw new ConfigurationException($"A group in this database needs the type {type}. Add the package {package}.");
+}

@@ -1,0 +1,45 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Smr.Model.Settings;
+using Akka.Smr.Storage.Journal;
+
+namespace Akka.Smr.Storage.Sql;
+
+/// <summary>Replaces the classes of Akka.Persistence.Sql in a group's plugin instances. The application's own plugins keep them.</summary>
+internal static class SqlInstances
+{
+    private const string StockJournal = "Akka.Persistence.Sql.Journal.SqlWriteJournal";
+    private const string StockSnapshotStore = "Akka.Persistence.Sql.Snapshot.SqlSnapshotStore";
+
+    /// <summary>Returns the id and the section of an instance, which are the given ones unless its class is replaced.</summary>
+    /// <param name="system">The node.</param>
+    /// <param name="id">The instance's id. The application's settings under it take precedence over the section.</param>
+    /// <param name="section">The copy of the plugin's section under that id.</param>
+    public static (string Id, Config Section) Substitute(ActorSystem system, string id, Config section)
+    {
+        var config = system.Settings.Config;
+        var given = config.HasPath(id) ? PluginInstances.CopyOf(config, id, id) : Config.Empty;
+        var merged = given.SafeWithFallback(section);
+        var stock = merged.GetString($"{id}.class").Split(',')[0].Trim();
+        if (stock is not (StockJournal or StockSnapshotStore))
+            return (id, section);
+        var isJournal = stock == StockJournal;
+        var settings = isJournal ? SqlPluginSettings.OfJournal(merged, id) : SqlPluginSettings.OfSnapshotStore(merged, id);
+        if (ReplacementOf(SqlConnector.ProviderOf(system, settings.Section), isJournal) is not { } replacement)
+            return (id, section);
+
+        // A fallback cannot replace a class that the application has set under the instance's id.
+        var target = given.HasPath($"{id}.class") ? $"{id}-replaced" : id;
+        var hasOwnTable = given.HasPath($"{id}.{settings.MappingName}.journal.table-name");
+        var overrides = ConfigurationFactory.ParseString(
+            $"{target}.class = \"{replacement}\"\n{(hasOwnTable ? $"{target}.{OwnTableRules.HasOwnTable} = on" : "")}");
+        return (target, overrides.WithFallback(PluginInstances.CopyOf(merged, id, target)));
+    }
+
+    private static string? ReplacementOf(string provider, bool isJournal)
+    {
+        if (SqlConnector.IsPostgreSql(provider))
+            return isJournal ? SqlPlugins.PostgreSqlJournal : SqlPlugins.PostgreSqlSnapshotStore;
+        return null;
+    }
+}

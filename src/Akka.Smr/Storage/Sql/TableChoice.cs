@@ -1,0 +1,65 @@
+using System.Collections.Concurrent;
+
+namespace Akka.Smr.Storage.Sql;
+
+/// <summary>What a <see cref="TableChoice{T}"/> asks of a table of events. A missing table has no ids.</summary>
+internal interface IEventTable
+{
+    /// <summary>Returns true if the table has a row of this persistence id, even a deleted one.</summary>
+    Task<bool> HasId(string id);
+
+    /// <summary>Returns true if a persistence id starts with one of two prefixes, which start with that of all groups.</summary>
+    Task<bool> HasIdWith(string prefix, string other);
+
+    /// <summary>Creates the table if it is missing. Returns false if the settings or the role's rights do not permit that.</summary>
+    ValueTask<bool> TryEnsure();
+}
+
+/// <summary>Chooses between the configured table and that of <see cref="OwnTableRules"/>, for each persistence id. Thread-safe.</summary>
+/// <remarks>
+/// An id stays in the table that has its rows, of which a deletion always leaves one. So nodes need not agree on anything: those that place
+/// new ids differently, because of a hold or their rights, still find each other's.
+/// </remarks>
+/// <param name="configured">The table of the plugin's settings, which the application may use too.</param>
+/// <param name="own">The table of the groups.</param>
+/// <param name="isLevelHeld">True if an earlier release must find all that this node writes.</param>
+internal sealed class TableChoice<T>(T configured, T own, bool isLevelHeld)
+    where T : class, IEventTable
+{
+    private const int MaxRemembered = 100_000;
+
+    private readonly ConcurrentDictionary<string, T> _tableOfId = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, bool> _isOwnerInConfigured = new(StringComparer.Ordinal);
+
+    /// <summary>Returns the table that has the rows of an id, or else the one that gets them.</summary>
+    public async ValueTask<T> TableOf(string id)
+    {
+        // The groups' table comes first, so that a restarted group does not wait for a lock on the application's.
+        if (_tableOfId.TryGetValue(id, out var known))
+            return known;
+        if (await own.HasId(id).ConfigureAwait(false))
+            return Remember(id, own);
+        if (await configured.HasId(id).ConfigureAwait(false))
+            return Remember(id, configured);
+
+        // This is not remembered: another node may write the first row, and choose otherwise.
+        var mayUseOwn = !isLevelHeld && !await IsOwnerInConfigured(id).ConfigureAwait(false);
+        return mayUseOwn && await own.TryEnsure().ConfigureAwait(false) ? own : configured;
+    }
+
+    private T Remember(string id, T table)
+    {
+        if (_tableOfId.Count >= MaxRemembered)
+            _tableOfId.Clear();
+        return _tableOfId[id] = table;
+    }
+
+    /// <summary>An existing group may still have members of an earlier release, so its new storage ids and shards stay with it.</summary>
+    private async ValueTask<bool> IsOwnerInConfigured(string id)
+    {
+        var owner = OwnTableRules.OwnerOf(id);
+        if (!_isOwnerInConfigured.TryGetValue(owner, out var isThere))
+            _isOwnerInConfigured[owner] = isThere = await configured.HasIdWith($"{owner}:", $"{owner}.").ConfigureAwait(false);
+        return isThere;
+    }
+}
