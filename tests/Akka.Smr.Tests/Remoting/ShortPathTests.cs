@@ -25,6 +25,7 @@ public sealed class ShortPathTests : RemotingTest
     private const string Name = "smr-probe";
 
     private static readonly DescribeGroup Probe = new("probe");
+    private static readonly Address Peer = Address.Parse("akka.tcp://shop@127.0.0.1:1");
 
     [Theory]
     [InlineData(false, false)]
@@ -160,6 +161,29 @@ public sealed class ShortPathTests : RemotingTest
         }
     }
 
+    /// <summary>An acknowledgement has the tag of a message, and Akka.Remote writes it on the connection that it only reads.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Outbound_connection_is_preferred_and_either_one_outlasts_the_other(bool endsInbound)
+    {
+        var clock = new ManualClock();
+        var (node, dialled, outbound) = StartLink(clock);
+        var accepted = new FakeConnection(Peer);
+        var inbound = LinkOf(node, clock, accepted, isOutbound: false);
+        var far = new PeerRef(new RootActorPath(Peer) / "system" / Name, node.System.Provider);
+        outbound.OnRemotingWrite(ByteString.CopyFrom(0x0A, 0), isWritten: true);
+        inbound.OnRemotingWrite(ByteString.CopyFrom(0x0A, 0), isWritten: true);
+        clock.Advance(ShortPathLink.SettleTime);
+
+        Assert.True(node.TryTell(far));
+        Assert.Equal((1, 0), (dialled.Writes, accepted.Writes));
+        (endsInbound ? inbound : outbound).End();
+
+        Assert.True(node.TryTell(far));
+        Assert.Equal(endsInbound ? (2, 0) : (1, 1), (dialled.Writes, accepted.Writes));
+    }
+
     [Fact]
     public async Task Frames_that_are_malformed_or_for_another_incarnation_are_dropped()
     {
@@ -194,6 +218,9 @@ public sealed class ShortPathTests : RemotingTest
 
     private static Task UntilShort(Node from, IActorRef to) => Polling.Until("the short path is open", () => from.TryTell(to), WaitTimeout);
 
+    private static ShortPathLink LinkOf(Node node, ManualClock clock, FakeConnection connection, bool isOutbound) =>
+        new(new(node.System, clock, Peer.Protocol, MaxFrameBytes: 500), connection, Peer, isOutbound);
+
     private Node StartNode(string settings) => new(Start(ConfigurationFactory
         .ParseString($"akka.actor.serialization-settings.allow-unregistered-types = off\n{settings}")
         .WithFallback(SocketTransport.Selection)));
@@ -201,9 +228,8 @@ public sealed class ShortPathTests : RemotingTest
     private (Node Node, FakeConnection Connection, ShortPathLink Link) StartLink(ManualClock clock)
     {
         var node = StartNode("akka.actor.provider = local");
-        var peer = Address.Parse("akka.tcp://shop@127.0.0.1:1");
-        var connection = new FakeConnection(peer);
-        return (node, connection, new ShortPathLink(new(node.System, clock, peer.Protocol, MaxFrameBytes: 500), connection, peer));
+        var connection = new FakeConnection(Peer);
+        return (node, connection, LinkOf(node, clock, connection, isOutbound: true));
     }
 
     private sealed class Node
@@ -254,7 +280,13 @@ public sealed class ShortPathTests : RemotingTest
     {
         public bool HasRoom { get; set; } = true;
 
-        public override bool Write(ByteString payload) => HasRoom;
+        public int Writes { get; private set; }
+
+        public override bool Write(ByteString payload)
+        {
+            Writes++;
+            return HasRoom;
+        }
 
         [Obsolete("Use the overload that states a reason.")]
         public override void Disassociate() => HasRoom = false;

@@ -92,7 +92,7 @@ internal sealed class CheckedHandle : AssociationHandle, IHandleEventListener
 
             if (_offer is not null && Handshakes.OffersShortPath(first.Payload)
                 && Handshakes.AddressOf(first.Payload, _offer.Scheme) is { } peer)
-                _shortPath = new ShortPathLink(_offer, _inner, peer);
+                _shortPath = new ShortPathLink(_offer, _inner, peer, _isOutbound);
             if (Handshakes.OriginOf(first.Payload) is { } origin)
                 OnHandshake(origin, Handshakes.UidOf(first.Payload));
         }

@@ -10,19 +10,24 @@ namespace Akka.Smr.Transport.ShortPaths;
 /// </summary>
 internal sealed class ShortPath : IExtension
 {
-    // For each peer, the connection on which Akka.Remote sends. An entry ends with its connection.
-    private readonly ConcurrentDictionary<Address, ShortPathLink> _links = new();
+    // For each peer, the connections on which Akka.Remote has written. An entry ends with its connection. Akka.Remote sends its messages
+    // on an inbound connection only if it has no outbound one, but it writes acknowledgements on both.
+    private readonly ConcurrentDictionary<Address, ShortPathLink> _outbound = new();
+    private readonly ConcurrentDictionary<Address, ShortPathLink> _inbound = new();
 
     public static ShortPath Of(ActorSystem system) => system.WithExtension<ShortPath, Provider>();
 
     /// <summary>Sends a message between two plugin actors; see <see cref="GroupPaths.IsPluginActor"/>.</summary>
     /// <returns>False if the caller must pass the message to Akka.Remote instead.</returns>
     public bool TryTell(IActorRef to, object message, IActorRef sender) =>
-        _links.TryGetValue(to.Path.Address, out var link) && link.TryTell(to, message, sender);
+        (_outbound.TryGetValue(to.Path.Address, out var link) || _inbound.TryGetValue(to.Path.Address, out link))
+        && link.TryTell(to, message, sender);
 
-    public void Add(ShortPathLink link) => _links[link.Peer] = link;
+    public void Add(ShortPathLink link) => LinksLike(link)[link.Peer] = link;
 
-    public void Remove(ShortPathLink link) => _links.TryRemove(KeyValuePair.Create(link.Peer, link));
+    public void Remove(ShortPathLink link) => LinksLike(link).TryRemove(KeyValuePair.Create(link.Peer, link));
+
+    private ConcurrentDictionary<Address, ShortPathLink> LinksLike(ShortPathLink link) => link.IsOutbound ? _outbound : _inbound;
 
     private sealed class Provider : ExtensionIdProvider<ShortPath>
     {

@@ -18,7 +18,8 @@ namespace Akka.Smr.Transport.ShortPaths;
 /// <param name="offer">This node's terms.</param>
 /// <param name="connection">The transport's connection.</param>
 /// <param name="peer">The address in the peer's handshake. It is the address of every sender, because a frame names none.</param>
-internal sealed class ShortPathLink(ShortPathOffer offer, AssociationHandle connection, Address peer)
+/// <param name="isOutbound">True if this node has opened the connection.</param>
+internal sealed class ShortPathLink(ShortPathOffer offer, AssociationHandle connection, Address peer, bool isOutbound)
 {
     /// <summary>The time without short frames after Akka.Remote's first message, and after each refused write.</summary>
     public static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(1);
@@ -34,9 +35,11 @@ internal sealed class ShortPathLink(ShortPathOffer offer, AssociationHandle conn
 
     public Address Peer => peer;
 
+    public bool IsOutbound => isOutbound;
+
     /// <summary>
-    /// Notes a write of Akka.Remote. Its first message shows that it has accepted the peer, which is therefore not quarantined, and that it
-    /// sends on this connection.
+    /// Notes a write of Akka.Remote. Its first message or acknowledgement shows that it has accepted the peer, which is therefore not
+    /// quarantined.
     /// </summary>
     public void OnRemotingWrite(ByteString frame, bool isWritten)
     {
