@@ -104,6 +104,38 @@ public sealed class FirstReadinessTests : IDisposable
         Assert.Contains("has no leader", cluster.Await(cluster["b1"].FindRolloutObstacle()), StringComparison.Ordinal);
     });
 
+    /// <summary>Kubernetes deletes the second broken pod at once, and keeps the first until the good one is ready.</summary>
+    [Fact]
+    public void Undo_of_a_release_whose_event_handler_throws_does_not_wait_for_its_nodes() => SimulatedWorld.Run(1, world =>
+    {
+        var cluster = new SlotWorld(world);
+        foreach (var node in "a1 a2 a3".Split(' '))
+            AddReady(world, cluster, node, FollowMode.Moves);
+        cluster.Write("a1");
+        AddBroken("b1");
+        AwaitReady(world, cluster, "b1");
+        world.RunUntil(world["a3"].Leave(), Long);
+        AddBroken("b2");
+        for (var id = 0; id < 8; id++)
+            cluster.Await(cluster["a1"].Transaction().Execute(Region, $"id{id}", new Add(BrokenLedger.Fatal)).Commit());
+        world.RunFor(TimeSpan.FromSeconds(2));
+        Assert.Contains(Enumerable.Range(1, 2), shard => cluster.ReplicaOn("b1", $"{Region}.{shard}").Fault is not null);
+        _ = world["b2"].Leave();
+
+        Assert.Equal(ReadinessStep.Passed, AddReady(world, cluster, "a4", FollowMode.Moves));
+
+        world.RunUntil(world["b1"].Leave(), Long);
+        cluster.AwaitMembers("a1", "a2", "a4").Write("a4").AssertHasAllWrites("a4");
+
+        void AddBroken(string node)
+        {
+            cluster.Define(node, SettingsOf(FollowMode.Moves)).Start();
+            cluster.ClusterOf(node).Join(cluster.ClusterOf("a1").SelfAddress);
+            cluster[node].Start(Group, Props.Create<NumberList>());
+            cluster[node].StartAggregates(Region, Props.Create<BrokenLedger>());
+        }
+    });
+
     public void Dispose() => _backups.Dispose();
 
     private static void AssertHasNoVoterAt(SlotWorld cluster, string observer, string gone)
@@ -144,4 +176,18 @@ public sealed class FirstReadinessTests : IDisposable
         akka.persistence.journal.simulated.simulated-shared = off
         akka.smr.group.backup.directory = "{_backups.Path.Replace('\\', '/')}"
         """);
+
+    private sealed class BrokenLedger : Aggregate<History>
+    {
+        public const int Fatal = -1;
+
+        public BrokenLedger()
+            : base(new History([]))
+        {
+            Command<Add>((_, add) => Persist(new Added(add.Number)).Reply(state => state.Numbers.Count));
+            Event<Added>((state, added) =>
+                added.Number == Fatal ? throw new InvalidOperationException("Bug") : new History([.. state.Numbers, added.Number]));
+            Query<GetHistory>(state => state);
+        }
+    }
 }

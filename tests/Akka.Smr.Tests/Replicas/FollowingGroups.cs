@@ -39,6 +39,9 @@ internal static class FollowingGroups
         "replaying" => status with { IsReplaying = true },
         "fetching" => status with { MissingEvents = 5 },
         "failed" => status with { Role = "Stopped", IsHealthy = false, Fault = "Bug", FaultKind = ReplicaFault.MachineFailed },
+        "failed-leaving" => With("leaving", With("failed", status)),
+        "diverged" => status with { IsHealthy = false, Fault = "Bug", FaultKind = ReplicaFault.Diverged },
+        "resting" => status with { Role = "Resting", IsHealthy = false, Fault = "Disk", FaultKind = ReplicaFault.DiskFault },
         _ => throw new ArgumentException($"Unknown condition: {word}", nameof(word)),
     };
 }

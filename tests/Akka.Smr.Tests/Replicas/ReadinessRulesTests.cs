@@ -26,7 +26,13 @@ public sealed class ReadinessRulesTests
     [InlineData("ok ok lagging", 4, "Wait g has 2 of 3 voters that are live and current. n3 is catching up.")]
     [InlineData("ok ok replaying", 4, "Wait g has 2 of 3")]
     [InlineData("ok ok fetching", 4, "Wait g has 2 of 3")]
-    [InlineData("ok ok failed", 4, "Wait g has 2 of 3")]
+    [InlineData("ok ok failed", 4, "Passed")]
+    [InlineData("ok ok diverged", 4, "Passed")]
+    [InlineData("ok ok resting", 4, "Wait g has 2 of 3")]
+    [InlineData("ok ok failed-leaving", 4, "Wait n3 is leaving")]
+    [InlineData("ok leaving failed", 4, "Wait n2 is leaving")]
+    [InlineData("ok lagging diverged", 4, "Wait g has 1 of 3")]
+    [InlineData("ok ok diverged down", 4, "Wait g has 2 of 3")]
     [InlineData("ok ok down ok", 3, "Passed")]
     [InlineData("ok ok ok learner", 4, "Passed")]
     [InlineData("ok", 2, "Wait g has 1 of 2")]
@@ -40,7 +46,8 @@ public sealed class ReadinessRulesTests
         Assert.StartsWith(expected, Decide(Facts(group, hosts)));
 
     [Theory]
-    [InlineData("ok ok failed", "new", "Passed")]
+    [InlineData("ok ok resting", "new", "Passed")]
+    [InlineData("ok diverged diverged", "new", "Passed")]
     [InlineData("ok ok down", "n2", "Passed")]
     [InlineData("ok ok down", "new", "Wait")]
     [InlineData("ok ok", "new", "Wait")]
@@ -100,6 +107,19 @@ public sealed class ReadinessRulesTests
             [new("r.0", 3, FollowingGroups.Statuses("ok ok ok")), new("r.1", 3, FollowingGroups.Statuses("ok ok down"))];
 
         Assert.StartsWith("Wait r.1 has 2 of 3", Decide(Facts("", hosts: 4) with { Groups = groups }));
+    }
+
+    /// <summary>The orchestrator stops n3 next, whose replica of another shard has diverged.</summary>
+    [Theory]
+    [InlineData("ok ok down", "Passed")]
+    [InlineData("ok ok failed-leaving", "Passed")]
+    [InlineData("ok down ok", "Wait r.1 has 2 of 3")]
+    public void Shard_needs_only_a_majority_beside_a_node_that_has_failed(string shard, string expected)
+    {
+        SurveyedGroup[] groups =
+            [new("r.0", 3, FollowingGroups.Statuses("ok ok diverged")), new("r.1", 3, FollowingGroups.Statuses(shard))];
+
+        Assert.StartsWith(expected, Decide(Facts("", hosts: 4) with { Groups = groups }));
     }
 
     private static ReadinessFacts Facts(string group, int hosts) => new("g", 3, "new")

@@ -49,15 +49,15 @@ internal static class ReadinessRules
         // The orchestrator has already acted on this node's readiness.
         if (facts.WasExcused)
             return ReadinessVerdict.Passed;
-        return facts.Groups.Select(group => FindShortage(facts, group)).OfType<string>().FirstOrDefault() is { } shortage
+        var failed = facts.Groups.SelectMany(FailedVotersOf).ToHashSet(StringComparer.Ordinal);
+        return facts.Groups.Select(group => FindShortage(facts, group, failed)).OfType<string>().FirstOrDefault() is { } shortage
             ? new(ReadinessStep.Wait, $"{shortage} This new node is not ready until that ends, so that a rollout stops no further node.")
             : ReadinessVerdict.Passed;
     }
 
     /// <summary>Returns the reason to wait that needs no survey. The previous node may not have begun to leave yet.</summary>
     public static string? FindDelay(ReadinessFacts facts) =>
-        facts.UpFor is null
-            ? $"This node is not up in the Akka cluster yet, which {facts.Name} follows. Restart it if the other nodes never list it."
+        facts.UpFor is null ? $"This node is not up in the Akka cluster yet, which {facts.Name} follows."
         : facts.UpFor < facts.ReadyAfter
             ? FormattableString.Invariant(
                 $"{facts.Name} waits until this new node has been up in the cluster for ready-after, {facts.ReadyAfter.TotalSeconds} s.")
@@ -80,12 +80,33 @@ internal static class ReadinessRules
         return new(isExcused ? ReadinessStep.Excused : ReadinessStep.Wait, state + count);
     }
 
-    private static string? FindShortage(ReadinessFacts facts, SurveyedGroup group)
+    // A former holder of a slot answers under the name of its successor.
+    private static GroupObservation Observe(SurveyedGroup group) =>
+        new([], [.. group.Statuses.OrderByDescending(static status => status.IsHealthy)]);
+
+    /// <summary>Returns the names of the voters that have diverged or stopped, on nodes that are not leaving yet.</summary>
+    private static IEnumerable<string> FailedVotersOf(SurveyedGroup group)
     {
-        // A former holder of a slot answers under the name of its successor.
-        var seen = new GroupObservation([], [.. group.Statuses.OrderByDescending(static status => status.IsHealthy)]);
+        var seen = Observe(group);
+        return new MemberProblems(seen).Members.Where(MemberKinds.Votes).Select(seen.StatusOf).OfType<GroupStatus>()
+            .Where(static status => HasFailed(status) && status.Following?.IsLeaving != true).Select(static status => status.Node);
+
+        static bool HasFailed(GroupStatus status) => status
+            is { FaultKind: ReplicaFault.Diverged or ReplicaFault.MachineFailed }
+            or { Role: RoleNames.Stopped, FaultKind: not (ReplicaFault.None or ReplicaFault.NotAMember) };
+    }
+
+    private static string? FindShortage(ReadinessFacts facts, SurveyedGroup group, HashSet<string> failedNodes)
+    {
+        var seen = Observe(group);
         var problems = new MemberProblems(seen);
         var voters = problems.Members.Where(MemberKinds.Votes).ToList();
+
+        // A node with a failed voter is not ready. An orchestrator keeps it until this node is ready, and then stops it before any other.
+        var remaining = voters.Count(
+            voter => IsCurrent(voter) && !failedNodes.Contains(voter.Name) && seen.StatusOf(voter)?.Following?.IsLeaving != true);
+        if (failedNodes.Count > 0 && remaining > voters.Count / 2)
+            return null;
         if (voters.Find(voter => seen.StatusOf(voter) is { Following.IsLeaving: true }) is { } leaving)
             return $"{leaving.Name} is leaving, and is still a voter of {group.Name}.";
 
