@@ -25,14 +25,18 @@ public sealed class GuideTests
     {
         var yaml = new YamlStream();
         yaml.Load(new StringReader(Guide.Block("yaml")));
-        var deployment = yaml.Documents.Single(static one => one.RootNode["kind"].ToString() == "Deployment").RootNode["spec"];
+        var deployment = SpecOf("Deployment");
+        var autoscaler = SpecOf("HorizontalPodAutoscaler");
         var pod = deployment["template"]["spec"];
         var container = pod["containers"][0];
         var program = Guide.Block("csharp");
 
         Assert.Equal(1, Number(deployment["strategy"]["rollingUpdate"]["maxSurge"]));
         Assert.Equal(0, Number(deployment["strategy"]["rollingUpdate"]["maxUnavailable"]));
-        Assert.Contains($"Expect = {deployment["replicas"]};", program);
+        Assert.Contains($"Expect = {autoscaler["minReplicas"]};", program);
+        Assert.False(((YamlMappingNode)deployment).Children.ContainsKey("replicas"));
+        Assert.Equal(1, Number(autoscaler["behavior"]["scaleDown"]["policies"][0]["value"]));
+        Assert.Equal(container["resources"]["requests"]["memory"], container["resources"]["limits"]["memory"]);
         Assert.Contains($"\"{container["readinessProbe"]["httpGet"]["path"]}\"", program);
         Assert.Contains($"\"{container["livenessProbe"]["httpGet"]["path"]}\"", program);
         Assert.All((YamlSequenceNode)container["env"], variable => Assert.Contains($"settings[\"{variable["name"]}\"]", program));
@@ -42,6 +46,8 @@ public sealed class GuideTests
         Assert.InRange(delay, 1, 9);
         Assert.Contains("ShutdownTimeout = TimeSpan.FromSeconds(10)", program);
         Assert.True(Number(pod["terminationGracePeriodSeconds"]) > delay + 10 + 40);
+
+        YamlNode SpecOf(string kind) => yaml.Documents.Single(one => one.RootNode["kind"].ToString() == kind).RootNode["spec"];
     }
 
     private static int Number(YamlNode node) => int.Parse(node.ToString(), CultureInfo.InvariantCulture);

@@ -98,7 +98,7 @@ monitoring:
   alerts: false
   labels: {}
 
-# A CPU limit would pause heartbeats.
+# A CPU limit would pause heartbeats. Add a memory limit that fits your state, or the memory budget counts on the whole machine.
 resources:
   requests: { cpu: 500m, memory: 1Gi }
 
