@@ -96,6 +96,23 @@ public sealed class HealthTests
     }
 
     [Fact]
+    public async Task Node_without_a_way_to_join_is_degraded_until_it_joins()
+    {
+        await using var hosts = new TestHosts(1);
+        var host = await hosts.Start(0, akka => akka.WithClustering()
+            .AddHocon("akka.smr.form-cluster-after = auto", HoconAddMode.Prepend)
+            .WithReplicatedActor<Account>("accounts", options => (options.Members, options.InMemory) = (hosts.Members, true)));
+
+        var ready = await Polling.Until("a report", () => host.Health("ready"), static health => health.Status == HealthStatus.Degraded);
+
+        Assert.Contains("akka.smr.form-cluster-after = 10 s", ready.Description, StringComparison.Ordinal);
+        Assert.Equal(HealthStatus.Healthy, (await host.Health("live")).Status);
+        var cluster = Akka.Cluster.Cluster.Get(host.System());
+        await cluster.JoinAsync(cluster.SelfAddress).WaitAsync(Polling.DefaultTimeout);
+        await host.UntilReady();
+    }
+
+    [Fact]
     public async Task Proxy_fails_the_liveness_check_only_if_a_member_has_quarantined_it()
     {
         await using var hosts = new TestHosts(1);

@@ -57,7 +57,10 @@ internal sealed class TestHosts(int count) : IAsyncDisposable
         builder.Logging.SetMinimumLevel(LogLevel.Warning).AddSimpleConsole();
         builder.Services.AddSingleton(new Fees(0.5m));
         builder.Services.AddHealthChecks();
-        builder.Services.AddAkka("bank", akka => configure(akka.WithRemoting("127.0.0.1", port)));
+
+        // Most of these hosts have the cluster provider, but need no cluster.
+        builder.Services.AddAkka("bank", akka => configure(
+            akka.WithRemoting("127.0.0.1", port).AddHocon("akka.smr.form-cluster-after = 0 s", HoconAddMode.Append)));
         return builder.Build();
     }
 

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Akka.Smr.Aggregates.Hosting.Health;
 
-/// <summary>A region's liveness check. Like that of a group, it fails only if restarting the process would help.</summary>
+/// <summary>A region's liveness check. It fails when that of a group does.</summary>
 internal sealed class RegionLivenessCheck(string region) : IAkkaHealthCheck
 {
     /// <summary>Creates the check's registration.</summary>
@@ -18,24 +18,19 @@ internal sealed class RegionLivenessCheck(string region) : IAkkaHealthCheck
     public async Task<HealthCheckResult> CheckHealthAsync(AkkaHealthCheckContext context, CancellationToken cancellationToken = default)
     {
         var system = context.ActorSystem;
-        if (system.WhenTerminated.IsCompleted)
-            return new HealthCheckResult(context.Registration.FailureStatus, "The actor system has terminated. Restart the process.");
+        if (LivenessCheck.OfNode(context, region) is { } result)
+            return result;
         if (RegionExtension.Find(system, region) is not { } local)
             return HealthCheckResult.Healthy($"{region} has not started.");
 
         // A replica that is too busy to reply at once is still alive. One that is not a member is being moved or replaced.
         var smr = Smr.Get(system);
         var groups = smr.Groups.Where(group => smr.Names.RegionOf(group.Name) == region).ToList();
-        if (!groups.Exists(static group => group.HasReplica)
-            && groups.Select(group => smr.QuarantineOf(group.Name)).OfType<string>().FirstOrDefault() is { } quarantine)
-            return new HealthCheckResult(context.Registration.FailureStatus, quarantine);
         var replicas = await Task.WhenAll(groups.Where(static group => group.HasReplica)
             .Select(group => ReplicaStatusProbe.Ask(system, group.Name, system.OwnAddress(), cancellationToken))).ConfigureAwait(false);
         var faulty = replicas.OfType<GroupStatus>()
             .Where(static status => status.FaultKind is not (ReplicaFault.None or ReplicaFault.NotAMember) || status.Warning() is not null)
             .ToList();
-        if (faulty.Find(static status => status.FaultKind == ReplicaFault.Quarantined) is { } quarantined)
-            return new HealthCheckResult(context.Registration.FailureStatus, quarantined.Fault);
         if ((local.PartialTransactions ?? local.NameConflict ?? local.HoldRefusal) is { } problem)
             return HealthCheckResult.Degraded(problem);
         return faulty is [var first, ..]

@@ -5,7 +5,10 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Akka.Smr.Hosting.Health;
 
-/// <summary>With <c>follow-cluster</c>, runs the ordinary readiness check only once a new node has passed its gate.</summary>
+/// <summary>
+/// With <c>follow-cluster</c>, runs the ordinary readiness check only once a new node has passed its gate. It also adds any cause that lies
+/// in the node, and not in a replica.
+/// </summary>
 internal sealed class FirstReadinessCheck(IAkkaHealthCheck check, Func<ActorSystem, string> nameOf, bool isRegion) : IAkkaHealthCheck
 {
     /// <summary>Wraps the readiness check of a group or region in the rules for rollouts.</summary>
@@ -16,14 +19,22 @@ internal sealed class FirstReadinessCheck(IAkkaHealthCheck check, Func<ActorSyst
     public async Task<HealthCheckResult> CheckHealthAsync(AkkaHealthCheckContext context, CancellationToken cancellationToken = default)
     {
         var system = context.ActorSystem;
-        var verdict = !system.WhenTerminated.IsCompleted && system.TryGetExtension<Smr>(out var smr)
-            ? await smr.Rollout.CheckGate(nameOf(system), isRegion, cancellationToken).ConfigureAwait(false)
-            : ReadinessVerdict.Passed;
-        return verdict.Step switch
+        if (system.WhenTerminated.IsCompleted || !system.TryGetExtension<Smr>(out var smr))
+            return await check.CheckHealthAsync(context, cancellationToken).ConfigureAwait(false);
+        var name = nameOf(system);
+        var verdict = await smr.Rollout.CheckGate(name, isRegion, cancellationToken).ConfigureAwait(false);
+        var result = verdict.Step switch
         {
             ReadinessStep.Wait => new HealthCheckResult(context.Registration.FailureStatus, verdict.Reason),
             ReadinessStep.Excused => HealthCheckResult.Degraded(verdict.Reason),
             _ => await check.CheckHealthAsync(context, cancellationToken).ConfigureAwait(false),
         };
+
+        // A node that forwards its requests is healthy without a slot, but one outside the cluster may lack the application's actors.
+        var isHealthy = result.Status == HealthStatus.Healthy;
+        var cause = isHealthy ? smr.Outages.JoinProblem : smr.Outages.CauseOf(name) ?? smr.Outages.JoinProblem;
+        return cause is null || result.Description?.Contains(cause, StringComparison.Ordinal) == true
+            ? result
+            : new HealthCheckResult(isHealthy ? HealthStatus.Degraded : result.Status, $"{cause} {result.Description}", data: result.Data);
     }
 }

@@ -55,7 +55,7 @@ internal sealed class ReadinessCheck(Func<ActorSystem, string> groupOf) : IAkkaH
         }
         catch (Exception failed) when (failed is TimeoutException or SmrRejectedException)
         {
-            return smr.QuarantineOf(group)
+            return smr.QuarantineOf(group) ?? smr.Outages.CauseOf(group)
                 ?? $"No member of {group} answers. This node is not a member; check akka.smr.groups.{group}.members.";
         }
     }

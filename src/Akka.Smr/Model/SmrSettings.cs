@@ -47,11 +47,8 @@ public sealed record SmrSettings
     /// <summary>The maximum time for which a stopping node waits for its replicas to take snapshots. Zero disables them.</summary>
     internal TimeSpan StopSnapshotTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>
-    /// If no Akka cluster has formed after this time, the leader's node starts one and the other nodes join it. Zero disables this.
-    /// With <c>form-cluster-after = auto</c>, the default, it applies only to an application that has no other way to join a cluster.
-    /// </summary>
-    internal TimeSpan FormClusterAfter { get; init; } = AutomaticFormClusterAfter;
+    /// <summary>If no Akka cluster has formed after this time, the leader's node starts one for all nodes. Zero disables this.</summary>
+    internal TimeSpan FormClusterAfter { get; init; }
 
     /// <summary>The interval of the liveness probe, which checks that another node still leads its quiesced groups.</summary>
     internal TimeSpan PulseInterval { get; init; } = TimeSpan.FromMilliseconds(250);
@@ -87,10 +84,8 @@ public sealed record SmrSettings
     /// <summary>The names of all groups that <c>akka.smr.groups</c> mentions, sorted.</summary>
     public IReadOnlyList<string> Groups { get; init; } = [];
 
-    /// <summary>False for <c>form-cluster-after = auto</c>.</summary>
+    /// <summary>False for <c>form-cluster-after = auto</c>, with which a node reports that it has no way to join a cluster.</summary>
     internal bool IsFormClusterAfterExplicit { get; init; }
-
-    private static TimeSpan AutomaticFormClusterAfter => TimeSpan.FromSeconds(10);
 
     /// <summary>The embedded reference configuration.</summary>
     internal static Config Reference { get; } = ConfigurationFactory.FromResource<SmrSettings>("Akka.Smr.reference.conf");
@@ -120,7 +115,7 @@ public sealed record SmrSettings
             AutoStart = reader.Switch("auto-start"),
             HandOverTimeout = reader.Time("hand-over-timeout"),
             StopSnapshotTimeout = reader.Time("stop-snapshot-timeout"),
-            FormClusterAfter = formClusterAfter ?? AutomaticFormClusterAfter,
+            FormClusterAfter = formClusterAfter ?? TimeSpan.Zero,
             IsFormClusterAfterExplicit = formClusterAfter is not null,
             PulseInterval = reader.Time("pulse-interval"),
             PulseTimeout = reader.Time("pulse-timeout"),

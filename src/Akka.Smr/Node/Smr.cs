@@ -53,6 +53,7 @@ public sealed class Smr : IExtension
         PublishingCheck.Run();
         _system = system;
         Rollout = new Rollout(this);
+        Outages = new NodeOutages(this);
         Service = new ServiceWait(this);
 
         // The calling thread determines the culture.
@@ -255,6 +256,8 @@ public sealed class Smr : IExtension
 
     /// <summary>Finds the groups and regions that a rolling update is adding or removing.</summary>
     internal Rollout Rollout { get; }
+
+    internal NodeOutages Outages { get; }
 
     /// <summary>Waits for the groups and regions of this node.</summary>
     internal ServiceWait Service { get; }

@@ -34,6 +34,7 @@ internal sealed class SmrGuardian(SmrSettings settings) : TimerActor
     private readonly bool _isInCluster = BootstrapValidator.IsInCluster((ExtendedActorSystem)Context.System);
     private IActorRef? _clusterObserver;
     private IActorRef? _joinFallback;
+    private IActorRef? _joinWatch;
     private IActorRef _healthSurvey = ActorRefs.Nobody;
     private bool _hasCheckedDowning;
 
@@ -99,6 +100,9 @@ internal sealed class SmrGuardian(SmrSettings settings) : TimerActor
         if (!_isInCluster)
             return;
         _clusterObserver ??= Context.ActorOnSameDispatcher(ClusterObserver.Props());
+        _joinWatch ??= Context.ActorOnSameDispatcher(JoinWatch.Props(expectsCluster: !settings.IsFormClusterAfterExplicit));
+        if (started.Settings.FollowCluster)
+            Smr.Get(Context.System).Outages.RequireCluster();
         if (!started.Settings.IsShard)
             _clusterObserver.Tell(started);
         if (started.Settings.BootstrapExpect > 0)

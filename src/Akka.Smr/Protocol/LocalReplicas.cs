@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
+using Akka.Smr.Model.Health;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
 
@@ -27,6 +28,9 @@ internal sealed record LocalReplica(
 
     /// <summary>Returns true while the replica has a fault that another process may not have on the same storage.</summary>
     public Func<bool> HasProcessFault { get; init; } = static () => false;
+
+    /// <summary>Returns the reason for which the replica serves nothing; null if it has no fault.</summary>
+    public Func<Outage?> FindOutage { get; init; } = static () => null;
 }
 
 /// <summary>The latest reports of a node's replicas. Thread-safe.</summary>

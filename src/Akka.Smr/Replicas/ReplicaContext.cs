@@ -238,6 +238,7 @@ internal sealed class ReplicaContext
         {
             HasProcessFault = () => Metrics.Fault is ReplicaFault.Quarantined or ReplicaFault.MachineFailed or ReplicaFault.InvariantBroken
                 or ReplicaFault.Diverged or ReplicaFault.HandlerStuck,
+            FindOutage = () => Health.Outage,
         };
         LocalReplicas.Set(Settings.Name, report with { CommitQuorum = commitQuorum, IsWitness = isWitness, Wait = wait });
     }

@@ -1,8 +1,10 @@
 using Akka.Event;
 using Akka.Smr.Model;
+using Akka.Smr.Model.Health;
 using Akka.Smr.Observability;
 using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Platforms;
+using Akka.Smr.Storage.Journal;
 
 namespace Akka.Smr.Replicas;
 
@@ -20,10 +22,14 @@ internal sealed class ReplicaHealth(ReplicaContext host)
     // The details of the current disk fault that were reported. The retries during an outage alternate among a few.
     private readonly HashSet<string> _diskFaults = new(StringComparer.Ordinal);
     private bool _isStuckHandlerHistorical;
+    private volatile Outage? _outage;
 
     public StorageHealth Storage { get; } = new(host);
 
     public ReplicaFault Fault { get; private set; }
+
+    /// <summary>The fault as the node's liveness sees it. Lost writes outlast later faults, until the recovery. Thread-safe.</summary>
+    public Outage? Outage => _outage;
 
     /// <summary>A description of the fault; null if there is none.</summary>
     public string? Detail { get; private set; }
@@ -117,6 +123,9 @@ internal sealed class ReplicaHealth(ReplicaContext host)
             _diskFaults.Clear();
         (Fault, Detail) = (fault, detail);
         host.Metrics.Fault = fault;
+        var kind = AcknowledgedRecord.IsLossIn(detail) ? OutageKind.LostWrites : LivenessRules.KindOf(fault);
+        if (_outage?.Kind != OutageKind.LostWrites)
+            _outage = kind is null ? null : new Outage(kind.Value, detail);
         if (fault == ReplicaFault.DiskFault && !_diskFaults.Add(detail))
             return;
 
@@ -172,6 +181,7 @@ internal sealed class ReplicaHealth(ReplicaContext host)
         if (Fault != ReplicaFault.NotAMember)
             host.Announce(LogLevel.InfoLevel, $"member {host.Settings.NodeName} has recovered from its fault ({Fault}).");
         (Fault, Detail) = (ReplicaFault.None, null);
+        _outage = null;
         PublishStuckHandlerOrRecovery();
     }
 

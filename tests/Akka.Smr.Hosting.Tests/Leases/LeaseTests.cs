@@ -18,9 +18,9 @@ public sealed class LeaseTests
     {
         await using var hosts = new TestHosts(3);
         for (var node = 0; node < 3; node++)
-            await hosts.Start(node, akka => akka.WithLeases(hosts.Members, hosts.FolderOf(node)));
+            await hosts.Start(node, akka => akka.WithLeases(seeds: [], hosts.Members, hosts.FolderOf(node)));
 
-        var outsider = await hosts.Start(3, akka => akka.WithLeases(hosts.Members, hosts.FolderOf(3)));
+        var outsider = await hosts.Start(3, akka => akka.WithLeases(seeds: [], hosts.Members, hosts.FolderOf(3)));
         Assert.Equal(
             SmrLease.ConfigPath,
             new SplitBrainResolverSettings(outsider.System().Settings.Config).LeaseMajoritySettings.LeaseImplementation);

@@ -13,13 +13,11 @@ internal sealed class ClusterKeeper(ProductRun run)
     private const double IntervalSeconds = 0.5;
 
     private static readonly TimeSpan StableAfter = TimeSpan.FromSeconds(1.5);
-    private static readonly TimeSpan JoinWithin = TimeSpan.FromSeconds(10);
 
     private readonly HashSet<(Host Host, int Starts)> _joined = [];
     private readonly HashSet<(Host Host, int Starts)> _downed = [];
     private readonly HashSet<(Host Host, int Starts)> _shuttingDown = [];
     private readonly Dictionary<UniqueAddress, TimeSpan> _unreachableSince = [];
-    private readonly Dictionary<(Host Host, int Starts), TimeSpan> _strandedSince = [];
 
     // The nodes that are in the cluster, and are not shutting down.
     private List<Host> Members => run.Fleet.Hosts.FindAll(host => host.Node.State != NodeState.Down && !run.Fleet[host].IsStopped
@@ -93,25 +91,18 @@ internal sealed class ClusterKeeper(ProductRun run)
         }
     }
 
-    /// <summary>
-    /// Follows the runbook "A rollout stalls at a new node". A node stays Joining forever if the member that has welcomed it is downed
-    /// before it has told the others. All such nodes restart together, because they may have joined each other.
-    /// </summary>
+    /// <summary>Restarts the nodes whose liveness fails because the cluster does not know them.</summary>
     private void RestartStranded()
     {
-        var running = Members.FindAll(static host => host.IsRunning);
-        var known = running.Select(ClusterOf).Where(static cluster => cluster.SelfMember.Status == MemberStatus.Up)
-            .SelectMany(static cluster => cluster.State.Members).Select(static member => member.UniqueAddress).ToHashSet();
-        var stranded = running.FindAll(host => known.Count > 0 && IsStranded(ClusterOf(host)));
-        stranded.ForEach(host => _strandedSince.TryAdd((host, host.Starts), run.World.Now));
-        if (!stranded.Exists(host => run.World.Now - _strandedSince[(host, host.Starts)] >= JoinWithin))
-            return;
-        run.Note($"The operator restarts {string.Join(", ", stranded)}, which no member of the cluster knows.");
-        run.Count("node that stays Joining");
-        stranded.ForEach(ShutDown);
+        foreach (var host in Members.FindAll(static host => host.IsRunning && IsStranded(host)))
+        {
+            run.Note($"The liveness probe restarts {host}, which no member of the cluster knows.");
+            run.Count("node that stays Joining");
+            ShutDown(host);
+        }
 
-        bool IsStranded(Cluster.Cluster node) =>
-            node.SelfMember.Status is MemberStatus.Joining or MemberStatus.WeaklyUp && !known.Contains(node.SelfUniqueAddress);
+        static bool IsStranded(Host host) => host.System.TryGetExtension<Smr>(out var smr)
+            && smr.Outages.OfJoining is not null && smr.Outages.JudgeLiveness().NeedsRestart;
     }
 
     private void ShutDown(Host host)

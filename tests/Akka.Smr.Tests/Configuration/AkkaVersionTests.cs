@@ -36,7 +36,7 @@ public sealed class AkkaVersionTests : RemotingTest
     [InlineData("KnownTypes", "known types")]
     [InlineData("Actor", "replicated journal", "never reads")]
     [InlineData("AssociatedWaitHandler", "never reads")]
-    [InlineData("GetCurrentBehavior", "second cluster")]
+    [InlineData("GetCurrentBehavior", "no way to join")]
     [InlineData("DeathWatchNotification", "never returns")]
     [InlineData("ChildrenContainer", "never returns")]
     public async Task Renamed_member_causes_a_warning_for_each_protection_that_needs_it(string member, params string[] protections)

@@ -41,7 +41,7 @@ public sealed class DefaultsTests : IAsyncLifetime
                 $"akka.persistence.smr.NAME.{setting.Plugin}.{setting.Key}",
                 AkkaDefaults.GetString($"akka.persistence.{setting.Plugin}-plugin-fallback.{setting.Key}"),
                 setting.Value)))
-            .Concat(((string[])["akka.smr.form-cluster-after", "akka.smr.hand-over-timeout", "akka.smr.stop-snapshot-timeout"])
+            .Concat(((string[])["akka.smr.hand-over-timeout", "akka.smr.stop-snapshot-timeout"])
                 .Select(key => Row(key, null, SmrSettings.Reference.GetString(key))));
 
         var listed = File.ReadLines(Path.Combine(Path.GetDirectoryName(SourceFile())!, "../../../docs/reference/configuration.md"))

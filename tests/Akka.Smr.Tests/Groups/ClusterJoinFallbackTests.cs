@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Cluster;
-using Akka.Event;
 using Akka.Smr.Node;
 using Akka.Smr.Node.Clustering;
 using Akka.Smr.Protocol.Messages;
@@ -49,29 +48,21 @@ public class ClusterJoinFallbackTests : ClusterNodes
     }
 
     [Theory]
-    [InlineData("seed-nodes", "akka.cluster.seed-nodes")]
-    [InlineData("Join", "passed to Join")]
-    [InlineData("JoinSeedNodes", "passed to Join")]
-    public async Task Leader_keeps_waiting_for_the_late_seed_of_its_application(string method, string expected)
+    [InlineData("Join")]
+    [InlineData("JoinSeedNodes")]
+    public async Task Request_to_join_is_visible_while_the_seed_is_in_no_cluster(string method)
     {
-        var seed = StartNode();
-        var address = ClusterOf(seed).SelfAddress;
-        var node = StartNode(
-            "akka.cluster.retry-unsuccessful-join-after = 200 ms\n"
-            + (method == "seed-nodes" ? $"akka.cluster.seed-nodes = [\"{address}\"]" : ""));
+        var address = ClusterOf(StartNode()).SelfAddress;
+        var node = (ExtendedActorSystem)StartNode();
+        var cluster = ClusterOf(node);
+        Assert.False(JoinRequests.Exist(node));
+
         if (method == "Join")
-            ClusterOf(node).Join(address);
-        else if (method == "JoinSeedNodes")
-            ClusterOf(node).JoinSeedNodes([address]);
-        await Polling.Until("the request is visible", () => JoinRequests.Exist((ExtendedActorSystem)node));
-        var warned = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
-        node.EventStream.Subscribe(node.ActorOf(Props.Create(() => new WarningListener(warned))), typeof(Warning));
+            cluster.Join(address);
+        else
+            cluster.JoinSeedNodes([address]);
 
-        Assert.True(await StartFallback(node, Replica(node, "n0", node)).WatchAsync(WaitTimeout));
-
-        Assert.Contains(expected, await warned.Task.WaitAsync(WaitTimeout), StringComparison.Ordinal);
-        ClusterOf(seed).Join(address);
-        await AllSeeAll([seed, node]);
+        await Polling.Until("the request is visible", () => JoinRequests.Exist(node));
     }
 
     [Fact]
@@ -79,14 +70,14 @@ public class ClusterJoinFallbackTests : ClusterNodes
     {
         var node = StartNode($"akka.cluster.seed-nodes = [\"{AddressOf(StartNode())}\"]");
 
-        StartFallback(node, Replica(node, "n0", node), Soon with { IsFormClusterAfterExplicit = true });
+        StartFallback(node, Replica(node, "n0", node));
 
         await UpOf(node);
     }
 
-    private static IActorRef StartFallback(ActorSystem node, IActorRef replica, SmrSettings? settings = null)
+    private static IActorRef StartFallback(ActorSystem node, IActorRef replica)
     {
-        var fallback = node.ActorOf(ClusterJoinFallback.Props(settings ?? Soon));
+        var fallback = node.ActorOf(ClusterJoinFallback.Props(Soon));
         fallback.Tell(new GroupStarted(new GroupSettings { Name = "g" }, replica, ActorRefs.Nobody));
         return fallback;
     }
@@ -112,15 +103,6 @@ public class ClusterJoinFallbackTests : ClusterNodes
             var all = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             node.ActorOf(Props.Create(() => new UpCount(nodes.Length, all)));
             await all.Task.WaitAsync(WaitTimeout);
-        }
-    }
-
-    private sealed class WarningListener(TaskCompletionSource<string> warned) : UntypedActor
-    {
-        protected override void OnReceive(object message)
-        {
-            if ($"{message}".Contains("akka.smr.form-cluster-after", StringComparison.Ordinal))
-                warned.TrySetResult($"{message}");
         }
     }
 

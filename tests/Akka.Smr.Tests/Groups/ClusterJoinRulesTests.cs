@@ -13,29 +13,24 @@ public sealed class ClusterJoinRulesTests
     private const string OwnDiscovery = "akka.management.cluster.bootstrap.contact-point-discovery.discovery-method = dns\n";
     private const string Extension =
         "akka.extensions = [\"Akka.Management.Cluster.Bootstrap.ClusterBootstrapProvider, Akka.Management\"]\n";
-    private const string Explicit = "akka.smr.form-cluster-after = 10 s\n";
 
     [Theory]
-    [InlineData("akka.cluster.seed-nodes = []", false, "None")]
-    [InlineData("akka.cluster.seed-nodes = []", true, "Code")]
-    [InlineData(Seeds, true, "SeedNodes")]
-    [InlineData(Seeds + "akka.smr.form-cluster-after = auto", true, "SeedNodes")]
-    [InlineData(Management + "akka.discovery.method = \"<method>\"", false, "None")]
-    [InlineData(Discovery, false, "None")]
-    [InlineData(Management + Discovery, false, "Discovery")]
-    [InlineData(OwnDiscovery, false, "Discovery")]
-    [InlineData(Management + Discovery, true, "ClusterBootstrap")]
-    [InlineData(Extension, false, "ClusterBootstrap")]
-    [InlineData(Explicit, true, "None")]
-    [InlineData(Explicit + Seeds, true, "None")]
-    [InlineData(Explicit + Management + Discovery, false, "None")]
-    [InlineData(Explicit + Management + Discovery, true, "ClusterBootstrap")]
-    [InlineData(Explicit + Extension, false, "ClusterBootstrap")]
-    public void Method_follows_from_the_settings_while_Cluster_Bootstrap_has_no_actor(string hocon, bool hasAskedToJoin, string expected)
+    [InlineData("akka.cluster.seed-nodes = []", false, false, false)]
+    [InlineData("akka.cluster.seed-nodes = []", true, true, false)]
+    [InlineData(Seeds, false, true, false)]
+    [InlineData(Seeds + Extension, true, true, false)]
+    [InlineData(Management + "akka.discovery.method = \"<method>\"", false, false, false)]
+    [InlineData(Discovery, false, false, false)]
+    [InlineData(Management + Discovery, false, true, false)]
+    [InlineData(OwnDiscovery, false, true, false)]
+    [InlineData(Management + Discovery, true, true, true)]
+    [InlineData(Extension, false, true, true)]
+    public void Way_to_join_follows_from_the_settings_while_Cluster_Bootstrap_has_no_actor(
+        string hocon, bool hasAskedToJoin, bool hasWay, bool usesBootstrap)
     {
         var config = ConfigurationFactory.ParseString(hocon);
-        var isExplicit = SmrSettings.Create(config).IsFormClusterAfterExplicit;
 
-        Assert.Equal(expected, $"{ClusterJoinRules.Find(config, isExplicit, runsBootstrap: false, hasAskedToJoin)}");
+        Assert.Equal(hasWay, ClusterJoinRules.HasWayToJoin(config, runsBootstrap: false, hasAskedToJoin));
+        Assert.Equal(usesBootstrap, ClusterJoinRules.UsesBootstrap(config, runsBootstrap: false, hasAskedToJoin));
     }
 }

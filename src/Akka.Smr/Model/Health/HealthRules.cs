@@ -148,17 +148,29 @@ internal static class HealthRules
             ? (rules.Members.CommitMargin(seen.Newest, IsRunning), seen.Newest?.CommitQuorum)
             : (rules.Members.ElectionMargin(seen.Newest, IsRunning), seen.Newest?.ElectionQuorum);
         var needed = size > 0 ? $"{size} voters" : "a majority";
-        var missing = voters.Where(member => !IsRunning(member)).Select(static member => member.Name).ToList();
+        var missing = voters.Where(member => !IsRunning(member)).ToList();
         var (summary, advice) =
             running < 0 ? (CannotWrite, $"It needs {needed}, but only {voters.Count - missing.Count} of {voters.Count} voters can vote. "
-                + $"Restart {string.Join(" or ", missing)}. Local reads still work.")
+                + $"{Remedy()} Local reads still work.")
             : seen.Leader?.AppliesEntries() == false || !voters.Exists(member => seen.StatusOf(member)?.AppliesEntries() == true)
                 ? (CannotWrite, "A majority is running, but no member with a working state machine leads. See their faults.")
             : rules.Leader is null && missing.Count > 0 && LogEndOf(witnesses: true) > LogEndOf(witnesses: false)
-                ? (CannotWrite, $"A witness has a longer log than all running members with data. Restart {string.Join(" or ", missing)}.")
+                ? (CannotWrite, $"A witness has a longer log than all running members with data. {Remedy()}")
             : rules.Leader is null ? ("There is no leader at the moment.", "An election takes a second or two. Commands wait for it.")
             : (CannotWrite, $"Too few members store the entries of {rules.Leader}. {TextOf(problems)}");
         return new GroupVerdict(HealthLevel.Unavailable, Math.Min(running, -1), rules.Leader, summary, advice, problems);
+
+        // A restart does not repair most faults, and it makes a member forget that its storage has lost writes.
+        string Remedy()
+        {
+            var faulty = missing.FindAll(member => seen.StatusOf(member) is { } status
+                && LivenessRules.KindOf(status.FaultKind) is { } kind && !LivenessRules.EndsByRestart(kind));
+            var restart = string.Join(" or ", missing.Except(faulty).Select(static member => member.Name));
+            var repair = string.Join(" or ", faulty.Select(static member => member.Name));
+            return faulty.Count == 0 ? $"Restart {restart}."
+                : restart.Length == 0 ? $"Repair {repair}, as the fault says."
+                : $"Restart {restart}, or repair {repair}, as the fault says.";
+        }
 
         bool IsRunning(GroupMember member) => seen.StatusOf(member) is { } status && (status.Replicates() || status.IsLeader());
 

@@ -7,10 +7,9 @@ using static Akka.Cluster.ClusterEvent;
 namespace Akka.Smr.Node.Clustering;
 
 /// <summary>
-/// Forms the Akka.Cluster of an application that has no way of its own to do that; see <see cref="ClusterJoinRules"/>. Groups need no
-/// cluster, but other code on their nodes may. When a group has had a stable leader for a while and this node is in no cluster, the
-/// leader's node is used as the first seed node. That node asks the others for an existing cluster and creates one if there is none, and
-/// the others join through it. The actor stops once this node has joined.
+/// Forms the Akka.Cluster of an application that has asked for that, by a duration in <c>form-cluster-after</c>. When a group has had a
+/// stable leader for a while and this node is in no cluster, the leader's node is used as the first seed node. That node asks the others
+/// for an existing cluster and creates one if there is none, and the others join through it. The actor stops once this node has joined.
 /// </summary>
 internal sealed class ClusterJoinFallback(SmrSettings settings) : TimerActor
 {
@@ -40,7 +39,7 @@ internal sealed class ClusterJoinFallback(SmrSettings settings) : TimerActor
                 _seen = default;
                 ScheduleCheck();
                 break;
-            case Signal.CheckStatus when FindOwnMethod() == JoinMethod.ClusterBootstrap:
+            case Signal.CheckStatus when UsesBootstrap():
                 Context.Stop(Self);
                 break;
             case Signal.CheckStatus:
@@ -66,12 +65,11 @@ internal sealed class ClusterJoinFallback(SmrSettings settings) : TimerActor
     private void ScheduleCheck() => Timers.StartSingleTimer(Signal.CheckStatus, settings.FormClusterAfter / 2);
 
     // After its first attempt, this actor cannot tell the application's request from its own.
-    private JoinMethod FindOwnMethod()
+    private bool UsesBootstrap()
     {
         var system = (ExtendedActorSystem)Context.System;
-        return ClusterJoinRules.Find(
+        return ClusterJoinRules.UsesBootstrap(
             system.Settings.Config,
-            settings.IsFormClusterAfterExplicit,
             JoinRequests.RunsClusterBootstrap(system),
             hasAskedToJoin: _triedAt is null && JoinRequests.Exist(system));
     }
@@ -85,28 +83,8 @@ internal sealed class ClusterJoinFallback(SmrSettings settings) : TimerActor
         // Do not restart joining before the first seed node has had time to look for an existing cluster.
         if (!isSteady || Now - _triedAt < 3 * _cluster.Settings.SeedNodeTimeout)
             return;
-        var method = FindOwnMethod();
-        if (method == JoinMethod.None)
+        if (!UsesBootstrap())
             JoinThroughLeader(status);
-        else
-            LeaveJoiningTo(method);
-    }
-
-    private void LeaveJoiningTo(JoinMethod method)
-    {
-        var awaited = method switch
-        {
-            JoinMethod.SeedNodes =>
-                $"akka.cluster.seed-nodes, [{string.Join(", ", _cluster.Settings.SeedNodes)}], of which only the first can form a cluster",
-            JoinMethod.Code => "the nodes that its program has passed to Join or JoinSeedNodes",
-            _ => "Cluster Bootstrap, because Akka.Management has a discovery method",
-        };
-        _log.Warning(
-            "This node is in no Akka cluster yet, and waits for {0}. Its groups serve meanwhile. With akka.smr.form-cluster-after = 10 s, "
-            + "it would join the node of a group's leader instead. That forms a second cluster if one exists that the members cannot "
-            + "reach.",
-            awaited);
-        Context.Stop(Self);
     }
 
     private void JoinThroughLeader(GroupStatus status)
@@ -125,10 +103,7 @@ internal sealed class ClusterJoinFallback(SmrSettings settings) : TimerActor
         if (!status.Members.Any(member => member.Name == status.Leader) || seeds.Count == 0)
             return;
         _triedAt = Now;
-        _log.Info(
-            "This node is in no cluster: joining through {0}, where {1} leads group {2}. If the program joins a cluster later from its "
-            + "own code, set akka.smr.form-cluster-after = 0 s.",
-            seeds[0], status.Leader, status.Group);
+        _log.Info("This node is in no cluster: joining through {0}, where {1} leads group {2}.", seeds[0], status.Leader, status.Group);
         _cluster.JoinSeedNodes(seeds);
     }
 

@@ -74,7 +74,7 @@ internal sealed class ReadinessGate
             var verdict = ReadinessRules.Decide(facts);
             if (verdict.Step == ReadinessStep.Excused)
                 _wasExcused = true;
-            var move = FollowReports.Of(_smr.System).Find(_part.Name)?.Move;
+            var move = FollowReports.Of(_smr.System).Find(_part.Name)?.Move ?? _smr.Outages.JoinProblem;
             return verdict.Step == ReadinessStep.Passed || move is null ? verdict : verdict with { Reason = $"{verdict.Reason} {move}" };
         }
         catch (SmrRejectedException)

@@ -1,3 +1,4 @@
+using Akka.Smr.Model.Health;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Runtime.Names;
@@ -38,7 +39,9 @@ internal sealed class PeerSurvey(ReplicaContext host)
     public IEnumerable<string> Silent => OtherMembers.Except(Reports.Select(static report => MemberNames.NameOf(report.Self)));
 
     /// <summary>Tells the operator how to get a stalled repair going.</summary>
-    public string Remedy => Silent.Any()
+    public string Remedy => host.Health.Outage?.Kind == OutageKind.LostWrites
+        ? "The storage that this node wrote to, such as the database's primary, may still have all records. Check that first."
+        : Silent.Any()
         ? $"Bring back {string.Join(", ", Silent)}. If that is impossible, recover the group from the other members, or restore a backup."
         : OtherMembers.Any() ? "If this lasts, recover the group from the other members, or restore a backup."
         : "It knows no other member. If there is none, restore a backup.";

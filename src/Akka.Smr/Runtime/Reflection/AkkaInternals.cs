@@ -84,7 +84,7 @@ internal sealed class AkkaInternals(Func<string, string> nameOf)
         if (_actorOfCell is null || _stateWithoutReader is null)
             yield return "A connection that Akka.Remote accepts but never reads stays open.";
         if (CurrentBehavior is null)
-            yield return "A call of Cluster.Join is not noticed, so set akka.smr.form-cluster-after = 0 s to prevent a second cluster.";
+            yield return "A call of Cluster.Join is not noticed, so a node that is still joining may report that it has no way to join.";
         if (!CanAbandonChildren())
             yield return "A handler that never returns can keep its replica from restarting, and the actor system from terminating.";
     }

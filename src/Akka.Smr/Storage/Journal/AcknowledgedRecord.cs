@@ -15,6 +15,9 @@ internal readonly record struct AcknowledgedRecord(StorageId Storage, long Numbe
         "The storage has gone back to an earlier state, as a database does that fails over to a lagging standby. If a majority has lost "
         + "records, bring back the database that has them, and then restart the members. A restart without that database accepts the loss.";
 
+    /// <summary>Returns true if the description of a fault reports such a loss.</summary>
+    public static bool IsLossIn(string fault) => fault.Contains(Explanation, StringComparison.Ordinal);
+
     /// <summary>Returns true if a journal lacks this record.</summary>
     /// <param name="storage">The journal's storage id; null if it has none.</param>
     /// <param name="last">The number of its last record.</param>
