@@ -168,6 +168,18 @@ public sealed class SimulatedDisk
         DiskFile file, Incarnation process, string what, Func<DiskRows, IReadOnlyList<RowChange>> rows, Action<Exception?> done) =>
         file.Submit(new DiskWrite(process, what, StableHash.Of(what), rows, done) { Fault = NextFault() });
 
+    /// <summary>Runs a transaction across both files, in the queue of one of them.</summary>
+    internal void Transact(DiskFile file, Incarnation process, string what, bool needsSpace, Action transaction, Action<Exception?> done)
+    {
+        file.Submit(new DiskWrite(process, what, StableHash.Of(what), Run, done) { Fault = NextFault(), NeedsSpace = needsSpace });
+
+        IReadOnlyList<RowChange> Run(DiskRows _)
+        {
+            transaction();
+            return [];
+        }
+    }
+
     /// <summary>Calls <paramref name="done"/> when the disk has responded. The rows can then be read, unless there is an error.</summary>
     internal void Read(Incarnation process, string what, Action<Exception?> done)
     {

@@ -7,9 +7,11 @@ using Akka.Smr.Runtime.Heaps;
 using Akka.Smr.StateMachines.Speculation;
 using Akka.Smr.Storage.Disks;
 using Akka.Smr.Storage.Ownership;
+using Akka.Smr.Storage.Slots;
 using Akka.Smr.Storage.Tables;
 using Akka.Smr.TestKit.Loop;
 using Akka.Smr.TestKit.Network;
+using Akka.Smr.TestKit.Storage;
 
 namespace Akka.Smr.TestKit;
 
@@ -84,6 +86,7 @@ public sealed class SimulatedNode
         var config = new MergedConfig(_releaseConfig ?? _config);
         var setup = _setup.And(BootstrapSetup.Create().WithConfig(config)).And(new TableStorageSetup(Disk.Tables))
             .And(new ComputeClockSetup(new ComputeClock())).And(new DiskSpaceSetup(() => Disk.Space)).And(new NodeHeap(Heap))
+            .And(new SlotDatabaseSetup(SimulatedSlotDatabase.Open))
             .And(new MemberNameSetup(Disk.MemberNames, () => Disk.Snapshots.Rows.Keys.Where(id => Disk.Snapshots.Rows.Of(id).Count > 0)));
         System = _process.Start(() => ActorSystem.Create(_systemName, setup));
         return System;

@@ -29,6 +29,11 @@ public sealed class PlanTests
         .Except(InCluster.SelectMany(static plan => plan.Actions).Select(static action => action.Name)));
 
     [Fact]
+    public void Two_hundred_seeds_plan_slots_with_writers_without_them_and_with_a_switch() => Assert.Equal(
+        ["3+folders", "3+held+slots", "3+slots", "3+slots+fenced"],
+        InCluster.Select(static plan => $"{plan.Layout}").Distinct().Order(StringComparer.Ordinal));
+
+    [Fact]
     public void At_least_a_third_of_the_plans_have_three_runbooks_or_more() => Assert.InRange(
         Drawn.Count(static plan => plan.Actions.Count(static action => ActionCatalog.Find(action.Name).Class == ActionClass.Runbook) >= 3),
         Drawn.Count / 3,

@@ -46,7 +46,7 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
     /// <summary>The placement that applies while this site is the standby; null if no other site follows the region.</summary>
     public StandbyPlacement? Standby => field ??= Node.HasStandby ? new StandbyPlacement(settings, Node.SiteSettings, _address) : null;
 
-    /// <summary>Gives the node the name and the fence of a slot. No replica may run.</summary>
+    /// <summary>Gives the node the name and the storage of a slot. No replica may run.</summary>
     public void UseSlot(SlotGrant grant) => settings = settings with { Group = grant.ApplyTo(settings.Group) };
 
     /// <summary>Returns the name of a group.</summary>

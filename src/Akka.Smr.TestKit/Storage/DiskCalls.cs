@@ -37,6 +37,15 @@ internal sealed class DiskCalls
     public Task Remove(DiskFile file, string what, Func<DiskRows, IReadOnlyList<RowChange>> rows) =>
         Submit(done => Disk.Remove(file, Process, what, rows, done));
 
+    /// <summary>Runs a transaction when the disk executes the operation. It changes the rows itself, or returns why it does not.</summary>
+    public async Task Transact(DiskFile file, string what, bool needsSpace, Func<string?> transaction)
+    {
+        string? refusal = null;
+        await Submit(done => Disk.Transact(file, Process, what, needsSpace, () => refusal = transaction(), done)).ConfigureAwait(false);
+        if (refusal is not null)
+            throw new IOException(refusal);
+    }
+
     /// <summary>Serializes an object with the system's serializers.</summary>
     public StoredPayload Encode(object payload) => AkkaSerialization.WithTransport(_system, (_system, payload), static given =>
     {

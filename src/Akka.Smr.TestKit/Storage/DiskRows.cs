@@ -11,6 +11,9 @@ internal sealed class DiskRows
     public IReadOnlyCollection<KeyValuePair<long, byte[]>> Of(string key) =>
         _rows.TryGetValue(key, out var rows) ? rows : (IReadOnlyCollection<KeyValuePair<long, byte[]>>)[];
 
+    /// <summary>Returns the highest number of a key's rows, or zero.</summary>
+    public long HighestOf(string key) => Of(key) is { Count: > 0 } rows ? rows.Last().Key : 0;
+
     public byte[]? Find(string key, long number) => _rows.TryGetValue(key, out var rows) ? rows.GetValueOrDefault(number) : null;
 
     /// <summary>Sets a row, or removes it.</summary>

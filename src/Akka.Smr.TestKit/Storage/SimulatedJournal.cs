@@ -23,6 +23,18 @@ internal sealed class SimulatedJournal(Config config) : AsyncWriteJournal
 
     private DiskRows Rows => _calls.Disk.Journal.Rows;
 
+    /// <summary>Keeps the highest deleted row as a tombstone, so that an emptied journal does not restart its sequence numbers.</summary>
+    public static List<RowChange> Deletions(DiskRows rows, string persistenceId, long to)
+    {
+        var deleted = rows.Of(persistenceId)
+            .TakeWhile(row => row.Key <= to)
+            .Select(row => new RowChange(RowChangeKind.Put, persistenceId, row.Key, null))
+            .ToList();
+        if (deleted.Count > 0)
+            deleted[^1] = deleted[^1] with { Row = new StoredRow(true, 0, "", new StoredPayload(0, "", [])).Write() };
+        return deleted;
+    }
+
     public override async Task<long> ReadHighestSequenceNrAsync(
         string persistenceId, long fromSequenceNr, CancellationToken cancellationToken)
     {
@@ -36,7 +48,7 @@ internal sealed class SimulatedJournal(Config config) : AsyncWriteJournal
         }
 
         await _calls.Read($"highest {persistenceId}").ConfigureAwait(false);
-        return Rows.Of(persistenceId) is { Count: > 0 } rows ? rows.Last().Key : 0;
+        return Rows.HighestOf(persistenceId);
     }
 
     public override async Task ReplayMessagesAsync(
@@ -77,18 +89,6 @@ internal sealed class SimulatedJournal(Config config) : AsyncWriteJournal
     {
         var what = string.Create(CultureInfo.InvariantCulture, $"delete {persistenceId}@..{toSequenceNr}");
         return _calls.Remove(_calls.Disk.Journal, what, rows => Deletions(rows, persistenceId, toSequenceNr));
-    }
-
-    /// <summary>Keeps the highest deleted row as a tombstone, so that an emptied journal does not restart its sequence numbers.</summary>
-    private static List<RowChange> Deletions(DiskRows rows, string persistenceId, long to)
-    {
-        var deleted = rows.Of(persistenceId)
-            .TakeWhile(row => row.Key <= to)
-            .Select(row => new RowChange(RowChangeKind.Put, persistenceId, row.Key, null))
-            .ToList();
-        if (deleted.Count > 0)
-            deleted[^1] = deleted[^1] with { Row = new StoredRow(true, 0, "", new StoredPayload(0, "", [])).Write() };
-        return deleted;
     }
 
     private async Task<IImmutableList<Exception?>?> Write(List<RowChange> rows, IImmutableList<Exception?>? rejections, int count)

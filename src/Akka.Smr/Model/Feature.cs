@@ -118,4 +118,7 @@ internal sealed record Feature(string Name, int Level)
 
     /// <summary>An aggregate's command with a version or metadata, and the cause of a failure in sessions and keys.</summary>
     public static Feature TypedCalls { get; } = new("A typed call, or a transaction with metadata,", 9);
+
+    /// <summary>A claim of a slot whose holder fences its writes inside their transactions.</summary>
+    public static Feature SlotWriter { get; } = new("One writer for each slot", 10);
 }

@@ -54,8 +54,8 @@ public sealed record GroupSettings
     /// <summary>The mechanism of <see cref="FollowCluster"/>. It is filled in when the group starts.</summary>
     internal FollowMode FollowMode { get; init; }
 
-    /// <summary>The <c>SlotFence</c> of the claim under which this node runs the member; null without slots.</summary>
-    internal Actor.IActorRef? Fence { get; init; }
+    /// <summary>The slot under which this node runs the member; null without slots.</summary>
+    internal Model.Settings.ISlotAccess? Slot { get; init; }
 
     /// <summary>The addresses of the nodes that were seen to hold slots in this very database. It is no copy of theirs.</summary>
     internal IReadOnlyList<string> FencedNodes { get; init; } = [];

@@ -31,6 +31,9 @@ internal sealed record LocalReplica(
 
     /// <summary>Returns the reason for which the replica serves nothing; null if it has no fault.</summary>
     public Func<Outage?> FindOutage { get; init; } = static () => null;
+
+    /// <summary>Returns the feature level that the replica has applied, or zero.</summary>
+    public Func<int> FeatureLevel { get; init; } = static () => 0;
 }
 
 /// <summary>The latest reports of a node's replicas. Thread-safe.</summary>
@@ -61,6 +64,9 @@ internal sealed class LocalReplicas : IExtension
 
     /// <inheritdoc cref="LocalReplica.Wait" />
     public string? WaitOf(string group) => _replicas.GetValueOrDefault(group)?.Wait;
+
+    /// <inheritdoc cref="LocalReplica.FeatureLevel" />
+    public int FeatureLevelOf(string group) => _replicas.GetValueOrDefault(group)?.FeatureLevel() ?? 0;
 
     /// <summary>Returns true if a group's replica has a <see cref="LocalReplica.HasProcessFault"/>, or those of all shards have.</summary>
     /// <param name="group">A group, or a region's coordinator group.</param>

@@ -98,7 +98,7 @@ internal sealed class MovedPeers(ReplicaContext host)
     private bool HoldsSlot(Identity member, Address address) => SlotOf(member)?.Holder == address.ToString();
 
     /// <summary>Returns null also for a member that has not opted in yet, or whose slot is beyond this node's size.</summary>
-    private SlotStatus? SlotOf(Identity member) => host.Settings.Fence is null
+    private SlotStatus? SlotOf(Identity member) => host.Settings.Slot is null
         ? null
         : FollowReports.Of(host.Context.System).Find(host.Settings.Owner)!.Slots
             .FirstOrDefault(slot => slot.Member == host.Peers.NameOf(member.Member));
@@ -147,7 +147,7 @@ internal sealed class MovedPeers(ReplicaContext host)
     private void OnMemberAnswered(Claim claim, Address current)
     {
         claim.Unanswered = 0;
-        if (host.Settings.Fence is null || (claim.HasSenderAnswered && HoldsSlot(claim.Member, current)))
+        if (host.Settings.Slot is null || (claim.HasSenderAnswered && HoldsSlot(claim.Member, current)))
             Refuse(claim, current);
         else if (++claim.MemberAnswers > AddressProbes.Count)
             _claims.Remove(claim);
@@ -163,7 +163,7 @@ internal sealed class MovedPeers(ReplicaContext host)
     private void Remember(Identity member, Address address, long process)
     {
         // A process that has lost a slot may claim it again, and then reads what its successor has stored.
-        if (process == 0 || host.Settings.Fence is not null)
+        if (process == 0 || host.Settings.Slot is not null)
             return;
         _refused.RemoveAll(one => one.Member == member && one.Address.Equals(address));
         if (_refused.Count >= MaxRemembered)

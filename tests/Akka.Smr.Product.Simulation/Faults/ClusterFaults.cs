@@ -35,6 +35,33 @@ internal static class ClusterFaults
         return new ActiveFault(() => connections.ForEach(static connection => connection.Resume()), StopsService: true);
     }
 
+    /// <summary>Connections of all nodes break at random. A commit then fails, and lands at once, later or never.</summary>
+    public static ActiveFault LoseConnections(ProductRun run, Host host, SeededRandom random)
+    {
+        var connections = run.Fleet.Machines.Select(static each => each.Node.Disk).ToList();
+        var hasEnded = false;
+        BreakNext();
+        return new ActiveFault(End, StopsService: true);
+
+        void BreakNext()
+        {
+            if (hasEnded)
+                return;
+            var connection = random.Pick(connections);
+            if (random.Chance(0.25))
+                connection.FailNextRead();
+            else
+                connection.FailNextWrite(random.Pick([WriteFault.Fails, WriteFault.FailsButLands, WriteFault.Unknown]));
+            run.After(random.Seconds(0, 0.1), BreakNext);
+        }
+
+        void End()
+        {
+            hasEnded = true;
+            connections.ForEach(static connection => connection.CancelFaults());
+        }
+    }
+
     /// <summary>The database is unreachable for so long that the holders stop their replicas, and their claims look expired.</summary>
     public static bool LoseDatabaseForLong(ProductRun run, SeededRandom random)
     {

@@ -123,6 +123,7 @@ internal static class ActionCatalog
         new("restart", ActionClass.Runbook, Orchestrator.Restart) { Fits = Follows },
         new("suspend", ActionClass.Runbook, Orchestrator.Suspend, 2) { Fits = Follows },
         Fault("lose-database", ClusterFaults.LoseDatabase, 2) with { Fits = HasSlots },
+        Fault("lose-connections", ClusterFaults.LoseConnections, 4) with { Fits = HasSlots },
         new("long-outage", ActionClass.Runbook, ClusterFaults.LoseDatabaseForLong) { Fits = HasSlots },
         new("full-stop", ActionClass.Runbook, Orchestrator.FullStop, 2) { Fits = HasSlots },
         new("suspend-majority", ActionClass.Runbook, SuspendedMajority.Perform, 4) { Fits = HasSlots },

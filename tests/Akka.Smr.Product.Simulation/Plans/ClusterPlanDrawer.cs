@@ -1,3 +1,4 @@
+using Akka.Smr.Product.Simulation.Actions;
 using Akka.Smr.Product.Simulation.Faults;
 using Akka.Smr.Product.Simulation.Workloads;
 
@@ -37,6 +38,11 @@ internal static class ClusterPlanDrawer
             actions.Add(random.Pick([.. kinds[true]]));
         }
 
+        // Half of the slots have writers from the start. The others never get any, or get them when their hold ends.
+        if (layout.Follows == FollowMode.Slots)
+            layout = random.Pick([layout, layout, layout with { IsFenced = true }, layout with { IsHeld = true }]);
+        if (layout.IsHeld)
+            actions.Insert(random.Next(actions.Count + 1), HoldRelease.Name);
         return new Plan(seed, layout, [workload], actions.ConvertAll(name => new PlannedAction(name, (ulong)random.Next(1000))));
     }
 }

@@ -10,7 +10,9 @@ namespace Akka.Smr.Product.Simulation.Plans;
 /// <param name="HasZones">True if each site has three zones, and prefers one for its leaders.</param>
 internal sealed record Layout(int East, int West = 0, bool HasLease = false, bool HasWitness = false, bool HasZones = false)
 {
-    private static readonly string[] Options = ["lease", "witness", "zones", "quorum", "replies", "auto", "held", "folders", "slots"];
+    private static readonly string[] Options =
+        ["lease", "witness", "zones", "quorum", "replies", "auto", "held", "folders", "slots", "fenced"];
+
     private static readonly Layout[] TwoSites = [new(1, 1), new(1, 1), new(1, 3), new(3, 1), new(3, 1), new(3, 1), new(3, 3), new(4, 3)];
 
     /// <summary>True if the groups outside regions have a commit quorum of two.</summary>
@@ -26,6 +28,9 @@ internal sealed record Layout(int East, int West = 0, bool HasLease = false, boo
 
     /// <summary>The mechanism with which the members follow an Akka.Cluster. <see cref="East"/> is then their number.</summary>
     public FollowMode Follows { get; init; }
+
+    /// <summary>True if the database of the slots allows no writer, so that the fence checks every reply.</summary>
+    public bool IsFenced { get; init; }
 
     public bool IsInCluster => Follows != FollowMode.None;
 
@@ -52,6 +57,7 @@ internal sealed record Layout(int East, int West = 0, bool HasLease = false, boo
             HasAutoZone = has[5],
             IsHeld = has[6],
             Follows = has[7] ? FollowMode.Moves : has[8] ? FollowMode.Slots : FollowMode.None,
+            IsFenced = has[9],
         };
     }
 
@@ -67,5 +73,6 @@ internal sealed record Layout(int East, int West = 0, bool HasLease = false, boo
         $"{East}{(HasStandby ? $"+{West}" : "")}{(HasLease ? "+lease" : "")}{(HasWitness ? "+witness" : "")}{(HasZones ? "+zones" : "")}"
         + (HasCommitQuorum ? "+quorum" : "") + (HasFollowerReplies ? "+replies" : "") + (HasAutoZone ? "+auto" : "")
         + (IsHeld ? "+held" : "")
-        + (Follows == FollowMode.Moves ? "+folders" : "") + (Follows == FollowMode.Slots ? "+slots" : "");
+        + (Follows == FollowMode.Moves ? "+folders" : "") + (Follows == FollowMode.Slots ? "+slots" : "")
+        + (IsFenced ? "+fenced" : "");
 }

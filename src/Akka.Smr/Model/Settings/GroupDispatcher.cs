@@ -7,6 +7,8 @@ namespace Akka.Smr.Model.Settings;
 internal static class GroupDispatcher
 {
     /// <summary>Runs the actor on the dispatcher of the group's replica and proxy.</summary>
-    public static Props OnDispatcherOf(this Props props, GroupSettings settings) =>
-        props.OnDispatcher(settings.UseDispatcher.Length > 0 ? settings.UseDispatcher : SmrDispatchers.Replicas);
+    public static Props OnDispatcherOf(this Props props, GroupSettings settings) => props.OnDispatcher(settings.DispatcherId());
+
+    public static string DispatcherId(this GroupSettings settings) =>
+        settings.UseDispatcher.Length > 0 ? settings.UseDispatcher : SmrDispatchers.Replicas;
 }

@@ -23,6 +23,6 @@ internal sealed class GroupSlotHolder(GroupSlotHolder.Replica replica) : Untyped
         replica.Group.UpdateSlots(slots);
     }
 
-    /// <summary>The arguments of <see cref="RunningGroup.StartReplica"/>. The settings have the slot's member name and fence.</summary>
+    /// <summary>The arguments of <see cref="RunningGroup.StartReplica"/>. The settings have the slot's member name and storage.</summary>
     internal sealed record Replica(RunningGroup Group, GroupSettings Settings, Props StateMachine, Props? Effects);
 }

@@ -10,6 +10,7 @@ using Akka.Smr.Runtime.Randomness;
 using Akka.Smr.Runtime.Timers;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Slots;
+using Akka.Smr.Storage.Slots.Writing;
 using Akka.Smr.Storage.Snapshots;
 
 namespace Akka.Smr.Node.Slots;
@@ -24,6 +25,7 @@ internal sealed class SlotKeeper : TimerActor
     private readonly SlotExpiry _expiry = new();
     private readonly FailedHolderRule _failures = new();
     private readonly Queue<GroupSettings> _uncheckedTables;
+    private readonly SlotStorage _storage;
     private readonly GroupSettings _settings;
     private readonly Func<SlotGrant, Props> _createHolder;
     private readonly SnapshotStoreClient _store;
@@ -41,14 +43,16 @@ internal sealed class SlotKeeper : TimerActor
     private bool _hasEnded;
     private string? _problem;
 
-    public SlotKeeper(GroupSettings records, GroupSettings slots, int size, IActorRef proxy, Func<SlotGrant, Props> createHolder)
+    public SlotKeeper(SlotStorage storage, int size, IActorRef proxy, Func<SlotGrant, Props> createHolder)
     {
         var cluster = Cluster.Cluster.Get(Context.System);
+        var slots = storage.Slots;
+        _storage = storage;
         _settings = slots;
         _nodes = new SlotNodes(cluster, slots.Role);
         _reporter = new SlotReporter(Context.System, slots, _nodes, proxy);
         _createHolder = createHolder;
-        _uncheckedTables = new([slots, records]);
+        _uncheckedTables = new([slots, storage.Records]);
         _subject = $"{(slots.Region.Length > 0 ? "Region" : "Group")} {slots.Owner}";
         _slots = [.. Enumerable.Range(1, size).Select(static slot => new SlotView(slot, null))];
         _store = new SnapshotStoreClient(Context, slots);
@@ -79,10 +83,9 @@ internal sealed class SlotKeeper : TimerActor
         ExtendedActorSystem system, GroupSettings settings, int size, IActorRef proxy, IActorRef guardian,
         Func<SlotGrant, Props> createHolder)
     {
-        var records = PluginInstances.DeclareAndValidate(system, settings);
-        var slots = SlotJournal.Declare(system, records);
+        var storage = SlotStorage.Declare(system, settings);
         FollowReports.Of(system).Report(settings.Owner, new FollowStatus(FollowMode.Slots, size));
-        var props = Props.Create(() => new SlotKeeper(records, slots, size, proxy, createHolder));
+        var props = Props.Create(() => new SlotKeeper(storage, size, proxy, createHolder));
         var keeper = system.SystemActorOf(props.OnDispatcherOf(settings), $"smr-slots-{settings.Name}");
         guardian.Tell(new RunAfterStop(keeper, new ReleaseSlot()), ActorRefs.NoSender);
     }
@@ -116,10 +119,16 @@ internal sealed class SlotKeeper : TimerActor
             case ClaimChecked when Sender.Equals(_tenure?.Fence):
                 OnChecked(_tenure);
                 break;
+            case ClaimLost lost when Sender.Equals(_tenure?.Fence) && _tenure.MayOwn(lost.Highest):
+                Survey();
+                break;
             case ClaimLost lost when Sender.Equals(_tenure?.Fence):
                 OnLost(_tenure, lost.Highest);
                 break;
-            case ClaimChecked or ClaimLost:
+            case WriterEnded ended when Sender.Equals(_tenure?.Writer):
+                OnWriterEnded(_tenure, ended.HasLostWrites);
+                break;
+            case ClaimChecked or ClaimLost or WriterEnded:
                 break;
             default:
                 Unhandled(message);
@@ -134,7 +143,7 @@ internal sealed class SlotKeeper : TimerActor
         _isSurveying = true;
         _surveyedAt = Now;
         Context.ActorOnSameDispatcher(
-            _uncheckedTables.TryPeek(out var table) ? UniqueKeyCheck.Props(table) : SlotSurvey.Props(_settings, _slots, _attempt));
+            _uncheckedTables.TryPeek(out var table) ? UniqueKeyCheck.Props(table) : SlotSurvey.Props(_storage, _slots, _attempt));
     }
 
     private void OnTableChecked(UniqueKeyCheck.Completed table)
@@ -167,19 +176,31 @@ internal sealed class SlotKeeper : TimerActor
             return;
         }
 
+        // A claim fails if any slot has been claimed since the survey before it.
+        var isUnchanged = survey.Slots.Select(static slot => slot.Claim).SequenceEqual(_slots.Select(static slot => slot.Claim));
+        var hasWriteFailed = attempt.Claim is not null && isUnchanged;
         _slots = [.. survey.Slots.Select(slot => _expiry.Observe(slot, Now))];
         _vacantSince = _slots.Any(static slot => slot.IsVacant) ? _vacantSince ?? Now : null;
         var choice = _tenure is null && MayClaim ? SlotRules.Choose(_node, _slots, survey.Owners, _random.Next(_slots.Count)) : default;
-        var hasWriteFailed = attempt.Claim is { } claim && (_slots[attempt.Slot - 1].Claim?.Number ?? 0) < claim.Number;
         if (choice.IsStored)
             Hold(choice);
-        else if (!hasWriteFailed && !LeavesToNewer(choice))
-            _attempt = choice;
+        else if (NextClaim(choice, survey.Owners) is var next && !hasWriteFailed)
+            _attempt = next;
         Publish(hasWriteFailed ? $"This node cannot write its claim of a slot: {survey.WriteFailure}" : choice.Obstacle);
         if (_attempt.Claim is null)
             SurveyLater();
         else
             Survey();
+    }
+
+    /// <summary>Returns the claim to write: that of a spare's choice, or that with which a holder gets a writer.</summary>
+    private SlotChoice NextClaim(SlotChoice choice, IReadOnlyList<string> owners)
+    {
+        var level = LocalReplicas.Of(Context.System).FeatureLevelOf(_settings.Name);
+        var isWriterDue = _storage.MayUseWriter && WriterRules.IsDue(_slots, owners, level);
+        return _tenure is { } tenure ? tenure.OnSurveyed(_slots[tenure.Slot - 1].Claim, isWriterDue)
+            : choice.Claim is not { } claim || LeavesToNewer(choice) ? default
+            : choice with { Claim = claim with { HasWriter = isWriterDue } };
     }
 
     private void OnUnreadable(string failure)
@@ -211,7 +232,7 @@ internal sealed class SlotKeeper : TimerActor
 
     private void Hold(SlotChoice choice)
     {
-        _tenure = new SlotTenure(Context, _settings, _store, choice, _createHolder);
+        _tenure = new SlotTenure(Context, _storage, _store, choice, _createHolder);
         _log.Info("{0}: this node has claimed slot {1}, and runs the member {2}.", _subject, choice.Slot, _tenure.Claim.Member);
         Renew();
     }
@@ -244,13 +265,28 @@ internal sealed class SlotKeeper : TimerActor
         _log.Warning(
             "{0}: the member {1} has failed on this node, which leaves slot {2} to a spare.", _subject, tenure.Claim.Member, tenure.Slot);
         _tenure = null;
-        tenure.Release(static () => { });
-        Context.Stop(tenure.Fence);
+        tenure.Release(tenure.Stop);
+
+        // If the release fails, this node must not hold that claim again: a claim has only one writer.
+        _node = _node with { Process = _random.NextLong() };
+    }
+
+    private void OnWriterEnded(SlotTenure tenure, bool hasLostWrites)
+    {
+        if (hasLostWrites)
+        {
+            _log.Warning(
+                "{0}: the database has lost writes of the member {1}, as after a failover. Its replicas restart, and check their records.",
+                _subject, tenure.Claim.Member);
+        }
+
+        tenure.OnWriterEnded();
+        Survey();
     }
 
     private void OnLost(SlotTenure tenure, long highest)
     {
-        tenure.StopHolder();
+        tenure.Stop();
         _tenure = null;
         if (highest < tenure.Claim.Number)
         {

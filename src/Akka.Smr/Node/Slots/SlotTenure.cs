@@ -1,58 +1,73 @@
 using Akka.Actor;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.Storage.Slots;
+using Akka.Smr.Storage.Slots.Writing;
 using Akka.Smr.Storage.Snapshots;
 using Akka.Smr.Storage.Sqlite;
 
 namespace Akka.Smr.Node.Slots;
 
 /// <summary>
-/// The part of a <see cref="SlotKeeper"/> that lasts for one claim. It renews the claim, and runs the holder while checks pass.
+/// The part of a <see cref="SlotKeeper"/> that lasts while this node holds one slot. It renews the claim, and runs the holder while checks
+/// pass. Each <see cref="SlotWriter"/> needs a claim of its own, so the node claims its slot again to get its first one, or a new one.
 /// </summary>
 internal sealed class SlotTenure
 {
     private const string HolderName = "holder";
 
     private readonly IActorContext _context;
+    private readonly SlotStorage _storage;
     private readonly SnapshotStoreClient _store;
     private readonly Func<SlotGrant, Props> _createHolder;
-    private readonly string _id;
+    private StoredClaim _stored;
+    private SlotAccess _access;
     private TimeSpan _checkedAt;
     private long _renewals;
     private bool _isChecking;
     private bool _isRenewing;
+    private bool _isClaimingAgain;
+    private bool _hasWriterEnded;
+
+    // True until the position of a predecessor is known to be deleted. Only an undivided database does that with the claim.
+    private bool _mayPredecessorWrite;
     private Action? _release;
 
     /// <param name="context">The keeper's context.</param>
-    /// <param name="settings">The group, with the id of the <see cref="SlotJournal"/>.</param>
+    /// <param name="storage">The storage.</param>
     /// <param name="store">The keeper's client of the snapshot store.</param>
     /// <param name="choice">The stored claim.</param>
     /// <param name="createHolder">Creates the <see cref="Holder"/>.</param>
     public SlotTenure(
-        IActorContext context, GroupSettings settings, SnapshotStoreClient store, SlotChoice choice, Func<SlotGrant, Props> createHolder)
+        IActorContext context, SlotStorage storage, SnapshotStoreClient store, SlotChoice choice, Func<SlotGrant, Props> createHolder)
     {
         _context = context;
+        _storage = storage;
         _store = store;
         _createHolder = createHolder;
-        _id = SlotRecords.IdOf(settings, choice.Slot);
         _checkedAt = Now;
         Slot = choice.Slot;
         Claim = choice.Claim!;
-        var journal = DurablePlugins.Of(context.System).Journal(settings);
-        Fence = context.ActorOnSameDispatcher(SlotFence.Props(journal, _id, Claim.Number));
-        if (Claim.Number > 1)
-            store.DeleteUpTo(_id, Claim.Number - 1, static _ => { });
+        _stored = StoredClaim.Of(storage.Slots, Slot, Claim);
+        _mayPredecessorWrite = Claim.Number > 1 && storage.Database is not { IsUndivided: true };
+        var journal = DurablePlugins.Of(context.System).Journal(storage.Slots);
+        Fence = context.ActorOnSameDispatcher(SlotFence.Props(journal, storage.Database, _stored.Id, Claim.Number));
+        _access = CreateAccess();
+        BeginClaim();
     }
 
     public int Slot { get; }
 
-    public SlotClaim Claim { get; }
+    public SlotClaim Claim { get; private set; }
 
     public IActorRef Fence { get; }
 
+    /// <summary>The writer of the current claim; null if that has none.</summary>
+    public IActorRef? Writer { get; private set; }
+
     /// <summary>
     /// The actor that runs the member's replicas while it lives, and receives <see cref="SlotMembers"/>. It is null before the first check
-    /// has passed, and while none has for too long.
+    /// has passed, while none has for too long, and from the end of a writer until the next one.
     /// </summary>
     public IActorRef? Holder { get; private set; }
 
@@ -60,6 +75,41 @@ internal sealed class SlotTenure
     public bool IsOverdue => Now - _checkedAt >= SlotExpiry.SuspendAfter;
 
     private TimeSpan Now => _context.System.Scheduler.MonotonicClock;
+
+    private bool IsWriting => Writer is not null && !_hasWriterEnded;
+
+    /// <summary>Returns true if a claim that the fence has found is this node's, or may be. The next survey then shows it.</summary>
+    public bool MayOwn(long number) => number == Claim.Number || (_isClaimingAgain && number == Claim.Number + 1);
+
+    /// <summary>Handles the slot's newest claim as a survey has found it, and returns the claim that this node is to write.</summary>
+    /// <param name="newest">That claim.</param>
+    /// <param name="isWriterDue">See <see cref="WriterRules.IsDue"/>.</param>
+    public SlotChoice OnSurveyed(SlotClaim? newest, bool isWriterDue)
+    {
+        var next = Claim with { Number = Claim.Number + 1, HasWriter = true };
+        if (newest == Claim && isWriterDue && !IsWriting)
+        {
+            _isClaimingAgain = true;
+            return new SlotChoice(Slot, next);
+        }
+
+        if (!_isClaimingAgain || newest == Claim)
+            return default;
+        _isClaimingAgain = false;
+        if (newest == next)
+            Adopt(next);
+        Fence.Tell(new UseClaim(Claim.Number), _context.Self);
+        Renew();
+        return default;
+    }
+
+    /// <summary>Handles <see cref="WriterEnded"/>. The check shows whether the slot has a successor.</summary>
+    public void OnWriterEnded()
+    {
+        _hasWriterEnded = true;
+        StopHolder();
+        Renew();
+    }
 
     /// <summary>Requests a check, whose success renews the claim.</summary>
     public void Renew()
@@ -78,18 +128,24 @@ internal sealed class SlotTenure
     {
         _isChecking = false;
         _checkedAt = Now;
-        if (_release is not null)
+        if (_release is not null || _hasWriterEnded)
             return false;
+        if (_mayPredecessorWrite)
+        {
+            _store.DeleteUpTo(_stored.PositionId, _stored.FirstPosition - 1, OnPositionDeleted);
+            return false;
+        }
+
         if (!_isRenewing)
         {
             _isRenewing = true;
-            _store.Save(_id, Claim.Number, SlotRecords.Renewal(++_renewals), _ => OnRenewed());
+            Save(SlotRecords.Renewal(++_renewals), OnRenewed);
         }
 
         // An earlier holder must have stopped its replicas.
         if (Holder is not null || !_context.Child(HolderName).IsNobody())
             return false;
-        Holder = _context.ActorOnSameDispatcher(_createHolder(new SlotGrant(Claim.Member, Fence, [.. fencedNodes])), HolderName);
+        Holder = _context.ActorOnSameDispatcher(_createHolder(new SlotGrant(Claim.Member, _access, [.. fencedNodes])), HolderName);
         return true;
     }
 
@@ -97,16 +153,66 @@ internal sealed class SlotTenure
     public void Release(Action done)
     {
         StopHolder();
-        _release = () => _store.Save(_id, Claim.Number, SlotRecords.Release(), _ => done());
+        _release = () => Save(SlotRecords.Release(), done);
         if (!_isRenewing)
             _release();
     }
 
-    public void StopHolder()
+    /// <summary>Stops all actors of this tenure.</summary>
+    public void Stop()
+    {
+        StopHolder();
+        _context.Stop(Fence);
+        if (Writer is not null)
+            _context.Stop(Writer);
+    }
+
+    private void StopHolder()
     {
         if (Holder is not null)
             _context.Stop(Holder);
         Holder = null;
+    }
+
+    private SlotAccess CreateAccess() => new((ExtendedActorSystem)_context.System, _storage, Fence);
+
+    private void Adopt(SlotClaim claim)
+    {
+        // The replicas of a writer that has ended must not reach the next one: their writes would follow a gap.
+        if (Writer is not null)
+        {
+            _context.Stop(Writer);
+            _access = CreateAccess();
+        }
+
+        Claim = claim;
+        _stored = StoredClaim.Of(_storage.Slots, Slot, claim);
+        _hasWriterEnded = false;
+        BeginClaim();
+    }
+
+    private void BeginClaim()
+    {
+        if (Claim.Number > 1)
+            _store.DeleteUpTo(_stored.Id, Claim.Number - 1, static _ => { });
+        if (!Claim.HasWriter)
+            return;
+
+        // A request is to fail with its cause before its sender's timeout.
+        var props = SlotWriter.Props(_storage.Database!, _stored, patience: _storage.Records.JournalWriteTimeout / 2);
+        Writer = _context.ActorOf(props.OnDispatcher(HighThroughputDispatcher.On(_context.System, _context.Dispatcher.Id)));
+        _access.UseWriter(Writer);
+    }
+
+    private void Save(SnapshotPiece record, Action done) =>
+        _store.Save(_stored.Id, Claim.Number, record, _ => done(), IsWriting ? _access.SnapshotStore : null);
+
+    private void OnPositionDeleted(StoreOutcome outcome)
+    {
+        if (outcome.Failure is not null || !_mayPredecessorWrite)
+            return;
+        _mayPredecessorWrite = false;
+        Renew();
     }
 
     private void OnRenewed()

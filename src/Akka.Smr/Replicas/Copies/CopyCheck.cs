@@ -42,7 +42,7 @@ internal sealed class CopyCheck(ReplicaContext host, Func<SurvivorReport> descri
     private bool _hasReadRefusal;
 
     /// <summary>False with slots; see <see cref="StoredRefusal"/>.</summary>
-    private bool StoresRefusal => host.Settings.Fence is null;
+    private bool StoresRefusal => host.Settings.Slot is null;
 
     /// <summary>Calls <paramref name="proceed"/> unless the storage is a copy: at once if it has not moved.</summary>
     public void Start(StartupResult startup, Action<StartupResult> proceed)

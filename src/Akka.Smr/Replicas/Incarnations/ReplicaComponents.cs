@@ -37,7 +37,7 @@ internal sealed class ReplicaComponents
     {
         var (host, actor) = (incarnation.Host, incarnation.Host.Context);
         Journal = startup.Journal;
-        var awaitsRecord = host.Settings.Fence is not null;
+        var awaitsRecord = host.Settings.Slot is not null;
         var storeProps = SnapshotsActor.Props(host.Settings, startup.Group, startup.Self, startup.State.Snapshot, awaitsRecord);
         var store = actor.Watch(actor.ActorOnSameDispatcher(storeProps, $"{ChildNames.Store}-{number}"));
         if (!incarnation.IsWitness)

@@ -322,10 +322,10 @@ internal sealed class ReplicaLifecycle
         Host.Metrics.Dispose();
         var former = Host;
         UseHost(new ReplicaContext(Host.Context, settings, Host.EffectExecutor));
-        if (settings.Fence is not null)
+        if (settings.Slot is { } slot)
         {
             // An outage of the database may have been a failover that has lost records.
-            if (settings.Fence.Equals(former.Settings.Fence))
+            if (slot.Fence.Equals(former.Settings.Slot?.Fence))
                 Host.Acknowledged = former.Acknowledged;
             Host.UpNodes = former.UpNodes;
             Host.AllUpNodes = former.AllUpNodes;

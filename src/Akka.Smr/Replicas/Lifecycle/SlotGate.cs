@@ -14,7 +14,7 @@ internal static class SlotGate
     /// <summary>Returns true if the replica may handle the message now. Otherwise it gets it again after a check, or never.</summary>
     public static bool Admit(ReplicaContext host, ref object message)
     {
-        if (host.Settings.Fence is not { } fence)
+        if (host.Settings.Slot?.Fence is not { } fence)
             return true;
         if (message is Checked passed)
         {

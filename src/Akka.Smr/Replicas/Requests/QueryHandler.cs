@@ -306,7 +306,7 @@ internal sealed class QueryHandler
             _staleness.OnRequested(waiters[0], _host.Now);
 
         // The reading replica counts toward the read's quorum in any role: a leader counts itself, and also the follower that asks it.
-        if (_host.Settings.Fence is { } fence)
+        if (_host.Settings.Slot?.Fence is { } fence)
             RequestAfterCheck(fence, waiters, mode);
         else
             _incarnation.Step(Input.ReadRequested(waiters, mode));

@@ -34,7 +34,7 @@ internal sealed class MissingMarkCheck(GroupSettings settings, MarkMissing missi
     private IEnumerable<Action> DeleteStorageId()
     {
         var id = JournalIds.Identity(Settings);
-        if (Settings.Fence is not null)
+        if (Settings.Slot is not null)
         {
             yield return ReadHighest(id);
             yield return NoteErasure(missing.Storage, Highest);

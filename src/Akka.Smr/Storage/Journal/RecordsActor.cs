@@ -10,7 +10,6 @@ using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Timers;
 using Akka.Smr.Storage.Cleanup;
 using Akka.Smr.Storage.PostgreSql;
-using Akka.Smr.Storage.Slots;
 using Akka.Smr.Storage.Sqlite;
 
 namespace Akka.Smr.Storage.Journal;
@@ -62,7 +61,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
         _replica = replica;
         _replay = new JournalReplay(self);
         PersistenceId = JournalIds.Records(settings, self.Storage);
-        JournalPluginId = settings.JournalPluginId;
+        JournalPluginId = DurablePlugins.JournalIdFor(Self, settings);
         SnapshotPluginId = settings.SnapshotPluginId;
         var plugins = DurablePlugins.Of(Context.System);
         var store = plugins.SnapshotStore(settings);
@@ -72,7 +71,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
         _mark = new HighWaterMarkWriter(
             JournalIds.Mark(settings, self.Storage), self.Storage, Self, _timers, store, sharedMarks, settings.JournalWriteTimeout);
         _reader = new RecordReader(PersistenceId, settings, Context, _timers, journal, OnRecordRead, OnReadCompleted);
-        if (JournalTailCheck.AppliesTo(Context.System, JournalPluginId))
+        if (JournalTailCheck.AppliesTo(Context.System, settings.JournalPluginId))
             _tail = new JournalTailCheck(PersistenceId, settings, Context, _timers, journal, ReportAndStop);
     }
 
@@ -120,7 +119,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
             case FolderFlushed { Failure: { } cause }:
                 ReportAndStop(RecordSequence.WriteFailure(_records!.Writing?.Record.Number, cause));
                 break;
-            case FolderFlushed or ClaimChecked:
+            case FolderFlushed:
                 Acknowledge();
                 break;
             case TrimJournal trim:
@@ -291,7 +290,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
     {
         if (_replay is null || _records is null || _mark.Saved < _records.Last || _mark.IsSaving)
             return;
-        _appender = EmbeddedAppender.TryOpen((ExtendedActorSystem)Context.System, JournalPluginId, PersistenceId);
+        _appender = EmbeddedAppender.TryOpen((ExtendedActorSystem)Context.System, _settings.JournalPluginId, PersistenceId);
         var growth = _records.Growth(force: true);
         Context.Parent.Tell(new JournalRecovered(_self.Storage, _recovered, _replay.Group, _replay.Records, Self)
         {
@@ -314,7 +313,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
         var record = _records!.Begin(write);
 
         // A pooler may also hold the write itself back during a failover.
-        if (_tail is { } tail)
+        if (_tail is { } tail && _settings.Slot is not { HasWriter: true })
             tail.Require(LastSequenceNr, () => PersistAsync(record, bytes => tail.Require(LastSequenceNr - 1, () => Written(bytes))));
         else
             PersistAsync(record, Written);
@@ -322,9 +321,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
 
     private void Written(byte[] bytes)
     {
-        if (_settings.Fence is { } fence)
-            fence.Tell(new AfterCheck(Self, new ClaimChecked(), Self));
-        else if (_sqlite is null)
+        if (_sqlite is null)
             Acknowledge();
         else
             _sqlite.RequestFlush(Self);
@@ -362,7 +359,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
             return;
         }
 
-        _appender ??= EmbeddedAppender.OpenIfEmbedded((ExtendedActorSystem)Context.System, JournalPluginId, PersistenceId);
+        _appender ??= EmbeddedAppender.OpenIfEmbedded((ExtendedActorSystem)Context.System, _settings.JournalPluginId, PersistenceId);
         if (_appender is null)
             request.Continue(obstacle: null);
         else

@@ -49,7 +49,7 @@ internal sealed class StorageIdActor : UntypedPersistentActor
         _settings = settings;
         _acknowledged = acknowledged;
         _member = MemberNames.IdOf(settings.NodeName);
-        JournalPluginId = settings.JournalPluginId;
+        JournalPluginId = DurablePlugins.JournalIdFor(Self, settings);
         SnapshotPluginId = settings.SnapshotPluginId;
         var journal = DurablePlugins.Of(Context.System).Journal(settings);
         _reader = new RecordReader(
@@ -99,7 +99,7 @@ internal sealed class StorageIdActor : UntypedPersistentActor
                 var records = JournalIds.Records(_settings, _self!.Value.Storage);
                 Journal.Tell(new ReplayMessages(1, MaxBlankRecords, long.MaxValue, records, Self), Self);
                 break;
-            case RecoveryCompleted when _self is not null && _settings.Fence is not null:
+            case RecoveryCompleted when _self is not null && _settings.Slot is not null:
                 var note = new LoadSnapshot(JournalIds.Erasing(_settings), SnapshotSelectionCriteria.Latest, long.MaxValue);
                 DurablePlugins.Of(Context.System).SnapshotStore(_settings).Tell(note, Self);
                 break;

@@ -16,15 +16,6 @@ internal sealed class PostgreSqlStorage(ExtendedActorSystem system) : IExtension
 
     public static PostgreSqlStorage Of(ActorSystem system) => system.WithExtension<PostgreSqlStorage, Provider>();
 
-    /// <summary>Runs statements and then changes of events and snapshots as one batch. All tables must be in one database.</summary>
-    public static async Task Commit(
-        EventTables events, SnapshotTable snapshots, IEnumerable<SqlStatement> first, IReadOnlyList<RowChange> changes)
-    {
-        await snapshots.Ensure().ConfigureAwait(false);
-        var ofEvents = await events.StatementsOf(changes).ConfigureAwait(false);
-        await events.Database.Commit([.. first, .. ofEvents, .. snapshots.StatementsOf(changes)]).ConfigureAwait(false);
-    }
-
     /// <summary>Returns the tables of a journal instance; null if it is not on PostgreSQL.</summary>
     public EventTables? Journal(string id) =>
         Config.GetString($"{id}.class") == SqlPlugins.PostgreSqlJournal ? _journals.GetOrAdd(id, CreateJournal) : null;

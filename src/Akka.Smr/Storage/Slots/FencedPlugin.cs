@@ -31,7 +31,13 @@ internal sealed class FencedPlugin(IActorRef plugin, IActorRef fence, IActorRefP
 
         public override IActorRefProvider Provider => provider;
 
-        protected override void TellInternal(object message, IActorRef sender) =>
-            fence.Tell(new AfterCheck(target, message, sender), ActorRefs.NoSender);
+        // The replies for single events follow WriteMessagesSuccessful, and would wait for a second check if it began one.
+        protected override void TellInternal(object message, IActorRef sender)
+        {
+            if (message is WriteMessagesSuccessful)
+                target.Tell(message, sender);
+            else
+                fence.Tell(new AfterCheck(target, message, sender), ActorRefs.NoSender);
+        }
     }
 }

@@ -15,15 +15,19 @@ internal sealed record ClaimChecked : ILocalMessage, IDeadLetterSuppression;
 /// <summary>From a <see cref="SlotFence"/> to its parent: the slot's highest number is no longer that of the claim.</summary>
 internal sealed record ClaimLost(long Highest) : ILocalMessage;
 
+/// <summary>To a <see cref="SlotFence"/>: check again, for this claim. Every claim since its first one must be this node's.</summary>
+internal sealed record UseClaim(long Number) : ILocalMessage;
+
 /// <summary>
 /// Keeps a former holder of a slot from having any effect. A successor writes its claim before it reads the member's storage. So if a check
-/// that began after an event still finds this claim, every successor sees that event. The actor stops when a check finds another claim, and
-/// drops all that waits.
+/// that began after an event still finds this claim, every successor sees that event. When a check finds another claim, nothing passes
+/// until <see cref="UseClaim"/>.
 /// </summary>
 /// <param name="journal">The journal of the slots.</param>
+/// <param name="database">Their database, which has a cheaper check; null for none.</param>
 /// <param name="id">The slot's persistence id.</param>
 /// <param name="claim">The number of this node's claim.</param>
-internal sealed class SlotFence(IActorRef journal, string id, long claim) : TimerActor
+internal sealed class SlotFence(IActorRef journal, ISlotDatabase? database, string id, long claim) : TimerActor
 {
     // Every sender of a dropped message has a timeout.
     private const int MaxWaiting = 1 << 16;
@@ -39,10 +43,12 @@ internal sealed class SlotFence(IActorRef journal, string id, long claim) : Time
     // The recipient of the running check's reply. The journal's replies do not identify their request.
     private Check? _check;
     private TimeSpan _beganAt;
+    private long _claim = claim;
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
-    public static Props Props(IActorRef journal, string id, long claim) => Actor.Props.Create(() => new SlotFence(journal, id, claim));
+    public static Props Props(IActorRef journal, ISlotDatabase? database, string id, long claim) =>
+        Actor.Props.Create(() => new SlotFence(journal, database, id, claim));
 
     protected override void OnReceive(object message)
     {
@@ -53,16 +59,22 @@ internal sealed class SlotFence(IActorRef journal, string id, long claim) : Time
                     _waiting.Add(item);
                 BeginCheck();
                 break;
+            case UseClaim use:
+                _claim = use.Number;
+                _check = null;
+                _waiting.OnFailed();
+                BeginCheck();
+                break;
             case Answer answer when answer.Check != _check:
                 break;
-            case Answer { Reply: RecoverySuccess read } when read.HighestSequenceNr == claim:
+            case Answer { Reply: RecoverySuccess read } when read.HighestSequenceNr == _claim:
                 _check = null;
                 _waiting.OnPassed(static item => item.Target.Tell(item.Message, item.Sender));
                 BeginCheck();
                 break;
             case Answer { Reply: RecoverySuccess read }:
+                _check = null;
                 Context.Parent.Tell(new ClaimLost(read.HighestSequenceNr));
-                Context.Stop(Self);
                 break;
             case Answer:
                 _check = null;
@@ -90,8 +102,11 @@ internal sealed class SlotFence(IActorRef journal, string id, long claim) : Time
         _check = new Check(Self, _provider);
         _beganAt = Now;
 
-        // This reads no row, only the highest number.
-        journal.Tell(new ReplayMessages(1, 0, 0, id, _check), _check);
+        // A replay of an empty range reads only the highest number.
+        if (database is null)
+            journal.Tell(new ReplayMessages(1, 0, 0, id, _check), _check);
+        else
+            database.ReadNewestClaim(id).PipeTo(_check, success: static number => new RecoverySuccess(number));
 
         // One timer serves many checks.
         if (!Timers.IsTimerActive(Signal.TimeoutDue))

@@ -9,6 +9,7 @@ namespace Akka.Smr.Storage.Slots;
 internal static class SlotRecords
 {
     private const string ClaimFormat = "claim 1";
+    private const string WriterClaimFormat = "claim 2";
     private const string RenewalFormat = "renewal 1";
     private const string Released = "released";
 
@@ -16,7 +17,12 @@ internal static class SlotRecords
     public static string IdOf(GroupSettings settings, int slot) =>
         string.Create(CultureInfo.InvariantCulture, $"smr:=slot:{settings.Name}:{slot}");
 
-    public static SnapshotPiece Of(SlotClaim claim) => Join(ClaimFormat, claim.Member, claim.Address, Show(claim.Process));
+    /// <summary>The persistence id of a slot's position in the snapshot store; see <see cref="StoredClaim"/>.</summary>
+    public static string PositionIdOf(GroupSettings settings, int slot) =>
+        string.Create(CultureInfo.InvariantCulture, $"smr:=position:{settings.Name}:{slot}");
+
+    public static SnapshotPiece Of(SlotClaim claim) =>
+        Join(claim.HasWriter ? WriterClaimFormat : ClaimFormat, claim.Member, claim.Address, Show(claim.Process));
 
     public static SnapshotPiece Renewal(long count) => Join(RenewalFormat, Show(count));
 
@@ -24,8 +30,9 @@ internal static class SlotRecords
 
     /// <summary>Throws <see cref="SerializationException"/> if the record has another format.</summary>
     public static SlotClaim ReadClaim(long number, object? stored) =>
-        Split(stored) is [ClaimFormat, var member, var address, var process, ..] && Parse(process) is { } id
-            ? new SlotClaim(number, member, address, id)
+        Split(stored) is [var format and (ClaimFormat or WriterClaimFormat), var member, var address, var process, ..]
+        && Parse(process) is { } id
+            ? new SlotClaim(number, member, address, id) { HasWriter = format == WriterClaimFormat }
             : throw new SerializationException($"claim {number} of a slot has an unknown format");
 
     /// <summary>Adds a renewal to a view. One that is missing or unreadable counts as none, which only lets the slot expire.</summary>

@@ -5,7 +5,11 @@ namespace Akka.Smr.Storage.Slots;
 /// <param name="Member">The member whose storage the slot guards. All claims of a slot have the same.</param>
 /// <param name="Address">The address of the claimant's node.</param>
 /// <param name="Process">A random number that identifies the claimant.</param>
-internal sealed record SlotClaim(long Number, string Member, string Address, long Process);
+internal sealed record SlotClaim(long Number, string Member, string Address, long Process)
+{
+    /// <summary>True if the holder changes the member's storage only through a <see cref="Writing.SlotWriter"/>.</summary>
+    public bool HasWriter { get; init; }
+}
 
 /// <summary>What a node has read of one slot.</summary>
 /// <param name="Slot">The slot's number, from 1.</param>

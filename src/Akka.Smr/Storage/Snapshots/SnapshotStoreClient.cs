@@ -20,7 +20,7 @@ internal sealed class SnapshotStoreClient
 
     private readonly IActorContext _context;
     private readonly Props _call;
-    private readonly Func<string, Props> _callTo;
+    private readonly Func<IActorRef, Props> _callTo;
     private readonly string _pluginId;
     private readonly Dictionary<long, Action<StoreOutcome>> _waiting = [];
     private long _lastCall;
@@ -31,11 +31,10 @@ internal sealed class SnapshotStoreClient
     public SnapshotStoreClient(IActorContext context, GroupSettings settings, int loadAttempts = 3)
     {
         (_context, _pluginId) = (context, settings.SnapshotPluginId);
-        var plugins = DurablePlugins.Of(context.System);
-        _callTo = pluginId => Props.Create<SnapshotStoreCall>(
-            plugins.SnapshotStore(pluginId, settings.Fence), settings.JournalWriteTimeout, settings.JournalRestartInterval, loadAttempts);
-        _call = _callTo(_pluginId);
-        HasFormerHolders = settings.Fence is not null;
+        _callTo = store =>
+            Props.Create<SnapshotStoreCall>(store, settings.JournalWriteTimeout, settings.JournalRestartInterval, loadAttempts);
+        _call = _callTo(DurablePlugins.Of(context.System).SnapshotStore(settings));
+        HasFormerHolders = settings.Slot is not null;
     }
 
     /// <summary>True in a slot, where the last saves and deletions of a former holder may land at any time.</summary>
@@ -47,9 +46,9 @@ internal sealed class SnapshotStoreClient
     private bool IsEmbedded =>
         _pluginId.Length > 0 && _context.System.Settings.Config.GetString($"{_pluginId}.class") == PluginInstances.EmbeddedSnapshotStore;
 
-    /// <summary>Stores a record under a sequence number, replacing any existing one.</summary>
-    public void Save(string persistenceId, long number, ISmrMessage record, Action<StoreOutcome> done) =>
-        SaveEnvelope(persistenceId, number, StorageEnvelope.Write(record), done);
+    /// <summary>Stores a record under a sequence number, in this or another store, replacing any existing one.</summary>
+    public void Save(string persistenceId, long number, ISmrMessage record, Action<StoreOutcome> done, IActorRef? store = null) =>
+        Call(SaveRequest(persistenceId, number, StorageEnvelope.Write(record)), done, store);
 
     /// <summary>
     /// Like <see cref="Save"/>, but returns an array that the next call may take as <paramref name="spare"/> once this call has succeeded.
@@ -58,7 +57,7 @@ internal sealed class SnapshotStoreClient
     public byte[]? SavePiece(string persistenceId, long number, SnapshotPiece piece, byte[]? spare, Action<StoreOutcome> done)
     {
         var envelope = StorageEnvelope.Write(Manifests.SnapshotPiece, StoredSnapshotCodec.WriterOf(piece), spare);
-        SaveEnvelope(persistenceId, number, envelope, done);
+        Call(SaveRequest(persistenceId, number, envelope), done);
         return spare is not null || IsEmbedded ? envelope : null;
     }
 
@@ -69,7 +68,8 @@ internal sealed class SnapshotStoreClient
 
     /// <summary>Loads the record with the highest sequence number up to this one, from this or another store.</summary>
     public void LoadHighest(string persistenceId, long upTo, Action<StoreOutcome> done, string? pluginId = null) => Call(
-        new LoadSnapshot(persistenceId, new SnapshotSelectionCriteria(upTo, DateTime.MaxValue), long.MaxValue), done, pluginId);
+        new LoadSnapshot(persistenceId, new SnapshotSelectionCriteria(upTo, DateTime.MaxValue), long.MaxValue), done,
+        pluginId is null ? null : DurablePlugins.Of(_context.System).SnapshotStore(pluginId));
 
     /// <summary>Deletes the record with this sequence number.</summary>
     public void Delete(string persistenceId, long number, Action<StoreOutcome> done) =>
@@ -147,13 +147,13 @@ internal sealed class SnapshotStoreClient
     }
 
     /// <summary>Sends any request to the store.</summary>
-    public void Call(ISnapshotRequest request, Action<StoreOutcome> done, string? pluginId = null)
+    public void Call(ISnapshotRequest request, Action<StoreOutcome> done, IActorRef? store = null)
     {
         _waiting.Add(++_lastCall, done);
-        _context.ActorOnSameDispatcher(pluginId is null ? _call : _callTo(pluginId))
+        _context.ActorOnSameDispatcher(store is null ? _call : _callTo(store))
             .Tell(new SnapshotStoreCall.Start(_lastCall, request), _context.Self);
     }
 
-    private void SaveEnvelope(string persistenceId, long number, byte[] envelope, Action<StoreOutcome> done) =>
-        Call(new SaveSnapshot(new SnapshotMetadata(persistenceId, number, _context.System.Scheduler.Now.UtcDateTime), envelope), done);
+    private SaveSnapshot SaveRequest(string persistenceId, long number, byte[] envelope) =>
+        new(new SnapshotMetadata(persistenceId, number, _context.System.Scheduler.Now.UtcDateTime), envelope);
 }

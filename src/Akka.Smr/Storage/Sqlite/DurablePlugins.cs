@@ -1,13 +1,12 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Shared;
-using Akka.Smr.Storage.Slots;
 
 namespace Akka.Smr.Storage.Sqlite;
 
 /// <summary>
-/// Provides a group's journal and snapshot store. Those on SQLite are wrapped in a <see cref="FlushingPlugin"/>, and those of a slot's
-/// member in a <see cref="FencedPlugin"/>.
+/// Provides a group's journal and snapshot store. Those on SQLite are wrapped in a <see cref="FlushingPlugin"/>. A slot's member
+/// uses those of its slot.
 /// </summary>
 internal sealed class DurablePlugins(ExtendedActorSystem system) : IExtension
 {
@@ -18,19 +17,20 @@ internal sealed class DurablePlugins(ExtendedActorSystem system) : IExtension
 
     public static DurablePlugins Of(ActorSystem system) => system.WithExtension<DurablePlugins, Provider>();
 
-    public IActorRef Journal(GroupSettings settings) => Wrap(
-        Persistence.Persistence.Instance.Apply(system).JournalFor(settings.JournalPluginId), settings.JournalPluginId, "journal",
-        settings.Fence);
+    /// <summary>Returns the plugin id that one of the group's persistent actors must use. Call it in that actor's constructor.</summary>
+    public static string JournalIdFor(IActorRef persistentActor, GroupSettings settings) =>
+        settings.Slot?.JournalIdFor(persistentActor) ?? settings.JournalPluginId;
 
-    public IActorRef SnapshotStore(GroupSettings settings) => SnapshotStore(settings.SnapshotPluginId, settings.Fence);
+    public IActorRef Journal(GroupSettings settings) => settings.Slot?.Journal
+        ?? Wrap(Persistence.Persistence.Instance.Apply(system).JournalFor(settings.JournalPluginId), settings.JournalPluginId, "journal");
 
-    public IActorRef SnapshotStore(string id, IActorRef? fence = null) =>
-        Wrap(Persistence.Persistence.Instance.Apply(system).SnapshotStoreFor(id), id, "snapshot-store", fence);
+    public IActorRef SnapshotStore(GroupSettings settings) => settings.Slot?.SnapshotStore ?? SnapshotStore(settings.SnapshotPluginId);
 
-    private IActorRef Wrap(IActorRef plugin, string id, string kind, IActorRef? fence)
+    public IActorRef SnapshotStore(string id) =>
+        Wrap(Persistence.Persistence.Instance.Apply(system).SnapshotStoreFor(id), id, "snapshot-store");
+
+    private IActorRef Wrap(IActorRef plugin, string id, string kind)
     {
-        if (fence is not null)
-            return new FencedPlugin(plugin, fence, system.Provider);
         var config = system.Settings.Config;
         var section = id.Length > 0 ? id : config.GetString($"akka.persistence.{kind}.plugin");
         return _databases.GetOrAdd(section, key => SqliteDatabase.Of(config, key)) is { } database

@@ -12,7 +12,7 @@ namespace Akka.Smr.Aggregates.Tests.InCluster.Slots;
 /// <summary>Tests that a node whose slot was taken over has no effect, although it runs and does not know.</summary>
 [Trait("Category", "Slow")]
 [Trait("Clock", "Virtual")]
-public sealed class FormerHolderTests
+public class FormerHolderTests
 {
     private static readonly TimeSpan Moment = TimeSpan.FromSeconds(1);
 
@@ -20,12 +20,14 @@ public sealed class FormerHolderTests
 
     public static TheoryData<ulong> FewSeeds => [.. Soak.Range(1, 30)];
 
+    protected virtual bool HasWriter => false;
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public void Sole_member_with_a_stopped_clock_answers_nothing_from_its_own_state(bool reads) => SimulatedWorld.Run(1, world =>
     {
-        var cluster = new SlotWorld(world, size: 1, hasRegion: false).Add("old").AwaitMembers("old").Write("old").Add("new");
+        var cluster = NewCluster(world, size: 1, hasRegion: false).Add("old").AwaitMembers("old").Write("old").Add("new");
         world.RunFor(Moment);
         world["old"].Clock.Drift(Stopped);
         world.Network.All.Partition();
@@ -74,7 +76,7 @@ public sealed class FormerHolderTests
     [Fact]
     public void Former_holder_does_not_vouch_for_the_commands_of_its_successor() => SimulatedWorld.Run(1, world =>
     {
-        var cluster = new SlotWorld(world, hasRegion: false)
+        var cluster = new SlotWorld(world, hasRegion: false, hasWriter: HasWriter)
         {
             // With Akka.NET's default, the connection to the paused node outlasts the takeover.
             Settings = "akka.remote.transport-failure-detector.acceptable-heartbeat-pause = 120 s",
@@ -98,7 +100,7 @@ public sealed class FormerHolderTests
     [Fact]
     public void Node_that_has_lost_its_slot_is_a_spare_and_can_claim_it_again() => SimulatedWorld.Run(3, world =>
     {
-        var cluster = new SlotWorld(world).Add("a1", "a2", "a3").AwaitMembers("a1", "a2", "a3").Write("a1").Add("new");
+        var cluster = NewCluster(world).Add("a1", "a2", "a3").AwaitMembers("a1", "a2", "a3").Write("a1").Add("new");
         var member = cluster.MemberOn("a1");
 
         world["a1"].Disk.Stall();
@@ -133,7 +135,7 @@ public sealed class FormerHolderTests
     [Fact]
     public void Node_runs_the_shards_of_another_slot_while_its_former_one_is_vacant() => SimulatedWorld.Run(1, world =>
     {
-        var cluster = new SlotWorld(world).Add("a1", "a2", "a3").AwaitMembers("a1", "a2", "a3").Write("a1");
+        var cluster = NewCluster(world).Add("a1", "a2", "a3").AwaitMembers("a1", "a2", "a3").Write("a1");
         world["a3"].Reconfigure($"akka.smr.node-name = {cluster.ReplicaOn("a1", $"{Region}.0").Node}");
         world.RunUntil(world["a1"].Leave(), Long);
         world.RunUntil(world["a3"].Leave(), Long);
@@ -175,7 +177,7 @@ public sealed class FormerHolderTests
     [Fact]
     public void Late_deletion_of_a_storage_id_by_an_erasure_does_not_reach_the_successor() => SimulatedWorld.Run(4, world =>
     {
-        var cluster = new SlotWorld(world, size: 1).Add("a1").AwaitMembers("a1").Write("a1");
+        var cluster = NewCluster(world, size: 1).Add("a1").AwaitMembers("a1").Write("a1");
         string[] members = [$"{Region}.1:{Region}-1", $"{Region}.2:{Region}-1"];
         var note = StorageEnvelope.Write(new SnapshotPiece(new byte[sizeof(long)]));
         foreach (var member in members)
@@ -200,7 +202,7 @@ public sealed class FormerHolderTests
     public void Late_writes_and_skewed_clocks_lose_nothing(ulong seed) => SimulatedWorld.Run(seed, world =>
     {
         var random = world.RandomOf("late writes");
-        var cluster = new SlotWorld(world, size: 1, hasRegion: false).Add("n0").AwaitMembers("n0");
+        var cluster = NewCluster(world, size: 1, hasRegion: false).Add("n0").AwaitMembers("n0");
         List<int> acknowledged = [];
         var number = 0;
         for (var turn = 1; turn <= 3; turn++)
@@ -237,10 +239,10 @@ public sealed class FormerHolderTests
     });
 
     /// <summary>The leader a1 still holds its slot, and follower a2 has lost its own. Neither knows of the second write.</summary>
-    private static SlotWorld DeposeLeaderOfFormerHolder(SimulatedWorld world, out Links partition)
+    private SlotWorld DeposeLeaderOfFormerHolder(SimulatedWorld world, out Links partition)
     {
         // With quiescence, the responses to heartbeats wait for a timer. The stopped clock would then make the leader step down.
-        var cluster = new SlotWorld(world, hasRegion: false) { Settings = "akka.smr.group.raft.sleep-after = 0" };
+        var cluster = NewCluster(world, hasRegion: false, settings: "akka.smr.group.raft.sleep-after = 0");
         cluster.Add("a1", "a2", "a3").AwaitMembers("a1", "a2", "a3").Write("a1").Add("new");
         cluster.Await(cluster["a1"].Client(Group).TransferLeadership(cluster.MemberOn("a1")!));
         world.RunFor(Moment);
@@ -253,9 +255,9 @@ public sealed class FormerHolderTests
         return cluster.AwaitMembers("new").Write("a3");
     }
 
-    private static SlotWorld ReturnSlotToPausedNode(SimulatedWorld world, bool hasRegion)
+    private SlotWorld ReturnSlotToPausedNode(SimulatedWorld world, bool hasRegion)
     {
-        var cluster = new SlotWorld(world, hasRegion: hasRegion).Add("a1", "a2", "a3").AwaitMembers("a1", "a2", "a3").Add("new");
+        var cluster = NewCluster(world, hasRegion: hasRegion).Add("a1", "a2", "a3").AwaitMembers("a1", "a2", "a3").Add("new");
         cluster.PauseDuringTakeover("a3", successor: "new");
         world["a3"].Disk.Resume();
         world.RunUntil(() => cluster.MemberOn("a3") is null, Long);
@@ -272,9 +274,9 @@ public sealed class FormerHolderTests
         return cluster;
     }
 
-    private static SlotWorld MoveSlotAwayAndBack(SimulatedWorld world, bool hasRegion)
+    private SlotWorld MoveSlotAwayAndBack(SimulatedWorld world, bool hasRegion)
     {
-        var cluster = new SlotWorld(world, size: 1, hasRegion) { Settings = "akka.smr.group.raft.snapshot-after-entries = 1000" };
+        var cluster = NewCluster(world, size: 1, hasRegion, settings: "akka.smr.group.raft.snapshot-after-entries = 1000");
         cluster.Add("first").AwaitMembers("first").Write("first").Add("second");
         world["first"].Disk.Stall();
         cluster.AwaitMembers("second").Write("second");
@@ -286,4 +288,13 @@ public sealed class FormerHolderTests
         cluster.ClusterOf("first").Down(Address.Parse(SimulatedGroup.AddressOf("second")));
         return cluster.AwaitMembers("first").Write("first");
     }
+
+    private SlotWorld NewCluster(SimulatedWorld world, int size = 3, bool hasRegion = true, string settings = "") =>
+        new(world, size, hasRegion, HasWriter) { Settings = settings };
+}
+
+/// <summary>Runs the same tests on slots that have writers.</summary>
+public sealed class WriterFormerHolderTests : FormerHolderTests
+{
+    protected override bool HasWriter => true;
 }

@@ -9,16 +9,18 @@ namespace Akka.Smr.Aggregates.Tests.InCluster.Slots;
 /// <summary>Tests saves and deletions of a slot's former holder that land after its successor has started.</summary>
 [Trait("Category", "Slow")]
 [Trait("Clock", "Virtual")]
-public sealed class LateRequestTests
+public class LateRequestTests
 {
     private const string RareSnapshots = "akka.smr.group.raft.snapshot-after-entries = 1000";
 
     private static readonly TimeSpan Moment = TimeSpan.FromSeconds(1);
 
+    protected virtual bool HasWriter => false;
+
     [Fact]
     public void Late_deletion_of_a_chunk_whose_save_has_failed_loses_no_events() => SimulatedWorld.Run(1, world =>
     {
-        var cluster = new SlotWorld(world, size: 1, hasRegion: false) { Settings = RareSnapshots };
+        var cluster = NewCluster(world, size: 1, hasRegion: false, settings: RareSnapshots);
         cluster.Add("old").AwaitMembers("old").Add("new");
         var disk = world["old"].Disk;
         for (var count = 0; count < 7; count++)
@@ -48,7 +50,7 @@ public sealed class LateRequestTests
     [Fact]
     public void Purge_leaves_no_piece_of_a_snapshot_that_has_landed_late() => SimulatedWorld.Run(1, world =>
     {
-        var cluster = new SlotWorld(world, size: 1, hasRegion: false) { Settings = RareSnapshots };
+        var cluster = NewCluster(world, size: 1, hasRegion: false, settings: RareSnapshots);
         cluster.Add("old").AwaitMembers("old").Write("old").Add("new");
         var disk = world["old"].Disk;
         var list = LastList();
@@ -81,7 +83,7 @@ public sealed class LateRequestTests
     [Fact]
     public void Late_deletion_of_a_storage_id_without_a_mark_does_not_reach_the_successor() => SimulatedWorld.Run(1, world =>
     {
-        var cluster = new SlotWorld(world, size: 1, hasRegion: false);
+        var cluster = NewCluster(world, size: 1, hasRegion: false);
         var first = cluster.Define("a1").Disk;
         var second = cluster.Define("a2").Disk;
 
@@ -114,7 +116,7 @@ public sealed class LateRequestTests
     {
         using var folder = new TemporaryFolder();
         var file = Path.Combine(folder.Path, "numbers.backup").Replace('\\', '/');
-        var source = new SlotWorld(world, size: 1, hasRegion: false).Add("source").AwaitMembers("source");
+        var source = NewCluster(world, size: 1, hasRegion: false).Add("source").AwaitMembers("source");
         for (var count = 0; count < 20; count++)
             source.Write("source");
         using (var backup = File.Create(file))
@@ -122,7 +124,7 @@ public sealed class LateRequestTests
         world["source"].Kill();
         world["source"].Disk.Wipe();
         var restores = $"akka.smr.groups.{Group}.restore-from = \"{file}\"";
-        var cluster = new SlotWorld(world, size: 1, hasRegion: false) { Settings = restores };
+        var cluster = NewCluster(world, size: 1, hasRegion: false, settings: restores);
         if (hasStoredChunk)
         {
             var interrupted = cluster.Define("interrupted", restores);
@@ -150,4 +152,13 @@ public sealed class LateRequestTests
     private static IEnumerable<(string Id, long Number)> SnapshotRows(SimulatedDisk disk, string partOfId) => disk.Snapshots.Rows.Keys
         .Where(id => id.Contains(partOfId, StringComparison.Ordinal))
         .SelectMany(id => disk.Snapshots.Rows.Of(id).Select(row => (id, row.Key)));
+
+    private SlotWorld NewCluster(SimulatedWorld world, int size = 3, bool hasRegion = true, string settings = "") =>
+        new(world, size, hasRegion, HasWriter) { Settings = settings };
+}
+
+/// <summary>Runs the same tests on slots that have writers.</summary>
+public sealed class WriterLateRequestTests : LateRequestTests
+{
+    protected override bool HasWriter => true;
 }

@@ -8,16 +8,18 @@ namespace Akka.Smr.Aggregates.Tests.InCluster.Slots;
 /// <summary>Tests outages and failovers of a database with slots.</summary>
 [Trait("Category", "Slow")]
 [Trait("Clock", "Virtual")]
-public sealed class SlotDatabaseTests
+public class SlotDatabaseTests
 {
     private static readonly string[] Holders = ["a1", "a2", "a3"];
     private static readonly TimeSpan Outage = TimeSpan.FromSeconds(25);
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(5);
 
+    protected virtual bool HasWriter => false;
+
     [Fact]
     public void Holders_keep_their_slots_through_an_outage_and_serve_within_five_seconds() => SimulatedWorld.Run(1, world =>
     {
-        var cluster = new SlotWorld(world).Add(Holders).AwaitMembers(Holders).Write("a1").Add("spare");
+        var cluster = NewCluster(world).Add(Holders).AwaitMembers(Holders).Write("a1").Add("spare");
 
         Interrupt(world, static () => { });
         world.RunFor(TimeSpan.FromSeconds(1));
@@ -31,7 +33,7 @@ public sealed class SlotDatabaseTests
     [InlineData(true, "has lost this node's claim")]
     public void Failover_to_a_lagging_standby_stops_the_members(bool losesClaims, string loss) => SimulatedWorld.Run(2, world =>
     {
-        var cluster = new SlotWorld(world, size: 1, hasRegion: false).Add("a1").AwaitMembers("a1").Write("a1");
+        var cluster = NewCluster(world, size: 1, hasRegion: false).Add("a1").AwaitMembers("a1").Write("a1");
         world.RunFor(Settling);
         var standby = new DiskImage(world["a1"]);
         cluster.Write("a1");
@@ -49,7 +51,7 @@ public sealed class SlotDatabaseTests
     [InlineData("off")]
     public void Failover_that_fails_no_write_is_found_before_the_next_record(string followCluster) => SimulatedWorld.Run(4, world =>
     {
-        var cluster = new SlotWorld(world, size: 1, hasRegion: false);
+        var cluster = NewCluster(world, size: 1, hasRegion: false);
         var node = cluster.Define("a1", $"akka.smr.group.follow-cluster = {followCluster}");
         cluster.Start("a1");
         cluster.AwaitMembers("a1").Write("a1");
@@ -73,7 +75,7 @@ public sealed class SlotDatabaseTests
     [Fact]
     public void Restart_accepts_the_loss_of_a_region_whose_other_shard_has_written_meanwhile() => SimulatedWorld.Run(5, world =>
     {
-        var cluster = new SlotWorld(world, size: 1).Add("a1").AwaitMembers("a1").Write("a1");
+        var cluster = NewCluster(world, size: 1).Add("a1").AwaitMembers("a1").Write("a1");
         world.RunFor(Outage);
         cluster.Write("a1");
         world.RunFor(Settling);
@@ -109,4 +111,12 @@ public sealed class SlotDatabaseTests
         foreach (var node in world.Nodes)
             node.Disk.Resume();
     }
+
+    private SlotWorld NewCluster(SimulatedWorld world, int size = 3, bool hasRegion = true) => new(world, size, hasRegion, HasWriter);
+}
+
+/// <summary>Runs the same tests on slots that have writers.</summary>
+public sealed class WriterSlotDatabaseTests : SlotDatabaseTests
+{
+    protected override bool HasWriter => true;
 }

@@ -13,7 +13,8 @@ namespace Akka.Smr.Aggregates.Tests.InCluster.Slots;
 /// <param name="world">The world.</param>
 /// <param name="size">The number of slots.</param>
 /// <param name="hasRegion">False to run only the group.</param>
-internal sealed class SlotWorld(SimulatedWorld world, int size = 3, bool hasRegion = true)
+/// <param name="hasWriter">False for a database that allows no writer, so that the fence checks every reply.</param>
+internal sealed class SlotWorld(SimulatedWorld world, int size = 3, bool hasRegion = true, bool hasWriter = true)
 {
     public const string Group = "numbers";
     public const string Region = "orders";
@@ -65,6 +66,7 @@ internal sealed class SlotWorld(SimulatedWorld world, int size = 3, bool hasRegi
           }
         }
         {{SharedDatabase.Settings}}
+        {{(hasWriter ? "" : SharedDatabase.WithoutWriter)}}
         {{more}}
         """).WithFallback(SimulatedGroup.NodeSettings));
 

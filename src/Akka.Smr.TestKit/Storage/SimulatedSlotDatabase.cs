@@ -1,0 +1,132 @@
+using System.Globalization;
+using Akka.Actor;
+using Akka.Smr.Storage.PostgreSql;
+using Akka.Smr.Storage.Slots;
+using Akka.Smr.Storage.Slots.Writing;
+using Change = Akka.Smr.Storage.PostgreSql.RowChange;
+
+namespace Akka.Smr.TestKit.Storage;
+
+/// <summary>
+/// The transactions of slots on a <see cref="SharedDatabase"/>. They have the latency and the faults of the node's disk: a commit may fail,
+/// land although it fails, or land much later.
+/// </summary>
+internal sealed class SimulatedSlotDatabase(DiskCalls calls) : ISlotDatabase
+{
+    public bool IsUndivided => true;
+
+    private DiskRows Journal => calls.Disk.Journal.Rows;
+
+    private DiskRows Snapshots => calls.Disk.Snapshots.Rows;
+
+    /// <summary>Returns null for a node with <see cref="SharedDatabase.WithoutWriter"/>.</summary>
+    public static ISlotDatabase? Open(ActorSystem system, GroupSettings settings) =>
+        system.Settings.Config.GetBoolean(SharedDatabase.PluginsOnlyKey)
+            ? null
+            : new SimulatedSlotDatabase(new DiskCalls(system, system.Settings.Config.GetConfig(settings.JournalPluginId)));
+
+    public Task Claim(StoredClaim claim, IReadOnlyList<(string Id, long Number)> surveyed)
+    {
+        var row = new StoredRow(false, 0, "", calls.Encode(claim.Bytes)).Write();
+        return calls.Transact(calls.Disk.Journal, Describe(claim.Id, claim.Number), needsSpace: true, () =>
+        {
+            if (surveyed.Any(slot => Journal.HighestOf(slot.Id) > slot.Number))
+                return "A slot has a newer claim.";
+            Journal.Set(claim.Id, claim.Number, row);
+            Apply(new SnapshotDeletion(claim.PositionId, new SnapshotRange(0, long.MaxValue)));
+            if (claim.HasWriter)
+                Snapshots.Set(claim.PositionId, claim.FirstPosition, row);
+            return null;
+        });
+    }
+
+    public async Task<long> ReadNewestClaim(string id)
+    {
+        await calls.Read($"highest {id}").ConfigureAwait(false);
+        return Journal.HighestOf(id);
+    }
+
+    public Task Commit(StoredClaim claim, SlotBatch batch)
+    {
+        var what = string.Join(", ", batch.Changes.Select(static one => one.PersistenceId).Prepend(Describe("batch", batch.From)));
+        var hasSnapshots = batch.Changes.Any(static change => change is SnapshotRow or SnapshotDeletion);
+        var needsSpace = batch.Changes.Any(static change => change is EventRow or SnapshotRow);
+        return calls.Transact(hasSnapshots ? calls.Disk.Snapshots : calls.Disk.Journal, what, needsSpace, () =>
+        {
+            if (PositionOf(claim) != batch.From)
+                return "The slot has another position.";
+            if (batch.Changes.OfType<EventRow>().Any(row => Journal.Find(row.PersistenceId, row.SequenceNr) is not null))
+                return "Cannot insert an event: the row already exists.";
+            var position = Snapshots.Set(claim.PositionId, batch.From, null);
+            Snapshots.Set(claim.PositionId, batch.To, position);
+            foreach (var change in batch.Changes)
+                Apply(change);
+            return null;
+        });
+    }
+
+    public async Task<long?> ReadPosition(StoredClaim claim)
+    {
+        await calls.Read($"snapshot {claim.PositionId}").ConfigureAwait(false);
+        return PositionOf(claim);
+    }
+
+    public async Task<Loaded> Load(StoredClaim claim, long confirmed, SlotQuery query)
+    {
+        await calls.Read($"load of {claim.Id}").ConfigureAwait(false);
+        if (WriterRules.Judge(claim.Number, confirmed, PositionOf(claim)) is PositionFinding.Behind or PositionFinding.Gone)
+            throw new IOException("The slot has another position.");
+        if (query is SlotQuery.Snapshot snapshot)
+            return new Loaded { Snapshot = SnapshotsIn(snapshot.Id, snapshot.Range).LastOrDefault() };
+        var (id, first, last, max) = (SlotQuery.Events)query;
+        var events =
+            from stored in Journal.Of(id)
+            where stored.Key >= first && stored.Key <= last
+            let row = StoredRow.Read(stored.Value)
+            where !row.IsDeleted
+            select new EventRow(id, stored.Key, row.Timestamp, PayloadOf(row), row.Writer);
+        return new Loaded { Highest = Journal.HighestOf(id), Events = [.. events.Take((int)Math.Min(max, int.MaxValue))] };
+    }
+
+    private static string Describe(string id, long number) => string.Create(CultureInfo.InvariantCulture, $"{id}@{number}");
+
+    private static RowPayload PayloadOf(StoredRow row) => new(row.Payload.SerializerId, row.Payload.Manifest, row.Payload.Bytes);
+
+    private long? PositionOf(StoredClaim claim) => SnapshotsIn(claim.PositionId, new SnapshotRange(0, long.MaxValue))
+        .LastOrDefault(row => row.Payload.Bytes.AsSpan().SequenceEqual(claim.Bytes))?.SequenceNr;
+
+    private List<SnapshotRow> SnapshotsIn(string id, SnapshotRange range) =>
+    [
+        .. from stored in Snapshots.Of(id)
+           where stored.Key >= range.MinSequenceNr && stored.Key <= range.MaxSequenceNr
+           let row = StoredRow.Read(stored.Value)
+           where row.Timestamp >= range.MinTime && row.Timestamp <= range.MaxTime
+           select new SnapshotRow(id, stored.Key, row.Timestamp, PayloadOf(row)),
+    ];
+
+    private void Apply(Change change)
+    {
+        var id = change.PersistenceId;
+        switch (change)
+        {
+            case EventRow row:
+                Journal.Set(id, row.SequenceNr, Encode(row.Time, row.Payload));
+                break;
+            case SnapshotRow row:
+                Snapshots.Set(id, row.SequenceNr, Encode(row.Time, row.Payload));
+                break;
+            case EventDeletion deletion:
+                SimulatedJournal.Deletions(Journal, id, deletion.UpTo).ForEach(one => Journal.Set(id, one.Number, one.Row));
+                break;
+            case SnapshotDeletion deletion:
+                SnapshotsIn(id, deletion.Range).ForEach(row => Snapshots.Set(id, row.SequenceNr, null));
+                break;
+            default:
+                throw new ArgumentOutOfRangeException(nameof(change));
+        }
+    }
+
+    /// <summary>The writer's id is that of the process, as in the shared <see cref="SimulatedJournal"/>.</summary>
+    private byte[] Encode(long time, RowPayload payload) =>
+        new StoredRow(false, time, $"{calls.Process}", new StoredPayload(payload.SerializerId ?? 0, payload.Manifest, payload.Bytes)).Write();
+}

@@ -1,0 +1,20 @@
+using Akka.Actor;
+
+namespace Akka.Smr.Model.Settings;
+
+/// <summary>What a member's replicas use of the slot under which they run. Every successor sees what its storage acknowledges.</summary>
+internal interface ISlotAccess
+{
+    /// <summary>The <c>SlotFence</c>, for answers that use no storage.</summary>
+    IActorRef Fence { get; }
+
+    IActorRef Journal { get; }
+
+    IActorRef SnapshotStore { get; }
+
+    /// <summary>True once all requests go to the slot's writer, which also notices a database that has lost writes.</summary>
+    bool HasWriter { get; }
+
+    /// <summary>Returns the id of a plugin that passes this persistent actor's requests to <see cref="Journal"/>.</summary>
+    string JournalIdFor(IActorRef persistentActor);
+}

@@ -1,0 +1,33 @@
+using Akka.Smr.Storage.Slots.Writing;
+
+namespace Akka.Smr.Storage.Slots;
+
+/// <summary>
+/// The transactions of a group's slots that Akka.Persistence cannot express. Every call ends within a timeout of its own. After a failure,
+/// its transaction may have committed, or may still commit.
+/// </summary>
+internal interface ISlotDatabase
+{
+    /// <summary>True if one transaction can change the slots, the journal and the snapshot store. A writer needs that.</summary>
+    bool IsUndivided { get; }
+
+    /// <summary>
+    /// Inserts a claim under the group's lock, and fails if a slot has a newer claim than the surveyed one. An undivided database also
+    /// deletes the slot's position, and stores the first one if the claim has a writer.
+    /// </summary>
+    /// <param name="claim">The claim.</param>
+    /// <param name="surveyed">The persistence ids of all slots in order, each with the number of its newest claim, or zero.</param>
+    Task Claim(StoredClaim claim, IReadOnlyList<(string Id, long Number)> surveyed);
+
+    /// <summary>Returns the number of a slot's newest claim, or zero.</summary>
+    Task<long> ReadNewestClaim(string id);
+
+    /// <summary>Raises the claim's position and applies the changes in order, in one transaction. Fails at another position.</summary>
+    Task Commit(StoredClaim claim, SlotBatch batch);
+
+    /// <summary>Returns the slot's position; null if it has none with the bytes of this claim.</summary>
+    Task<long?> ReadPosition(StoredClaim claim);
+
+    /// <summary>Runs a query. Fails unless the slot then still has a position of this claim, and at least the confirmed one.</summary>
+    Task<Loaded> Load(StoredClaim claim, long confirmed, SlotQuery query);
+}

@@ -1,0 +1,56 @@
+using Akka.Actor;
+using Akka.Smr.Model.Settings;
+using Akka.Smr.Storage.Slots.Writing;
+
+namespace Akka.Smr.Storage.Slots;
+
+/// <summary>
+/// Gives a member's replicas their storage: the plugins with a check after every reply, and then the slot's writer, if it gets one. The
+/// replicas keep running during that switch. Requests that are under way complete through the fence.
+/// </summary>
+internal sealed class SlotAccess : ISlotAccess
+{
+    private readonly ExtendedActorSystem _system;
+    private readonly SlotStorage _storage;
+    private volatile WriterPlugin? _writer;
+
+    public SlotAccess(ExtendedActorSystem system, SlotStorage storage, IActorRef fence)
+    {
+        _system = system;
+        _storage = storage;
+        Fence = fence;
+        Journal = Switched(Plugins.JournalFor(storage.Records.JournalPluginId));
+        SnapshotStore = Switched(Plugins.SnapshotStoreFor(storage.Records.SnapshotPluginId));
+    }
+
+    public IActorRef Fence { get; }
+
+    public IActorRef Journal { get; }
+
+    public IActorRef SnapshotStore { get; }
+
+    public bool HasWriter => _writer is not null;
+
+    private Persistence.PersistenceExtension Plugins => Persistence.Persistence.Instance.Apply(_system);
+
+    public string JournalIdFor(IActorRef persistentActor)
+    {
+        Plugins.JournalFor(_storage.RouterId).Tell(new JournalRouter.Route(persistentActor, Journal), persistentActor);
+        return _storage.RouterId;
+    }
+
+    /// <summary>Sends all further requests to a <see cref="SlotWriter"/>.</summary>
+    public void UseWriter(IActorRef writer) => _writer = new WriterPlugin(_system, _storage.Records, writer);
+
+    private Switch Switched(IActorRef plugin) => new(this, new FencedPlugin(plugin, Fence, _system.Provider));
+
+    private sealed class Switch(SlotAccess access, FencedPlugin fenced) : MinimalActorRef
+    {
+        public override ActorPath Path => fenced.Path;
+
+        public override IActorRefProvider Provider => fenced.Provider;
+
+        protected override void TellInternal(object message, IActorRef sender) =>
+            (access._writer ?? (IActorRef)fenced).Tell(message, sender);
+    }
+}

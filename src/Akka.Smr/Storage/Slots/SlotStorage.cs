@@ -1,0 +1,26 @@
+using Akka.Actor;
+using Akka.Smr.Model.Settings;
+using Akka.Smr.Storage.Journal;
+
+namespace Akka.Smr.Storage.Slots;
+
+/// <summary>The storage of a group's or region's slots and members, as all claims of one node share it.</summary>
+/// <param name="Records">The group, with the ids of its own plugin instances.</param>
+/// <param name="Slots">The group, with the id of the <see cref="SlotJournal"/>.</param>
+/// <param name="RouterId">The id of the group's <see cref="JournalRouter"/>.</param>
+/// <param name="Database">Null if the database can be reached only through the plugins.</param>
+/// <param name="MayUseWriter">True if the database allows a writer, and this node holds no lower feature level.</param>
+internal sealed record SlotStorage(GroupSettings Records, GroupSettings Slots, string RouterId, ISlotDatabase? Database, bool MayUseWriter)
+{
+    /// <summary>Declares the plugin instances. Throws if the storage is unsuitable.</summary>
+    public static SlotStorage Declare(ExtendedActorSystem system, GroupSettings settings)
+    {
+        var records = PluginInstances.DeclareAndValidate(system, settings);
+        var slots = SlotJournal.Declare(system, records);
+        var database = system.Settings.Setup.Get<SlotDatabaseSetup>() is { HasValue: true } setup
+            ? setup.Value.Open(system, records)
+            : PostgreSqlSlotDatabase.Open(system, records, slots.JournalPluginId);
+        var mayUseWriter = database is { IsUndivided: true } && FeatureLevelHold.AnnouncedBy(system) >= Feature.SlotWriter.Level;
+        return new SlotStorage(records, slots, JournalRouter.Declare(system, records), database, mayUseWriter);
+    }
+}
