@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 using Akka.Smr.Storage.Sql;
 
@@ -21,7 +22,6 @@ internal sealed class PostgreSqlDatabase(SqlConnector connector, TimeSpan timeou
             true)
         """;
 
-    private static readonly SqlStatement Begin = new("BEGIN ISOLATION LEVEL READ COMMITTED");
     private static readonly SqlStatement End = new("COMMIT");
     private static readonly SqlStatement IsStandby = new("SELECT pg_is_in_recovery()");
     private static readonly SqlStatement PlainSettings = new(Settings);
@@ -57,7 +57,7 @@ internal sealed class PostgreSqlDatabase(SqlConnector connector, TimeSpan timeou
             var settings = _settings ??= await Read(HasLz4, static _ => true).ConfigureAwait(false) is [] ? PlainSettings : Lz4Settings;
             try
             {
-                await Run<bool>([Begin, settings, .. statements, End], read: null).ConfigureAwait(false);
+                await Run<bool>([settings, .. statements, End], read: null).ConfigureAwait(false);
                 return;
             }
             catch (DatabaseException blocked) when (blocked.SqlState == DatabaseException.LockTimeout)
@@ -93,6 +93,10 @@ internal sealed class PostgreSqlDatabase(SqlConnector connector, TimeSpan timeou
         DbException? failure = null;
         try
         {
+            // Npgsql sends this with the batch, and the server answers it separately. A BEGIN inside the batch would leave the session
+            // idle after Npgsql's reset, and PgBouncer would give it to another client while the rest of a large batch is under way.
+            if (read is null)
+                await connection.BeginTransactionAsync(IsolationLevel.ReadCommitted).ConfigureAwait(false);
             using var batch = BatchOf(connection, statements);
             var reader = await batch.ExecuteReaderAsync().ConfigureAwait(false);
             await using var reading = reader.ConfigureAwait(false);
