@@ -28,7 +28,7 @@ jobs:
       # .ci/run installs these only as root, and their tests are skipped without them.
       - run: >-
           sudo apt-get update &&
-          sudo apt-get install -y --no-install-recommends etcd-server etcd-client postgresql strace wine wine64
+          sudo apt-get install -y --no-install-recommends etcd-server etcd-client pgbouncer postgresql strace wine wine64
       - run: .ci/run --all
       - uses: actions/upload-artifact@v4
         if: failure()

@@ -39,7 +39,7 @@ internal sealed record Target(string Name, Action<string, Markers, Damage> Corru
         ["sqlite"] = [Pages("journal.db", static markers => markers.Early), Pages("snapshots.db", static markers => markers.InSnapshot)],
         ["postgres"] =
         [
-            Row("journal", "message", static markers => markers.Early),
+            Row("smr_journal", "message", static markers => markers.Early),
             Row("snapshot", "snapshot", static markers => markers.InSnapshot),
         ],
     };

@@ -12,14 +12,14 @@ public sealed class ExitCodeTests
     private const int PageBytes = 4096;
     private const string Remedy = "Restart the node with an empty folder as a new member";
     private const string WithoutRepair = "akka.smr.groups.store.repair = off";
-    private const string LastRecord = "SELECT MAX(sequence_number) FROM journal";
+    private const string LastRecord = "SELECT MAX(sequence_number) FROM smr_journal";
     private const string HighWaterMark = "SELECT MAX(sequence_number) FROM snapshot WHERE persistence_id LIKE '%:mark'";
 
     private static readonly string[] JournalCorruptions =
     [
-        $"DELETE FROM journal WHERE sequence_number = ({LastRecord}) / 2",
-        $"DELETE FROM journal WHERE sequence_number > ({LastRecord}) / 2",
-        $"UPDATE journal SET message = zeroblob(length(message)) WHERE sequence_number = ({LastRecord}) / 2",
+        $"DELETE FROM smr_journal WHERE sequence_number = ({LastRecord}) / 2",
+        $"DELETE FROM smr_journal WHERE sequence_number > ({LastRecord}) / 2",
+        $"UPDATE smr_journal SET message = zeroblob(length(message)) WHERE sequence_number = ({LastRecord}) / 2",
     ];
 
     private const string FirstPiece =

@@ -94,17 +94,11 @@ internal sealed class ShopNode(IHost host, ConcurrentQueue<string> warnings) : I
             .WithActors((system, _) => system.ActorOf(Props.Create(() => new Subscriber(node, activity))));
     }
 
-    /// <summary>Adds a replicated actor and a region as the guide says, with tables of their own in the shop's database.</summary>
+    /// <summary>Adds a replicated actor and a region as the guide says, in the shop's database.</summary>
     private static void AddGroups(AkkaConfigurationBuilder akka, Shop shop)
     {
-        const string Tables = "{ journal.table-name = smr_journal, metadata.table-name = smr_metadata, tag.table-name = smr_tags }";
-        const string Storage = $"""
-            akka.persistence.smr.accounts.journal.default {Tables}
-            akka.persistence.smr.wallets.journal.default {Tables}
-            """;
         string[] members = [.. Workers.Select(node => $"n{node}={shop.AddressOf(node)}")];
-        akka.AddHocon(Storage, HoconAddMode.Prepend)
-            .WithReplicatedActor<Account>("accounts", options => options.Members = members)
+        akka.WithReplicatedActor<Account>("accounts", options => options.Members = members)
             .WithAggregates<Wallet>("wallets", configure: options =>
             {
                 options.Members = members;

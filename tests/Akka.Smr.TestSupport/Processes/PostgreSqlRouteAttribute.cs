@@ -24,5 +24,17 @@ public sealed class PostgreSqlRouteAttribute : DataAttribute
             Skip = "Install pgbouncer, as .ci/run does.";
     }
 
+    /// <summary>True if the test also needs the server's programs.</summary>
+    public bool StartsServers
+    {
+        get;
+        set
+        {
+            field = value;
+            if (value && PostgreSqlServer.Programs is null)
+                Skip ??= "Install Debian's package postgresql, as .ci/run does.";
+        }
+    }
+
     public override IEnumerable<object[]> GetData(MethodInfo testMethod) => [_arguments];
 }

@@ -84,7 +84,7 @@ public sealed class EraserTests : IDisposable
         {
             "segments" => Files("*.segment"),
             "log" => Rows(store, "events.db", "SELECT payload FROM events"),
-            _ => Rows(store, "journal.db", $"SELECT message FROM journal WHERE NOT deleted AND persistence_id LIKE '%{_node}%'"),
+            _ => Rows(store, "journal.db", $"SELECT message FROM smr_journal WHERE NOT deleted AND persistence_id LIKE '%{_node}%'"),
         };
 
         IEnumerable<byte[]> Snapshots() => snapshots == "files"

@@ -79,9 +79,9 @@ public sealed class ScrubOnDiskTests : IDisposable
 
     private void CorruptRows()
     {
-        foreach (var (table, column) in new[] { ("journal", "message"), ("snapshot", "snapshot") })
+        foreach (var (file, table, column) in new[] { ("journal", "smr_journal", "message"), ("snapshot", "snapshot", "snapshot") })
         {
-            using var connection = new SqliteConnection($"Data Source={_folder}/{table}.db;Pooling=false");
+            using var connection = new SqliteConnection($"Data Source={_folder}/{file}.db;Pooling=false");
             connection.Open();
             using var update = connection.CreateCommand();
             update.CommandText = $"UPDATE {table} SET {column} = zeroblob(64) WHERE instr({column}, CAST('{Word}' AS BLOB)) > 0";

@@ -15,11 +15,12 @@ internal sealed class TestDatabase : IDisposable
     {
         _server = $"{server};GSS Encryption Mode=Disable";
         Execute($"CREATE ROLE {Name} LOGIN PASSWORD '{Name}'; CREATE SCHEMA {Name}; GRANT ALL ON SCHEMA {Name} TO {Name}");
+        Execute($"ALTER ROLE {Name} SET search_path = {Name}");
         DirectConnectionString = new NpgsqlConnectionStringBuilder(_server) { Username = Name, Password = Name, Database = Database }
             .ConnectionString;
     }
 
-    /// <summary>The name of the role and of its schema, which is first in its search path. The role is no superuser.</summary>
+    /// <summary>The name of the role and of its schema, which is its search path. The role is no superuser.</summary>
     public string Name { get; } = $"test_{Guid.NewGuid():N}";
 
     /// <summary>The role's connection string, by the chosen route.</summary>

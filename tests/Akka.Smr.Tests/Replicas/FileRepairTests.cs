@@ -103,8 +103,8 @@ public sealed class FileRepairTests : IAsyncLifetime
         using var connection = new SqliteConnection(Database("journal"));
         connection.Open();
         using var command = connection.CreateCommand();
-        command.CommandText = $"UPDATE journal SET message = zeroblob(100) WHERE {Records} "
-            + $"AND sequence_number = (SELECT {which}(sequence_number) FROM journal WHERE {Records})";
+        command.CommandText = $"UPDATE smr_journal SET message = zeroblob(100) WHERE {Records} "
+            + $"AND sequence_number = (SELECT {which}(sequence_number) FROM smr_journal WHERE {Records})";
         Assert.Equal(1, command.ExecuteNonQuery());
     }
 

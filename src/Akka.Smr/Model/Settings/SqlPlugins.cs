@@ -2,9 +2,11 @@ using Akka.Configuration;
 
 namespace Akka.Smr.Model.Settings;
 
-/// <summary>The classes that replace those of Akka.Persistence.Sql in a group's plugin instances.</summary>
+/// <summary>The classes of Akka.Persistence.Sql, and those that replace them in a group's plugin instances.</summary>
 internal static class SqlPlugins
 {
+    public const string StockJournal = "Akka.Persistence.Sql.Journal.SqlWriteJournal";
+    public const string StockSnapshotStore = "Akka.Persistence.Sql.Snapshot.SqlSnapshotStore";
     public const string PostgreSqlJournal = "Akka.Smr.Storage.PostgreSql.PostgreSqlJournal, Akka.Smr";
     public const string PostgreSqlSnapshotStore = "Akka.Smr.Storage.PostgreSql.PostgreSqlSnapshotStore, Akka.Smr";
     public const string SqliteJournal = "Akka.Smr.Storage.Sqlite.SqliteJournalRouter, Akka.Smr";

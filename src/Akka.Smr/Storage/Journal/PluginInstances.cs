@@ -7,6 +7,7 @@ using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.Runtime.Names;
 using Akka.Smr.Storage.Sql;
+using Akka.Smr.Storage.Sqlite;
 
 namespace Akka.Smr.Storage.Journal;
 
@@ -72,7 +73,7 @@ internal static class PluginInstances
 
         sections = sections.SafeWithFallback(InstanceDefaults.CircuitBreakers(config, journalId, snapshotsId));
         if (!sections.IsEmpty)
-            system.Settings.InjectTopLevelFallback(new MergedConfig(sections));
+            system.Settings.InjectTopLevelFallback(new MergedConfig(SqliteJournalRouter.WithInstances(config, sections, journalId)));
         return settings with { JournalPluginId = journalId, SnapshotPluginId = snapshotsId };
     }
 

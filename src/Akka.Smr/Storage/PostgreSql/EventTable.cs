@@ -16,7 +16,7 @@ internal sealed class EventTable : PostgreSqlTable, IEventTable
     /// <param name="settings">The journal's settings.</param>
     /// <param name="name">The table's name in the mapping's schema.</param>
     public EventTable(PostgreSqlDatabase database, SqlPluginSettings settings, string name)
-        : base(database, settings, name)
+        : base(database, settings, name, settings.JournalTable)
     {
         Id = Column("persistence-id");
         Number = Column("sequence-number");
@@ -33,9 +33,9 @@ internal sealed class EventTable : PostgreSqlTable, IEventTable
         Definition = $"CREATE TABLE {Name} ({Column("ordering")} bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, "
             + $"{Column("created")} bigint NOT NULL, {_deleted} boolean NOT NULL, {Id} varchar(255) NOT NULL, {Number} bigint NOT NULL, "
             + $"{Column("message")} bytea NOT NULL, {Column("manifest")} varchar(500), {Column("identifier")} integer{tags}"
-            + $"{(_hasWriter ? $"{_writer} varchar(128)" : "")}, CONSTRAINT {SqlStatement.Quote($"{name}_uq")} UNIQUE ({Id}, {Number}))";
+            + $"{(_hasWriter ? $"{_writer} varchar(128)" : "")}, CONSTRAINT {SqlNames.Quote($"{name}_uq")} UNIQUE ({Id}, {Number}))";
 
-        string Column(string key) => SqlStatement.Quote(settings.NameOf($"journal.columns.{key}"));
+        string Column(string key) => SqlNames.Quote(settings.NameOf($"journal.columns.{key}"));
     }
 
     public override string Definition { get; }

@@ -33,7 +33,7 @@ internal sealed class PostgreSqlStorage(ExtendedActorSystem system) : IExtension
     private EventTables CreateJournal(string id)
     {
         var settings = SqlPluginSettings.OfJournal(Config, id);
-        return new EventTables(DatabaseOf(settings, "journal"), settings, FeatureLevelHold.AnnouncedBy(system) < OwnTableRules.Level);
+        return new EventTables(DatabaseOf(settings, "journal"), settings, OwnTableRules.IsLevelHeld(system));
     }
 
     private SnapshotTable CreateStore(string id)

@@ -4,7 +4,11 @@ using Akka.Smr.Storage.Sql;
 namespace Akka.Smr.Storage.PostgreSql;
 
 /// <summary>A table of a plugin. It is created only if it is missing, because any DDL would wait for a dump or a frozen node.</summary>
-internal abstract class PostgreSqlTable(PostgreSqlDatabase database, SqlPluginSettings settings, string name)
+/// <param name="database">The database.</param>
+/// <param name="settings">The plugin's settings.</param>
+/// <param name="name">The table's name.</param>
+/// <param name="configured">The name of the table in the settings. Both are in one schema.</param>
+internal abstract class PostgreSqlTable(PostgreSqlDatabase database, SqlPluginSettings settings, string name, string configured)
 {
     /// <summary>A statement with this many rows stays far below the limit of 65,535 arguments.</summary>
     public const int RowsPerInsert = 500;
@@ -12,9 +16,7 @@ internal abstract class PostgreSqlTable(PostgreSqlDatabase database, SqlPluginSe
     private volatile bool _exists;
 
     /// <summary>The quoted name, with its schema if the mapping has one.</summary>
-    public string Name { get; } = settings.Mapping.GetString("schema-name") is { Length: > 0 } schema
-        ? $"{SqlStatement.Quote(schema)}.{SqlStatement.Quote(name)}"
-        : SqlStatement.Quote(name);
+    public string Name { get; } = Qualify(settings, name);
 
     public PostgreSqlDatabase Database => database;
 
@@ -25,9 +27,18 @@ internal abstract class PostgreSqlTable(PostgreSqlDatabase database, SqlPluginSe
     {
         if (_exists)
             return true;
-        var query = new SqlStatement("SELECT to_regclass($1) IS NOT NULL", Name);
-        var found = await database.Read(query, static row => row.GetBoolean(0)).ConfigureAwait(false);
-        if (found is [true])
+
+        // A later schema of the search path may be another application's. Like Akka.Persistence.Sql, this looks there only if it cannot
+        // create a table in the first.
+        var query = new SqlStatement(
+            """
+            SELECT true FROM pg_class JOIN pg_namespace ON pg_namespace.oid = relnamespace
+            WHERE pg_class.oid = to_regclass($1) AND ($2 OR nspname = current_schema()
+              OR (NOT ($3 AND has_schema_privilege(current_schema(), 'CREATE'))
+                AND relnamespace = (SELECT relnamespace FROM pg_class WHERE oid = to_regclass($4))))
+            """,
+            Name, settings.Schema is not null, settings.MayCreateTables, Qualify(settings, configured));
+        if (await database.Read(query, static _ => true).ConfigureAwait(false) is [_])
             _exists = true;
         return _exists;
     }
@@ -70,4 +81,7 @@ internal abstract class PostgreSqlTable(PostgreSqlDatabase database, SqlPluginSe
     protected static RowPayload PayloadAt(DbDataReader row, int first) => new(
         row.IsDBNull(first) ? null : row.GetInt32(first), row.IsDBNull(first + 1) ? "" : row.GetString(first + 1),
         row.IsDBNull(first + 2) ? [] : row.GetFieldValue<byte[]>(first + 2));
+
+    private static string Qualify(SqlPluginSettings settings, string table) =>
+        settings.Schema is { } schema ? $"{SqlNames.Quote(schema)}.{SqlNames.Quote(table)}" : SqlNames.Quote(table);
 }

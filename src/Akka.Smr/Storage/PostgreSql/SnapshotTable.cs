@@ -10,7 +10,7 @@ internal sealed class SnapshotTable : PostgreSqlTable
     private readonly string _replace;
 
     public SnapshotTable(PostgreSqlDatabase database, SqlPluginSettings settings)
-        : base(database, settings, settings.NameOf("snapshot.table-name"))
+        : base(database, settings, settings.SnapshotTable, settings.SnapshotTable)
     {
         Id = Column("persistence-id");
         Number = Column("sequence-number");
@@ -24,7 +24,7 @@ internal sealed class SnapshotTable : PostgreSqlTable
         Definition = $"CREATE TABLE {Name} ({Id} varchar(255) NOT NULL, {Number} bigint NOT NULL, {Time} bigint NOT NULL, {Bytes} bytea, "
             + $"{Column("manifest")} varchar(500), {Column("serializerId")} integer, PRIMARY KEY ({Id}, {Number}))";
 
-        string Column(string key) => SqlStatement.Quote(settings.NameOf($"snapshot.columns.{key}"));
+        string Column(string key) => SqlNames.Quote(settings.NameOf($"snapshot.columns.{key}"));
     }
 
     public override string Definition { get; }

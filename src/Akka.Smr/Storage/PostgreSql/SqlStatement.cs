@@ -14,9 +14,6 @@ internal sealed record SqlStatement(string Text, params object[] Arguments)
         $"WITH guard AS ({rows}) SELECT (CASE WHEN count(*) > 0 THEN '1' ELSE 'Akka.Smr: another node was first' END)::int FROM guard",
         arguments);
 
-    /// <summary>Quotes the name of a schema, table or column.</summary>
-    public static string Quote(string name) => $"\"{name.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
-
     /// <summary>Returns the rows of a VALUES list: a placeholder for each argument, and then the same constants.</summary>
     public static string Values(int rows, int arguments, string constants = "")
     {

@@ -1,16 +1,20 @@
+using Akka.Actor;
+using Akka.Smr.Model.Settings;
+
 namespace Akka.Smr.Storage.Sql;
 
 /// <summary>Names the table in which new groups keep their records, apart from the application's events.</summary>
 internal static class OwnTableRules
 {
-    /// <summary>Earlier levels have only the configured table.</summary>
-    public const int Level = 10;
-
     /// <summary>The key that marks an instance whose configured table is not the application's.</summary>
     public const string HasOwnTable = "has-own-table";
 
-    private const string TablePrefix = "smr_";
+    public const string TablePrefix = "smr_";
+
     private const string IdPrefix = "smr:";
+
+    /// <summary>Returns true if a node must write new groups to the configured table, because an earlier release reads only that.</summary>
+    public static bool IsLevelHeld(ActorSystem system) => FeatureLevelHold.AnnouncedBy(system) < Feature.OwnTable.Level;
 
     /// <summary>
     /// Returns the name of the groups' table; null if the configured one is theirs already. It follows the configured name, because two

@@ -8,9 +8,6 @@ namespace Akka.Smr.Storage.Sql;
 /// <summary>Replaces the classes of Akka.Persistence.Sql in a group's plugin instances. The application's own plugins keep them.</summary>
 internal static class SqlInstances
 {
-    private const string StockJournal = "Akka.Persistence.Sql.Journal.SqlWriteJournal";
-    private const string StockSnapshotStore = "Akka.Persistence.Sql.Snapshot.SqlSnapshotStore";
-
     /// <summary>Returns the id and the section of an instance, which are the given ones unless its class is replaced.</summary>
     /// <param name="system">The node.</param>
     /// <param name="id">The instance's id. The application's settings under it take precedence over the section.</param>
@@ -21,25 +18,26 @@ internal static class SqlInstances
         var given = config.HasPath(id) ? PluginInstances.CopyOf(config, id, id) : Config.Empty;
         var merged = given.SafeWithFallback(section);
         var stock = merged.GetString($"{id}.class").Split(',')[0].Trim();
-        if (stock is not (StockJournal or StockSnapshotStore))
+        if (stock is not (SqlPlugins.StockJournal or SqlPlugins.StockSnapshotStore))
             return (id, section);
-        var isJournal = stock == StockJournal;
+        var isJournal = stock == SqlPlugins.StockJournal;
         var settings = isJournal ? SqlPluginSettings.OfJournal(merged, id) : SqlPluginSettings.OfSnapshotStore(merged, id);
-        if (ReplacementOf(SqlConnector.ProviderOf(system, settings.Section), isJournal) is not { } replacement)
+        var provider = SqlConnector.ProviderOf(system, settings.Section);
+        var hasOwnTable = given.HasPath($"{id}.{settings.MappingName}.journal.table-name");
+        string replacement;
+        if (SqlConnector.IsPostgreSql(provider))
+            replacement = isJournal ? SqlPlugins.PostgreSqlJournal : SqlPlugins.PostgreSqlSnapshotStore;
+        else if (IsSqlite(provider) && isJournal && !hasOwnTable && OwnTableRules.NameFor(settings) is not null)
+            replacement = SqlPlugins.SqliteJournal;
+        else
             return (id, section);
 
         // A fallback cannot replace a class that the application has set under the instance's id.
         var target = given.HasPath($"{id}.class") ? $"{id}-replaced" : id;
-        var hasOwnTable = given.HasPath($"{id}.{settings.MappingName}.journal.table-name");
         var overrides = ConfigurationFactory.ParseString(
             $"{target}.class = \"{replacement}\"\n{(hasOwnTable ? $"{target}.{OwnTableRules.HasOwnTable} = on" : "")}");
         return (target, overrides.WithFallback(PluginInstances.CopyOf(merged, id, target)));
     }
 
-    private static string? ReplacementOf(string provider, bool isJournal)
-    {
-        if (SqlConnector.IsPostgreSql(provider))
-            return isJournal ? SqlPlugins.PostgreSqlJournal : SqlPlugins.PostgreSqlSnapshotStore;
-        return null;
-    }
+    private static bool IsSqlite(string provider) => provider.Contains("SQLite", StringComparison.OrdinalIgnoreCase);
 }

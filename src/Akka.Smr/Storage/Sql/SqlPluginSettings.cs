@@ -20,6 +20,12 @@ internal sealed record SqlPluginSettings(Config Section, string MappingName, Con
     /// <summary>The configured name of a journal's table.</summary>
     public string JournalTable => NameOf("journal.table-name");
 
+    /// <summary>The configured name of a snapshot store's table.</summary>
+    public string SnapshotTable => NameOf("snapshot.table-name");
+
+    /// <summary>The schema of the tables; null if the search path decides.</summary>
+    public string? Schema => Mapping.GetString("schema-name") is { Length: > 0 } schema ? schema : null;
+
     public static SqlPluginSettings OfJournal(Config config, string plugin)
     {
         var section = SectionOf(config, plugin, "persistence.conf", "journal");

@@ -31,12 +31,16 @@ internal sealed class TableChoice<T>(T configured, T own, bool isLevelHeld)
     private readonly ConcurrentDictionary<string, T> _tableOfId = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, bool> _isOwnerInConfigured = new(StringComparer.Ordinal);
 
+    /// <summary>Returns the table in which rows of an id have been found; null if none have yet.</summary>
+    public T? Known(string id) => _tableOfId.GetValueOrDefault(id);
+
     /// <summary>Returns the table that has the rows of an id, or else the one that gets them.</summary>
     public async ValueTask<T> TableOf(string id)
     {
-        // The groups' table comes first, so that a restarted group does not wait for a lock on the application's.
-        if (_tableOfId.TryGetValue(id, out var known))
+        if (Known(id) is { } known)
             return known;
+
+        // The groups' table comes first, so that a restarted group does not wait for a lock on the application's.
         if (await own.HasId(id).ConfigureAwait(false))
             return Remember(id, own);
         if (await configured.HasId(id).ConfigureAwait(false))
