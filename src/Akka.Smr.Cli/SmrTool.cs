@@ -60,6 +60,7 @@ internal static class SmrTool
             RecoveryCommands.Survivors(verbs),
             RecoveryCommands.Recover(verbs),
             DiscardCommands.Define(verbs),
+            SetAsideCommands.OfActor(verbs),
             RestoredCommand.Define(verbs),
             RecoveryCommands.Resume(verbs),
             SiteCommands.Define(verbs),

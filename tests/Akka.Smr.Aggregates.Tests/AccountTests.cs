@@ -95,7 +95,6 @@ public sealed class AccountTests
         var misused = AggregateTest.Of<Misused>();
         Assert.Contains("Declare Event<Deposited>", misused.When(new Deposit(1)).Refusal, StringComparison.Ordinal);
         Assert.Contains("Declare Command<GetBalance>", misused.When(new Withdraw(1)).Refusal, StringComparison.Ordinal);
-        Assert.Contains("Declare Command<EffectGivenUp>", misused.When(new Remind("")).Refusal, StringComparison.Ordinal);
         Assert.Contains("Persist is null", misused.When(new ReleaseAll()).Refusal, StringComparison.Ordinal);
         Assert.Contains("End requires an event", misused.When(new Close()).Refusal, StringComparison.Ordinal);
         Assert.Contains("declared in the constructor", misused.When(new Release("")).Refusal, StringComparison.Ordinal);
@@ -129,11 +128,6 @@ public sealed class AccountTests
             Command<Withdraw>((_, _) =>
             {
                 Timers.StartSingleTimer("a", new GetBalance(), TimeSpan.Zero);
-                return Reply(null);
-            });
-            Command<Remind>((_, c) =>
-            {
-                Effects.Run(c);
                 return Reply(null);
             });
             Command<ReleaseAll>((_, _) => Persist(new Deposited(1), null!));

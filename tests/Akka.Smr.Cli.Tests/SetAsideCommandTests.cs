@@ -20,7 +20,7 @@ public sealed class SetAsideCommandTests
     private const string Listed = """
         {"unreachable_shards":[],"work":[
           {"aggregate_id":"ann","name":"timer:t","message_type":"Due","attempts":7,"failure":"No invoice.","failed_at":"2000-01-01"},
-          {"aggregate_id":"bob","name":"result:1"}]}
+          {"aggregate_id":"bob","name":"result:1"}, {"aggregate_id":"eve","name":"late:2"}]}
         """;
 
     [Fact]
@@ -44,13 +44,14 @@ public sealed class SetAsideCommandTests
         (await smr.Run("region discard-work orders --all")).Expect(ExitCode.NotConfirmed, "--yes");
         (await smr.Run("region retry-work orders --all")).Expect(ExitCode.Success, "Scheduled for a retry: 2.");
         (await smr.Run("region discard-work orders --aggregate bob --yes")).Expect(ExitCode.Success, "Discarded: 1.");
+        (await smr.Run("region retry-work orders --name late:2")).Expect(ExitCode.Success, "Scheduled for a retry: 1.");
 
-        Assert.Equal(["retry-work ann timer:t", "retry-work bob result:1", "discard-work bob result:1"], posted);
+        Assert.Equal(["retry-work ann timer:t", "retry-work bob result:1", "discard-work bob result:1", "retry-work eve late:2"], posted);
     }
 
     [Fact]
     [Trait("Category", "Slow")]
-    public async Task Timer_that_an_actor_loses_is_in_the_status_and_in_a_metric()
+    public async Task Timer_that_an_actor_loses_at_the_previous_level_is_in_the_status_and_in_a_metric()
     {
         var lost = 0L;
         using var listener = new MeterListener();
@@ -61,14 +62,7 @@ public sealed class SetAsideCommandTests
         };
         listener.SetMeasurementEventCallback<long>((_, count, _, _) => Interlocked.Add(ref lost, count));
         listener.Start();
-        var builder = NewBuilder();
-        builder.Services.AddAkka("shop", static akka => akka
-            .AddHocon("akka { loglevel = OFF, smr.node-name = n1, smr.group.request-timeout = 2 m }", HoconAddMode.Prepend)
-            .WithReplicatedActor<Alarm>("alarm", static options => options.InMemory = true)
-            .WithAggregates<Order>("orders", configure: static options => (options.InMemory, options.Shards) = (true, 1)));
-        await using var app = builder.Build();
-        app.MapSmr().RequireBearerToken(DepotApp.Token);
-        await app.StartAsync();
+        await using var app = await StartShop("akka.smr-upgrade.hold-feature-level = 9");
         var smr = new Tool($"{app.Urls.First()}/smr");
         var node = Smr.Get(app.Services.GetRequiredService<ActorSystem>());
 
@@ -80,6 +74,35 @@ public sealed class SetAsideCommandTests
         await app.Services.GetRequiredService<ActorRegistry>().Get<Order>().Ask<object>(new ShardingEnvelope("a", new Add(1)));
         (await smr.Run("region set-aside orders")).Expect(ExitCode.Success, "No work is set aside.");
         await app.StopAsync();
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task Timer_that_an_actor_sets_aside_degrades_its_health_until_it_is_discarded()
+    {
+        await using var app = await StartShop("");
+        var smr = new Tool($"{app.Urls.First()}/smr");
+        Assert.True((await Smr.Get(app.Services.GetRequiredService<ActorSystem>()).Client("alarm").Execute<int>(1)).IsDone);
+
+        await Polling.Until("the work", () => smr.Run("status alarm"), static run => run.Out.Contains("smr work retry alarm"));
+        (await smr.Run("work retry alarm")).Expect(ExitCode.Success, "Scheduled for a retry: 1.");
+        (await smr.Run("work discard alarm")).Expect(ExitCode.NotConfirmed, "--yes");
+        await Polling.Until("the discard", () => smr.Run("work discard alarm --yes"), static run => run.Out.Contains("Discarded: 1."));
+        await Polling.Until("the health", () => smr.Run("status alarm"), static run => run.Out.Contains("alarm is healthy"));
+        await app.StopAsync();
+    }
+
+    private static async Task<WebApplication> StartShop(string settings)
+    {
+        var builder = NewBuilder();
+        builder.Services.AddAkka("shop", akka => akka
+            .AddHocon($"akka {{ loglevel = OFF, smr.node-name = n1, smr.group.request-timeout = 2 m }}\n{settings}", HoconAddMode.Prepend)
+            .WithReplicatedActor<Alarm>("alarm", static options => options.InMemory = true)
+            .WithAggregates<Order>("orders", configure: static options => (options.InMemory, options.Shards) = (true, 1)));
+        var app = builder.Build();
+        app.MapSmr().RequireBearerToken(DepotApp.Token);
+        await app.StartAsync();
+        return app;
     }
 
     private static WebApplicationBuilder NewBuilder()

@@ -129,7 +129,7 @@ internal sealed class Purger(RegionArchive archive, CancellationToken cancellati
         if (region == archive && await CountOrphanedEffects(shard).ConfigureAwait(false) is > 0 and var effects)
             _findings.Remains(
                 $"{shard.Group} keeps the messages of {effects} unfinished effects of aggregates that were erased or have ended. "
-                + "Purge again when those effects have finished.");
+                + "Purge again when they have finished, and any that are set aside are discarded.");
 
         // A snapshot contains the replies and events of the last entries, as a part of the digest.
         await Task.WhenAll(Enumerable.Range(0, DigestChain.MaxSavedEntries).Select(_ => Trim(shard, 0))).ConfigureAwait(false);

@@ -79,7 +79,7 @@ internal sealed class AggregateContext(AggregateDefinition definition)
     public void StartEffect(object message)
     {
         ArgumentNullException.ThrowIfNull(message);
-        if (!definition.IsCommand(typeof(EffectGivenUp)))
+        if (Turn.IsOfLoggedCommand && !definition.IsCommand(typeof(EffectGivenUp)))
             throw new InvalidOperationException(
                 $"Cannot run effect {message.GetType().Name}: the aggregate has no handler for effects that get no reply. "
                 + $"Declare Command<{nameof(EffectGivenUp)}>(...) in the constructor.");

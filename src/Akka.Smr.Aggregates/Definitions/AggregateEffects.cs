@@ -22,8 +22,8 @@ public sealed class AggregateEffects
     /// <remarks>
     /// Execution is at least once: the effect is retried after a failure or a leader change, with the same <see cref="EffectCall.Key"/>,
     /// until a reply is in the log. The reply is applied once. After <c>effects.max-attempts</c> the aggregate receives
-    /// <see cref="EffectGivenUp"/> instead, for which it must declare a handler. An aggregate that has ended in the meantime receives no
-    /// reply.
+    /// <see cref="EffectGivenUp"/> instead. If its handler neither changes anything nor refuses, the effect is set aside for an operator.
+    /// Without a handler, the attempts continue. See <see cref="Decision{TState}.End"/> for an aggregate that ends in the meantime.
     /// </remarks>
     /// <param name="message">Describes the effect. It is stored until the reply arrives.</param>
     public void Run(object message) => _context.StartEffect(message);

@@ -24,6 +24,9 @@ internal class AggregateTurn(string id, AggregateMetadata metadata, ApplyContext
     /// <summary>The metadata of the command; null for none.</summary>
     public IReadOnlyDictionary<string, string>? CommandMetadata { get; init; }
 
+    /// <summary>True in the replay of a command that an earlier release has logged. It must fail where it has failed before.</summary>
+    public bool IsOfLoggedCommand { get; init; }
+
     /// <summary>True once an asynchronous handler has returned. Work that it has left running must not use the turn.</summary>
     public bool HasEnded { get; set; }
 
@@ -55,7 +58,7 @@ internal class AggregateTurn(string id, AggregateMetadata metadata, ApplyContext
     {
     }
 
-    /// <summary>Cancels the user's timers. The results of effects that wait for a retry stay.</summary>
+    /// <summary>Cancels the user's timers. Effects and results that wait for a retry or an operator stay.</summary>
     public void CancelAllTimers()
     {
         foreach (var key in Metadata.Timers ?? [])

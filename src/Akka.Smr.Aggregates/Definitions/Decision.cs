@@ -51,9 +51,10 @@ public sealed record Decision<TState> : IDecision
     public Decision<TState> Reply(object? reply) => Refusal is null ? this with { _reply = null, _constant = reply } : throw Refused();
 
     /// <summary>
-    /// Ends the aggregate after these events and deletes its state and timers. Its pending effects still run, but their replies are
-    /// discarded. A later message to the same id starts a new aggregate, whose events are numbered from 1. Sessions belong to the id and
-    /// continue.
+    /// Ends the aggregate after these events and deletes its state and timers. Its pending effects still run. The replies to those of
+    /// this command are discarded, and other replies are set aside for an operator, unless their type is
+    /// <see cref="MayBeDroppedAttribute"/>. A later message to the same id starts a new aggregate, whose events are numbered from 1.
+    /// Sessions belong to the id and continue.
     /// </summary>
     /// <exception cref="InvalidOperationException">The decision has no event from which readers could learn of the end.</exception>
     public Decision<TState> End() => Events.Count > 0

@@ -10,16 +10,29 @@ internal static class WorkKeys
     private const string RetriedResult = "\0retry:";
     private const string SetAsideResult = "\0result:";
     private const string SetAsideTimer = "\0timer:";
+    private const string SetAsideEffect = "\0effect:";
+    private const string LateResult = "\0late:";
 
     public static string OfRetriedResult(ulong seed) => $"{RetriedResult}{seed:x16}";
+
+    /// <summary>Returns the key under which an effect that was given up is set aside.</summary>
+    public static string OfEffect(ulong seed) => $"{SetAsideEffect}{seed:x16}";
 
     /// <summary>Returns the key under which the timer with the given key is set aside.</summary>
     public static string SetAside(string key) =>
         Has(key, RetriedResult) ? SetAsideResult + key[RetriedResult.Length..] : SetAsideTimer + key;
 
-    public static bool IsOfResult(string key) => Has(key, RetriedResult) || Has(key, SetAsideResult);
+    /// <summary>Like <see cref="SetAside"/>, for a result whose aggregate has ended.</summary>
+    public static string Late(string retriedResult) => LateResult + retriedResult[RetriedResult.Length..];
 
-    public static bool IsSetAside(string key) => Has(key, SetAsideTimer) || Has(key, SetAsideResult);
+    public static bool IsOfEffect(string key) => Has(key, SetAsideEffect);
+
+    public static bool IsLate(string key) => Has(key, LateResult);
+
+    /// <summary>Returns true for the key of an effect or its result, and false for that of a user's timer.</summary>
+    public static bool IsOfResult(string key) => Has(key, RetriedResult) || Has(key, SetAsideResult) || IsOfEffect(key) || IsLate(key);
+
+    public static bool IsSetAside(string key) => Has(key, SetAsideTimer) || Has(key, SetAsideResult) || IsOfEffect(key) || IsLate(key);
 
     /// <summary>Returns the name that operators see.</summary>
     public static string NameOf(string key) => key is [Reserved, .. var name] ? name : key;

@@ -3,23 +3,27 @@ namespace Akka.Smr.Aggregates;
 /// <summary>The work that a region has set aside. Each shard is read at another moment.</summary>
 public sealed record SetAsideReport
 {
-    /// <summary>The timers and results, in the order of their last failures.</summary>
+    /// <summary>The work, in the order of its last failures.</summary>
     public IReadOnlyList<SetAsideWork> Work { get; init; } = [];
 
     /// <summary>The shards that have not answered. Their work is missing.</summary>
     public IReadOnlyList<int> UnreachableShards { get; init; } = [];
 }
 
-/// <summary>A timer, or the result of an effect, whose handler has failed repeatedly. It waits for an operator.</summary>
+/// <summary>A timer, an effect or its result that the aggregate has not handled. It waits for an operator.</summary>
 public sealed record SetAsideWork
 {
     /// <summary>The aggregate's id.</summary>
     public required string AggregateId { get; init; }
 
-    /// <summary>Identifies the work within its aggregate: <c>timer:</c> and the timer's key, or <c>result:</c> and a number.</summary>
+    /// <summary>
+    /// Identifies the work within its aggregate. <c>timer:</c> and the timer's key, or <c>result:</c> and a number, if the handler keeps
+    /// failing. <c>effect:</c> and a number if the effect was given up. <c>late:</c> and a number for a result whose aggregate has ended: a
+    /// retry gives it to the aggregate that has the id now.
+    /// </summary>
     public required string Name { get; init; }
 
-    /// <summary>True for the result of an effect, and false for a timer.</summary>
+    /// <summary>True for an effect or its result, and false for a timer.</summary>
     public bool IsEffectResult { get; init; }
 
     /// <summary>The name of the message's type.</summary>

@@ -20,5 +20,5 @@ internal sealed record PurgeFeed(long UpTo) : IRegionMessage;
 /// <param name="From">The reply to the previous step; empty for the first.</param>
 internal sealed record PurgeReplies(string Region, IReadOnlyList<ulong> Erased, string From) : IRegionMessage;
 
-/// <summary>Queries a shard for the number of pending effects whose aggregates have ended. Their messages are in its snapshots.</summary>
+/// <summary>Queries a shard for the number of effects and results whose aggregates have ended. They are in its snapshots.</summary>
 internal sealed record CountOrphanedEffects : IRegionMessage;

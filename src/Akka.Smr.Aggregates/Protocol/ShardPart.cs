@@ -11,4 +11,7 @@ internal interface IShardPart;
 internal sealed record ShardPart(IReadOnlyList<(string Id, ReadOnlyMemory<byte> Record)> Aggregates) : IShardPart
 {
     public IReadOnlyList<EndedImport> EndedImports { get; init; } = [];
+
+    /// <inheritdoc cref="AggregateStore.HasImportGap" />
+    public bool HasImportGap { get; init; }
 }

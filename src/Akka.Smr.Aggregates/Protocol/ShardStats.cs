@@ -3,7 +3,12 @@ using Akka.Smr.Aggregates.Model;
 namespace Akka.Smr.Aggregates.Protocol;
 
 /// <summary>Queries a shard for its size and load.</summary>
-internal sealed record GetShardStats : IRegionMessage;
+internal sealed record GetShardStats : IRegionMessage
+{
+    /// <summary>True to get only <see cref="ShardStats.HasImportGap"/>, which leaves the measurement of the load alone.</summary>
+    [OmittedWhileEmpty]
+    public bool IsForGaps { get; init; }
+}
 
 /// <summary>One replica's reply to <see cref="GetShardStats"/>. Other replicas may report slightly different values.</summary>
 /// <param name="Slices">The number of slices served.</param>
@@ -28,4 +33,10 @@ internal sealed record ShardStats(int Slices, long Aggregates, long Bytes, long 
     /// <summary>True if one slice has taken most of that time since the previous reply.</summary>
     [OmittedWhileEmpty]
     public bool HasHotSlice { get; init; }
+
+    /// <summary>True if the shard's feed lacks events that an imported snapshot has replaced.</summary>
+    [OmittedWhileEmpty]
+    public bool HasImportGap { get; init; }
+
+    public static ShardStats OfGaps(bool hasImportGap) => new(0, 0, 0, 0, default) { HasImportGap = hasImportGap };
 }

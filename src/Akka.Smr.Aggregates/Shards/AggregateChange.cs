@@ -49,6 +49,9 @@ internal sealed class AggregateChange(string id)
 
     public bool IsEnd { get; set; }
 
+    /// <summary>True if its timers and effects belong to an aggregate that has ended. The id's record then stays as it is.</summary>
+    public bool IsForEnded { get; set; }
+
     public StateHashes Hashes { get; set; }
 
     public ReadOnlyMemory<byte> TimerAnswers { get; set; }
@@ -70,7 +73,7 @@ internal sealed class AggregateChange(string id)
     /// <param name="state">The state after the events.</param>
     public AggregateRecord? ApplyTo(AggregateRecord? before, object? state)
     {
-        if (IsEnd || IsEmpty)
+        if (IsEnd || IsEmpty || IsForEnded)
             return IsEnd ? null : before;
         var metadata = before is null ? new AggregateMetadata(CreatedAtIndex, 0, null) : Consume(before.Metadata);
         foreach (var timer in Timers)
@@ -132,6 +135,7 @@ internal sealed class AggregateChange(string id)
         writer.Bytes(540, Hashes.Outline.Span);
         writer.Bytes(821, Hashes.Doubts.Span);
         writer.Fixed64(1130, Sequence > 0 ? EventHash : 0);
+        writer.Bool(1210, IsForEnded);
         return writer.ToArray();
     }
 
@@ -206,6 +210,9 @@ internal sealed class AggregateChange(string id)
                 break;
             case 1130:
                 EventHash = reader.Fixed64();
+                break;
+            case 1210:
+                IsForEnded = reader.Bool();
                 break;
             case 532:
                 SnapshotId = reader.Count();

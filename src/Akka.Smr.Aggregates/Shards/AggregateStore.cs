@@ -25,6 +25,9 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int maxActive, 
 
     public EndedImports EndedImports { get; } = new();
 
+    /// <summary>True if an imported snapshot has replaced events. It describes the shard's feed, so no slice takes it along.</summary>
+    public bool HasImportGap { get; set; }
+
     /// <summary>The idempotency keys. They are on disk whenever the aggregates are.</summary>
     public required ShardKeys Keys { get; init; }
 

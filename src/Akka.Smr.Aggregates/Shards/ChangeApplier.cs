@@ -125,6 +125,8 @@ internal sealed class ChangeApplier(
             store.Put(change.Id, after);
         if (change.IsEnd && lastImported > 0)
             store.EndedImports.Add(new EndedImport(change.Id, lastImported));
+        if (change is { Import: not AggregateChange.ImportStage.None, Unpublished: > 0 } && shard.Has(Feature.RecordedImportGaps))
+            store.HasImportGap = true;
     }
 
     private AggregateTurn TurnOf(AggregateChange decided) => new(decided.Id, default, apply) { TimerAnswers = decided.TimerAnswers };

@@ -103,7 +103,7 @@ internal sealed class ChangeWriter(
 
         foreach (var message in CollectionsMarshal.AsSpan(turn.Effects))
         {
-            var effect = new AggregateEffect(change.Id, message, turn.Metadata.CreatedAtIndex)
+            var effect = new AggregateEffect(change.Id, message, change.IsEnd ? 0 : turn.Metadata.CreatedAtIndex)
             {
                 Key = lockedStep is var (attempt, step) ? $"{attempt.ToHex()}-{step}-{change.Effects.Count}" : "",
                 Metadata = metadata,

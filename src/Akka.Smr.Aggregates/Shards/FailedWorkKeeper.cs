@@ -10,32 +10,59 @@ namespace Akka.Smr.Aggregates.Shards;
 
 /// <summary>
 /// Turns an aggregate's failed timer or effect result into one of its timers: first one that retries it, and then one that is never due.
-/// So the work survives a change of the leader without a second run of the effect, moves with its aggregate, and ends with it.
+/// So the work survives a change of the leader without a second run of the effect, and moves with its aggregate. The effects and results
+/// of an aggregate that has ended are timers of the shard that no record lists.
 /// </summary>
 internal sealed class FailedWorkKeeper : IWorkKeeper
 {
-    /// <summary>The limit for each shard. It is separate, because a program may throw to refuse every timer.</summary>
-    public const int MaxTimers = 1000;
-
-    /// <summary>The limit for each shard.</summary>
-    public const int MaxResults = 10_000;
-
     private const int MaxFailureLength = 200;
 
     private static readonly int[] PauseSeconds = [1, 2, 4, 8, 15, 30];
 
     /// <summary>Adds an operator's retry or discard to a change. Returns false if the aggregate has no such work.</summary>
-    public static bool Resolve(ResolveSetAsideWork command, AggregateChange change, AggregateRecord? record, StateMachineApi shard)
+    /// <param name="command">The operator's command.</param>
+    /// <param name="change">The change.</param>
+    /// <param name="record">The id's record after the decisions in flight.</param>
+    /// <param name="applied">The id's applied record.</param>
+    /// <param name="shard">The shard.</param>
+    public static bool Resolve(
+        ResolveSetAsideWork command, AggregateChange change, AggregateRecord? record, AggregateRecord? applied, StateMachineApi shard)
     {
         var key = WorkKeys.OfName(command.Name);
-        var work = shard.CommandOfTimer(AggregateTurn.TimerName(change.Id, key));
-        if (work.IsEmpty || !WorkKeys.IsSetAside(key) || record?.Metadata.Timers?.Contains(key) != true)
+        var stored = shard.CommandOfTimer(AggregateTurn.TimerName(change.Id, key));
+        var isForEnded = !Owns(applied, key);
+        if (stored.IsEmpty || !WorkKeys.IsSetAside(key) || !(isForEnded || Owns(record, key)))
             return false;
         change.Timers.Add(new TimerChange(key, default, 0, 0));
-        if (command.Retries)
-            change.Timers.Add(new TimerChange(FailedWorkCodec.Read(work).Key, work, 0, 0));
+
+        // Only a result that the operator has seen listed as late may reach another aggregate with the same id.
+        change.IsForEnded = isForEnded && !(command.Retries && WorkKeys.IsLate(key));
+        if (!command.Retries)
+            return true;
+        var work = FailedWorkCodec.Read(stored);
+        if (WorkKeys.IsOfEffect(key))
+            change.Effects.Add(work.Message.ToArray());
+        else if (change.IsForEnded)
+            change.Timers.Add(NeverDue(WorkKeys.Late(work.Key), work with { Failure = Shorten(UnfinishedWork.HasEnded) }));
+        else
+            change.Timers.Add(new TimerChange(work.Key, stored, 0, 0));
         return true;
     }
+
+    /// <summary>Returns the keys of the work that is set aside for an id, including that of aggregates that have ended.</summary>
+    public static IEnumerable<string> KeysOf(string id, StateMachineApi shard)
+    {
+        var prefix = AggregateTurn.TimerName(id, "");
+        return shard.SetAside.Where(timer => timer.Key.StartsWith(prefix, StringComparison.Ordinal))
+            .Select(timer => timer.Key[prefix.Length..]);
+    }
+
+    /// <summary>Counts the work that is set aside for aggregates that have ended.</summary>
+    public static long CountOfEnded(StateMachineApi shard, AggregateStore store) => shard.SetAside.LongCount(timer =>
+    {
+        var id = FailedWorkCodec.Read(timer.Command).Id;
+        return !Owns(store.Peek(id), KeyIn(timer.Key, id));
+    });
 
     public static SetAsidePage List(ListSetAsideWork query, StateMachineApi shard)
     {
@@ -43,7 +70,7 @@ internal sealed class FailedWorkKeeper : IWorkKeeper
         var (last, bytes) = (query.After, 0);
         foreach (var (key, command) in shard.SetAside.Where(timer => string.CompareOrdinal(timer.Key, query.After) > 0))
         {
-            var item = Describe(FailedWorkCodec.Read(command));
+            var item = Describe(key, FailedWorkCodec.Read(command));
             bytes += JsonSerializer.SerializeToUtf8Bytes(item, PlanSerializer.JsonOptions).Length;
             if (bytes > query.MaxBytes && items.Count > 0)
                 return new SetAsidePage(items, last);
@@ -59,16 +86,7 @@ internal sealed class FailedWorkKeeper : IWorkKeeper
         if (command is not (AggregateTimer { IsPeriodic: false } or AggregateEffectResult or EffectGivenUp { Message: AggregateEffect }))
             return null;
         var change = ShardDecider.NewChange(command);
-        var earlier = command is EffectGivenUp ? new FailedWorkCodec { Message = attempt.Command } : FailedWorkCodec.Read(attempt.Command);
-        var work = earlier with
-        {
-            Id = change.Id,
-            Key = change.FiredTimer ?? WorkKeys.OfRetriedResult(attempt.Seed),
-            Attempts = earlier.Attempts + 1,
-            MessageType = ShardDecider.MessageOf(command).GetType().Name,
-            Failure = Shorten(attempt.Reason),
-            FailedAtTicks = attempt.UtcTicks,
-        };
+        var work = WorkOf(command, change, attempt);
         var isResult = WorkKeys.IsOfResult(work.Key);
         var what = $"The {(isResult ? "effect's result" : "timer")} {work.MessageType} of the aggregate \"{work.Id}\"";
         if (work.Attempts <= PauseSeconds.Length && !attempt.IsStuck)
@@ -79,11 +97,30 @@ internal sealed class FailedWorkKeeper : IWorkKeeper
         }
 
         // Work that an operator has retried keeps its place.
-        var (count, limit) = isResult ? (attempt.SetAside.Results, MaxResults) : (attempt.SetAside.Timers, MaxTimers);
-        if (count >= limit && earlier.Attempts <= PauseSeconds.Length)
-            return new KeptWork(null, $"{what} has failed and is lost, because the shard has set aside {limit}. Retry or discard those.");
-        var interval = isResult ? SetAsideCounts.ResultInterval : SetAsideCounts.TimerInterval;
-        change.Timers.Add(new TimerChange(WorkKeys.SetAside(work.Key), work.Write(), long.MaxValue, interval));
+        if (attempt.SetAside.IsFull(isResult) && work.Attempts <= PauseSeconds.Length + 1)
+            return new KeptWork(null, $"{what} has failed and {Lost(isResult)}");
+        change.Timers.Add(NeverDue(WorkKeys.SetAside(work.Key), work));
+        return new KeptWork(change.Encode(), $"{what} is set aside for an operator.");
+    }
+
+    public KeptWork SetAside(object command, object prepared, FailedAttempt attempt)
+    {
+        var change = ShardDecider.NewChange(command);
+        change.IsForEnded = ((Prepared)prepared).IsForEnded;
+        var work = WorkOf(command, change, attempt);
+        var key = change.IsForEnded ? WorkKeys.Late(work.Key) : WorkKeys.SetAside(work.Key);
+        if (ShardDecider.MessageOf(command) is EffectGivenUp givenUp && attempt.Effect is var (effect, idempotencyKey))
+        {
+            key = WorkKeys.OfEffect(attempt.Seed);
+            var message = AggregateEnvelopeCodec.KeepKey(effect, idempotencyKey);
+            work = work with { Key = key, Message = message, Metadata = default, MessageType = givenUp.Message.GetType().Name };
+        }
+
+        // The limit does not apply to an effect, which has taken the same memory while it was pending.
+        var what = $"The {(WorkKeys.IsOfEffect(key) ? "effect" : "effect's result")} {work.MessageType} of the aggregate \"{work.Id}\"";
+        if (WorkKeys.IsLate(key) && attempt.SetAside.IsFull(isResult: true))
+            return new KeptWork([], $"{what} {Lost(isResult: true)}");
+        change.Timers.Add(NeverDue(key, work));
         return new KeptWork(change.Encode(), $"{what} is set aside for an operator.");
     }
 
@@ -94,14 +131,38 @@ internal sealed class FailedWorkKeeper : IWorkKeeper
         return new Prepared(before, before?.Transactions is { } open ? AggregateRecord.With(after, open) : after);
     }
 
+    private static FailedWorkCodec WorkOf(object command, AggregateChange change, FailedAttempt attempt)
+    {
+        var earlier = command is EffectGivenUp ? new FailedWorkCodec { Message = attempt.Command } : FailedWorkCodec.Read(attempt.Command);
+        return earlier with
+        {
+            Id = change.Id,
+            Key = change.FiredTimer ?? WorkKeys.OfRetriedResult(attempt.Seed),
+            Attempts = earlier.Attempts + 1,
+            MessageType = ShardDecider.MessageOf(command).GetType().Name,
+            Failure = Shorten(attempt.Reason),
+            FailedAtTicks = attempt.UtcTicks,
+        };
+    }
+
+    private static TimerChange NeverDue(string key, FailedWorkCodec work) =>
+        new(key, work.Write(), long.MaxValue, WorkKeys.IsOfResult(key) ? SetAsideCounts.ResultInterval : SetAsideCounts.TimerInterval);
+
+    private static string Lost(bool isResult) =>
+        $"is lost, because the shard has set aside {SetAsideCounts.LimitOf(isResult)}. Retry or discard those.";
+
+    private static bool Owns(AggregateRecord? record, string key) => record?.Metadata.Timers?.Contains(key) == true;
+
+    private static string KeyIn(string timerName, string id) => timerName[AggregateTurn.TimerName(id, "").Length..];
+
     // The round trip replaces half of a surrogate pair.
     private static string Shorten(string text) =>
         Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text.Length > MaxFailureLength ? text[..MaxFailureLength] : text));
 
-    private static SetAsideWork Describe(FailedWorkCodec work) => new()
+    private static SetAsideWork Describe(string timerName, FailedWorkCodec work) => new()
     {
         AggregateId = work.Id,
-        Name = WorkKeys.NameOf(WorkKeys.SetAside(work.Key)),
+        Name = WorkKeys.NameOf(KeyIn(timerName, work.Id)),
         IsEffectResult = WorkKeys.IsOfResult(work.Key),
         MessageType = work.MessageType,
         Attempts = work.Attempts,

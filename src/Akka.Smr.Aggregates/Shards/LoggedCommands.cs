@@ -101,7 +101,7 @@ internal sealed class LoggedCommands(ShardContext shard, Action<AggregateEvent> 
         if (record is { Metadata.IsImporting: true })
             return StateMachineApi.Fail(ImportBatch.StillImporting(id));
         var metadata = record?.Metadata ?? new AggregateMetadata(shard.Apply.Index, 0, null);
-        var turn = new DirectTurn(id, metadata, shard.Apply, shard.Api) { Sequence = record?.Sequence ?? 0 };
+        var turn = new DirectTurn(id, metadata, shard.Apply, shard.Api) { Sequence = record?.Sequence ?? 0, IsOfLoggedCommand = true };
         shard.EnterAggregate(record, turn);
         try
         {
@@ -150,8 +150,9 @@ internal sealed class LoggedCommands(ShardContext shard, Action<AggregateEvent> 
             return batch.Refusal is { } refusal ? StateMachineApi.Fail(refusal) : batch.Sequence;
 
         var metadata = record?.Metadata ?? new AggregateMetadata(shard.Apply.Index, 0, null);
-        var turn = new ImportTurn(id, record, shard.Apply);
-        shard.EnterAggregate(record, import.StartsScheduledWork ? new DirectTurn(id, metadata, shard.Apply, shard.Api) : turn);
+        var turn = new ImportTurn(id, record, shard.Apply) { IsOfLoggedCommand = true };
+        shard.EnterAggregate(
+            record, import.StartsScheduledWork ? new DirectTurn(id, metadata, shard.Apply, shard.Api) { IsOfLoggedCommand = true } : turn);
         try
         {
             shard.Aggregate.State = batch.Snapshot ?? (import.RefusesTimers ? StateCopy.Of(shard.Aggregate.State) : shard.Aggregate.State);

@@ -17,7 +17,7 @@ internal sealed record Prepared(AggregateRecord? Before, AggregateRecord? After)
     /// <summary>The speculations of other aggregates and of keys, for a command that needs them; otherwise null.</summary>
     public ISpeculations? Others { get; init; }
 
-    /// <summary>True for the result of an effect whose aggregate has ended. It is discarded.</summary>
+    /// <summary>True for the result of an effect whose aggregate has ended. No handler gets it.</summary>
     public bool IsForEnded { get; init; }
 
     /// <summary>

@@ -76,7 +76,9 @@ internal sealed class ShardActor : StateMachineBase
 
         // The aggregate's handlers are last, because a proxy uses the first matching type and an aggregate may handle any object.
         new SliceHandlers(Shard).Declare();
-        api.Declare(new Handler<GetShardStats>(_ => Measure(changes.Applied) with { Locks = transactions.Locks }, isQuery: true));
+        api.Declare(new Handler<GetShardStats>(
+            query => query.IsForGaps ? ShardStats.OfGaps(store.HasImportGap) : Measure(changes.Applied) with { Locks = transactions.Locks },
+            isQuery: true));
         api.Declare(new Handler<ListSetAsideWork>(query => FailedWorkKeeper.List(query, api), isQuery: true));
         api.Declare(new Handler<ListAggregates>(new AggregateLister(Shard, system).List, isQuery: true));
         transactions.Declare(_commands, queries);
@@ -168,7 +170,7 @@ internal sealed class ShardActor : StateMachineBase
         Shard.Api.Declare(
             new AggregateEnvelopeHandler<AggregateEffectResult>(
                 handlers, answer => _commands.OnEffectResult(answer.Id, answer.CreatedAtIndex, answer.Message), isQuery: false));
-        Shard.Api.Declare(new Handler<EffectGivenUp>(_commands.OnEffectGivenUp, isQuery: false));
+        Shard.Api.Declare(new GivenUpHandler(_commands.OnEffectGivenUp, Shard.Definition.IsCommand(typeof(EffectGivenUp))));
         Shard.Api.Declare(new EventSupportCheck(Shard.Definition, system.Serialization));
         Shard.Api.DeclareFeedCommands(Shard.Pending.Clear);
     }

@@ -23,6 +23,8 @@ internal sealed class ShardDecider(
     /// <inheritdoc cref="ShardOptions.Region" />
     public string Region { get; init; } = "";
 
+    private bool KeepsWork => shard.Has(Feature.KeptWork);
+
     public static CommandTarget? TargetOf(object command) => command switch
     {
         AggregateEnvelope envelope => new CommandTarget(envelope.Id, Slices.Of(envelope.Id)),
@@ -36,7 +38,7 @@ internal sealed class ShardDecider(
         var change = NewChange(command);
         shard.Watch.WorkFor(Slices.Of(change.Id));
         var before = speculation is Prepared { IsUnread: false } known ? known.After : store.Find(change.Id);
-        var isForEnded = change.AnswersEffect && before?.Metadata.CreatedAtIndex != CreatorOf(command);
+        var isForEnded = UnfinishedWork.IsForEnded(command, before);
         return new Prepared(before, isForEnded ? before : change.ApplyTo(before, before?.State)) { IsForEnded = isForEnded };
     }
 
@@ -72,7 +74,7 @@ internal sealed class ShardDecider(
         refusal = null;
         var (change, message, (before, record)) = (NewChange(command), MessageOf(command), (Prepared)prepared);
         if (((Prepared)prepared).IsForEnded)
-            return new DecisionDraft([], Reply: null, prepared);
+            return new DecisionDraft([], Reply: null, prepared) { Unfinished = KeepsWork ? UnfinishedWork.AfterEnd(command) : null };
 
         var slice = Slices.Of(change.Id);
         var (offsets, fork) = (slices.OffsetsOf(slice), slices.ForkOf(slice));
@@ -86,7 +88,7 @@ internal sealed class ShardDecider(
         if (ImportBatch.Of(message) is { } import)
             return DecideImport(writer, import, record, out refusal);
         if (message is ResolveSetAsideWork resolve)
-            return Draft(writer, FailedWorkKeeper.Resolve(resolve, change, record, shard), before, states.StateOf(record), turn: null);
+            return Resolve(writer, resolve, record);
         if (message is RebuildAggregate rebuild)
         {
             var (reply, state) = Rebuilds.Decide(writer, rebuild, record, started!);
@@ -105,7 +107,13 @@ internal sealed class ShardDecider(
         {
             var handled = RunHandler(message, record, turn, (StartedHandler?)started);
             refusal = handled.Decision.Refusal;
-            return refusal is null ? Complete(writer, handled, (Prepared)prepared, turn) : null;
+            if (refusal is not null)
+                return null;
+            var draft = Complete(writer, handled, (Prepared)prepared, turn);
+
+            // An asynchronous handler may have compensated elsewhere.
+            var unfinished = KeepsWork && started is null ? UnfinishedWork.AfterHandler(command, handled.Decision, turn) : null;
+            return unfinished is null ? draft : draft with { Unfinished = unfinished };
         }
         finally
         {
@@ -139,10 +147,6 @@ internal sealed class ShardDecider(
         AggregateTimer { Message: EffectGivenUp { Message: AggregateEffect } retried } => MetadataOf(retried),
         _ => ((AggregateEnvelope)command).Metadata,
     };
-
-    private static long CreatorOf(object result) => result is EffectGivenUp { Message: AggregateEffect effect }
-        ? effect.CreatedAtIndex
-        : ((AggregateEffectResult)result).CreatedAtIndex;
 
     private Handler? HandlerOf(object message) => _definition.Handlers.Find(message.GetType());
 
@@ -194,9 +198,29 @@ internal sealed class ShardDecider(
             change.Hashes = states.Hasher.Of(state);
         var reply = decision.ReplyTo(decision.ReadsState ? StateCopy.Of(state) : null);
         if (decision.IsEnd)
-            turn.End();
+            End(turn, isErasure: handled.Command is EraseAggregate);
         writer.AddWork(turn, prepared.LockedStep, writer.Metadata is { } metadata ? MetadataOfWork(metadata, change, turn) : null);
         return Draft(writer, reply, prepared.Before, state, turn);
+    }
+
+    /// <summary>Cancels the timers of an aggregate that ends. Its failed effects and results stay, unless it is erased.</summary>
+    private void End(RecordingTurn turn, bool isErasure)
+    {
+        if (KeepsWork && !isErasure)
+        {
+            turn.CancelAllTimers();
+            return;
+        }
+
+        turn.End();
+        foreach (var key in KeepsWork ? FailedWorkKeeper.KeysOf(turn.Id, shard) : [])
+            turn.CancelTimer(key);
+    }
+
+    private DecisionDraft Resolve(ChangeWriter writer, ResolveSetAsideWork command, AggregateRecord? record)
+    {
+        var wasFound = FailedWorkKeeper.Resolve(command, writer.Change, record, store.Find(writer.Change.Id), shard);
+        return Draft(writer, wasFound, record, states.StateOf(record), turn: null);
     }
 
     /// <summary>Returns a command's metadata for its timers and effects, whose cause is the version that the command leaves.</summary>

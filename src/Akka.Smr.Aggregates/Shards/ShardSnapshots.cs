@@ -21,15 +21,18 @@ internal sealed class ShardSnapshots(ShardContext shard, AggregateRecordCodec co
 
     private ForkedSlices[] ForkParts => shard.Handovers.HasForkedSlices ? [new ForkedSlices()] : [];
 
+    private ShardPart[] GapParts => shard.Store.HasImportGap ? [new ShardPart([]) { HasImportGap = true }] : [];
+
     public void Declare()
     {
         shard.Api.DeclareSnapshot<IShardPart>(
             () => OwnershipParts.Concat<IShardPart>(ForkParts).Concat(shard.Store.TakeParts())
                 .Concat(ShardParts.Of(shard.Store.EndedImports.View())).Concat(shard.Store.Keys.TakeParts())
-                .Concat(shard.Handovers.Past.Clock.Parts),
+                .Concat(shard.Handovers.Past.Clock.Parts).Concat(GapParts),
             () =>
             {
                 shard.Store.Clear();
+                shard.Store.HasImportGap = false;
                 shard.Handovers.Restore(SliceOwnership.Untouched);
                 shard.Handovers.Past.Reset();
             },
@@ -82,6 +85,7 @@ internal sealed class ShardSnapshots(ShardContext shard, AggregateRecordCodec co
             shard.Store.Add(id, keep(record.Span));
         foreach (var ended in ((ShardPart)part).EndedImports)
             shard.Store.EndedImports.Restore(ended);
+        shard.Store.HasImportGap |= ((ShardPart)part).HasImportGap;
     }
 
     /// <summary>Writes the layout without its sizes, which may differ between replicas.</summary>

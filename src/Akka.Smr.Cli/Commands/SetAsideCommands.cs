@@ -5,13 +5,13 @@ using Akka.Smr.Cli.Output;
 
 namespace Akka.Smr.Cli.Commands;
 
-/// <summary>The commands for the timers and the results of effects that a region has set aside.</summary>
+/// <summary>The commands for the work that a region or a replicated actor has set aside.</summary>
 internal static class SetAsideCommands
 {
     public static Command List(Verbs verbs)
     {
         var region = Parameters.Region();
-        const string Description = "List the timers and effect results whose handlers keep failing. Exits with 6 if a shard is silent.";
+        const string Description = "List the timers, effects and results that wait for an operator. Exits with 6 if a shard is silent.";
         return verbs.Create("set-aside", Description, [region], async call =>
         {
             var view = await Read(call, Target.Region(call.Get(region)));
@@ -25,6 +25,24 @@ internal static class SetAsideCommands
     public static Command Discard(Verbs verbs) =>
         Resolve(verbs, "discard-work", "Delete work that is set aside. Needs confirmation.", "Discarded", needsConfirmation: true);
 
+    public static Command OfActor(Verbs verbs) => new("work", "Resolve the timers and results that a replicated actor has set aside.")
+    {
+        ResolveAll(verbs, "retry", "Run all work that is set aside once more.", "Scheduled for a retry", needsConfirmation: false),
+        ResolveAll(verbs, "discard", "Delete all work that is set aside. Needs confirmation.", "Discarded", needsConfirmation: true),
+    };
+
+    private static Command ResolveAll(Verbs verbs, string verb, string description, string done, bool needsConfirmation)
+    {
+        var group = Parameters.Group();
+        return verbs.Create(verb, description, [group], async call =>
+        {
+            if (needsConfirmation)
+                await call.Confirm($"The handlers of {call.Get(group)} will never get the timers and results that are set aside.");
+            var view = await call.Api.Post(Target.Group(call.Get(group)), $"admin/{verb}-work", new { });
+            call.Printer.Result(view, () => call.Printer.Line($"{done}: {view.Number("count")}."));
+        });
+    }
+
     private static Command Resolve(Verbs verbs, string verb, string description, string done, bool needsConfirmation)
     {
         var region = Parameters.Region();
@@ -37,10 +55,14 @@ internal static class SetAsideCommands
             if (call.Get(all) == ((call.Get(id) ?? call.Get(name)) is not null))
                 throw new CommandException(ExitCode.Usage, "Select the work either with --aggregate and --name, or with --all.");
             var work = (await Read(call, target)).Items("work").FindAll(item => Has(item, "aggregate_id", id) && Has(item, "name", name));
+
+            // Another aggregate may have the id of the one that has ended, so the operator must choose each late result.
+            if (!needsConfirmation && call.Get(name) is null && work.RemoveAll(IsLate) is > 0 and var late)
+                call.Printer.Warn($"Results of aggregates that have ended are retried only with --name. Skipped: {late}.");
             if (work.Count == 0 && !call.Get(all))
                 throw new CommandException(ExitCode.Refused, $"No such work is set aside. See: smr region set-aside {target.Name}");
             if (needsConfirmation && work.Count > 0)
-                await call.Confirm($"The handlers will never get these timers and results of effects: {work.Count}.");
+                await call.Confirm($"These timers, effects and results will never run: {work.Count}.");
             var count = 0;
             foreach (var item in work)
             {
@@ -53,6 +75,8 @@ internal static class SetAsideCommands
             bool Has(JsonNode item, string field, Option<string?> filter) => call.Get(filter) is not { } text || item.Text(field) == text;
         });
     }
+
+    private static bool IsLate(JsonNode item) => item.Text("name")!.StartsWith("late:", StringComparison.Ordinal);
 
     private static async Task<JsonNode> Read(Invocation call, Target target)
     {

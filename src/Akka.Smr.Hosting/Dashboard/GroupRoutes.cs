@@ -43,6 +43,9 @@ internal static class GroupRoutes
         routes.MapPost("/admin/accept-results", Protected(static (client, http) => OnMember(client, http, client.AcceptChangedResults)));
         routes.MapPost("/admin/discard-replica", Protected(DiscardRoutes.Replica));
         routes.MapPost("/admin/discard-lost-events", Protected(DiscardRoutes.LostEvents));
+        routes.MapPost("/admin/retry-work", Protected(static (client, http) => ResolveWork(client.RetrySetAsideWork(http.RequestAborted))));
+        routes.MapPost(
+            "/admin/discard-work", Protected(static (client, http) => ResolveWork(client.DiscardSetAsideWork(http.RequestAborted))));
         routes.MapPost("/admin/resume", Protected(ResumeRoute.Serve));
         routes.MapPost("/admin/import-etcd", Protected(ImportRoute.Serve));
         routes.MapGet("/ledger", Protected(ILedgerEndpoint.Handle));
@@ -63,6 +66,12 @@ internal static class GroupRoutes
     }
 
     private static Task<IResult> Backup(SmrClient client, HttpContext http) => BackupDownload.Serve(http, client.Group, client.Backup);
+
+    private static async Task<IResult> ResolveWork(Task<SmrResult<long>> call)
+    {
+        var result = await call.ConfigureAwait(false);
+        return result.IsDone ? Json.Of(new WorkCountView(result.Value)) : Json.NotDone(result);
+    }
 
     private static async Task<IResult> Status(SmrClient client, HttpContext http) =>
         Json.Of(StatusView.Of(await client.Status(http.RequestAborted).ConfigureAwait(false)));

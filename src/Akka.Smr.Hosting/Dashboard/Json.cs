@@ -76,6 +76,7 @@ internal static class Json
 [JsonSerializable(typeof(MembersRequest))]
 [JsonSerializable(typeof(NamedMember))]
 [JsonSerializable(typeof(DiscardReplicaRequest))]
+[JsonSerializable(typeof(WorkCountView))]
 [JsonSerializable(typeof(LeaseRequest))]
 [JsonSerializable(typeof(CommitQuorumRequest))]
 [JsonSerializable(typeof(SessionsRequest))]

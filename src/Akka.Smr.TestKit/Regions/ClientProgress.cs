@@ -10,7 +10,7 @@ internal sealed class ClientProgress(RegionParts parts)
 {
     private const int MinErrors = 10;
 
-    private static readonly string[] MissingDeclarations = ["Declare Event<", "Declare Command<EffectGivenUp>"];
+    private const string MissingDeclaration = "Declare Event<";
 
     private bool _hasProgress;
     private long _errors;
@@ -31,7 +31,7 @@ internal sealed class ClientProgress(RegionParts parts)
 
         var error = _lastError = result.Detail ?? "";
         _errors++;
-        if (Array.Exists(MissingDeclarations, text => error.Contains(text, StringComparison.Ordinal)))
+        if (error.Contains(MissingDeclaration, StringComparison.Ordinal))
             parts.Fail($"a command has failed. {error}");
     }
 

@@ -148,6 +148,9 @@ internal sealed class FeedClient(string group, ProxyCalls calls)
         return calls.Ask<long>(new FeedCommand(action, subscription, sequence), MessageKind.Command, cancellationToken);
     }
 
+    public Task<SmrResult<long>> ResolveWork(FeedAction action, CancellationToken cancellationToken) =>
+        calls.Ask<long>(new FeedCommand(action, "", 0), MessageKind.Command, cancellationToken);
+
     public void WarnIfTrimmed(long first)
     {
         if (first > 1)

@@ -8,6 +8,20 @@ namespace Akka.Smr;
 public sealed partial class SmrClient
 {
     /// <summary>
+    /// Runs the timers and the results of effects once more that this replicated actor has set aside, because their handlers threw. Work
+    /// that throws again is set aside again. For aggregates, call the region's client.
+    /// </summary>
+    /// <param name="cancellationToken">Stops waiting. The outcome is then <see cref="SmrOutcome.Unknown"/>.</param>
+    /// <returns>The number of timers and results.</returns>
+    public Task<SmrResult<long>> RetrySetAsideWork(CancellationToken cancellationToken = default) =>
+        Feed.ResolveWork(Protocol.Records.FeedAction.RetryWork, cancellationToken);
+
+    /// <summary>Deletes all work that <see cref="RetrySetAsideWork"/> would run.</summary>
+    /// <inheritdoc cref="RetrySetAsideWork" />
+    public Task<SmrResult<long>> DiscardSetAsideWork(CancellationToken cancellationToken = default) =>
+        Feed.ResolveWork(Protocol.Records.FeedAction.DiscardWork, cancellationToken);
+
+    /// <summary>
     /// Asks the replicas what they hold, and describes what <see cref="Recover"/> would keep and may lose. It changes nothing and needs no
     /// leader. It waits <c>request-timeout</c> for members that do not answer.
     /// </summary>

@@ -33,8 +33,8 @@ public sealed record EffectCall(object Message, string Key, int Attempt) : INoSe
 }
 
 /// <summary>
-/// A command to a state machine that uses <see cref="ReplicatedEffects.Run"/>: all attempts of an effect have failed, and it will not be
-/// retried.
+/// A command to a state machine that uses <see cref="ReplicatedEffects.Run"/>: <c>effects.max-attempts</c> attempts of an effect have
+/// failed, and it will not be retried. Handle it only to compensate: without a handler, the effect is retried until it succeeds.
 /// </summary>
 /// <param name="Message">The message of the effect. The effect may nevertheless have been executed.</param>
 /// <param name="Reason">The reason why the last attempt failed.</param>

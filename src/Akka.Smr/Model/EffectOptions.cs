@@ -13,7 +13,7 @@ public sealed record EffectOptions
     /// <summary>The maximum number of effects that run concurrently. Further effects wait in order.</summary>
     internal int MaxConcurrent { get; init; } = 16;
 
-    /// <summary>An effect is abandoned after this many consecutive failed attempts on one leader.</summary>
+    /// <summary>An effect is given up after this many failed attempts on one leader, if the state machine handles that.</summary>
     internal int MaxAttempts { get; init; } = 10;
 
     /// <summary>An attempt fails if there is no reply within this time.</summary>

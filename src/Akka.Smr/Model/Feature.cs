@@ -124,4 +124,13 @@ internal sealed record Feature(string Name, int Level)
 
     /// <summary>A new group in a database keeps its records apart from the application's events.</summary>
     public static Feature OwnTable { get; } = new("A table for the records of groups", 10);
+
+    /// <summary>
+    /// An effect needs no handler of its failure, and work that would be dropped is set aside: an effect that is given up, a result whose
+    /// aggregate has ended, and the timer or result of a replicated actor whose handler throws.
+    /// </summary>
+    public static Feature KeptWork { get; } = new("Retrying or discarding the work of a replicated actor", 10);
+
+    /// <summary>A shard records that an imported snapshot has replaced events.</summary>
+    public static Feature RecordedImportGaps { get; } = new("Recording the gaps of an import", 10);
 }

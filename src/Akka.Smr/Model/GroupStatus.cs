@@ -188,20 +188,20 @@ public sealed record GroupStatus
     public string? HandlerChangeWarning { get; init; }
 
     /// <summary>
-    /// For the leader of a shard: describes a timer or an effect's result that the deployed code cannot run, and that stays pending, or
-    /// else the <see cref="SetAsideResults"/>. Null if there is neither.
+    /// For the leader: describes work that the deployed code cannot run, effects that keep failing, or else the work that is set aside.
+    /// Null if there is none.
     /// </summary>
     public string? ScheduledWorkFault { get; init; }
 
-    /// <summary>For the leader of a shard: the number of timers that wait for an operator, because their handlers keep failing.</summary>
+    /// <summary>For the leader: the number of timers that wait for an operator, because their handlers keep failing.</summary>
     public int SetAsideTimers { get; init; }
 
-    /// <summary>Like <see cref="SetAsideTimers"/>, for the results of effects. Only these degrade the health.</summary>
+    /// <summary>Like <see cref="SetAsideTimers"/>, for effects and their results.</summary>
     public int SetAsideResults { get; init; }
 
     /// <summary>
-    /// Describes the last timer or effect's result that was lost because its handler threw. Null if this member has seen none since its
-    /// start. It does not degrade the health.
+    /// Describes the last timer or effect's result that was lost because it could not be set aside. Null if this member has seen none
+    /// since its start.
     /// </summary>
     public string? ScheduledWorkLoss { get; init; }
 

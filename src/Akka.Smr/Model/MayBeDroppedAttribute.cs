@@ -5,5 +5,9 @@ namespace Akka.Smr;
 /// lacks the property, then serves the request. Otherwise it rejects a request that fills the property as
 /// <see cref="SmrRejection.NotYetHandled"/>; see the setting <c>strict-requests</c>.
 /// </summary>
-[AttributeUsage(AttributeTargets.Property | AttributeTargets.Field | AttributeTargets.Parameter)]
+/// <remarks>
+/// On the type of an effect's result, it declares that the result may be discarded if its aggregate has ended. Otherwise it is set aside.
+/// </remarks>
+[AttributeUsage(
+    AttributeTargets.Property | AttributeTargets.Field | AttributeTargets.Parameter | AttributeTargets.Class | AttributeTargets.Struct)]
 public sealed class MayBeDroppedAttribute : Attribute;

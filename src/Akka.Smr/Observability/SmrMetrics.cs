@@ -50,7 +50,7 @@ internal static class SmrMetrics
                 new Measurement<long>(1, group.GroupTag, group.NodeTag, new("smr.reason", reason)))));
         Gauge(Replicas, "smr.replica.suspended", "", "On the leader, 1 while timers and effects wait to be resumed; otherwise 0.",
             static group => group.IsWorkSuspended ? 1 : 0);
-        Gauge(Replicas, "smr.scheduled_work.set_aside", "{command}", "On the leader, the timers and effect results that are set aside.",
+        Gauge(Replicas, "smr.scheduled_work.set_aside", "{command}", "On the leader, the timers, effects and results that are set aside.",
             static group => group.SetAsideTimers + group.SetAsideResults);
         Gauge(Replicas, "smr.replica.idempotency_keys", "{key}", "Stored idempotency keys of a group that is not a shard.",
             static group => group.IdempotencyKeys);
@@ -111,7 +111,7 @@ internal static class SmrMetrics
         "smr.compression.skipped_bytes", "By", "Bytes that the settings select for compression but that were sent plain, by reason.");
 
     public static Counter<long> LostWork { get; } = Meter.CreateCounter<long>(
-        "smr.scheduled_work.lost", "{command}", "On the leader, the timers and effect results that were lost to an exception.");
+        "smr.scheduled_work.lost", "{command}", "On the leader, the timers and effect results that could not be set aside, and are lost.");
 
     public static Counter<long> Elections { get; } = Meter.CreateCounter<long>(
         "smr.elections", "{election}", "Elections that this replica started as a candidate.");

@@ -85,14 +85,20 @@ internal sealed class ReplicaHealth(ReplicaContext host)
     /// <summary>Describes a timer or an effect's result that the deployed code cannot run.</summary>
     public string? BlockedWork { get; set; }
 
+    /// <summary>Describes effects that keep failing, or that no actor executes.</summary>
+    public string? StalledEffects { get; set; }
+
     /// <summary>See <see cref="GroupStatus.SetAsideTimers"/> and <see cref="GroupStatus.SetAsideResults"/>. Thread-safe.</summary>
     public (int Timers, int Results) SetAside => (host.Metrics.SetAsideTimers, host.Metrics.SetAsideResults);
 
     /// <summary>See <see cref="GroupStatus.ScheduledWorkFault"/>.</summary>
-    public string? WorkFault => BlockedWork ?? (SetAside.Results is > 0 and var results
-        ? $"Results of effects that are set aside, because their handlers keep failing: {results}. "
-            + $"List them with: smr region set-aside {host.Settings.Region}"
+    public string? WorkFault => BlockedWork ?? StalledEffects ?? (SetAside.Timers + SetAside.Results is > 0 and var count
+        ? $"Timers, effects and results that are set aside for an operator: {count}. {SetAsideRemedy}"
         : null);
+
+    private string SetAsideRemedy => host.Settings.IsShard
+        ? $"List them with: smr region set-aside {host.Settings.Region}"
+        : $"The log has the exceptions of their handlers. Remove the cause, and run: smr work retry {host.Settings.Name}";
 
     /// <summary>See <see cref="GroupStatus.ScheduledWorkLoss"/>.</summary>
     public string? WorkLoss { get; set; }

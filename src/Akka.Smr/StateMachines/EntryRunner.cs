@@ -217,7 +217,7 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
         try
         {
             var outcome = Run(entry, timer.Command, read: null);
-            return timer.IntervalTicks > 0 ? outcome : ReportLoss(outcome, "timer");
+            return timer.IntervalTicks > 0 ? outcome : KeepIfThrown(outcome, timer.Key);
         }
         catch (UnknownCommandException unknown)
         {
@@ -238,20 +238,23 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
 
         // The leader's pre-decoded command lacks the data that the scheduled work adds, so it is usable only if nothing was added.
         return ScheduledWork.CompleteEffect(answer) is { } command
-            ? ReportLoss(Run(entry, command, command.Length == answer.Command.Length ? read : null), "effect's result")
+            ? KeepIfThrown(Run(entry, command, command.Length == answer.Command.Length ? read : null), FailedWork.KeyOf(answer.EffectId))
             : NoOp(entry);
     }
 
-    /// <summary>Reports work whose handler has thrown. It is not retried, because a deterministic handler would throw again.</summary>
-    private Outcome ReportLoss(in Outcome outcome, string work)
+    /// <summary>Sets aside work whose handler has thrown, or else reports its loss.</summary>
+    private Outcome KeepIfThrown(in Outcome outcome, string key)
     {
-        if (versions.Current.Commands is { Thrown: { } thrown } commands)
-        {
-            ScheduledWork.ReportLoss(
-                $"The {work} at entry {outcome.At.Index} is lost, because the handler of {commands.NameOf(Body)} threw "
-                + $"{thrown.GetType().Name}. The log has the stack trace.");
-        }
+        if (versions.Current.Commands is not { Thrown: { } thrown } commands)
+            return outcome;
 
+        // A shard keeps failed work in its decisions, and a Byzantine group trusts no operator to retry any.
+        var isActor = versions.Current.Definition.Decider is null && outcome.At.Term != ExternalOrder.Term;
+        if (isActor && Level.Has(Feature.KeptWork) && ScheduledWork.Failed.Keep(key, Body, outcome.At.Index.Value))
+            return outcome;
+        ScheduledWork.ReportLoss(
+            $"The {(FailedWork.IsResult(key) ? "effect's result" : "timer")} at entry {outcome.At.Index} is lost, because the handler of "
+            + $"{commands.NameOf(Body)} threw {thrown.GetType().Name}. The log has the stack trace.");
         return outcome;
     }
 

@@ -20,10 +20,12 @@ public sealed class ReplicatedEffects
     /// <remarks>
     /// Execution is at least once: the effect is retried after a failure or a leader change, always with the same
     /// <see cref="EffectCall.Key"/>, until a reply is in the log. The reply is applied once. After <c>effects.max-attempts</c> attempts the
-    /// state machine receives <see cref="EffectGivenUp"/> instead, and must declare a handler for it.
+    /// state machine receives <see cref="EffectGivenUp"/> instead. Without a handler for that, the attempts continue, and the health is
+    /// degraded meanwhile.
     /// </remarks>
     /// <param name="message">The description of the effect. It is part of the state until a reply is applied.</param>
-    public void Run(object message) => _machine.WorkOfHandler.StartEffect(message);
+    public void Run(object message) =>
+        _machine.WorkOfHandler.StartEffect(message, needsGivenUpHandler: _machine.Runner?.Level.Has(Feature.KeptWork) == false);
 
     /// <summary>
     /// Sends a message to an actor without expecting a reply. The message may be lost if the leader fails at that moment, and it may be

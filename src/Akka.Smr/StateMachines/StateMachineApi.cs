@@ -249,7 +249,7 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     public void CancelTimer(string key) => ScheduledWork.CancelTimer(key);
 
     /// <summary>Starts an effect.</summary>
-    public void StartEffect(object message) => ScheduledWork.StartEffect(message);
+    public void StartEffect(object message) => ScheduledWork.StartEffect(message, needsGivenUpHandler: false);
 
     /// <summary>Starts an effect that was taken from <see cref="Effects"/>, possibly of another group.</summary>
     public void ImportEffect(ReadOnlyMemory<byte> message) => ScheduledWork.AddEffect(message);

@@ -53,7 +53,7 @@ public sealed class FailedWorkTests
     });
 
     [Fact]
-    public void Timer_that_is_set_aside_is_inactive_and_leaves_the_shard_healthy() => SimulatedWorld.Run(1, world =>
+    public void Timer_that_is_set_aside_is_inactive_and_degrades_the_health() => SimulatedWorld.Run(1, world =>
     {
         var region = Start(world);
         foreach (var id in new[] { "kept", "cancelled", "restarted", "ended", "early" })
@@ -67,7 +67,8 @@ public sealed class FailedWorkTests
         world.RunFor(TimeSpan.FromSeconds(10));
 
         var status = LeaderOf(region);
-        Assert.Equal((4, 0, null, null), (status.SetAsideTimers, status.SetAsideResults, status.ScheduledWorkLoss, status.Warning()));
+        Assert.Equal((4, 0, null), (status.SetAsideTimers, status.SetAsideResults, status.ScheduledWorkLoss));
+        Assert.EndsWith("smr region set-aside orders", status.Warning(), StringComparison.Ordinal);
         Assert.Equal((7, 2, 1), (_invoices.Tries["kept"], _invoices.Tries["periodic"], _invoices.Tries["refused"]));
         Assert.False(region.Ask<bool>("cancelled", new Begin(Work.Cancel)));
         region.Ask<bool>("restarted", new Begin(Work.Timer));
@@ -82,7 +83,7 @@ public sealed class FailedWorkTests
         Assert.Equal(8, Assert.Single(List(region)).Attempts);
         Assert.True(region.RunAdmin(client => client.DiscardSetAsideWork("kept", kept.Name)));
         Assert.False(region.RunAdmin(client => client.RetrySetAsideWork("kept", kept.Name)));
-        Assert.Equal(0, LeaderOf(region).SetAsideTimers);
+        Assert.Equal((0, null), (LeaderOf(region).SetAsideTimers, LeaderOf(region).Warning()));
     });
 
     [Theory]
@@ -160,22 +161,6 @@ public sealed class FailedWorkTests
         Assert.Equal(2, _invoices.Calls);
     });
 
-    [Fact]
-    public void Timer_of_a_replicated_actor_whose_handler_throws_is_reported_as_lost() => SimulatedWorld.Run(1, static world =>
-    {
-        var system = new SimulatedRegion(world, 1).StartWithoutRegion("n1");
-        var region = RegionSettings.Create("orders", system.Settings.Config);
-        var smr = Smr.Get(system);
-        smr.Start(region.Group with { Name = "alarm", Members = [region.Members[0]] }, Props.Create<BrokenAlarm>());
-
-        Assert.True(world.RunUntil(smr.Client("alarm").Execute<bool>(new Begin(Work.Timer)), TimeSpan.FromMinutes(1)).IsDone);
-        world.RunFor(TimeSpan.FromSeconds(3));
-
-        var status = world.RunUntil(smr.Status("alarm"), TimeSpan.FromMinutes(1));
-        Assert.Contains("is lost, because the handler of", status.ScheduledWorkLoss, StringComparison.Ordinal);
-        Assert.Null(status.Warning());
-    });
-
     [Theory]
     [InlineData(6, 999, false, "is set aside")]
     [InlineData(6, 1000, false, "is lost")]
@@ -207,21 +192,6 @@ public sealed class FailedWorkTests
             Aggregate = Props.Create<Purchase>(_invoices),
             Effects = Props.Create<Cashier>(_invoices),
         }.StartAll();
-
-    private sealed class BrokenAlarm : StateMachineActor<int>
-    {
-        public BrokenAlarm()
-            : base(0)
-        {
-            Command<Begin>((state, _) =>
-            {
-                Timers.StartSingleTimer("alarm", new Due(IsRefused: false), TimeSpan.FromSeconds(1));
-                return (state, true);
-            });
-            Command<Due>(static (_, _) => throw new InvalidOperationException("The bell is broken."));
-            Snapshot(static state => state, static state => state);
-        }
-    }
 
     internal sealed record Begin(Work Work);
 

@@ -30,7 +30,6 @@ public sealed class Seat : Aggregate<SeatState>
             Timers.Cancel("expiry");
             return Persist(new Paid(c.Receipt));
         });
-        Command<EffectGivenUp>((_, _) => Reply(null));
         Command<Expire>((_, _) => Persist(new Expired()).End());
 
         Event<Reserved>((state, e) => state with { Guest = e.Guest });

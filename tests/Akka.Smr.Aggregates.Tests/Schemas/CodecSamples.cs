@@ -218,6 +218,7 @@ internal sealed class CodecSamples(ActorSystem system)
                 Fork = 10,
                 Unpublished = 11,
                 EventHash = 15,
+                IsForEnded = true,
             },
             value => value.Encode(), bytes => AggregateChange.Decode(bytes),
             """
@@ -225,7 +226,7 @@ internal sealed class CodecSamples(ActorSystem system)
             'timers': [{ 'key': 'k', 'command': 'tick', 'delay_ticks': 5, 'interval_ticks': 6 }], 'effects': ['mail'], 'is_end': true,
             'fingerprint': 4294967296, 'timer_answers': 'true', 'import': 2, 'start_state': 'init', 'summary': 7,
             'full_fingerprint': 9, 'fork': 10, 'unpublished': 11, 'outline': 'AQ==', 'doubts': 'Ag==',
-            'snapshot_id': 14, 'unstarted_timers': ['u'], 'event_hash': 15
+            'snapshot_id': 14, 'unstarted_timers': ['u'], 'event_hash': 15, 'is_for_ended': true
             """);
 
         var locked = new PartChange("a") { Steps = { (4, Change) }, Lock = Held, ResolveAfter = new TimeSpan(5) };
@@ -335,14 +336,15 @@ internal sealed class CodecSamples(ActorSystem system)
     private static CodecSample Transfer()
     {
         var (batch, keys) = (JsonSerializer.Deserialize<TransferBatch>("{}")!, KeyPart.Of([Row]));
-        var part = new ShardPart([("a", Body)]) { EndedImports = [new("b", 3)] };
+        var part = new ShardPart([("a", Body)]) { EndedImports = [new("b", 3)], HasImportGap = true };
         return CodecSample.Of(
             "TransferPayload",
             new TransferPayload(2, batch, part, Bytes("list")) { IsChecked = true, After = "x", Next = "y", Keys = keys },
             value => value.Write(), TransferPayload.Read,
             $$"""
             'version': 2, 'batch': {{Json(JsonSerializer.SerializeToUtf8Bytes(batch))}}, 'sessions': 'list', 'is_checked': true,
-            'aggregates': { 'aggregates': [{ 'id': 'a', 'record': 'body' }], 'ended_imports': [{ 'id': 'b', 'sequence': 3 }] },
+            'aggregates': { 'aggregates': [{ 'id': 'a', 'record': 'body' }], 'ended_imports': [{ 'id': 'b', 'sequence': 3 }],
+                'has_import_gap': true },
             'after': 'x', 'next': 'y', 'keys': {{Json(keys.Write())}}
             """);
     }

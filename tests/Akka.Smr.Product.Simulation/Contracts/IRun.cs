@@ -20,6 +20,9 @@ internal interface IRun
     /// <summary>The highest <see cref="Host.Release"/> that every server has, and that will not be rolled back.</summary>
     int Release { get; }
 
+    /// <summary>True if the groups start at the previous feature level.</summary>
+    bool StartsHeld { get; }
+
     /// <summary>Picks a running node for a request: usually of the primary, and sometimes of the other site. Null if none runs.</summary>
     Host? Pick(SeededRandom random);
 

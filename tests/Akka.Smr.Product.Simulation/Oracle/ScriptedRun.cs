@@ -18,6 +18,8 @@ internal sealed class ScriptedRun : IRun
 
     public int Release => 0;
 
+    public bool StartsHeld => false;
+
     public string? Failure { get; private set; }
 
     public TimeSpan Tick()

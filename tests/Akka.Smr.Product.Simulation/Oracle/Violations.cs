@@ -19,6 +19,7 @@ internal static class Violations
     public const string Erasure = "erased data remains";
     public const string Rebuild = "rebuild is wrong";
     public const string Ended = "ended aggregate affects its successor";
+    public const string DroppedWork = "work is dropped unseen";
     public const string Coordination = "lock, session or watch is wrong";
     public const string UnexpectedError = "client got an unexpected error";
     public const string Unavailable = "workload does not finish";

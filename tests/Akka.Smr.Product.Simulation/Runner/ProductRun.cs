@@ -82,6 +82,8 @@ internal sealed class ProductRun : IRun
 
     public string Primary => Fleet.Primary;
 
+    public bool StartsHeld => Plan.Layout.IsHeld;
+
     public int Release { get; set; }
 
     /// <summary>The latest backup that can be restored; null for none.</summary>

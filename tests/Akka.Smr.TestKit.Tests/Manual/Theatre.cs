@@ -33,7 +33,6 @@ public sealed class Theatre : StateMachineActor
                 Effects.Run(charge with { Amount = -charge.Amount });
             return null;
         });
-        Command<EffectGivenUp>(_ => null);
         Snapshot(() => _reservations.ToDictionary(), saved =>
         {
             _reservations.Clear();

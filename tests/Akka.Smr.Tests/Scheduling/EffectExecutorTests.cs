@@ -95,14 +95,13 @@ public sealed class EffectExecutorTests : ActorSystemTest
             Reply(Assert.Single(_replica.ExpectMsg<CommandBatch>().Requests), ReplyKind.Invalid);
         }
 
-        // The give-up result is proposed until it is accepted.
-        for (var i = 0; i < 3; i++)
-        {
-            var request = Assert.Single(_replica.ExpectMsg<CommandBatch>().Requests);
-            Assert.True(EffectResult.TryDecode(request.Payload, out var answer));
-            Assert.IsType<EffectGivenUp>(Read(answer));
-            Reply(request, ReplyKind.Invalid);
-        }
+        // The effect runs again if the state machine does not handle its failure either.
+        var request = Assert.Single(_replica.ExpectMsg<CommandBatch>().Requests);
+        Assert.True(EffectResult.TryDecode(request.Payload, out var answer));
+        Assert.IsType<EffectGivenUp>(Read(answer));
+        Reply(request, ReplyKind.Invalid);
+        _replica.ExpectMsg(new EffectsOverdue(1));
+        Assert.Equal(new EffectCall(new Charge("a", 1), "group-0-7-1", 4), _work.ExpectMsg<EffectCall>());
     }
 
     [Fact]

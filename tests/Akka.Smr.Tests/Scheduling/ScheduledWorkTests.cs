@@ -206,7 +206,7 @@ public sealed class ScheduledWorkTests : MachineTest
     }
 
     [Fact]
-    public void Running_an_effect_requires_an_EffectGivenUp_handler()
+    public void Effect_without_an_EffectGivenUp_handler_still_fails_in_the_log_of_an_earlier_release()
     {
         var outcome = Assert.Single(Start(Props.Create(() => new VariableTimerMachine(1))).Apply(Script.Command(new Charge("a", 1))));
         Assert.Contains("Declare Command<EffectGivenUp>", Text(outcome));

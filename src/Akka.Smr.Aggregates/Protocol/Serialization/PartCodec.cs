@@ -26,6 +26,7 @@ internal static class PartCodec
             writer.End(start);
         }
 
+        writer.Bool(1210, part.HasImportGap);
         return writer.ToArray();
     }
 
@@ -33,6 +34,7 @@ internal static class PartCodec
     {
         var aggregates = new List<(string, ReadOnlyMemory<byte>)>();
         var ended = new List<EndedImport>();
+        var hasImportGap = false;
         var reader = new ProtoReader(bytes);
         while (reader.Next())
         {
@@ -40,9 +42,11 @@ internal static class PartCodec
                 aggregates.Add(ReadOne(reader.Message()));
             else if (reader.Field == 2)
                 ended.Add(ReadEnded(reader.Message()));
+            else if (reader.Field == 1210)
+                hasImportGap = reader.Bool();
         }
 
-        return new ShardPart(aggregates) { EndedImports = ended };
+        return new ShardPart(aggregates) { EndedImports = ended, HasImportGap = hasImportGap };
     }
 
     private static EndedImport ReadEnded(ProtoReader reader)

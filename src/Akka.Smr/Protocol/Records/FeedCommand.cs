@@ -1,6 +1,8 @@
+using Akka.Smr.StateMachines;
+
 namespace Akka.Smr.Protocol.Records;
 
-/// <summary>The operations on a feed.</summary>
+/// <summary>The operations on a feed, and on the work that a replicated actor has set aside.</summary>
 internal enum FeedAction : byte
 {
     /// <summary>
@@ -16,6 +18,12 @@ internal enum FeedAction : byte
 
     /// <summary>Deletes the chunks up to an event. The leader submits this.</summary>
     Trim = 4,
+
+    /// <summary>Runs all work that is set aside once more. The reply is its count.</summary>
+    RetryWork = 5,
+
+    /// <summary>Deletes all work that is set aside. The reply is its count.</summary>
+    DiscardWork = 6,
 }
 
 /// <summary>
@@ -25,4 +33,7 @@ internal enum FeedAction : byte
 /// <param name="Action">The operation.</param>
 /// <param name="Subscription">The name of the subscription; empty for none.</param>
 /// <param name="Sequence">The sequence number up to which the operation applies.</param>
-internal sealed record FeedCommand(FeedAction Action, string Subscription, long Sequence);
+internal sealed record FeedCommand(FeedAction Action, string Subscription, long Sequence) : IVersionedCommand
+{
+    Feature? IVersionedCommand.RequiredFeature => Action is FeedAction.RetryWork or FeedAction.DiscardWork ? Feature.KeptWork : null;
+}

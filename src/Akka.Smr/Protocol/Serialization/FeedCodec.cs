@@ -76,7 +76,7 @@ internal static class FeedCodec
         var message = Proto.FeedCommand.Parser.Read(bytes);
         return message.Action == 0
             ? throw ProtoReader.Malformed("a feed command is empty")
-            : new FeedCommand((FeedAction)Small(message.Action, (int)FeedAction.Trim), message.Subscription, message.Sequence);
+            : new FeedCommand((FeedAction)Small(message.Action, (int)FeedAction.DiscardWork), message.Subscription, message.Sequence);
     }
 
     public static byte[] Write(ReadEvents request) => new Proto.ReadEvents

@@ -17,8 +17,8 @@ namespace Akka.Smr.Replicas.Effects;
 
 /// <summary>
 /// Executes a group's effects while this node's replica is the leader. Each effect is retried until its result is in the log. Running out
-/// of attempts also produces a result. The executor is separate from the replica actor, so that a user's actor that is slow to stop cannot
-/// block the replica.
+/// of attempts also produces a result, if the state machine handles that. The executor is separate from the replica actor, so that a user's
+/// actor that is slow to stop cannot block the replica.
 /// </summary>
 internal sealed class EffectExecutor : TimerActor
 {
@@ -36,6 +36,7 @@ internal sealed class EffectExecutor : TimerActor
     private ForkHistory _forks = ForkHistory.None;
     private long _lastProposal;
     private int _running;
+    private int _overdue;
 
     public EffectExecutor(GroupSettings settings, Props worker)
     {
@@ -103,6 +104,8 @@ internal sealed class EffectExecutor : TimerActor
             return;
         Timers.Cancel(id);
         _proposed.Remove(effect.Proposal);
+        if (effect.IsOverdue)
+            _replica.Tell(new EffectsOverdue(--_overdue), Self);
         if (effect.Worker is { } worker)
             Context.Stop(worker);
         OnAttemptEnded(effect);
@@ -199,7 +202,7 @@ internal sealed class EffectExecutor : TimerActor
         var isLast = call.Attempts >= _settings.Effects.MaxAttempts;
         _log.Warning(
             "Group {0}: attempt {1} of effect {2} has failed{3}: {4}",
-            _settings.Name, call.Attempts, call.Pending.Id, isLast ? ", and the effect is given up" : "", reason);
+            _settings.Name, call.Attempts, call.Pending.Id, isLast ? ", and effects.max-attempts is reached" : "", reason);
         if (isLast)
         {
             GiveUp(call, reason);
@@ -234,6 +237,17 @@ internal sealed class EffectExecutor : TimerActor
         }
     }
 
+    /// <summary>Retries an effect whose failure no handler takes. Its next failure is proposed again, in case of new code.</summary>
+    private void KeepTrying(EffectExecution effect)
+    {
+        if (!effect.IsOverdue)
+            _replica.Tell(new EffectsOverdue(++_overdue), Self);
+        effect.IsOverdue = true;
+        effect.IsGivenUp = false;
+        effect.Answer = null;
+        ScheduleRetry(effect);
+    }
+
     private void ScheduleRetry(EffectExecution effect)
     {
         effect.IsBackingOff = true;
@@ -263,12 +277,14 @@ internal sealed class EffectExecutor : TimerActor
                 _log.Warning(
                     "Group {0}: the result of effect {1} was not applied: {2}", _settings.Name, call.Pending.Id, Text(reply));
                 break;
-            case ReplyKind.Invalid when !call.IsGivenUp:
+            case ReplyKind.Invalid when call.IsGivenUp:
+                KeepTrying(call);
+                break;
+            case ReplyKind.Invalid:
                 OnAttemptFailed(call, $"The effect's reply was rejected. {Text(reply)}");
                 break;
             default:
-                // The result may or may not be in the log. Proposing it again is safe, because only the first one counts. A final failure
-                // is proposed again until all members can read it.
+                // The result may or may not be in the log. Proposing it again is safe, because only the first one counts.
                 ScheduleRetry(call);
                 break;
         }
@@ -300,6 +316,9 @@ internal sealed class EffectExecutor : TimerActor
         public bool IsBackingOff { get; set; }
 
         public bool IsGivenUp { get; set; }
+
+        /// <summary>True once the state machine has declined to give it up.</summary>
+        public bool IsOverdue { get; set; }
     }
 
     private enum Signal

@@ -19,6 +19,9 @@ internal sealed record StartEffects(string KeyPrefix, IReadOnlyList<PendingEffec
 /// <param name="Closed">The effects whose result is in the log.</param>
 internal sealed record EffectsChanged(IReadOnlyList<PendingEffect> Opened, IReadOnlyList<WorkId> Closed) : ILocalMessage;
 
+/// <summary>To the replica: the number of effects that are still retried after <c>effects.max-attempts</c> has changed.</summary>
+internal sealed record EffectsOverdue(int Count) : ILocalMessage;
+
 /// <summary>From the replica: it is no longer the leader, and another member executes the effects.</summary>
 internal sealed record StopEffects : ILocalMessage
 {

@@ -19,6 +19,10 @@ namespace Akka.Smr.Replicas.Effects;
 internal sealed class ScheduledWorkDriver(
     IReplicaIncarnation incarnation, IActorRef machine, DecisionSwitch decisions, VersionNegotiator versions) : ReplicaComponent
 {
+    private const string NoEffectActor =
+        "The state machine has requested effects (Effects.Run), but no actor is configured to execute them. "
+        + "Start the group with an effect actor; see Smr.Start. The effects stay pending until then.";
+
     private readonly ReplicaContext _host = incarnation.Host;
     private ReadOnlyMemory<long> _due;
 
@@ -52,6 +56,7 @@ internal sealed class ScheduledWorkDriver(
     {
         routes.OnLeader<ResumeScheduledWork>(_ => Resume(_host.Sender));
         routes.From<ScheduledWorkChanged>(machine, OnUpdate);
+        routes.From<EffectsOverdue>(sender => sender.Equals(_host.EffectExecutor), OnOverdue);
     }
 
     /// <summary>Takes over the scheduled work once the leader is ready.</summary>
@@ -116,6 +121,11 @@ internal sealed class ScheduledWorkDriver(
         CheckTimers();
     }
 
+    private void OnOverdue(EffectsOverdue overdue) => _host.Health.StalledEffects = _hasStartedEffects && overdue.Count > 0
+        ? $"Effects that have failed {_host.Settings.Effects.MaxAttempts} times, and are still retried: {overdue.Count}. The log has the "
+            + "failures. Remove their cause, or declare Command<EffectGivenUp>(...) to compensate for such effects."
+        : null;
+
     private void Deactivate()
     {
         if (!_isActive)
@@ -124,6 +134,7 @@ internal sealed class ScheduledWorkDriver(
         _host.Health.IsWorkSuspended = false;
         _host.Metrics.SetAsideTimers = 0;
         _host.Metrics.SetAsideResults = 0;
+        _host.Health.StalledEffects = null;
         _heldTells.Clear();
         DueTimer.Cancel();
         Answer(new AdministrationDone(false, true, "Leadership was lost. Repeat the request.", null));
@@ -234,10 +245,8 @@ internal sealed class ScheduledWorkDriver(
         {
             if (update.Opened.Count > 0)
             {
-                _host.Log.Error(
-                    "Group {0}: the state machine has requested effects (Effects.Run), but no actor is configured to execute them. "
-                    + "Start the group with an effect actor; see Smr.Start. The effects stay pending until then.",
-                    _host.Settings.Name);
+                _host.Health.StalledEffects = NoEffectActor;
+                _host.Log.Error("Group {0}: {1}", _host.Settings.Name, NoEffectActor);
             }
 
             return;

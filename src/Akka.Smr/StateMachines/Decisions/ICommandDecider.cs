@@ -115,6 +115,9 @@ internal sealed record DecisionDraft(byte[] Change, object? Reply, object Specul
 
     /// <summary>True if it ends the lock of its entity; see <see cref="ICommandDecider.WaitOf"/>.</summary>
     public bool Unlocks { get; init; }
+
+    /// <summary>The reason why this draft would drop an effect or its result, which is then set aside instead; null for none.</summary>
+    public string? Unfinished { get; init; }
 }
 
 /// <summary>A message inside a decision, serialized so that a member can check it like a command.</summary>

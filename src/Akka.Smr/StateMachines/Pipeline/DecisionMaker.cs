@@ -3,6 +3,7 @@ using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime.Randomness;
 using Akka.Smr.StateMachines.Decisions;
+using Akka.Smr.StateMachines.Scheduling;
 
 namespace Akka.Smr.StateMachines.Pipeline;
 
@@ -91,6 +92,13 @@ internal sealed class DecisionMaker(PipelineContext context, EntityQueues queues
             }
 
             var kept = error is null ? null : command.Keep(error, context.Entries.ScheduledWork.SetAsideCounts);
+            if (draft?.Unfinished is { } unfinished)
+            {
+                error = unfinished;
+                kept = SetAside(command, message, prepared, unfinished);
+                draft = null;
+            }
+
             if (kept is not null)
                 single = command.FailureWith(error!, kept).EncodeAfter([DecisionParts.First]);
             var bytes = single.AsSpan(1);
@@ -101,8 +109,8 @@ internal sealed class DecisionMaker(PipelineContext context, EntityQueues queues
                 continue;
             }
 
-            if (kept?.Change is { } change)
-                prepared = context.Runner.Keeper.SpeculationAfter(prepared, change);
+            if (kept is { IsLost: false })
+                prepared = context.Runner.Keeper.SpeculationAfter(prepared, kept.Change!);
             else if (kept is not null)
                 context.Entries.ScheduledWork.ReportLoss(kept.Description);
             (queue.Speculation, command.Staged) = (draft?.Speculation ?? prepared, draft?.Staged);
@@ -112,6 +120,20 @@ internal sealed class DecisionMaker(PipelineContext context, EntityQueues queues
             results.Send(command, parts == 1 ? [single] : DecisionParts.Split(bytes, parts), draft?.Required ?? []);
             return;
         }
+    }
+
+    private KeptWork SetAside(PendingCommand command, object message, object prepared, string reason)
+    {
+        var entries = context.Entries;
+        var effect = command.Trigger.Effect is { } id ? entries.ScheduledWork.FindEffect(id) : null;
+        var attempt = new FailedAttempt(command.Body, reason, command.Failure.Seed, command.Failure.UtcTicks)
+        {
+            SetAside = entries.ScheduledWork.SetAsideCounts,
+            Effect = effect is { } found
+                ? (found.Message, IdempotencyKeys.Of(IdempotencyKeys.PrefixOf(entries.Group), entries.Forks, found.Id))
+                : null,
+        };
+        return context.Runner.Keeper.SetAside(message, prepared, attempt);
     }
 
     /// <summary>Tells the watchdog that a command's handlers run now.</summary>

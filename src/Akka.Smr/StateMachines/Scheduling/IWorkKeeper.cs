@@ -12,6 +12,9 @@ internal interface IWorkKeeper
     /// <summary>Returns what becomes of a failed command; null if its failure loses nothing. Thread-safe, and runs no user code.</summary>
     KeptWork? Keep(object command, FailedAttempt attempt);
 
+    /// <summary>Sets aside the work of a command whose draft is <see cref="Decisions.DecisionDraft.Unfinished"/>.</summary>
+    KeptWork SetAside(object command, object prepared, FailedAttempt attempt);
+
     /// <summary>Returns the speculation after a <see cref="KeptWork.Change"/>.</summary>
     object SpeculationAfter(object prepared, byte[] change);
 }
@@ -29,10 +32,16 @@ internal sealed record FailedAttempt(ReadOnlyMemory<byte> Command, string Reason
 
     /// <summary>The work that the group has set aside.</summary>
     public SetAsideCounts SetAside { get; init; }
+
+    /// <summary>The serialized effect that the command answers, and its idempotency key; null if no such effect is pending.</summary>
+    public (ReadOnlyMemory<byte> Message, string Key)? Effect { get; init; }
 }
 
 /// <summary>The next step for failed work.</summary>
-/// <param name="Change">The change of the failed decision; null if the work is lost.</param>
+/// <param name="Change">The change of the failed decision. If the work is lost, it is empty, or null for the change of any failure.</param>
 /// <param name="Description">A sentence for the log and the status.</param>
 [ExtensionApi]
-internal sealed record KeptWork(byte[]? Change, string Description);
+internal sealed record KeptWork(byte[]? Change, string Description)
+{
+    public bool IsLost => Change is not { Length: > 0 };
+}

@@ -40,6 +40,7 @@ internal sealed class ScheduledWork
     {
         _updates = new WorkUpdates(_timers, _effects);
         _changes = new WorkChanges(_timers, _effects, Feed, _updates, Encoder);
+        Failed = new FailedWork(_timers, _changes, _updates);
     }
 
     private enum Phase : byte
@@ -60,6 +61,8 @@ internal sealed class ScheduledWork
     public DecisionState Decisions { get; } = new();
 
     public WorkEncoder Encoder { get; } = new();
+
+    public FailedWork Failed { get; }
 
     /// <summary>All timers, ordered by due time.</summary>
     public IReadOnlyCollection<PendingTimer> Timers => _timers.ByDue;
@@ -149,8 +152,10 @@ internal sealed class ScheduledWork
         ArgumentOutOfRangeException.ThrowIfLessThan(delay, TimeSpan.Zero);
         ThrowIfMalformed(key);
         MustBeCommand(message);
-        if (!ShouldSkipChange("started"))
-            AddTimer(key, Encoder.Encode(message, "timer message", isCommand: true), delay.Ticks, interval.Ticks);
+        if (ShouldSkipChange("started"))
+            return;
+        Failed.DiscardTimer(key);
+        AddTimer(key, Encoder.Encode(message, "timer message", isCommand: true), delay.Ticks, interval.Ticks);
     }
 
     /// <summary>Starts a timer. Call it only during a command's first execution, not during a replay.</summary>
@@ -181,15 +186,17 @@ internal sealed class ScheduledWork
     public void CancelTimer(string key)
     {
         ArgumentException.ThrowIfNullOrEmpty(key);
-        if (!ShouldSkipChange("cancelled"))
-            _changes.RemoveTimer(key);
+        if (ShouldSkipChange("cancelled"))
+            return;
+        Failed.DiscardTimer(key);
+        _changes.RemoveTimer(key);
     }
 
     public void CancelAllTimers()
     {
         if (ShouldSkipChange("cancelled"))
             return;
-        foreach (var timer in _timers.ByDue.ToArray())
+        foreach (var timer in _timers.ByDue.Where(static timer => !FailedWork.IsResult(timer.Key)).ToArray())
             _changes.RemoveTimer(timer.Key);
     }
 
@@ -203,7 +210,7 @@ internal sealed class ScheduledWork
     /// <summary>Removes a timer, or schedules the next run of a periodic one.</summary>
     public void FireTimer(string key, long nowTicks)
     {
-        _updates.OnTimerFired();
+        _updates.OnTimersChanged();
         if (_timers.Remove(key) is { IntervalTicks: > 0 } periodic)
             _timers.Put(periodic.After(Math.Max(nowTicks, periodic.DueTicks), saturate: true));
     }
@@ -214,13 +221,15 @@ internal sealed class ScheduledWork
     /// <summary>Returns false if a timer has fired, or has been cancelled or replaced.</summary>
     public bool IsPending(PendingTimer timer) => ReferenceEquals(_timers.Find(timer.Key), timer);
 
+    public PendingEffect? FindEffect(WorkId effect) => _effects.Find(effect);
+
     public bool IsPending(WorkId effect) => _effects.Find(effect) is not null;
 
-    public void StartEffect(object message)
+    public void StartEffect(object message, bool needsGivenUpHandler)
     {
         ArgumentNullException.ThrowIfNull(message);
         ThrowIfOnValidators();
-        if (Handlers.Find(typeof(EffectGivenUp)) is not { IsQuery: false })
+        if (needsGivenUpHandler && Handlers.Find(typeof(EffectGivenUp)) is not { IsQuery: false })
             throw new InvalidOperationException(
                 $"Cannot run effect {message.GetType()}: the state machine has no handler for effects that get no reply. "
                 + $"Declare Command<{nameof(EffectGivenUp)}>(...) in the constructor.");
@@ -272,7 +281,12 @@ internal sealed class ScheduledWork
     }
 
     /// <summary>Executes a feed command. During a replay it does nothing, because the reply is discarded.</summary>
-    public object? ExecuteFeedCommand(FeedCommand command) => ShouldSkipChange("changed in the feed") ? null : Feed.Execute(command);
+    public object? ExecuteFeedCommand(FeedCommand command) => ShouldSkipChange("changed in the feed") ? null : command.Action switch
+    {
+        FeedAction.RetryWork => Failed.RetryAll(_nowTicks, NextId),
+        FeedAction.DiscardWork => Failed.DiscardAll(),
+        _ => Feed.Execute(command),
+    };
 
     /// <inheritdoc cref="Feed.AddSubscriptions" />
     public void AddSubscriptions(IEnumerable<string> names)

@@ -30,7 +30,7 @@ internal sealed class WorkUpdates(TimerQueue timers, EffectTable effects)
 
     public void OnTimeElapsed() => (_elapsed, _hasUpdate) = (_elapsed + 1, true);
 
-    public void OnTimerFired() => _hasUpdate = true;
+    public void OnTimersChanged() => _hasUpdate = true;
 
     public void OnLost(string description)
     {

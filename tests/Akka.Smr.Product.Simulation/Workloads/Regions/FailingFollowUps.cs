@@ -39,7 +39,9 @@ internal sealed class FailingFollowUps(ClientPool clients, string region)
     {
         var client = host.Smr.Region(region);
         var report = (await client.GetSetAsideWork()).Value;
-        foreach (var work in report?.Work ?? [])
+
+        // A late result would reach the successor of its aggregate.
+        foreach (var work in report?.Work.Where(static work => !work.Name.StartsWith("late:", StringComparison.Ordinal)) ?? [])
         {
             if (await client.RetrySetAsideWork(work.AggregateId, work.Name) is { IsDone: true, Value: true })
                 clients.Run.Count("set-aside work retried");

@@ -88,7 +88,8 @@ internal abstract class RegionWorkload : ListWorkload
         Ask(host, list, new SmrQuery(new ReadList(list.Name), consistency));
 
     protected override (string Check, string Detail)? Unsettled(IReadOnlyDictionary<ListId, int[]> final) => base.Unsettled(final)
-        ?? Problem(Violations.Ended, _ended.Differences(list => Await(SendRead(Server, list, ReadConsistency.Linearizable))));
+        ?? Problem(Violations.Ended, _ended.Differences(list => Await(SendRead(Server, list, ReadConsistency.Linearizable))))
+        ?? Problem(Violations.DroppedWork, _ended.DroppedWork(region => Await(Server.Smr.Region(region).GetSetAsideWork()).Value));
 
     /// <summary>Adds a reader of a region's feeds.</summary>
     protected void Project(string region, Action<AggregateEvent>? onEvent = null)
