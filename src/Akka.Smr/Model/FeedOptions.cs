@@ -1,8 +1,8 @@
 namespace Akka.Smr;
 
 /// <summary>
-/// The retention limits for a group's published events. Events beyond the age or count limit are deleted once all named subscriptions have
-/// passed them. Events beyond <see cref="MaxBytes"/> are always deleted.
+/// The retention limits for a group's published events. Events beyond a limit are deleted once all named subscriptions have passed them.
+/// Only a <see cref="MaxBytes"/> that was set also deletes unread events.
 /// </summary>
 public sealed record FeedOptions
 {
@@ -10,7 +10,10 @@ public sealed record FeedOptions
 
     internal static readonly TimeSpan DefaultMaxAge = TimeSpan.FromDays(7);
 
-    /// <summary>The maximum size of the events in each member's storage, in bytes; zero for no limit.</summary>
+    /// <summary>
+    /// The maximum size of the events in each member's storage, in bytes; zero for no limit. Unread events beyond the default of 1 GiB are
+    /// kept, and degrade the health.
+    /// </summary>
     public long MaxBytes { get => ExplicitMaxBytes ?? (IsUnlimitedByDefault ? 0 : DefaultMaxBytes); init => ExplicitMaxBytes = value; }
 
     /// <summary>The maximum number of events; zero for no limit.</summary>

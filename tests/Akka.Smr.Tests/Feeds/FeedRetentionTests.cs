@@ -1,5 +1,6 @@
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Replicas.Feeds;
+using Akka.Smr.Replicas.Requests;
 using Xunit;
 
 namespace Akka.Smr.Tests.Feeds;
@@ -23,13 +24,42 @@ public sealed class FeedRetentionTests
     }
 
     [Fact]
-    public void Lagging_subscription_retains_events_up_to_the_byte_limit()
+    public void Lagging_subscription_retains_events_up_to_a_byte_limit_that_was_set()
     {
         var feed = Feed(("slow", 25), ("quick", 90));
         Assert.Equal((20, TimeSpan.MaxValue), Evaluate(feed, All with { MaxAge = Hour }, 20 * Hour));
         Assert.Equal((30, TimeSpan.MaxValue), Evaluate(feed, All with { MaxAge = Hour, MaxBytes = 7 * OpenChunk.MaxBytes }, 20 * Hour));
         Assert.Equal((20, TimeSpan.MaxValue), Evaluate(feed, All with { TrimPassed = true }, 20 * Hour));
         Assert.Equal((0, TimeSpan.MaxValue), Evaluate(Feed(), All with { TrimPassed = true }, 20 * Hour));
+    }
+
+    [Theory]
+    [InlineData(0, 0, true)]
+    [InlineData(25, 20, true)]
+    [InlineData(60, 60, false)]
+    [InlineData(100, 60, false)]
+    public void Default_byte_limit_spares_unread_events_and_warns_of_their_subscription(long passed, long trimmed, bool warns)
+    {
+        const int Quarter = (int)(FeedOptions.DefaultMaxBytes / 4);
+        var feed = Feed(("mailer", passed), ("quick", 100));
+        feed = feed with { Closed = feed.Closed.ConvertAll(static chunk => chunk with { Length = Quarter }), ClosedBytes = 10L * Quarter };
+        var hard = All with { MaxBytes = FeedOptions.DefaultMaxBytes };
+
+        Assert.Equal((trimmed, TimeSpan.MaxValue), Evaluate(feed, All, Hour));
+        Assert.Equal(warns, FeedRetention.Warning(feed, All)?.Contains("\"mailer\"", StringComparison.Ordinal) == true);
+        Assert.Equal((60, TimeSpan.MaxValue), Evaluate(feed, hard, Hour));
+        Assert.Null(FeedRetention.Warning(feed, hard));
+    }
+
+    [Fact]
+    public void Full_disk_rejects_new_events_and_admits_the_commands_that_release_old_ones()
+    {
+        var capacity = new CapacityRefusals(new GroupSettings { Name = "printer" }) { FullDisk = "The disk is full." };
+
+        Assert.Equal(ReasonCode.FullDisk, capacity.For(new CommandCandidate(default, "print"))?.Code);
+        Assert.All(
+            [FeedAction.Commit, FeedAction.Unsubscribe, FeedAction.Trim],
+            action => Assert.Null(capacity.For(new CommandCandidate(default, new FeedCommand(action, "mailer", 1)))));
     }
 
     private static (long, TimeSpan) Evaluate(FeedState feed, FeedOptions options, TimeSpan now) =>

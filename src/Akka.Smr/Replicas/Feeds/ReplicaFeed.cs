@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Event;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
@@ -9,6 +10,7 @@ using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Replicas.Durability;
 using Akka.Smr.Replicas.Requests;
+using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Feeds;
@@ -36,6 +38,7 @@ internal sealed class ReplicaFeed(
     private int _uncounted;
     private long _lastMissing;
     private bool? _takesBundles;
+    private string? _warning;
 
     // The state machine reports the end of a restore before the restored feed, so its report takes effect with the next applied entries.
     private bool _reportedAwaitsBackup;
@@ -140,6 +143,8 @@ internal sealed class ReplicaFeed(
     /// <summary>Schedules a trim when this replica becomes the leader.</summary>
     public override void OnLeaderReady() => TrimTimer.Post();
 
+    public override void Stop() => Warn(null);
+
     private void OnUpdate(FeedUpdated update)
     {
         if (update.IsRestored)
@@ -150,7 +155,18 @@ internal sealed class ReplicaFeed(
         if (!mayBeDue)
             return;
         requests.Admission.Capacity.ArchiveBacklog = FeedArchive.Backlog(_state, _host.Settings.Feed);
+        Warn(FeedRetention.Warning(_state, _host.Settings.Feed));
         Trim();
+    }
+
+    private void Warn(string? warning)
+    {
+        if (warning == _warning)
+            return;
+        _warning = warning;
+        PackageWarnings.Of(_host.Context.System).Set(_host.Settings.Name, nameof(FeedRetention), warning);
+        if (warning is not null)
+            _host.Log.Warning("Group {0}: {1}", _host.Settings.Name, warning);
     }
 
     /// <summary>Handles a request for events. A standby cannot confirm that it is current, so it answers probes at once.</summary>
