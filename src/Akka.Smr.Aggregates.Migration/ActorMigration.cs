@@ -75,8 +75,9 @@ public sealed class ActorMigration
     public bool FailOnFeedGap { get => _importer.FailOnFeedGap; set => _importer.FailOnFeedGap = value; }
 
     /// <summary>
-    /// If true, an import starts at the actor's first event instead of its latest snapshot, so that the region's feed and history get all
-    /// events. A snapshot takes the place of events only if they were deleted; see <see cref="FailOnFeedGap"/>.
+    /// If true, which is the default, an import starts at the actor's first event, so that the region's feed and history get all events. A
+    /// snapshot takes the place of events only if they were deleted; see <see cref="FailOnFeedGap"/>. If false, it starts at the actor's
+    /// latest snapshot, which is faster and needs no earlier types of events. Projections then need <c>AcceptsTrimmedFeed</c>.
     /// </summary>
     public bool ImportAllEvents { get => _importer.ImportAllEvents; set => _importer.ImportAllEvents = value; }
 
@@ -111,7 +112,7 @@ public sealed class ActorMigration
     /// Copies the data that an actor has persisted and that is not imported yet. Its aggregate then answers queries but refuses commands.
     /// </summary>
     /// <returns>The sequence number of the aggregate's last event.</returns>
-    /// <exception cref="MissingPastException">Events are missing.</exception>
+    /// <exception cref="MissingPastException">Events are missing, or those before a snapshot cannot be imported.</exception>
     /// <exception cref="SmrRejectedException">An event or the snapshot exceeds the maximum command size.</exception>
     /// <exception cref="SmrCommandFailedException">
     /// The aggregate refused the import, because it was created by a command or an event handler threw. See also
@@ -166,7 +167,7 @@ public sealed class ActorMigration
         if (await FindEnded(persistenceId, id, cancellationToken).ConfigureAwait(false) is { } ended)
             return (ended, ended);
 
-        // Starts from the latest snapshot, as the actor's own recovery does. Later events follow one by one.
+        // The state derives from the latest snapshot, as in the actor's own recovery. Later events follow one by one.
         var known = ImportTarget.SequenceIn(reply);
         var lastImported = known;
         if (lastImported == 0 && !ImportAllEvents && latest is { Metadata.SequenceNr: > 0 })
@@ -209,7 +210,17 @@ public sealed class ActorMigration
         SelectedSnapshot found, string id, long lastImported, bool isLast, CancellationToken cancellationToken)
     {
         var (persistenceId, number) = (found.Metadata.PersistenceId, found.Metadata.SequenceNr);
-        lastImported = await ImportJournalEvents(persistenceId, id, lastImported, cancellationToken, upTo: number).ConfigureAwait(false);
+        try
+        {
+            lastImported = await ImportJournalEvents(persistenceId, id, lastImported, cancellationToken, number).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (MayBeOfOldEvent(failure))
+        {
+            // The actor's recovery skips these events, so its code may no longer know them. A gap is final, so the caller must choose it.
+            if (ImportAllEvents)
+                throw SnapshotImporter.EventsUnusableBefore(found, failure);
+        }
+
         if (lastImported < number)
             return await _importer.Import(found, id, lastImported, cancellationToken).ConfigureAwait(false);
 
@@ -217,6 +228,10 @@ public sealed class ActorMigration
         return await _importer.ReplaceState(found, id, lastImported, cancellationToken).ConfigureAwait(false)
             ?? (isLast ? throw SnapshotImporter.EventsDeletedAfter(found, id) : lastImported);
     }
+
+    private static bool MayBeOfOldEvent(Exception failure) => failure is SmrRejectedException rejected
+        ? rejected.Reason is SmrRejection.TooLarge or SmrRejection.NotSerializable
+        : failure is not (OperationCanceledException or MissingPastException or SmrUnknownOutcomeException or AskTimeoutException);
 
     /// <summary>Returns the last imported event number if the actor was imported and its aggregate has ended since.</summary>
     private async Task<long?> FindEnded(string persistenceId, string id, CancellationToken cancellationToken)

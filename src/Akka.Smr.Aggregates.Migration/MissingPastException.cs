@@ -1,7 +1,17 @@
 namespace Akka.Smr.Aggregates.Migration;
 
-/// <summary>
-/// Thrown when a persistent actor cannot be migrated because some of its events are neither in the journal nor covered by a snapshot.
-/// </summary>
-/// <param name="message">Names the actor and the missing events.</param>
-public sealed class MissingPastException(string message) : Exception(message);
+/// <summary>Thrown when a persistent actor cannot be migrated because some of its events are missing or unusable.</summary>
+public sealed class MissingPastException : Exception
+{
+    /// <summary>Creates the exception.</summary>
+    /// <param name="message">Names the actor and the missing events.</param>
+    public MissingPastException(string message)
+        : base(message)
+    {
+    }
+
+    internal MissingPastException(string message, Exception cause)
+        : base(message, cause)
+    {
+    }
+}

@@ -11,13 +11,12 @@ internal sealed class SnapshotImporter(ImportTarget target, IPastAdapter adapter
     private const string HowToSkip = $"If the events alone give the whole state, set {nameof(ActorMigration.PreferEvents)}.";
 
     private readonly ConcurrentDictionary<string, long> _replacedUpTo = new(StringComparer.Ordinal);
-    private bool _hasWarnedOfSnapshots;
 
     /// <inheritdoc cref="ActorMigration.FailOnFeedGap" />
     public bool FailOnFeedGap { get; set; }
 
     /// <inheritdoc cref="ActorMigration.ImportAllEvents" />
-    public bool ImportAllEvents { get; set; }
+    public bool ImportAllEvents { get; set; } = true;
 
     /// <inheritdoc cref="ActorMigration.ImportedSnapshots" />
     public IReadOnlyDictionary<string, long> Imported => _replacedUpTo;
@@ -38,13 +37,6 @@ internal sealed class SnapshotImporter(ImportTarget target, IPastAdapter adapter
             if (FailOnFeedGap)
                 throw new MissingPastException($"{gap} To accept that, migrate this actor without {nameof(FailOnFeedGap)}.");
             log.Warning("{0} To fail instead, set {1}.", gap, nameof(FailOnFeedGap));
-        }
-        else if (!Interlocked.Exchange(ref _hasWarnedOfSnapshots, true))
-        {
-            log.Warning(
-                "{0} starts from a snapshot, so the region's feed and history lack its events up to {1}. {2} lists all such actors. To "
-                + "import those events, set {3} before an actor's first copy.",
-                id, found.Metadata.SequenceNr, nameof(ActorMigration.ImportedSnapshots), nameof(ImportAllEvents));
         }
 
         var import = new ImportEvents(found.Metadata.SequenceNr, []) { Snapshot = adapter.State(found.Snapshot), SnapshotId = IdOf(found) };
@@ -85,6 +77,13 @@ internal sealed class SnapshotImporter(ImportTarget target, IPastAdapter adapter
             $"The latest snapshot of {persistenceId} has the sequence number 0 and no event after it, so it cannot be imported, and it "
             + $"differs from the initial state of {id}. Let the actor persist an event, or create {id} with a command. {HowToSkip}");
     }
+
+    /// <summary>Returns the error for events that a snapshot covers, and that cannot be read, converted or applied.</summary>
+    public static MissingPastException EventsUnusableBefore(SelectedSnapshot found, Exception cause) => new(
+        $"The events of {found.Metadata.PersistenceId} up to its snapshot {found.Metadata.SequenceNr} cannot be imported: "
+        + $"{cause.Message.TrimEnd('.')}. Remove the cause, for example in the adapter. To import the snapshot in their place, set "
+        + $"{nameof(ImportAllEvents)} to false. Projections then need AcceptsTrimmedFeed.",
+        cause);
 
     /// <summary>Returns the error for a snapshot with which <see cref="ReplaceState"/> has returned null.</summary>
     public static MissingPastException EventsDeletedAfter(SelectedSnapshot found, string id) => new(

@@ -144,6 +144,7 @@ public abstract class ActorMigrationTests : IAsyncLifetime
             await store.Ask<SaveSnapshotSuccess>(save, Patience);
         }
 
+        Migration.ImportAllEvents = false;
         Assert.Equal(2, await Migration.Finish(["account-ann", "account-empty"]));
         var withoutEvents = await Assert.ThrowsAsync<MissingPastException>(() => Migration.Finish("account-opened"));
         Assert.Contains("sequence number 0", withoutEvents.Message, StringComparison.Ordinal);
@@ -154,6 +155,31 @@ public abstract class ActorMigrationTests : IAsyncLifetime
         Assert.Contains("events 1 to 3", deleted.Message, StringComparison.Ordinal);
         Assert.Equal(KeyValuePair.Create("account-ann", 2L), Assert.Single(Migration.ImportedSnapshots));
         Assert.Equal([0.02m, 0.02m, 0m], await Balances());
+    }
+
+    [Fact]
+    public async Task Events_before_a_snapshot_are_imported_by_default_and_left_out_only_on_request()
+    {
+        var store = Akka.Persistence.Persistence.Instance.Apply(_old).SnapshotStoreFor("");
+        foreach (var id in new[] { "ann", "bob" })
+        {
+            var actor = Start(id);
+            await PutIn(actor, times: 2);
+            var save = new SaveSnapshot(new SnapshotMetadata($"account-{id}", 2, DateTime.UnixEpoch), new SavedBalance(90));
+            await store.Ask<SaveSnapshotSuccess>(save, Patience);
+        }
+
+        Assert.Equal(2, await Migration.Finish("account-ann"));
+        Assert.Empty(Migration.ImportedSnapshots);
+
+        // This job can convert no event.
+        var journal = PersistenceQuery.Get(RegionNode).ReadJournalFor<SqlReadJournal>(SqlReadJournal.Identifier);
+        var forgetful = new ActorMigration(RegionNode, Accounts, new SnapshotsOnly(), journal, "akka.persistence.snapshot-store.sql");
+        var refused = await Assert.ThrowsAsync<MissingPastException>(() => forgetful.Finish("account-bob"));
+        Assert.Matches("up to its snapshot 2 cannot be imported: Unknown event.*ImportAllEvents to false", refused.Message);
+        forgetful.ImportAllEvents = false;
+        Assert.Equal(2, await forgetful.Finish("account-bob"));
+        Assert.Equal([0.90m, 0.90m, 0m], await Balances());
     }
 
     [Fact]
@@ -299,4 +325,15 @@ public abstract class ActorMigrationTests : IAsyncLifetime
     protected Task<decimal> Balance(string id) => Ask<decimal>(id, new GetBalance());
 
     protected Task<T> Ask<T>(string id, object message) => Accounts.Ask<T>(new ShardingEnvelope(id, message), Patience);
+
+    private sealed class SnapshotsOnly : IPastAdapter
+    {
+        private readonly AccountsPast _past = new();
+
+        public string? AggregateIdOf(string persistenceId) => _past.AggregateIdOf(persistenceId);
+
+        public object Event(object persisted) => throw new NotSupportedException("Unknown event.");
+
+        public object State(object snapshot) => _past.State(snapshot);
+    }
 }

@@ -145,6 +145,7 @@ internal sealed class ProjectionRunner(ProjectionContext context)
                 + "event, override AcceptsTrimmedFeed.");
         }
 
+        await new ImportGaps(context).Check(ReadConsistency.Linearizable, cancellation).ConfigureAwait(false);
         var next = new ProjectionRow(Projection.Version, source.Key, context.Random.NextLong(), marks) { Runner = Id };
         context.Log.Info("{0} begins version {1}, and reads {2}.", Projection.Subject, next.Version, source.Key);
         await context.Store.Reset(next, cancellation).ConfigureAwait(false);

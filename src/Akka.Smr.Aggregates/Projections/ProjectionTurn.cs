@@ -31,12 +31,18 @@ internal sealed class ProjectionTurn(ProjectionContext context, IProjectionSourc
     public async Task Run(CancellationToken cancellation)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        var gaps = new ImportGaps(context);
+        var watch = gaps.Watch(ended.Token);
         try
         {
             var reader = new BatchReader(context.System, source.After(_row.Marks, _backlog, ended.Token), ended.Token);
             while (context.Sources.IsAtPrimary)
             {
                 var batch = await Next(reader).ConfigureAwait(false);
+                if (watch.IsFaulted)
+                    await watch.ConfigureAwait(false);
+                if (batch is not null)
+                    gaps.Check(batch);
                 var started = context.Clock.Now;
                 if (!await (batch is null ? Renew(cancellation) : Commit(batch, cancellation)).ConfigureAwait(false))
                     return;

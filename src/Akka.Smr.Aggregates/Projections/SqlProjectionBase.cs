@@ -20,8 +20,8 @@ public abstract class SqlProjectionBase
     public int Version { get; }
 
     /// <summary>
-    /// True to start at the oldest retained event if the feeds have deleted earlier ones. By default, such a first start or rebuild is
-    /// refused, and the tables stay as they are.
+    /// True to do without the events that the feeds have deleted before the first start or a rebuild, and without those that a migration
+    /// has replaced by a snapshot. By default, the projection stops, and its tables stay as they are.
     /// </summary>
     public virtual bool AcceptsTrimmedFeed => false;
 
