@@ -7,6 +7,7 @@ namespace Akka.Smr.Model;
 internal sealed class FollowReports : IExtension
 {
     private readonly ConcurrentDictionary<string, FollowStatus> _reports = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, bool> _isDatabaseAway = new(StringComparer.Ordinal);
     private volatile bool _isLeaving;
 
     /// <summary>True from the start of an orderly shutdown. A node that was downed does not leave in order.</summary>
@@ -22,6 +23,11 @@ internal sealed class FollowReports : IExtension
     public FollowStatus? Find(string owner) => _reports.TryGetValue(owner, out var status) ? status with { IsLeaving = IsLeaving } : null;
 
     public void Report(string owner, FollowStatus status) => _reports[owner] = status;
+
+    /// <summary>Returns true if the latest read of the slots of a group or region has failed.</summary>
+    public bool IsDatabaseAway(string owner) => _isDatabaseAway.GetValueOrDefault(owner);
+
+    public void ReportDatabase(string owner, bool isAway) => _isDatabaseAway[owner] = isAway;
 
     private sealed class Provider : ExtensionIdProvider<FollowReports>
     {

@@ -35,11 +35,18 @@ internal sealed class NodeOutages(Smr smr)
     public LivenessVerdict JudgeLiveness() => LivenessRules.Judge([.. List().OfType<Outage>()]);
 
     /// <summary>Describes what keeps a group or region from running on this node, apart from its replicas; null for nothing.</summary>
-    public string? CauseOf(string owner) => (OfSlots(FollowReports.Of(smr.System).Find(owner)) ?? OfCluster())?.Text;
+    public string? CauseOf(string owner) => (OfCluster() ?? OfSlots(owner))?.Text;
 
-    private static Outage? OfSlots(FollowStatus? status) => status is { Mode: FollowMode.Slots, Move: { } problem }
-        ? new Outage(AcknowledgedRecord.IsLossIn(problem) ? OutageKind.LostWrites : OutageKind.SlotsUnusable, problem)
-        : null;
+    private Outage? OfSlots(string owner)
+    {
+        var reports = FollowReports.Of(smr.System);
+        if (reports.Find(owner) is not { Mode: FollowMode.Slots, Move: { } problem })
+            return null;
+        var kind = AcknowledgedRecord.IsLossIn(problem) ? OutageKind.LostWrites
+            : reports.IsDatabaseAway(owner) ? OutageKind.DatabaseAway
+            : OutageKind.SlotRefused;
+        return new Outage(kind, problem);
+    }
 
     private Outage? OfCluster() => !_followsCluster ? null : Cluster.Cluster.Get(smr.System).IsTerminated ? Removed : _ofJoining;
 
@@ -52,7 +59,7 @@ internal sealed class NodeOutages(Smr smr)
         // The replicas of a group or region notice a quarantine themselves.
         foreach (var groups in smr.Groups.GroupBy(group => smr.Names.RegionOf(group.Name) ?? group.Name))
         {
-            yield return OfSlots(FollowReports.Of(smr.System).Find(groups.Key));
+            yield return OfSlots(groups.Key);
             var isProxy = !groups.Any(static group => group.HasReplica);
             if (isProxy && groups.Select(group => smr.QuarantineOf(group.Name)).OfType<string>().FirstOrDefault() is { } quarantine)
                 yield return new Outage(OutageKind.Quarantined, quarantine);

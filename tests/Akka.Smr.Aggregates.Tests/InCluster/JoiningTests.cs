@@ -8,9 +8,12 @@ using static Akka.Smr.Aggregates.Tests.InCluster.Slots.SlotWorld;
 namespace Akka.Smr.Aggregates.Tests.InCluster;
 
 /// <summary>Tests the liveness and the reports of nodes that do not come up in the Akka cluster, or that it has removed.</summary>
+[Trait("Category", "Slow")]
 [Trait("Clock", "Virtual")]
 public sealed class JoiningTests
 {
+    private const string OutlivesDowning = "akka.cluster.run-coordinated-shutdown-when-down = off";
+
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(40);
 
     [Theory]
@@ -75,12 +78,14 @@ public sealed class JoiningTests
     [Fact]
     public void Downed_node_whose_process_continues_fails_its_liveness() => SimulatedWorld.Run(1, world =>
     {
-        var cluster = new SlotWorld(world, hasRegion: false) { Settings = "akka.cluster.run-coordinated-shutdown-when-down = off" };
+        var cluster = new SlotWorld(world, hasRegion: false) { Settings = OutlivesDowning };
         cluster.Add("a1", "a2", "a3").AwaitMembers("a1", "a2", "a3");
 
         cluster.ClusterOf("a1").Down(Address.Parse(SimulatedGroup.AddressOf("a3")));
 
         world.RunUntil(() => cluster["a3"].Outages.JudgeLiveness().NeedsRestart, Long);
+        world.RunFor(Patience);
+        Assert.True(cluster["a3"].Outages.JudgeLiveness().NeedsRestart);
         Assert.Contains("was downed", cluster["a3"].Outages.CauseOf(Group), StringComparison.Ordinal);
     });
 
@@ -88,12 +93,16 @@ public sealed class JoiningTests
     public void Holders_stay_live_and_name_the_cause_while_the_database_is_blocked() => SimulatedWorld.Run(1, world =>
     {
         string[] nodes = ["a1", "a2", "a3"];
-        var cluster = new SlotWorld(world, hasRegion: false).Add(nodes).AwaitMembers(nodes).Write("a1");
+        var cluster = new SlotWorld(world, hasRegion: false) { Settings = OutlivesDowning };
+        cluster.Add(nodes).AwaitMembers(nodes).Write("a1");
 
         Array.ForEach(nodes, node => world[node].Disk.Stall());
         world.RunFor(Patience);
 
-        Assert.All(nodes, node => Assert.False(cluster[node].Outages.JudgeLiveness().NeedsRestart));
         Assert.All(nodes, node => Assert.Contains("database", cluster[node].Outages.CauseOf(Group), StringComparison.Ordinal));
+        cluster.ClusterOf("a1").Down(Address.Parse(SimulatedGroup.AddressOf("a3")));
+        world.RunUntil(() => cluster.ClusterOf("a3").IsTerminated, Long);
+        Assert.All(nodes, node => Assert.False(cluster[node].Outages.JudgeLiveness().NeedsRestart));
+        Assert.Contains("until the database is back", cluster["a3"].Outages.JudgeLiveness().Reason, StringComparison.Ordinal);
     });
 }

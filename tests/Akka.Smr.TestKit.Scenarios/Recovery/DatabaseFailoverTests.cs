@@ -31,6 +31,9 @@ public sealed class DatabaseFailoverTests
         }
 
         Assert.False(group.Await(group["n1"].Execute<int>(new Note(16))).IsDone);
+        Assert.All(Nodes, node => Assert.Contains("stays live", LivenessOf(group, node), StringComparison.Ordinal));
+        var waiting = group.AwaitStatus("n1", static status => status.Fault?.Contains("repair waits", StringComparison.Ordinal) == true);
+        Assert.DoesNotContain("restore a backup", waiting.Fault, StringComparison.Ordinal);
 
         // The operator finds the old database in one case, and accepts the loss in the other.
         group.Crash(Nodes);
@@ -55,7 +58,10 @@ public sealed class DatabaseFailoverTests
         group.AwaitStatus("n3", static status => status is { IsHealthy: true, Storage: { Repair: null, Repairs: 1 } });
         Assert.NotEqual(before, StorageOf(group, "n3"));
         Assert.Equal(Enumerable.Range(1, 16), group.Read("n3"));
+        Assert.Null(LivenessOf(group, "n3"));
     });
+
+    private static string? LivenessOf(RecoveryWorld group, string node) => Smr.Get(group.World[node].System).Outages.JudgeLiveness().Reason;
 
     private static void WriteAndCopy(RecoveryWorld group, int from, int count, out Dictionary<string, DiskImage> copy)
     {

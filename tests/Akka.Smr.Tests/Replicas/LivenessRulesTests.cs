@@ -13,15 +13,17 @@ public sealed class LivenessRulesTests
     [InlineData("RemovedFromCluster", true, "RemovedFromCluster")]
     [InlineData("UnknownToCluster", true, "UnknownToCluster")]
     [InlineData("NoWayToJoin", false, null)]
-    [InlineData("SlotsUnusable", false, null)]
+    [InlineData("DatabaseAway", false, null)]
+    [InlineData("SlotRefused", false, null)]
+    [InlineData("SlotRefused RemovedFromCluster", true, "RemovedFromCluster")]
     [InlineData("ReplicaWaits", false, null)]
     [InlineData("ReplicaFailed", false, null)]
     [InlineData("LostWrites", false, "LostWrites")]
     [InlineData("ReplicaFailed Quarantined", true, "Quarantined")]
-    [InlineData("SlotsUnusable Terminated", true, "Terminated")]
-    [InlineData("SlotsUnusable Quarantined", false, "Quarantined")]
-    [InlineData("SlotsUnusable RemovedFromCluster", false, "RemovedFromCluster")]
-    [InlineData("SlotsUnusable UnknownToCluster", false, "UnknownToCluster")]
+    [InlineData("DatabaseAway Terminated", true, "Terminated")]
+    [InlineData("DatabaseAway Quarantined", false, "Quarantined")]
+    [InlineData("DatabaseAway RemovedFromCluster", false, "RemovedFromCluster")]
+    [InlineData("DatabaseAway UnknownToCluster", false, "UnknownToCluster")]
     public void Liveness_fails_only_if_a_restart_helps_and_loses_nothing(string states, bool needsRestart, string? cause)
     {
         var verdict = Judge([.. states.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(Enum.Parse<OutageKind>)]);

@@ -24,8 +24,8 @@ internal static class LivenessRules
             return new LivenessVerdict(NeedsRestart: false, Reason: null);
 
         // All nodes lose the database together, and only the running ones can notice that it returns without their last writes.
-        return Find(OutageKind.SlotsUnusable) is { } slots
-            ? new LivenessVerdict(NeedsRestart: false, $"{cause.Text} The restart waits until this node can use its slots: {slots.Text}")
+        return Find(OutageKind.DatabaseAway) is { } away
+            ? new LivenessVerdict(NeedsRestart: false, $"{cause.Text} The restart waits until the database is back. {away.Text}")
             : new LivenessVerdict(NeedsRestart: true, cause.Text);
 
         Outage? Find(OutageKind kind) => outages.FirstOrDefault(outage => outage.Kind == kind);

@@ -18,11 +18,11 @@ internal enum OutageKind
     /// <summary>Nothing has asked the node to join a cluster.</summary>
     NoWayToJoin,
 
-    /// <summary>
-    /// The node cannot claim or keep a slot. The database is unreachable, a standby or blocked, its table is unsuitable, or the slots
-    /// belong to other nodes.
-    /// </summary>
-    SlotsUnusable,
+    /// <summary>The node cannot read the slots, because the database is unreachable, a standby or blocked.</summary>
+    DatabaseAway,
+
+    /// <summary>The node takes no slot. The slots belong to other nodes or another cluster, or a table is unsuitable.</summary>
+    SlotRefused,
 
     /// <summary>The storage lacks writes that this process has acknowledged. Only the process knows of them.</summary>
     LostWrites,

@@ -167,6 +167,7 @@ internal sealed class SlotKeeper : TimerActor
 
     private void OnSurveyed(SlotSurvey.Completed survey)
     {
+        FollowReports.Of(Context.System).ReportDatabase(_settings.Owner, isAway: survey.Failure is not null);
         var attempt = _attempt;
         _isSurveying = false;
         _attempt = default;

@@ -44,6 +44,7 @@ public class SlotDatabaseTests
 
         Assert.False(cluster.Await(cluster.Read("a1")).IsDone);
         Assert.Contains(loss, losesClaims ? cluster.StatusOf("a1").Move : cluster.ReplicaOn("a1").Fault, StringComparison.Ordinal);
+        Assert.Contains("stays live", cluster["a1"].Outages.JudgeLiveness().Reason, StringComparison.Ordinal);
     });
 
     [Theory]
