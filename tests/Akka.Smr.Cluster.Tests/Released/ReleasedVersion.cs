@@ -24,6 +24,7 @@ internal sealed class ReleasedVersion : IDisposable
     {
         program ??= TestProgram.KeyValue;
         Unpack(Previous, "program.tgz", _folder.FullName);
+        Unpack(Previous, "mall.tgz", _folder.FullName);
         Program = new FileInfo(Path.Combine(_folder.FullName, program.ArchivedName!));
         Program.MoveTo(Path.Combine(_folder.FullName, program.Current.Name), overwrite: true);
         foreach (var file in program.Current.Directory!.EnumerateFileSystemInfos())

@@ -2,7 +2,8 @@ namespace Released;
 
 /// <summary>
 /// <c>check FOLDER</c> checks the data that version 1.4.0 has stored, and changes the folders. The stored addresses fix the loopback ports
-/// 26471 to 26497. The slots need the PostgreSQL server that <see cref="Database.Variable"/> names.
+/// 26471 to 26497. The slots need the PostgreSQL server that <see cref="Database.Variable"/> names. <c>node FOLDER PORTS NUMBER</c> runs a
+/// <see cref="SlotNode"/>.
 /// </summary>
 internal static class Program
 {
@@ -10,6 +11,11 @@ internal static class Program
     {
         // The stored paths are relative to the folder.
         Directory.SetCurrentDirectory(args[1]);
+        if (args is ["node", _, var ports, var number])
+        {
+            await SlotNode.Serve(ports.Split(','), int.Parse(number));
+            return 0;
+        }
 
         // The clusters have nothing in common, and mostly wait, so three run at a time.
         await Task.WhenAll(
