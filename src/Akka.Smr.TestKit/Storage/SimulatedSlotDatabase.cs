@@ -127,6 +127,6 @@ internal sealed class SimulatedSlotDatabase(DiskCalls calls) : ISlotDatabase
     }
 
     /// <summary>The writer's id is that of the process, as in the shared <see cref="SimulatedJournal"/>.</summary>
-    private byte[] Encode(long time, RowPayload payload) =>
-        new StoredRow(false, time, $"{calls.Process}", new StoredPayload(payload.SerializerId ?? 0, payload.Manifest, payload.Bytes)).Write();
+    private byte[] Encode(long time, RowPayload payload) => new StoredRow(
+        false, time, $"{calls.Process}", new StoredPayload(payload.SerializerId ?? 0, payload.Manifest, payload.Bytes)).Write();
 }
