@@ -50,7 +50,10 @@ public class AggregatesProxyOptions
     /// <summary>The number of scheduled backups to keep. The default is 7.</summary>
     public int? BackupsToKeep { get; set; }
 
-    /// <summary>How often the log is archived in <see cref="BackupDirectory"/>, so that a time can be restored. Off by default.</summary>
+    /// <summary>
+    /// How often the log is archived in <see cref="BackupDirectory"/>, so that a time can be restored. By default, only folders that follow
+    /// the cluster are archived, every 10 s.
+    /// </summary>
     public TimeSpan? BackupArchiveInterval { get; set; }
 
     /// <summary>

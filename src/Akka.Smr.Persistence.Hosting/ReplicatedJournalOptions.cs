@@ -78,7 +78,10 @@ public sealed class ReplicatedJournalOptions
     /// <inheritdoc cref="ReplicatedActorProxyOptions.BackupsToKeep"/>
     public int? BackupsToKeep { get; set; }
 
-    /// <summary>How often the log is archived in <see cref="BackupDirectory"/>, so that a time can be restored. Off by default.</summary>
+    /// <summary>
+    /// How often the log is archived in <see cref="BackupDirectory"/>, so that a time can be restored. By default, only folders that follow
+    /// the cluster are archived, every 10 s.
+    /// </summary>
     public TimeSpan? BackupArchiveInterval { get; set; }
 
     /// <inheritdoc cref="ReplicatedActorProxyOptions.HealthChecks"/>

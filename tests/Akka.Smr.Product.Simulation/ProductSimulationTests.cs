@@ -122,6 +122,13 @@ public sealed class ProductSimulationTests(ITestOutputHelper output)
         Plan.Parse("1104/3+slots+fenced/actor/lose-connections:1104,suspend:1104"),
     ]);
 
+    [Fact]
+    public void Empty_start_is_refused_and_a_scale_to_zero_loses_no_command() => AssertPass(
+    [
+        Plan.Parse("1501/1/decisions/start-empty:1501"),
+        Plan.Parse("1502/3+folders/transactions/scale-to-zero:1502"),
+    ]);
+
     [SoakFact("It takes 20 minutes of processor time.")]
     public void Every_seed_that_follows_the_cluster_passes_all_checks() =>
         AssertPass(Soak.Range(0, ClusterSeeds).Select(static seed => ClusterPlanDrawer.Draw(seed, ["folders", "slots"])));

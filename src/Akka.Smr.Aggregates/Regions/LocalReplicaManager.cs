@@ -118,6 +118,17 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
             region.ActorOnSameDispatcher(ShardDataCleaner.Props(groups, plan, shard, isStandby: _site is not null));
     }
 
+    /// <summary>
+    /// Erases a shard's bootstrap that this node stored before the region replaced it, so that it can join the group of the other members.
+    /// </summary>
+    public void DropBootstrap(IActorContext region, RegionPlan plan, int shard)
+    {
+        if (plan.Find(shard)?.Joining != settings.NodeName || !_orphans.TryStart(shard))
+            return;
+        StopReplica(shard, plan.AddressesOf(shard));
+        region.ActorOnSameDispatcher(ShardDataCleaner.Props(groups, plan, shard, isUnusedBootstrap: true));
+    }
+
     /// <summary>Lets <see cref="DiskUpkeep"/> look for work. A region in memory does not start that actor.</summary>
     public void TendDisk(IActorContext region, RegionPlan plan)
     {

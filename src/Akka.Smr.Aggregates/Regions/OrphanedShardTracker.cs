@@ -36,6 +36,15 @@ internal sealed class OrphanedShardTracker(string node, TimeSpan delay)
     public int? StartNext(TimeSpan now) =>
         Current is null ? Current = _due.Where(due => due.Value <= now).Select(static due => (int?)due.Key).FirstOrDefault() : null;
 
+    /// <summary>Makes any shard the current one. Returns false if a cleanup is in progress.</summary>
+    public bool TryStart(int shard)
+    {
+        if (Current is not null)
+            return false;
+        Current = shard;
+        return true;
+    }
+
     /// <summary>Completes the current cleanup. If the shard is not clean, it is retried after the same delay.</summary>
     public void Complete(bool isClean, TimeSpan now)
     {

@@ -51,7 +51,8 @@ internal sealed class RegionActor : TimerActor
         (_settings, _coordinator, _replicas) = (settings, coordinator, replicas);
         _watch = new PlanWatch(Context, Timers, groups, coordinator, replicas);
         _reconciler = replicas is null ? null : new ReplicaReconciler(
-            Self, ((ExtendedActorSystem)Context.System).Provider.DefaultAddress.ToString(), settings, groups, coordinator);
+            Self, ((ExtendedActorSystem)Context.System).Provider.DefaultAddress.ToString(), settings, groups, coordinator,
+            shard => replicas.DropBootstrap(Context, Plan, shard));
         var recorder = new BootstrapRecorder(Self, groups, coordinator);
         _names = new ShardNameGuard(Smr.Get(Context.System), groups, Self, coordinator);
         _routes = new RoutingTable(Self, Timers, groups, _watch, _waiting, recorder);

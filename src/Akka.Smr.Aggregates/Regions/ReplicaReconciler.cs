@@ -13,7 +13,7 @@ namespace Akka.Smr.Aggregates.Regions;
 /// and is reported to the coordinator so that it can be added anew. Only local replicas are queried, so no quiesced group wakes up.
 /// </summary>
 internal sealed class ReplicaReconciler(
-    IActorRef region, string address, RegionSettings settings, RegionGroups groups, IActorRef coordinator)
+    IActorRef region, string address, RegionSettings settings, RegionGroups groups, IActorRef coordinator, Action<int> dropBootstrap)
 {
     // The numbers of the groups that did not recognize the local replica. A newly added replica may not know its membership yet, so only a
     // second observation is reported.
@@ -26,6 +26,8 @@ internal sealed class ReplicaReconciler(
     /// <summary>Starts the next round if it is due.</summary>
     public void StartIfDue(RegionPlan plan, TimeSpan now)
     {
+        foreach (var shard in plan.Shards.Where(shard => settings.Group.FollowCluster && shard.Joining == settings.NodeName))
+            groups.Proxy(shard.Number, [address]).RequestStatus(address, new ActorCompletion(region, new JoiningCheck(shard.Number)));
         if (now < _nextRoundAt || !plan.IsFounded || plan.IsHeld)
             return;
         _nextRoundAt = now + settings.AwayAfter;
@@ -49,8 +51,12 @@ internal sealed class ReplicaReconciler(
     {
         if (completed is { About: KeptCheck kept, Result.Value: GroupStatus found })
             OnKeptReplica(kept, found);
+
+        // A replica that waits to be added has members without entries only if it was a founder, and was replaced before any election.
+        if (completed is { About: JoiningCheck joining, Result.Value: GroupStatus { LastLogIndex: 0, Members.Count: > 0 } })
+            dropBootstrap(joining.Group);
         if (completed.About is not ReplicaCheck check)
-            return completed.About is KeptCheck;
+            return completed.About is KeptCheck or JoiningCheck;
         if (completed.Result.Value is not GroupStatus status)
             return true;
         if (status.FaultKind == ReplicaFault.NotAMember)
@@ -96,6 +102,9 @@ internal sealed class ReplicaReconciler(
 
     /// <summary>Identifies a request about a local replica that the plan lists in <see cref="RegionGroup.KeptOn"/>.</summary>
     private sealed record KeptCheck(int Group);
+
+    /// <summary>Identifies a request about a local replica that the plan lists as <see cref="RegionGroup.Joining"/>.</summary>
+    private sealed record JoiningCheck(int Group);
 
     /// <summary>Identifies a request to a group's local replica.</summary>
     private sealed record ReplicaCheck(int Group, string PreferredLeader)

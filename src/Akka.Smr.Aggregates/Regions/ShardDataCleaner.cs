@@ -19,7 +19,9 @@ namespace Akka.Smr.Aggregates.Regions;
 /// <param name="plan">This node's plan.</param>
 /// <param name="shard">The shard's number.</param>
 /// <param name="isStandby">True at a standby, which skips the checks: its copies count towards no quorum.</param>
-internal sealed class ShardDataCleaner(RegionGroups groups, RegionPlan plan, int shard, bool isStandby) : UntypedActor
+/// <param name="isUnusedBootstrap">True if the data has no entry, so that it is erased although the plan adds this node.</param>
+internal sealed class ShardDataCleaner(RegionGroups groups, RegionPlan plan, int shard, bool isStandby, bool isUnusedBootstrap)
+    : UntypedActor
 {
     private readonly string _node = groups.Settings.NodeName;
     private readonly FormerReplica _replica = new(Context, groups.NameOf(shard));
@@ -28,8 +30,8 @@ internal sealed class ShardDataCleaner(RegionGroups groups, RegionPlan plan, int
     private MemberStatusSurvey? _survey;
     private bool _isClean;
 
-    public static Props Props(RegionGroups groups, RegionPlan plan, int shard, bool isStandby = false) =>
-        Actor.Props.Create(() => new ShardDataCleaner(groups, plan, shard, isStandby));
+    public static Props Props(RegionGroups groups, RegionPlan plan, int shard, bool isStandby = false, bool isUnusedBootstrap = false) =>
+        Actor.Props.Create(() => new ShardDataCleaner(groups, plan, shard, isStandby, isUnusedBootstrap));
 
     // The next cleaner retries whatever has failed.
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(static _ => Directive.Stop);
@@ -68,7 +70,8 @@ internal sealed class ShardDataCleaner(RegionGroups groups, RegionPlan plan, int
                 PlanRequest.Send(groups.Proxy(0, plan.AddressesOf(0)), query, MessageKind.Query, new ActorCompletion(Self, query));
                 break;
             case RequestCompleted { Result: { IsDone: true, Value: PlanUpdate update } }
-                when (update.Plan ?? plan) is var latest && latest.Find(shard) is { } group && latest.MayErase(group, _node):
+                when (update.Plan ?? plan) is var latest && latest.Find(shard) is { } group
+                    && (isUnusedBootstrap || latest.MayErase(group, _node)):
                 Erase();
                 break;
             case var _ when FormerReplica.IsResult(message, out var failure):

@@ -27,7 +27,7 @@ internal sealed class BackupApi(Smr smr, string region)
     {
         smr.BackupRegions[region] = source;
         BackupScheduler.Start(smr.System, $"smr-region-backups-{region}", groups with { Region = region }, ToFile);
-        ArchiveScheduler.Start(smr.System, smr.Guardian, ArchiveSubject.OfRegion(smr, region), groups.Backup, groups.NodeName);
+        ArchiveScheduler.Start(smr, ArchiveSubject.OfRegion(smr, region), groups);
     }
 
     public Task<BackupInfo> ToFile(string file, BackupOptions options, CancellationToken cancellationToken) =>

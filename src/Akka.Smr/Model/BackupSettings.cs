@@ -12,8 +12,14 @@ public sealed record BackupSettings
     /// <summary>The number of scheduled backups to keep. Older ones are deleted after a new one has been verified.</summary>
     public int Keep { get; init; } = 7;
 
-    /// <summary>The new log entries are copied to the directory this often, so that a time can be restored. Zero for no archive.</summary>
-    public TimeSpan ArchiveInterval { get; init; }
+    /// <summary>
+    /// The new log entries are copied to the directory this often, so that a time can be restored. Zero for no archive. Unless it is set,
+    /// only a group or region that follows the cluster on folders is archived, every 10 s while its log grows.
+    /// </summary>
+    public TimeSpan ArchiveInterval { get => ExplicitArchiveInterval ?? TimeSpan.Zero; init => ExplicitArchiveInterval = value; }
+
+    /// <summary><see cref="ArchiveInterval"/> if it was set, and null for <c>auto</c>.</summary>
+    internal TimeSpan? ExplicitArchiveInterval { get; init; }
 
     /// <summary>The longest time for which one attempt to back up a region delays a shard's commands.</summary>
     internal TimeSpan MaxPause { get; init; } = TimeSpan.FromSeconds(2);
@@ -22,8 +28,8 @@ public sealed record BackupSettings
     internal TimeSpan PinTimeout { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>
-    /// With <see cref="FollowMode.Moves"/>, the directory of the founding markers: <see cref="Directory"/>, or else that of the cluster's
-    /// backups. It is filled in when the group or region starts.
+    /// The directory of the founding markers: <see cref="Directory"/>, or else that of the cluster's backups; empty for no marker. It is
+    /// filled in when the group or region starts.
     /// </summary>
     internal string MarkerDirectory { get; init; } = "";
 }

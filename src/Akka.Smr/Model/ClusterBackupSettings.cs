@@ -13,11 +13,14 @@ public sealed record ClusterBackupSettings
     public int Keep { get; init; } = 7;
 
     /// <inheritdoc cref="BackupSettings.ArchiveInterval" />
-    public TimeSpan ArchiveInterval { get; init; }
+    public TimeSpan ArchiveInterval { get => ExplicitArchiveInterval ?? TimeSpan.Zero; init => ExplicitArchiveInterval = value; }
 
     /// <inheritdoc cref="BackupOptions.Except" />
     public IReadOnlyList<string> Except { get; init; } = [];
 
+    /// <inheritdoc cref="BackupSettings.ExplicitArchiveInterval" />
+    internal TimeSpan? ExplicitArchiveInterval { get; init; }
+
     internal BackupSettings ToSchedule() =>
-        new() { Directory = Directory, Interval = Interval, Keep = Keep, ArchiveInterval = ArchiveInterval };
+        new() { Directory = Directory, Interval = Interval, Keep = Keep, ExplicitArchiveInterval = ExplicitArchiveInterval };
 }

@@ -137,7 +137,7 @@ public sealed record SmrSettings
         Directory = reader.FilePath("directory"),
         Interval = reader.Time("interval"),
         Keep = reader.Count("keep"),
-        ArchiveInterval = reader.Time("archive-interval"),
+        ExplicitArchiveInterval = reader.TimeOrAuto("archive-interval"),
         Except = reader.Texts("except", example: "[\"cache\"]") is { Count: > 0 } names ? names.ToArray() : Array.Empty<string>(),
     };
 

@@ -87,7 +87,7 @@ internal sealed class RunningGroup
                 new GroupSlotHolder.Replica(group, grant.ApplyTo(requested), stateMachine!, effects)));
         }
 
-        ArchiveScheduler.Start(system, guardian, ArchiveSubject.OfGroup(group.Client), settings.Backup, settings.NodeName);
+        ArchiveScheduler.Start(Smr.Get(system), ArchiveSubject.OfGroup(group.Client), settings);
         BackupScheduler.Start(system, $"smr-backups-{settings.Name}", settings, group.Client.Backup);
         return group;
     }

@@ -74,13 +74,13 @@ public sealed class Smr : IExtension
         _batchActor = system.SystemActorOf(MessageBatchActor.Props().OnDispatcher(highThroughput), GroupPaths.Batcher);
         system.SystemActorOf(NodeLivenessActor.Props(Settings).OnDispatcher(highThroughput), GroupPaths.NodeLiveness);
         var negotiator = system.SystemActorOf(CompressionNegotiator.Props().OnDispatcher(SmrDispatchers.Replicas), GroupPaths.Compression);
-        var node = Settings.NodeName.Length > 0 ? Settings.NodeName : MemberList.NameOf(system.Provider.DefaultAddress);
-        MessageCompressor.Of(system).Start(Settings, negotiator, new CompressionMetrics(node));
+        NodeName = Settings.NodeName.Length > 0 ? Settings.NodeName : MemberList.NameOf(system.Provider.DefaultAddress);
+        MessageCompressor.Of(system).Start(Settings, negotiator, new CompressionMetrics(NodeName));
         ShutdownTasks.Register(system, _guardian, Settings);
         Site = SiteStartup.Start(system, FindClient);
         LeaseGroup.StartKeeper(system);
-        ArchiveScheduler.Start(system, _guardian, ArchiveSubject.OfCluster(this), Settings.Backup.ToSchedule(), node);
-        BackupScheduler.StartForCluster(system, Settings.Backup, node, Backup);
+        ArchiveScheduler.StartForCluster(this);
+        BackupScheduler.StartForCluster(system, Settings.Backup, NodeName, Backup);
     }
 
     /// <summary>The role of this node's site, and the calls that switch between a primary and a standby site.</summary>
@@ -264,6 +264,9 @@ public sealed class Smr : IExtension
 
     /// <summary>The owners of the group names on this node.</summary>
     internal GroupNames Names { get; } = new();
+
+    /// <summary>The name under which this node reports what belongs to no single group.</summary>
+    internal string NodeName { get; }
 
     /// <summary>The names of the started groups that belong to no region.</summary>
     internal IEnumerable<string> GroupsOutsideRegions =>

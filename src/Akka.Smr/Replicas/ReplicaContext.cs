@@ -94,6 +94,9 @@ internal sealed class ReplicaContext
     /// <summary>True if the group runs at one site and is followed by another.</summary>
     public bool IsFollowed { get; }
 
+    /// <summary>The name of this node's site if each site runs the group by itself; otherwise empty.</summary>
+    public string LocalSite => IsFollowed ? "" : SiteSettings.Name;
+
     /// <summary>The group's replicas at this site, in the order in which they copy from each other at a standby.</summary>
     public IReadOnlyList<MemberAddress> SiteMembers { get; private set; }
 
@@ -167,6 +170,11 @@ internal sealed class ReplicaContext
 
     /// <summary>True for a group outside regions whose members move between folders.</summary>
     public bool MovesMembers => Settings is { FollowMode: FollowMode.Moves, Region.Length: 0 };
+
+    /// <summary>True if the archive's last cut may have been taken, and this node's folder may end with it.</summary>
+    public bool HasTakenFinalCut => Settings.FollowMode == FollowMode.Moves && Archives.IsStopping;
+
+    private ArchiveContext Archives => field ??= ArchiveContext.Of(Context.System);
 
     /// <summary>True if such a group may add this replica. Its state is empty or outdated.</summary>
     public bool IsSpare => MovesMembers && Health.Fault == ReplicaFault.NotAMember;

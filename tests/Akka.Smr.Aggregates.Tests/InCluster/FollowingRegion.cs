@@ -56,14 +56,22 @@ internal sealed class FollowingRegion : IDisposable
 
     public ClusterWorld Cluster { get; }
 
+    public string BackupDirectory => _backups.Path;
+
     /// <summary>The plan as group 0 has it.</summary>
     public RegionPlan Plan => Cluster.Await(Cluster[Web].Region(Region).Plan()).Value ?? new RegionPlan();
+
+    /// <summary>Adds nodes with empty folders.</summary>
+    public void Start(params string[] nodes)
+    {
+        foreach (var node in nodes)
+            Smr.Get(Cluster.AddPlain(node, _settings + "akka.cluster.roles = [data]")).StartAggregates(Region, Props.Create<Ledger>());
+    }
 
     /// <summary>Adds nodes with empty folders, and waits until the plan lists them.</summary>
     public FollowingRegion Add(params string[] nodes)
     {
-        foreach (var node in nodes)
-            Smr.Get(Cluster.AddPlain(node, _settings + "akka.cluster.roles = [data]")).StartAggregates(Region, Props.Create<Ledger>());
+        Start(nodes);
         _world.RunUntil(() => nodes.All(node => RegionExtension.Find(_world[node].System, Region)!.Plan.Find(node) is not null), Long);
         return this;
     }
@@ -97,11 +105,16 @@ internal sealed class FollowingRegion : IDisposable
             Assert.True(_world.Now < end, $"The plan stays at {Describe(plan)}.");
     }
 
-    /// <summary>Checks that every acknowledged command was applied. In an orderly rollout, no call may have failed or waited.</summary>
-    public void Verify(bool isOrderly)
+    public void StopWriting()
     {
         _isWriting = false;
         _world.RunUntil(() => _writes.TrueForAll(static write => write.IsCompleted), Long);
+    }
+
+    /// <summary>Checks that every acknowledged command was applied. In an orderly rollout, no call may have failed or waited.</summary>
+    public void Verify(bool isOrderly)
+    {
+        StopWriting();
         var stored = Enumerable.Range(0, Aggregates).SelectMany(id => Cluster.Await(Ask<History>(id, new GetHistory())).Numbers).ToList();
         Assert.Empty(Enumerable.Range(0, _writes.Count).Where(number => _writes[number].IsCompletedSuccessfully).Except(stored));
         Assert.Distinct(stored);

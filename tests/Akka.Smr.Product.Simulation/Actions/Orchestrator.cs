@@ -116,7 +116,7 @@ internal static class Orchestrator
         return Settle(run);
     }
 
-    private static List<Host> Start(ProductRun run, int count)
+    public static List<Host> Start(ProductRun run, int count)
     {
         List<Host> hosts = [.. Enumerable.Range(0, count).Select(_ => run.Fleet.AddServer(run.Primary))];
         run.Fleet.Start(hosts);
@@ -149,7 +149,7 @@ internal static class Orchestrator
     }
 
     /// <summary>On folders, the manual promises nothing if a majority stops during a fault.</summary>
-    private static void TerminateTogether(ProductRun run, SeededRandom random, List<Host> hosts)
+    public static void TerminateTogether(ProductRun run, SeededRandom random, List<Host> hosts)
     {
         if (run.Plan.Layout.Follows == FollowMode.Moves)
         {

@@ -51,7 +51,7 @@ internal static class NodeConfiguration
               role = data
               follow-cluster = on
               ready-after = {{Orchestrator.ReadyAfterSeconds}} s
-              backup.directory = "{{(hasSlots ? "" : run.Folder.Replace('\\', '/'))}}"
+              backup.directory = "{{(hasSlots || TotalLoss.IsIn(run.Plan) ? "" : run.Folder.Replace('\\', '/'))}}"
             }
             akka.smr.region { members = [], expect-nodes = {{run.Plan.Layout.East}}, role = data }
             {{(hasSlots || stopsClocks ? $"akka.smr.groups.{ProbeWorkload.Group}.lease.duration = 0 ms" : "")}}
@@ -68,6 +68,7 @@ internal static class NodeConfiguration
             akka.smr.compression = {{random.Pick(["auto", "off", "off"])}}
             akka.smr.zone = "{{installed.Zone}}"
             {{RestoreToTime.Settings(run, host)}}
+            {{TotalLoss.Settings(run, host)}}
             akka.smr.group {
               members = {{ListOf(run.Fleet, members, marksWitnesses: true)}}
               {{(run.Plan.Layout.HasZones ? "leader-zone = zone0, leader-zone-delay = 3 s, leader-zone-pause = 10 s" : "")}}

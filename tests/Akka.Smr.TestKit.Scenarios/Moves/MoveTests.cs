@@ -59,7 +59,8 @@ public sealed class MoveTests
     [Fact]
     public void Blue_green_deployment_moves_a_quiesced_group_and_an_idle_spare_finds_it() => MoveWorld.Run(2, moves =>
     {
-        moves.Settings = $"{MoveWorld.Section}.raft.sleep-after = 2 s";
+        // The first cuts of the archive would wake the group.
+        moves.Settings = $"{MoveWorld.Section} {{ raft.sleep-after = 2 s, backup.archive-interval = 0 s }}";
         Founded(moves).Add("idle").Write("idle");
         moves.Add("d", "e", "f").RunFor(6);
         Assert.True(moves.StatusAt("a").IsAsleep);

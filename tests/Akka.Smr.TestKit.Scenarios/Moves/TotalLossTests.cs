@@ -23,6 +23,8 @@ public sealed class TotalLossTests
     [Fact]
     public void Empty_folders_are_refused_until_a_restore_which_applies_only_once() => MoveWorld.Run(2, moves =>
     {
+        const string NoArchive = $"{MoveWorld.Section}.backup.archive-interval = 0 s\n";
+        moves.Settings = NoArchive;
         MoveTests.Founded(moves).Write("a");
         var backup = moves.PathOf("notes-20260101T010000Z.backup");
         moves.Await(moves["a"].Backup(backup));
@@ -32,7 +34,7 @@ public sealed class TotalLossTests
         Assert.All(moves.Staying, node => AssertRefused(moves, node, "was bootstrapped before", Path.GetFileName(backup)));
         moves.Leave("d", "e", "f");
 
-        moves.Settings = $"{MoveWorld.Section}.restore-from = \"{backup}\"";
+        moves.Settings = $"{NoArchive}{MoveWorld.Section}.restore-from = \"{backup}\"";
         moves.Add("g", "h", "i").AwaitVoters("g", "h", "i").Verify();
         moves.Leave("g", "h", "i");
 

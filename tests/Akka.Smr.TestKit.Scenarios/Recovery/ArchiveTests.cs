@@ -170,6 +170,7 @@ public sealed class ArchiveTests : IDisposable
     public void Time_at_which_two_groups_have_archived_is_refused()
     {
         Run(() => Wait(6));
+        File.Delete($"{_directory}/notes.founded");
         Run(() => AssertRefused(Wait(4).AddSeconds(-3), "several histories"), seed: 2);
     }
 

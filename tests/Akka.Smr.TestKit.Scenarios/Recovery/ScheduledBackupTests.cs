@@ -27,7 +27,7 @@ public sealed class ScheduledBackupTests : IDisposable
         world.RunFor(TimeSpan.FromSeconds(40));
 
         Assert.Equal(
-            ["paper-20260101T000030Z.backup", "paper-20260101T000040Z.backup", .. others, "paper.lock"],
+            ["paper-20260101T000030Z.backup", "paper-20260101T000040Z.backup", .. others, "paper.founded", "paper.lock"],
             _folder.GetFiles().Select(file => file.Name).Order(StringComparer.Ordinal));
         Assert.All(Backups, file => Assert.Equal(20, SmrBackups.Verify(file).Groups[0].LastEvent));
     });
@@ -113,6 +113,7 @@ public sealed class ScheduledBackupTests : IDisposable
             node.Disk.Wipe();
         }
 
+        File.Delete(Path.Combine(_folder.FullName, "paper.founded"));
         paper.Group.Start();
         world.RunFor(TimeSpan.FromSeconds(50));
 
@@ -126,6 +127,7 @@ public sealed class ScheduledBackupTests : IDisposable
         // Both worlds start at the same time, so the second finds a recent file whenever it checks.
         foreach (var events in (int[])[20, 5])
         {
+            File.Delete(Path.Combine(_folder.FullName, "paper.founded"));
             SimulatedWorld.Run((ulong)events, world =>
             {
                 new BackupWorld(world, Schedule).Print(events);

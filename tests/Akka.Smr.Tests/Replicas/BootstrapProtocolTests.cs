@@ -136,6 +136,39 @@ public class BootstrapProtocolTests
         Assert.Single(all, protocol => protocol.TryBootstrap(() => SomeGuid) is not null);
     }
 
+    [Fact]
+    public void Member_of_a_new_shard_counts_either_for_a_replaced_founder_or_for_its_replacement()
+    {
+        string[] names = [.. Names.Append("n4").OrderBy(MemberNames.IdOf)];
+        var (before, after) = (names[..3], names[1..]);
+        var (replaced, founder, lagging) = (Shard(names[0], before), Shard(names[1], after), Shard(names[2], before));
+        replaced.OnHello(Shard(names[1], before).CreateHello());
+        replaced.OnHello(lagging.CreateHello());
+        var first = replaced.TryBootstrap(() => SomeGuid)!.Configuration;
+        founder.OnHello(Shard(names[3], after).CreateHello());
+
+        founder.OnHello(lagging.CreateHello());
+        Assert.True(lagging.Accepts(first, AddressOf(names[0])));
+        Assert.Null(founder.TryBootstrap(() => SomeGuid));
+
+        var restarted = Shard(names[2], after);
+        founder.OnHello(restarted.CreateHello());
+        Assert.NotNull(founder.TryBootstrap(() => SomeGuid));
+        Assert.False(restarted.Accepts(first, AddressOf(names[0])));
+        Assert.True(restarted.Accepts(first, AddressOf(names[1])));
+
+        static BootstrapProtocol Shard(string name, string[] members) => new(
+            new GroupSettings
+            {
+                Name = "r.1",
+                NodeName = name,
+                IsShard = true,
+                FollowCluster = true,
+                Members = [.. members.Select(static member => new MemberAddress(member, AddressOf(member)))],
+            },
+            MemberCalled(name, storage: 1));
+    }
+
     private static BootstrapProtocol CreateProtocol(string name, long storage, bool isAllowed = true) =>
         new(new GroupSettings { Name = "g", NodeName = name, Members = Members() }, MemberCalled(name, storage), isAllowed);
 

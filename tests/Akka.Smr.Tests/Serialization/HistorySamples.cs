@@ -51,6 +51,8 @@ internal static class HistorySamples
             new BackupPart(default, default, "there", 3) { Group = group, IsIncrement = true },
             new ReadBackup(default) { Archived = new ArchivePosition(7, group, snapshot.Id, 9) },
             new ReadBackup(default) { Archived = new ArchivePosition(7, Segment: 8) },
+            new ReadBackup(default) { Archived = new ArchivePosition(7) { IsFinal = true } },
+            new BootstrapHello("bank", snapshot.Configuration.Members[0], true, default) { MembersHash = 7 },
             new BackupPart(default, default, "there", 3) { HasServed = true, ContradictsArchive = true },
             JournalRecord.Of(new StoredRecord(group, member, 4, 12, new HardState(term, member), discard)),
             StorageIdentity.Of("bank", member, "bank", new StorageReplacement(group, [new StorageId(3), new StorageId(-4)])),

@@ -20,9 +20,10 @@ public partial class ReferenceTests
     // Internal properties that are no settings. The node fills them in, or they record how another setting was written.
     private static readonly string[] NoSettings =
     [
-        "AccessChanges", "AnswersWhileLeaving", "AwaitsPlan", "ExemptMessages", "ExplicitCacheBytes", "ExplicitMaxAge", "ExplicitMaxBytes",
-        "ExplicitOverlayBytes", "ExternalOrder", "Fence", "FencedNodes", "FollowMode", "HasParsedRestoreFrom", "IsArchived",
-        "IsFormClusterAfterExplicit", "IsShard", "IsSwitchForbidden", "IsUnlimitedByDefault", "MarkerDirectory", "MinComputeTime", "Region",
+        "AccessChanges", "AnswersWhileLeaving", "AwaitsPlan", "ExemptMessages", "ExplicitArchiveInterval", "ExplicitCacheBytes",
+        "ExplicitMaxAge", "ExplicitMaxBytes", "ExplicitOverlayBytes", "ExternalOrder", "Fence", "FencedNodes", "FollowMode",
+        "HasParsedRestoreFrom", "IsArchived", "IsFormClusterAfterExplicit", "IsShard", "IsSwitchForbidden", "IsUnlimitedByDefault",
+        "MarkerDirectory", "MinComputeTime", "Region",
     ];
 
     // By default there is no lease, so the drift setting has no effect.
@@ -138,6 +139,7 @@ public partial class ReferenceTests
         "off" => "on",
         "new" => "join",
         "auto" when key is "form-cluster-after" or "raft.sleep-after" or "raft.spare-follower-delay" => "11 s",
+        "auto" when key == "backup.archive-interval" => "11 s",
         "auto" => key == "compression" ? "on" : "block",
         "linearizable" => "local",
         "" or "zone-" => "some-text",

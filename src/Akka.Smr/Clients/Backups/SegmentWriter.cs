@@ -26,6 +26,9 @@ internal sealed class SegmentWriter(
     /// <inheritdoc cref="ArchiveSegment.IsFinal" />
     public bool IsFinal { get; init; }
 
+    /// <summary>The last time at which the logs were seen to end with the previous cut; null if they were not.</summary>
+    public DateTimeOffset? IdleAt { get; init; }
+
     /// <summary>The new segment, once it is stored.</summary>
     public ArchiveSegment? Written { get; private set; }
 
@@ -37,9 +40,10 @@ internal sealed class SegmentWriter(
     public ArchivePosition PositionOf(string name, Guid attempt)
     {
         var id = Convert.ToUInt32(IdOf(attempt), 16);
-        return Parent?.GetValueOrDefault(name) is { } group && group.ReadEnd() is var end
+        ArchivePosition position = Parent?.GetValueOrDefault(name) is { } group && group.ReadEnd() is var end
             ? new(history, end.Group, end.Last, group.ReadHeader().ClusterTimeTicks, id, end.Fingerprint.TermHash)
             : new(history, Segment: id);
+        return position with { IsFinal = IsFinal };
     }
 
     /// <summary>Stores the data of an attempt that has fixed its cut, or throws <see cref="ForeignArchiveException"/>.</summary>
@@ -80,7 +84,7 @@ internal sealed class SegmentWriter(
             return "a group was recovered or restored";
         if (contents.Region is null)
             return sources[0].IsIncrement ? null : "the leader has trimmed that part of its log, or changed results were accepted";
-        return _parent!.StandsFor(time, interval)
+        return _parent!.StandsFor(time, interval) || time - IdleAt <= 2 * interval
             ? null
             : "no cut of these groups was taken for more than twice archive-interval, or the leaders' clocks differ";
     }

@@ -135,7 +135,7 @@ internal static class GroupSettingsParser
         Directory = reader.FilePath("directory"),
         Interval = reader.Time("interval"),
         Keep = reader.Count("keep"),
-        ArchiveInterval = reader.Time("archive-interval"),
+        ExplicitArchiveInterval = reader.TimeOrAuto("archive-interval"),
         MaxPause = reader.Time("max-pause"),
         PinTimeout = reader.Time("pin-timeout"),
     };

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Model.Settings;
@@ -26,12 +27,13 @@ internal static class NodeSettingsResolver
             ? requested.NodeName
             : members.FirstOrDefault(member => member.Address == own.ToString())?.Name ?? MemberList.NameOf(own);
         var maxCommandBytes = requested.MaxCommandBytes > 0 ? requested.MaxCommandBytes : LargestCommand(system, requested);
+        var followMode = FollowModes.Of(system.Settings.Config, requested);
         return requested with
         {
             Members = members,
             NodeName = nodeName,
-            FollowMode = FollowModes.Of(system.Settings.Config, requested),
-            Backup = requested.FollowCluster ? WithMarkerDirectory(system, requested.Backup) : requested.Backup,
+            FollowMode = followMode,
+            Backup = requested.Backup with { MarkerDirectory = MarkerDirectoryOf(system.Settings.Config, requested, followMode) },
             Zone = requested.Zone.Length > 0 ? requested.Zone : NodeZone.Of(system),
             MaxCommandBytes = maxCommandBytes,
             ExemptMessages = requested.ExemptMessages is { } exempt ? exempt with { MaxBytes = LargestCommand(system, requested) } : null,
@@ -42,13 +44,18 @@ internal static class NodeSettingsResolver
         bool IsOwnNameless(MemberAddress entry) => entry.Address == own.ToString() && MemberList.IsNameless(entry);
     }
 
-    // The groups of a region have no schedule of their own, and keep the directory that the region has found.
-    private static BackupSettings WithMarkerDirectory(ActorSystem system, BackupSettings backup) => backup with
+    /// <summary>A marker would only hinder a group that is meant to start empty after a loss, or that no backup has.</summary>
+    private static string MarkerDirectoryOf(Config config, GroupSettings settings, FollowMode followMode)
     {
-        MarkerDirectory = backup.MarkerDirectory.Length > 0 ? backup.MarkerDirectory
-            : backup.Directory.Length > 0 ? backup.Directory
-            : ValueText.Trim(system.Settings.Config.GetString("akka.smr.backup.directory", "") ?? ""),
-    };
+        // The groups of a region have no schedule of their own, and keep the directory that the region has found.
+        var own = settings.Backup.MarkerDirectory.Length > 0 ? settings.Backup.MarkerDirectory : settings.Backup.Directory;
+        var directory = own.Length > 0 ? own : ValueText.Trim(config.GetString("akka.smr.backup.directory", "") ?? "");
+        if (directory.Length == 0 || followMode == FollowMode.Moves)
+            return directory;
+        var isSiteLease = settings.Name == config.GetString("akka.smr.site.lease.group", "");
+        var isLeftOut = own.Length == 0 && config.GetStringList("akka.smr.backup.except", []).Contains(settings.Owner);
+        return settings.AllowVolatileJournal || isSiteLease || isLeftOut ? "" : directory;
+    }
 
     private static int LargestCommand(ExtendedActorSystem system, GroupSettings settings) =>
         FrameBudget.Of(system) is { } frame ? frame.LargestCommand(settings.Sessions) : LocalCommandBytes;

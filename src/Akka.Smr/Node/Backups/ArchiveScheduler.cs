@@ -15,11 +15,17 @@ namespace Akka.Smr.Node.Backups;
 /// <summary>
 /// Appends a segment to an archive in each interval. The node that wrote the newest segment writes the next, and the others take over when
 /// that is overdue. They need no lock: each segment names its parent, so a race only leaves a file that nothing continues. A node that
-/// stops writes a final segment. No node writes to an archive that it knows to be another cluster's.
+/// stops writes a final segment. No node writes to an archive that it knows to be another cluster's. With the default interval, idle groups
+/// get no cuts.
 /// </summary>
 internal sealed class ArchiveScheduler : TimerActor, IDisposable
 {
     private const double TakeOverIntervals = 1.5;
+
+    private static readonly TimeSpan DefaultInterval = TimeSpan.FromSeconds(10);
+
+    // Within the two hours for which the replicas retain their log after a cut.
+    private static readonly TimeSpan IdleInterval = TimeSpan.FromHours(1);
 
     // Within the default timeout of the shutdown's phase, which is 5 s.
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(4);
@@ -30,6 +36,7 @@ internal sealed class ArchiveScheduler : TimerActor, IDisposable
     private readonly SiteContext _site = SiteContext.Of(Context.System);
     private readonly ArchiveContext _archives = ArchiveContext.Of(Context.System);
     private readonly CancellationTokenSource _stopped = new();
+    private readonly Smr _smr;
     private readonly ArchiveSubject _subject;
     private readonly BackupSettings _settings;
     private readonly ArchiveMetrics _metrics;
@@ -39,30 +46,49 @@ internal sealed class ArchiveScheduler : TimerActor, IDisposable
     private IActorRef? _shutdown;
     private bool _isFinalCheck;
 
-    public ArchiveScheduler(ArchiveSubject subject, BackupSettings settings, string node)
+    public ArchiveScheduler(Smr smr, ArchiveSubject subject, BackupSettings settings, string node)
     {
+        _smr = smr;
         (_subject, _settings, _progress) = (subject, settings, new ArchiveProgress(null, _clock.MonotonicClock));
         _metrics = new ArchiveMetrics(subject.Target.Name, subject.Kind, node, Interval, () => Lag);
         _archives.ArchiveWarnings.Register(subject.Target, subject.Except, Warning);
     }
 
-    private TimeSpan Interval => _settings.ArchiveInterval;
+    private TimeSpan Interval => _settings.ExplicitArchiveInterval ?? DefaultInterval;
 
     // Allows for a takeover and an election. The alert SmrArchiveLagging has the same limit.
     private TimeSpan MaxLag => (3 * Interval) + TimeSpan.FromSeconds(30);
 
     private bool IsPrimary => _site.ViewFor(_subject.Target.Name).TakesCommands;
 
+    // For an await before a use of the store. One that does not answer must not keep the actor from stopping.
+    private ConfigureAwaitOptions LeavingActor =>
+        BackupUrl.IsUrl(_settings.Directory) ? ConfigureAwaitOptions.ForceYielding : ConfigureAwaitOptions.None;
+
     private TimeSpan? Lag => IsPrimary ? _progress.LagAt(_clock) : null;
 
-    /// <summary>Starts to archive, if the settings ask for it.</summary>
-    public static void Start(ExtendedActorSystem system, IActorRef guardian, ArchiveSubject subject, BackupSettings settings, string node)
+    /// <summary>Starts to archive the cluster, if its settings name an interval.</summary>
+    public static void StartForCluster(Smr smr)
     {
-        if (settings.ArchiveInterval <= TimeSpan.Zero)
-            return;
-        var name = $"smr-log-archive-{subject.Kind}-{subject.Target.Name}";
-        var scheduler = system.SystemActorOf(Props.Create(() => new ArchiveScheduler(subject, settings, node)), name);
-        ShutdownTasks.AskAfterProxiesClose(name, system, guardian, scheduler, Signal.NodeStops);
+        if (smr.Settings.Backup.ArchiveInterval > TimeSpan.Zero)
+            Start(smr, ArchiveSubject.OfCluster(smr), smr.Settings.Backup.ToSchedule(), smr.NodeName);
+    }
+
+    /// <summary>
+    /// Starts to archive a group or region, if its settings name an interval. Folders that follow the cluster may end with their nodes, so
+    /// these are archived by default, with the whole cluster if they have no directory of their own.
+    /// </summary>
+    public static void Start(Smr smr, ArchiveSubject subject, GroupSettings settings)
+    {
+        if (settings.FollowMode == FollowMode.Moves)
+            ArchiveContext.Of(smr.System).HasMovingMembers = true;
+        var cluster = smr.Settings.Backup;
+        var mayUseCluster = cluster is { Directory.Length: > 0, ExplicitArchiveInterval: null } && !cluster.Except.Contains(settings.Name);
+        var isDefault = settings is { FollowMode: FollowMode.Moves, Backup.ExplicitArchiveInterval: null };
+        if (settings.Backup.ArchiveInterval > TimeSpan.Zero || (isDefault && settings.Backup.Directory.Length > 0))
+            Start(smr, subject, settings.Backup, settings.NodeName);
+        else if (isDefault && mayUseCluster)
+            Start(smr, ArchiveSubject.OfCluster(smr), cluster.ToSchedule(), smr.NodeName);
     }
 
     public void Dispose()
@@ -115,6 +141,15 @@ internal sealed class ArchiveScheduler : TimerActor, IDisposable
         }
     }
 
+    private static void Start(Smr smr, ArchiveSubject subject, BackupSettings settings, string node)
+    {
+        if (!ArchiveContext.Of(smr.System).TryStartArchive(subject.Target))
+            return;
+        var name = $"smr-log-archive-{subject.Kind}-{subject.Target.Name}";
+        var scheduler = smr.System.SystemActorOf(Props.Create(() => new ArchiveScheduler(smr, subject, settings, node)), name);
+        ShutdownTasks.AskAfterProxiesClose(name, smr.System, smr.Guardian, scheduler, Signal.NodeStops);
+    }
+
     private void OnChecked(ArchiveProgress progress)
     {
         _progress = progress;
@@ -161,23 +196,43 @@ internal sealed class ArchiveScheduler : TimerActor, IDisposable
         _ => null,
     };
 
-    /// <summary>A recent segment of an unknown writer may be that of a running cluster, from which a copy must not take over.</summary>
+    /// <summary>
+    /// A recent segment of an unknown writer may be that of a running cluster, from which a copy must not take over. Members that move
+    /// often forget their own cluster's segments, and their last commands may have no other copy than the final one.
+    /// </summary>
     private bool IsWriter(ArchiveProgress progress, bool isFinal) => progress switch
     {
         { Head: null } or { Writer: SegmentSource.ThisNode } => true,
         { Writer: SegmentSource.OtherCluster } => false,
         _ when progress.LagAt(_clock) > TakeOverIntervals * Interval => true,
         { Writer: SegmentSource.ThisCluster } => isFinal || progress.Head.IsFinal,
-        _ => isFinal && progress.Head.IsFinal,
+        _ => isFinal && (progress.Head.IsFinal || _archives.HasMovingMembers),
     };
+
+    /// <summary>A segment of an unknown writer is continued first, which finds out whether it is this cluster's.</summary>
+    private bool MaySkipCut(ArchiveProgress progress) => _settings.ExplicitArchiveInterval is null
+        && progress is { Writer: SegmentSource.ThisNode or SegmentSource.ThisCluster, Head: { } head }
+        && _clock.Now - head.Time < IdleInterval;
 
     // Runs outside the actor after its first await, so it changes no field.
     private async Task Check(IActorRef self, ArchiveProgress progress, bool isFinal, CancellationToken stopped)
     {
         try
         {
-            var identity = await Identify(segment: null, stopped);
             var folder = new ArchiveFolder(_settings.Directory, _subject.Target);
+            if (!isFinal && MaySkipCut(progress))
+            {
+                var askedAt = _clock.MonotonicClock;
+                await Task.CompletedTask.ConfigureAwait(LeavingActor);
+                progress = progress with { Cut = progress.Cut ?? folder.ManifestOf(progress.Head!) };
+                if (progress.Cut is { } cut && await ArchiveIdleness.IsIdleSince(cut, _smr, _subject, stopped).ConfigureAwait(false))
+                {
+                    self.Tell(progress with { IdleAt = askedAt }, ActorRefs.NoSender);
+                    return;
+                }
+            }
+
+            var identity = await Identify(segment: null, stopped);
             var head = folder.Newest(identity.History, progress.Head);
             if (head != progress.Head)
             {
@@ -188,7 +243,11 @@ internal sealed class ArchiveScheduler : TimerActor, IDisposable
 
             if (IsWriter(progress, isFinal))
             {
-                var segment = new SegmentWriter(folder, identity.History, head, Interval, stopped) { IsFinal = isFinal };
+                var segment = new SegmentWriter(folder, identity.History, head, Interval, stopped)
+                {
+                    IsFinal = isFinal,
+                    IdleAt = _clock.Now - (_clock.MonotonicClock - progress.IdleAt),
+                };
                 await _subject.Append(segment, stopped).ConfigureAwait(false);
                 progress = new ArchiveProgress(segment.Written, _clock.MonotonicClock, SegmentSource.ThisNode);
                 if (segment.Gap is { } cause)
@@ -213,10 +272,8 @@ internal sealed class ArchiveScheduler : TimerActor, IDisposable
             self.Tell(progress, ActorRefs.NoSender);
     }
 
-    // The caller goes on to use the store. One that does not answer must not keep the actor from stopping.
     private ConfiguredTaskAwaitable<ArchiveIdentity> Identify(ArchiveSegment? segment, CancellationToken stopped) =>
-        _subject.Identify(segment, stopped)
-            .ConfigureAwait(BackupUrl.IsUrl(_settings.Directory) ? ConfigureAwaitOptions.ForceYielding : ConfigureAwaitOptions.None);
+        _subject.Identify(segment, stopped).ConfigureAwait(LeavingActor);
 
     private enum Signal
     {

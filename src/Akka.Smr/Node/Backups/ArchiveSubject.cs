@@ -4,6 +4,7 @@ using System.Text;
 using Akka.Smr.Clients.Backups;
 using Akka.Smr.Node.Rollouts;
 using Akka.Smr.Protocol.Backups;
+using Akka.Smr.Protocol.Messages;
 
 namespace Akka.Smr.Node.Backups;
 
@@ -47,26 +48,37 @@ internal sealed record ArchiveSubject(
         };
     }
 
-    /// <summary>Asks the leaders of the roots, optionally about a segment.</summary>
+    /// <summary>Asks the leaders for the ids of the roots, and optionally about a segment.</summary>
     public async Task<ArchiveIdentity> Identify(ArchiveSegment? segment, CancellationToken cancellationToken)
     {
         var groups = (await Roots(cancellationToken).ConfigureAwait(false)).OrderBy(static group => group.Group, StringComparer.Ordinal);
-        var replies = await Task.WhenAll(groups.Select(group => BackupSource.Identify(group, segment, cancellationToken)))
-            .ConfigureAwait(false);
+        var replies = await Task.WhenAll(groups.Select(group => Ask(group, segment, cancellationToken))).ConfigureAwait(false);
 
         // A group may start before the cut, and a history without ids would be shared by all clusters.
         if (replies.Length == 0)
             throw new SmrRejectedException(SmrRejection.Unavailable, "This node runs no group or region that is to be archived.");
-        var ids = Encoding.UTF8.GetBytes($"{Kind} {string.Join(' ', replies.Select(static reply => reply.Group))}");
+        var ids = Encoding.UTF8.GetBytes($"{Kind} {string.Join(' ', replies.Select(static reply => reply.Root.Group))}");
         return new ArchiveIdentity(
-            BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(ids)) | 1, string.Join(' ', replies.Select(static reply => reply.Token)),
-            Array.Exists(replies, static reply => reply.HasServed));
+            BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(ids)) | 1,
+            string.Join(' ', replies.Select(static reply => $"{reply.InCut.Group}:{reply.InCut.Token}")),
+            Array.Exists(replies, static reply => reply.InCut.HasServed));
+    }
+
+    /// <summary>A region's coordinator group takes no part in a cut, so one of the shards answers for that.</summary>
+    private static async Task<(BackupPart Root, BackupPart InCut)> Ask(SmrClient root, ArchiveSegment? segment, CancellationToken stop)
+    {
+        var reply = await BackupSource.Identify(root, segment, stop).ConfigureAwait(false);
+        var smr = Smr.Get(root.System);
+        if (smr.Names.RegionOf(root.Group) is not { } region)
+            return (reply, reply);
+        var scope = await smr.BackupRegions[region].Describe(stop).ConfigureAwait(false);
+        return (reply, await BackupSource.Identify(scope.Shards[0], segment, stop).ConfigureAwait(false));
     }
 
     private static Func<CancellationToken, Task<SmrClient[]>> Only(SmrClient root) => _ => Task.FromResult<SmrClient[]>([root]);
 }
 
-/// <summary>The replies of the leaders of an archive's roots.</summary>
+/// <summary>The replies of the leaders of an archive's groups, and of one shard of each region.</summary>
 /// <param name="History">The current <see cref="ArchiveSegment.History"/>, which is never zero.</param>
 /// <param name="Terms">Their terms, for comparison.</param>
 /// <param name="HasServed">True if one of them remembers the cut of the segment in question.</param>

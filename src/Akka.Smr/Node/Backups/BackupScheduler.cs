@@ -32,6 +32,7 @@ internal sealed class BackupScheduler : TimerActor, IDisposable
     private readonly BackupMetrics _metrics;
     private readonly IScheduler _clock = Context.System.Scheduler;
     private readonly SiteContext _site = SiteContext.Of(Context.System);
+    private readonly ArchiveContext _archives = ArchiveContext.Of(Context.System);
     private readonly IReadOnlyList<string> _except;
     private volatile BackupHealth _health;
     private int _reportedExemptFiles;
@@ -47,7 +48,7 @@ internal sealed class BackupScheduler : TimerActor, IDisposable
         _metrics = new BackupMetrics(
             settings.Name, kind, settings.NodeName, settings.Backup.Interval, () => _health.AgeAt(_clock.Now),
             () => IsPrimary && _health.IsFailing);
-        ArchiveContext.Of(Context.System).BackupWarnings
+        _archives.BackupWarnings
             .Register(RestoreTarget.Of(settings), except, () => IsPrimary ? _health.WarningAt(_clock.Now, settings.Name) : null);
     }
 
@@ -100,7 +101,7 @@ internal sealed class BackupScheduler : TimerActor, IDisposable
         switch (message)
         {
             case Signal.CheckDue:
-                var isForeign = ArchiveContext.Of(Context.System).IsForeign(RestoreTarget.Of(_settings));
+                var isForeign = _archives.IsForeign(RestoreTarget.Of(_settings));
                 _ = Check(Self, _clock.Now, mayBackUp: IsPrimary && !isForeign, isFirst: false, _stopped.Token);
                 break;
             case Checked result:
@@ -178,10 +179,10 @@ internal sealed class BackupScheduler : TimerActor, IDisposable
             return before with { IsBusy = true };
         try
         {
-            if (_settings.Backup is { ArchiveInterval.Ticks: > 0 } schedule)
+            if (_archives.HasArchive(RestoreTarget.Of(_settings)))
             {
-                var archive = new ArchiveFolder(schedule.Directory, RestoreTarget.Of(_settings));
-                await ArchiveRetention.Apply(archive, schedule, stopped).ConfigureAwait(false);
+                var archive = new ArchiveFolder(_settings.Backup.Directory, RestoreTarget.Of(_settings));
+                await ArchiveRetention.Apply(archive, _settings.Backup, stopped).ConfigureAwait(false);
             }
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
 using Akka.Smr.Model.Settings;
+using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Dispatchers;
@@ -92,6 +93,7 @@ internal sealed class NodeShutdown(IUntypedActorContext context, ActorTimers tim
                 HandOver(ofProxies: !_isInCluster, ofReplicas: true);
                 return true;
             case CloseProxies:
+                ArchiveContext.Of(context.System).OnProxiesClosed();
                 HandOver(ofProxies: true, ofReplicas: false);
                 return true;
             case ReadyToLeave:

@@ -1,25 +1,27 @@
 using System.Text;
-using System.Text.RegularExpressions;
+using Akka.Actor;
+using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Backups.Stores;
 
 namespace Akka.Smr.Protocol.Backups;
 
 /// <summary>
 /// A file in the backup directory that records that a group or region was bootstrapped, or restored from one backup. It tells a total loss
-/// from a first start, which empty folders cannot. Its first line names the founder.
+/// from a first start, which empty storage cannot. Its first line names the founder.
 /// </summary>
 /// <remarks>
-/// No call waits for an object store: see <see cref="BackgroundRead{T}"/>. All throw <see cref="IOException"/> or
-/// <see cref="UnauthorizedAccessException"/> if the directory cannot be used, or has not answered yet.
+/// The calls block, so a replica makes them through <see cref="InBackground"/>. They throw <see cref="IOException"/> or
+/// <see cref="UnauthorizedAccessException"/> if the directory cannot be used.
 /// </remarks>
 /// <param name="settings">The settings of the group, or of the region's coordinator group.</param>
+/// <param name="site">The site of a group that each site runs by itself, because they may share the directory; otherwise empty.</param>
 /// <param name="backupId">The backup that is to be restored; null for an empty start.</param>
-internal sealed class FoundingMarker(GroupSettings settings, string? backupId)
+internal sealed class FoundingMarker(GroupSettings settings, string site, string? backupId)
 {
     private const int IdDigits = 16;
 
     private readonly string _directory = settings.Backup.MarkerDirectory;
-    private readonly string _file = settings.Owner + (settings.Region.Length > 0 ? ".region" : "")
+    private readonly string _file = settings.Owner + (site.Length > 0 ? $"@{site}" : "") + (settings.Region.Length > 0 ? ".region" : "")
         + (backupId is null ? ".founded" : $".restored-{backupId[..Math.Min(IdDigits, backupId.Length)]}");
 
     public string Location => Store.LocationOf(_file);
@@ -27,7 +29,7 @@ internal sealed class FoundingMarker(GroupSettings settings, string? backupId)
     private IBackupStore Store => BackupStores.OfFolder(_directory);
 
     /// <summary>Returns true if a replica's group needs a marker. That of a region belongs to its coordinator group.</summary>
-    public static bool IsNeededBy(GroupSettings settings) => settings is { FollowMode: FollowMode.Moves, IsShard: false };
+    public static bool IsNeededBy(GroupSettings settings) => settings is { Backup.MarkerDirectory.Length: > 0, IsShard: false };
 
     /// <summary>
     /// Returns true if a replica without records may bootstrap. Its own marker is no obstacle, because a bootstrap is announced only after
@@ -37,23 +39,18 @@ internal sealed class FoundingMarker(GroupSettings settings, string? backupId)
     /// <param name="self">The replica's name and storage id.</param>
     public static bool Permits(string? founder, string self) => founder is null || founder == self;
 
+    /// <summary>Runs calls away from the replicas' dispatcher, which neither an object store nor a mount that hangs may block.</summary>
+    public Task<T> InBackground<T>(ActorSystem system, Func<T> calls)
+    {
+        if (BackupUrl.IsUrl(_directory))
+            return ReadAhead.Start(calls);
+        var task = new Task<T>(calls);
+        system.Dispatchers.DefaultGlobalDispatcher.Schedule(() => task.RunSynchronously(TaskScheduler.Default));
+        return task;
+    }
+
     /// <summary>Returns the founder; null if there is no marker.</summary>
-    /// <param name="reader">Identifies the caller, so that it gets no result that was read for another.</param>
-    public string? FindFounder(string reader) => BackgroundRead<string?>.Latest(_directory, (_file, reader, nameof(Read)), Read);
-
-    /// <summary>Creates the marker unless it exists, and returns the founder that it names.</summary>
-    public string Claim(string founder) => BackgroundRead<string>.Latest(_directory, (_file, founder), () => Read() ?? Create(founder));
-
-    /// <summary>Returns the location of the newest scheduled backup of the group, the region or their cluster; null for none.</summary>
-    public string? FindNewestBackup(string reader) => BackgroundRead<string?>.Latest(_directory, (_file, reader, nameof(ListBackups)), () =>
-        ListBackups(settings.Owner).Concat(ListBackups(ArchiveFolder.Cluster.Name)).OrderBy(static one => one.Time, StringComparer.Ordinal)
-            .Select(one => Store.LocationOf(one.File)).LastOrDefault());
-
-    private IEnumerable<(string File, string Time)> ListBackups(string schedule) => Store.List($"{schedule}-")
-        .Select(file => (File: file, Time: file[(schedule.Length + 1)..]))
-        .Where(static one => Regex.IsMatch(one.Time, @"^\d{8}T\d{6}Z\.backup$"));
-
-    private string? Read()
+    public string? FindFounder()
     {
         try
         {
@@ -66,20 +63,27 @@ internal sealed class FoundingMarker(GroupSettings settings, string? backupId)
         }
     }
 
-    private string Create(string founder)
+    /// <summary>Creates the marker unless it exists, and returns the founder that it names.</summary>
+    public string Claim(string founder) => FindFounder()
+        ?? (Write(founder, overwrite: false) ? founder : FindFounder())
+        ?? throw new IOException($"{Location} was deleted while it was being read.");
+
+    /// <summary>Writes the marker anew, so that no rule that deletes by age removes it.</summary>
+    public bool Renew(string founder) => Write(founder, overwrite: true);
+
+    private bool Write(string founder, bool overwrite)
     {
         var text = Encoding.UTF8.GetBytes(
-            $"{founder}\nWhile this file exists, nodes with empty folders do not start the {RestoreTarget.Of(settings)} "
+            $"{founder}\nWhile this file exists, nodes with empty storage do not start the {RestoreTarget.Of(settings)} "
             + $"{(backupId is null ? "empty" : "from that backup")} again.\n");
-        var isCreated = Store.Create(
+        return Store.Create(
             _file,
-            overwrite: false,
+            overwrite,
             stream =>
             {
                 stream.Write(text);
                 return Task.CompletedTask;
             },
             CancellationToken.None).GetAwaiter().GetResult();
-        return isCreated ? founder : Read() ?? throw new IOException($"{Location} was deleted while it was being read.");
     }
 }

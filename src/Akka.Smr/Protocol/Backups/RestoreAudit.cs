@@ -85,6 +85,10 @@ internal sealed class RestoreAudit : IExtension
     /// <summary>Returns the <c>restore-from</c> with which a group or region has started; empty if it has none.</summary>
     public string FileOf(RestoreTarget target) => _started.GetValueOrDefault(target, "");
 
+    /// <summary>Returns true if this node restores others, and an empty <c>restore-from</c> in the target's section exempts it.</summary>
+    public bool IsExemptFromRestore(RestoreTarget target) => _configured.Contains((target, ""))
+        && (TextOf(_groupDefaults, Key) is { Length: > 0 } || _configured.Exists(static section => section.File.Length > 0));
+
     /// <summary>Records that a group, or the coordinator group of a region, had no data on this node.</summary>
     public void OnEmptyAtStart(RestoreTarget target) => _emptyAtStart[target] = true;
 

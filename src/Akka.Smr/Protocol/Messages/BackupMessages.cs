@@ -107,4 +107,8 @@ internal sealed record BackupContents(long Term, long LogBytes, long EventBytes,
 /// <param name="Segment">The id of the segment that the caller writes, or about which it asks.</param>
 /// <param name="TermHash">Identifies the election of the last entry's term; zero if it is unknown.</param>
 internal sealed record ArchivePosition(
-    uint Archive, GroupId Group = default, EntryId Last = default, long ClusterTimeTicks = 0, uint Segment = 0, ulong TermHash = 0);
+    uint Archive, GroupId Group = default, EntryId Last = default, long ClusterTimeTicks = 0, uint Segment = 0, ulong TermHash = 0)
+{
+    /// <summary>True for the final cut of a stopping node. A leader whose own node has left the cluster admits no later command.</summary>
+    public bool IsFinal { get; init; }
+}

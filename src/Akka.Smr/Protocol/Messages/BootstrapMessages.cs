@@ -38,6 +38,9 @@ internal sealed record BootstrapHello(string GroupName, Member Self, bool MayBoo
     /// <inheritdoc cref="GroupSettings.RestoreRevision" />
     public long RestoreRevision { get; init; }
 
+    /// <summary>Identifies the members that a new shard expects, if its region may replace one of them; otherwise zero.</summary>
+    public ulong MembersHash { get; init; }
+
     /// <summary>In the answer of a replica that has stopped as a copy: the address of the member. Otherwise null.</summary>
     public string? MemberAt { get; init; }
 

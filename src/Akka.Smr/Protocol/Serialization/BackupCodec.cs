@@ -25,6 +25,7 @@ internal static class BackupCodec
             ClusterTime = end.ClusterTimeTicks,
             Segment = end.Segment,
             TermHash = end.TermHash,
+            IsFinal = end.IsFinal,
         },
     }.ToByteArray();
 
@@ -40,7 +41,8 @@ internal static class BackupCodec
             WithTables = message.WithTables,
             Archived = message.Archived is not { } end ? null : new ArchivePosition(
                 end.Archive, end.Group.ToCore(), new EntryId(new LogIndex(end.Index), new Term(end.Term)), end.ClusterTime, end.Segment,
-                end.TermHash),
+                end.TermHash)
+            { IsFinal = end.IsFinal },
         };
     }
 

@@ -39,6 +39,7 @@ internal static class BootstrapCodec
         RestoreAt = hello.RestoreAt,
         RestoreAtTime = hello.RestoreAtTime,
         RestoreRevision = hello.RestoreRevision,
+        MembersHash = hello.MembersHash,
         MemberAt = hello.MemberAt ?? "",
     }.ToByteArray();
 
@@ -54,6 +55,7 @@ internal static class BootstrapCodec
             RestoreAt = message.RestoreAt,
             RestoreAtTime = message.RestoreAtTime,
             RestoreRevision = message.RestoreRevision,
+            MembersHash = message.MembersHash,
             MemberAt = OrNull(message.MemberAt),
         };
     }

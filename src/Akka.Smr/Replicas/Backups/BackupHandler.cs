@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Protocol;
+using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Sites;
@@ -184,6 +185,8 @@ internal sealed class BackupHandler(
     {
         const string PauseEnded =
             "Its pause ended before all shards had paused, because its leader changed or backup.max-pause is too short.";
+        if (request.Archived is { IsFinal: true })
+            ArchiveContext.Of(_host.Context.System).OnFinalCut();
         var (repeated, last) = (_pins.OfCaller(request.Id), cuts.Fix(request.Id, request.Token));
         if (repeated is null && (last is null ? PauseEnded : _pins.Obstacle(request.WithEvents)) is { } refusal)
         {

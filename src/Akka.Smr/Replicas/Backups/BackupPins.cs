@@ -39,10 +39,14 @@ internal sealed class BackupPins(IReplicaIncarnation incarnation, ReplicaSnapsho
             ? "This replica is still loading a snapshot. Try again, or take the backup on another node."
         : null;
 
-    /// <summary>Returns true if another caller is copying the whole state to the same archive.</summary>
+    /// <summary>
+    /// Returns true if another caller is copying the whole state to the same archive. A node that stops after such a copy may never release
+    /// its pin, so a pin does not count once the archive has reached it.
+    /// </summary>
     public bool IsCopiedByOther(ReadBackup request) =>
         request is { Archived: { } end, Id: not 0 }
-        && _pins.Exists(pin => pin.Archive == end.Archive && !pin.IsIncrement && pin.Caller != request.Id);
+        && _pins.Exists(pin => pin.Archive == end.Archive && !pin.IsIncrement && pin.Caller != request.Id
+            && end.Last.Index < pin.Header.Last);
 
     /// <summary>
     /// Pins the entries that an archive lacks, or the whole state if this log does not continue the archive's. No replay can pass an

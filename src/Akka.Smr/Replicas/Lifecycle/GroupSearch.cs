@@ -115,7 +115,8 @@ internal sealed class GroupSearch(
             case GetIdentity request when request.GroupName == group:
                 host.Sender.Tell(_bootstrap.CreateHello(), host.Me);
                 return true;
-            case BootstrapCompleted founded when founded.GroupName == group && founded.Founding.Configuration.Find(blank.Self) is not null:
+            case BootstrapCompleted founded when founded.GroupName == group
+                && _bootstrap.Accepts(founded.Founding.Configuration, host.Sender.Path.Address.ToString()):
                 Complete(founded.Founding);
                 return true;
             case GroupExists { IsMember: true } exists when exists.GroupName == group:
@@ -133,16 +134,20 @@ internal sealed class GroupSearch(
     {
         // These facts take a pass over all replicas of the node, and matter only for this setting.
         var needsEvidence = Joins && host.Settings.Region.Length == 0;
+        var isRestoreExpected = _bootstrap.IsRestoreExpected || RestoresRegion;
         _verdict = StartupRules.Decide(storage.Facts with
         {
             HasSeenGroup = _hasSeenGroup,
-            IsRestoreExpected = _bootstrap.IsRestoreExpected || RestoresRegion,
+            IsRestoreExpected = isRestoreExpected,
             HasExistedInCluster = !host.Settings.IsShard && _cluster.HasExisted(_part),
             LacksDenials = UnconfirmedNodes.Any(),
             HasAdmittedMember = needsEvidence && host.LocalReplicas.HasAdmittedMember,
             IsConfirmedNew = needsEvidence && _probe.IsConfirmed(_bootstrap),
         });
-        _bootstrap.IsAllowed = _verdict.Step == StartupStep.Bootstrap;
+
+        // The protocol itself refuses a restore setting that is wrong or differs, and names it.
+        _bootstrap.IsAllowed = _verdict.Step == StartupStep.Bootstrap
+            && (isRestoreExpected || _gate.MayOffer() || restoreCheck.FindObstacle() is not null);
         _refuseAt = _verdict.Step == StartupStep.WaitForMembers ? _refuseAt ?? host.Clock + FindWithin : null;
         Report();
     }
@@ -253,7 +258,7 @@ internal sealed class GroupSearch(
                 + $"{_earlierUse} The old data may be the group's last copy. To discard it, delete this group's records, snapshots and "
                 + "table files.");
         }
-        else if (_bootstrap.BlockingReason is null && _gate.FindObstacle() is { } refusal)
+        else if (_bootstrap.BlockingReason is null && _gate.FindObstacle(_verdict.Step, _bootstrap.AreAllEmpty) is { } refusal)
         {
             host.Health.Report(ReplicaFault.NotAMember, refusal);
         }

@@ -5,6 +5,7 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Replicas.Membership;
@@ -74,6 +75,15 @@ internal sealed class BootstrapProtocol
     /// <summary>True if this replica or a member that it has heard from expects a restore.</summary>
     public bool IsRestoreExpected => Restores || _hellos.Values.Any(static hello => hello.Restores);
 
+    /// <summary>
+    /// True if the region may replace a member before the bootstrap. That member may have bootstrapped the shard already, so no replica
+    /// may count for both its group and that of the remaining members.
+    /// </summary>
+    private bool MayLoseMember => _settings is { IsShard: true, FollowCluster: true };
+
+    private ulong MembersHash =>
+        MayLoseMember ? Fnv.Hash64(string.Join(',', Expected.Select(static member => member.Name).Order(StringComparer.Ordinal))) : 0;
+
     private bool Restores => _settings.RestoreFrom.Length > 0;
 
     /// <summary>Creates this replica's hello.</summary>
@@ -84,7 +94,15 @@ internal sealed class BootstrapProtocol
         RestoreAt = _settings.RestoreAt,
         RestoreAtTime = _settings.RestoreAtTime is { } time ? Timestamps.Show(time) : "",
         RestoreRevision = _settings.IsShard ? 0 : _settings.RestoreRevision,
+        MembersHash = MembersHash,
     };
+
+    /// <summary>Returns true if this replica may join a new group at the word of the member with this address.</summary>
+    public bool Accepts(Raft.Membership.Configuration founded, string sender)
+    {
+        var replaced = founded.Members.ToArray().Where(member => MayLoseMember && !Expected.Any(expected => Is(member, expected)));
+        return founded.Find(Self.Identity) is not null && replaced.All(member => MemberNames.AddressOf(member) != sender);
+    }
 
     /// <summary>Returns the member of a bootstrapped configuration that supports the lowest feature level.</summary>
     public (string Name, int Level) OldestMemberOf(Raft.Membership.Configuration founded) => founded.Members.ToArray()
@@ -102,6 +120,8 @@ internal sealed class BootstrapProtocol
     /// </summary>
     public void OnHello(BootstrapHello hello)
     {
+        if (MayLoseMember && hello.MembersHash != 0 && hello.MembersHash != MembersHash)
+            return;
         if (hello.MayBootstrap)
         {
             _hellos[hello.Self.Id] = hello;

@@ -59,8 +59,8 @@ internal sealed class CommandAdmission
         ProposeAgain();
     }
 
-    /// <summary>True while a cut is being fixed, or the site is not the primary. The leader admits no command meanwhile.</summary>
-    public bool IsPaused { get => field || !_host.Site.TakesCommands; set; }
+    /// <summary>True during a cut, after a final one, or while the site is not the primary. The leader admits no command then.</summary>
+    public bool IsPaused { get => field || !_host.Site.TakesCommands || _host.HasTakenFinalCut; set; }
 
     public CapacityRefusals Capacity { get; }
 
