@@ -36,7 +36,7 @@ internal sealed class MovedPeers(ReplicaContext host)
         var current = host.IsRefilling ? host.Peers.NodeOf(member) : host.Peers.CurrentAddressOf(member);
         var address = host.Sender.Path.Address;
         if (address.Host is not null && current is not null && !current.Equals(address)
-            && !(isLeader && address.Equals(host.Peers.ObservedAddressOf(member))) && !HoldsSlot(member, address))
+            && !(isLeader && address.Equals(host.Peers.ObservedAddressOf(member))) && !HoldsSlot(member, address.ToString()))
             return AdmitFromNewAddress(member, address, current);
         foreach (var claim in _claims)
         {
@@ -95,7 +95,7 @@ internal sealed class MovedPeers(ReplicaContext host)
     }
 
     /// <summary>Returns true if this node's own database names that address as the member's. A former holder is fenced.</summary>
-    private bool HoldsSlot(Identity member, Address address) => SlotOf(member)?.Holder == address.ToString();
+    public bool HoldsSlot(Identity member, string address) => SlotOf(member)?.Holder == address;
 
     /// <summary>Returns null also for a member that has not opted in yet, or whose slot is beyond this node's size.</summary>
     private SlotStatus? SlotOf(Identity member) => host.Settings.Slot is null
@@ -147,7 +147,7 @@ internal sealed class MovedPeers(ReplicaContext host)
     private void OnMemberAnswered(Claim claim, Address current)
     {
         claim.Unanswered = 0;
-        if (host.Settings.Slot is null || (claim.HasSenderAnswered && HoldsSlot(claim.Member, current)))
+        if (host.Settings.Slot is null || (claim.HasSenderAnswered && HoldsSlot(claim.Member, current.ToString())))
             Refuse(claim, current);
         else if (++claim.MemberAnswers > AddressProbes.Count)
             _claims.Remove(claim);

@@ -53,6 +53,10 @@ public sealed class RepairRulesTests
         static found => Assert.IsType<RepairDecision.Refuse>(new RepairRules(found, MemberAt("n1", "copy"), false).Decide([Leader])));
 
     [Fact]
+    public void Holder_of_a_slot_repairs_at_its_new_address() =>
+        Assert.IsType<RepairDecision.Discard>(new RepairRules(Found, MemberAt("n1", "next"), false) { HoldsSlot = true }.Decide([Leader]));
+
+    [Fact]
     public void Group_that_is_being_recovered_or_was_restored_is_no_source()
     {
         var fence = new RecoveryFence(1, 7);

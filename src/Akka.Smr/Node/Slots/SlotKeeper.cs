@@ -31,6 +31,7 @@ internal sealed class SlotKeeper : TimerActor
     private readonly SnapshotStoreClient _store;
     private readonly RandomSource _random;
     private readonly SlotNodes _nodes;
+    private readonly OtherClusters _others;
     private readonly SlotReporter _reporter;
     private readonly string _subject;
     private Claimant _node;
@@ -50,6 +51,7 @@ internal sealed class SlotKeeper : TimerActor
         _storage = storage;
         _settings = slots;
         _nodes = new SlotNodes(cluster, slots.Role);
+        _others = new OtherClusters(_nodes);
         _reporter = new SlotReporter(Context.System, slots, _nodes, proxy);
         _createHolder = createHolder;
         _uncheckedTables = new([slots, storage.Records]);
@@ -180,14 +182,18 @@ internal sealed class SlotKeeper : TimerActor
         // A claim fails if any slot has been claimed since the survey before it.
         var isUnchanged = survey.Slots.Select(static slot => slot.Claim).SequenceEqual(_slots.Select(static slot => slot.Claim));
         var hasWriteFailed = attempt.Claim is not null && isUnchanged;
-        _slots = [.. survey.Slots.Select(slot => _expiry.Observe(slot, Now))];
+        _slots = _others.Observe(survey.Slots.Select(slot => _expiry.Observe(slot, Now)), Now);
         _vacantSince = _slots.Any(static slot => slot.IsVacant) ? _vacantSince ?? Now : null;
         var choice = _tenure is null && MayClaim ? SlotRules.Choose(_node, _slots, survey.Owners, _random.Next(_slots.Count)) : default;
+        choice = ClusterRules.Restrict(choice, _slots, _nodes.IsUp);
+        if (_others.MustYield && _tenure is { } outranked)
+            YieldToOtherCluster(outranked);
         if (choice.IsStored)
             Hold(choice);
         else if (NextClaim(choice, survey.Owners) is var next && !hasWriteFailed)
             _attempt = next;
-        Publish(hasWriteFailed ? $"This node cannot write its claim of a slot: {survey.WriteFailure}" : choice.Obstacle);
+        var obstacle = _others.Problem ?? choice.Obstacle;
+        Publish(hasWriteFailed ? $"This node cannot write its claim of a slot: {survey.WriteFailure}" : obstacle);
         if (_attempt.Claim is null)
             SurveyLater();
         else
@@ -207,11 +213,9 @@ internal sealed class SlotKeeper : TimerActor
     private void OnUnreadable(string failure)
     {
         _expiry.Reset();
-        var plugin = _settings.JournalPluginId;
-        var remedy = Context.System.Settings.Config.GetBoolean($"{plugin}.auto-initialize", true)
-            ? "It keeps trying. If this lasts, check the database and the connection string."
-            : $"{plugin} has auto-initialize = off, so create the table {SlotJournal.Table} as docs/reference/follow-cluster.md shows.";
-        Publish($"This node cannot use the slots in the database: {failure.TrimEnd('.')}. {remedy}");
+        Publish(
+            $"This node cannot use the slots in the database: {failure.TrimEnd('.')}. It keeps trying. If this lasts, check the database "
+            + "and the connection string.");
         SurveyLater();
     }
 
@@ -233,7 +237,7 @@ internal sealed class SlotKeeper : TimerActor
 
     private void Hold(SlotChoice choice)
     {
-        _tenure = new SlotTenure(Context, _storage, _store, choice, _createHolder);
+        _tenure = new SlotTenure(Context, _storage, _store, choice, _createHolder, _others.DescribeOwn);
         _log.Info("{0}: this node has claimed slot {1}, and runs the member {2}.", _subject, choice.Slot, _tenure.Claim.Member);
         Renew();
     }
@@ -265,6 +269,17 @@ internal sealed class SlotKeeper : TimerActor
 
         _log.Warning(
             "{0}: the member {1} has failed on this node, which leaves slot {2} to a spare.", _subject, tenure.Claim.Member, tenure.Slot);
+        GiveUp(tenure);
+    }
+
+    private void YieldToOtherCluster(SlotTenure tenure)
+    {
+        _log.Warning("{0}: two Akka clusters hold slots, and this node leaves slot {1} to the other one.", _subject, tenure.Slot);
+        GiveUp(tenure);
+    }
+
+    private void GiveUp(SlotTenure tenure)
+    {
         _tenure = null;
         tenure.Release(tenure.Stop);
 

@@ -8,6 +8,10 @@ internal sealed class SlotNodes(Cluster.Cluster cluster, string role)
 {
     public bool IsUp => IsUpOrWeaklyUp(cluster.SelfMember);
 
+    public bool HasLeft => cluster.IsTerminated;
+
+    public string SelfAddress => cluster.SelfAddress.ToString();
+
     public bool HasRole => role.Length == 0 || cluster.SelfRoles.Contains(role);
 
     public HashSet<string> Addresses => [.. cluster.State.Members.Select(static node => node.Address.ToString())];
@@ -19,7 +23,11 @@ internal sealed class SlotNodes(Cluster.Cluster cluster, string role)
             .Select(static node => node.Address.ToString()).Except(slots.Select(static slot => slot.Holder).OfType<string>()),
     ];
 
-    public int CountNewerSpares(IReadOnlyList<SlotView> slots) => Math.Max(0, Spares(slots).IndexOf(cluster.SelfAddress.ToString()));
+    public int CountNewerSpares(IReadOnlyList<SlotView> slots) => Math.Max(0, Spares(slots).IndexOf(SelfAddress));
+
+    /// <summary>Returns the addresses of the oldest nodes that are up and reachable.</summary>
+    public List<string> Oldest(int count) =>
+        [.. Staying().Order(Member.AgeOrdering).Take(count).Select(static node => node.Address.ToString())];
 
     /// <summary>Returns true if nothing suggests that a slot is about to change hands.</summary>
     public bool AreSettled(IReadOnlyList<SlotView> slots)

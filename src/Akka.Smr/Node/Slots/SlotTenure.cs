@@ -20,6 +20,7 @@ internal sealed class SlotTenure
     private readonly SlotStorage _storage;
     private readonly SnapshotStoreClient _store;
     private readonly Func<SlotGrant, Props> _createHolder;
+    private readonly Func<ClusterNote> _describeCluster;
     private StoredClaim _stored;
     private SlotAccess _access;
     private TimeSpan _checkedAt;
@@ -38,13 +39,16 @@ internal sealed class SlotTenure
     /// <param name="store">The keeper's client of the snapshot store.</param>
     /// <param name="choice">The stored claim.</param>
     /// <param name="createHolder">Creates the <see cref="Holder"/>.</param>
+    /// <param name="describeCluster">Describes this node's Akka cluster.</param>
     public SlotTenure(
-        IActorContext context, SlotStorage storage, SnapshotStoreClient store, SlotChoice choice, Func<SlotGrant, Props> createHolder)
+        IActorContext context, SlotStorage storage, SnapshotStoreClient store, SlotChoice choice, Func<SlotGrant, Props> createHolder,
+        Func<ClusterNote> describeCluster)
     {
         _context = context;
         _storage = storage;
         _store = store;
         _createHolder = createHolder;
+        _describeCluster = describeCluster;
         _checkedAt = Now;
         Slot = choice.Slot;
         Claim = choice.Claim!;
@@ -139,7 +143,7 @@ internal sealed class SlotTenure
         if (!_isRenewing)
         {
             _isRenewing = true;
-            Save(SlotRecords.Renewal(++_renewals), OnRenewed);
+            Save(SlotRecords.Renewal(++_renewals, _describeCluster()), OnRenewed);
         }
 
         // An earlier holder must have stopped its replicas.
@@ -153,7 +157,7 @@ internal sealed class SlotTenure
     public void Release(Action done)
     {
         StopHolder();
-        _release = () => Save(SlotRecords.Release(), done);
+        _release = () => Save(SlotRecords.Release(_describeCluster()), done);
         if (!_isRenewing)
             _release();
     }

@@ -70,17 +70,19 @@ internal sealed class MemberChanges(IReplicaIncarnation incarnation, AdminReques
 
     /// <summary>
     /// On the leader, gives the place of a corrupt member to its new storage id. The old one must still be intended, so that a late request
-    /// cannot undo a removal. It must have the same address, because a clone has the same storage id. The member repeats the request until
-    /// it sees the result.
+    /// cannot undo a removal. It must have the same address or hold the slot, because a clone has the same storage id. The member repeats
+    /// the request until it sees the result.
     /// </summary>
     public void Replace(Identity old, Member fresh)
     {
         if (incarnation.Core is not { Role: RoleKind.Leader, Configuration.Intended: var intended } || old == incarnation.Self
-            || !intended.Members.Any(member => member.Identity == old && member.Kind == fresh.Kind && member.Address == fresh.Address)
+            || !intended.Members.Any(member => member.Identity == old && member.Kind == fresh.Kind && IsSameNode(member))
             || FindUnconfirmedMember(MemberNames.NameOf(fresh)) is not null)
             return;
         var members = intended.Members.Select(one => one.Identity == old ? fresh with { Role = one.Role, Priority = one.Priority } : one);
         RequestChange(intended with { Members = [.. members] }, ActorRefs.Nobody);
+
+        bool IsSameNode(Member member) => member.Address == fresh.Address || _host.MovedPeers.HoldsSlot(old, MemberNames.AddressOf(fresh));
     }
 
     /// <summary>Fails all additions whose member has not reported its identity yet. No change has been made for them.</summary>

@@ -131,6 +131,7 @@ internal sealed class CorruptReplica
         {
             Consent = DiscardFacts.ConsentFor(_host, found.Group ?? default, own: null),
             GivenUpFor = _givenUpFor,
+            HoldsSlot = _host.Settings.Slot is not null,
         };
         var decision = _host.Site.Role is SiteRole.Halted or SiteRole.Promoting
             ? new RepairDecision.Refuse("Its site has halted, or is being promoted.")

@@ -97,7 +97,7 @@ internal sealed class RepairProgress(IReplicaIncarnation incarnation, Membership
         _leaderSeenAt = leader is null && Core.Leader == Identity.None ? _leaderSeenAt : _host.Clock;
         _host.Health.Storage.BeginRepair(
             _host.Clock - _leaderSeenAt > 2 * _host.Settings.Raft.ElectionTimeoutMax ? $"It waits for a leader. {Survey.Remedy}"
-            : replaced is not null && MemberNames.AddressOf(replaced) != _host.Address
+            : replaced is not null && MemberNames.AddressOf(replaced) != _host.Address && _host.Settings.Slot is null
                 ? $"The group has this member at {MemberNames.AddressOf(replaced)}. Start the node there, or replace the member."
             : replaced is not null && leader!.MayBeClone
                 ? "The group has moved, and accepts no new storage while a member is both unlisted and silent. Remove any such member."

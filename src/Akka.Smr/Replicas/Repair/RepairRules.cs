@@ -37,6 +37,9 @@ internal sealed class RepairRules(Salvage found, Member own, bool isStandby)
     /// <summary>The successor for which the operator has given up this replica's log; null for none.</summary>
     public GroupId? GivenUpFor { get; init; }
 
+    /// <summary>True if this node holds the member's slot. The leader's database then decides whether it is a copy.</summary>
+    public bool HoldsSlot { get; init; }
+
     public RepairDecision Decide(IReadOnlyList<SurvivorReport> reports)
     {
         var peers = reports.Where(report => (found.Group ?? report.Group).Id == report.Group.Id && report.Group != default).ToList();
@@ -90,7 +93,7 @@ internal sealed class RepairRules(Salvage found, Member own, bool isStandby)
         : null;
 
     private string? FindOtherNode(Member[] members) =>
-        Array.Find(members, member => member.Address != own.Address || member.Kind != own.Kind) is not { } other ? null
+        Array.Find(members, member => (member.Address != own.Address && !HoldsSlot) || member.Kind != own.Kind) is not { } other ? null
         : other.Kind != own.Kind ? "The group and this node's member list disagree on whether it is a witness. Correct the list."
         : $"The group has this member at {MemberNames.AddressOf(other)}, so this storage may be a copy. Start the node at that address.";
 

@@ -23,19 +23,21 @@ internal sealed class SlotExpiry
     /// <summary>The addresses of recent holders that have written to a slot while this node watched it.</summary>
     public IEnumerable<string> SeenWriters => _writers.Values.SelectMany(static one => new[] { one.Latest, one.Former }).OfType<string>();
 
-    /// <summary>Returns the view with <see cref="SlotView.IsExpired"/> set.</summary>
+    /// <summary>Returns the view with all that follows from the earlier views of its slot.</summary>
     public SlotView Observe(SlotView view, TimeSpan now)
     {
         if (view.Claim is not { } claim)
             return view;
         var isKnown = _seen.TryGetValue(view.Slot, out var seen);
         var isRenewed = view.Renewals > seen.Renewals || (view.IsReleased && !seen.IsReleased);
+        var latest = _writers.GetValueOrDefault(view.Slot).Latest;
+        var wasActive = latest == claim.Address;
         if (isKnown && seen.Claim == claim.Number && !isRenewed)
-            return view with { IsExpired = now - seen.Since >= Timeout };
+            return view with { IsActive = wasActive, UnchangedFor = now - seen.Since, IsExpired = now - seen.Since >= Timeout };
         _seen[view.Slot] = (claim.Number, view.Renewals, view.IsReleased, now);
-        if (isKnown && _writers.GetValueOrDefault(view.Slot).Latest is var latest && latest != claim.Address)
+        if (isKnown && !wasActive)
             _writers[view.Slot] = (claim.Address, latest);
-        return view;
+        return view with { IsActive = isKnown || wasActive };
     }
 
     /// <summary>Starts all measurements again, because the holders may have been unable to reach the database too.</summary>

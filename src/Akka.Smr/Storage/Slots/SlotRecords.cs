@@ -12,6 +12,8 @@ internal static class SlotRecords
     private const string WriterClaimFormat = "claim 2";
     private const string RenewalFormat = "renewal 1";
     private const string Released = "released";
+    private const string Oldest = "oldest";
+    private const string Spares = "spares";
 
     /// <summary>The persistence id of a slot's claims in the journal, and of their renewals in the snapshot store.</summary>
     public static string IdOf(GroupSettings settings, int slot) =>
@@ -24,9 +26,9 @@ internal static class SlotRecords
     public static SnapshotPiece Of(SlotClaim claim) =>
         Join(claim.HasWriter ? WriterClaimFormat : ClaimFormat, claim.Member, claim.Address, Show(claim.Process));
 
-    public static SnapshotPiece Renewal(long count) => Join(RenewalFormat, Show(count));
+    public static SnapshotPiece Renewal(long count, ClusterNote cluster) => Renewal(Show(count), cluster);
 
-    public static SnapshotPiece Release() => Join(RenewalFormat, Released);
+    public static SnapshotPiece Release(ClusterNote cluster) => Renewal(Released, cluster);
 
     /// <summary>Throws <see cref="SerializationException"/> if the record has another format.</summary>
     public static SlotClaim ReadClaim(long number, object? stored) =>
@@ -36,9 +38,17 @@ internal static class SlotRecords
             : throw new SerializationException($"claim {number} of a slot has an unknown format");
 
     /// <summary>Adds a renewal to a view. One that is missing or unreadable counts as none, which only lets the slot expire.</summary>
-    public static SlotView WithRenewal(SlotView view, object? stored) => Split(stored) is [RenewalFormat, var value, ..]
-        ? view with { Renewals = Parse(value) ?? 0, IsReleased = value == Released }
+    public static SlotView WithRenewal(SlotView view, object? stored) => Split(stored) is [RenewalFormat, var value, .. var rest]
+        ? view with { Renewals = Parse(value) ?? 0, IsReleased = value == Released, Cluster = ReadCluster(rest) }
         : view;
+
+    private static SnapshotPiece Renewal(string value, ClusterNote cluster) =>
+        Join(RenewalFormat, value, string.Join(' ', [Oldest, .. cluster.Oldest]), $"{Spares} {Show(cluster.Spares)}");
+
+    private static ClusterNote? ReadCluster(string[] lines) =>
+        Array.ConvertAll(lines, static line => line.Split(' ')) is [[Oldest, .. var oldest], [Spares, var spares], ..]
+            ? new ClusterNote(oldest, (int)(Parse(spares) ?? 0))
+            : null;
 
     private static string Show(long number) => number.ToString(CultureInfo.InvariantCulture);
 

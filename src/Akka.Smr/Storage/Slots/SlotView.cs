@@ -22,6 +22,18 @@ internal sealed record SlotView(int Slot, SlotClaim? Claim)
     /// <summary>True if the holder has given up the slot.</summary>
     public bool IsReleased { get; init; }
 
+    /// <summary>The holder's cluster; null before its first renewal, and for a holder of version 1.4.0.</summary>
+    public ClusterNote? Cluster { get; init; }
+
+    /// <summary>True if neither the holder nor a member that it lists is in this node's Akka cluster.</summary>
+    public bool IsForeign { get; init; }
+
+    /// <summary>True if this node has seen the holder write to the slot.</summary>
+    public bool IsActive { get; init; }
+
+    /// <summary>The time since this node first saw the latest claim, renewal or release.</summary>
+    public TimeSpan UnchangedFor { get; init; }
+
     /// <summary>True if this node has seen no renewal for <see cref="SlotExpiry.Timeout"/>.</summary>
     public bool IsExpired { get; init; }
 

@@ -63,6 +63,38 @@ public sealed class SlotCopyTests
         Assert.Equal(Holders.Select(SimulatedGroup.AddressOf), source.ReplicaOn("a1").Members.Select(static one => one.Address).Order());
     });
 
+    /// <summary>Without its last record, the member needs a new storage id.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Successor_repairs_corrupt_storage_at_its_new_address(bool losesEnd) => SimulatedWorld.Run(1, world =>
+    {
+        var cluster = StartHolders(world);
+        Corrupt(world["a3"], cluster.MemberOn("a3")!, world["a3"].Disk, losesEnd);
+
+        cluster.Add("new").AwaitMembers("new");
+
+        world["a1"].Kill();
+        world.RunFor(TimeSpan.FromSeconds(5));
+        cluster.Write("new").AssertHasAllWrites("new");
+    });
+
+    [Fact]
+    public void Corrupt_copy_does_not_replace_the_storage_id_of_its_original() => SimulatedWorld.Run(1, world =>
+    {
+        var source = StartHolders(world);
+        var member = source.MemberOn("a3")!;
+        var clone = DefineCopy(world, $"akka.smr.node-name = {member}");
+        Corrupt(world["a3"], member, world["copy"].Disk, losesEnd: true);
+
+        clone.Start("copy");
+        world.RunUntil(() => clone.MemberOn("copy") is not null, Long);
+        world.RunFor(TimeSpan.FromSeconds(15));
+
+        Assert.Equal(Holders.Select(SimulatedGroup.AddressOf), source.ReplicaOn("a1").Members.Select(static one => one.Address).Order());
+        source.Add("new").AwaitMembers("new").AssertHasAllWrites("new");
+    });
+
     [Fact]
     public void Former_holder_is_not_reported_as_a_copy() => SimulatedWorld.Run(1, world =>
     {
@@ -130,6 +162,14 @@ public sealed class SlotCopyTests
 
     private static SlotWorld StartHolders(SimulatedWorld world, string settings = "") =>
         new SlotWorld(world, hasRegion: false) { Settings = settings }.Add(Holders).AwaitMembers(Holders).Write("a1");
+
+    /// <summary>Kills a holder, and corrupts the first or the last record of its member.</summary>
+    private static void Corrupt(SimulatedNode holder, string member, SimulatedDisk disk, bool losesEnd)
+    {
+        holder.Kill();
+        var records = disk.PersistenceIds.Single(id => id.StartsWith($"smr:{Group}:{member}:", StringComparison.Ordinal));
+        disk.Damage(records, disk.EventsOf(records)[losesEnd ? ^1 : 0]);
+    }
 
     private static SlotWorld DefineCopy(SimulatedWorld world, string settings = "")
     {

@@ -1,0 +1,142 @@
+using Akka.Smr.TestKit;
+using Xunit;
+using static Akka.Smr.Aggregates.Tests.InCluster.Slots.SlotWorld;
+
+namespace Akka.Smr.Aggregates.Tests.InCluster.Slots;
+
+/// <summary>Tests that the slots stay in one Akka cluster of two on a database, and that no takeover waits for that.</summary>
+[Trait("Category", "Slow")]
+[Trait("Clock", "Virtual")]
+public sealed class TwoClustersTests
+{
+    private const string OtherCluster = "Another Akka cluster uses this database";
+
+    private static readonly string[] Holders = ["a1", "a2", "a3"];
+    private static readonly TimeSpan Moment = TimeSpan.FromSeconds(1);
+
+    [Fact]
+    public void Second_cluster_takes_no_slot_while_all_nodes_of_the_first_are_replaced() => SimulatedWorld.Run(1, world =>
+    {
+        var first = new SlotWorld(world).Add(Holders).AwaitMembers(Holders).Write("a1");
+        var second = new SlotWorld(world).Add("other");
+
+        // Each slot is vacant until the next node is up.
+        for (var next = 1; next <= 3; next++)
+        {
+            world.RunUntil(world[$"a{next}"].Leave(), Long);
+            world.RunFor(4 * Moment);
+            Assert.False(HasClaimed(second, "other"));
+            first.Add($"b{next}").AwaitMembers($"b{next}").Write($"b{next}");
+        }
+
+        var obstacle = second.Await(second["other"].FindRolloutObstacle());
+        Assert.Contains(OtherCluster, obstacle, StringComparison.Ordinal);
+        Assert.Contains(SimulatedGroup.AddressOf("b2"), obstacle, StringComparison.Ordinal);
+        Assert.Contains(OtherCluster, second.StatusOf("other", Region).Move, StringComparison.Ordinal);
+        Assert.Null(first.StatusOf("b1").Move);
+    });
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Only_slot_goes_to_a_spare_of_its_own_cluster(bool crashes) => SimulatedWorld.Run(2, world =>
+    {
+        var first = new SlotWorld(world, size: 1, hasRegion: false).Add("a1").AwaitMembers("a1").Write("a1").Add("spare");
+        var second = new SlotWorld(world, size: 1, hasRegion: false).Add("other");
+        world.RunFor(5 * Moment);
+
+        // The other cluster finds the vacant slot first.
+        world["spare"].Disk.ReadLatency = Latency.Between(0.2 * Moment, 0.25 * Moment);
+        if (crashes)
+            world["a1"].Kill();
+        else
+            world.RunUntil(world["a1"].Leave(), Long);
+        world.RunUntil(() => HasClaimed(first, "spare") || HasClaimed(second, "other"), Long);
+
+        Assert.False(HasClaimed(second, "other"));
+    });
+
+    [Fact]
+    public void Second_cluster_takes_over_at_once_when_the_first_has_stopped() => SimulatedWorld.Run(3, world =>
+    {
+        string[] waiting = ["b1", "b2", "b3"];
+        var first = new SlotWorld(world, hasRegion: false).Add(Holders).AwaitMembers(Holders).Write("a1").Add("spare");
+        var second = new SlotWorld(world, hasRegion: false).Add(waiting);
+        world.RunFor(3 * Moment);
+
+        world.RunUntil(Task.WhenAll(Holders.Append("spare").Select(node => world[node].Leave())), Long);
+        world.RunFor(2 * Moment);
+
+        Assert.All(waiting, node => Assert.True(HasClaimed(second, node)));
+        second.Written.AddRange(first.Written);
+        second.AwaitMembers(waiting).Write("b1").AssertHasAllWrites("b2");
+        Assert.Null(second.StatusOf("b1").Move);
+    });
+
+    [Fact]
+    public void New_cluster_takes_released_slots_before_that_of_a_crashed_node_has_expired() => SimulatedWorld.Run(4, world =>
+    {
+        var cluster = new SlotWorld(world, hasRegion: false).Add(Holders).AwaitMembers(Holders).Write("a1");
+        world.RunUntil(Task.WhenAll(world["a1"].Leave(), world["a2"].Leave()), Long);
+        world["a3"].Kill();
+
+        cluster.Add("b1", "b2");
+        world.RunUntil(() => HasClaimed(cluster, "b1") && HasClaimed(cluster, "b2"), Long);
+
+        Assert.True(HasClaimed(cluster, "a3", seenBy: "b1"));
+        cluster.AwaitMembers("b1", "b2").AssertHasAllWrites("b1");
+    });
+
+    [Fact]
+    public void Majority_takes_the_slots_of_the_side_that_the_resolver_has_downed() => SimulatedWorld.Run(5, world =>
+    {
+        const string Resolver = """
+            akka.cluster.downing-provider-class = "Akka.Cluster.SBR.SplitBrainResolverProvider, Akka.Cluster"
+            akka.cluster.split-brain-resolver.stable-after = 5 s
+            """;
+        string[] majority = ["a3", "b1", "b2"];
+        var cluster = new SlotWorld(world, hasRegion: false) { Settings = Resolver }.Add("a1").Add("a2").Add("a3").AwaitMembers(Holders);
+        cluster.Write("a1").Add("b1", "b2");
+        world.Network.Across(["a1", "a2"], majority).Partition();
+
+        // One downed node is slow to stop. It still renews the first slot, and lists only its own side.
+        world.RunUntil(() => majority.All(node => cluster.ClusterOf(node).State.Members.Count == majority.Length), Long);
+        world.RunUntil(world["a2"].Leave(), Long);
+        world.RunFor(2 * Moment);
+
+        Assert.True(HasClaimed(cluster, "b1") || HasClaimed(cluster, "b2"));
+        world["a1"].Kill();
+        cluster.AwaitMembers(majority).Write("b1").AssertHasAllWrites("b2");
+    });
+
+    [Fact]
+    public void Clusters_that_start_at_once_do_not_stay_divided() => SimulatedWorld.Run(6, world =>
+    {
+        var former = new SlotWorld(world, size: 2, hasRegion: false).Add("a1", "a2").AwaitMembers("a1", "a2").Write("a1");
+        var members = (First: former.MemberOn("a1"), Second: former.MemberOn("a2"));
+        world.RunUntil(Task.WhenAll(world["a1"].Leave(), world["a2"].Leave()), Long);
+        var first = new SlotWorld(world, size: 2, hasRegion: false);
+        var second = new SlotWorld(world, size: 2, hasRegion: false);
+
+        // One claim is held back, so that the other cluster's survey does not show it.
+        var disk = first.Define("b1", $"akka.smr.node-name = {members.First}").Disk;
+        first.Start("b1");
+        world.RunUntil(() => disk.Journal.Pending > 0, Long);
+        disk.Stall();
+        second.Define("c1", $"akka.smr.node-name = {members.Second}");
+        second.Start("c1");
+        world.RunUntil(() => HasClaimed(second, "c1"), Long);
+        disk.Resume();
+        world.RunUntil(() => HasClaimed(first, "b1"), Long);
+
+        var (winner, loser) = former.StatusOf("b1").Slots[0].Member == members.First ? ("b1", "c1") : ("c1", "b1");
+        world.RunUntil(() => !HasClaimed(former, loser), Long);
+        var remaining = winner == "b1" ? first : second;
+        remaining.Written.AddRange(former.Written);
+        remaining.Add("next").AwaitMembers(winner, "next").AssertHasAllWrites("next");
+        Assert.Contains(OtherCluster, former.StatusOf(loser).Move, StringComparison.Ordinal);
+    });
+
+    private static bool HasClaimed(SlotWorld cluster, string node, string? seenBy = null) =>
+        cluster.StatusOf(seenBy ?? node).Slots.Any(slot => slot.Holder == SimulatedGroup.AddressOf(node));
+}
