@@ -21,7 +21,8 @@ public abstract class ActorSqlProjection(string name, int version) : SqlProjecti
 
     /// <summary>
     /// Returns true to skip an event that has failed on its own, and to record it in the table <c>smr_skipped</c>. By default, the event is
-    /// retried until it succeeds, and all later ones wait. It is never called for a transient error of the database.
+    /// retried until it succeeds, and all later ones wait. Of the database's errors, it is called only for invalid data, a violated
+    /// constraint and an exception of a trigger or function.
     /// </summary>
     /// <param name="failed">The event. If it cannot be deserialized, its <c>Event</c> is the exception.</param>
     /// <param name="exception">The exception of <see cref="Apply"/> or the commit, or an <see cref="SmrUnreadableEventException"/>.</param>

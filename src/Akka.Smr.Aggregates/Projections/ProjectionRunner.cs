@@ -180,6 +180,7 @@ internal sealed class ProjectionRunner(ProjectionContext context)
         ProjectionStoppedException => failure.Message,
         EventFailedException => $"{failure.Message} The log of {_address} has the exception.",
         SmrRejectedException or SmrUnknownOutcomeException => $"\"{Projection.Source}\" is unavailable on {_address}.",
+        _ when SqlErrors.DescribeRefusal(failure) is { } refusal => $"{refusal} The log of {_address} has the exception.",
         _ => $"An attempt has failed with {failure.GetType().Name}. The log of {_address} has the cause.",
     };
 

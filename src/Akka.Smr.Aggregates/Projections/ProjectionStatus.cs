@@ -43,6 +43,9 @@ public sealed record ProjectionStatus
     /// <summary>The reason why the projection does not advance; null for none. It has no content of events.</summary>
     public string? Problem { get; init; }
 
-    /// <summary>True if the projection has stopped, or if its lag exceeds <c>akka.smr.projections.max-lag</c>.</summary>
+    /// <summary>
+    /// True if the projection has stopped, if the database refuses its statements, or if its lag exceeds
+    /// <c>akka.smr.projections.max-lag</c>.
+    /// </summary>
     public bool IsDegraded { get; init; }
 }

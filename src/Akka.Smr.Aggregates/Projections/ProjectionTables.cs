@@ -37,9 +37,14 @@ internal sealed class ProjectionTables(string name)
     // The value of is_stopped for ProjectionRow.IsIncomplete.
     private const int Incomplete = 2;
 
+    // Known from the first load on, which precedes every write.
+    private volatile SqlDialect _dialect;
+
     /// <summary>Reads first, so that a user without the right to create tables can use existing ones.</summary>
     public async Task<ProjectionRow> Load(DbConnection connection, CancellationToken cancellation)
     {
+        if (_dialect == SqlDialect.Unknown)
+            _dialect = await SqlDialects.Of(connection, cancellation).ConfigureAwait(false);
         var needsTables = false;
         for (var attempt = 1; ; attempt++)
         {
@@ -50,7 +55,7 @@ internal sealed class ProjectionTables(string name)
                 return await Select(connection, cancellation).ConfigureAwait(false)
                     ?? await Insert(connection, cancellation).ConfigureAwait(false);
             }
-            catch (DbException failure) when (attempt <= CreationAttempts && !SqlErrors.IsIndependentOfEvents(failure))
+            catch (DbException failure) when (attempt <= CreationAttempts && !SqlErrors.IsTemporary(failure))
             {
                 // In PostgreSQL, "if not exists" fails if another node creates the table at the same time. The next read then succeeds.
                 needsTables = !needsTables;
@@ -64,7 +69,7 @@ internal sealed class ProjectionTables(string name)
     /// </summary>
     public async Task<bool> Replace(DbTransaction transaction, long? token, ProjectionRow next, CancellationToken cancellation)
     {
-        var isPostgreSql = transaction.GetType().Namespace == "Npgsql";
+        var isPostgreSql = _dialect == SqlDialect.PostgreSql;
         var condition = token is null ? "version < @version" : $"token = @expected{(isPostgreSql ? UnlessLocked : "")}";
         var changed = await Execute(
             transaction.Connection!,

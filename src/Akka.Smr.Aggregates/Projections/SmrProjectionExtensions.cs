@@ -21,7 +21,8 @@ public static class SmrProjectionExtensions
     /// <param name="cancellationToken">Stops the projection on this node.</param>
     /// <returns>
     /// A task that completes when the actor system shuts down. It fails with an <see cref="InvalidOperationException"/> if the projection
-    /// needs a rebuild, or cannot be rebuilt. That is also logged and shown in the status, so the task need not be awaited.
+    /// needs a rebuild, cannot be rebuilt, or has another kind of database. That is also logged and shown in the status, so the task need
+    /// not be awaited.
     /// </returns>
     /// <exception cref="InvalidOperationException">The source was not started on this node, or the projection already runs.</exception>
     public static Task RunProjection(

@@ -2,24 +2,68 @@ using System.Data.Common;
 
 namespace Akka.Smr.Aggregates.Projections;
 
-/// <summary>Classifies the errors of PostgreSQL and SQLite, without a reference to their drivers.</summary>
+/// <summary>Classifies the errors of PostgreSQL and SQLite, without a reference to their drivers. Others may have wrapped them.</summary>
 internal static class SqlErrors
 {
-    // Connection, transaction state, rollback, resources, object state, operator intervention and system.
-    private static readonly string[] StateClasses = ["08", "25", "40", "53", "55", "57", "58"];
+    /// <summary>The start of a problem that only an operator can remove. All nodes report it as degraded at once.</summary>
+    public const string Refusal = "The database refuses its statements";
 
-    // Busy, locked, no memory, read-only, interrupted, I/O, corrupt, full, cannot open and locking protocol.
-    private static readonly int[] SqliteCodes = [5, 6, 7, 8, 9, 10, 11, 13, 14, 15];
+    // Invalid data, a violated constraint, and an exception that a function or trigger has raised.
+    private static readonly string[] EventClasses = ["22", "23", "P0"];
+
+    // Connection, transaction state, rollback, resources, object state, operator intervention and system.
+    private static readonly string[] TemporaryClasses = ["08", "25", "40", "53", "55", "57", "58"];
+
+    // A missing table, schema or right. Their messages quote only its name.
+    private static readonly string[] QuotableStates = ["42P01", "3F000", "42501"];
+
+    // Too big, constraint and type mismatch.
+    private static readonly int[] SqliteEventCodes = [18, 19, 20];
+
+    // These share the generic code with a missing table. SQLite does not translate its messages.
+    private static readonly string[] SqliteEventTexts = ["'malformed JSON'", "'integer overflow'"];
+
+    // Busy, locked, no memory, interrupted, I/O, full, cannot open and locking protocol.
+    private static readonly int[] SqliteTemporaryCodes = [5, 6, 7, 9, 10, 13, 14, 15];
 
     /// <summary>Returns true if the state of the database or the process has caused a failure, so that no event may be skipped.</summary>
-    public static bool IsIndependentOfEvents(Exception? failure) => failure switch
+    public static bool IsIndependentOfEvents(Exception failure) => CausesOf(failure)
+        .Any(static cause => cause is TransactionEndedException || IsInterruption(cause) || IsErrorOfDatabase(cause));
+
+    /// <summary>Returns true if the same statement may succeed later, without any change.</summary>
+    public static bool IsTemporary(Exception failure) => CausesOf(failure).Any(static cause => IsInterruption(cause)
+        || TemporaryClasses.Contains(StateOf(cause)?[..2]) || SqliteTemporaryCodes.Contains(SqliteCodeOf(cause) ?? 0));
+
+    /// <summary>Describes an error that is neither temporary nor an event's, without any content of events; null for others.</summary>
+    public static string? DescribeRefusal(Exception failure)
     {
-        null => false,
-        TransactionEndedException => true,
-        DbException { IsTransient: true } or TimeoutException or OperationCanceledException or OutOfMemoryException => true,
-        DbException { SqlState: { Length: 5 } state } => StateClasses.Contains(state[..2]),
-        DbException when failure.GetType().GetProperty("SqliteErrorCode")?.GetValue(failure) is int code => SqliteCodes.Contains(code),
-        AggregateException several => several.InnerExceptions.Any(IsIndependentOfEvents),
-        _ => IsIndependentOfEvents(failure.InnerException),
+        if (IsTemporary(failure) || CausesOf(failure).FirstOrDefault(IsErrorOfDatabase) is not { } error)
+            return null;
+        var isQuotable = QuotableStates.Contains(StateOf(error)) || error.Message.Contains("'no such table: ", StringComparison.Ordinal);
+        var cause = isQuotable ? error.Message.Split('\r', '\n')[0].TrimEnd('.')
+            : StateOf(error) is { } state ? $"SQLSTATE {state}"
+            : SqliteCodeOf(error) is { } code ? $"SQLite error {code}"
+            : error.GetType().Name;
+        return $"{Refusal} ({cause}). It skips no event, and continues when its tables, rights or code are corrected.";
+    }
+
+    private static bool IsInterruption(Exception cause) =>
+        cause is DbException { IsTransient: true } or TimeoutException or OperationCanceledException or OutOfMemoryException;
+
+    /// <summary>Returns true for a database error that no event has caused. A wrapper without a code leaves that to its cause.</summary>
+    private static bool IsErrorOfDatabase(Exception cause) =>
+        StateOf(cause) is { } state ? !EventClasses.Contains(state[..2])
+        : SqliteCodeOf(cause) is { } code ? !SqliteEventCodes.Contains(code) && !SqliteEventTexts.Any(cause.Message.Contains)
+        : cause is DbException { InnerException: not DbException };
+
+    private static string? StateOf(Exception cause) => cause is DbException { SqlState: { Length: 5 } state } ? state : null;
+
+    private static int? SqliteCodeOf(Exception cause) => cause.GetType().GetProperty("SqliteErrorCode")?.GetValue(cause) as int?;
+
+    private static IEnumerable<Exception> CausesOf(Exception? failure) => failure switch
+    {
+        null => [],
+        AggregateException several => several.InnerExceptions.SelectMany(CausesOf),
+        _ => CausesOf(failure.InnerException).Prepend(failure),
     };
 }
