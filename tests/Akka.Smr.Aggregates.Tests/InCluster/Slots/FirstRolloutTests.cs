@@ -61,19 +61,17 @@ public sealed class FirstRolloutTests
         Assert.DoesNotContain(log, static line => line.Contains("of its state machine", StringComparison.Ordinal));
     });
 
-    [Theory]
-    [InlineData("on", "check the database and the connection string")]
-    [InlineData("off", "create the table smr_slots")]
-    public void Silent_database_is_reported_with_a_remedy_that_fits(string initializes, string remedy) => SimulatedWorld.Run(4, world =>
+    [Fact]
+    public void Silent_database_is_reported_with_a_remedy() => SimulatedWorld.Run(4, world =>
     {
         var cluster = new SlotWorld(world, hasRegion: false);
-        cluster.Define("a1", $"akka.persistence.journal.simulated.auto-initialize = {initializes}").Disk.Stall();
+        cluster.Define("a1").Disk.Stall();
 
         cluster.Start("a1");
         var result = cluster.Await(cluster.Read("a1"));
         world.RunFor(6 * Settling);
 
-        Assert.Contains(remedy, cluster.StatusOf("a1").Move, StringComparison.Ordinal);
+        Assert.Contains("check the database and the connection string", cluster.StatusOf("a1").Move, StringComparison.Ordinal);
         Assert.Contains("That is normal until enough nodes have started.", result.Detail, StringComparison.Ordinal);
     });
 

@@ -70,7 +70,9 @@ public sealed class SlotCopyTests
     public void Successor_repairs_corrupt_storage_at_its_new_address(bool losesEnd) => SimulatedWorld.Run(1, world =>
     {
         var cluster = StartHolders(world);
-        Corrupt(world["a3"], cluster.MemberOn("a3")!, world["a3"].Disk, losesEnd);
+        var member = cluster.MemberOn("a3")!;
+        world["a3"].Kill();
+        Corrupt(world["a3"].Disk, member, losesEnd);
 
         cluster.Add("new").AwaitMembers("new");
 
@@ -84,10 +86,11 @@ public sealed class SlotCopyTests
     {
         var source = StartHolders(world);
         var member = source.MemberOn("a3")!;
+        world.RunUntil(world["a3"].Leave(), Long);
         var clone = DefineCopy(world, $"akka.smr.node-name = {member}");
-        Corrupt(world["a3"], member, world["copy"].Disk, losesEnd: true);
+        Corrupt(world["copy"].Disk, member, losesEnd: true);
 
-        clone.Start("copy");
+        source.Start("copy");
         world.RunUntil(() => clone.MemberOn("copy") is not null, Long);
         world.RunFor(TimeSpan.FromSeconds(15));
 
@@ -163,10 +166,9 @@ public sealed class SlotCopyTests
     private static SlotWorld StartHolders(SimulatedWorld world, string settings = "") =>
         new SlotWorld(world, hasRegion: false) { Settings = settings }.Add(Holders).AwaitMembers(Holders).Write("a1");
 
-    /// <summary>Kills a holder, and corrupts the first or the last record of its member.</summary>
-    private static void Corrupt(SimulatedNode holder, string member, SimulatedDisk disk, bool losesEnd)
+    /// <summary>Corrupts the first or the last record of a member.</summary>
+    private static void Corrupt(SimulatedDisk disk, string member, bool losesEnd)
     {
-        holder.Kill();
         var records = disk.PersistenceIds.Single(id => id.StartsWith($"smr:{Group}:{member}:", StringComparison.Ordinal));
         disk.Damage(records, disk.EventsOf(records)[losesEnd ? ^1 : 0]);
     }

@@ -95,11 +95,18 @@ public sealed class TwoClustersTests
             akka.cluster.split-brain-resolver.stable-after = 5 s
             """;
         string[] majority = ["a3", "b1", "b2"];
-        var cluster = new SlotWorld(world, hasRegion: false) { Settings = Resolver }.Add("a1").Add("a2").Add("a3").AwaitMembers(Holders);
-        cluster.Write("a1").Add("b1", "b2");
-        world.Network.Across(["a1", "a2"], majority).Partition();
+        var cluster = new SlotWorld(world, hasRegion: false) { Settings = Resolver };
 
-        // One downed node is slow to stop. It still renews the first slot, and lists only its own side.
+        // The minority is slow to decide. One of its nodes still renews the first slot, and lists only its own side.
+        foreach (var node in Holders.Except(majority))
+        {
+            cluster.Define(node, $"{Resolver}\nakka.cluster.split-brain-resolver.stable-after = 1 h");
+            cluster.Start(node);
+            world.RunUntil(() => HasClaimed(cluster, node), Long);
+        }
+
+        cluster.Add("a3").AwaitMembers(Holders).Write("a1").Add("b1", "b2");
+        world.Network.Across(["a1", "a2"], majority).Partition();
         world.RunUntil(() => majority.All(node => cluster.ClusterOf(node).State.Members.Count == majority.Length), Long);
         world.RunUntil(world["a2"].Leave(), Long);
         world.RunFor(2 * Moment);
@@ -109,32 +116,35 @@ public sealed class TwoClustersTests
         cluster.AwaitMembers(majority).Write("b1").AssertHasAllWrites("b2");
     });
 
-    [Fact]
-    public void Clusters_that_start_at_once_do_not_stay_divided() => SimulatedWorld.Run(6, world =>
+    /// <summary>A database with a writer refuses a claim that has missed another.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Clusters_that_start_at_once_do_not_stay_divided(bool hasWriter) => SimulatedWorld.Run(6, world =>
     {
-        var former = new SlotWorld(world, size: 2, hasRegion: false).Add("a1", "a2").AwaitMembers("a1", "a2").Write("a1");
-        var members = (First: former.MemberOn("a1"), Second: former.MemberOn("a2"));
+        var former = NewCluster().Add("a1", "a2").AwaitMembers("a1", "a2").Write("a1");
         world.RunUntil(Task.WhenAll(world["a1"].Leave(), world["a2"].Leave()), Long);
-        var first = new SlotWorld(world, size: 2, hasRegion: false);
-        var second = new SlotWorld(world, size: 2, hasRegion: false);
+        var late = NewCluster();
+        var early = NewCluster();
 
         // One claim is held back, so that the other cluster's survey does not show it.
-        var disk = first.Define("b1", $"akka.smr.node-name = {members.First}").Disk;
-        first.Start("b1");
-        world.RunUntil(() => disk.Journal.Pending > 0, Long);
+        var disk = late.Define("late", $"akka.smr.node-name = {Group}-2").Disk;
+        late.Start("late");
+        world.RunUntil(() => disk.IsWriting, Long);
         disk.Stall();
-        second.Define("c1", $"akka.smr.node-name = {members.Second}");
-        second.Start("c1");
-        world.RunUntil(() => HasClaimed(second, "c1"), Long);
+        early.Define("early", $"akka.smr.node-name = {Group}-1");
+        early.Start("early");
+        world.RunUntil(() => HasClaimed(early, "early"), Long);
         disk.Resume();
-        world.RunUntil(() => HasClaimed(first, "b1"), Long);
+        world.RunFor(Moment);
+        Assert.Equal(!hasWriter, HasClaimed(late, "late"));
 
-        var (winner, loser) = former.StatusOf("b1").Slots[0].Member == members.First ? ("b1", "c1") : ("c1", "b1");
-        world.RunUntil(() => !HasClaimed(former, loser), Long);
-        var remaining = winner == "b1" ? first : second;
-        remaining.Written.AddRange(former.Written);
-        remaining.Add("next").AwaitMembers(winner, "next").AssertHasAllWrites("next");
-        Assert.Contains(OtherCluster, former.StatusOf(loser).Move, StringComparison.Ordinal);
+        world.RunUntil(() => !HasClaimed(late, "late"), Long);
+        early.Written.AddRange(former.Written);
+        early.Add("next").AwaitMembers("early", "next").AssertHasAllWrites("next");
+        Assert.Contains(OtherCluster, late.StatusOf("late").Move, StringComparison.Ordinal);
+
+        SlotWorld NewCluster() => new(world, size: 2, hasRegion: false, hasWriter);
     });
 
     private static bool HasClaimed(SlotWorld cluster, string node, string? seenBy = null) =>
