@@ -6,29 +6,41 @@ using static System.FormattableString;
 
 namespace Akka.Smr.Benchmarks;
 
-/// <summary>Measures the cost of the checks of <c>follow-cluster</c>: one group on PostgreSQL with slots, beside one without.</summary>
+/// <summary>
+/// Measures one group on PostgreSQL with slots. It runs beside a group without slots, or beside one with the slots of an earlier build.
+/// </summary>
 internal static class SlotsBenchmark
 {
     private const double MinCommandRatio = 0.6;
+    private const string Slots = "follow-cluster = on";
 
     public static async Task Run(string[] words)
     {
-        var options = new Options(words, "postgres", "clients", "compile", "warm-up", "seconds", "runs", "folder");
+        var options = new Options(words, "postgres", "baseline", "clients", "compile", "warm-up", "seconds", "runs", "folder");
         NodeProcess.UseCollectorOfTemplate();
-        using var plainDatabase = new SeededDatabase(options.Text("postgres")!);
-        using var slotsDatabase = new SeededDatabase(options.Text("postgres")!);
-        using var plain = await Start(options, plainDatabase, "off");
-        using var slots = await Start(options, slotsDatabase, "on");
-        var comparison = new SideBySide(options, ("Lasting names", plain), ("Slots", slots));
+        var isOfBuilds = options.Baseline is not null;
+        using var database = new SeededDatabase(options.Text("postgres")!);
+        using var baseline = await Start(options, database, options.Baseline, isOfBuilds ? Slots : "follow-cluster = off");
         Console.WriteLine(Report.Head);
-        foreach (var clients in options.Numbers("clients", 1, 64))
+        await Compare("slots");
+        if (isOfBuilds)
+            await Compare("slots under a hold", Invariant($"akka.smr-upgrade.hold-feature-level = {FeatureLevels.Previous}"));
+
+        async Task Compare(string name, params string[] settings)
         {
-            await comparison.Compare("commands with slots", new Workload(Target.Group, clients), MinCommandRatio);
-            await comparison.Compare("reads with slots", new Workload(Target.Group, clients, ReadPercent: 100), minRatio: 0);
+            using var own = new SeededDatabase(options.Text("postgres")!);
+            using var slots = await Start(options, own, build: null, [Slots, .. settings]);
+            var comparison = new SideBySide(options, (isOfBuilds ? "Earlier build" : "Lasting names", baseline), ($"With {name}", slots));
+            foreach (var clients in options.Numbers("clients", 1, 64))
+            {
+                var commands = new Workload(Target.Group, clients);
+                await comparison.Compare($"commands with {name}", commands, isOfBuilds ? 1 : MinCommandRatio);
+                await comparison.Compare($"reads with {name}", commands with { ReadPercent = 100 }, isOfBuilds ? 1 : 0);
+            }
         }
     }
 
-    private static async Task<Deployment> Start(Options options, SeededDatabase database, string followCluster)
+    private static async Task<Deployment> Start(Options options, SeededDatabase database, string? build, params string[] further)
     {
         var peers = Deployment.NewPeers("n", 3);
         string[] settings =
@@ -37,9 +49,9 @@ internal static class SlotsBenchmark
             Invariant($"akka.cluster.seed-nodes = [\"akka.tcp://{NodeOptions.SystemName}@127.0.0.1:{peers[0].Port}\"]"),
             "members = []",
             "bootstrap-expect = 3",
-            $"follow-cluster = {followCluster}",
+            .. further,
         ];
-        var nodes = await Deployment.Start(build: null, NodeKind.Group, options.Folder, peers, settings);
+        var nodes = await Deployment.Start(build, NodeKind.Group, options.Folder, peers, settings);
         try
         {
             await WarmUp.Of(nodes.Nodes, new Workload(Target.Group, Clients: 64, ReadPercent: 50), options.Seconds("compile", 60));

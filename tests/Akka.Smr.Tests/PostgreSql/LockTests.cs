@@ -1,5 +1,4 @@
 using Akka.Smr.Storage.PostgreSql;
-using Akka.Smr.Tests.Remoting;
 using Npgsql;
 using Xunit;
 using static Akka.Smr.TestSupport.Processes.PostgreSqlRoute;
@@ -54,22 +53,22 @@ public sealed class LockTests
     public async Task Writer_ends_the_batch_of_a_frozen_node_but_no_other_session(PostgreSqlRoute route)
     {
         using var database = await TestDatabase.Create(route);
-        var target = new NpgsqlConnectionStringBuilder(database.ConnectionString) { SslMode = SslMode.Disable };
-        using var relay = new TcpRelay { Target = target.Port };
-        target.Port = relay.Port;
-        await using var frozen = new PluginNode(TestDatabase.PluginsAt(target.ConnectionString), Patient);
+        using var relay = new BatchRelay(database.ConnectionString);
+        await using var frozen = new PluginNode(TestDatabase.PluginsAt(relay.ConnectionString), Patient);
         await using var successor = new PluginNode(database.Plugins, Patient);
         await frozen.Group.Append(Id, 1);
         using var ofApplication = new NpgsqlConnection(database.DirectConnectionString);
         ofApplication.Open();
         Execute(ofApplication, "BEGIN; CREATE TABLE orders (id int)");
 
-        relay.WithheldFrom = [.. "COMMIT\0"u8];
+        var isFrozen = relay.Inject(BatchFault.FreezeBeforeCommit);
         var late = frozen.Group.Append(Id, [(2, "late")]);
+        await isFrozen;
         await Polling.Until("the frozen node's uncommitted row", () => database.Count(
             "pg_locks WHERE relation = 'smr_journal'::regclass AND mode = 'RowExclusiveLock'") == 1 && database.Count(
             $"pg_stat_activity WHERE usename = '{database.Name}' AND backend_xid IS NOT NULL") == 2);
         await successor.Group.Append(Id, [(2, "successor")]);
+        relay.Thaw();
 
         Assert.True((await Assert.ThrowsAsync<DatabaseException>(() => late)).IsOutcomeUnknown);
         Assert.Equal("successor", (await successor.Group.Replay(Id)).Events[^1].Payload);

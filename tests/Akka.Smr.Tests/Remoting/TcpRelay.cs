@@ -24,9 +24,6 @@ internal sealed class TcpRelay : IDisposable
     /// <summary>The port to which new connections are forwarded.</summary>
     public int Target { get; set; }
 
-    /// <summary>If set, a client's bytes are withheld from this sequence on, as if it had frozen while sending.</summary>
-    public byte[]? WithheldFrom { get; set; }
-
     public int Accepted => Volatile.Read(ref _accepted);
 
     public void Partition() => _isForwarding = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -55,19 +52,16 @@ internal sealed class TcpRelay : IDisposable
         using var server = new TcpClient();
         await _isForwarding.Task.WaitAsync(disposed);
         await server.ConnectAsync(IPAddress.Loopback, Target, disposed);
-        await Task.WhenAny(Copy(client, server), Copy(server, client));
+        await Task.WhenAny(Copy(client.GetStream(), server.GetStream()), Copy(server.GetStream(), client.GetStream()));
         await UntilForwarding();
 
-        async Task Copy(TcpClient from, TcpClient to)
+        async Task Copy(NetworkStream from, NetworkStream to)
         {
             var buffer = new byte[4096];
-            while (await from.GetStream().ReadAsync(buffer, disposed) is > 0 and var length)
+            while (await from.ReadAsync(buffer, disposed) is > 0 and var length)
             {
                 await UntilForwarding();
-                var withheld = from == client && WithheldFrom is { } start ? buffer.AsSpan(0, length).IndexOf(start) : -1;
-                await to.GetStream().WriteAsync(buffer.AsMemory(0, withheld < 0 ? length : withheld), disposed);
-                if (withheld >= 0)
-                    await Task.Delay(Timeout.Infinite, disposed);
+                await to.WriteAsync(buffer.AsMemory(0, length), disposed);
             }
         }
 
