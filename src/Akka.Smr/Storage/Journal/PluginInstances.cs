@@ -57,9 +57,10 @@ internal static class PluginInstances
     {
         var name = InstanceNameOf(system, settings);
         var config = system.Settings.Config;
-        var (journalId, journal) = InstanceOf(system, PluginOf(config, settings.JournalPluginId, Journal), $"{Instances}.{name}.journal");
+        var (journalId, journal) =
+            InstanceOf(system, config, PluginOf(config, settings.JournalPluginId, Journal), $"{Instances}.{name}.journal");
         var (snapshotsId, snapshots) =
-            InstanceOf(system, PluginOf(config, settings.SnapshotPluginId, SnapshotStore), $"{Instances}.{name}.snapshot-store");
+            InstanceOf(system, config, PluginOf(config, settings.SnapshotPluginId, SnapshotStore), $"{Instances}.{name}.snapshot-store");
 
         // Each injection reloads Akka's serializers, and a thousand groups may share one instance.
         var sections = ReplayFilters.DefaultFor(config, settings, journalId);
@@ -141,15 +142,14 @@ internal static class PluginInstances
     private static string PluginOf(Config config, string named, string defaultKey) =>
         named.Length > 0 ? named : config.GetString(defaultKey);
 
-    private static (string Id, Config Section) InstanceOf(ActorSystem system, string plugin, string own)
+    private static (string Id, Config Section) InstanceOf(ActorSystem system, Config config, string plugin, string own)
     {
-        var config = system.Settings.Config;
         var name = config.GetValue(plugin).GetChildObject("class").GetString();
         var type = Type.GetType(name) ?? throw new ConfigurationException($"{plugin}.class = \"{name}\": there is no such type.");
         var id = IsTiedToItsId(type) ? plugin : own;
         var section = CopyOf(config, plugin, id);
         return SqlPlugins.Includes(config, plugin) || SqlPlugins.Includes(config, id)
-            ? SqlInstances.Substitute(system, id, section)
+            ? SqlInstances.Substitute(system, config, id, section)
             : (id, section);
     }
 

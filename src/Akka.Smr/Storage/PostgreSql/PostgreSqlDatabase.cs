@@ -82,11 +82,24 @@ internal sealed class PostgreSqlDatabase(SqlConnector connector, TimeSpan timeou
     public Task<List<T>> Read<T>(SqlStatement query, Func<DbDataReader, T> read, SqlStatement? guard = null) =>
         Run(guard is null ? [IsStandby, query] : [IsStandby, query, guard], read);
 
-    /// <summary>The first result tells whether the server is a standby. Without a reader for the second, this is a commit.</summary>
     private async Task<List<T>> Run<T>(SqlStatement[] statements, Func<DbDataReader, T>? read)
     {
         var (connection, owner) = await Open().ConfigureAwait(false);
-        await using var closing = owner.ConfigureAwait(false);
+        try
+        {
+            await using var closing = owner.ConfigureAwait(false);
+            return await RunOn(connection, statements, read).ConfigureAwait(false);
+        }
+        catch (DbException failure)
+        {
+            // Closing the connection rolls back a batch that has failed, and may fail too.
+            throw DatabaseException.Of(failure, mayHaveCommitted: read is null);
+        }
+    }
+
+    /// <summary>The first result tells whether the server is a standby. Without a reader for the second, this is a commit.</summary>
+    private async Task<List<T>> RunOn<T>(DbConnection connection, SqlStatement[] statements, Func<DbDataReader, T>? read)
+    {
         using var unconfirmed = read is null ? new UnconfirmedCommits(connection) : null;
         var rows = new List<T>();
         var isStandby = false;

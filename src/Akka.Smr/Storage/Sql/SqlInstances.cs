@@ -10,11 +10,11 @@ internal static class SqlInstances
 {
     /// <summary>Returns the id and the section of an instance, which are the given ones unless its class is replaced.</summary>
     /// <param name="system">The node.</param>
+    /// <param name="config">The caller's view of its configuration, to which another thread may have added the instance since.</param>
     /// <param name="id">The instance's id. The application's settings under it take precedence over the section.</param>
     /// <param name="section">The copy of the plugin's section under that id.</param>
-    public static (string Id, Config Section) Substitute(ActorSystem system, string id, Config section)
+    public static (string Id, Config Section) Substitute(ActorSystem system, Config config, string id, Config section)
     {
-        var config = system.Settings.Config;
         var given = config.HasPath(id) ? PluginInstances.CopyOf(config, id, id) : Config.Empty;
         var merged = given.SafeWithFallback(section);
         var stock = merged.GetString($"{id}.class").Split(',')[0].Trim();
