@@ -46,6 +46,9 @@ internal sealed class ReplicaHealth(ReplicaContext host)
         : _isStuckHandlerHistorical ? ReasonCode.StuckHistoricalQuery
         : ReasonCode.Other;
 
+    /// <inheritdoc cref="Protocol.Sites.SiteView.Wait" />
+    public string? SiteWait => host.Site.Wait;
+
     /// <summary>The reason why this replica's last snapshot failed; null once there is a newer snapshot.</summary>
     public string? SnapshotFault { get; set; }
 

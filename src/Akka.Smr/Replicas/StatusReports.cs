@@ -73,7 +73,7 @@ internal static class StatusReports
             Role = role,
             Leader = leader,
             IsHealthy = isRunning && health.Fault == ReplicaFault.None && health.StuckHandler is null,
-            Fault = health.Detail ?? health.StuckHandler,
+            Fault = health.Detail ?? health.StuckHandler ?? health.SiteWait,
             FaultKind = health is { Fault: ReplicaFault.None, StuckHandler: not null } ? ReplicaFault.HandlerStuck : health.Fault,
             FaultCode = health.Code,
             CopyWarning = health.CopyWarning,

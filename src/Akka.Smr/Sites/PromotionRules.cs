@@ -59,6 +59,8 @@ internal sealed class PromotionRules
     {
         get
         {
+            if (_picture.IsWaiting)
+                return _picture.OwnMinority;
             if (IsDone)
             {
                 return _picture.Record is { Change: SiteChange.Promotion } or { IsFinished: false }

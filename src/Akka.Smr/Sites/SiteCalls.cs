@@ -30,7 +30,7 @@ internal sealed class SiteCalls(
     public async Task<SiteStatus> Status()
     {
         var nodes = Settings.Nodes.Concat(Settings.OtherNodes).Select(static node => node.Address).ToList();
-        var picture = Site.View is { Role: not SiteRole.Starting, Record: var record }
+        var picture = Site.View is { TakesCalls: true, Record: var record }
             ? await Inspect(record, nodes).ConfigureAwait(false)
             : throw SiteErrors.RoleUnknown();
         if (picture.Addresses.Count() != nodes.Count)

@@ -42,8 +42,8 @@ public sealed class SiteClient
     /// other site halts when it learns of the promotion. Timers and effects stay suspended until <see cref="Resume"/>.
     /// </summary>
     /// <remarks>
-    /// With the operator's confirmation, it also lets an empty site with <c>bootstrap-alone</c> start from backups, and lets a primary
-    /// continue without a lease after it has lost both other sites.
+    /// With the operator's confirmation, it also lets an empty site with <c>bootstrap-alone</c> start from backups. It lets a primary
+    /// continue that has restarted without its standby, or has lost both sites that could grant its lease.
     /// </remarks>
     /// <param name="options">The operator's confirmations.</param>
     /// <param name="progress">Receives a sentence for each step.</param>

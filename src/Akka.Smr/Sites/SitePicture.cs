@@ -39,6 +39,9 @@ internal sealed class SitePicture
 
     public SiteRole Role => Record.RoleOf(_settings.Name);
 
+    /// <summary>True if nodes of this site do not serve as the primary, because the other site may have been promoted.</summary>
+    public bool IsWaiting => Role == SiteRole.Primary && Own.Any(static report => report.IsWaiting);
+
     /// <summary>This site's replicas, by group name.</summary>
     public ILookup<string, (SiteReport Node, ReplicaProgress Replica)> Replicas { get; }
 
@@ -94,7 +97,7 @@ internal sealed class SitePicture
         return new SiteStatus
         {
             Site = _settings.Name,
-            Role = Role,
+            Role = IsWaiting ? SiteRole.Starting : Role,
             Primary = Record.Primary,
             Nodes = [.. NodesOf(_settings.Name, _settings.Nodes, Own), .. NodesOf(_settings.OtherName, _settings.OtherNodes, Others)],
             Groups = isFollowing
@@ -119,8 +122,10 @@ internal sealed class SitePicture
 
     private static IEnumerable<SiteNodeStatus> NodesOf(
         string site, IReadOnlyList<MemberAddress> nodes, IReadOnlyList<SiteReport> reports) =>
-        nodes.Select(node => new SiteNodeStatus(
-            site, node.Name, node.Address, reports.FirstOrDefault(report => report.Address == node.Address)?.State.Record.RoleOf(site)));
+        from node in nodes
+        let report = reports.FirstOrDefault(one => one.Address == node.Address)
+        let role = report is { IsWaiting: true } ? SiteRole.Starting : report?.State.Record.RoleOf(site)
+        select new SiteNodeStatus(site, node.Name, node.Address, role);
 
     private StandbyGroupStatus Describe(IGrouping<string, (SiteReport Node, ReplicaProgress Replica)> group, SiteCut? cut)
     {

@@ -3,15 +3,16 @@ using Akka.Smr.Protocol.Sites;
 namespace Akka.Smr.Sites;
 
 /// <summary>
-/// Recognizes the two situations in which a promotion has no group to found, and only records that this site is the primary and has no
+/// Recognizes the situations in which a promotion has no group to found, and only records that this site is the primary and has no
 /// standby. Both need the operator's confirmation. It is a pure function of the reports.
 /// </summary>
 internal static class SolePrimaryRules
 {
-    /// <summary>Returns the plan of such a promotion; null if the site is in neither situation.</summary>
+    /// <summary>Returns the plan of such a promotion; null if the site is in none of them.</summary>
     public static PromotionPlan? PlanOf(SitePicture picture, SiteSettings settings)
     {
-        var (own, other, keepsData) = (settings.Name, settings.OtherName, IsBoundToLostNodes(picture, settings));
+        var (own, other) = (settings.Name, settings.OtherName);
+        var keepsData = picture.IsWaiting || IsBoundToLostNodes(picture, settings);
         return picture.OwnMinority is not null || !(keepsData || StartsOver(picture, settings)) ? null : new PromotionPlan
         {
             Site = own,
@@ -20,8 +21,9 @@ internal static class SolePrimaryRules
             Warnings =
             [
                 keepsData
-                    ? $"{own} is the primary, and keeps all its data. It would serve without the lease, and {other} would halt until it "
-                        + $"rejoins. If {other} was promoted meanwhile, the commands that it has acknowledged would be lost."
+                    ? $"{own} is the primary, and keeps all its data. It would serve without {(picture.IsWaiting ? other : "the lease")}, "
+                        + $"and {other} would halt until it rejoins. If {other} was promoted meanwhile, the commands that it has "
+                        + "acknowledged would be lost."
                     : $"{own} has no data. Its groups and regions would start from their restore-from, or else empty. Whatever {other} "
                         + "has would be given up.",
             ],

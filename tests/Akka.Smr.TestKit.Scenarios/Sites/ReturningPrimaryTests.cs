@@ -10,7 +10,7 @@ namespace Akka.Smr.TestKit.Scenarios.Sites;
 /// <summary>An old primary starts, and hears from a node that has missed the promotion before it hears from the others.</summary>
 public sealed class ReturningPrimaryTests
 {
-    // The timeout, after which a primary serves without an answer, outlasts the partition and the reconnection.
+    // The timeout, after which a running node of its site is enough for a primary, outlasts the partition and the reconnection.
     [Theory]
     [InlineData("w3", false)]
     [InlineData("e3", false)]
@@ -60,18 +60,4 @@ public sealed class ReturningPrimaryTests
         sites.World.RunUntil(() => sites.Site("e1").Role != SiteRole.Starting, Long);
         Assert.Equal(SiteRole.Halted, sites.Site("e1").Role);
     });
-
-    [Fact]
-    public void Primary_that_starts_without_an_answer_warns_and_serves() => Run(2, sites =>
-    {
-        sites.Write("e1", 1, 1);
-        List<string> lines = [];
-        sites.World.Trace.Logged = (_, line) => lines.Add(line);
-        sites.Crash([.. East, "w2", "w3"]);
-
-        sites.Start(East);
-
-        sites.Write("e1", 2, 1);
-        Assert.Contains(lines, static line => line.Contains("without an answer from w2, w3", StringComparison.Ordinal));
-    }, "akka.loglevel = WARNING");
 }

@@ -6,7 +6,7 @@ public enum SiteRole : byte
     /// <summary>No site is configured. The node behaves like a primary without a standby.</summary>
     None = 0,
 
-    /// <summary>The node is reading its stored role, or is asking the other nodes for it.</summary>
+    /// <summary>The node is reading its stored role, or waits for the other nodes to confirm it.</summary>
     Starting = 1,
 
     /// <summary>The site takes commands.</summary>

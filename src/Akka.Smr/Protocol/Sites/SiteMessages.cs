@@ -44,6 +44,12 @@ internal sealed record SiteState(SiteRecord Record) : ISmrMessage
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public SiteWaivers? Waivers { get; init; }
 
+    /// <summary>
+    /// True if this node has run as part of the primary while so much of the other site was silent that it could be promoted unnoticed.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsOtherSiteSilent { get; init; }
+
     [JsonIgnore]
     public LeaseAgreement Agreement => Lease?.Agreement ?? LeaseAgreement.None;
 }
@@ -83,6 +89,14 @@ internal sealed record SiteHello(string Site, SiteRecord Record, IReadOnlyList<s
 {
     /// <summary>True while the sender does not know its role, or cannot store it. No node waits for such a sender.</summary>
     public bool IsStarting { get; init; }
+
+    /// <summary>True if the sender has taken its role without evidence that the other site has not been promoted.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsUnconfirmed { get; init; }
+
+    /// <inheritdoc cref="SiteState.IsOtherSiteSilent" />
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsOtherSiteSilent { get; init; }
 
     /// <summary>True for the answer to a sender that is not listed, or is starting.</summary>
     public bool IsReply { get; init; }
@@ -209,6 +223,10 @@ internal sealed record SiteReport(long Id, string Node, string Address, SiteStat
     /// <summary>True at a primary that has lost a group or region, and does not bootstrap it. <see cref="Problem"/> names it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasLostData { get; init; }
+
+    /// <summary>True while the node has a <see cref="SiteView.Wait"/>, which is then its <see cref="Problem"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsWaiting { get; init; }
 
     /// <summary>The reason why the step has failed; otherwise a problem that the node knows of, or null.</summary>
     public string? Problem { get; init; }

@@ -21,6 +21,15 @@ internal sealed record SiteView(SiteRole Role, SiteRecord Record) : ILocalMessag
     /// <summary>The cut from which a promotion has continued, while its site is the primary; otherwise null.</summary>
     public SiteCut? PromotedFrom { get; init; }
 
+    /// <summary>
+    /// Explains why a restarted primary stays <see cref="SiteRole.Starting"/>, with the remedy; null if it does not. Such a node takes part
+    /// in an operator's calls.
+    /// </summary>
+    public string? Wait { get; init; }
+
+    /// <summary>True if the node can make an operator's call.</summary>
+    public bool TakesCalls => Role != SiteRole.Starting || Wait is not null;
+
     /// <inheritdoc cref="SiteState.Waivers" />
     public SiteWaivers? Waivers { get; init; }
 

@@ -17,6 +17,8 @@ internal sealed class RoleKeeper
     private readonly InventoryKeeper _inventory;
     private readonly AgreementKeeper _agreement;
     private readonly NodeListRules _lists;
+    private readonly RestartGuard _guard;
+    private readonly HelloSender _hellos;
     private RoleRepair? _repair;
     private SiteCut? _nextCut;
     private LeaseAgreement? _obeyed;
@@ -35,6 +37,8 @@ internal sealed class RoleKeeper
         _inventory = new InventoryKeeper(node, peers, now);
         _agreement = new AgreementKeeper(node, peers, _writer, now);
         _lists = new NodeListRules(node.Settings);
+        _guard = new RestartGuard(node, peers, now);
+        _hellos = new HelloSender(node, peers, _agreement, _guard);
     }
 
     private SiteSettings Settings => _node.Settings;
@@ -44,6 +48,10 @@ internal sealed class RoleKeeper
     private DateTimeOffset UtcNow => _node.Facts.UtcNow;
 
     private SiteState State => _node.State!;
+
+    private bool IsStarting => !_isRoleKnown || _writer.HasFailed;
+
+    private bool IsWaiting => !_isRoleKnown && _node.View.Wait is not null;
 
     public void Handle(SiteInput input)
     {
@@ -117,8 +125,8 @@ internal sealed class RoleKeeper
         }
 
         // A new node that is contradicted cannot tell which settings are wrong, and both sites would bootstrap.
-        if (Now - (_isNew ? _disputedAt ?? _waitsSince : _waitsSince) >= Settings.Timeout)
-            ConfirmRole(isOverdue: true);
+        if (!_isRoleKnown && Now - (_isNew ? _disputedAt ?? _waitsSince : _waitsSince) >= Settings.Timeout)
+            OnOverdue();
         if (Now - _disputedAt >= Settings.Timeout)
             (_disputedAt, _fault) = (null, null);
         Update(State with { ThirdSite = _node.Facts.Mark });
@@ -178,6 +186,7 @@ internal sealed class RoleKeeper
 
         if (_peers.Record(address, hello, Now))
             _node.Emit(new SiteEffect.Heard(address, hello));
+        _guard.OnHello(address, hello);
 
         // The record of an outdated node counts too, because its site may have been promoted.
         var record = PromotionOrder.Merge(State.Record, hello.Record, UtcNow, hello.SentAt);
@@ -189,7 +198,7 @@ internal sealed class RoleKeeper
         if (isSettled && _peers.Confirms(address, record) && !AgreementKeeper.IsBehind(State, hello))
             ConfirmRole();
         if (!hello.IsReply && (hello.IsStarting || !_peers.Listed.Contains(address)))
-            _node.Emit(new SiteEffect.Reply(from, Complete(CreateHello() with { IsReply = true }, address)));
+            _hellos.Reply(from, IsStarting);
     }
 
     private void OnRequest(SiteInput.Request input)
@@ -198,6 +207,8 @@ internal sealed class RoleKeeper
         var reserved = record.Term == request.Record.Term ? request.ReservedTerm : 0;
         if (reserved > State.ReservedTerm)
             _preparation.OnReserved();
+        if (reserved > State.ReservedTerm && IsWaiting)
+            _guard.OnReserved(reserved);
         var state = State with { Record = record, ReservedTerm = Math.Max(State.ReservedTerm, reserved) };
         state = state with { Waivers = SiteWaivers.Merge(Settings.Name, state.Waivers, request.Waivers) };
         if (record.Term == request.Record.Term && record.Primary == Settings.Name && !record.IsComplete)
@@ -216,12 +227,12 @@ internal sealed class RoleKeeper
             }
         }
 
-        // The sender knows its role, and repeats a request that gets no report.
+        // The sender repeats a request that gets no report. A node that waits answers the operator's calls.
         Update(state);
-        if (!_isRoleKnown && !_peers.Confirms(input.From.Address, record))
-            return;
-        ConfirmRole();
-        Save(new StateWriter.Waiter(input));
+        if (!_isRoleKnown && (_guard.IsCalled(record) || _peers.Confirms(input.From.Address, record)))
+            ConfirmRole();
+        if (_isRoleKnown || (IsWaiting && request.Step == SiteStep.Update))
+            Save(new StateWriter.Waiter(input));
     }
 
     private void Update(SiteState state)
@@ -234,6 +245,7 @@ internal sealed class RoleKeeper
         _node.State = _agreement.Advance(state);
         if (!_isRoleKnown)
             return;
+        _node.State = _guard.Refresh(State);
 
         // Halting is safe whether or not it is stored, and must not wait for a disk.
         if (role == SiteRole.Halted)
@@ -241,20 +253,24 @@ internal sealed class RoleKeeper
         Save();
     }
 
-    private void ConfirmRole(bool isOverdue = false)
+    private void OnOverdue()
+    {
+        if (_guard.TryStart(State))
+        {
+            ConfirmRole();
+        }
+        else if (!IsWaiting)
+        {
+            Log(LogLevel.ErrorLevel, _guard.Explanation);
+            _node.Publish(_node.View with { Wait = _guard.Explanation });
+        }
+    }
+
+    private void ConfirmRole()
     {
         if (_isRoleKnown)
             return;
         _isRoleKnown = true;
-        if (isOverdue && State.Record.MayServe(Settings.Name) && _peers.UnheardAtOtherSite.Any())
-        {
-            Log(
-                LogLevel.WarningLevel,
-                $"this node starts as part of the primary without an answer from {SitePicture.List(_peers.UnheardAtOtherSite)}. If "
-                + $"{Settings.OtherName} was promoted meanwhile, stop this node, because the commands that it acknowledges will be lost, "
-                + "and its answers are outdated.");
-        }
-
         Save(new StateWriter.Waiter(Request: null));
     }
 
@@ -295,7 +311,8 @@ internal sealed class RoleKeeper
         LeaseDuration = Settings.Lease.IsEnabled ? Settings.Lease.Duration : TimeSpan.Zero,
         Settings = request.WantsSettings ? SettingsComparison.ValuesOf(Settings) : null,
         HasLostData = request.Step == SiteStep.Update && _inventory.Lost.Count > 0,
-        Problem = request.Step == SiteStep.Update ? _inventory.Problem ?? _fault : null,
+        IsWaiting = IsWaiting,
+        Problem = IsWaiting ? _node.View.Wait : request.Step == SiteStep.Update ? _inventory.Problem ?? _fault : null,
     };
 
     private void Publish(SiteState state)
@@ -361,27 +378,5 @@ internal sealed class RoleKeeper
         return false;
     }
 
-    private void SendHellos()
-    {
-        var hello = CreateHello();
-        foreach (var address in _peers.Listed)
-            _node.Emit(new SiteEffect.Send(address, Complete(hello, address)));
-    }
-
-    private SiteHello Complete(SiteHello hello, string address) =>
-        _agreement.Complete(_peers.LacksWaivers(address, hello.WaiversNumber) ? hello with { Waivers = State.Waivers } : hello, address);
-
-    private SiteHello CreateHello()
-    {
-        var (groups, regions) = GroupOwners.Of(_node.Facts.Local.Replicas.Values);
-        return new SiteHello(Settings.Name, State.Record, groups, regions)
-        {
-            EntryVersion = _node.Setup.Level,
-            SupportedLevel = _node.Setup.Level < FeatureLevels.Newest ? FeatureLevels.Newest : null,
-            SentAt = State.Record.HasNoStandby ? UtcNow : null,
-            WaiversNumber = State.Waivers?.Number ?? 0,
-            IsStarting = !_isRoleKnown || _writer.HasFailed,
-            Held = State.Record.RoleOf(Settings.Name) == SiteRole.Primary ? State.Inventory?.Held : null,
-        };
-    }
+    private void SendHellos() => _hellos.SendToAll(IsStarting);
 }

@@ -41,6 +41,9 @@ internal sealed class SitePeers(SiteSettings settings, string ownAddress)
 
     public SiteHello? LastHelloOf(string address) => _heard.GetValueOrDefault(address).Hello;
 
+    /// <summary>Returns the time of a node's last hello; null if it has sent none.</summary>
+    public TimeSpan? LastHeardAt(string address) => _heard.TryGetValue(address, out var last) ? last.At : null;
+
     /// <summary>Returns true if a node of this site has last announced a lower number of waivers.</summary>
     public bool LacksWaivers(string address, long number) =>
         LastHelloOf(address) is { } last && last.Site == settings.Name && last.WaiversNumber < number;

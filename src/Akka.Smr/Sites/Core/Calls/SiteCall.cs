@@ -65,7 +65,7 @@ internal abstract class SiteCall(NodeContext node)
     /// <summary>Handles a result that has arrived after a later call's record.</summary>
     protected virtual CallWork OnSuperseded(SiteRecord seen, SitePicture? answers) => throw SiteErrors.Superseded();
 
-    protected CallWork Inspect(TimeSpan delay = default) => Node.View is { Role: not SiteRole.Starting, Record: var record }
+    protected CallWork Inspect(TimeSpan delay = default) => Node.View is { TakesCalls: true, Record: var record }
         ? Update(
             CallPhase.Inspecting, UpdateOf(record), Settings.Nodes.Concat(Settings.OtherNodes).Select(static one => one.Address), delay)
         : throw SiteErrors.RoleUnknown();
