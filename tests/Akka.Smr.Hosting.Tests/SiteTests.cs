@@ -68,11 +68,13 @@ public sealed class SiteTests : IAsyncLifetime
     [Trait("Category", "Slow")]
     public async Task Standby_stops_following_a_primary_that_was_started_from_an_old_copy_of_its_folder()
     {
-        var (east, west) = (await Start(0), await Start(1));
+        // The copy is from before the sites have met, so the primary starts from it without its standby.
+        var east = await Start(0, static options => options.BootstrapAlone = true);
         await Deposit(east, 1);
         await east.StopAsync();
         var image = Directory.GetFiles(Hosts.FolderOf(0), "*", SearchOption.AllDirectories).ToDictionary(static f => f, File.ReadAllBytes);
 
+        var west = await Start(1);
         east = await Start(0);
         for (var i = 0; i < 2; i++)
         {

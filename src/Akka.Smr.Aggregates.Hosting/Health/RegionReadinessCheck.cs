@@ -29,7 +29,7 @@ internal sealed class RegionReadinessCheck(string region) : IAkkaHealthCheck
         if (system.WhenTerminated.IsCompleted || RegionExtension.Find(system, region) is not { } local)
             return new HealthCheckResult(failure, $"{region} has not started.");
         var (plan, site) = (local.Plan, SiteSummary.Of(system, region));
-        if (site is { Kind: SiteRole.Halted })
+        if (site is { IsOutOfService: true })
             return new HealthCheckResult(failure, site.Detail);
         if (!plan.IsFounded)
         {

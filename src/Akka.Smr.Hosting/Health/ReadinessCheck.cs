@@ -40,7 +40,7 @@ internal sealed class ReadinessCheck(Func<ActorSystem, string> groupOf) : IAkkaH
 
     private static async Task<string?> FindProblemAsProxy(Smr smr, string group, CancellationToken cancellationToken)
     {
-        if (SiteSummary.Of(smr.System, group) is { Kind: SiteRole.Halted } halted)
+        if (SiteSummary.Of(smr.System, group) is { IsOutOfService: true } halted)
             return halted.Detail;
         try
         {

@@ -23,7 +23,7 @@ internal sealed class ReadinessProbe(ActorSystem system, CancellationToken cance
     public async Task<Readiness> Check(string group, bool judgesQuiesced)
     {
         var site = SiteSummary.Of(system, group);
-        if (site is { Kind: SiteRole.Halted })
+        if (site is { IsOutOfService: true })
             return new Readiness(group, site.Detail);
         var status = await Ask(group, system.OwnAddress()).ConfigureAwait(false);
         if (status is null)

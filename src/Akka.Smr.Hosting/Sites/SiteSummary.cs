@@ -15,7 +15,7 @@ internal sealed record SiteSummary(string Name, string Other, [property: JsonIgn
     public string Role => NameOf(Kind);
 
     /// <summary>Explains what the role means for requests, with the remedy; null at the primary.</summary>
-    public string? Detail => Contest ?? Kind switch
+    public string? Detail => Contest ?? Wait ?? Kind switch
     {
         SiteRole.Primary => null,
         SiteRole.Standby => $"Site {Name} is the standby of {Other}. It serves only local reads and event streams.",
@@ -31,7 +31,13 @@ internal sealed record SiteSummary(string Name, string Other, [property: JsonIgn
     [JsonIgnore]
     public bool HasNoMembers => Kind is SiteRole.Standby or SiteRole.Promoting or SiteRole.TakingOver or SiteRole.Halted;
 
+    /// <summary>True if the site runs no replicas until an operator or the other site acts.</summary>
+    [JsonIgnore]
+    public bool IsOutOfService => Kind == SiteRole.Halted || Wait is not null;
+
     private string? Contest { get; init; }
+
+    private string? Wait { get; init; }
 
     /// <summary>Returns null if there are no sites, or if each site runs the group, region or shard for itself.</summary>
     public static SiteSummary? Of(ActorSystem system, string name)
@@ -42,7 +48,11 @@ internal sealed record SiteSummary(string Name, string Other, [property: JsonIgn
 
     /// <summary>Returns null if there are no sites.</summary>
     public static SiteSummary? Of(ActorSystem system) => Smr.Get(system).Site is { Settings.IsEnabled: true } site
-        ? new SiteSummary(site.Settings.Name, site.Settings.OtherName, site.Role) { Contest = SiteContext.Of(system).View.Contest }
+        ? new SiteSummary(site.Settings.Name, site.Settings.OtherName, site.Role)
+        {
+            Contest = SiteContext.Of(system).View.Contest,
+            Wait = SiteContext.Of(system).View.Wait,
+        }
         : null;
 
     public static string NameOf(SiteRole role) => JsonNamingPolicy.SnakeCaseLower.ConvertName(role.ToString());

@@ -14,7 +14,9 @@ internal sealed class RefusingReplica : IRefusingReplica
 
     public string Reason => IsDiverged
         ? _host.Health.Divergence!
-        : $"The replica is {_stage}: {_host.Health.Detail ?? $"it is not ready yet. {_host.LocalReplicas.WaitOf(GroupName)}".TrimEnd()}";
+        : $"The replica is {_stage}: {_host.Health.Detail ?? $"it is not ready yet. {Wait}".TrimEnd()}";
+
+    private string? Wait => _host.Health.SiteWait ?? _host.LocalReplicas.WaitOf(GroupName);
 
     public bool IsDiverged => _stage is null;
 

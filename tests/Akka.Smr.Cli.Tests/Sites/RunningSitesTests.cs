@@ -93,6 +93,32 @@ public sealed class RunningSitesTests(ITestOutputHelper output) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Primary_that_restarts_without_its_standby_names_the_promotion_that_lets_it_serve()
+    {
+        const string Step = "smr site promote at east with --other-site-is-stopped";
+        await Both.Start(East);
+        await Both.Start(West);
+        await AtEast.Json("site status --wait --timeout 60");
+        await AtEast.Json("status --wait --timeout 60");
+        await Add(East, 1);
+        await Both.Stop(East);
+        await Both.Stop(West);
+
+        await Both.Start(East);
+
+        await Both.AwaitHealth(East, "site", HealthStatus.Degraded, "may have been promoted");
+        await Both.AwaitHealth(East, "ready", HealthStatus.Unhealthy, "may have been promoted");
+        await Both.AwaitHealth(East, "live", HealthStatus.Healthy);
+        Assert.Equal("503 starting", await Both.Probe(East));
+        (await AtEast.Run("site status")).Expect(ExitCode.Unhealthy, "The sites are unavailable").Expect(ExitCode.Unhealthy, Step);
+        (await AtEast.Run("status")).Expect(ExitCode.Unhealthy, Step);
+        (await AtEast.Run("site promote --other-site-is-stopped --yes")).Expect(ExitCode.Success, "This site keeps all its commands.");
+        await AtEast.Json("status --wait --timeout 60");
+        await Add(East, 2);
+        Assert.Equal([1, 2], await Both.Accounts(East));
+    }
+
+    [Fact]
     public async Task With_a_lease_at_a_third_site_a_promotion_needs_no_claim_that_the_other_site_is_stopped()
     {
         await Both.StartThirdSite();

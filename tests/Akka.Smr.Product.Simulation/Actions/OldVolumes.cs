@@ -1,6 +1,7 @@
 using Akka.Smr.Product.Simulation.Checks;
 using Akka.Smr.Product.Simulation.Machines;
 using Akka.Smr.Product.Simulation.Runner;
+using Akka.Smr.Protocol.Sites;
 
 namespace Akka.Smr.Product.Simulation.Actions;
 
@@ -24,7 +25,13 @@ internal static class OldVolumes
 
     public static bool RollBackPrimary(ProductRun run, SeededRandom random)
     {
-        var (fleet, images) = (run.Fleet, Copy(run, run.Fleet.Primaries));
+        // The copies are from an outage of the link, so the primary starts from them without its standby.
+        var fleet = run.Fleet;
+        var link = fleet.Between(fleet.Primaries, fleet.At(fleet.Standby)).Partition();
+        run.Admin.Until("the primary stores the standby's silence", () =>
+            fleet.Primaries.Find(static host => SiteContext.Of(host.System).Stored is not { IsOtherSiteSilent: true })?.Name);
+        var images = Copy(run, fleet.Primaries);
+        link.Heal();
         run.Probe.WriteMany(1 + random.Next(5));
         var kept = run.Probe.Read(fleet.Client, ReadConsistency.Linearizable);
         run.Admin.Until("the standby follows", () => fleet.Standbys.Find(Differs)?.Name);

@@ -69,6 +69,7 @@ internal static class SiteRunbooks
         Promote(run, random, first);
         run.Faults.AwaitEnd();
         run.Probe.WriteMany(1);
+        ReturnWithoutLink(run, old);
         AwaitHalt(run, old);
 
         var second = run.BeginFork(ForkKind.Promotion, keptBefore);
@@ -180,6 +181,16 @@ internal static class SiteRunbooks
 
     private static void Rejoin(ProductRun run, List<Host> site) =>
         run.Logs.Rejoin(site, () => run.Admin.Do("rejoin", static host => host.Smr.Site.Rejoin(discardLostCommands: true), site));
+
+    /// <summary>A primary whose standby has followed it until it stopped must not serve before it has heard from that site.</summary>
+    private static void ReturnWithoutLink(ProductRun run, List<Host> old)
+    {
+        var links = run.Fleet.Between(old, [.. run.Hosts.Except(old)]).Partition();
+        run.Fleet.Start(old.Where(static host => !host.IsRunning));
+        run.Wait(3);
+        RequireNoWrites(run, old, "old primary acknowledges without a link");
+        links.Heal();
+    }
 
     private static void AwaitHalt(ProductRun run, List<Host> old)
     {

@@ -20,7 +20,7 @@ public sealed class RolledBackPrimaryTests
         {
             sites.Write("e1", 1, 1);
             sites.World.RunFor(Settling);
-            var images = East.Select(node => new DiskImage(sites.World[node])).ToList();
+            var images = TakeImages(sites);
             if (reusesTerm)
                 Restart(sites);
             sites.Write("e1", 2, 2);
@@ -106,8 +106,7 @@ public sealed class RolledBackPrimaryTests
         sites.AwaitNotes(West, [1]);
         sites.World.RunFor(Settling);
         sites.Crash("w1");
-        sites.World.RunFor(Settling);
-        var images = East.Select(node => new DiskImage(sites.World[node])).ToList();
+        var images = TakeImages(sites);
         if (reusesTerm)
             Restart(sites);
         sites.Write("e1", 2, 2);
@@ -118,6 +117,16 @@ public sealed class RolledBackPrimaryTests
         images.ForEach(static image => image.Restore());
         sites.Start(East);
         sites.Write("e1", 10, 8);
+    }
+
+    /// <summary>The images are from an outage of the link, so a primary starts from them without its standby.</summary>
+    private static List<DiskImage> TakeImages(SiteWorld sites)
+    {
+        sites.Link.Partition();
+        sites.AwaitStoredSilence(East);
+        var images = East.Select(node => new DiskImage(sites.World[node])).ToList();
+        sites.Link.Heal();
+        return images;
     }
 
     private static void Restart(SiteWorld sites)

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Smr.Protocol.Sites;
 using Akka.Smr.StateMachines;
 using Akka.Smr.TestKit.Scenarios.Recovery;
 using Xunit;
@@ -87,6 +88,10 @@ internal sealed class SiteWorld
     }
 
     public void Crash(params string[] nodes) => Array.ForEach(nodes, node => World[node].Crash());
+
+    /// <summary>Waits until a primary that does not hear the other site has stored that, so that it can restart alone.</summary>
+    public void AwaitStoredSilence(IEnumerable<string> primary) =>
+        World.RunUntil(() => primary.All(node => SiteContext.Of(World[node].System).Stored is { IsOtherSiteSilent: true }), Long);
 
     public void Wipe(params string[] nodes)
     {

@@ -122,7 +122,9 @@ public sealed class WipedSiteTests
     {
         sites.Write("e1", 1, 1);
         sites.AwaitNotes(West, [1]);
-        sites.Crash([.. East, .. West]);
+        sites.Crash(West);
+        sites.AwaitStoredSilence(East);
+        sites.Crash(East);
         if (hasWipedNode)
             sites.World["e3"].Disk.Wipe();
         sites.Groups = [Notes, Copies];

@@ -57,7 +57,7 @@ internal sealed class RestartGuard(NodeContext node, SitePeers peers, TimeSpan s
     {
         if (_unconfirmedTerm is { } term && (term != state.Record.Term || HasEvidence(state)))
             _unconfirmedTerm = null;
-        if (state.Record.RoleOf(Settings.Name) != SiteRole.Primary || IsUnconfirmed)
+        if (state.Record.RoleOf(Settings.Name) != SiteRole.Primary || (IsUnconfirmed && !Settings.BootstrapAlone))
             return state with { IsOtherSiteSilent = false };
 
         // A promotion has given up the other site, which therefore need not have been silent for long.
@@ -70,7 +70,7 @@ internal sealed class RestartGuard(NodeContext node, SitePeers peers, TimeSpan s
 
     /// <summary>
     /// A site in a switch-over takes no commands, and an unfinished change needs its groups. A site that has never met the other has no
-    /// standby. A lease stops the old primary by itself.
+    /// standby. A lease stops the old primary by itself, and the <see cref="InventoryRules"/> stop a node without data.
     /// </summary>
     private bool NeedsEvidence(SiteState state)
     {
@@ -78,7 +78,8 @@ internal sealed class RestartGuard(NodeContext node, SitePeers peers, TimeSpan s
         var isPrimary = record.RoleOf(Settings.Name) == SiteRole.Primary && record.IsFinished;
         var hasMetOtherSite = record.Term > 0 || record.IsAgreed;
         var needsLease = state.Agreement.Current is { HasLease: true } && !record.ServesWithoutLease(Settings.Name);
-        return isPrimary && hasMetOtherSite && !needsLease;
+        var hasData = state.Inventory is not { Held.Count: 0 };
+        return isPrimary && hasMetOtherSite && hasData && !needsLease;
     }
 
     private bool HasEvidence(SiteState state) => _hasHeardRunningNode || HasStoredSilence(state)

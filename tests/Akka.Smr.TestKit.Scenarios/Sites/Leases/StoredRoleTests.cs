@@ -56,6 +56,7 @@ public sealed class StoredRoleTests
     public void Primary_without_a_lease_drops_its_standby(bool hasSites) => Run(it =>
     {
         it.Sites.Crash(West);
+        it.Sites.RunFor(hasSites ? 11 : 0);
         Leave(it, hasSites);
 
         Assert.True(it.Ledger.Increment("e1").IsDone);
