@@ -1,5 +1,7 @@
 using Akka.Actor;
+using Akka.Smr.Raft.Membership;
 using Akka.Smr.Runtime.Dispatchers;
+using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Ownership;
 
 namespace Akka.Smr.Replicas;
@@ -21,11 +23,13 @@ internal sealed class StorageOwners(ReplicaContext host, long incarnationNumber)
     /// <summary>
     /// Registers this member as an owner once it has records, so that a replica without records does not bootstrap a group here.
     /// </summary>
-    public void RegisterOnce()
+    public void RegisterOnce(StorageId storage)
     {
         if (_isRegistered)
             return;
         _isRegistered = true;
         _registry.Tell(RegisterStorageOwner.Instance, host.Me);
+        if (StorageIdCopy.IsKept(host.Context.System, host.Settings))
+            StorageIdCopy.Save(host.Context.System, host.Settings, storage);
     }
 }

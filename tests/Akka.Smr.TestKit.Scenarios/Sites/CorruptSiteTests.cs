@@ -1,4 +1,5 @@
 using Akka.Smr.Protocol.Sites;
+using Akka.Smr.TestKit.Storage;
 using Xunit;
 using static Akka.Smr.TestKit.Scenarios.Disks.ScrubTests;
 using static Akka.Smr.TestKit.Scenarios.Sites.SiteWorld;
@@ -23,6 +24,21 @@ public sealed class CorruptSiteTests
         sites.AwaitNotes(["e2", "w2"], [1, 2]);
         sites.AwaitCaughtUp("w2");
         Assert.Equal(0, sites.Await(sites["e2"].Scrub()).Corruptions);
+    });
+
+    [Fact]
+    public void Standby_whose_storage_id_is_corrupt_deletes_its_old_log_after_the_repair() => Run(5, sites =>
+    {
+        sites.Write("e1", 1, 3);
+        sites.AwaitCaughtUp("w1");
+        var rows = sites.World["w1"].Disk.Journal.Rows;
+        var old = rows.Keys.Single(static id => id.StartsWith($"smr:{Notes}:w1:", StringComparison.Ordinal));
+
+        CorruptAndRestart(sites, "w1", $"^smr:{Notes}:w1$");
+
+        sites.Write("e1", 4, 1);
+        sites.AwaitNotes(["w1"], [1, 2, 3, 4]);
+        sites.World.RunUntil(() => rows.Of(old).All(static row => StoredRow.Read(row.Value).IsDeleted), Long);
     });
 
     [Fact]

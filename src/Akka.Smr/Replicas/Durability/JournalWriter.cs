@@ -94,7 +94,7 @@ internal sealed class JournalWriter(
             snapshots.OnDurable(snapshot);
         }
 
-        owners.RegisterOnce();
+        owners.RegisterOnce(incarnation.Self.Storage);
         incarnation.Step(Input.Persisted(number));
         if (!incarnation.HasEnded)
             Written?.Invoke(duration);

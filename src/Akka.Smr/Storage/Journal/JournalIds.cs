@@ -23,6 +23,9 @@ internal static class JournalIds
     /// <summary>The persistence id of the storage's owners, in the snapshot store. It cannot collide with a member name.</summary>
     public static string Owners(GroupSettings settings) => $"smr:{settings.Name}:=names";
 
+    /// <summary>The persistence id of the copy of the storage id, in the snapshot store. It cannot collide with a group name.</summary>
+    public static string IdentityCopy(GroupSettings settings) => $"smr:=id:{settings.Name}:{settings.NodeName}";
+
     /// <summary>The persistence id of the refusal of a copy, in the snapshot store.</summary>
     public static string Refusal(GroupSettings settings, StorageId storage) => $"{Records(settings, storage)}:copy";
 

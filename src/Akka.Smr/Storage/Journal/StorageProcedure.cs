@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Persistence;
@@ -159,12 +158,8 @@ internal abstract class StorageProcedure(GroupSettings settings, int loadAttempt
     }
 
     /// <summary>Notes that the event of a storage id is about to be deleted; see <see cref="JournalIds.Erasing"/>.</summary>
-    protected Action NoteErasure(StorageId storage, long sequenceNr)
-    {
-        var note = new byte[sizeof(long)];
-        BinaryPrimitives.WriteInt64LittleEndian(note, storage.Value);
-        return () => Store.Save(JournalIds.Erasing(settings), sequenceNr, new SnapshotPiece(note), OnStoreOutcome);
-    }
+    protected Action NoteErasure(StorageId storage, long sequenceNr) =>
+        () => Store.Save(JournalIds.Erasing(settings), sequenceNr, StorageIdCopy.PieceOf(storage), OnStoreOutcome);
 
     protected Action LoadHighest(string id) => () => Store.LoadHighest(id, long.MaxValue, OnStoreOutcome);
 

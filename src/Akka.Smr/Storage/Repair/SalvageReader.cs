@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Sqlite;
 
@@ -40,7 +41,12 @@ internal sealed class SalvageReader(GroupSettings settings) : StorageProcedure(s
         foreach (var step in ReadLast(id))
             yield return step;
         if (IdentityIn(Events.LastOrDefault()) is not { } identity)
+        {
+            foreach (var step in ReadByCopiedId())
+                yield return step;
             yield break;
+        }
+
         if (identity.ReadOwner() is { } owner && owner != Settings.Owner)
             throw new IOException(StorageIdActor.DescribeOtherOwner(Settings, owner));
         var self = identity.Read().Self;
@@ -52,6 +58,20 @@ internal sealed class SalvageReader(GroupSettings settings) : StorageProcedure(s
             FenceEpoch = identity.ReadFenceEpoch(),
         };
         foreach (var step in ReadLastRecord(self.Storage).Concat(CompareMarks(self.Storage)))
+            yield return step;
+    }
+
+    /// <summary>Finds the data of a lost storage id, so that the repair judges it like any other, and finally deletes it.</summary>
+    private IEnumerable<Action> ReadByCopiedId()
+    {
+        if (!StorageIdCopy.IsKept(Context.System, Settings))
+            yield break;
+        yield return LoadHighest(JournalIds.IdentityCopy(Settings));
+        if (Stored.Found is not SnapshotPiece copy)
+            yield break;
+        var storage = StorageIdCopy.Read(copy);
+        _found = new Salvage { Self = new Identity(MemberNames.IdOf(Settings.NodeName), storage) };
+        foreach (var step in ReadLastRecord(storage))
             yield return step;
     }
 
