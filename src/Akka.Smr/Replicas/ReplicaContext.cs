@@ -147,6 +147,9 @@ internal sealed class ReplicaContext
     /// <summary>The corruption that an earlier incarnation found in the table file; null once the file has been replaced.</summary>
     public string? TableDamage { get; set; }
 
+    /// <summary>A complete copy of tables that was found on the disk, and that the journal has not recorded.</summary>
+    public (GroupId Group, long Index) CopiedTables { get; set; }
+
     /// <inheritdoc cref="GroupSettings.IsSwitchForbidden" />
     public bool IsSwitchForbidden { get; set; }
 

@@ -47,7 +47,7 @@ internal sealed class AncestryActions(AncestrySlice slice)
             var next = world with { IsOtherSiteHalted = false };
             foreach (var index in standby.Where(index => world.Replicas[index].Epoch != epoch))
             {
-                var replica = world.Replicas[index];
+                var replica = world.Replicas[index] with { HasServed = false };
                 var isPromised = reporting.Contains(index) || world.Descends(epoch, replica.Epoch);
                 next = next.With(index, replica with { IsGivenUp = true, Follows = isPromised ? epoch : 0 });
             }
@@ -73,6 +73,14 @@ internal sealed class AncestryActions(AncestrySlice slice)
     private bool IsRunning(AncestryWorld world, int index, int epoch) =>
         world.Replicas[index] is { IsStopped: false, IsCorrupt: false } replica && replica.Epoch == epoch && !IsHalted(world, index);
 
+    /// <summary>No call has given up a new entry.</summary>
+    private Replica Grown(AncestryWorld world, int index, Replica replica) => replica with
+    {
+        IsGivenUp = false,
+        Follows = 0,
+        HasServed = replica.HasServed || (slice.SiteOf(index) == world.Primary && world.Rejoin?.Site == world.Primary),
+    };
+
     /// <summary>Lets the leader append an entry, or elects another leader, which appends one.</summary>
     private IEnumerable<AncestryWorld> Write(AncestryWorld world, int number)
     {
@@ -86,7 +94,7 @@ internal sealed class AncestryActions(AncestrySlice slice)
                 continue;
             var term = index == epoch.Leader ? epoch.Term : epoch.Term + 1;
             var next = world.With(number, epoch with { Term = term, Leader = index })
-                .With(index, replica with { Log = replica.Log + (char)('0' + term), IsGivenUp = false, Follows = 0 });
+                .With(index, Grown(world, index, replica with { Log = replica.Log + (char)('0' + term) }));
             yield return Commit(next with { Entries = world.Entries + 1 }, number);
         }
     }
@@ -104,7 +112,7 @@ internal sealed class AncestryActions(AncestrySlice slice)
             var common = CommonLength(replica.Log, leader.Log);
             var log = common < (isCopy ? leader.Commit : leader.Log.Length) ? leader.Log[..++common] : replica.Log;
             var next = replica with { Log = log, Commit = Math.Max(replica.Commit, Math.Min(leader.Commit, common)) };
-            yield return Commit(world.With(index, log == replica.Log ? next : next with { IsGivenUp = false, Follows = 0 }), number);
+            yield return Commit(world.With(index, log == replica.Log ? next : Grown(world, index, next)), number);
         }
     }
 

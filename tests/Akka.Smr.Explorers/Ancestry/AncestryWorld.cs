@@ -31,6 +31,9 @@ internal readonly record struct Replica(int Epoch, string Log, int Commit)
     /// <summary>True if an operator's call has given up the log as it is now, after a fork had ended its epoch.</summary>
     public bool IsGivenUp { get; init; }
 
+    /// <summary>True if it has had a leader at the primary since its site's last rejoin.</summary>
+    public bool HasServed { get; init; }
+
     /// <summary>The epoch that a rejoin has promised that it follows; zero for none.</summary>
     public int Follows { get; init; }
 }

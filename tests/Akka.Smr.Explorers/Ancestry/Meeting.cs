@@ -28,7 +28,7 @@ internal sealed record Meeting(LocalLog Own, GroupId Successor, LogAncestry? Anc
         {
             Events = world.Epochs[epoch].Events == Events.Missing ? EventCoverage.Missing : EventCoverage.Complete,
         };
-        var consent = new Consent { Site = site, IsSitePromoted = slice.Promotes && site == world.Primary, AcceptsPresumption = true };
+        var consent = new Consent { Site = site, MayHaveServedSinceRejoin = replica.HasServed, AcceptsPresumption = true };
         if (world.Rejoin is { } rejoin && rejoin.Site == site)
             consent = consent with { Waiver = WaiverOf(world, rejoin), DiscardEpoch = EpochOf(rejoin.DiscardNumber) };
         return new Meeting(own, GroupOf(world, epoch), ancestry.For(own.Group), consent) { IsAtStandby = site != world.Primary };

@@ -1,4 +1,6 @@
+using Akka.Actor;
 using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Storage.Tables;
 using Akka.Smr.TestKit.Scenarios.Recovery;
 using Xunit;
 using static Akka.Smr.TestKit.Scenarios.Sites.SiteWorld;
@@ -76,6 +78,50 @@ public sealed class RecoveredPrimaryTests
         sites.World.RunFor(TimeSpan.FromSeconds(5));
 
         sites.AwaitNotes(West, [1, 2, 3]);
+    });
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Running_standby_keeps_a_table_copy_that_its_journal_lacks_if_the_recovery_has_lost_it(bool isLost) => RunStopped(5, sites =>
+    {
+        sites.Machine = Props.Create<Disks.ScrubTests.Rows>();
+        sites.Start([.. East, .. West]);
+        sites.Write("e1", 1, 1);
+        sites.AwaitCaughtUp("w1");
+        Checkpoint("w1");
+        sites.Link.Partition();
+        if (isLost)
+            sites.World.Network.Across(["e3"], ["e1", "e2"]).Partition();
+        sites.Write("e1", 2, 1);
+        Checkpoint("e1");
+        sites.Crash("e1", "e2");
+
+        // The copy's last page is stored, and the primary is lost before the replica hears of that.
+        var (source, tables) = (sites.World["e1"].Disk.Tables, sites.World["w1"].Disk.Tables);
+        var name = $"{Assert.Single(tables.List())}-copy";
+        using (ITableFile original = source.Open(Assert.Single(source.List()), cacheBytes: 0), copy = tables.Open(name, cacheBytes: 0))
+            copy.Write(file => Checkpoints.Seal(file, TableSummary.Of(original)!, Checkpoints.RootOf(original)));
+        Recover(sites, "e3");
+        sites.Link.Heal();
+
+        if (isLost)
+        {
+            sites.AwaitStatus("w1", static status => status.Problems.Any(
+                static problem => problem.Contains("on w1: ", StringComparison.Ordinal)
+                    && problem.Contains("cannot show that it has all", StringComparison.Ordinal)));
+            sites.Await(sites.Site("w1").Rejoin(discardLostCommands: true));
+        }
+
+        var index = sites.Write("e3", 3, 1);
+        sites.Until(() => sites["w1"].Status(), status => status.AppliedIndex >= index);
+
+        void Checkpoint(string node)
+        {
+            sites.World.RunFor(TimeSpan.FromSeconds(2));
+            Assert.True(sites.Await(sites[node].TakeSnapshot()).IsDone);
+            sites.World.RunFor(TimeSpan.FromSeconds(2));
+        }
     });
 
     /// <summary>Recovers e3, which lacks a note that the standby has, and waits until the standby reports that.</summary>

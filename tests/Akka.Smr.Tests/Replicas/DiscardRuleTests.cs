@@ -71,13 +71,13 @@ public sealed class DiscardRuleTests
 
     [Theory]
     [InlineData(false, null, true)]
+    [InlineData(false, "west", true)]
     [InlineData(true, null, false)]
     [InlineData(true, "", false)]
-    [InlineData(true, "west", true)]
-    public void Waiver_of_a_promoted_site_covers_only_a_group_that_its_promotion_has_forked(
-        bool isPromoted, string? promotedSite, bool isDropped)
+    [InlineData(true, "west", false)]
+    public void Waiver_does_not_cover_a_log_that_may_have_served_since_the_rejoin(bool hasServed, string? promotedSite, bool isDropped)
     {
-        var consent = new Consent { Site = "west", IsSitePromoted = isPromoted, Waiver = Waiver.For(Successor, [Earlier]) };
+        var consent = new Consent { Site = "west", MayHaveServedSinceRejoin = hasServed, Waiver = Waiver.For(Successor, [Earlier]) };
         var further = new Fork(Successor, new(2000, 2999)) { Kept = Recorded.Kept! with { PromotedSite = promotedSite ?? "" } };
         var ancestry = new LogAncestry(LogLineage.Unknown, promotedSite is null ? [Recorded] : [Recorded, further]);
         var running = promotedSite is null ? Successor : Successor with { Epoch = 40_000 };

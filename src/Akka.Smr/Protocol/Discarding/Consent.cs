@@ -15,11 +15,14 @@ internal sealed record Consent
     /// <summary>The replica's site; empty for none.</summary>
     public string Site { get; init; } = "";
 
-    /// <summary>True if that site is the primary, and a promotion has made it so.</summary>
-    public bool IsSitePromoted { get; init; }
-
     /// <summary>The group's waiver from that site's last rejoin; null for none.</summary>
     public Waiver? Waiver { get; init; }
+
+    /// <summary>
+    /// True if the log may have taken commands after that rejoin. Its site has become the primary again, and the old members of its epoch
+    /// may have elected a leader there before they met the successor.
+    /// </summary>
+    public bool MayHaveServedSinceRejoin { get; init; }
 
     /// <summary>For <see cref="EarlierForks"/>: the highest epoch that the primary had at a rejoin of the site.</summary>
     public long DiscardEpoch { get; init; }
@@ -30,12 +33,12 @@ internal sealed record Consent
     /// <summary>For <see cref="EarlierForks"/>: true if a <see cref="LogRelation.PresumedPrefix"/> counts as a prefix.</summary>
     public bool AcceptsPresumption { get; init; }
 
-    /// <summary>Returns the consent that a site has stored for the logs of a group.</summary>
-    public static Consent Of(SiteView view, string site, GroupId group) => new()
+    /// <summary>Returns the consent that a site has stored for this node's log of a group.</summary>
+    public static Consent Of(SiteContext node, SiteView view, GroupId group) => new()
     {
-        Site = view.Role == SiteRole.None ? "" : site,
-        IsSitePromoted = view is { Role: SiteRole.Primary, Record.Change: SiteChange.Promotion },
+        Site = view.Role == SiteRole.None ? "" : node.Settings.Name,
         Waiver = view.Waivers?.Find(group),
-        DiscardEpoch = view.Record.DiscardEpochOf(site),
+        MayHaveServedSinceRejoin = node.LastTermWithLeaderOf(group) > view.Waivers?.Term,
+        DiscardEpoch = view.Record.DiscardEpochOf(node.Settings.Name),
     };
 }

@@ -41,17 +41,8 @@ internal static class DiscardRule
         };
     }
 
-    /// <summary>
-    /// A promotion does not fork a group that has not started. Its old members may then acknowledge commands that are newer than the
-    /// rejoin. So a promoted site's waiver counts only for a successor that a promotion of that site has forked since.
-    /// </summary>
-    private static bool IsWaived(GroupId own, GroupId successor, LogAncestry? ancestry, Consent consent)
-    {
-        if (consent.Waiver is not { } waiver || !waiver.Covers(own, successor, ancestry))
-            return false;
-        var since = ancestry?.ForkAfter(waiver.Successor) is >= 0 and var at ? ancestry.Forks.Skip(at) : [];
-        return !consent.IsSitePromoted || since.Any(fork => fork.Kept?.PromotedSite == consent.Site);
-    }
+    private static bool IsWaived(GroupId own, GroupId successor, LogAncestry? ancestry, Consent consent) =>
+        consent is { Waiver: { } waiver, MayHaveServedSinceRejoin: false } && waiver.Covers(own, successor, ancestry);
 
     /// <summary>A promotion gives up what its site's copies have after the cut, also on the nodes that are down.</summary>
     private static bool IsEndedByOwnPromotion(GroupId own, LogAncestry ancestry, string site) =>

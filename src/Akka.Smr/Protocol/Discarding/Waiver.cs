@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Membership;
 
@@ -31,6 +32,10 @@ internal sealed record Waiver(GroupId Successor, IReadOnlyList<long> Reported)
 /// <param name="Groups">One waiver for each group of the primary that a recovery or a promotion has founded.</param>
 internal sealed record SiteWaivers(string Site, long Number, IReadOnlyList<Waiver> Groups)
 {
+    /// <summary>The term of the site's record at the rejoin; zero if version 1.4.0 has stored or passed on the waivers.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long Term { get; init; }
+
     /// <summary>Returns the waivers that a node of a site keeps when it hears of others.</summary>
     public static SiteWaivers? Merge(string site, SiteWaivers? own, SiteWaivers? heard) =>
         heard?.Site == site && heard.Number > (own?.Number ?? 0) ? heard : own;

@@ -1,7 +1,9 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Model.Settings;
+using Akka.Smr.Raft.Membership;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Protocol.Sites;
@@ -11,8 +13,12 @@ namespace Akka.Smr.Protocol.Sites;
 internal sealed class SiteContext : IExtension
 {
     private readonly ExtendedActorSystem _system;
+
+    // For each epoch of a group: the site's last term in which this process's replica has had a leader at the primary.
+    private readonly ConcurrentDictionary<GroupId, long> _termsWithLeader = new();
     private volatile SiteView _view;
     private volatile SiteState? _stored;
+    private volatile SiteState? _storedAtStart;
     private LocalReports _local = LocalReports.None;
 
     // The other nodes of both sites, by address. Only the site actor writes it.
@@ -34,7 +40,11 @@ internal sealed class SiteContext : IExtension
     public SiteState? Stored
     {
         get => _stored;
-        set => _stored = value;
+        set
+        {
+            _storedAtStart ??= value;
+            _stored = value;
+        }
     }
 
     /// <summary>This node's lease; null without sites. It is always held while the terms require none.</summary>
@@ -97,6 +107,16 @@ internal sealed class SiteContext : IExtension
     /// <summary>Returns true if a listed node has not announced its level since this node has started.</summary>
     public bool AwaitsLevelOf(string address) =>
         !_heard.ContainsKey(address) && Settings.Nodes.Concat(Settings.OtherNodes).Any(node => node.Address == address);
+
+    /// <summary>Records that this node's replica of a group has a leader while its site is the primary of a term.</summary>
+    public void RecordLeader(GroupId group, long term) => _termsWithLeader[group] = term;
+
+    /// <summary>
+    /// Returns the site's last term in which this node's log of a group may have taken commands. That is assumed for all terms in which an
+    /// earlier process has known its site as the primary.
+    /// </summary>
+    public long LastTermWithLeaderOf(GroupId group) =>
+        Math.Max(_storedAtStart?.PrimaryTerm ?? 0, _termsWithLeader.GetValueOrDefault(group));
 
     /// <summary>Changes <see cref="Local"/> atomically. The function may run more than once.</summary>
     public void Report(Func<LocalReports, LocalReports> change) =>

@@ -50,6 +50,14 @@ internal sealed record SiteState(SiteRecord Record) : ISmrMessage
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsOtherSiteSilent { get; init; }
 
+    /// <summary>The last term before that of <see cref="Record"/> in which this node has known its site as the primary.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long FormerPrimaryTerm { get; init; }
+
+    /// <summary>The last term in which this node has known its site as the primary; zero for none.</summary>
+    [JsonIgnore]
+    public long PrimaryTerm => Record.Primary == Site ? Record.Term : FormerPrimaryTerm;
+
     [JsonIgnore]
     public LeaseAgreement Agreement => Lease?.Agreement ?? LeaseAgreement.None;
 }

@@ -10,6 +10,7 @@ using Akka.Smr.Replicas.Recovery;
 using Akka.Smr.Replicas.Standby;
 using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Names;
+using Akka.Smr.Storage.Tables;
 
 namespace Akka.Smr.Replicas.Lifecycle;
 
@@ -23,6 +24,9 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
 
     // The change that is stored as soon as the journal has been read.
     private StorageChange? _change;
+
+    // If a running standby has asked for that change: see FollowSuccessor.ComparedUpTo.
+    private long? _comparedUpTo;
 
     /// <summary>The successor that has addressed this replica as a member.</summary>
     public GroupId InvitedBy { get; private set; }
@@ -43,9 +47,7 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
         routes.On<Envelope>(envelope => OnEnvelope(envelope, IsStopped));
         routes.On<GroupExists>(OnGroupExists, when: exists => IsOurs(exists.GroupName));
         routes.On<GetIdentity>(_ => AnswerIfFenced(), when: request => IsOurs(request.GroupName));
-        routes.On<FollowSuccessor>(
-            follow => Require(new StorageChange(StorageChangeKind.Join, follow.Successor), isStopped: false),
-            when: _ => Host.Site.Role == SiteRole.Standby);
+        routes.On<FollowSuccessor>(Follow, when: _ => Host.Site.Role == SiteRole.Standby);
         routes.On<Signal>(_ => AskSuccessorIfDormant());
         routes.On<SurvivorReport>(OnReport, when: _ => AsksLeader);
         routes.On<FetchedEntries>(
@@ -56,8 +58,9 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
     /// <summary>Drops a pending change that does not apply to the journal. Returns true if no core may run on that journal.</summary>
     public bool ForbidsCore(StartupResult startup)
     {
-        if (_change?.AppliesTo(startup.Group, startup.Fence) != true)
+        if (_change?.AppliesTo(startup.Group, startup.Fence) != true || FindsUncomparedTables(startup))
             _change = null;
+        _comparedUpTo = null;
         return _change is not null || startup is not { Fence.IsSet: false, Restore: null };
     }
 
@@ -142,6 +145,23 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
             && Host.Health.Fault is not (ReplicaFault.None or ReplicaFault.StorageDamaged or ReplicaFault.Quarantined)
             ? log with { Stage = SurvivorStage.Stopped }
             : new SurvivorReport(Host.MemberEntryOf(new Identity(Host.Member, default)), SurvivorStage.Unusable);
+    }
+
+    private void Follow(FollowSuccessor follow)
+    {
+        _comparedUpTo = follow.ComparedUpTo;
+        Require(new StorageChange(StorageChangeKind.Join, follow.Successor), isStopped: false);
+    }
+
+    /// <summary>A running replica does not know of a complete copy until its journal has it. It must then compare again.</summary>
+    private bool FindsUncomparedTables(StartupResult startup)
+    {
+        if (_comparedUpTo is not { } compared
+            || TableFiles.CheckpointOf(Host.Context.System, Host.Settings, startup.Group, startup.Self.Storage) is not { } index
+            || index <= compared)
+            return false;
+        Host.CopiedTables = (startup.Group, index);
+        return true;
     }
 
     private bool IsOurs(string group) => group == Host.Settings.Name;

@@ -1,5 +1,6 @@
 using Akka.Smr.Protocol.Discarding;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
@@ -44,12 +45,13 @@ internal static class DiscardFacts
     public static Consent ConsentFor(ReplicaContext host, GroupId group, SurvivorReport? own)
     {
         var site = host.Site;
-        var consent = Consent.Of(site, host.SiteSettings.Name, group);
+        var consent = Consent.Of(SiteContext.Of(host.Context.System), site, group);
         var isOfPromotedCut = site.PromotedFrom?.Find(host.Settings.Name)?.Group == group;
         var isCopy = own is null ? isOfPromotedCut : IsCopy(host, own.Self.Identity, own.Configuration);
         return consent with
         {
-            IsLeftByPromotion = consent.IsSitePromoted && isCopy,
+            MayHaveServedSinceRejoin = consent.MayHaveServedSinceRejoin && !isCopy,
+            IsLeftByPromotion = site is { Role: SiteRole.Primary, Record.Change: SiteChange.Promotion } && isCopy,
             AcceptsPresumption = site.Role == SiteRole.Standby || host.Settings.Region.Length > 0 || isOfPromotedCut,
         };
     }

@@ -15,7 +15,9 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Replicas.Standby;
 
 /// <summary>To a standby replica, from itself: give up the log, and follow this successor of the group.</summary>
-internal sealed record FollowSuccessor(GroupId Successor) : ILocalMessage;
+/// <param name="Successor">The successor.</param>
+/// <param name="ComparedUpTo">The index up to which tables were compared with it; null if the operator has given them up.</param>
+internal sealed record FollowSuccessor(GroupId Successor, long? ComparedUpTo) : ILocalMessage;
 
 /// <summary>
 /// Makes a replica at a standby site copy its group's log. It stores all committed entries, and lets the core apply them up to the site's
@@ -77,6 +79,8 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
 
     public override void OnStarted() => OnSiteChanged();
 
+    public override void OnLeaderKnown() => RecordLeader();
+
     /// <summary>True if a snapshot has put this copy beyond the last cut, and a replica whose log ends at the index has the cut.</summary>
     public bool HasPassedCutOf(LogIndex logEnd) => IsCopy && OwnPosition is { } cut && cut.Group == Core.Group && logEnd.Value >= cut.Index
         && LogIndex.Max(Core.SnapshotId.Index, stateAt() ?? default).Value > cut.Index;
@@ -84,6 +88,8 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
     /// <summary>Starts or stops copying, and applies the site's cut. Called at start and whenever the site's view changes.</summary>
     public void OnSiteChanged()
     {
+        if (Core.Leader != Identity.None)
+            RecordLeader();
         if (MustFetch != _isFetching)
         {
             (_isFetching, _request, _isHolding, _conflict) = (MustFetch, null, false, null);
@@ -105,6 +111,12 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
         var progress = Progress();
         _host.ReportToSite(progress);
         _host.Metrics.Standby = IsCopy ? new StandbyLag(progress.LagEntries, progress.CurrentAt ?? _startedAt, _host.ClockSource) : null;
+    }
+
+    private void RecordLeader()
+    {
+        if (_host.Site is { Role: SiteRole.Primary, Term: > 0 and var term })
+            SiteContext.Of(_host.Context.System).RecordLeader(Core.Group, term);
     }
 
     private void RunAndReport(Action step)
@@ -269,7 +281,9 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
     private bool OnOtherGroup(FetchedEntries answer)
     {
         var (own, ancestry) = (Core.Group, answer.Ancestry);
-        var report = SurvivorReports.Of(Core, _host) with { CommitIndex = LogIndex.Max(Core.CopiedIndex, stateAt() ?? default).Value };
+        var copiedTables = _host.CopiedTables.Group == own ? _host.CopiedTables.Index : 0;
+        var committed = Math.Max(LogIndex.Max(Core.CopiedIndex, stateAt() ?? default).Value, copiedTables);
+        var report = SurvivorReports.Of(Core, _host) with { CommitIndex = committed };
         var consent = DiscardFacts.ConsentFor(_host, own, report);
         var verdict = DiscardRule.Decide(DiscardFacts.LogOf(_host, report, incarnation), answer.Group, ancestry, consent);
         if (verdict.Reason == DiscardReason.OtherGroup)
@@ -297,7 +311,7 @@ internal sealed class StandbyFollower(IReplicaIncarnation incarnation, Func<LogI
             // No answer that is already in the mailbox may extend the log that was compared.
             _request = null;
             _sources.Drop();
-            _host.Me.Tell(new FollowSuccessor(answer.Group), _host.Me);
+            _host.Me.Tell(new FollowSuccessor(answer.Group, verdict.Reason == DiscardReason.GivenUp ? null : committed), _host.Me);
         }
         else if (verdict.Explanation is { } reason && !MayGetEventsSoon(verdict))
         {

@@ -241,6 +241,8 @@ internal sealed class RoleKeeper
         var keepsDecision = state.Record.Primary == Settings.Name && state.Decision?.Term >= state.Record.FirstTerm;
         var keepsCut = role is SiteRole.Standby or SiteRole.Promoting or SiteRole.TakingOver
             && state.Cut?.Term >= state.Record.MinCutTermOf(Settings.Name);
+        if (state.Record.Term != State.Record.Term)
+            state = state with { FormerPrimaryTerm = State.PrimaryTerm };
         state = _inventory.Refresh(state with { Decision = keepsDecision ? state.Decision : null, Cut = keepsCut ? state.Cut : null });
         _node.State = _agreement.Advance(state);
         if (!_isRoleKnown)

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Event;
@@ -98,7 +97,7 @@ internal sealed class EraserActor(GroupSettings settings, SurvivorReport? leader
                 throw new IOException(Stored.Failure);
             if (Stored is not { Found: { } found, Number: var number })
                 yield break;
-            foreach (var step in Data(new StorageId(BinaryPrimitives.ReadInt64LittleEndian(As<SnapshotPiece>(found).Bytes.Span))))
+            foreach (var step in Data(StorageIdCopy.Read(As<SnapshotPiece>(found))))
                 yield return step;
             yield return () => Store.Delete(notes, number, OnStoreOutcome);
         }
@@ -116,6 +115,8 @@ internal sealed class EraserActor(GroupSettings settings, SurvivorReport? leader
                 yield return step;
             yield return () => Store.Call(StorageOwnerRegistry.RegistrationRequest(Settings, Context.System), OnStoreOutcome);
             yield return NoteErasure(self.Storage, sequenceNr);
+            if (StorageIdCopy.IsKept(Context.System, Settings))
+                yield return DeleteUpTo(JournalIds.IdentityCopy(Settings));
         }
 
         var kept = onlyReplaced ? StorageEnvelope.Write(StorageIdentity.Of(Settings.Name, self, Settings.Owner)) : null;
@@ -158,7 +159,7 @@ internal sealed class EraserActor(GroupSettings settings, SurvivorReport? leader
             }
 
             conflict = history.FindConflict(report);
-            if (!onlyReplaced && history.FindLoss(report, ConsentFor(report.Group), TablesOf) is { } loss)
+            if (!onlyReplaced && history.FindLoss(report, ConsentFor(last?.Group ?? report.Group), TablesOf) is { } loss)
             {
                 var remedy = Site.Role == SiteRole.Standby
                     ? "call SiteClient.Rejoin"
@@ -202,7 +203,7 @@ internal sealed class EraserActor(GroupSettings settings, SurvivorReport? leader
         Timers.StartSingleTimer(nameof(AskPrimary), new Status.Failure(silence), Settings.RequestTimeout);
     }
 
-    private Consent ConsentFor(GroupId group) => Consent.Of(Site, SiteContext.Of(Context.System).Settings.Name, group);
+    private Consent ConsentFor(GroupId group) => Consent.Of(SiteContext.Of(Context.System), Site, group);
 
     private static StoredRecord? ReadableRecordIn(IPersistentRepresentation? stored)
     {

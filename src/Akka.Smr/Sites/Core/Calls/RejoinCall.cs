@@ -112,7 +112,8 @@ internal sealed class RejoinCall(NodeContext node, bool isConfirmed) : SiteCall(
     private SiteWaivers? Numbered(List<Waiver> waivers)
     {
         var last = Picture.Own.Select(static report => report.State.Waivers?.Number ?? 0).DefaultIfEmpty().Max();
-        return waivers.Count == 0 ? null : new SiteWaivers(Own, Math.Max(last + 1, Node.Facts.UtcNow.ToUnixTimeMilliseconds()), waivers);
+        var number = Math.Max(last + 1, Node.Facts.UtcNow.ToUnixTimeMilliseconds());
+        return waivers.Count == 0 ? null : new SiteWaivers(Own, number, waivers) { Term = Picture.Record.Term };
     }
 
     private static bool IsUnread(SiteReport report, ReplicaProgress replica) => replica is { IsLoading: true, Problem: null }
