@@ -23,7 +23,7 @@ public partial class ReferenceTests
         "AccessChanges", "AnswersWhileLeaving", "AwaitsPlan", "ExemptMessages", "ExplicitArchiveInterval", "ExplicitCacheBytes",
         "ExplicitMaxAge", "ExplicitMaxBytes", "ExplicitOverlayBytes", "ExternalOrder", "Fence", "FencedNodes", "FollowMode",
         "HasParsedRestoreFrom", "IsArchived", "IsFormClusterAfterExplicit", "IsShard", "IsSwitchForbidden", "IsUnlimitedByDefault",
-        "MarkerDirectory", "MinComputeTime", "Region",
+        "LeaseMaxDrift", "MarkerDirectory", "MinComputeTime", "Region",
     ];
 
     // By default there is no lease, so the drift setting has no effect.
