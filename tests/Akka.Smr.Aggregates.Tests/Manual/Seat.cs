@@ -1,5 +1,3 @@
-using Akka.Smr.StateMachines;
-
 namespace Akka.Smr.Aggregates.Tests.Manual;
 
 public sealed record Reserve(string Guest);

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Aggregates.Testing;
 using Akka.Smr.Calls;
-using Akka.Smr.StateMachines;
 using Akka.Smr.TestKit;
 using Microsoft.AspNetCore.Http;
 using Xunit;
@@ -103,17 +102,6 @@ public sealed class RecipeTests
             throw new TimeoutException($"The trip {id} has not ended.");
         }
     });
-
-    [Fact]
-    public void Saga_repeats_a_step_that_was_given_up()
-    {
-        var trip = AggregateTest.Of<Trip>("a");
-        trip.When(new BookTrip("seat", "room"));
-
-        trip.Answer(new EffectGivenUp(trip.Calls[0], "no reply"));
-
-        Assert.Equal([new TripStep("a", "seat")], trip.Calls);
-    }
 
     [Fact]
     public void Old_event_gives_the_same_state_and_the_same_parts_as_the_new_ones()

@@ -25,7 +25,6 @@ public sealed class Trip : Aggregate<TripState>
             { IsSeat: false, IsRefused: true } => Run(new TripStep(Id, trip.Seat!, IsUndo: true)),
             _ => Persist(new TripEnded(IsBooked: false)),
         });
-        Command<EffectGivenUp>((_, c) => Run(c.Message));
         Event<TripStarted>((_, e) => new TripState(e.Seat, e.Room, IsBooked: null));
         Event<TripEnded>((trip, e) => trip with { IsBooked = e.IsBooked });
         Query<GetTrip>(trip => trip);
