@@ -93,8 +93,8 @@ public sealed class DeclarationRuleTests
         """)).AssertExpectedDiagnostics();
 
     [Fact]
-    public void All_rules_but_three_suggestions_are_warnings() => Assert.Equal(
-        ["SMR0011 Info", "SMR0012 Info", "SMR0017 Info"],
+    public void All_rules_but_three_suggestions_and_one_error_are_warnings() => Assert.Equal(
+        ["SMR0011 Info", "SMR0012 Info", "SMR0017 Info", "SMR0026 Error"],
         new StateMachineAnalyzer().SupportedDiagnostics.Where(static rule => rule.DefaultSeverity != DiagnosticSeverity.Warning)
             .Select(static rule => $"{rule.Id} {rule.DefaultSeverity}"));
 

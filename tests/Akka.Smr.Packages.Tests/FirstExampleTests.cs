@@ -12,7 +12,7 @@ public sealed class FirstExampleTests(Feed feed)
 
         public sealed class Hasty : StateMachineActor
         {
-            public Hasty() => Command<Deposit>(_ => DateTime.UtcNow);
+            public Hasty() => Command<Deposit>(_ => DateTime.UtcNow.Hour > 12);
         }
         """;
 

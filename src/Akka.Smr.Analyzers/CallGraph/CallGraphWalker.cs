@@ -121,9 +121,14 @@ internal sealed class CallGraphWalker
             if (declaration.Message is { } message)
                 _code.AddMessage(message);
             _handlers.Add(
-                new Step(target, declaration.Kind,
-                    new CallPath(null, declaration.Name))
-                { Lambda = lambda, IsHandler = true, ReturnsState = declaration.ReturnsState, StateAccess = declaration.StateAccess });
+                new Step(target, declaration.Kind, new CallPath(null, declaration.Name))
+                {
+                    Lambda = lambda,
+                    IsHandler = true,
+                    ReturnsState = declaration.ReturnsState,
+                    ReturnsResult = declaration.ReturnsResult,
+                    StateAccess = declaration.StateAccess,
+                });
             return null;
         }
 

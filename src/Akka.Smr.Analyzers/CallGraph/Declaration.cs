@@ -25,6 +25,9 @@ internal sealed class Declaration(HandlerKinds kind, string name, ITypeSymbol? m
     /// <inheritdoc cref="Step.ReturnsState" />
     public bool ReturnsState { get; private init; }
 
+    /// <inheritdoc cref="Step.ReturnsResult" />
+    public bool ReturnsResult { get; private init; }
+
     /// <inheritdoc cref="Step.StateAccess" />
     public StateAccess StateAccess { get; private init; }
 
@@ -44,7 +47,7 @@ internal sealed class Declaration(HandlerKinds kind, string name, ITypeSymbol? m
             if (at is IInvocationOperation { TargetMethod: { MethodKind: MethodKind.Ordinary } method }
                 && method.ContainingType.Name
                     is "StateMachineActor" or "TableStateMachine" or "StateMachineBase" or "Aggregate" or "AggregateBase")
-                return Of(method, signature);
+                return Of(method, signature, isArgument: function.Parent?.Parent?.Parent == at);
             if (at is IInvocationOperation { TargetMethod.MethodKind: MethodKind.Constructor })
                 return Assumed(signature);
             if (at is IVariableInitializerOperation or IAssignmentOperation or IFieldInitializerOperation or IPropertyInitializerOperation
@@ -63,7 +66,7 @@ internal sealed class Declaration(HandlerKinds kind, string name, ITypeSymbol? m
         _ => AssumedCommandHandler,
     };
 
-    private static Declaration Of(IMethodSymbol method, IMethodSymbol? signature)
+    private static Declaration Of(IMethodSymbol method, IMethodSymbol? signature, bool isArgument)
     {
         var isAggregate = method.ContainingType.Name is "Aggregate" or "AggregateBase";
         var kind = method.Name switch
@@ -83,6 +86,9 @@ internal sealed class Declaration(HandlerKinds kind, string name, ITypeSymbol? m
         return new Declaration(kind, message is null ? method.Name : $"{method.Name}<{message.Name}>", message)
         {
             ReturnsState = method is { Name: "Event", ContainingType.Name: "Aggregate" },
+
+            // A wrapper, or a later step of a split handler, may drop the value.
+            ReturnsResult = isArgument && kind == HandlerKinds.Command && method is { Name: "Command" or "Event", Parameters.Length: 1 },
             StateAccess = method.Name switch
             {
                 _ when !takesState => StateAccess.None,

@@ -36,8 +36,8 @@ internal sealed class Report(AggregateFields fields)
             ? fix.ToProperties()
             : ImmutableDictionary<string, string?>.Empty;
         _diagnostics.Add(
-            Diagnostic.Create(
-                finding.Rule.Descriptor, LocationOf(finding.Value), properties, NameOf(finding.Value), advice, step.Path,
+            finding.Rule.Descriptor.Diagnose(
+                IsCertain(finding, step), LocationOf(finding.Value), properties, NameOf(finding.Value), advice, step.Path,
                 finding.Rule.ReasonFor(step.Kind)));
     }
 
@@ -53,6 +53,9 @@ internal sealed class Report(AggregateFields fields)
         if (_reportedAt.Add((diagnostic.Location, diagnostic.Descriptor)))
             _diagnostics.Add(diagnostic);
     }
+
+    private static bool IsCertain(Finding finding, Step step) =>
+        step.ReturnsResult && Catalogue.DiffersOnEveryRun(finding.Rule, finding.Value) && ComparedResults.Contain(finding.Value);
 
     private bool IsRelevant(Finding finding, Step step)
     {

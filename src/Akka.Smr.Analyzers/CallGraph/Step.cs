@@ -26,4 +26,7 @@ internal sealed class Step(ISymbol symbol, HandlerKinds kind, CallPath path)
 
     /// <summary>The purpose of the state that a declared handler receives.</summary>
     public StateAccess StateAccess { get; init; }
+
+    /// <summary>True for a handler whose return value replicas compare: an actor's reply, or an aggregate's state.</summary>
+    public bool ReturnsResult { get; init; }
 }

@@ -1,12 +1,14 @@
 using System.Collections.Immutable;
 using Akka.Smr.Analyzers.CallGraph;
+using Akka.Smr.Analyzers.Detectors;
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
 
 namespace Akka.Smr.Analyzers.Rules;
 
 /// <summary>
-/// All rules. Code that makes replicas diverge is a warning. Code that does so only if the nodes are configured differently is a
-/// suggestion.
+/// All rules. Code that may make replicas diverge is a warning, and an error where that is certain; see <see cref="Certainty"/>. Code
+/// that does so only if the nodes are configured differently is a suggestion.
 /// </summary>
 internal static class Catalogue
 {
@@ -146,6 +148,15 @@ internal static class Catalogue
         DiscardedTransaction.Descriptor, StateRules.IgnoredAttribute, StaticCompute.Descriptor,
         StateRules.CopiedInstance, StateRules.LostSubscriber, PlatformDescriptor, UnreachableHandlers.Descriptor,
     ];
+
+    /// <summary>Returns true for the system's clock, random numbers and GUIDs. An injected source may be a deterministic one.</summary>
+    public static bool DiffersOnEveryRun(Rule rule, IOperation source) => (rule == Clock || rule == RandomNumbers || rule == NewGuid)
+        && source switch
+        {
+            IPropertyReferenceOperation { Instance: null } reference => !reference.Property.IsInSource(),
+            IInvocationOperation call => call.Instance is null,
+            _ => source is IObjectCreationOperation,
+        };
 
     // A query changes nothing, and no replica repeats it.
     private static Rule OfPlatform(string reason, string advice) =>

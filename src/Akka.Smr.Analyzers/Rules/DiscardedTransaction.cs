@@ -27,10 +27,23 @@ internal static class DiscardedTransaction
             return;
         if (!IsTransaction(call.Instance?.Type) && !method.Parameters.Any(one => one.RefKind == RefKind.None && IsTransaction(one.Type)))
             return;
-        context.ReportDiagnostic(Diagnostic.Create(Descriptor, call.Syntax.GetLocation(), method.Name));
+
+        // The application's own method may commit the transaction itself.
+        var isStep = SymbolEqualityComparer.Default.Equals(method.ContainingAssembly, transaction.ContainingAssembly);
+        var isCertain = isStep && !MayExpectException(call);
+        context.ReportDiagnostic(Descriptor.Diagnose(isCertain, call.Syntax.GetLocation(), properties: null, method.Name));
 
         bool IsTransaction(ITypeSymbol? type) => SymbolEqualityComparer.Default.Equals(type, transaction);
     }
+
+    /// <summary>A test of a step's arguments discards the result explicitly, or makes the step the whole body of a lambda.</summary>
+    private static bool MayExpectException(IOperation call) => call.Parent switch
+    {
+        ISimpleAssignmentOperation => true,
+        IExpressionStatementOperation { Parent: IBlockOperation { Parent: IAnonymousFunctionOperation lambda } body } =>
+            lambda.Symbol.Parameters.IsEmpty && body.Operations.Count(static one => one is not IReturnOperation) == 1,
+        _ => false,
+    };
 
     private static bool IsDiscarded(IOperation value) => value.Parent switch
     {

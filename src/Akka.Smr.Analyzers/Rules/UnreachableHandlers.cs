@@ -15,7 +15,7 @@ internal sealed class UnreachableHandlers(Code code, Report report)
     public static readonly DiagnosticDescriptor Descriptor = new(
         "SMR0026", "A handler is unreachable",
         "The handler of '{0}' never runs, because that of '{1}' is declared earlier and takes its messages: delete it, or declare it first",
-        "Akka.Smr", DiagnosticSeverity.Warning, true);
+        "Akka.Smr", DiagnosticSeverity.Error, true);
 
     // The methods that are being followed, so that recursion ends.
     private readonly HashSet<ISymbol> _entered = new(SymbolEqualityComparer.Default);

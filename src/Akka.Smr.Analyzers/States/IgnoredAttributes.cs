@@ -24,8 +24,6 @@ internal sealed class IgnoredAttributes(Code code, Implementations implementatio
     /// <summary>Checks the types that the state machines declare, and those that their handlers produce.</summary>
     public void Check(IEnumerable<Function> functions, IEnumerable<Function> handlers)
     {
-        if (stored.MayUseHyperion)
-            return;
         foreach (var machine in implementations.Types.Where(Report.IsReplicated))
             Visit(AggregateStates.StateOf(machine), machine.Locations[0], 0);
         foreach (var call in functions.SelectMany(function => function.Operations).OfType<IInvocationOperation>())
@@ -114,7 +112,11 @@ internal sealed class IgnoredAttributes(Code code, Implementations implementatio
         var name = member.DisplayName();
         if (Find(member, TextJson + "JsonIgnore") is { } ignore
             && ignore.NamedArguments.All(one => one.Value.Value is Always or WhenWriting))
-            Add(ignore, name, use, $"the value is sent and stored; {Confirmation}, or [Newtonsoft.Json.JsonIgnore] to omit it");
+        {
+            var forHyperion = stored.MayUseHyperion ? ", and also [field: Hyperion.Ignore] if Hyperion stores the type" : "";
+            var advice = $"the value is sent and stored; {Confirmation}, or [Newtonsoft.Json.JsonIgnore] to omit it{forHyperion}";
+            Add(ignore, name, use, advice, isLeak: true);
+        }
 
         // Names are read without regard to case, and enums are stored by name anyway.
         if (Find(member, TextJson + "JsonPropertyName") is { } named && !HasFormerName(member)
@@ -129,12 +131,15 @@ internal sealed class IgnoredAttributes(Code code, Implementations implementatio
             .Any(one => one.Name.Equals(member.Name, StringComparison.OrdinalIgnoreCase) && one.HasAttribute("FormerName"));
 
     /// <summary>Reports an attribute where it is written, or where its type is used if another project declares that.</summary>
-    private void Add(AttributeData attribute, string target, Location use, string advice)
+    private void Add(AttributeData attribute, string target, Location use, string advice, bool isLeak = false)
     {
+        // The advice about names and converters is that for JSON.
+        if (stored.MayUseHyperion && !isLeak)
+            return;
         var location = attribute.ApplicationSyntaxReference is { } written && code.Compilation.ContainsSyntaxTree(written.SyntaxTree)
             ? Location.Create(written.SyntaxTree, written.Span)
             : use;
         var name = attribute.AttributeClass!.Name.Replace("Attribute", "");
-        report.Add(Diagnostic.Create(StateRules.IgnoredAttribute, location, name, target, advice));
+        report.Add(StateRules.IgnoredAttribute.Diagnose(isLeak, location, properties: null, name, target, advice));
     }
 }
