@@ -25,14 +25,21 @@ internal sealed class AggregateDefinition(Type state, object? initial)
     /// <summary>All types that are stored. Former events have no handlers, but stay in the log and the history.</summary>
     public HostedTypes Types => new(
         Handlers, [.. _events.Select(static handling => handling.Type), typeof(IFormerEvent)],
-        Upgrade is null ? [state] : [state, Upgrade.OldState], Upgrade?.Before);
+        Upgrade is null ? [state] : [state, Upgrade.OldState], Upgrade?.Before)
+    {
+        UnreachableHandlers = UnreachableHandlers,
+    };
 
     /// <summary>Commands and queries.</summary>
     public HandlerTable Handlers { get; } = WithImportHandlers();
 
     /// <summary>Describes each handler of a command, query or event that never runs.</summary>
-    public IEnumerable<string> UnreachableHandlers =>
-        Handlers.Unreachable.Concat(HandlerTable.FindUnreachable([.. _events.Select(static handling => handling.Type)]));
+    public IEnumerable<string> UnreachableHandlers => Handlers.Unreachable.Concat(UnreachableEventHandlers);
+
+    /// <summary>True if the handler of some event never runs.</summary>
+    public bool HasUnreachableEventHandler { get; private set; }
+
+    private IEnumerable<string> UnreachableEventHandlers => HandlerTable.FindUnreachable([.. _events.Select(static one => one.Type)]);
 
     /// <summary>The upgrade from the previous version; null for the first version and for one that needs no conversion.</summary>
     public StateUpgrade? Upgrade { get; private set; }
@@ -76,7 +83,11 @@ internal sealed class AggregateDefinition(Type state, object? initial)
         Digest = digest;
     }
 
-    public void Close() => _isClosed = true;
+    public void Close()
+    {
+        _isClosed = true;
+        HasUnreachableEventHandler = UnreachableEventHandlers.Any();
+    }
 
     public static string NullDecision(object command) =>
         $"The handler of {command.GetType().Name} returned null. Return Persist, Reply or Refuse.";
@@ -146,6 +157,13 @@ internal sealed class AggregateDefinition(Type state, object? initial)
     {
         var type = @event.GetType();
         return _byConcreteType.TryGetValue(type, out var known) ? known : FindHandling(type);
+    }
+
+    /// <summary>Returns the more specific handler of an event that never runs; null if there is none.</summary>
+    public EventHandling? UnreachableHandlingOf(object @event)
+    {
+        var first = HandlingOf(@event).Type;
+        return _events.Find(later => later.Type != first && first.IsAssignableFrom(later.Type) && later.Type.IsInstanceOfType(@event));
     }
 
     private EventHandling FindHandling(Type type)

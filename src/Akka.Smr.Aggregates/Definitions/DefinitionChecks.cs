@@ -1,8 +1,8 @@
 namespace Akka.Smr.Aggregates.Definitions;
 
 /// <summary>
-/// Detects mistakes in an aggregate class that would show up late, or only as a wrong state. Existing programs may contain them, so a node
-/// logs a warning and starts, whereas a test fails.
+/// Detects mistakes in an aggregate class that would show up late, or only as a wrong state. Existing programs may contain them, so a shard
+/// logs a warning and starts, whereas a test fails. A new region is not bootstrapped with a handler that never runs.
 /// </summary>
 internal static class DefinitionChecks
 {

@@ -112,6 +112,7 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
         groups.Backups.OnStarted(settings.RestoreFrom, settings.RestoreAtTime);
         var history = HistoryPlugin.For(system, settings);
         var isProxy = actors is null;
+        groups.Node.DeclareEntity(actors?.Aggregate);
         if (!RegionNodeResolver.MayHaveAggregates(system, settings))
             actors = null;
         RegionSettingsDiagnostics.CheckSites(system, groups.Node, settings, isProxy: actors is null);

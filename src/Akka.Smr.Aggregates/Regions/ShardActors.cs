@@ -18,6 +18,9 @@ internal sealed record ShardActors(Func<int, RegionPlan, Props> Machine, Props? 
     /// <summary>The reports of the shards on disk.</summary>
     public DiskSignals Signals { get; private init; } = new();
 
+    /// <summary>Creates the user's aggregate.</summary>
+    public Props? Aggregate { get; private init; }
+
     /// <summary>Creates the Props for a user's aggregate.</summary>
     public static ShardActors Of(Props aggregate, Props? effects, RegionSettings settings)
     {
@@ -46,6 +49,7 @@ internal sealed record ShardActors(Func<int, RegionPlan, Props> Machine, Props? 
             effects is null ? null : ShardMachine.Effects(effects))
         {
             Signals = shared.Signals,
+            Aggregate = aggregate,
         };
     }
 

@@ -91,11 +91,12 @@ internal sealed class ChangeWriter(
                 {
                     Metadata = CallMetadata.Inherited(metadata),
                 };
-                command = Encode(timer);
+                command = EntityMessages.EncodeScheduled(serialization, timer);
                 if (ReadBack(timer, command, "timer message").GetType() is var read && !definition.IsCommand(read))
                     throw new InvalidOperationException(
                         $"The timer message {message.GetType()} is deserialized as {read}, which has no command handler.");
-                (_others ??= []).Add(new RequiredMessage(EntityMessages.CheckedTypeOf(message, command), command));
+                var type = EntityMessages.CheckedTypeOf(message, command);
+                (_others ??= []).Add(new RequiredMessage(type, command) { Variant = AggregateEnvelopeCodec.VariantOf(command) });
             }
 
             change.Timers.Add(new TimerChange(key, command, delay.Ticks, interval.Ticks));
@@ -108,7 +109,7 @@ internal sealed class ChangeWriter(
                 Key = lockedStep is var (attempt, step) ? $"{attempt.ToHex()}-{step}-{change.Effects.Count}" : "",
                 Metadata = metadata,
             };
-            change.Effects.Add(Encode(effect));
+            change.Effects.Add(EntityMessages.EncodeScheduled(serialization, effect));
             ReadBack(effect, change.Effects[^1], "effect");
         }
     }

@@ -41,6 +41,8 @@ internal sealed class StateBuilder(
             CopyTrial.Run(StateOf(change.StartState.IsEmpty ? record : null), events, turn);
         if (TriesDeterminism && DeterminismTrial.AreDue(events))
             DeterminismTrial.Run(StartOfEvents(change, record), StartOfEvents(change, record), events, turn);
+        if (_definition.HasUnreachableEventHandler)
+            ThrowIfUnreachableHandlerMatters(change, record, events, turn);
         return RunEventHandlers(start, events);
     }
 
@@ -53,6 +55,21 @@ internal sealed class StateBuilder(
         var result = aggregate.State;
         copies.Derive(state, result);
         return result;
+    }
+
+    /// <summary>A region with data starts in spite of a handler that never runs, so the leader checks each such event.</summary>
+    private void ThrowIfUnreachableHandlerMatters(AggregateChange change, AggregateRecord? record, object[] events, AggregateTurn turn)
+    {
+        if (Array.Find(events, one => _definition.UnreachableHandlingOf(one) is not null) is not { } hidden)
+            return;
+        var actual = Hasher.Of(Trials.ResultOf(StartOfEvents(change, record), events, turn));
+        var intended = Hasher.Of(Trials.ResultOfUnreachable(StartOfEvents(change, record), events, turn));
+        if (actual.Full == intended.Full)
+            return;
+        throw new InvalidOperationException(
+            $"The handler of {_definition.UnreachableHandlingOf(hidden)!.Type.Name} never runs, because that of "
+            + $"{_definition.HandlingOf(hidden).Type.Name} is declared earlier, and it would give another state. Delete it, or declare it "
+            + "first. The latter needs a new [StateMachineVersion] if such events are stored.");
     }
 
     private object? StartOfEvents(AggregateChange change, AggregateRecord? record, out bool hasDelegates, out bool hasServices)

@@ -16,7 +16,15 @@ internal sealed class TrialRuns(AggregateBase aggregate, ApplyContext apply)
     /// <param name="events">The events.</param>
     /// <param name="own">The turn for this run.</param>
     /// <param name="current">The turn to return to.</param>
-    public object? ResultOf(object? state, object[] events, AggregateTurn own, AggregateTurn current)
+    public object? ResultOf(object? state, object[] events, AggregateTurn own, AggregateTurn current) =>
+        Run(state, events, own, current, aggregate.Definition.HandlingOf);
+
+    /// <summary>Returns the state after some events if the handlers that never run were declared first.</summary>
+    public object? ResultOfUnreachable(object? state, object[] events, AggregateTurn current) => Run(
+        state, events, new RecordingTurn(current.Id, current.Metadata, apply), current,
+        @event => aggregate.Definition.UnreachableHandlingOf(@event) ?? aggregate.Definition.HandlingOf(@event));
+
+    private object? Run(object? state, object[] events, AggregateTurn own, AggregateTurn current, Func<object, EventHandling> handlingOf)
     {
         aggregate.AggregateContext.Enter(own);
         aggregate.State = state;
@@ -25,7 +33,7 @@ internal sealed class TrialRuns(AggregateBase aggregate, ApplyContext apply)
             return apply.TryEvents(() =>
             {
                 foreach (var @event in events)
-                    aggregate.Definition.HandlingOf(@event).Apply(StateCopy.Of(@event)!);
+                    handlingOf(@event).Apply(StateCopy.Of(@event)!);
                 return aggregate.State;
             });
         }

@@ -55,7 +55,9 @@ internal sealed record EntrySummary(
     private static string? Describe(ReadOnlySpan<byte> payload)
     {
         var head = UserPayload.HeadOf(payload);
-        if (head is [2] || head.SequenceEqual(AkkaJson))
+        if (UserPayload.JsonOf(payload) is [_, ..] json)
+            return Encoding.UTF8.GetString(json);
+        if (head.SequenceEqual(AkkaJson))
             return Encoding.UTF8.GetString(payload[head.Length..]);
         return head.Length < AkkaJson.Length
             ? null

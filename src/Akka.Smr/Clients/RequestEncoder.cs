@@ -10,7 +10,7 @@ namespace Akka.Smr.Clients;
 
 /// <summary>
 /// Serializes commands and queries, unless they would arrive changed. Only the sender can notice that, because replicas never see the
-/// original. It warns once about each private field that differs. It is thread-safe.
+/// original. It warns once about each loss that is tolerated. It is thread-safe.
 /// </summary>
 internal sealed class RequestEncoder
 {
@@ -100,9 +100,7 @@ internal sealed class RequestEncoder
         public void Verify(Akka.Serialization.Serialization serialization, object message, ReadOnlyMemory<byte> payload)
         {
             encoder._guard.Verify(serialization, message, payload);
-
-            // Feature levels govern the members of the product's own messages.
-            if (UserPayload.HasAllMembers(payload.Span) && !TypeModel.Of(message.GetType()).PlainData.IsOwn)
+            if (MessageMarks.AppliesTo(message, payload.Span))
                 encoder.Filled.AddRequired(message, Properties ??= []);
         }
     }

@@ -38,6 +38,19 @@ internal static class EntityMessages
     public static byte[] EncodeDecided(Akka.Serialization.Serialization serialization, object message) =>
         UserPayload.Encode(serialization, message, RulesFor.Sent());
 
+    /// <summary>Like <see cref="EncodeDecided"/>, for the envelope of a timer message or an effect. See <see cref="MarkOf"/>.</summary>
+    public static byte[] EncodeScheduled(Akka.Serialization.Serialization serialization, object envelope) =>
+        UserPayload.Encode(serialization, envelope, RulesFor.Scheduled());
+
+    /// <summary>Returns the list of filled properties that an envelope stores within <see cref="EncodeScheduled"/>; else empty.</summary>
+    public static ReadOnlySpan<byte> MarkOf(Akka.Serialization.Serialization serialization, object message, byte[] nested) =>
+        PayloadSession.Rules.StoresMark ? MessageMarks.Of(serialization, message, nested).Bytes.Span : [];
+
+    /// <summary>Deserializes the message in an envelope. Throws if this code lacks a property that its mark lists.</summary>
+    public static object? DecodeNested(
+        Akka.Serialization.Serialization serialization, ReadOnlyMemory<byte> nested, ReadOnlyMemory<byte> mark) =>
+        mark.IsEmpty ? UserPayload.Decode(serialization, nested) : new RequestMark(mark).ReadWhole(serialization, nested);
+
     /// <summary>Deserializes the result of <see cref="EncodeDecided"/>, to check it before it is logged.</summary>
     public static object? ReadBack(Akka.Serialization.Serialization serialization, ReadOnlyMemory<byte> message)
     {

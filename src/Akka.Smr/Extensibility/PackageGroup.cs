@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Runtime;
+using Akka.Smr.StateMachines.Schema;
 
 namespace Akka.Smr.Extensibility;
 
@@ -81,6 +82,7 @@ internal sealed class PackageGroup
         var prepare = HostedGroups.Of(_smr.System).Preparations.GetValueOrDefault(options);
         var (settings, choiceOfHost) = prepare?.Invoke(_smr.System, Settings) ?? (Settings, null);
         var isMember = hasReplica ?? choiceOfHost ?? IsMember(_smr.System, settings);
+        NewGroupCheck.Of(_smr.System).Declare(settings.Name, code: null);
         if (isMember)
             _smr.Start(settings, stateMachine);
         else

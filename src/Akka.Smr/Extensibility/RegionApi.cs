@@ -10,6 +10,7 @@ using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Runtime;
+using Akka.Smr.StateMachines.Schema;
 using Akka.Smr.Storage.Tables;
 
 namespace Akka.Smr.Extensibility;
@@ -64,6 +65,9 @@ internal sealed class RegionApi(Smr smr, string region)
 
     /// <summary>Sets or clears <see cref="GroupStatus.PartialTransactions"/> of a local replica.</summary>
     public void ReportPartialTransactions(string group, string? report) => PartialTransactionReports.Of(smr.System)[group] = report;
+
+    /// <summary>Records the application's entity, whose mistakes keep a new region from being bootstrapped.</summary>
+    public void DeclareEntity(Props? entity) => NewGroupCheck.Of(smr.System).Declare(region, entity);
 
     /// <summary>Assigns a group name to the region. Throws a <see cref="ConfigurationException"/> if it has another owner.</summary>
     public void Claim(string group) => smr.Names.Claim(group, region);

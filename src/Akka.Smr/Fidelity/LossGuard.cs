@@ -6,12 +6,12 @@ using Newtonsoft.Json.Converters;
 namespace Akka.Smr.Fidelity;
 
 /// <summary>
-/// Throws a <see cref="LossyStateException"/> when a message is serialized whose public members would change. As the
+/// Throws a <see cref="LossyStateException"/> when a message is serialized whose content would change. As the
 /// <see cref="PayloadRules.Check"/> it also covers the payloads in envelopes, such as the steps of a transaction. A bound serializer is not
 /// checked: a client may have one that only writes, and it may omit members on purpose.
 /// </summary>
 /// <param name="rule">The differences that count.</param>
-/// <param name="onPrivateLoss">Receives a difference that no public member shows, or that is tolerated. Null logs it.</param>
+/// <param name="onPrivateLoss">Receives a difference that is harmless or tolerated. Null logs it.</param>
 internal sealed class LossGuard(ComparisonRule rule, Action<StateLoss>? onPrivateLoss = null) : IPayloadCheck
 {
     private const string HowToTolerate = "To send it without this content, set lossy-state = warn.";
@@ -22,7 +22,7 @@ internal sealed class LossGuard(ComparisonRule rule, Action<StateLoss>? onPrivat
     /// <summary>The guard for imported events and states, which must keep their private content too.</summary>
     public static LossGuard Imports { get; } = new(ComparisonRule.State, static loss => throw new LossyStateException(loss));
 
-    /// <summary>True to report a loss with <see cref="StateLoss.ChangesBehavior"/>, instead of refusing it.</summary>
+    /// <summary>True to report a loss of private content, instead of refusing it.</summary>
     public bool IsTolerant { get; init; }
 
     /// <summary>Returns the guard for the replies of handlers and effects.</summary>
@@ -50,7 +50,8 @@ internal sealed class LossGuard(ComparisonRule rule, Action<StateLoss>? onPrivat
 
         if (!loss.IsPrivate)
             throw new LossyStateException(UserPayload.IsAkkaJson(payload.Span) ? WithUpgradeAdvice(loss) : loss);
-        if (loss.ChangesBehavior && !IsTolerant && UserPayload.HasAllMembers(payload.Span))
+        var matters = loss.ChangesBehavior || (loss.IsOfPrivateField && KeepsPrivateFields(PayloadSession.Rules));
+        if (matters && !IsTolerant && UserPayload.HasAllMembers(payload.Span))
             throw new LossyStateException(loss with { Remedy = $"{loss.Remedy} {HowToTolerate}" });
         if (onPrivateLoss is not null)
             onPrivateLoss(loss);
@@ -58,6 +59,10 @@ internal sealed class LossGuard(ComparisonRule rule, Action<StateLoss>? onPrivat
             UserJson.Of(serialization).UnknownMembers.WarnOnce(
                 model.Type, loss.Member, $"{loss.Description} The reply lacks this content. {loss.Remedy}");
     }
+
+    /// <summary>A reply may be a state with caches. Logged commands of earlier levels have succeeded in spite of such a loss.</summary>
+    private static bool KeepsPrivateFields(in PayloadRules rules) =>
+        rules.Use == PayloadUse.Request && (rules.IsLocal || rules.Has(Feature.WholeRequests));
 
     private static StateLoss WithUpgradeAdvice(StateLoss loss) => loss with
     {

@@ -139,6 +139,9 @@ internal static class StateComparison
 
         private bool IsMessage => rule is ComparisonRule.Output or ComparisonRule.Request;
 
+        // A message may lose a comparer that nothing depends on, which must not hide the loss of a field.
+        private bool IsPrivateLossSought => _loss is null || (IsMessage && _loss is { IsOfComparer: true, ChangesBehavior: false });
+
         public StateLoss? Run(object? original, object? readBack, Step path)
         {
             Compare(original, readBack, TypeModel.Of(typeof(object)), path);
@@ -183,11 +186,11 @@ internal static class StateComparison
                 || !Array.Exists(owner.Content, static one => one.IsPublic));
 
         private void Report(StateLoss loss) =>
-            _loss = _loss is null || (_loss.IsPrivate && (!loss.IsPrivate || loss.ChangesBehavior)) ? loss : _loss;
+            _loss = IsPrivateLossSought || (_loss!.IsPrivate && (!loss.IsPrivate || loss.ChangesBehavior)) ? loss : _loss;
 
         private void Compare(object? original, object? readBack, TypeModel declared, Step path)
         {
-            if (ReferenceEquals(original, readBack) || (path.IsPrivate && _loss is not null))
+            if (ReferenceEquals(original, readBack) || (path.IsPrivate && !IsPrivateLossSought))
                 return;
             var model = declared.For((original ?? readBack)!);
             if (model.Kind == TypeKind.Service || declared.Kind == TypeKind.Service)
@@ -341,7 +344,7 @@ internal static class StateComparison
             // A sorted dictionary in a read-only wrapper is read back as an unsorted one, with the same order.
             var isVisible = IsMessage && !path.IsPrivate && readAs.IsSet && restored is null && !StringComparer.Ordinal.Equals(comparer);
             var loss = path.Loss("loses its comparer when it is serialized", ComparerRemedy);
-            Report(loss with { IsPrivate = true, ChangesBehavior = isVisible });
+            Report(loss with { IsPrivate = true, IsOfComparer = true, ChangesBehavior = isVisible });
         }
 
         /// <summary>

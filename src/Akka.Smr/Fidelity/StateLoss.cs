@@ -15,6 +15,12 @@ internal sealed record StateLoss(string Description, string Remedy, bool IsPriva
     /// <summary>True if only the details of exceptions differ. Version 1.1.0 stores those, so they are reported but not refused.</summary>
     public bool IsOfException { get; init; }
 
+    /// <summary>True if a collection has lost its comparer.</summary>
+    public bool IsOfComparer { get; init; }
+
+    /// <summary>True if a private field differs that is neither marked nor recognized as a cache.</summary>
+    public bool IsOfPrivateField => IsPrivate && !IsOfException && !IsOfComparer;
+
     /// <summary>True if the private content is certainly no cache: lookups, an order or a public method depend on it.</summary>
     public bool ChangesBehavior { get; init; }
 

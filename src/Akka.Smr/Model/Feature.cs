@@ -133,4 +133,7 @@ internal sealed record Feature(string Name, int Level)
 
     /// <summary>A shard records that an imported snapshot has replaced events.</summary>
     public static Feature RecordedImportGaps { get; } = new("Recording the gaps of an import", 10);
+
+    /// <summary>An actor's log lists the properties that a command fills, and its timers, effects and events keep private fields.</summary>
+    public static Feature WholeRequests { get; } = new("Logging the filled properties of a command", 10);
 }

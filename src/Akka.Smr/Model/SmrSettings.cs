@@ -66,6 +66,9 @@ public sealed record SmrSettings
     /// <summary>Messages below this size are never compressed.</summary>
     internal int CompressionMinBytes { get; init; } = 1024;
 
+    /// <summary>If true, the types that only the binding of <see cref="object"/> covers are stored and sent as JSON.</summary>
+    internal bool JsonByDefault { get; init; }
+
     /// <summary>
     /// If true, the JSON of commands and queries may name only types that the state machine declares, and
     /// <see cref="AllowedPayloadTypes"/>. A non-empty list, and Akka's <c>encode-type-names = false</c>, have the same effect.
@@ -104,6 +107,7 @@ public sealed record SmrSettings
         var formClusterAfter = reader.TimeOrAuto("form-cluster-after");
         return new SmrSettings
         {
+            JsonByDefault = ReadJsonByDefault(whole),
             RestrictPayloadTypes = restrictTypes,
             AllowedPayloadTypes = allowedTypes,
             NodeName = reader.Text("node-name"),
@@ -140,6 +144,10 @@ public sealed record SmrSettings
         ExplicitArchiveInterval = reader.TimeOrAuto("archive-interval"),
         Except = reader.Texts("except", example: "[\"cache\"]") is { Count: > 0 } names ? names.ToArray() : Array.Empty<string>(),
     };
+
+    /// <summary>Reads <see cref="JsonByDefault"/>, which also applies in actor systems without the extension.</summary>
+    internal static bool ReadJsonByDefault(Config config) =>
+        new SettingsReader(config.SafeWithFallback(Reference).GetConfig("akka.smr"), "akka.smr").Switch("json-by-default");
 
     /// <summary>Reads the two settings of payload types, which also apply in actor systems without the extension.</summary>
     internal static (bool Restrict, IReadOnlyList<string> Allowed) ReadPayloadTypes(Config config)

@@ -14,6 +14,7 @@ using Akka.Smr.Replicas.Lifecycle;
 using Akka.Smr.Replicas.Membership;
 using Akka.Smr.Runtime.Names;
 using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Schema;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Ownership;
 using Akka.Smr.Storage.Tables;
@@ -63,6 +64,8 @@ internal sealed class RunningGroup
         var settings = Validated(system, requested, hostsReplica: stateMachine is not null);
         if (settings.Region.Length == 0)
             RestoreAudit.Of(system).OnStarted(RestoreTarget.Of(settings), settings.RestoreFrom, settings.RestoreAtTime);
+        if (settings.Region.Length == 0 && stateMachine is not null)
+            NewGroupCheck.Of(system).Declare(settings.Name, stateMachine);
         IActorRef? effectExecutor = null;
 
         // With slots, the node runs a replica only while it holds one.

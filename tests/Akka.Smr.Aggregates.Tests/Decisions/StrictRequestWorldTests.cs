@@ -1,23 +1,22 @@
 using Akka.Actor;
+using Akka.Smr.Calls;
+using Akka.Smr.StateMachines;
 using Akka.Smr.TestKit;
 using Akka.Smr.TestKit.Clusters;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Decisions;
 
-/// <summary>A release adds a property to an aggregate's command, and a new command. Only n3 has it.</summary>
+/// <summary>A release adds a property to an aggregate's command, and new commands.</summary>
 public sealed class StrictRequestWorldTests
 {
+    private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
+
     [Fact]
     public void Filled_property_needs_only_the_replicas_that_run_the_command() => SimulatedWorld.Run(1, world =>
     {
-        var next = new SimulatedRelease(Props.Create<NextShow>()).WithChangedType<Sell, NextSell>();
         var shows = new WalletRegion(world, aggregate: Props.Create<Show>());
-        shows.Region.Kill("n3");
-        world["n3"].Install(overrides: null, ChangedTypeBinder.SetupFor(next));
-        shows.Region.Aggregate = next.StateMachine;
-        shows.Region.Start("n3");
-        world.RunFor(TimeSpan.FromSeconds(10));
+        Upgrade(world, shows, "n3");
         var reduced = new NextSell(2, IsReduced: true);
 
         shows.MakeLeader("n1");
@@ -25,6 +24,10 @@ public sealed class StrictRequestWorldTests
         Assert.Equal(40, OutcomeOf(new NextSell(1)));
         Assert.Equal(SmrRejection.NotYetHandled, OutcomeOf(reduced));
         Assert.Equal(SmrRejection.NotYetHandled, OutcomeOf(new SmrKeyedCommand(reduced, "key")));
+        var typed = Smr.Get(world["n3"].System).Aggregates("orders").Execute<int>("a", reduced);
+        Assert.Equal(SmrRejection.NotYetHandled, world.RunUntil(typed, Minute).Rejection);
+        var transaction = Smr.Get(world["n3"].System).Transaction().Execute("orders", "a", new NextSell(1)).Execute("orders", "b", reduced);
+        Assert.Contains("IsReduced", world.RunUntil(transaction.Commit(), Minute).Detail, StringComparison.Ordinal);
         Assert.Equal(SmrRejection.NotHandled, OutcomeOf(new Sold(1)));
         Assert.Equal(SmrRejection.NotYetHandled, OutcomeOf(new Reset()));
 
@@ -39,6 +42,71 @@ public sealed class StrictRequestWorldTests
             var reply => reply,
         };
     }, keepsText: true);
+
+    [Fact]
+    public void Timer_that_fills_a_new_property_is_rejected_while_a_member_lacks_it() => SimulatedWorld.Run(2, world =>
+    {
+        var shows = new WalletRegion(world, aggregate: Props.Create<Show>());
+        Upgrade(world, shows, "n2", "n3");
+        shows.MakeLeader("n3");
+
+        Assert.Equal(0, shows.Region.Ask<int>("a", new SellLater(IsReduced: false, AsEffect: false), "n3"));
+        var rejected = Assert.Throws<SmrRejectedException>(
+            () => shows.Region.Ask<int>("b", new SellLater(IsReduced: true, AsEffect: false), "n3"));
+
+        Assert.Equal(SmrRejection.NotYetHandled, rejected.Reason);
+        Assert.Contains("\"IsReduced\"", rejected.Message, StringComparison.Ordinal);
+    });
+
+    [Fact]
+    public void Shard_that_was_rolled_back_keeps_a_timer_whose_property_it_lacks() => SimulatedWorld.Run(3, world =>
+    {
+        var shows = new WalletRegion(world, aggregate: Props.Create<Show>());
+        Upgrade(world, shows, "n1", "n2", "n3");
+        shows.Region.Ask<int>("a", new SellLater(IsReduced: true, AsEffect: false), "n3");
+
+        foreach (var node in shows.Region.Nodes)
+            Install(world, shows, new SimulatedRelease(Props.Create<Show>()), node);
+        world.RunFor(Minute);
+        var fault = shows.Region.StatusOf(1, shows.Leader).ScheduledWorkFault;
+        Upgrade(world, shows, "n1", "n2", "n3");
+
+        Assert.Equal(20, shows.Region.Ask<int>("a", new GetSum(), "n3"));
+        Assert.Contains("\"IsReduced\"", fault, StringComparison.Ordinal);
+    });
+
+    [Fact]
+    public void Old_leader_does_not_run_an_effect_without_its_property() => SimulatedWorld.Run(4, world =>
+    {
+        var shows = new WalletRegion(world, aggregate: Props.Create<Show>());
+        Upgrade(world, shows, "n3");
+        shows.MakeLeader("n3");
+        shows.Region.Ask<int>("a", new SellLater(IsReduced: true, AsEffect: true), "n3");
+
+        shows.MakeLeader("n1");
+        world.RunFor(TimeSpan.FromSeconds(3));
+
+        Assert.Equal(new NextSell(1, IsReduced: true), Assert.Single(shows.Region.Calls).Message);
+    });
+
+    private static void Upgrade(SimulatedWorld world, WalletRegion shows, params string[] nodes)
+    {
+        foreach (var node in nodes)
+            Install(world, shows, new SimulatedRelease(Props.Create<NextShow>()).WithChangedType<Sell, NextSell>(), node);
+    }
+
+    private static void Install(SimulatedWorld world, WalletRegion shows, SimulatedRelease release, string node)
+    {
+        shows.Region.Kill(node);
+        world[node].Install(overrides: null, ChangedTypeBinder.SetupFor(release));
+        shows.Region.Aggregate = release.StateMachine;
+        shows.Region.Start(node);
+        world.RunFor(TimeSpan.FromSeconds(10));
+    }
+
+    internal sealed record SellLater(bool IsReduced, bool AsEffect);
+
+    internal sealed record GetSum;
 
     internal sealed record Sell(int Seats);
 
@@ -55,6 +123,8 @@ public sealed class StrictRequestWorldTests
         public Show()
             : base(new Takings())
         {
+            Command<EffectGivenUp>((_, _) => Reply(0));
+            Command<SellLater>((_, _) => Reply(0));
             Command<Sell>((_, sell) => Persist(new Sold(40 * sell.Seats)).Reply(40 * sell.Seats));
             Event<Sold>(static (takings, sold) => new Takings(takings.Sum + sold.Price));
         }
@@ -66,6 +136,16 @@ public sealed class StrictRequestWorldTests
             : base(new Takings())
         {
             Command<NextSell>((_, sell) => Persist(new Sold(PriceOf(sell))).Reply(PriceOf(sell)));
+            Command<SellLater>((_, later) =>
+            {
+                if (later.AsEffect)
+                    Effects.Run(new NextSell(1, later.IsReduced));
+                else
+                    Timers.StartSingleTimer("sale", new NextSell(1, later.IsReduced), Minute);
+                return Persist(new Sold(0)).Reply(0);
+            });
+            Command<EffectGivenUp>((_, _) => Reply(0));
+            Query<GetSum>(static (takings, _) => takings.Sum);
             Command<Reset>((takings, _) => Persist(new Sold(-takings.Sum)).Reply(0));
             Event<Sold>(static (takings, sold) => new Takings(takings.Sum + sold.Price));
         }

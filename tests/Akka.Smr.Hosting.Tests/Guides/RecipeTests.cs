@@ -20,6 +20,12 @@ public sealed class RecipeTests
         akka.actor.serialization-bindings { "System.Object" = hyperion }
         """;
 
+    // A new region stores through Hyperion only if its types are bound to it.
+    private static readonly string HyperionBindings = string.Concat(
+        from type in typeof(Card).Assembly.GetTypes()
+        where type.Namespace == typeof(Card).Namespace && !type.IsNested
+        select $"akka.actor.serialization-bindings.\"{type.FullName}, Akka.Smr.Hosting.Tests\" = hyperion\n");
+
     private static readonly string JsonBinding =
         Block("hocon").Replace("Cards.IStored, Cards", "Cards.Json.IStored, Akka.Smr.Hosting.Tests", StringComparison.Ordinal);
 
@@ -51,7 +57,8 @@ public sealed class RecipeTests
     public Task New_state_continues_from_the_stored_one() => Upgrade<Cards.State.Card>("", "");
 
     [Fact]
-    public Task State_leaves_Hyperion_and_keeps_its_value() => Upgrade<Cards.Json.Card>(Hyperion, $"{Hyperion}\n{JsonBinding}");
+    public Task State_leaves_Hyperion_and_keeps_its_value() => Upgrade<Cards.Json.Card>(
+        $"{Hyperion}\n{HyperionBindings}", $"{Hyperion}\n{JsonBinding}");
 
     private static string Block(string language) => File.ReadAllText(Repository.PathOf("docs/guides/changing-your-application.md"))
         .ReplaceLineEndings("\n").Split($"```{language}\n")[1].Split("```")[0];

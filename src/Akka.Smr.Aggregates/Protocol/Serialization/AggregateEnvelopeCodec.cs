@@ -5,6 +5,7 @@ using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates.Protocol.Serialization;
 
@@ -14,11 +15,13 @@ namespace Akka.Smr.Aggregates.Protocol.Serialization;
 internal readonly struct AggregateEnvelopeCodec
 {
     private const int ExpectedHeaderBytes = 64;
+    private const int MarkField = 1230;
 
     /// <summary>Decodes an envelope.</summary>
     public AggregateEnvelopeCodec(byte[] bytes, Akka.Serialization.Serialization serialization)
     {
         var reader = new ProtoReader(bytes);
+        var mark = ReadOnlyMemory<byte>.Empty;
         while (reader.Next())
         {
             switch (reader.Field)
@@ -62,12 +65,15 @@ internal readonly struct AggregateEnvelopeCodec
                 case 1102:
                     WantsVersion = reader.Bool();
                     break;
+                case MarkField:
+                    mark = reader.Bytes();
+                    break;
             }
         }
 
         if (Id.Length == 0)
             throw ProtoReader.Malformed("an aggregate has no id");
-        Message = UserPayload.Decode(serialization, Payload) ?? throw ProtoReader.Malformed("a message is missing");
+        Message = EntityMessages.DecodeNested(serialization, Payload, mark) ?? throw ProtoReader.Malformed("a message is missing");
     }
 
     public string Id { get; } = "";
@@ -132,6 +138,7 @@ internal readonly struct AggregateEnvelopeCodec
         }
 
         writer.Bool(1102, envelope is AggregateQuery { WantsVersion: true });
+        writer.Bytes(MarkField, EntityMessages.MarkOf(serialization, envelope.Message, message));
         return writer.ToArray();
     }
 
@@ -140,6 +147,10 @@ internal readonly struct AggregateEnvelopeCodec
     /// payload is not an envelope.
     /// </summary>
     public static int? SliceOf(ReadOnlyMemory<byte> payload) => Find(payload, 1) is { IsEmpty: false } id ? Slices.Of(id.Span) : null;
+
+    /// <summary>Returns a hash of the properties that a timer's message fills; zero if it fills none.</summary>
+    public static ulong VariantOf(ReadOnlyMemory<byte> payload) =>
+        Find(payload, MarkField) is { IsEmpty: false } mark ? Fnv.Hash64(mark.Span) : 0;
 
     /// <summary>Returns the <see cref="AggregateCommand.RouteIndex"/> of a payload that has a slice.</summary>
     public static long? RouteIndexOf(ReadOnlyMemory<byte> payload)

@@ -16,10 +16,13 @@ internal static class DeclaredSerializers
     public static Serializer Of(AkkaSerialization serialization, Type declared)
     {
         if (declared.IsSealed || AkkaInternals.Current.BoundTypesOf(serialization) is not { } boundTypes)
-            return declared.IsAbstract ? PayloadSerializers.FallbackOf(serialization) : serialization.FindSerializerForType(declared);
+            return declared.IsAbstract ? PayloadSerializers.FallbackOf(serialization) : Find(serialization, declared);
         var matching = boundTypes.Where(bound => bound != typeof(object) && bound.IsAssignableFrom(declared)).ToList();
         var nearest = matching.Where(bound => !matching.Exists(other => other != bound && bound.IsAssignableFrom(other)))
             .MinBy(static bound => bound.FullName, StringComparer.Ordinal);
-        return nearest is null ? PayloadSerializers.FallbackOf(serialization) : serialization.FindSerializerForType(nearest);
+        return nearest is null ? PayloadSerializers.FallbackOf(serialization) : Find(serialization, nearest);
     }
+
+    private static Serializer Find(AkkaSerialization serialization, Type type) =>
+        DefaultBinding.Of(serialization).Choose(type, serialization.FindSerializerForType(type));
 }

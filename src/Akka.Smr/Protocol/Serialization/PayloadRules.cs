@@ -88,6 +88,9 @@ internal readonly record struct PayloadRules
     /// <summary>Receives the members that the read of a marked request skips; null for any other read.</summary>
     public MarkedRead? Marked { get; init; }
 
+    /// <summary>True if an envelope stores the <see cref="RequestMark"/> of its message.</summary>
+    public bool StoresMark { get; init; }
+
     /// <summary>Receives the enum properties that are written unset; null if none are collected.</summary>
     public List<UnsetEnum>? UnsetEnums { get; init; }
 

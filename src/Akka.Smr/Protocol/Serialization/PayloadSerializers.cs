@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using System.Runtime.Serialization;
 using Akka.Serialization;
 
@@ -13,14 +12,12 @@ internal static class PayloadSerializers
 {
     private const string Aggregates = "Akka.Smr.Aggregates";
 
-    private static readonly ConditionalWeakTable<Akka.Serialization.Serialization, Serializer> Fallbacks = [];
-
     /// <summary>Returns the serializer. Throws <see cref="SerializationException"/> if the application must bind one.</summary>
     public static Serializer For(Akka.Serialization.Serialization serialization, object value)
     {
         try
         {
-            return serialization.FindSerializerFor(value);
+            return DefaultBinding.Of(serialization).Choose(value.GetType(), serialization.FindSerializerFor(value));
         }
         catch (SerializationException) when (NeedsNoBinding(value))
         {
@@ -28,18 +25,18 @@ internal static class PayloadSerializers
         }
     }
 
-    /// <summary>Returns the serializer of <see cref="object"/>, or Akka.NET's default if that binding was removed.</summary>
-    public static Serializer FallbackOf(Akka.Serialization.Serialization serialization) => Fallbacks.GetValue(serialization, static of =>
+    /// <inheritdoc cref="DefaultBinding.Fallback" />
+    public static Serializer FallbackOf(Akka.Serialization.Serialization serialization) => DefaultBinding.Of(serialization).Fallback;
+
+    /// <summary>Rejects a request in Hyperion's format if this node stores its type as JSON, because the sender lacks a setting.</summary>
+    public static void ThrowIfJsonIsExpected(Akka.Serialization.Serialization serialization, Type type)
     {
-        try
+        if (DefaultBinding.Of(serialization) is { IsReplaced: true } binding && binding.IsUnbound(type))
         {
-            return of.FindSerializerForType(typeof(object));
+            throw new SerializationException(
+                $"Its sender has serialized {type} with Hyperion, but this member uses JSON. Set akka.smr.json-by-default = on there too.");
         }
-        catch (SerializationException)
-        {
-            return new NewtonSoftJsonSerializer(of.System);
-        }
-    });
+    }
 
     // The primitive results of the application's own commands must keep failing, because a log may have recorded that outcome.
     private static bool NeedsNoBinding(object value) => (value, PayloadSession.Rules.Command) switch

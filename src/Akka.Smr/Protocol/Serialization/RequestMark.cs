@@ -1,11 +1,12 @@
 using System.Buffers.Binary;
+using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Protocol.Serialization;
 
 /// <summary>
 /// Marks a request that must be understood whole, and lists the properties that it fills. A reader that lacks a property cannot know its
-/// default, so the sender decides that. The mark travels beside the payload, and is never logged.
+/// default, so the sender decides that. The mark travels beside the payload; see also <see cref="LoggedMark"/>.
 /// </summary>
 /// <param name="Bytes">Empty for no mark. Otherwise the byte 1, and a little-endian <see cref="IdOf"/> for each property.</param>
 internal readonly record struct RequestMark(ReadOnlyMemory<byte> Bytes)
@@ -32,6 +33,19 @@ internal readonly record struct RequestMark(ReadOnlyMemory<byte> Bytes)
         for (var i = 0; i < properties.Count; i++)
             BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(1 + (i * sizeof(ulong))), properties[i]);
         return new RequestMark(bytes);
+    }
+
+    /// <summary>Deserializes a stored message with this mark. Throws if this code lacks a property that the message fills.</summary>
+    public object? ReadWhole(Akka.Serialization.Serialization serialization, ReadOnlyMemory<byte> payload)
+    {
+        var marked = new MarkedRead(this);
+        using var rules = PayloadSession.Enter(RulesFor.ReadingMarked(marked));
+        var message = UserPayload.Decode(serialization, payload);
+        return marked.Loss is { } loss
+            ? throw new UnknownMemberException(
+                $"{loss} If newer code has added that property, deploy it on this node. If you have removed the property, put "
+                + "[DroppedMember] on the type.")
+            : message;
     }
 
     /// <summary>Identifies a property by the hashes of its place in the request, and of its stored name.</summary>

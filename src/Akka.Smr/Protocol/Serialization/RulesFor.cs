@@ -60,7 +60,7 @@ internal static class RulesFor
     public static PayloadRules ReadingFromClient(AllowedTypes.Restriction? restriction) =>
         Outer with { Restriction = restriction, IsFromClient = true };
 
-    /// <summary>Reading a request that may have a <see cref="RequestMark"/>. An entry never has one.</summary>
+    /// <summary>Reading a request that may have a <see cref="RequestMark"/>.</summary>
     public static PayloadRules ReadingMarked(MarkedRead? marked) => Outer with { Marked = marked };
 
     /// <summary>Reading a message for a handler.</summary>
@@ -123,6 +123,9 @@ internal static class RulesFor
 
     /// <summary>A <see cref="Message()"/> that is no state, and that nodes with older types of the application may read.</summary>
     public static PayloadRules Sent() => Message() with { ListsDropped = true };
+
+    /// <summary>The timer message or effect of a decision, which a leader with older types may run.</summary>
+    public static PayloadRules Scheduled() => Sent() with { StoresMark = true };
 
     /// <summary>The result of an effect.</summary>
     public static PayloadRules EffectResult(IPayloadCheck check) => Sent() with { Check = check };

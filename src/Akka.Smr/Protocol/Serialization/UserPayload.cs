@@ -14,7 +14,8 @@ namespace Akka.Smr.Protocol.Serialization;
 /// <item>0: null; no serializer is involved and nothing follows.</item>
 /// <item>1: serializer id (int32), length of the manifest (uint16), manifest (UTF-8), and the serializer's output. Numbers are
 /// little-endian.</item>
-/// <item>2: <see cref="UserJson"/>, for objects without their own serializer. That class lists the supported types.</item>
+/// <item>2: <see cref="UserJson"/>, for objects without their own serializer. That class lists the supported types. A
+/// <see cref="LoggedMark"/> may follow.</item>
 /// <item>3: like 1, from a writer that uses a later payload format than the first.</item>
 /// <item>4: a <see cref="FeedCommand"/>, which is not a user's object. It is readable regardless of the actor system's serializers.</item>
 /// <item>5: an abandoned effect; see <see cref="GivenUpCodec"/>.</item>
@@ -72,7 +73,8 @@ internal static class UserPayload
             : PayloadFormatVersion.First;
 
     /// <summary>Returns the <see cref="UserJson"/> of a payload; empty if it has another format.</summary>
-    public static ReadOnlySpan<byte> JsonOf(ReadOnlySpan<byte> payload) => payload is [OfJson, .. var json] ? json : [];
+    public static ReadOnlySpan<byte> JsonOf(ReadOnlySpan<byte> payload) =>
+        payload is [OfJson, ..] ? payload[1..^LoggedMark.LengthIn(payload)] : [];
 
     /// <summary>Returns true if Hyperion has written the payload.</summary>
     public static bool IsOfHyperion(ReadOnlySpan<byte> payload) =>
@@ -152,7 +154,7 @@ internal static class UserPayload
         if (bytes is [Null])
             return null;
         if (bytes is [OfJson, .. var json])
-            return UserJson.Of(serialization).Read(json);
+            return LoggedMark.LengthIn(bytes) > 0 ? LoggedMark.Read(serialization, payload) : UserJson.Of(serialization).Read(json);
         if (bytes is [OfFeedCommand, ..])
             return FeedCodec.ReadCommand(payload[1..]);
         if (bytes is [GivenUpCodec.FormatByte, ..])
@@ -202,6 +204,8 @@ internal static class UserPayload
             var value = RemotingSerializers.Deserialize(serialization, body, id, manifest);
             if (id == HyperionManifests.SerializerId)
                 HyperionManifests.Verify(serialization, body);
+            if (id == HyperionManifests.SerializerId && PayloadSession.Rules.IsFromClient && value is not null)
+                PayloadSerializers.ThrowIfJsonIsExpected(serialization, value.GetType());
             return value;
         }
         finally

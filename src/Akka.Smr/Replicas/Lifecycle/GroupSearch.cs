@@ -11,6 +11,7 @@ using Akka.Smr.Replicas.Membership;
 using Akka.Smr.Replicas.Monitoring;
 using Akka.Smr.Replicas.Standby;
 using Akka.Smr.Runtime;
+using Akka.Smr.StateMachines.Schema;
 
 namespace Akka.Smr.Replicas.Lifecycle;
 
@@ -46,6 +47,9 @@ internal sealed class GroupSearch(
     // The members at a site get its permission to bootstrap at different moments. Until this time, none reports a fault for the lack of it.
     private readonly TimeSpan _quietUntil = host.IsFollowed ? host.Clock + host.SiteSettings.Timeout : TimeSpan.Zero;
 
+    private readonly Lazy<string?> _mistake =
+        new(() => NewGroupCheck.Of(host.Context.System).FindMistake(host.Settings.Owner, host.Context));
+
     private TimeSpan? _warnAt = host.Settings.IsShard ? null : host.Clock + WarnAfter;
     private StartupVerdict _verdict = new(StartupStep.Join);
     private bool _hasSeenGroup;
@@ -65,6 +69,12 @@ internal sealed class GroupSearch(
 
     // A region's coordinator group is bootstrapped empty, and then takes its plan from the backup.
     private bool RestoresRegion => _part.IsRegion && RestoreAudit.Of(host.Context.System).FileOf(_part).Length > 0;
+
+    /// <summary>The mistake in the application that forbids an empty start. A region has it checked by its coordinator group.</summary>
+    private string? Mistake => host.Settings.IsShard || _bootstrap.IsRestoreExpected || RestoresRegion ? null : _mistake.Value;
+
+    // A node that joins an existing group has empty storage too.
+    private string? MistakeOfFounders => _bootstrap is { MayBootstrap: true, AreAllEmpty: true } ? Mistake : null;
 
     /// <summary>Starts the search, with the expected members if cluster membership has determined them.</summary>
     public void Start(IReadOnlyList<MemberAddress>? expected)
@@ -194,7 +204,7 @@ internal sealed class GroupSearch(
             return;
         var before = _bootstrap.BlockingReason;
         var founded = _bootstrap.TryBootstrap(host.Random.NextGuid);
-        if (founded is not null && !_gate.TryClaim())
+        if (founded is not null && (Mistake is not null || !_gate.TryClaim()))
             return;
         if (founded is not null && host.Settings.RestoreFrom.Length > 0)
             Restore(new FoundingOrder(founded.Group, founded.Configuration, host.Settings.RestoreRevision));
@@ -262,6 +272,10 @@ internal sealed class GroupSearch(
         {
             host.Health.Report(ReplicaFault.NotAMember, refusal);
         }
+        else if (MistakeOfFounders is { } mistake)
+        {
+            host.Health.Report(ReplicaFault.NotAMember, $"The new {_part} is not bootstrapped. {mistake}");
+        }
         else if (host.Clock >= _refuseAt)
         {
             host.Health.Report(ReplicaFault.NotAMember, _verdict.Reason!);
@@ -281,6 +295,8 @@ internal sealed class GroupSearch(
             return null;
         if (_earlierUse is not null && !IsSpare)
             return _earlierUse;
+        if (MistakeOfFounders is not null)
+            return "It waits for corrected code or settings.";
         if (host.UpNodes.Count < settings.BootstrapExpect)
             return BootstrapWait.ForMoreNodes(settings, host.UpNodes);
         if (_verdict.Step == StartupStep.WaitForCluster)

@@ -184,7 +184,15 @@ internal sealed class CommandAdmission
                 continue;
             }
 
-            if ((candidate.Objection ?? candidate.Loss ?? Survey.ObjectionTo(candidate)) is { } objection)
+            // An effect's result is proposed again until the upgrade is complete. Rejecting it would repeat the effect.
+            var ofMember = Survey.ObjectionTo(candidate);
+            if (ofMember is not null && candidate.Proposal.Kind == EntryKind.EffectAnswer)
+            {
+                _requests.Refuse(candidate.Proposal.Waiter, RefusalReason.Overloaded);
+                continue;
+            }
+
+            if ((candidate.Objection ?? candidate.Loss ?? ofMember) is { } objection)
             {
                 var (advice, code) = candidate.IsTypeForbidden ? ("", ReasonCode.Other) : (UpgradeAdvice, ReasonCode.UnsupportedByMember);
                 _requests.Decline(candidate.Proposal, objection + advice, code);
@@ -215,7 +223,7 @@ internal sealed class CommandAdmission
             if (candidate.Signature is { Variant: not 0 })
                 _values.Add(MessageOf(candidate.Command!, CommandKinds.BodyOf(candidate.Proposal)!.Value).Payload.Span);
             var kind = CommandKinds.StrictOf(CommandKinds.Vetted(candidate.Proposal.Kind), _incarnation);
-            var proposal = candidate.Proposal with { Kind = kind };
+            var proposal = candidate.Proposal with { Kind = kind, Payload = LoggedPayloadOf(candidate) };
             if (toDecide is not null)
             {
                 toDecide.Add((proposal, candidate.Command));
@@ -231,6 +239,10 @@ internal sealed class CommandAdmission
             _requests.Decisions.Submit([.. toDecide]);
         _candidates.Clear();
     }
+
+    private ReadOnlyMemory<byte> LoggedPayloadOf(in CommandCandidate candidate) => _requests.Levels.Level >= Feature.WholeRequests.Level
+        ? LoggedMark.Append(candidate.Proposal.Payload, candidate.Mark, _host.Settings.Raft.MaxCommandBytes)
+        : candidate.Proposal.Payload;
 
     private bool IsOversized(in Proposal proposal) => proposal.Payload.Length > _host.Settings.Raft.MaxCommandBytes
         && !(CommandKinds.BodyOf(proposal) is { } body && UserPayload.IsExempt(body.Span, _host.Settings));
@@ -264,11 +276,14 @@ internal sealed class CommandAdmission
             var signature = SignatureOf(command, body);
 
             // The other members run no command that the leader decides.
-            var asksAboutProperties = marked is { Loss: null } && !_requests.Decisions.IsActive;
+            var required = marked?.Loss is not null || _requests.Decisions.IsActive ? default
+                : isFromClient ? mark
+                : MessageMarks.Of(_host.Context.System.Serialization, command, body.Span);
             return new CommandCandidate(proposal with { Payload = payload }, command, signature)
             {
                 Loss = marked?.Loss is { } loss ? AsLeadersObjection(loss) : null,
-                NewProperties = asksAboutProperties ? Survey.Table.NewPropertiesOf(signature.Type, mark) : null,
+                NewProperties = required.IsNone ? null : Survey.Table.NewPropertiesOf(signature.Type, required),
+                Mark = UserPayload.HasAllMembers(KeyedPayload.CommandOf(body).Span) ? required : default,
             };
         }
         catch (Exception thrown) when (NonDeterministicFailure.IsResourceExhaustion(thrown))

@@ -1,3 +1,4 @@
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft;
 using Akka.Smr.StateMachines;
 
@@ -18,6 +19,9 @@ internal readonly record struct CommandCandidate(
     bool IsOutOfMemory = false,
     bool IsTypeForbidden = false)
 {
+    /// <summary>The properties that every replica needs to run the command; none if only the leader runs it.</summary>
+    public RequestMark Mark { get; init; }
+
     /// <summary>Describes a property in the command's mark that this replica lacks; null if there is none.</summary>
     public string? Loss { get; init; }
 

@@ -14,6 +14,9 @@ internal sealed record DeclaredTypes(Type Owner, IReadOnlyList<(string Role, Typ
 
     public IReadOnlyList<IDeclaredTable> Tables { get; private init; } = [];
 
+    /// <inheritdoc cref="HostedTypes.UnreachableHandlers" />
+    public IEnumerable<string> UnreachableHandlers { get; private init; } = [];
+
     public IEnumerable<string> DroppedTables => Owner.GetCustomAttributes<DroppedTableAttribute>().Select(static dropped => dropped.Name);
 
     /// <summary>The versions that the class implements.</summary>
@@ -39,6 +42,7 @@ internal sealed record DeclaredTypes(Type Owner, IReadOnlyList<(string Role, Typ
         hosted.Previous)
     {
         IsHosted = true,
+        UnreachableHandlers = hosted.UnreachableHandlers,
     };
 
     private static DeclaredTypes Of(Type owner, MachineDefinition definition)
@@ -48,7 +52,11 @@ internal sealed record DeclaredTypes(Type Owner, IReadOnlyList<(string Role, Typ
             roots.Add((StoredRoot.State, state));
         foreach (var table in definition.Tables)
             roots.AddRange(table.ValueTypes.Select(type => (StoredRoot.RowOf(table.Name), type)));
-        return new DeclaredTypes(owner, roots, definition.Upgrade?.Previous) { Tables = definition.Tables };
+        return new DeclaredTypes(owner, roots, definition.Upgrade?.Previous)
+        {
+            Tables = definition.Tables,
+            UnreachableHandlers = definition.Handlers.Unreachable,
+        };
     }
 
     private static IEnumerable<(string Role, Type Type)> MessagesOf(HandlerTable handlers) =>

@@ -9,7 +9,11 @@ namespace Akka.Smr.StateMachines.Schema;
 /// <param name="States">The type of its state, and that of the state which it converts.</param>
 /// <param name="Previous">Creates its previous version; null if there is none.</param>
 [ExtensionApi]
-internal sealed record HostedTypes(HandlerTable Handlers, IReadOnlyList<Type> Events, IReadOnlyList<Type> States, Props? Previous);
+internal sealed record HostedTypes(HandlerTable Handlers, IReadOnlyList<Type> Events, IReadOnlyList<Type> States, Props? Previous)
+{
+    /// <summary>Describes each handler that never runs.</summary>
+    public IEnumerable<string> UnreachableHandlers { get; init; } = [];
+}
 
 /// <summary>An actor that runs only inside a state machine, as an aggregate does.</summary>
 [ExtensionApi]

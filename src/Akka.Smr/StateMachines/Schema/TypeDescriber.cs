@@ -69,6 +69,11 @@ internal sealed class TypeDescriber
             keepsInstances: named.Key.Format == TypeShape.Json, keepsSubscribers: named.Key.Format == TypeShape.Hyperion)
         select new TypeChange($"{named.Key.Name} {loss.Name}", loss.Warning);
 
+    /// <summary>Lists the types that the application declares, with their subtypes. Its former events are left out.</summary>
+    public IEnumerable<Type> CurrentTypes() =>
+        Versions.SelectMany(static one => one.Roots).Where(static root => !KnownTypes.IsOwn(root.Type))
+            .SelectMany(root => Concrete(root.Type)).Distinct();
+
     /// <summary>Returns true if some version accepts objects of a type in a role.</summary>
     public bool Declares(string role, Type type) =>
         Versions.Any(one => one.Roots.Any(root => root.Role == role && root.Type.IsAssignableFrom(type)));

@@ -294,7 +294,8 @@ internal sealed class UserJson
         }
     }
 
-    private static NewtonSoftJsonSerializer CreateAkkaSerializer(ExtendedActorSystem system)
+    /// <summary>Creates Akka.NET's JSON serializer with the application's settings.</summary>
+    public static NewtonSoftJsonSerializer CreateAkkaSerializer(ExtendedActorSystem system)
     {
         var configured = system.Settings.Config.GetConfig("akka.actor.serialization-settings.json");
         return configured.IsNullOrEmpty() ? new NewtonSoftJsonSerializer(system) : new NewtonSoftJsonSerializer(system, configured);
