@@ -87,26 +87,22 @@ public sealed class TwoClustersTests
         cluster.AwaitMembers("b1", "b2").AssertHasAllWrites("b1");
     });
 
+    /// <summary>The test downs the nodes as the split-brain resolver would, which cannot run in virtual time.</summary>
     [Fact]
-    public void Majority_takes_the_slots_of_the_side_that_the_resolver_has_downed() => SimulatedWorld.Run(5, world =>
+    public void Majority_takes_the_slots_of_the_side_that_it_has_downed() => SimulatedWorld.Run(5, world =>
     {
-        const string Resolver = """
-            akka.cluster.downing-provider-class = "Akka.Cluster.SBR.SplitBrainResolverProvider, Akka.Cluster"
-            akka.cluster.split-brain-resolver.stable-after = 5 s
-            """;
+        string[] minority = ["a1", "a2"];
         string[] majority = ["a3", "b1", "b2"];
-        var cluster = new SlotWorld(world, hasRegion: false) { Settings = Resolver };
+        var cluster = new SlotWorld(world, hasRegion: false).Add("a1");
+        world.RunUntil(() => HasClaimed(cluster, "a1"), Long);
+        cluster.Add("a2").Add("a3").AwaitMembers(Holders).Write("a1").Add("b1", "b2");
+        world.Network.Across(minority, majority).Partition();
+        world.RunUntil(() => cluster.ClusterOf("a3").State.Unreachable.Count == minority.Length, Long);
+        foreach (var node in minority)
+            cluster.ClusterOf("a3").Down(cluster.ClusterOf(node).SelfAddress);
 
-        // The minority is slow to decide. One of its nodes still renews the first slot, and lists only its own side.
-        foreach (var node in Holders.Except(majority))
-        {
-            cluster.Define(node, $"{Resolver}\nakka.cluster.split-brain-resolver.stable-after = 1 h");
-            cluster.Start(node);
-            world.RunUntil(() => HasClaimed(cluster, node), Long);
-        }
-
-        cluster.Add("a3").AwaitMembers(Holders).Write("a1").Add("b1", "b2");
-        world.Network.Across(["a1", "a2"], majority).Partition();
+        // The other node of the minority is slow to decide. It still renews the first slot, and lists only itself.
+        cluster.ClusterOf("a2").Down(cluster.ClusterOf("a2").SelfAddress);
         world.RunUntil(() => majority.All(node => cluster.ClusterOf(node).State.Members.Count == majority.Length), Long);
         world.RunUntil(world["a2"].Leave(), Long);
         world.RunFor(2 * Moment);
