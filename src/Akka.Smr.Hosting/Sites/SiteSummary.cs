@@ -15,7 +15,7 @@ internal sealed record SiteSummary(string Name, string Other, [property: JsonIgn
     public string Role => NameOf(Kind);
 
     /// <summary>Explains what the role means for requests, with the remedy; null at the primary.</summary>
-    public string? Detail => Contest ?? Wait ?? Kind switch
+    public string? Detail => Contest ?? Kind switch
     {
         SiteRole.Primary => null,
         SiteRole.Standby => $"Site {Name} is the standby of {Other}. It serves only local reads and event streams.",
@@ -24,6 +24,9 @@ internal sealed record SiteSummary(string Name, string Other, [property: JsonIgn
             $"The switch-over to site {(Kind == SiteRole.TakingOver ? Name : Other)} is not complete, so neither site takes commands. "
             + "If it was interrupted, repeat smr site switch-over there.",
         SiteRole.Halted => $"Site {Name} is halted, because {Other} was promoted. To make it the standby, run smr site rejoin there.",
+        _ when IsWaiting =>
+            $"Site {Name} has restarted, and waits for a majority of {Other}, which may have been promoted meanwhile. If {Other} is "
+            + $"lost, or is stopped and was not promoted, run smr site promote at {Name} with --other-site-is-stopped.",
         _ => $"This node does not know the role of site {Name} yet.",
     };
 
@@ -33,11 +36,11 @@ internal sealed record SiteSummary(string Name, string Other, [property: JsonIgn
 
     /// <summary>True if the site runs no replicas until an operator or the other site acts.</summary>
     [JsonIgnore]
-    public bool IsOutOfService => Kind == SiteRole.Halted || Wait is not null;
+    public bool IsOutOfService => Kind == SiteRole.Halted || IsWaiting;
 
     private string? Contest { get; init; }
 
-    private string? Wait { get; init; }
+    private bool IsWaiting { get; init; }
 
     /// <summary>Returns null if there are no sites, or if each site runs the group, region or shard for itself.</summary>
     public static SiteSummary? Of(ActorSystem system, string name)
@@ -51,7 +54,7 @@ internal sealed record SiteSummary(string Name, string Other, [property: JsonIgn
         ? new SiteSummary(site.Settings.Name, site.Settings.OtherName, site.Role)
         {
             Contest = SiteContext.Of(system).View.Contest,
-            Wait = SiteContext.Of(system).View.Wait,
+            IsWaiting = SiteContext.Of(system).View.Wait is not null,
         }
         : null;
 

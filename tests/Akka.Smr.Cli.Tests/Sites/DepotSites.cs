@@ -122,6 +122,10 @@ internal sealed class DepotSites : IAsyncDisposable
         }
     }
 
+    /// <summary>Returns the worst status of the health checks with a tag.</summary>
+    public async Task<HealthStatus> WorstHealth(string site, string tag) =>
+        (await _hosts[site].Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(check => check.Tags.Contains(tag))).Status;
+
     /// <summary>Waits until all health checks with a tag have a status, and a description with some words.</summary>
     public Task AwaitHealth(string site, string tag, HealthStatus status, string words = "") => Polling.Until(
         $"the {tag} checks of {site} are {status}: {words}",

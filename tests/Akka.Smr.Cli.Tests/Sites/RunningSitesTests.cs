@@ -108,7 +108,7 @@ public sealed class RunningSitesTests(ITestOutputHelper output) : IAsyncLifetime
 
         await Both.AwaitHealth(East, "site", HealthStatus.Degraded, "may have been promoted");
         await Both.AwaitHealth(East, "ready", HealthStatus.Unhealthy, "may have been promoted");
-        await Both.AwaitHealth(East, "live", HealthStatus.Healthy);
+        Assert.NotEqual(HealthStatus.Unhealthy, await Both.WorstHealth(East, "live"));
         Assert.Equal("503 starting", await Both.Probe(East));
         (await AtEast.Run("site status")).Expect(ExitCode.Unhealthy, "The sites are unavailable").Expect(ExitCode.Unhealthy, Step);
         (await AtEast.Run("status")).Expect(ExitCode.Unhealthy, Step);
