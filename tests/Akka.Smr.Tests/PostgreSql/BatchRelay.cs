@@ -93,8 +93,13 @@ internal sealed class BatchRelay : IDisposable
         async Task CopyReplies(NetworkStream from, NetworkStream to)
         {
             var buffer = new byte[1 << 16];
-            while (await from.ReadAsync(buffer) is > 0 and var length && !losesReply)
-                await to.WriteAsync(buffer.AsMemory(0, length));
+            while (await from.ReadAsync(buffer) is > 0 and var length)
+            {
+                if (!losesReply)
+                    await to.WriteAsync(buffer.AsMemory(0, length));
+                else if (buffer.AsSpan(0, length).IndexOf("COMMIT\0"u8) >= 0)
+                    return;
+            }
         }
     }
 }
