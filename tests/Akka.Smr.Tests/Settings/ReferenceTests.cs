@@ -21,9 +21,9 @@ public partial class ReferenceTests
     private static readonly string[] NoSettings =
     [
         "AccessChanges", "AnswersWhileLeaving", "AwaitsPlan", "ExemptMessages", "ExplicitArchiveInterval", "ExplicitCacheBytes",
-        "ExplicitMaxAge", "ExplicitMaxBytes", "ExplicitOverlayBytes", "ExternalOrder", "Fence", "FencedNodes", "FollowMode",
+        "ExplicitMaxAge", "ExplicitMaxBytes", "ExplicitOverlayBytes", "ExternalOrder", "FencedNodes", "FollowMode",
         "HasParsedRestoreFrom", "IsArchived", "IsFormClusterAfterExplicit", "IsShard", "IsSwitchForbidden", "IsUnlimitedByDefault",
-        "LeaseMaxDrift", "MarkerDirectory", "MinComputeTime", "Region",
+        "LeaseMaxDrift", "MarkerDirectory", "MinComputeTime", "Region", "Slot",
     ];
 
     // By default there is no lease, so the drift setting has no effect.
