@@ -1,4 +1,3 @@
-using Akka.Smr.TestKit.Scenarios.Recovery;
 using Xunit;
 using static Akka.Smr.TestKit.Scenarios.Sites.SiteWorld;
 
