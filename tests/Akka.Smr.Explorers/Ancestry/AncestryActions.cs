@@ -25,7 +25,10 @@ internal sealed class AncestryActions(AncestrySlice slice)
     {
         // The entries of the last successor can no longer be lost.
         var writing = slice.OldEpochsWrite ? Enumerable.Range(0, world.Forks + 1) : world.Forks < slice.Forks ? [world.Forks] : [];
-        var steps = writing.SelectMany(epoch => Write(world, epoch).Concat(Replicate(world, epoch)));
+
+        // Only the primary's members elect a leader. An old primary that never hears of a promotion is beyond any rule about logs.
+        var steps = writing.Where(epoch => slice.SiteOf(int.TrailingZeroCount(world.Epochs[epoch].Voters)) == world.Primary)
+            .SelectMany(epoch => Write(world, epoch).Concat(Replicate(world, epoch)));
         if (world.Faults < slice.Faults)
             steps = steps.Concat(slice.Replicas.SelectMany(index => Fail(world with { Faults = world.Faults + 1 }, index)));
         if (world.Forks < slice.Forks)

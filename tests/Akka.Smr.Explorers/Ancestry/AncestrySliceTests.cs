@@ -18,6 +18,10 @@ public sealed class AncestrySliceTests
     private static readonly AncestrySlice Promotions =
         new("eww", Voters: 1, Entries: 2, Forks: 2) { Recovers = false, Promotes = true, Rejoins = true, Faults = 1 };
 
+    // The only voter of the first epoch misses its site's rejoin and promotion, and then writes again.
+    private static readonly AncestrySlice OldMajority =
+        new("eew", Voters: 1, Entries: 2, Forks: 2) { Recovers = false, Promotes = true, Rejoins = true, OldEpochsWrite = true };
+
     [Fact]
     public void One_recovery() => Explore("ancestry-one-recovery", OneRecovery, DiscardReason.Diverged);
 
@@ -31,6 +35,18 @@ public sealed class AncestrySliceTests
 
     [Fact]
     public void Promotion_with_a_rejoin() => Explore("ancestry-promotion-and-rejoin", Promotions, DiscardReason.GivenUp);
+
+    [Fact]
+    public void Old_majority_of_a_promoted_site() =>
+        Explore("ancestry-old-majority-after-promotion", OldMajority, DiscardReason.GivenUp, DiscardReason.Diverged);
+
+    [Fact]
+    public void Waiver_that_ignores_later_leaders_drops_the_commands_of_an_old_majority()
+    {
+        var model = new AncestryModel(OldMajority, static meeting =>
+            (meeting with { Consent = meeting.Consent with { MayHaveServedSinceRejoin = false } }).Decide().Discards);
+        Assert.Contains("breaks NoSilentLoss:", Assert.Throws<InvalidOperationException>(() => model.Explore()).Message);
+    }
 
     [Fact]
     public void Rejoin_before_a_further_fork() =>
