@@ -24,6 +24,7 @@ public sealed class StandbyKeyTests
 
         world.RunFor(TimeSpan.FromSeconds(15));
         sites.CrashSite(West);
+        world.RunFor(TimeSpan.FromSeconds(12));
         sites.CrashSite(East);
         sites.StartSite(East);
         world.RunFor(TimeSpan.FromSeconds(30));
