@@ -58,9 +58,10 @@ internal sealed class RunningGroup
     /// Validates the settings and creates the actors. They are created directly under the system guardian, which restarts them, and on the
     /// calling thread, so that no caller has to wait for another actor.
     /// </summary>
-    public static RunningGroup Start(
-        ExtendedActorSystem system, GroupSettings requested, Props? stateMachine, Props? effects, IActorRef guardian)
+    public static RunningGroup Start(Smr smr, GroupSettings requested, Props? stateMachine, Props? effects)
     {
+        var system = smr.System;
+        var guardian = smr.Guardian;
         var settings = Validated(system, requested, hostsReplica: stateMachine is not null);
         if (settings.Region.Length == 0)
             RestoreAudit.Of(system).OnStarted(RestoreTarget.Of(settings), settings.RestoreFrom, settings.RestoreAtTime);
@@ -90,7 +91,7 @@ internal sealed class RunningGroup
                 new GroupSlotHolder.Replica(group, grant.ApplyTo(requested), stateMachine!, effects)));
         }
 
-        ArchiveScheduler.Start(Smr.Get(system), ArchiveSubject.OfGroup(group.Client), settings);
+        ArchiveScheduler.Start(smr, ArchiveSubject.OfGroup(group.Client), settings);
         BackupScheduler.Start(system, $"smr-backups-{settings.Name}", settings, group.Client.Backup);
         return group;
     }

@@ -329,7 +329,7 @@ public sealed class Smr : IExtension
             Names.Claim(settings.Name, settings.Region);
         else if (_running.ContainsKey(settings.Name) && Names.RegionOf(settings.Name) is { } region)
             _system.Log.Warning("{0}", ShardNameCheck.Describe(settings.Name, region));
-        var mine = new Lazy<RunningGroup>(() => RunningGroup.Start(_system, settings, stateMachine, effects, _guardian));
+        var mine = new Lazy<RunningGroup>(() => RunningGroup.Start(this, settings, stateMachine, effects));
         var running = _running.GetOrAdd(settings.Name, mine);
         try
         {
