@@ -1,5 +1,3 @@
-using Akka.Smr.StateMachines;
-
 namespace Akka.Smr.Protocol.Records;
 
 /// <summary>The operations on a feed, and on the work that a replicated actor has set aside.</summary>
@@ -33,7 +31,8 @@ internal enum FeedAction : byte
 /// <param name="Action">The operation.</param>
 /// <param name="Subscription">The name of the subscription; empty for none.</param>
 /// <param name="Sequence">The sequence number up to which the operation applies.</param>
-internal sealed record FeedCommand(FeedAction Action, string Subscription, long Sequence) : IVersionedCommand
+internal sealed record FeedCommand(FeedAction Action, string Subscription, long Sequence)
 {
-    Feature? IVersionedCommand.RequiredFeature => Action is FeedAction.RetryWork or FeedAction.DiscardWork ? Feature.KeptWork : null;
+    /// <summary>The feature that this command uses; null if every level can run it.</summary>
+    public Feature? RequiredFeature => Action is FeedAction.RetryWork or FeedAction.DiscardWork ? Feature.KeptWork : null;
 }

@@ -1,3 +1,4 @@
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft;
 using Akka.Smr.StateMachines;
@@ -29,5 +30,5 @@ internal readonly record struct CommandCandidate(
     public List<CommandSignature>? NewProperties { get; init; }
 
     /// <summary>The feature that the command needs and that the group may lack; null if there is none.</summary>
-    public Feature? RequiredFeature => (Command as IVersionedCommand)?.RequiredFeature;
+    public Feature? RequiredFeature => (Command as FeedCommand)?.RequiredFeature ?? (Command as IVersionedCommand)?.RequiredFeature;
 }
