@@ -18,7 +18,11 @@ public sealed class RegisteredTypesTests
 
     private const string NoFallback = """akka.actor.serialization-bindings { "System.Object" = none }""";
 
-    private static readonly Type[] Bound = [typeof(Add), typeof(Added), typeof(GetHistory), typeof(History)];
+    private static readonly Type[] Bound =
+    [
+        typeof(Add), typeof(Added), typeof(GetHistory), typeof(History), typeof(Remark), typeof(Deny), typeof(FetchLater), typeof(Fetch),
+        typeof(GetToken),
+    ];
 
     private static readonly Config Strict = "akka.actor.serialization-settings.allow-unregistered-types = off";
 

@@ -15,6 +15,7 @@ using Akka.Smr.Extensibility;
 using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines.Decisions;
 
 namespace Akka.Smr.Aggregates.Tests.Schemas;
@@ -53,8 +54,25 @@ internal sealed class CodecSamples(ActorSystem system)
     public List<CodecSample> All =>
         [.. Requests(), .. Steps(), .. Outcomes(), .. Decisions(), .. Changes(), .. Records(), .. Keys(), .. Stamps(), Transfer()];
 
+    private CodecSample MarkedTimer()
+    {
+        var timer = new AggregateTimer("a", new Sell(Seats: 2), "k", IsPeriodic: false);
+        var message = UserPayload.Encode(system.Serialization, timer.Message, RulesFor.Scheduled());
+        var mark = RequestMark.Of([RequestMark.IdOf(Fnv.Hash32(typeof(Sell).ToString()), Fnv.Hash32(nameof(Sell.Seats)))]);
+        return CodecSample.Of<object>(
+            "AggregateEnvelope", timer, Write, bytes => _serializer.FromBinary(bytes, _serializer.Manifest(timer)),
+            $"'id': 'a', 'message': {Json(message)}, 'key': 'k', 'mark': {Json(mark.Bytes.ToArray())}");
+
+        byte[] Write(object value)
+        {
+            using var rules = PayloadSession.Enter(RulesFor.Scheduled());
+            return _serializer.ToBinary(value);
+        }
+    }
+
     private IEnumerable<CodecSample> Requests()
     {
+        yield return MarkedTimer();
         yield return Sent(
             "AggregateEnvelope", new AggregateTimer("a", Body, "k", IsPeriodic: true),
             $"'id': 'a', 'message': {_body}, 'key': 'k', 'is_periodic': true");
@@ -359,4 +377,6 @@ internal sealed class CodecSamples(ActorSystem system)
     private static byte[] Bytes(string word) => Convert.FromBase64String(word);
 
     private static string Json(byte[] bytes) => $"'{Convert.ToBase64String(bytes)}'";
+
+    internal sealed record Sell(int Seats);
 }
