@@ -14,7 +14,6 @@ internal sealed class ProjectionMonitor(ProjectionIdentity projection, Projectio
         {
             var facts = _facts;
             var lag = LagOf(facts);
-            var isRefused = facts.Problem.StartsWith(SqlErrors.Refusal, StringComparison.Ordinal);
             return new ProjectionStatus
             {
                 Name = projection.Name,
@@ -24,7 +23,7 @@ internal sealed class ProjectionMonitor(ProjectionIdentity projection, Projectio
                 Runner = facts.Runner.Length > 0 ? facts.Runner.Split(' ')[0] : null,
                 Lag = lag,
                 Problem = facts.Problem.Length > 0 ? facts.Problem : null,
-                IsDegraded = facts.State == ProjectionState.Stopped || isRefused || lag > settings.MaxLag,
+                IsDegraded = facts.State == ProjectionState.Stopped || SqlErrors.IsRefusal(facts.Problem) || lag > settings.MaxLag,
             };
         }
     }

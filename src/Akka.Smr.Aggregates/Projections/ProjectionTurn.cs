@@ -92,7 +92,8 @@ internal sealed class ProjectionTurn(ProjectionContext context, IProjectionSourc
             await source.Probe(cancellation).ConfigureAwait(false);
         }
 
-        var problem = hasOutage ? "A part of the source is unavailable." : "";
+        // The refused events are still to come, and only their commit shows that the database accepts them now.
+        var problem = SqlErrors.IsRefusal(_row.Problem) ? _row.Problem : hasOutage ? "A part of the source is unavailable." : "";
         return await Write(_row with { Lag = LagFrom(ReaderBacklog.None), Problem = problem }, [], cancellation).ConfigureAwait(false);
     }
 

@@ -5,11 +5,14 @@ namespace Akka.Smr.Aggregates.Projections;
 /// <summary>Classifies the errors of PostgreSQL and SQLite, without a reference to their drivers. Others may have wrapped them.</summary>
 internal static class SqlErrors
 {
-    /// <summary>The start of a problem that only an operator can remove. All nodes report it as degraded at once.</summary>
-    public const string Refusal = "The database refuses its statements";
+    private const string Refusal = "The database refuses its statements";
 
-    // Invalid data, a violated constraint, and an exception that a function or trigger has raised.
-    private static readonly string[] EventClasses = ["22", "23", "P0"];
+    // An exhausted sequence has the class of invalid data, but fails every event.
+    private const string SequenceExhausted = "2200H";
+
+    // A row that one statement hits twice, invalid data, a violated constraint or check of a view, a value beyond a limit such as that of
+    // an index, and an exception that a function or trigger has raised.
+    private static readonly string[] EventClasses = ["21", "22", "23", "44", "54", "P0"];
 
     // Connection, transaction state, rollback, resources, object state, operator intervention and system.
     private static readonly string[] TemporaryClasses = ["08", "25", "40", "53", "55", "57", "58"];
@@ -47,12 +50,15 @@ internal static class SqlErrors
         return $"{Refusal} ({cause}). It skips no event, and continues when its tables, rights or code are corrected.";
     }
 
+    /// <summary>Returns true for a result of <see cref="DescribeRefusal"/>. All nodes report it as degraded at once.</summary>
+    public static bool IsRefusal(string problem) => problem.StartsWith(Refusal, StringComparison.Ordinal);
+
     private static bool IsInterruption(Exception cause) =>
         cause is DbException { IsTransient: true } or TimeoutException or OperationCanceledException or OutOfMemoryException;
 
     /// <summary>Returns true for a database error that no event has caused. A wrapper without a code leaves that to its cause.</summary>
     private static bool IsErrorOfDatabase(Exception cause) =>
-        StateOf(cause) is { } state ? !EventClasses.Contains(state[..2])
+        StateOf(cause) is { } state ? !EventClasses.Contains(state[..2]) || state == SequenceExhausted
         : SqliteCodeOf(cause) is { } code ? !SqliteEventCodes.Contains(code) && !SqliteEventTexts.Any(cause.Message.Contains)
         : cause is DbException { InnerException: not DbException };
 

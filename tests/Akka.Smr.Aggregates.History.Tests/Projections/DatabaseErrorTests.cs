@@ -27,24 +27,61 @@ public sealed class DatabaseErrorTests
         await AssertWaitsForTable(database, "no such table: texts");
     }
 
-    [PostgreSqlFact]
-    public async Task Projection_on_a_wrapped_PostgreSql_waits_for_a_missing_table_and_names_it()
+    [Theory]
+    [PostgreSqlRoute(PostgreSqlRoute.Direct)]
+    [PostgreSqlRoute(PostgreSqlRoute.PgBouncer)]
+    public async Task Projection_on_a_wrapped_PostgreSql_waits_for_a_missing_table_and_names_it(PostgreSqlRoute route)
     {
-        await using var database = await TestDatabase.PostgreSql();
+        await using var database = await (route == PostgreSqlRoute.Direct ? TestDatabase.PostgreSql() : TestDatabase.BehindPgBouncer());
         await AssertWaitsForTable(database, "42P01");
+    }
+
+    [Fact]
+    public async Task Refusal_that_another_node_has_stored_degrades_this_one_until_it_commits_an_event()
+    {
+        await using var database = await TestDatabase.Sqlite();
+        await using var nodes = new HistoryNodes(more: NoHistory) { Overrides = Settings }.Start(withJournal: false);
+        _ = nodes.Smr.RunProjection(Region, new Texts("texts"), database.Source);
+        var projection = nodes.Smr.Projection("texts");
+        await nodes.Send("id", new Write("a"));
+        await projection.WaitFor("id", nodes.Deadline);
+
+        // The node takes the token, and renews it while it waits for its first batch.
+        var refusal = SqlErrors.DescribeRefusal(await FailureOf(database, "select * from missing"))!;
+        await database.Execute($"update smr_projections set token = 1, runner = '', problem = '{refusal.Replace("'", "''")}'");
+        var tokens = new HashSet<long> { 1 };
+        await Polling.Until(
+            "it has renewed the token", () => database.Query<long>("select token from smr_projections"),
+            found => tokens.Add(found[0]) && tokens.Count > 3);
+        Assert.Equal([refusal], await database.Query<string>("select problem from smr_projections"));
+        await Polling.Until("it is degraded", () => projection.Status.IsDegraded);
+
+        await nodes.Send("id", new Write("b"));
+        await Polling.Until("it is healthy", () => projection.Status is { IsDegraded: false, Problem: null });
     }
 
     [PostgreSqlFact]
     public async Task PostgreSql_error_is_blamed_on_an_event_only_in_the_classes_of_data_constraints_and_triggers()
     {
         await using var database = await TestDatabase.PostgreSql();
-        await database.Execute("create table numbers (value integer primary key)");
+        await database.Execute("""
+            create table numbers (value integer primary key, note text unique);
+            create view positive as select * from numbers where value > 0 with check option;
+            create sequence short maxvalue 2
+            """);
+        string[] invalid =
+        [
+            "select 'x'::integer", "insert into numbers values (null)", "do $$ begin raise 'no'; end $$", "insert into positive values (0)",
+            "insert into numbers values (1), (1) on conflict (value) do update set note = ''",
+            "insert into numbers select 1, string_agg(md5(n::text), '') from generate_series(1, 200) n",
+        ];
 
-        foreach (var sql in new[] { "select 'x'::integer", "insert into numbers values (null)", "do $$ begin raise 'no'; end $$" })
+        foreach (var sql in invalid)
             Assert.False(SqlErrors.IsIndependentOfEvents(await FailureOf(database, sql)), sql);
         foreach (var sql in new[] { "select secret from numbers", "select secret()", "do $$ begin raise data_corrupted; end $$" })
             AssertRefusal(await FailureOf(database, sql), "SQLSTATE");
         AssertRefusal(await FailureOf(database, "set local role pg_monitor; select from pg_authid"), "42501");
+        AssertRefusal(await FailureOf(database, "select nextval('short') from generate_series(1, 3)"), "2200H");
     }
 
     [Fact]

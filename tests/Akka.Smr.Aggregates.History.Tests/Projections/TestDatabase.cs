@@ -28,6 +28,23 @@ internal sealed class TestDatabase(DbDataSource source, Func<TestDatabase, Task>
         return database;
     }
 
+    /// <summary>PgBouncer passes on no search path, so the schema gets a role that has it.</summary>
+    public static async Task<TestDatabase> BehindPgBouncer()
+    {
+        var direct = await PostgreSql();
+        var (name, catalog) = (await direct.Query<(string, string)>("select current_schema()::text, current_database()::text"))[0];
+        await direct.Execute($"create role {name} login password '{name}'; grant all on schema {name} to {name}");
+        await direct.Execute($"alter role {name} set search_path = {name}");
+        var target = new NpgsqlConnectionStringBuilder(PostgreSqlServer.ConnectionString) { Username = name, Password = name };
+        var bouncer = await PgBouncer.Start($"{target};Database={catalog};GSS Encryption Mode=Disable");
+        return new TestDatabase(NpgsqlDataSource.Create(bouncer.ConnectionString), async _ =>
+        {
+            bouncer.Dispose();
+            await direct.Execute($"drop owned by {name}; drop role {name}");
+            await direct.DisposeAsync();
+        });
+    }
+
     public async Task Execute(string sql)
     {
         await using var connection = await source.OpenConnectionAsync();
