@@ -60,7 +60,12 @@ public sealed class EarlierLevelTests
             sites.Until(() => sites["e1"].Execute<int>("old", "session", 1), static result => result.IsDone);
             sites.World.RunFor(TimeSpan.FromSeconds(2));
             sites.AwaitCaughtUp("w1");
+
+            // The primary can then start without its standby.
+            sites.Link.Partition();
+            sites.AwaitStoredSilence(East);
             EarlierLevel.Leave(level, sites.World.Nodes);
+            sites.Link.Heal();
             script(sites);
         },
         $"akka.smr-upgrade.hold-feature-level = {Previous}");

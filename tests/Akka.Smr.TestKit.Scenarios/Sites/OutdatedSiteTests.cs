@@ -32,6 +32,7 @@ public sealed class OutdatedSiteTests
     public void Outdated_standby_gets_nothing_before_its_first_hello() => RunFollowed(2, static sites =>
     {
         Restart(sites, Unheard, West);
+        sites.AwaitStoredSilence(East);
         Restart(sites, Upgraded, East);
 
         AssertNotServed(sites, West);

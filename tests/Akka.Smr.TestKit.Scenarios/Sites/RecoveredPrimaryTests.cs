@@ -134,6 +134,7 @@ public sealed class RecoveredPrimaryTests
         sites.AwaitNotes(West, [1, 2, 3]);
         sites.Crash("e1", "e2");
         sites.Start("e3");
+        sites.AwaitRole(["e3"], SiteRole.Primary);
         sites.Link.Partition();
         Recover(sites, "e3");
         sites.Write("e3", 4, 1);
