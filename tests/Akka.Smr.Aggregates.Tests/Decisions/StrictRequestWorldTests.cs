@@ -89,6 +89,22 @@ public sealed class StrictRequestWorldTests
         Assert.Equal(new NextSell(1, IsReduced: true), Assert.Single(shows.Region.Calls).Message);
     });
 
+    [Fact]
+    public void Old_leader_does_not_give_up_an_effect_that_it_cannot_read() => SimulatedWorld.Run(4, world =>
+    {
+        var shows = new WalletRegion(world, "group.effects.max-attempts = 1", Props.Create<Show>());
+        Upgrade(world, shows, "n3");
+        shows.MakeLeader("n3");
+        shows.Region.Ask<int>("a", new SellLater(IsReduced: true, AsEffect: true), "n3");
+        shows.MakeLeader("n1");
+        var fault = shows.Region.StatusOf(1, "n1").ScheduledWorkFault;
+
+        shows.MakeLeader("n3");
+
+        Assert.Equal(2, shows.Region.Calls.Count);
+        Assert.Contains("are still retried: 1", fault, StringComparison.Ordinal);
+    });
+
     private static void Upgrade(SimulatedWorld world, WalletRegion shows, params string[] nodes)
     {
         foreach (var node in nodes)

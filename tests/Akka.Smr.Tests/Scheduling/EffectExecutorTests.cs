@@ -105,6 +105,14 @@ public sealed class EffectExecutorTests : ActorSystemTest
     }
 
     [Fact]
+    public void Effect_that_cannot_be_deserialized_is_not_given_up()
+    {
+        StartExecutor(new PendingEffect(new WorkId(7, 1), Convert.FromHexString("027B")));
+
+        _replica.ExpectMsg(new EffectsOverdue(1));
+    }
+
+    [Fact]
     public void Oversized_result_is_a_failed_attempt()
     {
         _options = _options with { MaxAttempts = 1 };

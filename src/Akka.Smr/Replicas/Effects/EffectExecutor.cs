@@ -29,6 +29,9 @@ internal sealed class EffectExecutor : TimerActor
     private readonly SiteLease? _lease;
     private readonly SortedDictionary<WorkId, EffectExecution> _effects = [];
 
+    // The effects that wait only for their turn. During an outage most others back off, and no message may cost a pass over them.
+    private readonly SortedSet<WorkId> _ready = [];
+
     // Effects by the request id under which their result was proposed.
     private readonly Dictionary<long, EffectExecution> _proposed = [];
     private IActorRef _replica = ActorRefs.Nobody;
@@ -81,9 +84,10 @@ internal sealed class EffectExecutor : TimerActor
                     OnProposalReply(reply);
                 break;
             case RetryEffect again when _effects.TryGetValue(again.EffectId, out var effect):
-                effect.IsBackingOff = false;
                 if (effect.Answer is { } answer)
                     Propose(effect, answer);
+                else
+                    _ready.Add(again.EffectId);
                 break;
         }
 
@@ -93,9 +97,11 @@ internal sealed class EffectExecutor : TimerActor
     private void Add(IReadOnlyList<PendingEffect> effects)
     {
         foreach (var effect in effects)
-            _effects.TryAdd(
-                effect.Id, new EffectExecution(
-                    effect, new Backoff(_settings.Effects.RetryInterval, _settings.Effects.MaxRetryInterval, _random.Next)));
+        {
+            var backoff = new Backoff(_settings.Effects.RetryInterval, _settings.Effects.MaxRetryInterval, _random.Next);
+            if (_effects.TryAdd(effect.Id, new EffectExecution(effect, backoff)))
+                _ready.Add(effect.Id);
+        }
     }
 
     private void Remove(WorkId id)
@@ -103,6 +109,7 @@ internal sealed class EffectExecutor : TimerActor
         if (!_effects.Remove(id, out var effect))
             return;
         Timers.Cancel(id);
+        _ready.Remove(id);
         _proposed.Remove(effect.Proposal);
         if (effect.IsOverdue)
             _replica.Tell(new EffectsOverdue(--_overdue), Self);
@@ -122,21 +129,17 @@ internal sealed class EffectExecutor : TimerActor
     /// <summary>Starts the effects that are ready, oldest first, up to the concurrency limit.</summary>
     private void StartAttempts()
     {
-        if (_running >= _settings.Effects.MaxConcurrent)
-            return;
-        foreach (var effect in _effects.Values)
+        while (_running < _settings.Effects.MaxConcurrent && _ready.Count > 0)
         {
-            if (effect.Worker is not null || effect.IsBackingOff || effect.Answer is not null)
-                continue;
             if (_lease is { IsHeld: false })
             {
                 Timers.StartSingleTimer(Signal.CheckLease, _settings.Raft.HeartbeatInterval);
                 return;
             }
 
-            StartAttempts(effect);
-            if (_running >= _settings.Effects.MaxConcurrent)
-                return;
+            var oldest = _ready.Min;
+            _ready.Remove(oldest);
+            StartAttempts(_effects[oldest]);
         }
     }
 
@@ -215,8 +218,15 @@ internal sealed class EffectExecutor : TimerActor
 
     private void GiveUp(EffectExecution effect, string reason)
     {
+        // No handler could compensate for an effect that this node cannot read. It waits for other code, or for another leader.
+        if (effect.Message is not { } message)
+        {
+            KeepTrying(effect);
+            return;
+        }
+
         effect.IsGivenUp = true;
-        Propose(effect, TryEncodeAsCommand(new EffectGivenUp(effect.Message!, reason)) ?? GivenUpCodec.Write(reason, MaxResultBytes));
+        Propose(effect, TryEncodeAsCommand(new EffectGivenUp(message, reason)) ?? GivenUpCodec.Write(reason, MaxResultBytes));
     }
 
     /// <summary>
@@ -248,11 +258,8 @@ internal sealed class EffectExecutor : TimerActor
         ScheduleRetry(effect);
     }
 
-    private void ScheduleRetry(EffectExecution effect)
-    {
-        effect.IsBackingOff = true;
+    private void ScheduleRetry(EffectExecution effect) =>
         Timers.StartSingleTimer(effect.Pending.Id, new RetryEffect(effect.Pending.Id), effect.Backoff.Next());
-    }
 
     private void Propose(EffectExecution effect, byte[] answer)
     {
@@ -313,11 +320,9 @@ internal sealed class EffectExecutor : TimerActor
         /// <summary>The request id of the last proposal.</summary>
         public long Proposal { get; set; }
 
-        public bool IsBackingOff { get; set; }
-
         public bool IsGivenUp { get; set; }
 
-        /// <summary>True once the state machine has declined to give it up.</summary>
+        /// <summary>True once it is retried although its attempts are used up.</summary>
         public bool IsOverdue { get; set; }
     }
 
