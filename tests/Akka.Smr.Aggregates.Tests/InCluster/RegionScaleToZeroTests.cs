@@ -11,6 +11,8 @@ namespace Akka.Smr.Aggregates.Tests.InCluster;
 [Trait("Category", "Slow")]
 public sealed class RegionScaleToZeroTests
 {
+    private const string MayLack = "may lack the last acknowledged commands";
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -29,10 +31,27 @@ public sealed class RegionScaleToZeroTests
         var refusal = region.Cluster.Await(region.Cluster["n4"].Client($"{Region}.0").StatusOf(own));
         var step = Regex.Match(refusal.Fault ?? "", "start all nodes with (.*-stop.segment\")");
         Assert.True(step.Success, refusal.Fault);
+        Assert.DoesNotContain(MayLack, refusal.Fault, StringComparison.Ordinal);
         Array.ForEach(["n4", "n5", "n6"], node => region.Restart(node, step.Groups[1].Value));
 
         region.AwaitMembers("n4", "n5", "n6");
         region.Verify(isOrderly: false);
+    });
+
+    [Fact]
+    public void Refusal_says_that_an_archive_without_a_final_segment_may_lack_commands() => SimulatedWorld.Run(2, world =>
+    {
+        using var region = new FollowingRegion(world);
+        world.RunFor(TimeSpan.FromSeconds(12));
+        region.StopWriting();
+        Array.ForEach(["n1", "n2", "n3"], node => world[node].Kill());
+        Array.ForEach(["n1", "n2", "n3"], node => region.Restart(node, wiped: true));
+        world.RunFor(TimeSpan.FromSeconds(30));
+
+        var own = new GroupMember("", SimulatedGroup.AddressOf("n1"), "");
+        var refusal = region.Cluster.Await(region.Cluster["n1"].Client($"{Region}.0").StatusOf(own));
+
+        Assert.Contains(MayLack, refusal.Fault, StringComparison.Ordinal);
     });
 
     [Fact]

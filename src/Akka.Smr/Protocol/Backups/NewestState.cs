@@ -10,6 +10,9 @@ internal sealed record NewestState(string Location, BackupManifest Manifest)
     // Nodes that stop together write their final segments at once, so the highest number need not have the latest cut.
     private const int SegmentsPerHistory = 8;
 
+    /// <inheritdoc cref="ArchiveSegment.IsFinal" />
+    public bool IsFinal { get; private init; }
+
     /// <summary>Searches the target's schedule and the cluster's. It blocks, and returns null if no readable file has the target.</summary>
     public static NewestState? Find(string directory, RestoreTarget target)
     {
@@ -28,7 +31,7 @@ internal sealed record NewestState(string Location, BackupManifest Manifest)
         foreach (var segment in ends)
         {
             if (folder.ManifestOf(segment) is { } manifest)
-                yield return new NewestState(folder.LocationOf(segment), manifest);
+                yield return new NewestState(folder.LocationOf(segment), manifest) { IsFinal = segment.IsFinal };
         }
 
         var backups = folder.BackupLocations().Reverse().Select(TryOpen);

@@ -123,8 +123,9 @@ internal sealed class FoundingGate(ReplicaContext host, Identity identity)
         // One setting restores all groups and regions of a cluster's file, unless their own sections name another.
         var section = newest.Manifest.Region == BackupManifest.Cluster && RestoreFrom.Length == 0 ? "akka.smr.group" : _target.Section;
         var time = Timestamps.Show(new DateTimeOffset(newest.Manifest.UtcTicks, TimeSpan.Zero));
+        var loss = newest.IsFinal ? "" : ". That file is not from an orderly stop, so it may lack the last acknowledged commands";
         return $"continue from its state of {time}: start all nodes with {section}.restore-from = \"{newest.Location}\". Its timers and "
-            + "effects then wait for smr resume";
+            + $"effects then wait for smr resume{loss}";
     }
 
     /// <summary>A check that runs in the background, and whose result the replica collects in a later round.</summary>
