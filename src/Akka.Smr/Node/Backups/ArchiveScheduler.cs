@@ -27,8 +27,6 @@ internal sealed class ArchiveScheduler : TimerActor, IDisposable
     // Within the two hours for which the replicas retain their log after a cut.
     private static readonly TimeSpan IdleInterval = TimeSpan.FromHours(1);
 
-    // Within the default timeout of the shutdown's phase, which is 5 s.
-    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan StopRetryInterval = TimeSpan.FromMilliseconds(200);
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
@@ -58,6 +56,8 @@ internal sealed class ArchiveScheduler : TimerActor, IDisposable
 
     // Allows for a takeover and an election. The alert SmrArchiveLagging has the same limit.
     private TimeSpan MaxLag => (3 * Interval) + TimeSpan.FromSeconds(30);
+
+    private TimeSpan StopTimeout => ShutdownTasks.LimitAfterProxiesClose(_smr.System);
 
     private bool IsPrimary => _site.ViewFor(_subject.Target.Name).TakesCommands;
 

@@ -48,6 +48,13 @@ internal static class ShutdownTasks
             AskIn(CoordinatedShutdown.PhaseClusterLeave, task, system, actor, request);
     }
 
+    /// <summary>Returns the time that a step of <see cref="AskAfterProxiesClose"/> may take, so that it ends before its phase.</summary>
+    public static TimeSpan LimitAfterProxiesClose(ExtendedActorSystem system) => 0.8 * TimeoutOf(
+        system,
+        BootstrapValidator.IsInCluster(system)
+            ? CoordinatedShutdown.PhaseBeforeActorSystemTerminate
+            : CoordinatedShutdown.PhaseClusterLeave);
+
     /// <summary>
     /// Makes a phase wait until an actor replies with <see cref="Done"/>. Only the phase's own timeout, which uses the scheduler, limits
     /// the wait. A timeout on the Ask would use the real clock, even in a simulation.
