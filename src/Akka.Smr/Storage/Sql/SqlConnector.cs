@@ -15,13 +15,18 @@ internal sealed class SqlConnector
     private const string Setups = "Akka.Persistence.Sql.Config";
     private const BindingFlags Instance = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
 
-    private static readonly string[] TargetKeys = ["Host", "Server", "Port", "Database", "DB", "Search Path", "SearchPath", "Options"];
+    private static readonly string[] HostKeys = ["Host", "Server"];
+    private static readonly string[] TargetKeys = [.. HostKeys, "Port", "Database", "DB", "Search Path", "SearchPath", "Options"];
     private static readonly string[] UserKeys = ["Username", "User Name", "UserId", "User Id", "UID"];
     private static readonly Lazy<Type> Npgsql = new(static () => Load("Npgsql.NpgsqlConnection", "Npgsql"));
     private static readonly Lazy<Type> LinqToDb = new(static () => Load("LinqToDB.Data.DataConnection", "linq2db"));
 
     private readonly object? _options;
     private readonly string _connectionString;
+
+    // Connection strings or DataOptions, each of which tries another host first.
+    private readonly object[] _routes;
+    private int _route;
 
     /// <param name="system">The node.</param>
     /// <param name="plugin">The plugin's section, with its defaults.</param>
@@ -37,6 +42,8 @@ internal sealed class SqlConnector
             _options = UseConnectionString(Activator.CreateInstance(Load("LinqToDB.DataOptions", "linq2db"))!, provider, _connectionString);
         else if (_options is not null && _connectionString != given)
             _options = UseConnectionString(_options, _connectionString);
+        var others = IsPostgreSql(provider) ? WithOtherHostsFirst(_connectionString) : [];
+        _routes = [_options ?? _connectionString, .. others.Select(one => _options is null ? one : UseConnectionString(_options, one))];
     }
 
     /// <summary>Returns LinqToDB's name of the database in a plugin's DataOptions, or else in its settings.</summary>
@@ -53,7 +60,7 @@ internal sealed class SqlConnector
     public static string ForPrimary(string connectionString)
     {
         var parts = new DbConnectionStringBuilder { ConnectionString = connectionString };
-        if (!ValuesOf(parts, ["Host", "Server"]).Contains(',', StringComparison.Ordinal))
+        if (!ValuesOf(parts, HostKeys).Contains(',', StringComparison.Ordinal))
             return connectionString;
         parts.Remove("TargetSessionAttributes");
         parts["Target Session Attributes"] = "primary";
@@ -66,20 +73,56 @@ internal sealed class SqlConnector
         : TargetOf(_connectionString) == TargetOf(other._connectionString);
 
     /// <summary>Returns an open connection, and the object whose disposal returns it to its pool.</summary>
+    /// <param name="cancellation">Ends only the wait. A connection that opens later stays in its pool, for the next call.</param>
     public async Task<(DbConnection Connection, IAsyncDisposable Owner)> Open(CancellationToken cancellation)
     {
-        var owner = (IAsyncDisposable)(_options is null ? Create(Npgsql.Value, _connectionString) : Create(LinqToDb.Value, _options));
+        var route = Volatile.Read(ref _route);
+        var opening = OpenBy(_routes[route]);
+        try
+        {
+            return await opening.WaitAsync(cancellation).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
+        {
+            // Npgsql tries the hosts in order, and waits longer for a silent one than the caller does.
+            Interlocked.CompareExchange(ref _route, (route + 1) % _routes.Length, route);
+            _ = ReturnToPool(opening);
+            throw;
+        }
+    }
+
+    private static async Task ReturnToPool(Task<(DbConnection, IAsyncDisposable Owner)> opening)
+    {
+        await ((Task)opening).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (opening.IsCompletedSuccessfully)
+            await (await opening.ConfigureAwait(false)).Owner.DisposeAsync().ConfigureAwait(false);
+    }
+
+    private static IEnumerable<string> WithOtherHostsFirst(string connectionString)
+    {
+        var parts = new DbConnectionStringBuilder { ConnectionString = connectionString };
+        var hosts = ValuesOf(parts, HostKeys).Split(',');
+        for (var first = 1; first < hosts.Length; first++)
+        {
+            parts[HostKeys.First(parts.ContainsKey)] = string.Join(',', hosts.Skip(first).Concat(hosts.Take(first)));
+            yield return parts.ConnectionString;
+        }
+    }
+
+    private static async Task<(DbConnection, IAsyncDisposable)> OpenBy(object route)
+    {
+        var owner = (IAsyncDisposable)Create(route is string ? Npgsql.Value : LinqToDb.Value, route);
         try
         {
             if (owner is DbConnection connection)
             {
-                await connection.OpenAsync(cancellation).ConfigureAwait(false);
+                await connection.OpenAsync().ConfigureAwait(false);
                 return (connection, owner);
             }
 
             // This runs the application's connection factory and interceptors.
-            await ((Task)LinqToDb.Value.GetMethod("EnsureConnectionAsync", [typeof(CancellationToken)])!.Invoke(owner, [cancellation])!)
-                .ConfigureAwait(false);
+            var ensure = LinqToDb.Value.GetMethod("EnsureConnectionAsync", [typeof(CancellationToken)])!;
+            await ((Task)ensure.Invoke(owner, [CancellationToken.None])!).ConfigureAwait(false);
             return ((DbConnection)Get(owner, "Connection")!, owner);
         }
         catch
