@@ -15,6 +15,7 @@ internal sealed class SqlConnector
     private const string Setups = "Akka.Persistence.Sql.Config";
     private const BindingFlags Instance = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
 
+    private static readonly TimeSpan SlowOpen = TimeSpan.FromSeconds(3);
     private static readonly string[] HostKeys = ["Host", "Server"];
     private static readonly string[] TargetKeys = [.. HostKeys, "Port", "Database", "DB", "Search Path", "SearchPath", "Options"];
     private static readonly string[] UserKeys = ["Username", "User Name", "UserId", "User Id", "UID"];
@@ -77,6 +78,10 @@ internal sealed class SqlConnector
     public async Task<(DbConnection Connection, IAsyncDisposable Owner)> Open(CancellationToken cancellation)
     {
         var route = Volatile.Read(ref _route);
+
+        // Npgsql tries the hosts in order, and waits 15 s for a silent one. It tries that one again every 10 s.
+        using var slow = _routes.Length > 1 ? new CancellationTokenSource(SlowOpen) : null;
+        slow?.Token.Register(LeaveRoute);
         var opening = OpenBy(_routes[route]);
         try
         {
@@ -84,11 +89,12 @@ internal sealed class SqlConnector
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
-            // Npgsql tries the hosts in order, and waits longer for a silent one than the caller does.
-            Interlocked.CompareExchange(ref _route, (route + 1) % _routes.Length, route);
+            LeaveRoute();
             _ = ReturnToPool(opening);
             throw;
         }
+
+        void LeaveRoute() => Interlocked.CompareExchange(ref _route, (route + 1) % _routes.Length, route);
     }
 
     private static async Task ReturnToPool(Task<(DbConnection, IAsyncDisposable Owner)> opening)
