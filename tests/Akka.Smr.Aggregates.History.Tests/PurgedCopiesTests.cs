@@ -133,6 +133,32 @@ public class PurgedCopiesTests
     }
 
     [Fact]
+    public async Task Late_result_keeps_a_purge_incomplete_only_if_its_aggregate_was_erased()
+    {
+        var mayReply = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var worker = Props.Create(() => new LateWorker(mayReply.Task));
+        await using var nodes = new HistoryNodes(1, "shards = 1") { Effects = worker }.Start();
+        await nodes.Send("jane", new Write(Secret));
+        await nodes.Send("jane", new Mail(Secret));
+        await nodes.Send("other", new Write("It only ends."));
+        await nodes.Send("other", new Mail("Its result concerns no purge."));
+        await nodes.Send("other", new Close());
+        await nodes.History.Erase("jane", nodes.Deadline);
+        mayReply.SetResult();
+        var region = nodes.Smr.Region(HistoryNodes.Region);
+        var setAside = await Polling.Until(
+            "both results are set aside", () => region.GetSetAsideWork(), static report => report.Value?.Work.Count == 2);
+
+        var before = await nodes.Retry(() => nodes.History.Purge(nodes.Deadline));
+        var late = setAside.Value!.Work.Single(static work => work.AggregateId == "jane");
+        await Polling.Until("it is discarded", () => region.DiscardSetAsideWork("jane", late.Name), static result => result.IsDone);
+        var after = await nodes.Retry(() => nodes.History.Purge(nodes.Deadline));
+
+        Assert.StartsWith("notes.1 keeps the messages of 1 unfinished effects", Assert.Single(before.Remaining), StringComparison.Ordinal);
+        Assert.Empty(after.Remaining);
+    }
+
+    [Fact]
     public async Task History_keeps_the_id_and_the_stamp_of_a_transaction()
     {
         await using var nodes = new HistoryNodes().Start();
@@ -156,6 +182,11 @@ public class PurgedCopiesTests
     private static Task<TransactionResult> Settle(AggregateTransaction transaction) => Polling.Until(
         "the transaction has an outcome", () => transaction.Commit(),
         static result => result.Outcome is SmrOutcome.Done or SmrOutcome.Failed || result.Unknown == UnknownReason.UnreadableReply);
+
+    private sealed class LateWorker(Task mayReply) : UntypedActor
+    {
+        protected override void OnReceive(object message) => mayReply.PipeTo(Sender, success: static () => new Write(Secret));
+    }
 
     private sealed class SilentWorker : UntypedActor
     {

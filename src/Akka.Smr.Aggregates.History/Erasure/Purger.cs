@@ -159,8 +159,19 @@ internal sealed class Purger(RegionArchive archive, CancellationToken cancellati
         }
     }
 
-    private Task<long> CountOrphanedEffects(SmrClient shard) =>
-        RegionArchive.ValueOf(shard.Query<long>(new CountOrphanedEffects(), cancellationToken: cancellation), cancellation);
+    /// <summary>A pending effect may be set aside meanwhile, so those are counted first.</summary>
+    private async Task<long> CountOrphanedEffects(SmrClient shard)
+    {
+        var count = await Ask(new CountOrphanedEffects()).ConfigureAwait(false);
+        if (count > 0)
+            return count;
+        foreach (var erased in _erased.Chunk(archive.Settings.Group.MaxCommandBytes / CommandBytesPerId))
+            count += await Ask(new CountOrphanedEffects { Region = archive.Settings.Name, Erased = erased }).ConfigureAwait(false);
+        return count;
+
+        Task<long> Ask(CountOrphanedEffects query) =>
+            RegionArchive.ValueOf(shard.Query<long>(query, cancellationToken: cancellation), cancellation);
+    }
 
     /// <param name="journal">The journal's group.</param>
     /// <param name="upload">The expiry of its first unfinished upload, once the history had all erasures; zero for none.</param>

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Akka.Smr.Aggregates.Model;
 
 namespace Akka.Smr.Aggregates.Protocol;
@@ -20,5 +21,13 @@ internal sealed record PurgeFeed(long UpTo) : IRegionMessage;
 /// <param name="From">The reply to the previous step; empty for the first.</param>
 internal sealed record PurgeReplies(string Region, IReadOnlyList<ulong> Erased, string From) : IRegionMessage;
 
-/// <summary>Queries a shard for the number of effects and results whose aggregates have ended. They are in its snapshots.</summary>
-internal sealed record CountOrphanedEffects : IRegionMessage;
+/// <summary>Queries a shard for the number of pending effects whose aggregates have ended. Their messages are in its snapshots.</summary>
+internal sealed record CountOrphanedEffects : IRegionMessage
+{
+    /// <summary>If set, the shard counts the work that it has set aside for these aggregates of <see cref="Region"/> instead.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ulong>? Erased { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Region { get; init; }
+}

@@ -57,12 +57,12 @@ internal sealed class FailedWorkKeeper : IWorkKeeper
             .Select(timer => timer.Key[prefix.Length..]);
     }
 
-    /// <summary>Counts the work that is set aside for aggregates that have ended.</summary>
-    public static long CountOfEnded(StateMachineApi shard, AggregateStore store) => shard.SetAside.LongCount(timer =>
-    {
-        var id = FailedWorkCodec.Read(timer.Command).Id;
-        return !Owns(store.Peek(id), KeyIn(timer.Key, id));
-    });
+    /// <summary>Returns the aggregate's id for each piece of work that is set aside, if that aggregate has ended.</summary>
+    public static IEnumerable<string> EndedOwners(StateMachineApi shard, AggregateStore store) =>
+        from timer in shard.SetAside
+        let id = FailedWorkCodec.Read(timer.Command).Id
+        where !Owns(store.Peek(id), KeyIn(timer.Key, id))
+        select id;
 
     public static SetAsidePage List(ListSetAsideWork query, StateMachineApi shard)
     {

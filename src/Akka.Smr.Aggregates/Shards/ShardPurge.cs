@@ -43,12 +43,20 @@ internal static class ShardPurge
     }
 
     /// <summary>Answers <see cref="Protocol.CountOrphanedEffects"/>.</summary>
-    public static long CountOrphanedEffects(StateMachineApi shard, AggregateStore store) =>
-        FailedWorkKeeper.CountOfEnded(shard, store) + shard.Effects.LongCount(effect =>
+    public static long CountOrphanedEffects(CountOrphanedEffects query, StateMachineApi shard, AggregateStore store)
+    {
+        if (query is { Region: { } region, Erased: not null })
+        {
+            var erased = query.Erased.ToHashSet();
+            return FailedWorkKeeper.EndedOwners(shard, store).LongCount(id => erased.Contains(RequestKey.SubjectOf(region, id)));
+        }
+
+        return shard.Effects.LongCount(effect =>
         {
             var (id, createdAtIndex) = AggregateEnvelopeCodec.OwnerOf(effect.Message);
             return store.Peek(id) is not { Exists: true } record || record.Metadata.CreatedAtIndex != createdAtIndex;
         });
+    }
 
     /// <summary>Returns a serialized reply without the application's data; empty if nothing else is left.</summary>
     public static ReadOnlyMemory<byte> Redact(ReadOnlyMemory<byte> reply, bool keepsKinds)

@@ -24,7 +24,8 @@ internal sealed class SliceHandlers(ShardContext shard)
         shard.DeclareCommand<AssignForkedSlices>(assign => shard.Handovers.Recovery.Assign(assign.Assignment, assign.Fork));
         shard.DeclareCommand<PurgeFeed>(purge => shard.Api.PurgeFeed(purge.UpTo));
         shard.DeclareCommand<PurgeReplies>(purge => ShardPurge.RedactReplies(purge, shard.Api, shard.Store.Keys));
-        shard.Api.Declare(new Handler<CountOrphanedEffects>(_ => ShardPurge.CountOrphanedEffects(shard.Api, shard.Store), isQuery: true));
+        shard.Api.Declare(
+            new Handler<CountOrphanedEffects>(query => ShardPurge.CountOrphanedEffects(query, shard.Api, shard.Store), isQuery: true));
         shard.Api.DeclareSuccession(shard.Handovers.Recovery.OnSuccession);
         shard.Api.DeclareSuccession(shard.Handovers.Recovery.MarkForked);
         shard.Api.Declare(new Handler<ReadTransferChunk>(shard.Handovers.Source.Read, isQuery: true));
