@@ -31,9 +31,11 @@ public sealed class ModelTests
         Results.Value.Single(static hosted => hosted.Model.Name == Handlers.GeneratedLineId.Name).Finding, StringComparison.Ordinal);
 
     [Fact]
-    public void Row_that_gives_a_wrong_value_fails_its_unit_test() => Assert.All(
-        Models.Where(static model => model.Expected == Verdict.Wrong),
-        static model => Assert.Throws<InvalidOperationException>(() => AggregateTest.Of(model.Aggregate)));
+    public void Handler_that_never_runs_is_refused_at_the_start_and_in_a_unit_test()
+    {
+        Assert.Contains("is not bootstrapped", Results.Value.Single(static hosted => hosted.Model.Name == Handlers.Shadowed.Name).Finding);
+        Assert.Throws<InvalidOperationException>(static () => AggregateTest.Of(Handlers.Shadowed.Aggregate));
+    }
 
     [Fact]
     public void Reply_that_differs_from_the_plain_functions_is_found_wrong() => Assert.All(

@@ -12,8 +12,7 @@ public static class Handlers
 
     public static DomainModel GeneratedLineId => Summing("generated-line-id", Props.Create<Invoices>()) with { Expected = Verdict.Refused };
 
-    // Stored events must replay as before, so a node only warns. The test kits refuse the class.
-    public static DomainModel Shadowed => Summing("shadowed-handler", Props.Create<Accounts>()) with { Expected = Verdict.Wrong };
+    public static DomainModel Shadowed => Summing("shadowed-handler", Props.Create<Accounts>()) with { Expected = Verdict.Refused };
 
     private static DomainModel Summing(string name, Props aggregate)
     {

@@ -104,7 +104,9 @@ public sealed class Hosted(DomainModel model, bool isActor)
     {
         for (var deadline = world.Now + Patience; world.Now < deadline; world.RunFor(Interval))
         {
-            if (GroupOn(world, node) is not { } group)
+            // A region that is refused starts no shard, and its group 0 has the fault.
+            var own = GroupOn(world, node);
+            if ((own ?? ClientOf(world[node], $"{Name}.0", isActor: true)) is not { } group)
                 continue;
             var status = world.RunUntil(group.Status(), Patience);
             if (status.FaultKind != ReplicaFault.None)
@@ -113,7 +115,7 @@ public sealed class Hosted(DomainModel model, bool isActor)
                 return;
             }
 
-            if (condition(status))
+            if (own is not null && condition(status))
                 return;
         }
 
