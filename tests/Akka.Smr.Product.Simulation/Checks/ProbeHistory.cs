@@ -60,7 +60,7 @@ internal sealed class ProbeHistory(IRun run)
     }
 
     private bool IsRejectedForGood(ProbeWrite write) =>
-        write.Result is { } result && RepeatedCommand.IsRejectedForGood(run, result.Outcome, result.Rejection, write.Is);
+        write.Result is { } result && RepeatedCommand.IsRejectedForGood(run, result.Outcome, result.Rejection, result.Detail, write.Is);
 
     private void JudgeCut(Fork fork, ProbeWrite? firstLost)
     {

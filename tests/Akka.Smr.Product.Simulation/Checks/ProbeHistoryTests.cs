@@ -28,6 +28,15 @@ public sealed class ProbeHistoryTests
         Assert.Equal(expected, Verdict(rejection, [1, 2]));
     }
 
+    [Fact]
+    public void Command_that_a_full_disk_has_rejected_may_take_effect_only_if_it_was_repeated()
+    {
+        const string Detail = "The group rejects commands, because a disk is full.";
+        Assert.Equal(Refused, Verdict(SmrRejection.Overloaded, [1, 2], Detail));
+        _run.RepeatedCommands.Add(new RepeatedCommand("n1", TimeSpan.FromSeconds(2), Encoding.UTF8.GetBytes(Command)));
+        Assert.Null(Verdict(SmrRejection.Overloaded, [1, 2], Detail));
+    }
+
     [Theory]
     [InlineData(new[] { 1 }, null)]
     [InlineData(new[] { 1, 2, 2 }, "probe: applied twice")]
@@ -40,7 +49,7 @@ public sealed class ProbeHistoryTests
     }
 
     /// <summary>Judges a list after the command 1 was acknowledged, and the command 2 was rejected from second 2 to second 3.</summary>
-    private string? Verdict(SmrRejection rejection, int[] list)
+    private string? Verdict(SmrRejection rejection, int[] list, string? detail = null)
     {
         var history = new ProbeHistory(_run);
         history.Writes.Add(new ProbeWrite("probe", 1, "n1", TimeSpan.Zero)
@@ -50,7 +59,7 @@ public sealed class ProbeHistoryTests
         });
         history.Writes.Add(new ProbeWrite("probe", 2, "n1", TimeSpan.FromSeconds(2))
         {
-            Result = new SmrResult<int> { Outcome = SmrOutcome.Rejected, Rejection = rejection },
+            Result = new SmrResult<int> { Outcome = SmrOutcome.Rejected, Rejection = rejection, Detail = detail },
             AnsweredAt = TimeSpan.FromSeconds(3),
         });
         history.Judge(new Dictionary<string, int[]> { ["probe"] = list }, TimeSpan.FromSeconds(5), fork: null);

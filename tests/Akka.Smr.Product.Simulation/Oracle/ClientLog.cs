@@ -29,8 +29,8 @@ internal sealed class ClientLog(IRun run, IReadOnlyList<Part> parts)
     public TimeSpan LastWriteAt { get; private set; }
 
     /// <summary>Returns true if an attempt was rejected in a way that rules out an effect.</summary>
-    public bool IsRejectedForGood(Attempt attempt) =>
-        RepeatedCommand.IsRejectedForGood(run, attempt.Answer.Outcome, attempt.Answer.Rejection, command => command.BelongsTo(attempt));
+    public bool IsRejectedForGood(Attempt attempt) => RepeatedCommand.IsRejectedForGood(
+        run, attempt.Answer.Outcome, attempt.Answer.Rejection, attempt.Answer.Detail, command => command.BelongsTo(attempt));
 
     /// <summary>Returns the histories as far as they are known now.</summary>
     public Histories Histories() => new(run.Forks, parts);

@@ -35,14 +35,20 @@ internal sealed record RepeatedCommand(string Node, TimeSpan SentAt, ReadOnlyMem
 
     /// <summary>
     /// Returns true if an answer is a rejection that rules out an effect. That relies on Akka.Remote, which delivers a message at most
-    /// once. The simulated network can deliver a request again after the replica that refused it has become the leader.
+    /// once. The simulated network can deliver a request again after the replica that refused it has become the leader, or has disk space.
     /// </summary>
     /// <param name="run">The run.</param>
     /// <param name="outcome">The answer's outcome.</param>
     /// <param name="rejection">The reason of a rejection.</param>
+    /// <param name="detail">The text of a rejection.</param>
     /// <param name="isRequest">Returns true if a repeated command is the request that was answered.</param>
-    public static bool IsRejectedForGood(IRun run, SmrOutcome outcome, SmrRejection rejection, Predicate<RepeatedCommand> isRequest) =>
-        outcome == SmrOutcome.Rejected && (rejection != SmrRejection.NoLeader || !run.RepeatedCommands.Exists(isRequest));
+    public static bool IsRejectedForGood(
+        IRun run, SmrOutcome outcome, SmrRejection rejection, string? detail, Predicate<RepeatedCommand> isRequest)
+    {
+        var isDiskFull = rejection == SmrRejection.Overloaded && detail?.Contains("a disk is full", StringComparison.Ordinal) == true;
+        var mayBeAcceptedLater = rejection == SmrRejection.NoLeader || isDiskFull;
+        return outcome == SmrOutcome.Rejected && !(mayBeAcceptedLater && run.RepeatedCommands.Exists(isRequest));
+    }
 
     /// <summary>Returns true if the attempt's node sent this command during the attempt, and to one of its lists.</summary>
     public bool BelongsTo(Attempt attempt) =>
