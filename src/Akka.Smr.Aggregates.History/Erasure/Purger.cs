@@ -128,8 +128,8 @@ internal sealed class Purger(RegionArchive archive, CancellationToken cancellati
         await RedactReplies(shard, region.Settings).ConfigureAwait(false);
         if (region == archive && await CountOrphanedEffects(shard).ConfigureAwait(false) is > 0 and var effects)
             _findings.Remains(
-                $"{shard.Group} keeps the messages of {effects} unfinished effects of aggregates that were erased or have ended. "
-                + "Purge again when they have finished, and any that are set aside are discarded.");
+                $"{shard.Group} keeps the messages of {effects} unfinished effects of ended aggregates, or set-aside work of erased "
+                + "ones. Purge again when the effects have finished, and that work is discarded.");
 
         // A snapshot contains the replies and events of the last entries, as a part of the digest.
         await Task.WhenAll(Enumerable.Range(0, DigestChain.MaxSavedEntries).Select(_ => Trim(shard, 0))).ConfigureAwait(false);
@@ -159,7 +159,7 @@ internal sealed class Purger(RegionArchive archive, CancellationToken cancellati
         }
     }
 
-    /// <summary>A pending effect may be set aside meanwhile, so those are counted first.</summary>
+    /// <summary>Counts the pending effects first, because one may be set aside between the queries.</summary>
     private async Task<long> CountOrphanedEffects(SmrClient shard)
     {
         var count = await Ask(new CountOrphanedEffects()).ConfigureAwait(false);

@@ -79,7 +79,7 @@ internal sealed class SqlConnector
     {
         var route = Volatile.Read(ref _route);
 
-        // Npgsql tries the hosts in order, and waits 15 s for a silent one. It tries that one again every 10 s.
+        // Npgsql tries the hosts in order, and waits 15 s for a silent one. It retries a silent host every 10 s.
         using var slow = _routes.Length > 1 ? new CancellationTokenSource(SlowOpen) : null;
         slow?.Token.Register(LeaveRoute);
         var opening = OpenBy(_routes[route]);
