@@ -51,19 +51,18 @@ public sealed class SerializationLossTests
         });
 
     [Fact]
-    public void Sender_logs_one_warning_for_a_private_field_that_no_public_member_shows() => SimulatedWorld.Run(
+    public void Sender_rejects_a_private_field_that_no_public_member_shows() => SimulatedWorld.Run(
         1,
         world =>
         {
             var group = new SimulatedGroup(world, "notes", Props.Create<Notebook>(), ["n1"]);
             group.Start();
 
-            for (var i = 0; i < 4; i++)
-                group.Ask<int>("n1", new Notes().With("tea"), Patience);
+            var rejected = Assert.Throws<SmrRejectedException>(() => group.Ask<int>("n1", new Notes().With("tea"), Patience));
 
-            Assert.Single(world.Trace.Lines, line => line.Contains("Notes._words does not survive", StringComparison.Ordinal));
-        },
-        keepsText: true);
+            Assert.Equal(SmrRejection.NotSerializable, rejected.Reason);
+            Assert.StartsWith(Loss, rejected.Message, StringComparison.Ordinal);
+        });
 
     public sealed class Notes
     {
