@@ -28,13 +28,13 @@ public sealed class ProbeHistoryTests
         Assert.Equal(expected, Verdict(rejection, [1, 2]));
     }
 
-    [Fact]
-    public void Command_that_a_full_disk_has_rejected_may_take_effect_only_if_it_was_repeated()
+    [Theory]
+    [InlineData("n1", null)]
+    [InlineData("n2", Refused)]
+    public void Command_that_a_full_disk_has_rejected_may_take_effect_only_if_it_was_repeated(string node, string? expected)
     {
-        const string Detail = "The group rejects commands, because a disk is full.";
-        Assert.Equal(Refused, Verdict(SmrRejection.Overloaded, [1, 2], Detail));
-        _run.RepeatedCommands.Add(new RepeatedCommand("n1", TimeSpan.FromSeconds(2), Encoding.UTF8.GetBytes(Command)));
-        Assert.Null(Verdict(SmrRejection.Overloaded, [1, 2], Detail));
+        _run.RepeatedCommands.Add(new RepeatedCommand(node, TimeSpan.FromSeconds(2), Encoding.UTF8.GetBytes(Command)));
+        Assert.Equal(expected, Verdict(SmrRejection.Overloaded, [1, 2], "The group rejects commands, because a disk is full."));
     }
 
     [Theory]
