@@ -93,6 +93,7 @@
     - href: reference/configuration.md
     - href: reference/settings.md
     - href: reference/errors.md
+    - href: reference/limits.md
     - href: reference/analyzer-rules.md
     - href: reference/cli.md
     - href: reference/http-api.md
