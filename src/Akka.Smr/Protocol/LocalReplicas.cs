@@ -34,6 +34,9 @@ internal sealed record LocalReplica(
 
     /// <summary>Returns the feature level that the replica has applied, or zero.</summary>
     public Func<int> FeatureLevel { get; init; } = static () => 0;
+
+    /// <summary>Returns the index of the last entry in the replica's log.</summary>
+    public Func<long> LastLogIndex { get; init; } = static () => 0;
 }
 
 /// <summary>The latest reports of a node's replicas. Thread-safe.</summary>
@@ -55,6 +58,10 @@ internal sealed class LocalReplicas : IExtension
     /// <summary>The sorted addresses of the voters of all groups of which this node is a member.</summary>
     public IEnumerable<string> Voters => All.Where(static replica => replica.State == PartState.Data)
         .SelectMany(static replica => replica.Members).Distinct().Order(StringComparer.Ordinal);
+
+    /// <summary>The reports for the groups of which this node is a member, by the groups' names.</summary>
+    public IEnumerable<KeyValuePair<string, LocalReplica>> Members =>
+        _replicas.Where(static one => one.Value is { State: PartState.Data, Members.Count: > 0 });
 
     public static LocalReplicas Of(ActorSystem system) => system.WithExtension<LocalReplicas, Provider>();
 

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Akka.Actor;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.TestKit.Scenarios.Recovery;
 using Xunit;
@@ -8,6 +9,8 @@ namespace Akka.Smr.TestKit.Scenarios.Moves;
 /// <summary>Tests the archive that a group with <c>follow-cluster</c> on folders has by default.</summary>
 public sealed class DefaultArchiveTests
 {
+    private const string GaveUp = "has not archived the last commands";
+
     [Theory]
     [InlineData(3, false)]
     [InlineData(1, false)]
@@ -26,11 +29,7 @@ public sealed class DefaultArchiveTests
         var acknowledged = moves.Await(Task.WhenAll(sent)).Index().Where(static one => one.Item.IsDone).Select(static one => one.Index);
         moves.Leave(MoveWorld.Proxy);
 
-        moves.Add("d").RunFor(12);
-        var step = Regex.Match(moves.StatusAt("d").Fault!, "start all nodes with (.*-stop.segment\")").Groups[1].Value;
-        moves.Leave("d");
-        moves.Settings += step;
-        moves.Add("e", "f", "g").AwaitVoters("e", "f", "g");
+        ContinueFromArchive(moves);
 
         Assert.NotEmpty(acknowledged);
         Assert.Empty(acknowledged.Except(moves.Await(moves["e"].Query<int[]>(new GetNotes())).Value!));
@@ -44,6 +43,56 @@ public sealed class DefaultArchiveTests
             if (sent.Count(static one => !one.IsCompleted) < 20)
                 moves.World.After(TimeSpan.FromMilliseconds(moves.Staying.Count < 4 ? 3 : 50), "write", Write);
         }
+    });
+
+    [Fact]
+    public void Stopping_members_outlast_an_outage_of_the_backup_directory() => MoveWorld.Run(4, moves =>
+    {
+        MoveTests.Founded(moves).RunFor(12);
+        var archive = Assert.Single(Directory.GetDirectories(moves.PathOf("")));
+        Directory.Move(archive, moves.PathOf("away"));
+        File.WriteAllText(archive, "");
+        moves.Write("a");
+        moves.World.After(TimeSpan.FromSeconds(25), "the directory returns", () =>
+        {
+            File.Delete(archive);
+            Directory.Move(moves.PathOf("away"), archive);
+        });
+
+        moves.Leave("a", "b", "c");
+
+        Assert.DoesNotContain(moves.Log, static line => line.Contains(GaveUp, StringComparison.Ordinal));
+        ContinueFromArchive(moves);
+        moves.Verify();
+    });
+
+    [Fact]
+    public void Member_without_a_majority_stops_once_the_final_segment_of_another_has_its_log() => MoveWorld.Run(5, moves =>
+    {
+        MoveTests.Founded(moves).RunFor(12);
+        moves.Write("a");
+        var last = moves.Staying.Except([moves.Leader]).First();
+        var released = new TaskCompletionSource<Done>();
+        CoordinatedShutdown.Get(moves.World[last].System).AddTask(CoordinatedShutdown.PhaseClusterShutdown, "slow", () => released.Task);
+        var lastStop = moves.World[last].Leave();
+        moves.Leave([.. moves.Staying.Except([last])]);
+
+        released.SetResult(Done.Instance);
+        moves.World.RunUntil(lastStop, TimeSpan.FromMinutes(2));
+
+        Assert.DoesNotContain(moves.Log, static line => line.Contains(GaveUp, StringComparison.Ordinal));
+    });
+
+    [Fact]
+    public void Node_that_is_no_member_does_not_wait_for_a_majority() => MoveWorld.Run(6, moves =>
+    {
+        MoveTests.Founded(moves).Add("spare").Write("a");
+        moves.World["b"].Kill();
+        moves.World["c"].Kill();
+
+        moves.Leave("spare");
+
+        Assert.DoesNotContain(moves.Log, static line => line.Contains(GaveUp, StringComparison.Ordinal));
     });
 
     [Fact]
@@ -74,4 +123,13 @@ public sealed class DefaultArchiveTests
 
         Assert.Empty(Directory.GetDirectories(moves.PathOf("")));
     });
+
+    private static void ContinueFromArchive(MoveWorld moves)
+    {
+        moves.Add("d").RunFor(12);
+        var step = Regex.Match(moves.StatusAt("d").Fault!, "start all nodes with (.*-stop.segment\")").Groups[1].Value;
+        moves.Leave("d");
+        moves.Settings += step;
+        moves.Add("e", "f", "g").AwaitVoters("e", "f", "g");
+    }
 }

@@ -37,6 +37,8 @@ public sealed class AkkaVersionTests : RemotingTest
     [InlineData("Actor", "replicated journal", "never reads")]
     [InlineData("AssociatedWaitHandler", "never reads")]
     [InlineData("GetCurrentBehavior", "no way to join")]
+    [InlineData("Phases", "last commands")]
+    [InlineData("Timeout", "last commands")]
     [InlineData("DeathWatchNotification", "never returns")]
     [InlineData("ChildrenContainer", "never returns")]
     public async Task Renamed_member_causes_a_warning_for_each_protection_that_needs_it(string member, params string[] protections)

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Clients.Backups;
+using Akka.Smr.Model;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Node.Stopping;
 using Akka.Smr.Observability;
@@ -28,6 +29,10 @@ internal sealed class ArchiveScheduler : TimerActor, IDisposable
     private static readonly TimeSpan IdleInterval = TimeSpan.FromHours(1);
 
     private static readonly TimeSpan StopRetryInterval = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan LogCheckInterval = TimeSpan.FromSeconds(1);
+
+    // A downed node has no majority as a rule, and its restart must not wait for one.
+    private static readonly TimeSpan DownedStopTimeout = TimeSpan.FromSeconds(4);
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly IScheduler _clock = Context.System.Scheduler;
@@ -38,6 +43,7 @@ internal sealed class ArchiveScheduler : TimerActor, IDisposable
     private readonly ArchiveSubject _subject;
     private readonly BackupSettings _settings;
     private readonly ArchiveMetrics _metrics;
+    private readonly UnarchivedLogs _logs;
     private volatile ArchiveProgress _progress;
     private TimeSpan _checkedAt;
     private bool _isFailureLogged;
@@ -48,6 +54,7 @@ internal sealed class ArchiveScheduler : TimerActor, IDisposable
     {
         _smr = smr;
         (_subject, _settings, _progress) = (subject, settings, new ArchiveProgress(null, _clock.MonotonicClock));
+        _logs = new UnarchivedLogs(smr.System, subject, settings.Directory);
         _metrics = new ArchiveMetrics(subject.Target.Name, subject.Kind, node, Interval, () => Lag);
         _archives.ArchiveWarnings.Register(subject.Target, subject.Except, Warning);
     }
@@ -57,7 +64,9 @@ internal sealed class ArchiveScheduler : TimerActor, IDisposable
     // Allows for a takeover and an election. The alert SmrArchiveLagging has the same limit.
     private TimeSpan MaxLag => (3 * Interval) + TimeSpan.FromSeconds(30);
 
-    private TimeSpan StopTimeout => ShutdownTasks.LimitAfterProxiesClose(_smr.System);
+    private TimeSpan StopTimeout => _archives.HasMovingMembers && !FollowReports.Of(_smr.System).IsLeaving
+        ? DownedStopTimeout
+        : ShutdownTasks.LimitAfterProxiesClose(_smr.System);
 
     private bool IsPrimary => _site.ViewFor(_subject.Target.Name).TakesCommands;
 
@@ -81,7 +90,11 @@ internal sealed class ArchiveScheduler : TimerActor, IDisposable
     public static void Start(Smr smr, ArchiveSubject subject, GroupSettings settings)
     {
         if (settings.FollowMode == FollowMode.Moves)
+        {
             ArchiveContext.Of(smr.System).HasMovingMembers = true;
+            ShutdownTasks.ExtendLimitAfterProxiesClose(smr.System);
+        }
+
         var cluster = smr.Settings.Backup;
         var mayUseCluster = cluster is { Directory.Length: > 0, ExplicitArchiveInterval: null } && !cluster.Except.Contains(settings.Name);
         var isDefault = settings is { FollowMode: FollowMode.Moves, Backup.ExplicitArchiveInterval: null };
@@ -121,12 +134,16 @@ internal sealed class ArchiveScheduler : TimerActor, IDisposable
                 OnChecked(progress);
                 break;
             case Signal.NodeStops:
-                (_shutdown, _archives.IsStopping) = (Sender, true);
-                Timers.StartSingleTimer(Signal.StopTimedOut, StopTimeout);
-
-                // Otherwise a check is running, whose cut may precede the last commands.
-                if (Timers.IsTimerActive(Signal.CheckDue))
-                    Timers.StartSingleTimer(Signal.CheckDue, TimeSpan.Zero);
+                OnNodeStops();
+                break;
+            case Signal.LogCheckDue:
+                _ = CheckLogs(Self);
+                break;
+            case Signal.LogsAreAhead:
+                Timers.StartSingleTimer(Signal.LogCheckDue, LogCheckInterval);
+                break;
+            case Signal.LogsAreArchived:
+                Finish();
                 break;
             case Signal.StopTimedOut:
                 _log.Warning(
@@ -148,6 +165,29 @@ internal sealed class ArchiveScheduler : TimerActor, IDisposable
         var name = $"smr-log-archive-{subject.Kind}-{subject.Target.Name}";
         var scheduler = smr.System.SystemActorOf(Props.Create(() => new ArchiveScheduler(smr, subject, settings, node)), name);
         ShutdownTasks.AskAfterProxiesClose(name, smr.System, smr.Guardian, scheduler, Signal.NodeStops);
+    }
+
+    private void OnNodeStops()
+    {
+        _shutdown = Sender;
+        _archives.IsStopping = true;
+
+        // The nodes that have replaced this one have its commands.
+        if (_archives.HasMovingMembers && !_logs.MayExist)
+        {
+            Finish();
+            return;
+        }
+
+        Timers.StartSingleTimer(Signal.StopTimedOut, StopTimeout);
+
+        // The nodes that have written their final segments may have taken the majority with them.
+        if (_archives.HasMovingMembers)
+            Timers.StartSingleTimer(Signal.LogCheckDue, LogCheckInterval);
+
+        // Otherwise a check is running, whose cut may precede the last commands.
+        if (Timers.IsTimerActive(Signal.CheckDue))
+            Timers.StartSingleTimer(Signal.CheckDue, TimeSpan.Zero);
     }
 
     private void OnChecked(ArchiveProgress progress)
@@ -272,6 +312,19 @@ internal sealed class ArchiveScheduler : TimerActor, IDisposable
             self.Tell(progress, ActorRefs.NoSender);
     }
 
+    private async Task CheckLogs(IActorRef self)
+    {
+        await Task.CompletedTask.ConfigureAwait(LeavingActor);
+        try
+        {
+            self.Tell(_logs.AreArchived() ? Signal.LogsAreArchived : Signal.LogsAreAhead, ActorRefs.NoSender);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            self.Tell(Signal.LogsAreAhead, ActorRefs.NoSender);
+        }
+    }
+
     private ConfiguredTaskAwaitable<ArchiveIdentity> Identify(ArchiveSegment? segment, CancellationToken stopped) =>
         _subject.Identify(segment, stopped).ConfigureAwait(LeavingActor);
 
@@ -279,6 +332,9 @@ internal sealed class ArchiveScheduler : TimerActor, IDisposable
     {
         CheckDue,
         NodeStops,
+        LogCheckDue,
+        LogsAreAhead,
+        LogsAreArchived,
         StopTimedOut,
     }
 }

@@ -48,6 +48,9 @@ internal sealed record ArchiveSubject(
         };
     }
 
+    /// <summary>Returns true if the archive has a group outside regions, or a region.</summary>
+    public bool Includes(RestoreTarget part) => Target == ArchiveFolder.Cluster ? !Except.Contains(part.Name) : Target == part;
+
     /// <summary>Asks the leaders for the ids of the roots, and optionally about a segment.</summary>
     public async Task<ArchiveIdentity> Identify(ArchiveSegment? segment, CancellationToken cancellationToken)
     {

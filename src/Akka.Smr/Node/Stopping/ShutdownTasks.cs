@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Model;
 using Akka.Smr.Model.Settings;
+using Akka.Smr.Runtime.Reflection;
 
 namespace Akka.Smr.Node.Stopping;
 
@@ -11,6 +12,14 @@ namespace Akka.Smr.Node.Stopping;
 /// </summary>
 internal static class ShutdownTasks
 {
+    private const string LastPhaseInCluster = CoordinatedShutdown.PhaseBeforeActorSystemTerminate;
+
+    // A wait must end before its phase does.
+    private const double ShareOfPhase = 0.8;
+
+    // With the earlier phases, this fits in a grace period of 60 s.
+    private static readonly TimeSpan ExtendedTimeout = TimeSpan.FromSeconds(40);
+
     public static void Register(ExtendedActorSystem system, IActorRef guardian, SmrSettings settings)
     {
         AskIn(CoordinatedShutdown.PhaseBeforeClusterShutdown, "smr-hand-over", system, guardian, TransferLeaderships.Instance);
@@ -19,16 +28,14 @@ internal static class ShutdownTasks
         if (isInCluster)
         {
             CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "smr-depart", () => Depart(system));
-
-            // The wait must end before its phase does.
-            var limit = 0.8 * TimeoutOf(system, CoordinatedShutdown.PhaseClusterShutdown);
+            var limit = ShareOfPhase * TimeoutOf(system, CoordinatedShutdown.PhaseClusterShutdown);
             AskIn(CoordinatedShutdown.PhaseClusterExiting, "smr-await-singletons", system, guardian, AwaitClusterActors.Instance);
             AskIn(CoordinatedShutdown.PhaseClusterShutdown, "smr-close-proxies", system, guardian, CloseProxies.Instance);
             AskIn(CoordinatedShutdown.PhaseClusterShutdown, "smr-await-nodes", system, guardian, new AwaitStoppingNodes(limit));
         }
 
         // Snapshots that need longer than the last phase allows stay in the phase whose timeout the application has raised for them.
-        if (isInCluster && settings.StopSnapshotTimeout <= TimeoutOf(system, CoordinatedShutdown.PhaseBeforeActorSystemTerminate))
+        if (isInCluster && settings.StopSnapshotTimeout <= TimeoutOf(system, LastPhaseInCluster))
             guardian.Tell(new RunBeforeStop(guardian, TakeFinalSnapshots.Instance), ActorRefs.NoSender);
         else
             AskIn(CoordinatedShutdown.PhaseClusterShardingShutdownRegion, "smr-snapshot", system, guardian, TakeFinalSnapshots.Instance);
@@ -49,11 +56,16 @@ internal static class ShutdownTasks
     }
 
     /// <summary>Returns the time that a step of <see cref="AskAfterProxiesClose"/> may take, so that it ends before its phase.</summary>
-    public static TimeSpan LimitAfterProxiesClose(ExtendedActorSystem system) => 0.8 * TimeoutOf(
-        system,
-        BootstrapValidator.IsInCluster(system)
-            ? CoordinatedShutdown.PhaseBeforeActorSystemTerminate
-            : CoordinatedShutdown.PhaseClusterLeave);
+    public static TimeSpan LimitAfterProxiesClose(ExtendedActorSystem system) => ShareOfPhase * TimeoutOf(
+        system, BootstrapValidator.IsInCluster(system) ? LastPhaseInCluster : CoordinatedShutdown.PhaseClusterLeave);
+
+    /// <summary>Raises <see cref="LimitAfterProxiesClose"/> in an Akka.Cluster, unless the application has set that timeout.</summary>
+    public static void ExtendLimitAfterProxiesClose(ActorSystem system)
+    {
+        var isChosen = system.Settings.Config.HasPath($"akka.coordinated-shutdown.phases.{LastPhaseInCluster}.timeout");
+        if (!isChosen && TimeoutOf(system, LastPhaseInCluster) < ExtendedTimeout)
+            AkkaInternals.Current.SetTimeout(CoordinatedShutdown.Get(system), LastPhaseInCluster, ExtendedTimeout);
+    }
 
     /// <summary>
     /// Makes a phase wait until an actor replies with <see cref="Done"/>. Only the phase's own timeout, which uses the scheduler, limits

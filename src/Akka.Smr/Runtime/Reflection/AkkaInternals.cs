@@ -27,6 +27,9 @@ internal sealed class AkkaInternals(Func<string, string> nameOf)
     private readonly FieldInfo? _stateOfCell = typeof(ActorCell).GetField(nameOf("_state"), Instance);
     private readonly Type? _stateWithoutReader =
         typeof(RemoteSettings).Assembly.GetType($"Akka.Remote.Transport.{nameOf("AssociatedWaitHandler")}");
+    private readonly PropertyInfo? _phases = typeof(CoordinatedShutdown).GetProperty(nameOf("Phases"), Instance);
+    private readonly FieldInfo? _timeoutOfPhase =
+        typeof(CoordinatedShutdown).Assembly.GetType("Akka.Actor.Phase")?.GetField($"<{nameOf("Timeout")}>k__BackingField", Instance);
 
     public static AkkaInternals Current { get; } = new(static name => name);
 
@@ -64,6 +67,13 @@ internal sealed class AkkaInternals(Func<string, string> nameOf)
     public bool LacksReader(ActorCell connection) =>
         _stateWithoutReader is not null && _stateWithoutReader.IsInstanceOfType(ValueOf(ActorOf(connection), nameof(FSM<,>.StateData)));
 
+    /// <summary>Changes the timeout of a shutdown phase that has not begun. Akka.NET reads it before a plugin is loaded.</summary>
+    public void SetTimeout(CoordinatedShutdown shutdown, string phase, TimeSpan timeout)
+    {
+        if (_phases?.GetValue(shutdown) is IDictionary phases)
+            _timeoutOfPhase?.SetValue(phases[phase], timeout);
+    }
+
     /// <summary>Returns the generators of uids and gossip targets. Only a simulation needs them, and it reports their absence.</summary>
     public ThreadLocal<Random>? RandomGenerators() =>
         typeof(ThreadLocalRandom).GetField(nameOf("_rng"), BindingFlags.NonPublic | BindingFlags.Static)?.GetValue(null)
@@ -85,6 +95,8 @@ internal sealed class AkkaInternals(Func<string, string> nameOf)
             yield return "A connection that Akka.Remote accepts but never reads stays open.";
         if (CurrentBehavior is null)
             yield return "A call of Cluster.Join is not noticed, so a node that is still joining may report that it has no way to join.";
+        if (_phases is null || _timeoutOfPhase is null)
+            yield return "Folders that follow the cluster get no extra time to archive their last commands when all nodes stop.";
         if (!CanAbandonChildren())
             yield return "A handler that never returns can keep its replica from restarting, and the actor system from terminating.";
     }
