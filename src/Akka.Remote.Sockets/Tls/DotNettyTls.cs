@@ -12,20 +12,24 @@ internal static class DotNettyTls
     /// <summary>Publishes the expiry until the system terminates. Throws for authorities, which DotNetty would ignore.</summary>
     public static void Monitor(ExtendedActorSystem system)
     {
-        if (system.Provider is not IRemoteActorRefProvider)
-            return;
-        var config = system.Settings.Config;
-        foreach (var section in config.GetStringList("akka.remote.enabled-transports", []))
+        foreach (var tcp in Sections(system))
         {
-            var tcp = new SettingsReader(config.GetConfig(section), section);
-            if (!tcp.Text("transport-class").StartsWith("Akka.Remote.Transport.DotNetty.", StringComparison.Ordinal))
-                continue;
             if (TrustedAuthorities.AreSet(tcp))
                 throw tcp.Invalid(TrustedAuthorities.Key, "has no effect with DotNetty. Select the socket transport, or remove it.");
             if (tcp.Switch("enable-ssl"))
                 Publish(system, tcp);
         }
     }
+
+    /// <summary>Throws if DotNetty admits the peers of other authorities than the node's own.</summary>
+    public static void CheckPeers(ExtendedActorSystem system) => DotNettyPeers.Of(system)
+        .Require(Sections(system).Count(tcp => tcp.Switch("enable-ssl") && TlsSettings.AdmitsByAuthority(system, tcp)));
+
+    private static IEnumerable<SettingsReader> Sections(ExtendedActorSystem system) => system.Provider is not IRemoteActorRefProvider
+        ? []
+        : system.Settings.Config.GetStringList("akka.remote.enabled-transports", [])
+            .Select(section => new SettingsReader(system.Settings.Config.GetConfig(section), section))
+            .Where(static tcp => tcp.Text("transport-class").StartsWith("Akka.Remote.Transport.DotNetty.", StringComparison.Ordinal));
 
     private static void Publish(ActorSystem system, SettingsReader tcp)
     {

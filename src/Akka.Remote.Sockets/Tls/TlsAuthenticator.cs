@@ -11,7 +11,7 @@ using Akka.Shared;
 
 namespace Akka.Remote.Sockets.Tls;
 
-/// <summary>Runs TLS handshakes with the node's current certificate, and with Akka.Remote's own rules for validating the peer's.</summary>
+/// <summary>Runs TLS handshakes with the node's current certificate, and with <see cref="PeerValidation"/> for the peer's.</summary>
 internal sealed class TlsAuthenticator : IDisposable
 {
     private static readonly TimeSpan RenewalCheckInterval = TimeSpan.FromMinutes(1);
@@ -30,13 +30,9 @@ internal sealed class TlsAuthenticator : IDisposable
     {
         (_setup, _issuers, _authorities, _pick, _log) = (setup, issuers, authorities, PickerOf(setup, log), log);
         _pickLog = issuers is null ? log : new AuthorityWarningFilter(log, issuers);
-        _validate = setup.CustomValidator ?? (setup.SuppressValidation, setup.ValidateCertificateHostname) switch
-        {
-            (true, false) => static (_, _, _, _, _) => true,
-            (true, true) => CertificateValidation.ValidateHostname(),
-            (false, false) => CertificateValidation.ValidateChain(),
-            (false, true) => CertificateValidation.Combine(CertificateValidation.ValidateChain(), CertificateValidation.ValidateHostname()),
-        };
+        _validate = authorities is null && PeerValidation.AdmitsByAuthority(setup)
+            ? PeerValidation.OfOwnAuthority(CurrentCertificate, issuers, setup.ValidateCertificateHostname)
+            : setup.CustomValidator ?? PeerValidation.OfAkka(setup.SuppressValidation, setup.ValidateCertificateHostname);
         if (authorities is not null && setup.CustomValidator is not null)
             _validate = CertificateValidation.Combine(CertificateValidation.ValidateChain(), _validate);
 
@@ -65,6 +61,8 @@ internal sealed class TlsAuthenticator : IDisposable
 
         // A single file is read only now, because a renewal may replace it with another chain.
         _ = issuers?.ChainOf(certificate);
+        if (PeerValidation.AdmitsByAuthority(setup))
+            PeerValidation.RefusePublicAuthority(certificate, issuers, authorities);
         return new TlsAuthenticator(setup, issuers, authorities, log);
     }
 

@@ -28,8 +28,8 @@ internal static class TlsSettings
         if (system.Settings.Setup.Get<DotNettySslSetup>() is { HasValue: true } inCode)
             return (inCode.Value, null);
 
-        var suppresses = tcp.Switch("ssl.suppress-validation");
-        var isMutual = tcp.Switch("ssl.require-mutual-authentication", otherwise: true);
+        var suppresses = Suppresses(tcp);
+        var isMutual = IsMutual(tcp);
         var checksHost = tcp.Switch("ssl.validate-certificate-hostname");
 
         if (tcp.Text($"{Certificate}.common-name") is var name && !string.IsNullOrWhiteSpace(name))
@@ -52,6 +52,16 @@ internal static class TlsSettings
         DotNettySslSetup OfSource(TlsCertificateSource source) =>
             DotNettySslSetup.FromSource(source, suppresses, isMutual, checksHost, customValidator: null);
     }
+
+    /// <summary>Returns <see cref="PeerValidation.AdmitsByAuthority"/> without loading the certificate.</summary>
+    public static bool AdmitsByAuthority(ActorSystem system, SettingsReader tcp) =>
+        system.Settings.Setup.Get<DotNettySslSetup>() is { HasValue: true } inCode
+            ? PeerValidation.AdmitsByAuthority(inCode.Value)
+            : IsMutual(tcp) && !Suppresses(tcp);
+
+    private static bool Suppresses(SettingsReader tcp) => tcp.Switch("ssl.suppress-validation");
+
+    private static bool IsMutual(SettingsReader tcp) => tcp.Switch("ssl.require-mutual-authentication", otherwise: true);
 
     private static X509Certificate2 Load(SettingsReader tcp, string path, string? password)
     {

@@ -65,6 +65,7 @@ public sealed class Smr : IExtension
         AkkaVersionCheck.Log(system, AkkaInternals.Current);
         DefaultsReport.Log(system);
         BlockedDispatcherWatch.Start(system);
+        DotNettyTls.CheckPeers(system);
         DotNettyTls.Monitor(system);
         if (Settings.LowLatencyGc && !SmrGarbageCollection.UseLowLatency())
             system.Log.Warning("akka.smr.low-latency-gc has no effect without concurrent collection. Set System.GC.Concurrent to true.");

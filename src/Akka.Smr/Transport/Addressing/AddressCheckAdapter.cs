@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Event;
+using Akka.Remote.Sockets.Tls;
 using Akka.Remote.Transport;
 using Akka.Smr.Transport.ShortPaths;
 using RemoteTransport = Akka.Remote.Transport.Transport;
@@ -15,8 +16,12 @@ namespace Akka.Smr.Transport.Addressing;
 /// </summary>
 internal sealed class AddressCheckAdapter : ITransportAdapterProvider
 {
-    public RemoteTransport Create(RemoteTransport wrappedTransport, ExtendedActorSystem system) =>
-        new CheckedTransport(wrappedTransport, system);
+    public RemoteTransport Create(RemoteTransport wrappedTransport, ExtendedActorSystem system)
+    {
+        // An adapter is the only code that gets the transport before it listens.
+        DotNettyPeers.Of(system).Restrict(wrappedTransport);
+        return new CheckedTransport(wrappedTransport, system);
+    }
 
     private sealed class CheckedTransport : RemoteTransport
     {
