@@ -34,7 +34,8 @@ internal static class ServeCommand
             CheckPort(option, new IPEndPoint(server.Bind, port));
         await using var app = await Start(server, call.Printer.IsJson);
         call.Printer.Note(
-            $"{Listening} Dashboard: {server.UrlOf(server.HttpPort)}/smr, etcd: {server.UrlOf(server.EtcdPort)}, "
+            $"{Listening} Dashboard: {server.UrlOf(server.HttpPort)}/smr, "
+            + (server.EtcdPort is { } etcd ? $"etcd: {server.UrlOf(etcd)}, " : "")
             + (server.KafkaPort is { } kafka ? $"Kafka: {server.Host}:{kafka}, " : "")
             + $"peers: {server.AddressOf($"{server.Host}:{server.PeerPort}")}");
 

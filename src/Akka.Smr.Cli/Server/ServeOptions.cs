@@ -21,13 +21,13 @@ internal sealed class ServeOptions
     private readonly Option<string?> _bind = Text("--bind", "The IP address to listen on. Default: 127.0.0.1.");
     private readonly Option<string?> _peerPort = Text("--peer-port", $"The Akka.Remote port. Default: {DefaultPeerPort}.");
     private readonly Option<string?> _httpPort = Text("--http-port", $"The port of the dashboard and probes. Default: {DefaultHttpPort}.");
-    private readonly Option<string?> _etcdPort = Text("--etcd-port", $"The port of the etcd API. Default: {DefaultEtcdPort}.");
+    private readonly Option<string?> _etcdPort = Text("--etcd-port", $"The port of the etcd API, or off. Default: {DefaultEtcdPort}.");
     private readonly Option<string?> _kafkaPort = Text("--kafka-port", "Hosts topics, and serves Kafka's clients on this port.");
     private readonly Option<string?> _data = Text("--data", "This node's data folder. Required.");
     private readonly Option<string?> _zone = Text("--zone", "This node's availability zone.");
     private readonly Option<string?> _journals = Text("--journals", "The names of the journals, separated by commas. Default: journal.");
     private readonly Option<string?> _config = Text("--config", "A HOCON file with further settings.");
-    private readonly Option<string?> _tls = Text("--tls", "A folder with tls.crt, tls.key and ca.crt, which secure all ports.");
+    private readonly Option<string?> _tls = Text("--tls", "A folder with tls.crt and tls.key for all ports, and ca.crt for the peers.");
     private readonly Option<string?> _ledgerPolicy = Text("--ledger-policy", "The policy file of a ledger. Default: no ledger.");
     private readonly Option<string?> _ledgerKeys = Text("--ledger-keys", "The files of this node's ledger keys, separated by commas.");
     private readonly Option<bool> _publicLedger = new("--public-ledger") { Description = "Let any client read all entries at /ledger." };
@@ -54,7 +54,7 @@ internal sealed class ServeOptions
             Host = Get(_host) ?? new UriBuilder { Host = bind.ToString() }.Host,
             PeerPort = Port(_peerPort) ?? DefaultPeerPort,
             HttpPort = Port(_httpPort) ?? DefaultHttpPort,
-            EtcdPort = Port(_etcdPort) ?? DefaultEtcdPort,
+            EtcdPort = Get(_etcdPort) == "off" ? null : Port(_etcdPort) ?? DefaultEtcdPort,
             KafkaPort = Port(_kafkaPort),
 
             // With a default, a start from another working folder would silently begin with empty storage.

@@ -51,6 +51,10 @@ internal static class ServerConfig
 
         var config = section.ToConfig().WithFallback(file).WithFallback(Defaults(server, file));
         CheckNames(server, config);
+        if (server is { Tls: not null, EtcdPort: not null })
+            RequireCredentials(file, "etcd", Etcd, "pass --etcd-port off");
+        if (server is { Tls: not null, KafkaPort: not null })
+            RequireCredentials(file, "Kafka", Kafka, "remove --kafka-port");
         return config;
 
         // The checks of the options hold only if the file cannot override them.
@@ -78,6 +82,21 @@ internal static class ServerConfig
         }
     }
 
+    /// <summary>
+    /// Refuses a port with TLS whose clients are not named. Loopback and <c>--allow-unauthenticated</c> are no exceptions, because the user
+    /// of <c>--tls</c> expects that clients need a credential.
+    /// </summary>
+    private static void RequireCredentials(Config file, string product, string listener, string toClose)
+    {
+        var hasUsers = file.GetValue($"akka.{listener}.users")?.GetObject() is { Items.Count: > 0 };
+        if (hasUsers || file.HasPath($"akka.{listener}.tls.client-authorities"))
+            return;
+        throw new CommandException(
+            ExitCode.Usage,
+            $"{product}'s port has no authority for its clients, and ca.crt is only for peers. In the --config file, set "
+            + $"akka.{listener}.tls.client-authorities or akka.{listener}.users. If you do not need the port, {toClose}.");
+    }
+
     private static Config Defaults(ServerSettings server, Config file)
     {
         var section = new HoconSection("akka");
@@ -93,8 +112,6 @@ internal static class ServerConfig
             {
                 section.Add($"{listener}.tls.certificate", tls.Certificate);
                 section.Add($"{listener}.tls.key", tls.Key);
-                if (file.GetValue($"akka.{listener}.users")?.GetObject() is not { Items.Count: > 0 })
-                    section.Add($"{listener}.tls.client-authorities", tls.ClientAuthorities);
             }
         }
 

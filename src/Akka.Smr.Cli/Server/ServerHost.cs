@@ -28,6 +28,7 @@ internal static class ServerHost
     public static WebApplication Build(ServerSettings server, bool logsJson)
     {
         var config = ServerConfig.Of(server);
+        SharedAuthorities.Check(server, config);
         ProxyCheck.Run(server, config);
         var (peers, web) = server.Tls is { } tls ? (Load(tls), Load(tls with { ClientAuthorities = "" })) : (null, null);
 
@@ -53,7 +54,7 @@ internal static class ServerHost
                 + "client can administer this node. Set a token of at least 16 characters, or remove the option or variable.");
         }
 
-        foreach (var warning in SharedAuthorities.Warnings(server, config))
+        if (SharedAuthorities.Warning(server, config) is { } warning)
             Warn(warning);
 
         // Unlike the listener's certificates, these include the authorities that its clients trust.
@@ -61,7 +62,7 @@ internal static class ServerHost
         MapRoutes(app, server);
         return app;
 
-        void Warn(string warning) => app.Logger.Log(LogLevel.Warning, default, warning, null, static (text, _) => text);
+        void Warn(string line) => app.Logger.Log(LogLevel.Warning, default, line, null, static (text, _) => text);
     }
 
     /// <summary>Selects the instruments that a server exports.</summary>
@@ -78,7 +79,8 @@ internal static class ServerHost
             akka.WithLedger(ServerSettings.LedgerName, ledger => ledger.Group.DataFolder = server.DataFolder);
         foreach (var name in server.Journals)
             akka.WithReplicatedJournal(name, journal => (journal.DataFolder, journal.IsDefault) = (server.DataFolder, false));
-        akka.StartActors(static (system, _) => { EtcdServer.Get(system); });
+        if (server.EtcdPort is not null)
+            akka.StartActors(static (system, _) => { EtcdServer.Get(system); });
         if (server.KafkaPort is not null)
             akka.WithReplicatedTopics(topics => topics.DataFolder = server.DataFolder).WithKafkaListener();
     }

@@ -17,7 +17,8 @@ internal sealed class ServerSettings
 
     public int HttpPort { get; init; } = ServeOptions.DefaultHttpPort;
 
-    public int EtcdPort { get; init; } = ServeOptions.DefaultEtcdPort;
+    /// <summary>Null if the port is off.</summary>
+    public int? EtcdPort { get; init; } = ServeOptions.DefaultEtcdPort;
 
     /// <summary>Null if the server hosts no topics.</summary>
     public int? KafkaPort { get; init; }
@@ -54,7 +55,8 @@ internal sealed class ServerSettings
         : null;
 
     public IEnumerable<(string Option, int Number)> Ports =>
-        new[] { ("--peer-port", PeerPort), ("--http-port", HttpPort), ("--etcd-port", EtcdPort) }
+        new[] { ("--peer-port", PeerPort), ("--http-port", HttpPort) }
+            .Concat(EtcdPort is { } etcd ? [("--etcd-port", etcd)] : [])
             .Concat(KafkaPort is { } port ? [("--kafka-port", port)] : []);
 
     public string UrlOf(int port) => $"{(TlsFolder is null ? "http" : "https")}://{Host}:{port}";

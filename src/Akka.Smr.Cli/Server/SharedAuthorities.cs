@@ -11,26 +11,32 @@ internal static class SharedAuthorities
     private const string Etcd = "akka.smr.coordination.etcd.tls.client-authorities";
     private const string Kafka = "akka.smr.topics.kafka.tls.client-authorities";
 
-    public static IEnumerable<string> Warnings(ServerSettings server, Config config)
+    /// <summary>Throws if the certificates of a port's clients would also be admitted as peers.</summary>
+    public static void Check(ServerSettings server, Config config)
     {
         var peers = Read(server.Tls?.ClientAuthorities);
-        var etcd = Read(FileIn(config, Etcd));
-        var kafka = Read(server.KafkaPort is null ? null : FileIn(config, Kafka));
-        if (Opens(etcd, peers))
-            yield return Describe("etcd's", "the peer port, and with it all data, whatever its roles say", Etcd);
-        if (Opens(kafka, peers))
-            yield return Describe("Kafka's", "the peer port, and with it all data, including etcd's keys", Kafka);
-        else if (Opens(kafka, etcd))
-            yield return Describe("Kafka's", "etcd's port", Kafka);
-        else if (Opens(etcd, kafka))
-            yield return Describe("etcd's", "Kafka's port", Etcd);
+        if (Opens(OfClients(server.EtcdPort, config, Etcd), peers))
+            throw new CommandException(ExitCode.Usage, Describe("etcd's", "the peer port, and all data, whatever its roles say", Etcd));
+        if (Opens(OfClients(server.KafkaPort, config, Kafka), peers))
+            throw new CommandException(ExitCode.Usage, Describe("Kafka's", "the peer port, and all data, including etcd's keys", Kafka));
     }
 
-    private static string? FileIn(Config config, string key) => config.HasPath(key) ? new SettingsReader(config, "").FilePath(key) : null;
+    /// <summary>Returns a warning if etcd's and Kafka's ports share clients, which the user may intend.</summary>
+    public static string? Warning(ServerSettings server, Config config)
+    {
+        var etcd = OfClients(server.EtcdPort, config, Etcd);
+        var kafka = OfClients(server.KafkaPort, config, Kafka);
+        return Opens(kafka, etcd) ? Describe("Kafka's", "etcd's port", Kafka)
+            : Opens(etcd, kafka) ? Describe("etcd's", "Kafka's port", Etcd)
+            : null;
+    }
 
-    private static string Describe(string client, string door, string key) =>
-        $"The certificate of any of {client} clients also opens {door}. Issue those certificates from an authority of their own, and name "
-        + $"it in {key}. See \"Access\" in docs/operations/server.md.";
+    private static X509Certificate2Collection OfClients(int? port, Config config, string key) =>
+        Read(port is not null && config.HasPath(key) ? new SettingsReader(config, "").FilePath(key) : null);
+
+    private static string Describe(string client, string port, string key) =>
+        $"The certificate of any of {client} clients also opens {port}. Issue those certificates from an authority of their own, and name "
+        + $"only that one in {key}. See \"Access\" in docs/operations/server.md.";
 
     /// <summary>Returns true if one of the issuers is trusted, or is signed by a trusted authority.</summary>
     private static bool Opens(X509Certificate2Collection issuers, X509Certificate2Collection trusted) => issuers.Any(issuer =>

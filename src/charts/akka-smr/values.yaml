@@ -10,8 +10,8 @@ server:
   journals: [journal]
   # Lets the server run without tlsSecret. Every client that reaches it can then read and change its data.
   allowUnauthenticated: false
-  # Existing Secrets whose key "ca.crt" has the authority of etcd's clients, and that of Kafka's. Give each port an authority of its own.
-  # Without one, that port's clients need a certificate from tlsSecret's authority, which also opens the peer port, and with it all data.
+  # Existing Secrets whose key "ca.crt" has the authority of etcd's clients, and that of Kafka's. It must not be tlsSecret's, whose
+  # certificates open the peer port, and with it all data. With tlsSecret, each open port needs its Secret, or users in "hocon".
   etcdClientsSecret: ""
   kafkaClientsSecret: ""
 
@@ -19,6 +19,8 @@ server:
 application:
   image: ""
   actorSystem: bank
+  # Lets the application run without tlsSecret. Every pod that reaches its Akka.Remote port can then read and change its data.
+  allowUnauthenticated: false
 
 imagePullSecrets: []
 
@@ -31,7 +33,7 @@ replicas: 3
 # The number of pods in the member list, 1 to 7. It cannot change. Further pods host shards of regions, and are proxies of other groups.
 members: 3
 
-# HOCON settings for all pods. A change restarts the pods one at a time.
+# HOCON settings for all pods. They are stored in a Secret. A change restarts the pods one at a time.
 # To be able to roll an upgrade back, add this before you change the image: akka.smr-upgrade.hold-feature-level = "1.4.0"
 hocon: ""
 
@@ -44,7 +46,7 @@ volumeMounts: []
 ports:
   akka: 4051
   http: 8080
-  etcd: 2379  # only for the server
+  etcd: 2379  # only for the server; 0 turns it off
   # With a port, such as 9092, the server hosts topics. An application must call WithKafkaListener itself. Clients connect to the pods'
   # own names. In an existing release, the topics start when the rolling update has reached all members.
   kafka: 0

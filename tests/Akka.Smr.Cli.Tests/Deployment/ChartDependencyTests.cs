@@ -29,7 +29,7 @@ public sealed class ChartDependencyTests(ITestOutputHelper output) : IDisposable
         // The release's name may remain only as a label or as the namespace.
         var second = objects.SelectMany(static kind => kind)
             .Where(static item => NameOf(item).StartsWith("orders", StringComparison.Ordinal)).ToList();
-        Assert.Equal(11, second.Count);
+        Assert.Equal(12, second.Count);
         Assert.All(second, static item => Assert.DoesNotMatch(
             """(?<!\.|(instance|namespace|metadata\.name)":")\bshop\b""", item.ToJsonString()));
 

@@ -53,7 +53,7 @@ public sealed class ChartTests(ITestOutputHelper output) : IDisposable
     {
         Assert.DoesNotContain("kafka", await _bench.RenderText("replicas=3"), StringComparison.OrdinalIgnoreCase);
 
-        var objects = await _bench.Render("ports.kafka=9092");
+        var objects = await _bench.Render("ports.kafka=9092,server.kafkaClientsSecret=kafka-ca");
 
         var node = objects["StatefulSet"].Single()["spec"]!["template"]!["spec"].Items("containers").Single();
         Assert.Equal("9092", node.Items("env").Single(static one => one.Text("name") == "SMR_KAFKA_PORT").Text("value"));
@@ -68,7 +68,7 @@ public sealed class ChartTests(ITestOutputHelper output) : IDisposable
     {
         var objects = await _bench.Render("ports.kafka=9092,server.etcdClientsSecret=etcd-ca,server.kafkaClientsSecret=kafka-ca");
 
-        var settings = SmrConfig.Parse(objects["ConfigMap"].Single()["data"].Text("node.conf")!);
+        var settings = SmrConfig.Parse(Workbench.SettingsIn(objects));
         var pod = objects["StatefulSet"].Single()["spec"]!["template"]!["spec"];
         Assert.Equal("etcd-ca", SecretOf("coordination.etcd"));
         Assert.Equal("kafka-ca", SecretOf("topics.kafka"));
@@ -84,11 +84,40 @@ public sealed class ChartTests(ITestOutputHelper output) : IDisposable
     [NeedsFact("helm")]
     public async Task Invalid_values_are_refused()
     {
-        foreach (var value in "replicas=2 members=8 toolImage= tokenSecret= tlsSecret= antiAffinity=soft".Split(' '))
+        string[] values =
+        [
+            "replicas=2", "members=8", "toolImage=", "tokenSecret=", "antiAffinity=soft", "tlsSecret=,server.etcdClientsSecret=",
+            "tlsSecret=,server.etcdClientsSecret=,application.image=app", "server.etcdClientsSecret=",
+            "server.kafkaClientsSecret=,ports.kafka=9092",
+        ];
+        foreach (var value in values)
         {
             await _bench.Refuses(
-                $"{value.Split('=')[0]} is ", $"helm template bank {Workbench.RequiredValues} --set {value}", Workbench.Chart);
+                $"{value.Split('=')[0]} is ", $"helm template bank {Workbench.ServerValues} --set {value}", Workbench.Chart);
         }
+    }
+
+    [NeedsFact("helm")]
+    public async Task Port_with_users_needs_no_authority_and_their_passwords_are_only_in_a_Secret()
+    {
+        var text = await _bench.RenderText("server.etcdClientsSecret=,hocon=akka.smr.coordination.etcd.users.shop=horse");
+
+        var objects = Workbench.Parse(text);
+        var volumes = objects["StatefulSet"].Single()["spec"]!["template"]!["spec"].Items("volumes");
+        Assert.DoesNotContain("horse", text, StringComparison.Ordinal);
+        Assert.Contains("horse", Workbench.SettingsIn(objects), StringComparison.Ordinal);
+        Assert.Equal(
+            objects["Secret"].Single()["metadata"].Text("name"),
+            volumes.Single(static volume => volume.Text("name") == "settings")["secret"].Text("secretName"));
+    }
+
+    [NeedsFact("helm")]
+    public async Task Server_without_the_etcd_port_needs_no_authority_for_it()
+    {
+        var text = await _bench.RenderText("server.etcdClientsSecret=,ports.etcd=0");
+
+        Assert.DoesNotMatch("name: etcd|[pP]ort: 0", text);
+        Assert.Contains("""{"name":"SMR_ETCD_PORT","value":"off"}""", text, StringComparison.Ordinal);
     }
 
     [NeedsFact("helm")]
@@ -108,12 +137,14 @@ public sealed class ChartTests(ITestOutputHelper output) : IDisposable
     public async Task API_server_accepts_the_chart_and_its_upgrades_and_removes_no_pod_without_a_drain()
     {
         await StartApiServer();
-        await DryRun("tlsSecret=,server.allowUnauthenticated=true,networkPolicy.peers[0].podSelector.matchLabels.app=shop");
-        await DryRun("antiAffinity=preferred,storage.className=fast,serviceAccountName=backups,podLabels.team=a,ports.kafka=9092");
-        await DryRun("application.image=app,tlsSecret=,ipv6=true,openShift=true");
+        await DryRun(
+            "tlsSecret=,server.etcdClientsSecret=,server.allowUnauthenticated=true,networkPolicy.peers[0].podSelector.matchLabels.app=shop");
+        await DryRun("antiAffinity=preferred,storage.className=fast,serviceAccountName=backups,podLabels.team=a");
+        await DryRun("ports.etcd=0,ports.kafka=9092,server.kafkaClientsSecret=kafka-ca");
+        await DryRun("application.image=app,tlsSecret=,application.allowUnauthenticated=true,ipv6=true,openShift=true");
         await DryRun("application.image=app,env[0].name=A,env[0].value=b,env[1].name=Node__Host,env[1].value=::,args[0]=--c");
 
-        await _bench.Run($"helm install bank {Workbench.RequiredValues}", Workbench.Chart);
+        await _bench.Run($"helm install bank {Workbench.ServerValues}", Workbench.Chart);
         await _bench.Run("helm upgrade bank --reuse-values --no-hooks --set replicas=5", Workbench.Chart);
         await Polling.Until(
             "the policy has the new number",
@@ -185,7 +216,7 @@ public sealed class ChartTests(ITestOutputHelper output) : IDisposable
         const string Patch = """[{"op":"add","path":"/spec/template/spec/containers/0/env/-","value":{"name":"SMR_BIND","value":"::"}}]""";
         await _bench.Run("kubectl patch statefulset bank --type=json -p", Patch);
 
-        const string Values = $"{Workbench.RequiredValues},storage.size=20Gi,env[0].name=SMR_BIND,env[0].value=::";
+        const string Values = $"{Workbench.ServerValues},storage.size=20Gi,env[0].name=SMR_BIND,env[0].value=::";
         var text = await _bench.Run($"helm template bank --dry-run=server {Values}", Workbench.Chart);
 
         var node = Workbench.Parse(text)["StatefulSet"].Single()["spec"]!["template"]!["spec"].Items("containers").Single();

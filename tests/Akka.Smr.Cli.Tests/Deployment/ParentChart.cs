@@ -15,7 +15,8 @@ internal sealed class ParentChart(Workbench bench)
             $"{{ name: akka-smr, version: '*', alias: {each.Alias}, condition: {each.Alias}.enabled }}");
         await File.AppendAllLinesAsync(Path.Combine(folder, "Chart.yaml"), [$"dependencies: [{string.Join(", ", entries)}]"]);
         var values = dependencies.Select(static each =>
-            $"{each.Alias}: {{ enabled: true, toolImage: smr, tokenSecret: token, tlsSecret: tls, {each.Values} }}");
+            $"{each.Alias}: {{ enabled: true, toolImage: smr, tokenSecret: token, tlsSecret: tls, server: {{ etcdClientsSecret: ca }}, "
+            + $"{each.Values} }}");
         await File.AppendAllLinesAsync(Path.Combine(folder, "values.yaml"), values.Append("global: { team: a }"));
         return new ParentChart(bench);
     }

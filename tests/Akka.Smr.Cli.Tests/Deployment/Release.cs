@@ -22,6 +22,7 @@ internal sealed class Release : IDisposable
     private const string Domain = "bank-pods.shop.svc.cluster.local";
 
     private readonly Dictionary<string, string> _renewedTls;
+    private readonly Dictionary<string, string> _etcdClients = TlsSecret.For("client");
     private readonly Dictionary<string, string> _ownSettings = [];
     private readonly ConcurrentDictionary<int, ChildProcess> _pods = [];
     private readonly int[] _ports = FreePorts.Take(3);
@@ -156,7 +157,9 @@ internal sealed class Release : IDisposable
     public async Task<string> Etcdctl(int pod, string arguments)
     {
         var (host, tls) = (HostOf(pod), $"{HostOf(pod)}/etc/smr/tls");
-        var line = $"etcdctl --endpoints=https://{host}:{_ports[2]} --cacert={tls}/ca.crt --cert={tls}/tls.crt --key={tls}/tls.key";
+        foreach (var (name, text) in _etcdClients)
+            _bench.Write($"client/{name}", text);
+        var line = $"etcdctl --endpoints=https://{host}:{_ports[2]} --cacert={tls}/ca.crt --cert=client/tls.crt --key=client/tls.key";
         await Polling.Until(
             $"etcdctl {arguments}",
             () => Containers.ExitCodeOf(_containers.Start(Service, ["sh", "-c", $"{line} {arguments} > etcdctl.txt"], [], [])),
@@ -260,12 +263,16 @@ internal sealed class Release : IDisposable
             : zone;
     }
 
-    /// <summary>Writes the files of a Secret or ConfigMap as the kubelet does: as links into a hidden folder.</summary>
+    /// <summary>Writes the files of a Secret as the kubelet does: as links into a hidden folder.</summary>
     private void Mount(string host, string path, JsonNode? volume)
     {
-        var files = volume?["secret"] is not null ? _tls
-            : volume?["configMap"] is not null ? Settings.AsObject().ToDictionary(static file => file.Key, static file => $"{file.Value}")
-            : [];
+        var files = volume?["secret"]?.Text("secretName") switch
+        {
+            null => [],
+            "bank-settings" => new() { ["node.conf"] = Workbench.SettingsIn(_objects!) },
+            "etcd-clients" => new() { ["ca.crt"] = _etcdClients["ca.crt"] },
+            _ => _tls,
+        };
         if (files.TryGetValue("node.conf", out var shared) && _ownSettings.TryGetValue(host, out var own))
             files["node.conf"] = $"{shared}\n{own}";
         var root = Path.Join(_bench.Folder, host);

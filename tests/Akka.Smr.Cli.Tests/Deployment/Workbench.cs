@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Text;
 using System.Text.Json.Nodes;
 using Xunit;
 using Xunit.Abstractions;
@@ -10,6 +11,9 @@ namespace Akka.Smr.Cli.Tests.Deployment;
 internal sealed class Workbench(ITestOutputHelper output) : IDisposable
 {
     public const string RequiredValues = "--set toolImage=smr,tokenSecret=token,tlsSecret=tls";
+
+    /// <summary>A server with TLS needs these values too, and an application must not have them.</summary>
+    public const string ServerValues = $"{RequiredValues},server.etcdClientsSecret=etcd-clients";
 
     private readonly ConcurrentStack<ChildProcess> _processes = [];
 
@@ -55,7 +59,11 @@ internal sealed class Workbench(ITestOutputHelper output) : IDisposable
     }
 
     /// <summary>Renders the chart as the release "bank" in the namespace "shop".</summary>
-    public Task<string> RenderText(string values) => Run($"helm template bank -n shop {RequiredValues}", Chart, "--set", values);
+    public Task<string> RenderText(string values)
+    {
+        var required = values.Contains("application.image", StringComparison.Ordinal) ? RequiredValues : ServerValues;
+        return Run($"helm template bank -n shop {required}", Chart, "--set", values);
+    }
 
     /// <summary>Returns the rendered objects by their kind. All their values are strings.</summary>
     public async Task<ILookup<string, JsonNode>> Render(string values) => Parse(await RenderText(values));
@@ -65,6 +73,10 @@ internal sealed class Workbench(ITestOutputHelper output) : IDisposable
         .Select(new Deserializer().Deserialize<object?>).OfType<object>()
         .Select(static item => JsonNode.Parse(new SerializerBuilder().JsonCompatible().Build().Serialize(item))!)
         .ToLookup(static item => (string)item["kind"]!);
+
+    /// <summary>Returns the pods' HOCON file.</summary>
+    public static string SettingsIn(ILookup<string, JsonNode> objects) =>
+        Encoding.UTF8.GetString(Convert.FromBase64String((string)objects["Secret"].Single()["data"]!["node.conf"]!));
 
     public void Dispose()
     {

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Akka.Configuration;
 using Akka.Smr.Cli.Server;
 using Xunit;
 
@@ -78,27 +79,30 @@ public sealed class ServeOptionsTests
     [Fact]
     public void Topics_get_the_certificates_and_host_name_and_leave_the_command_size_of_other_groups()
     {
-        var config = ServerConfig.Of(
-            new() { Bind = IPAddress.Loopback, Host = "localhost", DataFolder = "d", Journals = ["a"], TlsFolder = "t", KafkaPort = 1 });
+        var config = WithTls("akka.smr.topics.kafka.users.shop = secret", etcdPort: null, kafkaPort: 1);
 
-        Assert.Equal(Path.Combine("t", "ca.crt"), config.GetString("akka.smr.topics.kafka.tls.client-authorities"));
+        Assert.Equal(Path.Combine("t", "tls.crt"), config.GetString("akka.smr.topics.kafka.tls.certificate"));
         Assert.Equal("localhost:1", config.GetString("akka.smr.topics.kafka.advertised-address"));
         Assert.All(["a", "coordination"], group => Assert.InRange(GroupSettings.Create(group, config).MaxCommandBytes, 120_000, 128_000));
     }
 
     [Theory]
-    [InlineData("{}", true)]
-    [InlineData("{ shop = secret }", false)]
-    public void Clients_need_a_certificate_unless_the_file_has_a_user(string users, bool needsCertificate)
+    [InlineData("", 1, null, "akka.smr.coordination.etcd.tls.client-authorities")]
+    [InlineData("coordination.etcd.users {}", 1, null, "akka.smr.coordination.etcd.tls.client-authorities")]
+    [InlineData("coordination.etcd.users.shop = secret", 1, 2, "akka.smr.topics.kafka.tls.client-authorities")]
+    public void Port_with_TLS_but_without_credentials_is_refused_with_its_setting(string hocon, int etcd, int? kafka, string setting)
     {
-        using var folder = new TemporaryFolder();
-        var file = Path.Combine(folder.Path, "node.conf");
-        File.WriteAllText(file, $"akka.smr.coordination.etcd.users {users}");
+        var refused = Assert.Throws<CommandException>(() => WithTls($"akka.smr {{ {hocon} }}", etcd, kafka));
 
-        var config = ServerConfig.Of(
-            new() { Bind = IPAddress.Loopback, Host = "localhost", DataFolder = "d", TlsFolder = "t", ConfigFile = file });
+        Assert.Contains(setting, refused.Message, StringComparison.Ordinal);
+    }
 
-        Assert.Equal(needsCertificate, config.HasPath("akka.smr.coordination.etcd.tls.client-authorities"));
+    [Fact]
+    public void Port_with_users_asks_for_no_certificate()
+    {
+        var config = WithTls("akka.smr.coordination.etcd.users { shop = secret }", etcdPort: 1, kafkaPort: null);
+
+        Assert.False(config.HasPath("akka.smr.coordination.etcd.tls.client-authorities"));
     }
 
     [Fact]
@@ -110,5 +114,24 @@ public sealed class ServeOptionsTests
         var outcome = await new Tool().Run($"serve --data d --peer-port {((IPEndPoint)other.LocalEndpoint).Port}");
 
         outcome.Expect(ExitCode.Refused, "Change --peer-port");
+    }
+
+    private static Config WithTls(string hocon, int? etcdPort, int? kafkaPort)
+    {
+        using var folder = new TemporaryFolder();
+        var file = Path.Combine(folder.Path, "node.conf");
+        File.WriteAllText(file, hocon);
+        return ServerConfig.Of(new()
+        {
+            Bind = IPAddress.Loopback,
+            Host = "localhost",
+            DataFolder = "d",
+            Journals = ["a"],
+            TlsFolder = "t",
+            ConfigFile = file,
+            EtcdPort = etcdPort,
+            KafkaPort = kafkaPort,
+            AllowsUnauthenticated = true,
+        });
     }
 }

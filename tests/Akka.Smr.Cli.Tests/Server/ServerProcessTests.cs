@@ -60,7 +60,9 @@ public sealed class ServerProcessTests : IDisposable
     [EtcdctlFact]
     public async Task Servers_with_TLS_replicate_report_their_certificates_and_stop_on_SIGTERM()
     {
-        using var files = new TestCertificateAuthority();
+        using TestCertificateAuthority files = new(), clients = new();
+        var settings = files.PathOf("node.conf");
+        await File.WriteAllTextAsync(settings, $"akka.smr.coordination.etcd.tls.client-authorities = {clients.Quoted("authority.pem")}");
         var (tls, first, second) = (files.WriteNodeFolder(), FreePorts.Take(3), FreePorts.Take(3));
         using var n1 = Serve(first);
         using var n2 = Serve(second);
@@ -69,7 +71,7 @@ public sealed class ServerProcessTests : IDisposable
 
         (await new Tool($"{url}/smr").Run("status --wait --timeout 60 --ca-file", files.Authority)).Expect(ExitCode.Success, "orders");
         (await new Tool($"{url}/smr") { Token = null }.Run("status --ca-file", files.Authority)).Expect(ExitCode.Denied);
-        string[] identity = ["--cacert", files.Authority, "--cert", files.PathOf("client.pem"), "--key", files.PathOf("client.key")];
+        string[] identity = ["--cacert", files.Authority, "--cert", clients.PathOf("client.pem"), "--key", clients.PathOf("client.key")];
         await Etcdctl("OK", [first[2]], [.. identity, "put", "shop", "open"]);
         using var http = new HttpClient(new SocketsHttpHandler { SslOptions = ClientTls.Read(files.Authority, null, null) });
         await Polling.Until("readiness", () => http.GetAsync($"{url}/healthz/ready"), static response => response.IsSuccessStatusCode);
@@ -84,7 +86,7 @@ public sealed class ServerProcessTests : IDisposable
         await n1.ExpectExit(0);
 
         ChildProcess Serve(int[] ports) => RunningProgram.Smr(
-            ["serve", "--journals", "orders", .. NodeOptions(ports)],
+            ["serve", "--journals", "orders", "--config", settings, .. NodeOptions(ports)],
             ("SMR_MEMBERS", $"n1=127.0.0.1:{first[0]},n2=127.0.0.1:{second[0]}"),
             ("SMR_TLS", tls),
             ("SMR_TOKEN", DepotApp.Token));
@@ -127,10 +129,23 @@ public sealed class ServerProcessTests : IDisposable
         await File.WriteAllTextAsync(
             file, "akka.remote.dot-netty.tcp.transport-class = \"Akka.Remote.Transport.DotNetty.TcpTransport, Akka.Remote\"");
 
-        using var node = RunningProgram.Smr(["serve", "--config", file, "--tls", files.WriteNodeFolder(), .. NodeOptions(ThreePorts())]);
+        using var node = RunningProgram.Smr(
+            ["serve", "--config", file, "--tls", files.WriteNodeFolder(), .. NodeOptions(ThreePorts())[..^1], "--etcd-port=off"]);
 
         await node.WaitForLine("has no effect with DotNetty");
         await node.ExpectExit((int)ExitCode.Usage);
+    }
+
+    [Fact]
+    public async Task Authority_of_the_peers_for_a_client_port_ends_the_command()
+    {
+        using var files = new TestCertificateAuthority();
+        var file = files.PathOf("node.conf");
+        await File.WriteAllTextAsync(file, $"akka.smr.coordination.etcd.tls.client-authorities = {files.Quoted("authority.pem")}");
+
+        var outcome = await new Tool().Run("serve", ["--config", file, "--tls", files.WriteNodeFolder(), .. NodeOptions(ThreePorts())]);
+
+        outcome.Expect(ExitCode.Usage, "also opens the peer port");
     }
 
     public void Dispose() => _folder.Delete(recursive: true);

@@ -4,19 +4,18 @@ using Xunit;
 
 namespace Akka.Smr.Cli.Tests.Server;
 
-/// <summary>Tests the warning about a certificate that opens more than one port.</summary>
+/// <summary>Tests the checks for a certificate that opens more than one port.</summary>
 public sealed class SharedAuthoritiesTests
 {
-    // "peers" is a copy of the peers' authority, and "signed" is a certificate from it. Without a name, the port has its default.
+    // "peers" is a copy of the peers' authority, and "signed" is a certificate from it.
     [Theory]
-    [InlineData("", "", "etcd's clients also opens the peer port", "Kafka's clients also opens the peer port")]
-    [InlineData("first", "", "Kafka's clients also opens the peer port")]
-    [InlineData("first", "peers", "Kafka's clients also opens the peer port")]
-    [InlineData("signed", "second", "etcd's clients also opens the peer port")]
-    [InlineData("first", "first", "Kafka's clients also opens etcd's port")]
-    [InlineData("first", "second")]
-    [InlineData("passwords", "passwords")]
-    public void Server_warns_of_each_port_whose_clients_can_open_another(string etcd, string kafka, params string[] expected)
+    [InlineData("peers", "second", "etcd's clients also opens the peer port", null)]
+    [InlineData("signed", "second", "etcd's clients also opens the peer port", null)]
+    [InlineData("first", "peers", "Kafka's clients also opens the peer port", null)]
+    [InlineData("first", "first", null, "Kafka's clients also opens etcd's port")]
+    [InlineData("first", "second", null, null)]
+    [InlineData("passwords", "passwords", null, null)]
+    public void Server_refuses_clients_that_are_peers_and_warns_of_shared_clients(string etcd, string kafka, string? error, string? warning)
     {
         using TestCertificateAuthority peers = new(), first = new(), second = new();
         File.WriteAllText(peers.PathOf("node.conf"), $"akka.smr {{\ncoordination.etcd {{ {Of(etcd)} }}\ntopics.kafka {{ {Of(kafka)} }} }}");
@@ -30,15 +29,16 @@ public sealed class SharedAuthoritiesTests
             ConfigFile = peers.PathOf("node.conf"),
         };
 
-        var warnings = SharedAuthorities.Warnings(server, ServerConfig.Of(server)).ToList();
+        var config = ServerConfig.Of(server);
 
-        Assert.Equal(expected.Length, warnings.Count);
-        foreach (var (part, warning) in expected.Zip(warnings))
-            Assert.Contains(part, warning, StringComparison.Ordinal);
+        AssertSays(error, Record.Exception(() => SharedAuthorities.Check(server, config))?.Message);
+        AssertSays(warning, SharedAuthorities.Warning(server, config));
+
+        static void AssertSays(string? words, string? text) =>
+            Assert.True(words is null ? text is null : text?.Contains(words, StringComparison.Ordinal) == true, text);
 
         string Of(string clients) => clients switch
         {
-            "" => "",
             "passwords" => "users.shop = secret",
             "signed" => $"tls.client-authorities = {peers.Quoted("client.pem")}",
             _ => $"tls.client-authorities = {(clients == "peers" ? peers : clients == "first" ? first : second).Quoted("authority.pem")}",

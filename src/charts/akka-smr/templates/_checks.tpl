@@ -20,8 +20,24 @@
 {{- if gt (len $name) 128 }}
 {{- fail (printf "The node name %s has more than 128 characters. Choose a shorter release name or baseName." $name) }}
 {{- end }}
+{{- include "smr.checkClients" . }}
 {{- include "smr.checkName" . }}
 {{- include "smr.checkSize" . }}
+{{- end }}
+
+{{/* The server refuses a port without credentials too, but only after an upgrade has stopped a pod. It checks any own settings. */}}
+{{- define "smr.checkClients" -}}
+{{- $own := toJson (list .Values.hocon .Values.env .Values.args) }}
+{{- if and .Values.tlsSecret (not .Values.application.image) (not (regexMatch "users|client-authorities|SMR_CONFIG|--config" $own)) }}
+{{- $secrets := include "smr.clientSecrets" . | fromYaml }}
+{{- range $port := list "etcd" "kafka" }}
+{{- if and (int (get $.Values.ports $port)) (not (hasKey $secrets $port)) }}
+{{- fail (cat
+  (printf "server.%sClientsSecret is not set, and the authority in tlsSecret is only for peers." $port)
+  (printf "Name a Secret with the authority of that port's clients, give the port users in hocon, or set ports.%s=0." $port)) }}
+{{- end }}
+{{- end }}
+{{- end }}
 {{- end }}
 
 {{/* Refuses a name that another alias of this chart has, and a new name for an installation that has the release's. */}}

@@ -26,6 +26,11 @@ labels: {{- include "smr.selector" . | nindent 2 }}
 {{- end }}
 {{- end }}
 
+{{/* The port of the server's etcd API, or nothing if there is none. */}}
+{{- define "smr.etcdPort" -}}
+{{ if not .Values.application.image }}{{ with int .Values.ports.etcd }}{{ . }}{{ end }}{{ end }}
+{{- end }}
+
 {{- define "smr.token" -}}
 { name: {{ .Values.tokenSecret | quote }}, key: token }
 {{- end }}

@@ -64,6 +64,8 @@
 {{- if .Values.tlsSecret }}
 - { name: Kestrel__Endpoints__Web__Certificate__Path, value: /etc/smr/tls/tls.crt }
 - { name: Kestrel__Endpoints__Web__Certificate__KeyPath, value: /etc/smr/tls/tls.key }
+{{- else if ne (toString .Values.application.allowUnauthenticated) "true" }}
+{{- fail "tlsSecret is not set, so the Akka.Remote port would authenticate no peer. Set it, or set application.allowUnauthenticated." }}
 {{- end }}
 {{- if .Values.monitoring.serviceMonitor }}
 - { name: Smr__Prometheus, value: "true" }
@@ -77,7 +79,7 @@
 - { name: SMR_BIND, value: {{ .Values.ipv6 | empty | ternary "0.0.0.0" "::" | quote }} }
 - { name: SMR_PEER_PORT, value: "{{ .Values.ports.akka }}" }
 - { name: SMR_HTTP_PORT, value: "{{ .Values.ports.http }}" }
-- { name: SMR_ETCD_PORT, value: "{{ .Values.ports.etcd }}" }
+- { name: SMR_ETCD_PORT, value: {{ include "smr.etcdPort" . | default "off" | quote }} }
 {{- with int .Values.ports.kafka }}
 - { name: SMR_KAFKA_PORT, value: "{{ . }}" }
 {{- end }}

@@ -9,7 +9,7 @@ spec:
   ports:
     # A service mesh would take the name for the protocol. Ingresses refer to the name, so it is the same with TLS.
     - { name: http, port: {{ .Values.ports.http }}, targetPort: http{{ if .Values.tlsSecret }}, appProtocol: https{{ end }} }
-    {{- if not .Values.application.image }}
+    {{- if include "smr.etcdPort" . }}
     - { name: etcd, port: {{ .Values.ports.etcd }}, targetPort: etcd }
     {{- end }}
     {{- with int .Values.ports.kafka }}
@@ -48,7 +48,7 @@ spec:
         {{- end }}
     - ports:
         - port: {{ .Values.ports.http }}
-        {{- if not .Values.application.image }}
+        {{- if include "smr.etcdPort" . }}
         - port: {{ .Values.ports.etcd }}
         {{- end }}
         {{- with int .Values.ports.kafka }}

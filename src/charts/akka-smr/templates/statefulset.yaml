@@ -48,7 +48,7 @@ spec:
           ports:
             - { name: akka, containerPort: {{ .Values.ports.akka }} }
             - { name: http, containerPort: {{ .Values.ports.http }} }
-            {{- if $isServer }}
+            {{- if include "smr.etcdPort" . }}
             - { name: etcd, containerPort: {{ .Values.ports.etcd }} }
             {{- end }}
             {{- with int .Values.ports.kafka }}
@@ -87,7 +87,7 @@ spec:
             {{- end }}
       volumes:
         - { name: tmp, emptyDir: {} }
-        - { name: settings, configMap: { name: {{ include "smr.baseName" . | quote }} } }
+        - { name: settings, secret: { secretName: {{ include "smr.baseName" . }}-settings } }
         {{- with .Values.tlsSecret }}
         - { name: tls, secret: { secretName: {{ quote . }} } }
         {{- end }}
