@@ -109,7 +109,9 @@ internal sealed class LoadRounds
         await Measure(RowNames.RoundTrip, nodes[..2], new Workload(Target.Echo, 1, Bytes: Bytes, EchoAt: nodes[1].Options.Address));
     }
 
-    private Func<int, Task> TurnOf(FilledGroup group) => async clients => Add(await group.Throughput(_measurement, clients));
+    private Func<int, Task> TurnOf(FilledGroup group) => async clients => Add(await (_options.Text("snapshots") == "unawaited"
+        ? group.ThroughputOfFixedTurn(_measurement, clients)
+        : group.Throughput(_measurement, clients)));
 
     private IEnumerable<Func<int, Task>> TurnsOf(NodeProcess[] nodes)
     {

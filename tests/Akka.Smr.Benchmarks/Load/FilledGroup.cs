@@ -38,6 +38,10 @@ internal sealed class FilledGroup(string what, Deployment deployment, int bytes)
     /// <summary>Measures closed loops. One client fills the log too slowly to wait for the replicas' own snapshots.</summary>
     public Task<Row> Throughput(Measurement measurement, int clients) => Measure(measurement, ClosedLoops(clients), clients > 1);
 
+    /// <summary>Measures closed loops in a turn that includes a snapshot only if one is due.</summary>
+    public async Task<Row> ThroughputOfFixedTurn(Measurement measurement, int clients) =>
+        await measurement.Of(what, await deployment.LeaderFirst(), [], ClosedLoops(clients));
+
     /// <summary>Measures one open-loop client on each node.</summary>
     public Task<Row> Latency(Measurement measurement, double perSecond, bool awaitsOwnSnapshot) =>
         Measure(measurement, OpenLoops(perSecond), awaitsOwnSnapshot);

@@ -18,6 +18,8 @@ internal static class Orders
     private static readonly string[] Syllables =
         [.. from first in "bdfghklmnprstvw" from vowel in "aeiou" from last in "lnrs" select $"{first}{vowel}{last}"];
 
+    public static string IdOf(long customer) => Invariant($"customer-{customer}");
+
     /// <summary>Returns the endless sequence of one client's orders, for its customers in turn.</summary>
     public static IEnumerator<object> Of(int client, int customers)
     {
@@ -25,7 +27,7 @@ internal static class Orders
         for (var sent = 0L; ; sent++)
         {
             var customer = ((long)client * customers) + (sent % customers);
-            yield return new ShardingEnvelope(Invariant($"customer-{customer}"), Next(random, (client * 1_000_000L) + sent));
+            yield return new ShardingEnvelope(IdOf(customer), Next(random, (client * 1_000_000L) + sent));
         }
     }
 
