@@ -19,6 +19,7 @@ var settings = builder.Configuration;
 
 builder.Services.AddAkka("kiosk", akka => akka
     .WithRemoting(settings["POD_IP"], settings.GetValue("REMOTING_PORT", 4053))
+    .WithSocketTransport()
     .WithClustering(new ClusterOptions { SplitBrainResolver = SplitBrainResolverOption.Default })
     .WithAkkaManagement(settings["POD_IP"], 8558)
     .WithTestBootstrap(serviceName: "kiosk", requiredContactPoints: 3)
