@@ -31,8 +31,8 @@ public sealed class AggregatesOptions : AggregatesProxyOptions
     public string? LeaderZone { get; set; }
 
     /// <summary>
-    /// The number of shards of a new region, 1 to 1024. The default, also for zero, is one for each initial node. On three nodes, one shard
-    /// is faster.
+    /// The number of shards of a new region, 1 to 1024. The default, also for zero, is the number of initial nodes, divided by
+    /// <see cref="Replicas"/> and rounded up.
     /// </summary>
     public int? Shards { get; set; }
 

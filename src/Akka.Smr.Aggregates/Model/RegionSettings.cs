@@ -58,11 +58,11 @@ public sealed record RegionSettings
 
     /// <summary>
     /// The number of shards of a new region. Unless it is set to a value other than zero, it is the number of nodes that bootstrap the
-    /// region. An existing region keeps its shards; see <see cref="RegionClient.Plan"/>.
+    /// region, divided by <see cref="Replicas"/> and rounded up. An existing region keeps its shards; see <see cref="RegionClient.Plan"/>.
     /// </summary>
     public int Shards
     {
-        get => ExplicitShards != 0 ? ExplicitShards : Math.Max(1, BootstrapNodes);
+        get => ExplicitShards != 0 ? ExplicitShards : DefaultShards;
         init => ExplicitShards = value;
     }
 
@@ -135,6 +135,12 @@ public sealed record RegionSettings
 
     /// <summary>The number of nodes that bootstrap the region.</summary>
     internal int BootstrapNodes => Members.Count > 0 ? Members.Count : ExpectNodes;
+
+    /// <summary>
+    /// The fewest shards that give each of those nodes a replica. The bootstrap reads the number from a heartbeat in the coordinator
+    /// group's log, so nodes with another default still create one plan.
+    /// </summary>
+    private int DefaultShards => 1 + (Math.Max(0, BootstrapNodes - 1) / Math.Max(1, Replicas));
 
     /// <summary>
     /// The number of those nodes that bootstrap the coordinator group. It is odd from three on, because one more member would not improve

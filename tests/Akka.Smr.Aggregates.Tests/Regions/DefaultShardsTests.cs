@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Aggregates.Shards;
 using Akka.Smr.TestKit;
@@ -9,7 +10,7 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
-/// <summary>A new region has one shard for each initial node, unless the number is set. Other regions keep their shards.</summary>
+/// <summary>A new region has the fewest shards that use all its nodes, unless the number is set. Other regions keep their shards.</summary>
 [Trait("Clock", "Virtual")]
 [Trait("Category", "Slow")]
 public sealed class DefaultShardsTests
@@ -18,14 +19,30 @@ public sealed class DefaultShardsTests
 
     [Theory]
     [InlineData("members = [\"n1=akka.tcp://a@h:1\"]", 1)]
-    [InlineData("members = [\"n1=akka.tcp://a@h:1\", \"n2=akka.tcp://a@h:2\"]", 2)]
-    [InlineData("expect-nodes = 5", 5)]
+    [InlineData("members = [\"n1=akka.tcp://a@h:1\", \"n2=akka.tcp://a@h:2\"]", 1)]
+    [InlineData("members = [\"n1=akka.tcp://a@h:1\", \"n2=akka.tcp://a@h:2\"], replicas = 1", 2)]
+    [InlineData("expect-nodes = 3, group.follow-cluster = on", 1)]
+    [InlineData("expect-nodes = 4", 2)]
+    [InlineData("expect-nodes = 6", 2)]
+    [InlineData("expect-nodes = 5, replicas = 5", 1)]
     [InlineData("expect-nodes = 5, shards = 32", 32)]
     public void Shard_count_follows_the_initial_nodes_unless_it_is_set(string hocon, int shards) =>
         Assert.Equal(shards, Read(hocon).Shards);
 
     [Fact]
-    public void Default_shard_count_follows_nodes_that_are_set_in_code() => Assert.Equal(7, (Read("") with { ExpectNodes = 7 }).Shards);
+    public void Default_shard_count_follows_nodes_that_are_set_in_code() => Assert.Equal(3, (Read("") with { ExpectNodes = 7 }).Shards);
+
+    [Fact]
+    public void Default_shards_give_every_initial_node_a_replica() => Assert.All(Enumerable.Range(1, 20), static count =>
+    {
+        var nodes = Enumerable.Range(1, count).Select(static node => new RegionNode($"n{node}", $"akka.tcp://a@h:{node}", "")).ToList();
+        var settings = Read($"expect-nodes = {count}");
+        var coordinator = new RegionGroup(0, [.. nodes.Take(settings.CoordinatorCount).Select(static node => node.Name)]);
+
+        var plan = InitialPlacement.Of(new RegionPlan { Nodes = nodes, Replicas = 3, Groups = [coordinator] }, settings.Shards);
+
+        Assert.Equal(count, plan.Groups.SelectMany(static group => group.Members).Distinct().Count());
+    });
 
     [Theory]
     [InlineData("", 1, 32_000)]
@@ -43,13 +60,13 @@ public sealed class DefaultShardsTests
     }
 
     [Fact]
-    public void New_region_has_a_shard_for_each_node_and_splits_when_a_shard_grows() => SimulatedWorld.Run(1, world =>
+    public void New_region_on_three_nodes_has_one_shard_and_splits_when_it_grows() => SimulatedWorld.Run(1, world =>
     {
         var region = new SimulatedRegion(world, 3, "shards = 0, growth { weigh-interval = 1 s, split-above-bytes = 4 KiB }").StartAll();
-        Assert.Equal(["n1", "n2", "n3"], region.RunAdmin(admin => admin.Plan()).Groups.Skip(1).Select(group => group.Members[0]).Order());
+        Assert.Equal(["n1", "n2", "n3"], Assert.Single(region.RunAdmin(admin => admin.Plan()).Shards).Members.Order());
 
         AppendToAll(region, 1);
-        region.Until(plan => plan.Slices.Distinct().Count() > 3 && !plan.IsMoving, Long);
+        region.Until(plan => plan.Slices.Distinct().Count() > 1 && !plan.IsMoving, Long);
 
         AssertAllHave(region, [1]);
     });
@@ -85,7 +102,7 @@ public sealed class DefaultShardsTests
 
         AppendToAll(region, 1);
 
-        Assert.True(region.RunAdmin(admin => admin.Plan()).InitialShards is 3 or 8);
+        Assert.True(region.RunAdmin(admin => admin.Plan()).InitialShards is 1 or 8);
         AssertAllHave(region, [1]);
     });
 

@@ -106,8 +106,7 @@ public sealed class ProgramTests
         }
 
         await nodes[0].WaitUntilServing(Polling.DefaultTimeout);
-        foreach (var shard in new[] { "wallets.1", "wallets.2", "wallets.3" })
-            await Polling.Until("version 2", () => nodes[0].Status(shard), static status => status.StateMachineVersion == 2);
+        await Polling.Until("version 2", () => nodes[0].Status("wallets.1"), static status => status.StateMachineVersion == 2);
         var result = await nodes[0].Aggregates("wallets").RebuildOne("ann", version: 2, new() { DryRun = false });
         return (result.Outcome, (await nodes[1].Aggregates("wallets").Execute<int>("ann", new WalletShop.Deposit(1))).ValueOrThrow());
     }
