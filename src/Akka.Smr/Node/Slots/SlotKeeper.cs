@@ -154,7 +154,7 @@ internal sealed class SlotKeeper : TimerActor
         if (table.IsKeyMissing)
         {
             End($"The table of {table.Journal} has accepted two events with the same persistence id and sequence number, so two nodes "
-                + "could run one member. Delete the rows of smr:=unique-key, add a unique key on those two columns, and restart the node.");
+                + $"could run one member. Delete the rows of {table.Id}, add a unique key on those two columns, and restart the node.");
         }
         else if (table.Failure is { } failure)
         {

@@ -15,7 +15,11 @@ internal sealed class EventTables
         Configured = new EventTable(database, settings, settings.JournalTable);
         if (OwnTableRules.NameFor(settings) is { } own)
             _choice = new TableChoice<EventTable>(Configured, new EventTable(database, settings, own), isLevelHeld);
+        MayUseOwnTable = _choice is not null && !isLevelHeld;
     }
+
+    /// <summary>True if a new group's events may go to another table than <see cref="Configured"/>.</summary>
+    public bool MayUseOwnTable { get; }
 
     public EventTable Configured { get; }
 
@@ -41,7 +45,7 @@ internal sealed class EventTables
         return placed.GroupBy(static one => one.Table, static one => one.Change).SelectMany(static some => some.Key.StatementsOf(some));
     }
 
-    /// <summary>Returns the table that has the rows of an id, or else the one that gets them. That table exists.</summary>
+    /// <summary>Returns the table that has the rows of an id, or else the table for its first row. The table exists.</summary>
     public async ValueTask<EventTable> TableOf(string id)
     {
         var table = _choice is null ? Configured : await _choice.TableOf(id).ConfigureAwait(false);

@@ -3,6 +3,7 @@ using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Journal;
+using Akka.Smr.Storage.PostgreSql;
 
 namespace Akka.Smr.Storage.Slots;
 
@@ -13,14 +14,18 @@ namespace Akka.Smr.Storage.Slots;
 /// </summary>
 internal sealed class UniqueKeyCheck(GroupSettings settings) : StorageProcedure(settings)
 {
-    private const string Id = "smr:=unique-key";
     private const long Passed = 2;
 
     private bool _isMissing;
 
+    // Where groups have different tables, only an id of this group reaches the table of its records.
+    private string Id { get; } = PostgreSqlStorage.Of(Context.System).Journal(settings.JournalPluginId) is { MayUseOwnTable: true }
+        ? $"smr:{settings.Name}:=unique-key"
+        : "smr:=unique-key";
+
     public static Props Props(GroupSettings settings) => Actor.Props.Create(() => new UniqueKeyCheck(settings));
 
-    protected override ILocalMessage ResultOf(string? failure) => new Completed(Settings.JournalPluginId, _isMissing, failure);
+    protected override ILocalMessage ResultOf(string? failure) => new Completed(Settings.JournalPluginId, Id, _isMissing, failure);
 
     protected override IEnumerable<Action> Steps()
     {
@@ -53,5 +58,5 @@ internal sealed class UniqueKeyCheck(GroupSettings settings) : StorageProcedure(
         failure.Contains("23505", StringComparison.Ordinal) || failure.Contains("already exists", StringComparison.Ordinal);
 
     /// <summary>The result for one journal.</summary>
-    internal sealed record Completed(string Journal, bool IsKeyMissing, string? Failure) : ILocalMessage;
+    internal sealed record Completed(string Journal, string Id, bool IsKeyMissing, string? Failure) : ILocalMessage;
 }
