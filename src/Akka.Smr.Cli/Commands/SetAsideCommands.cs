@@ -56,7 +56,7 @@ internal static class SetAsideCommands
                 throw new CommandException(ExitCode.Usage, "Select the work either with --aggregate and --name, or with --all.");
             var work = (await Read(call, target)).Items("work").FindAll(item => Has(item, "aggregate_id", id) && Has(item, "name", name));
 
-            // Another aggregate may have the id of the one that has ended, so the operator must choose each late result.
+            // A new aggregate may have reused the id of an ended aggregate, so the operator must choose each late result.
             if (!needsConfirmation && call.Get(name) is null && work.RemoveAll(IsLate) is > 0 and var late)
                 call.Printer.Warn($"Results of aggregates that have ended are retried only with --name. Skipped: {late}.");
             if (work.Count == 0 && !call.Get(all))

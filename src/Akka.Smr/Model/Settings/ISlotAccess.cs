@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace Akka.Smr.Model.Settings;
 
-/// <summary>What a member's replicas use of the slot under which they run. Every successor sees what its storage acknowledges.</summary>
+/// <summary>The fenced storage of a slot, for its member's replicas. Every successor sees each write that it acknowledges.</summary>
 internal interface ISlotAccess
 {
     /// <summary>The <c>SlotFence</c>, for answers that use no storage.</summary>

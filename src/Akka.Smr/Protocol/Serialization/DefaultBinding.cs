@@ -57,7 +57,7 @@ internal sealed class DefaultBinding
     public bool IsUnbound(Type type) =>
         _isUnbound.GetOrAdd(type, static (one, self) => !Array.Exists(self.BoundTypes, one.IsAssignableTo), this);
 
-    /// <summary>Returns the serializer of a payload, given the one that Akka.NET has found for its type.</summary>
+    /// <summary>Returns the serializer of a payload, given Akka.NET's serializer for its type.</summary>
     public Serializer Choose(Type type, Serializer found) => IsReplaced && found == OfObject && IsUnbound(type) ? Fallback : found;
 
     private IEnumerable<Type> ConfiguredTypes()

@@ -1,6 +1,6 @@
 namespace Akka.Smr.Storage.Slots;
 
-/// <summary>What a renewal or release says about the holder's Akka cluster, which has no id.</summary>
+/// <summary>Describes the holder's Akka cluster in a renewal or release, because a cluster has no id.</summary>
 /// <param name="Oldest">The addresses of the oldest members that are up and reachable; empty if the holder is in no cluster.</param>
 /// <param name="Spares">The number of members that could take over the slot.</param>
 internal sealed record ClusterNote(IReadOnlyList<string> Oldest, int Spares)

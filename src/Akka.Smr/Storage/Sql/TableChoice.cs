@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace Akka.Smr.Storage.Sql;
 
-/// <summary>What a <see cref="TableChoice{T}"/> asks of a table of events. A missing table has no ids.</summary>
+/// <summary>A table of events, as a <see cref="TableChoice{T}"/> examines it. A missing table has no ids.</summary>
 internal interface IEventTable
 {
     /// <summary>Returns true if the table has a row of this persistence id, even a deleted one.</summary>
@@ -34,7 +34,7 @@ internal sealed class TableChoice<T>(T configured, T own, bool isLevelHeld)
     /// <summary>Returns the table in which rows of an id have been found; null if none have yet.</summary>
     public T? Known(string id) => _tableOfId.GetValueOrDefault(id);
 
-    /// <summary>Returns the table that has the rows of an id, or else the one that gets them.</summary>
+    /// <summary>Returns the table that has the rows of an id, or else the table for its first row.</summary>
     public async ValueTask<T> TableOf(string id)
     {
         if (Known(id) is { } known)

@@ -1,6 +1,6 @@
 namespace Akka.Smr.Storage.Slots.Writing;
 
-/// <summary>What a position that the writer has read shows.</summary>
+/// <summary>The result of comparing the stored position with the writer's last confirmed position.</summary>
 internal enum PositionFinding
 {
     /// <summary>No attempt has landed since the last confirmed batch. One may still land.</summary>
