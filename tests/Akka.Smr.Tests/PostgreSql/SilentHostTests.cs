@@ -10,6 +10,7 @@ public sealed class SilentHostTests
 {
     private const string Id = "smr:accounts:a";
     private const string Impatient = "akka.persistence.journal.sql.circuit-breaker.call-timeout = 1 s";
+    private const string Patient = "akka.persistence.journal.sql.circuit-breaker.call-timeout = 1000 s";
 
     [PostgreSqlFact]
     public async Task Group_reaches_the_primary_after_a_silent_host()
@@ -21,6 +22,21 @@ public sealed class SilentHostTests
         await Polling.Until("a read succeeds", () => Record.ExceptionAsync(() => node.Group.Numbers(Id)), static cause => cause is null);
 
         Assert.Equal(0, database.Count("smr_journal"));
+    }
+
+    [PostgreSqlFact]
+    public async Task Later_requests_reach_the_primary_while_the_first_still_waits_for_a_silent_host()
+    {
+        using var database = await TestDatabase.Create();
+        using var silent = new TcpListener(IPAddress.Loopback, 0);
+        await using var node = Start(database, silent, Patient);
+        var first = node.Group.Numbers(Id);
+
+        await Polling.Until(
+            "a later read succeeds", () => Record.ExceptionAsync(() => node.Group.Numbers(Id).WaitAsync(TimeSpan.FromSeconds(2))),
+            static cause => cause is null);
+
+        Assert.False(first.IsCompletedSuccessfully);
     }
 
     [PostgreSqlFact]
@@ -36,11 +52,11 @@ public sealed class SilentHostTests
         await Polling.Until("the role has a session", () => database.Count($"pg_stat_activity WHERE usename = '{database.Name}'") > 0);
     }
 
-    private static PluginNode Start(TestDatabase database, TcpListener silent)
+    private static PluginNode Start(TestDatabase database, TcpListener silent, string settings = Impatient)
     {
         silent.Start();
         var parts = new NpgsqlConnectionStringBuilder(database.ConnectionString) { Timeout = 1000 };
         parts.Host = $"{silent.LocalEndpoint},{parts.Host}:{parts.Port}";
-        return new PluginNode(TestDatabase.PluginsAt(parts.ConnectionString), Impatient);
+        return new PluginNode(TestDatabase.PluginsAt(parts.ConnectionString), settings);
     }
 }
