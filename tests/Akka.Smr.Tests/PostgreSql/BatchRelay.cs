@@ -1,10 +1,11 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Text;
 using Npgsql;
 
 namespace Akka.Smr.Tests.PostgreSql;
 
-/// <summary>What a <see cref="BatchRelay"/> does to the next batch.</summary>
+/// <summary>A fault that a <see cref="BatchRelay"/> injects into the next batch.</summary>
 public enum BatchFault
 {
     /// <summary>The node freezes, and the server gets nothing of the batch.</summary>
@@ -66,14 +67,27 @@ internal sealed class BatchRelay : IDisposable
         using var server = new TcpClient { NoDelay = true };
         await server.ConnectAsync(host, port);
         var losesReply = false;
+        string? preparedCommit = null;
         await Task.WhenAny(CopyRequests(client.GetStream(), server.GetStream()), CopyReplies(server.GetStream(), client.GetStream()));
+
+        // A batch has the text of its commit, or the name under which an earlier request has prepared that.
+        int FindCommit(string request)
+        {
+            var text = request.IndexOf("COMMIT\0", StringComparison.Ordinal);
+            if (text < 0)
+                return preparedCommit is null ? -1 : request.IndexOf($"\0{preparedCommit}", StringComparison.Ordinal);
+            if (!char.IsAsciiDigit(request[text - 2]))
+                return text;
+            preparedCommit = request[request.LastIndexOf("_p", text, StringComparison.Ordinal)..text];
+            return -1;
+        }
 
         async Task CopyRequests(NetworkStream from, NetworkStream to)
         {
             var buffer = new byte[1 << 16];
             while (await from.ReadAsync(buffer) is > 0 and var length)
             {
-                var commit = buffer.AsSpan(0, length).IndexOf("COMMIT\0"u8);
+                var commit = FindCommit(Encoding.Latin1.GetString(buffer, 0, length));
                 var fault = commit >= 0 && !_hasHit.Task.IsCompleted ? _fault : null;
                 var sent = fault == BatchFault.FreezeBeforeCommit ? commit : 0;
                 await to.WriteAsync(buffer.AsMemory(0, sent));

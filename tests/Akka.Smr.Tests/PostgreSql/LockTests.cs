@@ -70,7 +70,7 @@ public sealed class LockTests
         await successor.Group.Append(Id, [(2, "successor")]);
         relay.Thaw();
 
-        Assert.True((await Assert.ThrowsAsync<DatabaseException>(() => late)).IsOutcomeUnknown);
+        Assert.Contains("is unavailable", (await Assert.ThrowsAsync<DatabaseException>(() => late)).Message, StringComparison.Ordinal);
         Assert.Equal("successor", (await successor.Group.Replay(Id)).Events[^1].Payload);
         Execute(ofApplication, "COMMIT");
     }

@@ -64,7 +64,8 @@ public sealed class PluginContractTests
 
         var failure = await Assert.ThrowsAsync<DatabaseException>(() => writes[2]);
         await Task.WhenAll(writes[0], writes[1], writes[3]);
-        Assert.Equal((DatabaseException.DuplicateKey, false), (failure.SqlState, failure.IsOutcomeUnknown));
+        Assert.Equal(DatabaseException.DuplicateKey, failure.SqlState);
+        Assert.Contains("has refused a statement", failure.Message, StringComparison.Ordinal);
         Assert.Equal("1 of 1", await highest);
         Assert.Equal("2 of 2", await journal.Numbers(Id));
         Assert.Equal(many.Length, (await journal.Replay($"{Id}1")).Events.Count);
@@ -126,7 +127,7 @@ public sealed class PluginContractTests
         SqlStatement[] statements = [.. await events.StatementsOf(changes), .. snapshots.StatementsOf(changes)];
 
         var failure = await Assert.ThrowsAsync<DatabaseException>(() => events.Database.Commit([.. statements, Guard(false)]));
-        Assert.Equal((true, false), (failure.HasGuardFailed, failure.IsOutcomeUnknown));
+        Assert.True(failure.HasGuardFailed);
         Assert.Equal((0, 0), (database.Count("smr_journal"), database.Count("snapshot")));
 
         await events.Database.Commit([Guard(true), .. statements]);

@@ -3,6 +3,7 @@ using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Persistence;
 using Akka.Smr.Storage.Journal;
+using Akka.Smr.Storage.PostgreSql;
 using Akka.Smr.Storage.Slots;
 
 namespace Akka.Smr.Tests.PostgreSql;
@@ -32,6 +33,13 @@ internal sealed class PluginNode : IAsyncDisposable
 
     /// <summary>The application's plugins, which release 1.4.0 uses for groups too.</summary>
     public PluginClient Stock => new(System, "", "");
+
+    /// <summary>Returns the journal's database, with connections that are kept for this long.</summary>
+    public PostgreSqlDatabase WithLeases(TimeSpan duration)
+    {
+        var connector = PostgreSqlStorage.Of(System).Journal(Settings.JournalPluginId)!.Database.Connector;
+        return new PostgreSqlDatabase(new PostgreSqlSessions(connector, duration), Polling.DefaultTimeout);
+    }
 
     public async ValueTask DisposeAsync() => await System.Terminate();
 }

@@ -24,32 +24,28 @@ public sealed class StandbyTests(PrimaryAndStandby servers) : IClassFixture<Prim
         await using var node = new PluginNode(database.Plugins, NeverOpen);
         database.Execute($"ALTER ROLE {database.Name} SET client_min_messages = error");
         await node.Group.Append(Id, 1);
-        await RequireStandby(database, "absent");
-        try
-        {
-            // The checkpointer applies the setting a little later, and commits do not wait until then.
-            var number = 1;
-            Task write;
-            do
-            {
-                write = node.Group.Append(Id, ++number);
-                await Polling.Until("a commit that waits", () => write.IsCompleted || database.Count(
-                    "pg_stat_activity WHERE wait_event = 'SyncRep'") > 0);
-            }
-            while (write.IsCompletedSuccessfully);
-            database.Execute("SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'");
 
-            var failure = await Assert.ThrowsAsync<DatabaseException>(() => write);
-            Assert.True(failure.IsOutcomeUnknown);
-            Assert.Contains("synchronous standby is unavailable", failure.Message, StringComparison.Ordinal);
-            Assert.Equal(number, (await node.Group.Replay(Id)).Highest);
-        }
-        finally
-        {
-            await RequireStandby(database, "");
-        }
+        var number = 1;
+        await CancelCommit(database, () => node.Group.Append(Id, ++number));
 
+        Assert.Equal(number, (await node.Group.Replay(Id)).Highest);
         await node.Group.Append($"{Id}2", 1);
+    }
+
+    [Theory]
+    [PostgreSqlRoute(Direct, StartsServers = true)]
+    [PostgreSqlRoute(PostgreSqlRoute.PgBouncer, StartsServers = true)]
+    public async Task Cancelled_commit_on_a_kept_connection_has_failed_and_the_next_one_succeeds(PostgreSqlRoute route)
+    {
+        using var database = await TestDatabase.Create(route, servers.Primary);
+        await using var node = new PluginNode(database.Plugins);
+        var kept = node.WithLeases(Polling.DefaultTimeout);
+        await kept.Commit([new SqlStatement("CREATE TABLE numbers (number int)")]);
+        SqlStatement[] batch = [new("INSERT INTO numbers VALUES (1)") { IsFrequent = true }];
+
+        await CancelCommit(database, () => kept.Commit(batch));
+
+        await kept.Commit(batch);
     }
 
     [Theory]
@@ -102,6 +98,32 @@ public sealed class StandbyTests(PrimaryAndStandby servers) : IClassFixture<Prim
         address.Target = servers.PrimaryPort;
         await Polling.Until("a write", () => Record.ExceptionAsync(() => node.Group.Append(Id, 2)), static failure => failure is null);
         Assert.Equal("1 2 of 2", await node.Group.Numbers(Id));
+    }
+
+    /// <summary>Writes until a commit waits for an absent standby, and asserts that its cancellation fails the write.</summary>
+    private static async Task CancelCommit(TestDatabase database, Func<Task> startWrite)
+    {
+        await RequireStandby(database, "absent");
+        try
+        {
+            // The checkpointer applies the setting a little later, and commits do not wait until then.
+            Task write;
+            do
+            {
+                write = startWrite();
+                await Polling.Until("a commit that waits", () => write.IsCompleted || database.Count(
+                    "pg_stat_activity WHERE wait_event = 'SyncRep'") > 0);
+            }
+            while (write.IsCompletedSuccessfully);
+            database.Execute("SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'");
+
+            var failure = await Assert.ThrowsAsync<DatabaseException>(() => write);
+            Assert.Contains("synchronous standby is unavailable", failure.Message, StringComparison.Ordinal);
+        }
+        finally
+        {
+            await RequireStandby(database, "");
+        }
     }
 
     private static async Task RequireStandby(TestDatabase database, string name)

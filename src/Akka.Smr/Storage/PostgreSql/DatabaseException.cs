@@ -9,22 +9,18 @@ internal sealed class DatabaseException(string message, Exception? cause = null)
     public const string LockTimeout = "55P03";
     public const string ReadOnly = "25006";
     public const string NotPermitted = "42501";
+    public const string NotPrepared = "26000";
 
     /// <summary>The server's SQLSTATE; null if it has sent no error.</summary>
     public string? SqlState => (InnerException as DbException)?.SqlState;
-
-    /// <summary>True if the batch may have been committed, or may still be. Otherwise it has no effect.</summary>
-    public bool IsOutcomeUnknown { get; init; }
 
     /// <summary>True if a <see cref="SqlStatement.Guard"/> has found no row.</summary>
     public bool HasGuardFailed => SqlState == SqlStatement.GuardFailed;
 
     /// <summary>Describes a failure of the driver.</summary>
-    /// <param name="cause">The driver's exception.</param>
-    /// <param name="mayHaveCommitted">True if a batch with a commit may have reached the server.</param>
-    public static DatabaseException Of(Exception cause, bool mayHaveCommitted) => IsRefusal((cause as DbException)?.SqlState)
+    public static DatabaseException Of(Exception cause) => IsRefusal((cause as DbException)?.SqlState)
         ? new DatabaseException($"PostgreSQL has refused a statement: {cause.Message}", cause)
-        : new DatabaseException($"PostgreSQL is unavailable: {Describe(cause)}", cause) { IsOutcomeUnknown = mayHaveCommitted };
+        : new DatabaseException($"PostgreSQL is unavailable: {Describe(cause)}", cause);
 
     public static DatabaseException OnStandby(Exception? cause = null) => new(
         "PostgreSQL's primary is unavailable: the connection has reached a standby or a read-only server, and was closed. Service resumes "
@@ -33,10 +29,7 @@ internal sealed class DatabaseException(string message, Exception? cause = null)
 
     public static DatabaseException Unconfirmed() => new(
         "PostgreSQL's synchronous standby is unavailable: it has not confirmed a commit in time. Service resumes when it returns, or when "
-        + "it is removed from synchronous_standby_names.")
-    {
-        IsOutcomeUnknown = true,
-    };
+        + "it is removed from synchronous_standby_names.");
 
     /// <summary>The other classes are about the connection, resources, an operator or the server itself, and may follow a commit.</summary>
     private static bool IsRefusal(string? sqlState) =>
@@ -44,7 +37,7 @@ internal sealed class DatabaseException(string message, Exception? cause = null)
 
     private static string Describe(Exception cause) => cause switch
     {
-        OperationCanceledException => "no connection could be opened in time.",
+        OperationCanceledException => "it has not answered in time, or the pool has no free connection.",
         { InnerException: { } inner } => $"{cause.Message.TrimEnd('.')}: {inner.Message}",
         _ => cause.Message,
     };

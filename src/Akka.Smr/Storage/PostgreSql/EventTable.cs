@@ -92,7 +92,10 @@ internal sealed class EventTable : PostgreSqlTable, IEventTable
                 arguments.Add(row.Writer);
         }
 
-        return new SqlStatement(rows.Length == 1 ? _insertOne : InsertOf(rows.Length), [.. arguments]);
+        return new SqlStatement(rows.Length == 1 ? _insertOne : InsertOf(rows.Length), [.. arguments])
+        {
+            IsFrequent = rows.Length <= SqlStatement.MaxFrequentRows,
+        };
     }
 
     private SqlStatement Delete(EventDeletion deletion) => new(

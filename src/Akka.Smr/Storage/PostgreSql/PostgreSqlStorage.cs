@@ -11,6 +11,7 @@ internal sealed class PostgreSqlStorage(ExtendedActorSystem system) : IExtension
 {
     private readonly ConcurrentDictionary<string, EventTables> _journals = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, SnapshotTable> _stores = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<object, PostgreSqlSessions> _sessions = new();
 
     private Config Config => system.Settings.Config;
 
@@ -46,7 +47,9 @@ internal sealed class PostgreSqlStorage(ExtendedActorSystem system) : IExtension
     private PostgreSqlDatabase DatabaseOf(SqlPluginSettings settings, string kind)
     {
         var section = settings.Section.WithFallback(Config.GetConfig($"akka.persistence.{kind}-plugin-fallback"));
-        return new PostgreSqlDatabase(new SqlConnector(system, section), section.GetTimeSpan("circuit-breaker.call-timeout"));
+        var connector = new SqlConnector(system, section);
+        var sessions = _sessions.GetOrAdd(connector.Source, new PostgreSqlSessions(connector, PostgreSqlSessions.DefaultLease));
+        return new PostgreSqlDatabase(sessions, section.GetTimeSpan("circuit-breaker.call-timeout"));
     }
 
     private sealed class Provider : ExtensionIdProvider<PostgreSqlStorage>

@@ -4,7 +4,16 @@ namespace Akka.Smr.Storage.PostgreSql;
 internal readonly record struct RowPayload(int? SerializerId, string Manifest, byte[] Bytes);
 
 /// <summary>A change of one persistence id, in a journal or a snapshot store.</summary>
-internal abstract record RowChange(string PersistenceId);
+internal abstract record RowChange(string PersistenceId)
+{
+    /// <summary>The length of the payload; zero for a deletion.</summary>
+    public int Size => this switch
+    {
+        EventRow row => row.Payload.Bytes.Length,
+        SnapshotRow row => row.Payload.Bytes.Length,
+        _ => 0,
+    };
+}
 
 /// <summary>An event. As a change it appends the event, and fails if its number exists. The time is in ticks.</summary>
 internal sealed record EventRow(string PersistenceId, long SequenceNr, long Time, RowPayload Payload, string Writer = "")

@@ -88,5 +88,8 @@ internal sealed class SnapshotTable : PostgreSqlTable
 
     private SqlStatement Save(SnapshotRow[] rows) => new(
         $"INSERT INTO {Name} ({Id}, {_columns}) VALUES {SqlStatement.Values(rows.Length, 6)} {_replace}",
-        [.. rows.SelectMany(ArgumentsOf)]);
+        [.. rows.SelectMany(ArgumentsOf)])
+    {
+        IsFrequent = rows.Length <= SqlStatement.MaxFrequentRows,
+    };
 }

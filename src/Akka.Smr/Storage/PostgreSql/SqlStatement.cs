@@ -6,6 +6,12 @@ internal sealed record SqlStatement(string Text, params object[] Arguments)
     /// <summary>The SQLSTATE with which a <see cref="Guard"/> fails: that of an invalid number.</summary>
     public const string GuardFailed = "22P02";
 
+    /// <summary>The most rows of an insert that is <see cref="IsFrequent"/>. Each number of rows has its own text.</summary>
+    public const int MaxFrequentRows = 8;
+
+    /// <summary>True if this is worth preparing. A connection keeps such a statement for good, so their texts must be few.</summary>
+    public bool IsFrequent { get; init; }
+
     /// <summary>
     /// Returns a statement that fails its batch unless a query, or a change with RETURNING, yields a row. A role may lack the right to use
     /// a language that raises errors, so this converts an explanation to a number.

@@ -6,7 +6,7 @@ using Akka.Configuration;
 namespace Akka.Smr.Storage.PostgreSql;
 
 /// <summary>
-/// Watches one batch for the warning with which PostgreSQL ends a commit's wait for a synchronous standby. Such a commit is reported as
+/// Watches a connection for the warning with which PostgreSQL ends a commit's wait for a synchronous standby. Such a commit is reported as
 /// successful, although the standby may lack it.
 /// </summary>
 internal sealed class UnconfirmedCommits : IDisposable

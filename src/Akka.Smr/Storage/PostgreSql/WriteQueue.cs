@@ -6,10 +6,6 @@ namespace Akka.Smr.Storage.PostgreSql;
 /// <summary>Commits the writes of one plugin in order. Those that arrive during a batch form the next one.</summary>
 internal sealed class WriteQueue
 {
-    // A larger batch would delay the small writes in it for no gain.
-    private const int MaxBatchBytes = 4 << 20;
-    private const int MaxBatchWrites = 1000;
-
     private readonly Channel<Write> _waiting = Channel.CreateUnbounded<Write>(new UnboundedChannelOptions { SingleReader = true });
     private readonly ConcurrentDictionary<string, Task> _lastWriteOfId = new(StringComparer.Ordinal);
     private readonly Func<IReadOnlyList<RowChange>, Task> _commit;
@@ -47,19 +43,12 @@ internal sealed class WriteQueue
 
     public void Stop() => _waiting.Writer.Complete();
 
-    private static long BytesOf(RowChange change) => change switch
-    {
-        EventRow row => row.Payload.Bytes.Length,
-        SnapshotRow row => row.Payload.Bytes.Length,
-        _ => 0,
-    };
-
     private async Task Run()
     {
         while (await _waiting.Reader.WaitToReadAsync().ConfigureAwait(false))
         {
             var batch = new List<Write>();
-            for (var bytes = 0L; bytes < MaxBatchBytes && batch.Count < MaxBatchWrites && _waiting.Reader.TryRead(out var write);)
+            for (var size = default(BatchSize); !size.IsFull && _waiting.Reader.TryRead(out var write);)
             {
                 if (write.Cancellation.IsCancellationRequested)
                 {
@@ -68,7 +57,7 @@ internal sealed class WriteQueue
                 }
 
                 batch.Add(write);
-                bytes += write.Changes.Sum(BytesOf);
+                size = size.With(write.Changes);
             }
 
             if (batch.Count > 0)

@@ -37,6 +37,7 @@ internal sealed class SqlConnector
         var given = _options is null
             ? plugin.GetString("connection-string") ?? ""
             : $"{Get(_options, "ConnectionOptions", "ConnectionString")}";
+        Source = _options ?? given;
         var provider = ProviderOf(system, plugin);
         _connectionString = IsPostgreSql(provider) ? ForPrimary(given) : given;
         if (_options is null && !IsPostgreSql(provider))
@@ -46,6 +47,9 @@ internal sealed class SqlConnector
         var others = IsPostgreSql(provider) ? WithOtherHostsFirst(_connectionString) : [];
         _routes = [_options ?? _connectionString, .. others.Select(one => _options is null ? one : UseConnectionString(_options, one))];
     }
+
+    /// <summary>The application's DataOptions or connection string. Connectors with equal ones open the same connections.</summary>
+    public object Source { get; }
 
     /// <summary>Returns LinqToDB's name of the database in a plugin's DataOptions, or else in its settings.</summary>
     public static string ProviderOf(ActorSystem system, Config plugin)

@@ -6,13 +6,4 @@ namespace Akka.Smr.Storage.Slots.Writing;
 /// <param name="From">The position that it must find.</param>
 /// <param name="To">The position that it leaves.</param>
 /// <param name="Changes">Its changes, in order.</param>
-internal sealed record SlotBatch(long From, long To, IReadOnlyList<RowChange> Changes)
-{
-    /// <summary>Returns the length of a change's payload.</summary>
-    public static int SizeOf(RowChange change) => change switch
-    {
-        EventRow row => row.Payload.Bytes.Length,
-        SnapshotRow row => row.Payload.Bytes.Length,
-        _ => 0,
-    };
-}
+internal sealed record SlotBatch(long From, long To, IReadOnlyList<RowChange> Changes);

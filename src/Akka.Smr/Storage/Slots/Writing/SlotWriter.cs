@@ -16,9 +16,6 @@ namespace Akka.Smr.Storage.Slots.Writing;
 /// <param name="patience">The time after which a request fails if the database does.</param>
 internal sealed class SlotWriter(ISlotDatabase database, StoredClaim claim, TimeSpan patience) : TimerActor
 {
-    private const int MaxBatchBytes = 4 << 20;
-    private const int MaxBatchRequests = 1024;
-
     // A database that answers reads, and refuses a batch this often, may accept the next one.
     private const int MaxAttempts = 3;
 
@@ -79,25 +76,30 @@ internal sealed class SlotWriter(ISlotDatabase database, StoredClaim claim, Time
         }
     }
 
+    private static IReadOnlyList<RowChange> ChangesOf(SlotRequest request) => (request as SlotRequest.Write)?.Changes ?? [];
+
     private void StartNext()
     {
         if (!_isSettled)
             return;
-        var bytes = 0L;
-        while (bytes < MaxBatchBytes && _batch.Count < MaxBatchRequests && _waiting.TryDequeue(out var next))
+        var size = default(BatchSize);
+        while (!size.IsFull && _waiting.TryDequeue(out var next))
         {
             if (_batch.Count == 0 && next.Request is SlotRequest.Load load)
+            {
                 Start(load);
-            else
-                _batch.Add(next);
-            bytes += (next.Request as SlotRequest.Write)?.Changes.Sum(SlotBatch.SizeOf) ?? 0;
+                continue;
+            }
+
+            _batch.Add(next);
+            size = size.With(ChangesOf(next.Request));
         }
 
         if (_batch.Count > 0)
             Commit(_confirmed, ChangesOfBatch());
     }
 
-    private List<RowChange> ChangesOfBatch() => [.. _batch.SelectMany(static one => (one.Request as SlotRequest.Write)?.Changes ?? [])];
+    private List<RowChange> ChangesOfBatch() => [.. _batch.SelectMany(static one => ChangesOf(one.Request))];
 
     private void Commit(long from, IReadOnlyList<RowChange> changes)
     {
