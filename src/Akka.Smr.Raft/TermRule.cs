@@ -66,9 +66,10 @@ internal static class TermRule
             case AppendEntries append:
                 state.Send(envelope.From, new AppendResponse(append.Session, false, append.Previous.Index, EntryId.Zero));
                 break;
+
+            // The sender may lead the current term too, and would take the number for one of its new rounds (§6.4).
             case Heartbeat heartbeat:
-                state.Send(
-                    envelope.From, new HeartbeatResponse(heartbeat.Session, heartbeat.Round, LogIndex.Zero, 0, state.AnnouncedVersion));
+                state.Send(envelope.From, new HeartbeatResponse(heartbeat.Session, Round: 0, LogIndex.Zero, 0, state.AnnouncedVersion));
                 break;
             case InstallSnapshot install:
                 state.Send(envelope.From, new InstallSnapshotResponse(install.Session, install.Meta.Transfer, false, LogIndex.Zero));

@@ -32,7 +32,7 @@ internal sealed record Heartbeat(long Session, long Round, LogIndex Commit, long
 
 /// <summary>The response to <see cref="Heartbeat"/>, sent as soon as the term is durable.</summary>
 /// <param name="Session">Copied from the request.</param>
-/// <param name="Round">Copied from the request.</param>
+/// <param name="Round">Copied from the request; zero if that is from an earlier term.</param>
 /// <param name="Verified">
 /// The index up to which the follower's log is verified against this leader, durable or not. Reveals lost appends.
 /// </param>

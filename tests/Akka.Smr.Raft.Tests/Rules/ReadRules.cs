@@ -41,6 +41,31 @@ public sealed class ReadRules
     }
 
     [Fact]
+    public void Rejection_of_a_heartbeat_from_an_earlier_term_of_the_leader_confirms_no_read()
+    {
+        var group = TestGroup.WithLeader(3);
+        group.Run(20 * group.Options.HeartbeatInterval);
+        group.Read(group[1]);
+        var delayed = group.Lose(envelope => envelope.Body is Heartbeat)[0];
+        group.Transfer(group[1], to: 2);
+        group.Settle();
+        group.Transfer(group[2], to: 1);
+        group.Settle();
+        group.Receive(delayed);
+        var rejection = Assert.Single(group.Lose(envelope => envelope.Body is HeartbeatResponse));
+
+        for (var round = 0; round < ((Heartbeat)delayed.Body).Round; round++)
+        {
+            group.ClearRecorded();
+            group.Read(group[1]);
+            group.Receive(rejection);
+            Assert.Empty(group[1].EffectsOf(EffectKind.ReadReady));
+            group.Settle();
+            Assert.Single(group[1].EffectsOf(EffectKind.ReadReady));
+        }
+    }
+
+    [Fact]
     public void Reads_that_arrive_during_a_round_share_the_next_round()
     {
         var group = TestGroup.WithLeader(3);
