@@ -99,7 +99,10 @@ internal sealed class HistorySource(Smr smr, string region) : IHistorySource
         await foreach (var batch in new EventReader(Journal).Events(page, cancellation).ConfigureAwait(false))
         {
             foreach (var (offset, row) in batch.Where(stored => stored.Row.PersistenceId.StartsWith(prefix, StringComparison.Ordinal)))
-                events.Add(At(EventOf(row, row.PersistenceId[prefix.Length..], offset), offset, row.Timestamp, range.Known?.Origin ?? 0));
+            {
+                var happened = EventOf(row, row.PersistenceId[prefix.Length..], offset);
+                events.Add(At(happened, offset, row.Timestamp, range.Known?.Origin ?? 0) with { Bytes = row.CalculateSize() });
+            }
         }
 
         var end = At(null, page.Value.Position, smr.System.Scheduler.Now.UtcTicks, page.Value.Mark?.Origin ?? 0);

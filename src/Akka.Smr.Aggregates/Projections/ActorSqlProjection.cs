@@ -14,7 +14,7 @@ public abstract class ActorSqlProjection(string name, int version) : SqlProjecti
     /// Writes the next events to the tables. The call is repeated if its transaction fails, possibly on another node, so it must change
     /// nothing outside that transaction.
     /// </summary>
-    /// <param name="events">1 to 1,000 events, in order.</param>
+    /// <param name="events">1 to 32,000 events, in order.</param>
     /// <param name="transaction">The transaction for all statements. The runner commits it, together with the position.</param>
     /// <param name="cancellationToken">Signals that the runner is stopping.</param>
     public abstract Task Apply(IReadOnlyList<PublishedEvent> events, DbTransaction transaction, CancellationToken cancellationToken);

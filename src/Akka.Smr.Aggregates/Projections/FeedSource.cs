@@ -31,8 +31,16 @@ internal sealed class FeedSource(ExportSource feeds, string projection) : IProje
 
     public Source<ProjectedEvent, NotUsed> After(IReadOnlyList<ExportMark> marks, ReaderBacklog backlog, CancellationToken cancellation)
     {
-        var options = new EventStreamOptions { Name = projection, FailIfTrimmed = true, Decode = Decode, Backlog = backlog };
-        return (feeds with { Options = options }).After(marks).Select(read => feeds.IsRegion ? OfRegion(read) : OfGroup(read));
+        var bytes = 0L;
+        var options = new EventStreamOptions { Name = projection, FailIfTrimmed = true, Decode = CountAndDecode, Backlog = backlog };
+        return (feeds with { Options = options }).After(marks)
+            .Select(read => (feeds.IsRegion ? OfRegion(read) : OfGroup(read)) with { Bytes = Interlocked.Exchange(ref bytes, 0) });
+
+        object? CountAndDecode(ReadOnlyMemory<byte> payload)
+        {
+            Interlocked.Add(ref bytes, payload.Length);
+            return Decode(payload);
+        }
     }
 
     /// <summary>An unreadable event keeps its place in the stream, so that the projection can skip it like any other.</summary>

@@ -34,6 +34,9 @@ internal sealed record ProjectionRow(int Version, string Source, long Token, IRe
 /// <param name="Marks">The marks of all feeds after it, which are computed on demand.</param>
 internal readonly record struct ProjectedEvent(object? Event, ExportMark At, IEnumerable<ExportMark> Marks)
 {
+    /// <summary>The serialized bytes that the source has read since the previous event. They may include those of later events.</summary>
+    public long Bytes { get; init; }
+
     /// <summary>The application's event, or the <see cref="SmrUnreadableEventException"/> in its place.</summary>
     public object? Content => Event is AggregateEvent happened ? happened.Event : (Event as PublishedEvent)?.Event;
 }

@@ -14,7 +14,7 @@ internal sealed class ProjectionRunner(ProjectionContext context)
     private readonly string _address = AddressOf(context);
     private readonly ulong _number = context.Random.NextULong();
     private readonly ProjectionRetention _retention = new(context);
-    private readonly BatchLimit _limit = new();
+    private readonly BatchLimit _limit = new(context.Settings.BatchDuration);
     private (long Token, TimeSpan Since)? _seen;
     private long? _triedToken;
     private TimeSpan _retryAfter;

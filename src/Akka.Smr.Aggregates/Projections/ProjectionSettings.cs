@@ -15,6 +15,9 @@ internal sealed record ProjectionSettings(TimeSpan TakeoverAfter, TimeSpan MaxLa
     /// <summary>The time between two reads of a waiting runner.</summary>
     public TimeSpan PollInterval => TakeoverAfter / 10;
 
+    /// <summary>The time that a large batch should take at most. It leaves room for much slower events.</summary>
+    public TimeSpan BatchDuration => TimeSpan.FromTicks(Math.Min(TakeoverAfter.Ticks / 20, TimeSpan.TicksPerSecond / 2));
+
     public static ProjectionSettings Read(Config config)
     {
         var reader = new PackageSection(Path, RegionSettings.Reference).Read(config);

@@ -15,7 +15,7 @@ public abstract class SqlProjection(string name, int version) : SqlProjectionBas
     /// Writes the next events to the tables. The call is repeated if its transaction fails, possibly on another node, so it must change
     /// nothing outside that transaction.
     /// </summary>
-    /// <param name="events">1 to 1,000 events. Those of one aggregate are in order.</param>
+    /// <param name="events">1 to 32,000 events. Those of one aggregate are in order.</param>
     /// <param name="transaction">The transaction for all statements. The runner commits it, together with the position.</param>
     /// <param name="cancellationToken">Signals that the runner is stopping.</param>
     public abstract Task Apply(IReadOnlyList<AggregateEvent> events, DbTransaction transaction, CancellationToken cancellationToken);

@@ -12,6 +12,7 @@ namespace Akka.Smr.Aggregates.History.Tests.Projections;
 [Trait("Category", "Quick")]
 public sealed class ProjectionStoreTests
 {
+    private static readonly TimeSpan Target = TimeSpan.FromSeconds(1);
     private static readonly ProjectionRow First = new(1, "source", 1, []);
     private static readonly ProjectionRow Second = new(1, "source", 2, [new ExportMark(-1, 7, long.MaxValue), new ExportMark(3, 9, 0)]);
 
@@ -119,15 +120,40 @@ public sealed class ProjectionStoreTests
     [Fact]
     public void Batch_limit_halves_after_a_timeout_and_recovers_under_load()
     {
-        var limit = new BatchLimit();
+        var limit = new BatchLimit(Target);
         limit.OnFailed(600);
-        limit.OnCommitted(3);
+        limit.OnCommitted(3, Target);
         Assert.Equal(300, limit.Events);
 
         limit.OnFailed(1);
         for (var batch = 0; batch < 100; batch++)
-            limit.OnCommitted(limit.Events);
-        Assert.Equal(BatchReader.MaxEvents, limit.Events);
+            limit.OnCommitted(limit.Events, 2 * Target);
+        Assert.Equal(BatchLimit.UsualEvents, limit.Events);
+    }
+
+    [Fact]
+    public void Batch_limit_doubles_while_full_batches_are_quick_and_shrinks_to_what_fits_the_time()
+    {
+        var limit = new BatchLimit(Target);
+        limit.OnCommitted(400, TimeSpan.Zero);
+        Assert.Equal([2000, 4000, 8000, 16_000, 32_000, 32_000], Enumerable.Range(0, 6).Select(_ => CommitFullBatch(limit)));
+
+        limit.OnCommitted(12_000, 4 * Target);
+        Assert.Equal(3000, limit.Events);
+        limit.OnCommitted(3000, 60 * Target);
+        Assert.Equal(BatchLimit.UsualEvents, limit.Events);
+    }
+
+    [Fact]
+    public void Batch_limit_stays_below_a_size_that_has_failed_unless_an_event_was_the_cause()
+    {
+        var limit = new BatchLimit(Target);
+
+        limit.OnTooLarge(6000);
+        Assert.Equal([2000, 3000, 3000], Enumerable.Range(0, 3).Select(_ => CommitFullBatch(limit)));
+        limit.OnEventFailed();
+
+        Assert.Equal([2000, 4000, 8000], Enumerable.Range(0, 3).Select(_ => CommitFullBatch(limit)));
     }
 
     [Fact]
@@ -143,6 +169,12 @@ public sealed class ProjectionStoreTests
     }
 
     private static AggregateEvent EventOf(string text) => new("id", 1, new Written(text));
+
+    private static int CommitFullBatch(BatchLimit limit)
+    {
+        limit.OnCommitted(limit.Events, TimeSpan.Zero);
+        return limit.Events;
+    }
 
     private async Task<SqlProjectionStore> Start(TestDatabase database)
     {
