@@ -28,6 +28,12 @@ internal sealed record Envelope(GroupId Group, Identity From, Identity To, Term 
     /// </summary>
     public int SenderLevel { get; init; }
 
+    /// <summary>
+    /// On a request that confirms reads: the fingerprint of the slots' claims that the sender checks for the recipient; zero for none. The
+    /// host sets it, and the core does not read it.
+    /// </summary>
+    public ulong NamedClaims { get; init; }
+
     /// <inheritdoc />
     public override string ToString() => $"{From.Member}->{To.Member} t{Term} {Body}";
 }

@@ -40,10 +40,10 @@ internal sealed class SimulatedSlotDatabase(DiskCalls calls) : ISlotDatabase
         });
     }
 
-    public async Task<long> ReadNewestClaim(string id)
+    public async Task<(long Number, byte[] Bytes)[]> ReadNewestClaims(IReadOnlyList<string> ids)
     {
-        await calls.Read($"highest {id}").ConfigureAwait(false);
-        return Journal.HighestOf(id);
+        await calls.Read($"highest {ids[0]}").ConfigureAwait(false);
+        return [.. from id in ids let number = Journal.HighestOf(id) select (number, Journal.Find(id, number) ?? [])];
     }
 
     public Task Commit(StoredClaim claim, SlotBatch batch)

@@ -19,4 +19,25 @@ public sealed class SlotSliceTests
     public void Fence_of_three_holders() => Counts.RequireAtLeast(
         nameof(Fence_of_three_holders),
         FenceModel.Explore(new(new(Writes: 2, Reads: true), new(Writes: 3, Reads: true), new(Writes: 1, Reads: false))));
+
+    [Theory]
+    [InlineData("Reads_of_the_leader", 0)]
+    [InlineData("Reads_of_a_follower", 1)]
+    public void Delegated_check_confirms_no_stale_read(string slice, int reader)
+    {
+        var model = new ReadCheckModel(reader);
+
+        Counts.RequireAtLeast(slice, model.Explore());
+
+        Assert.True(model.HasAnswered);
+    }
+
+    [Theory]
+    [InlineData(ReadCheckMistake.ConfirmationsIgnoreClaims)]
+    [InlineData(ReadCheckMistake.ResponsesDoNotWait)]
+    [InlineData(ReadCheckMistake.ChangedClaimsAreIgnored)]
+    [InlineData(ReadCheckMistake.EarlierCheckCounts)]
+    [InlineData(ReadCheckMistake.ReaderIgnoresOwnClaim)]
+    public void Mistake_in_the_delegated_check_gives_a_stale_read(ReadCheckMistake mistake) => Assert.All(
+        [0, 1], reader => Assert.Throws<SafetyViolationException>(() => new ReadCheckModel(reader, mistake).Explore()));
 }

@@ -42,7 +42,8 @@ public sealed class SlotWriterTests
         await Assert.ThrowsAnyAsync<IOException>(() => late);
         await Assert.ThrowsAnyAsync<IOException>(former.Numbers);
         Assert.Equal("1 and 1", await successor.Numbers());
-        Assert.Equal(2, await former.Database.ReadNewestClaim(former.IdOf(1)));
+        var newest = await former.Database.ReadNewestClaims([former.IdOf(2), former.IdOf(1)]);
+        Assert.Equal([(0L, false), (2L, true)], newest.Select(static claim => (claim.Number, claim.Bytes.Length > 0)));
         await successor.Write(Event(2), Snapshot(2));
         Assert.Equal("1 2 and 2", await successor.Numbers());
     }
@@ -119,7 +120,7 @@ public sealed class SlotWriterTests
         await holder.Claim(slot: 1, surveyed: [0], hasWriter: false);
 
         Assert.False(holder.Database.IsUndivided);
-        Assert.Equal(1, await holder.Database.ReadNewestClaim(holder.IdOf(1)));
+        Assert.Equal(1, (await holder.Database.ReadNewestClaims([holder.IdOf(1)]))[0].Number);
     }
 
     private static EventRow Event(long number) => new(Id, number, Time: 0, Payload);

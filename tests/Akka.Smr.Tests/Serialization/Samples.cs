@@ -363,5 +363,6 @@ internal static class Samples
         .. SiteSamples.Of(Snapshot, Entries),
         new SnapshotList([]),
         new SnapshotList([default, new KnownSnapshot(new SnapshotName(Bob.Storage, LogIndex.Zero), -1)]),
+        new Envelope(default, Bob, Bob, new Term(2), new ReadIndexRequest(1, 2, Lease: false)) { NamedClaims = ulong.MaxValue },
     ];
 }

@@ -8,6 +8,9 @@ internal interface ISlotAccess
     /// <summary>The <c>SlotFence</c>, for answers that use no storage.</summary>
     IActorRef Fence { get; }
 
+    /// <summary>The fingerprint of all slots' newest claims in the fence's last check that has passed; zero for none.</summary>
+    ulong Claims { get; }
+
     IActorRef Journal { get; }
 
     IActorRef SnapshotStore { get; }

@@ -237,7 +237,7 @@ internal sealed class SlotKeeper : TimerActor
 
     private void Hold(SlotChoice choice)
     {
-        _tenure = new SlotTenure(Context, _storage, _store, choice, _createHolder, _others.DescribeOwn);
+        _tenure = new SlotTenure(Context, _storage, _store, _slots.Count, choice, _createHolder, _others.DescribeOwn);
         _log.Info("{0}: this node has claimed slot {1}, and runs the member {2}.", _subject, choice.Slot, _tenure.Claim.Member);
         Renew();
     }

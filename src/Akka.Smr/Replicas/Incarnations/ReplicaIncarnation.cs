@@ -281,7 +281,7 @@ internal sealed class ReplicaIncarnation : IReplicaIncarnation
     {
         if (_components.OutdatedMembers.Contains(envelope.To))
             return;
-        envelope = OutdatedMembers.WithSenderLevel(envelope);
+        envelope = OutdatedMembers.WithSenderLevel(_components.Requests.Queries.Checks?.OnSending(envelope) ?? envelope);
         if (envelope.Body is AppendEntries { Entries.IsEmpty: false } append && SmrMetrics.ReplicationBytes.Enabled)
             Host.Metrics.Replicated(JournalWriter.SizeOf(append.Entries.Span));
         _pacing?.OnSent(envelope.Body);

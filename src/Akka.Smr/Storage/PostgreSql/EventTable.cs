@@ -9,6 +9,7 @@ internal sealed class EventTable : PostgreSqlTable, IEventTable
     private readonly string _writer;
     private readonly string _columns;
     private readonly string _highest;
+    private readonly string _last;
     private readonly string _insertOne;
     private readonly bool _hasWriter;
 
@@ -25,6 +26,7 @@ internal sealed class EventTable : PostgreSqlTable, IEventTable
         _writer = _hasWriter ? $", {Column("writer-uuid")}" : "";
         _columns = $"{Number}, {Column("created")}, {Column("identifier")}, {Column("manifest")}, {Column("message")}{_writer}";
         _highest = $"SELECT coalesce(max({Number}), 0) FROM {Name} WHERE {Id} = $1";
+        _last = $"SELECT {Number}, {Column("message")} FROM {Name} WHERE {Id} = wanted.id ORDER BY {Number} DESC LIMIT 1";
         _insertOne = InsertOf(rows: 1);
 
         // The application's plugin, or an earlier release, may use a table that this has created.
@@ -57,6 +59,21 @@ internal sealed class EventTable : PostgreSqlTable, IEventTable
 
     public async Task<long> ReadHighest(string id, SqlStatement? guard = null) =>
         (await Database.Read(new SqlStatement(_highest, id), static row => row.GetInt64(0), guard).ConfigureAwait(false))[0];
+
+    /// <summary>Returns the last event of each persistence id, from one statement. An id without events has the number zero.</summary>
+    public async Task<(long Number, byte[] Bytes)[]> ReadLast(IReadOnlyList<string> ids)
+    {
+        // With an array as its argument, PostgreSQL would plan a prepared statement again for each call.
+        var wanted = string.Join(", ", ids.Select(static (_, place) => $"({place}, ${place + 1})"));
+        var text = $"SELECT wanted.place, last.* FROM (VALUES {wanted}) AS wanted (place, id), LATERAL ({_last}) AS last";
+        var query = new SqlStatement(text, [.. ids]) { IsFrequent = true };
+        var last = new (long, byte[])[ids.Count];
+        Array.Fill(last, (0, []));
+        var rows = Database.Read(query, static row => (row.GetInt32(0), row.GetInt64(1), row.GetFieldValue<byte[]>(2)));
+        foreach (var (place, number, bytes) in await rows.ConfigureAwait(false))
+            last[place] = (number, bytes);
+        return last;
+    }
 
     /// <summary>Returns the first events in a range of numbers, in order.</summary>
     public Task<List<EventRow>> Read(string id, long from, long to, long max, SqlStatement? guard = null) => Database.Read(

@@ -19,8 +19,8 @@ internal interface ISlotDatabase
     /// <param name="surveyed">The persistence ids of all slots in order, each with the number of its newest claim, or zero.</param>
     Task Claim(StoredClaim claim, IReadOnlyList<(string Id, long Number)> surveyed);
 
-    /// <summary>Returns the number of a slot's newest claim, or zero.</summary>
-    Task<long> ReadNewestClaim(string id);
+    /// <summary>Returns the newest claim of each slot at one moment. An unused slot has the number zero, and no bytes.</summary>
+    Task<(long Number, byte[] Bytes)[]> ReadNewestClaims(IReadOnlyList<string> ids);
 
     /// <summary>Raises the claim's position and applies the changes in order, in one transaction. Fails at another position.</summary>
     Task Commit(StoredClaim claim, SlotBatch batch);

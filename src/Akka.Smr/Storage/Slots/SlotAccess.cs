@@ -12,18 +12,22 @@ internal sealed class SlotAccess : ISlotAccess
 {
     private readonly ExtendedActorSystem _system;
     private readonly SlotStorage _storage;
+    private readonly NewestClaims _claims;
     private volatile WriterPlugin? _writer;
 
-    public SlotAccess(ExtendedActorSystem system, SlotStorage storage, IActorRef fence)
+    public SlotAccess(ExtendedActorSystem system, SlotStorage storage, IActorRef fence, NewestClaims claims)
     {
         _system = system;
         _storage = storage;
+        _claims = claims;
         Fence = fence;
         Journal = Switched(Plugins.JournalFor(storage.Records.JournalPluginId));
         SnapshotStore = Switched(Plugins.SnapshotStoreFor(storage.Records.SnapshotPluginId));
     }
 
     public IActorRef Fence { get; }
+
+    public ulong Claims => _claims.Fingerprint;
 
     public IActorRef Journal { get; }
 
