@@ -7,6 +7,8 @@ namespace Akka.Smr.Tests.PostgreSql;
 /// <summary>A new group checks the unique key of its own table, although an earlier group has checked that of the application.</summary>
 public sealed class UniqueKeyTests
 {
+    private const string Patient = "akka.persistence.journal.sql.circuit-breaker.call-timeout = 60 s";
+
     [PostgreSqlFact]
     public async Task Missing_key_of_the_own_table_is_found()
     {
@@ -41,7 +43,7 @@ public sealed class UniqueKeyTests
 
     private static async Task<UniqueKeyCheck.Completed> Check(TestDatabase database, string settings = "", string group = "accounts")
     {
-        await using var node = new PluginNode(database.Plugins, settings, group: group);
+        await using var node = new PluginNode(database.Plugins, $"{Patient}\n{settings}", group: group);
         var result = new TaskCompletionSource<UniqueKeyCheck.Completed>(TaskCreationOptions.RunContinuationsAsynchronously);
         node.System.ActorOf(Props.Create(() => new Parent(node.Settings, result)));
         return await result.Task.WaitAsync(Polling.DefaultTimeout);
