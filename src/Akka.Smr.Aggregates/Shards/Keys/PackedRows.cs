@@ -16,15 +16,29 @@ internal sealed class PackedRows
 
     private readonly List<ArraySegment<byte>> _pages = [];
 
+    // The buffer to which rows are appended. Those from _listed to _written enter the pages only when rows are read or changed, so an
+    // append touches little memory. A large shard's rows do not fit in the processor's cache.
+    private byte[] _buffer = [];
+    private int _capacity;
+    private int _listed;
+    private int _written;
+
     // No row has a later expiry.
     private long _latest = long.MinValue;
 
-    public IReadOnlyList<ArraySegment<byte>> Pages => _pages;
+    public IReadOnlyList<ArraySegment<byte>> Pages
+    {
+        get
+        {
+            ListAppended();
+            return _pages;
+        }
+    }
 
     /// <summary>Adds a row whose position is free.</summary>
     public void Add(KeyRow row)
     {
-        if (row.ExpiresAt > _latest || _pages.Count == 0)
+        if (row.ExpiresAt > _latest || Pages.Count == 0)
             Append(row);
         else
             Insert(row);
@@ -63,12 +77,38 @@ internal sealed class PackedRows
 
     private void Append(KeyRow row)
     {
-        // The first pages are small, because most slices of a quiet shard have few keys.
         var size = KeyPart.SizeOf(row);
-        if (_pages is not [.., var last] || last.Offset + last.Count + size > last.Array!.Length)
-            _pages.Add(last = new(new byte[Math.Max(size, (int)Math.Min(PageBytes, 4L * size * _pages.Count))], 0, 0));
-        KeyPart.Write(row, last.Array.AsSpan(last.Offset + last.Count));
-        _pages[^1] = new(last.Array!, last.Offset, last.Count + size);
+        if (size > PageBytes)
+        {
+            // The buffer would retain a large row after its removal.
+            ListAppended();
+            _pages.Add(new byte[size]);
+            KeyPart.Write(row, _pages[^1]);
+            return;
+        }
+
+        if (size > _capacity - _written)
+        {
+            // The first buffers are small, because most slices of a quiet shard have few keys.
+            _capacity = Math.Max(size, (int)Math.Min(PageBytes, 4L * size * Pages.Count));
+            _buffer = new byte[_capacity];
+            _listed = 0;
+            _written = 0;
+        }
+
+        _written += KeyPart.Write(row, _buffer.AsSpan(_written));
+    }
+
+    /// <summary>Adds the appended rows to the pages. They extend the last page, unless it was copied or removed.</summary>
+    private void ListAppended()
+    {
+        if (_listed == _written)
+            return;
+        if (_pages is [.., var last] && last.Array == _buffer && last.Offset + last.Count == _listed)
+            _pages[^1] = new(_buffer, last.Offset, _written - last.Offset);
+        else
+            _pages.Add(new(_buffer, _listed, _written - _listed));
+        _listed = _written;
     }
 
     private void Insert(KeyRow row)
@@ -90,6 +130,7 @@ internal sealed class PackedRows
     /// <summary>Returns the page and offset at which the row with a position is or belongs. There must be a page.</summary>
     private (int Index, int Offset) Seek(KeyRow position)
     {
+        ListAppended();
         var (low, high) = (0, _pages.Count - 1);
         while (low < high)
         {
