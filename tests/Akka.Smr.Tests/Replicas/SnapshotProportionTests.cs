@@ -34,12 +34,12 @@ public sealed class SnapshotProportionTests
         Assert.True(SnapshotProportion.IsDue(Defaults with { SnapshotAfterRecords = 1000 }, new JournalGrown(1000, 0), 1000 * MiB));
 
     [Theory]
-    [InlineData(20, 8192, false, 16)]
-    [InlineData(100, 8192, false, 50)]
+    [InlineData(10, 8192, false, 16)]
+    [InlineData(100, 8192, false, 100)]
     [InlineData(1000, 8192, false, 256)]
     [InlineData(100, 256, false, 16)]
     [InlineData(100, 8192, true, 16)]
-    public void Log_of_a_shard_grows_to_half_of_its_snapshot_if_the_heap_has_room(long state, long heap, bool isLow, long expected) =>
+    public void Log_of_a_shard_grows_to_the_size_of_its_snapshot_if_the_heap_has_room(long state, long heap, bool isLow, long expected) =>
         Assert.Equal(expected * MiB, SnapshotProportion.AfterBytes(Shard, new MemoryDefaults(heap * MiB), state * MiB, isLow));
 
     [Theory]

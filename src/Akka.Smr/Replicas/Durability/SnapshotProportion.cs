@@ -28,6 +28,6 @@ internal static class SnapshotProportion
     public static long AfterBytes(GroupSettings settings, MemoryDefaults? memory, long snapshotBytes, bool isLowOnMemory)
     {
         var maxBytes = isLowOnMemory ? 0 : memory?.MaxSnapshotAfterBytes(settings) ?? 0;
-        return Math.Max(settings.Raft.SnapshotAfterBytes, Math.Min(snapshotBytes / 2, maxBytes));
+        return Math.Max(settings.Raft.SnapshotAfterBytes, Math.Min(snapshotBytes, maxBytes));
     }
 }
