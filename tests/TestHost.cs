@@ -18,4 +18,8 @@ internal static class TestHost
     /// <summary><c>tests.runsettings</c> sets this variable for the host. Node processes keep the collector that users have.</summary>
     [ModuleInitializer]
     internal static void HideAllocationBudget() => Environment.SetEnvironmentVariable("DOTNET_GCgen0size", null);
+
+    /// <summary>A serialized message that is read after its buffer has returned to the pool is then corrupt at once.</summary>
+    [ModuleInitializer]
+    internal static void OverwriteReleasedBuffers() => AppContext.SetSwitch("Akka.Smr.OverwriteReleasedBuffers", true);
 }

@@ -28,7 +28,7 @@ internal sealed record RepeatedCommand(string Node, TimeSpan SentAt, ReadOnlyMem
             (manifests.Contains(manifest) ? serializer.FromBinary(bytes, manifest) : null) switch
             {
                 CommandBatch commands => commands.Requests,
-                MessageBatch batch => batch.Messages.SelectMany(inner => Requests(inner.Message, inner.Manifest)),
+                MessageBatch batch => batch.Messages.SelectMany(inner => Requests(inner.Message.ToArray(), inner.Manifest)),
                 _ => [],
             };
     }

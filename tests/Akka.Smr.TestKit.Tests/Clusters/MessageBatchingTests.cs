@@ -108,7 +108,7 @@ public sealed class MessageBatchingTests
         Listen(SystemOf("n2"), "stranger");
         var valid = new BatchedMessage(
             new ActorEndpoint(Replica, 0), new ActorEndpoint(Proxy, 0), "DG1", DirectoryCodec.Write(Numbered(7, 1)));
-        BatchedMessage[] messages = [valid with { Manifest = "X9" }, valid with { Message = [0xFF] },
+        BatchedMessage[] messages = [valid with { Manifest = "X9" }, valid with { Message = new byte[] { 0xFF } },
             valid with { To = new("stranger", 0) }, valid with { To = new("..", 0) }, valid];
 
         OnOtherNode(GroupPaths.Batcher).Tell(new MessageBatch(messages), _proxy);

@@ -8,6 +8,7 @@ using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Compressing;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Serialization;
 using Akka.Smr.Transport.Addressing;
 using Akka.Smr.Transport.Batching;
 using Akka.Smr.Transport.ShortPaths;
@@ -201,16 +202,42 @@ public sealed class ShortPathTests : RemotingTest
         await Polling.Until("the valid frame arrives", () => node.Has(last), WaitTimeout);
         Assert.Single(node.Received);
 
-        void Receive(BatchedMessage item) => Assert.True(link.TryReceive(ByteString.CopyFrom(MessageBatchCodec.WriteShortFrame(item))));
+        void Receive(BatchedMessage item) =>
+            Assert.True(link.TryReceive(ByteString.CopyFrom(MessageBatchCodec.WriterOfShortFrame(item).ToArray())));
     }
 
     [Fact]
     public void Offer_and_frame_keep_their_bytes()
     {
-        var item = new BatchedMessage(new ActorEndpoint("a", 1), new ActorEndpoint("b", 2), "M", [7]);
+        var item = new BatchedMessage(new ActorEndpoint("a", 1), new ActorEndpoint("b", 2), "M", new byte[] { 7 });
 
         Assert.Equal("E80801", Convert.ToHexString(Handshakes.Extend(ByteString.Empty, intended: null, offersShortPath: true).Span));
-        Assert.Equal("00000A100A016110011A016220022A014D320107", Convert.ToHexString(MessageBatchCodec.WriteShortFrame(item)));
+        Assert.Equal("00000A100A016110011A016220022A014D320107", Convert.ToHexString(MessageBatchCodec.WriterOfShortFrame(item).ToArray()));
+    }
+
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    public void Only_message_of_a_batch_is_read_without_a_copy(int count, bool isShared)
+    {
+        var item = new BatchedMessage(new ActorEndpoint("a", 1), new ActorEndpoint("b", 2), "M", new byte[] { 7 });
+        var bytes = MessageBatchCodec.Write(new MessageBatch([.. Enumerable.Repeat(item, count)]));
+
+        Assert.All(MessageBatchCodec.Read(bytes).Messages, read => Assert.Equal(isShared, read.Message.Span.Overlaps(bytes)));
+    }
+
+    [Fact]
+    public void Released_frame_is_overwritten_in_tests_and_has_the_bytes_of_the_serializer_until_then()
+    {
+        var (to, from) = (new ActorEndpoint("a", 1), new ActorEndpoint("b", 2));
+        var batch = new CommandBatch([]) { Zone = "east" };
+
+        var frame = SmrSerializer.WriterOfShortFrame(to, from, batch);
+        var kept = frame.WrittenMemory;
+
+        Assert.Equal(RequestCodec.Write(batch), Assert.Single(MessageBatchCodec.ReadShortFrame(kept).Messages).Message.ToArray());
+        frame.ReleaseBuffer();
+        Assert.False(kept.Span.ContainsAnyExcept(byte.MaxValue));
     }
 
     private static Task<IActorRef> Connect(Node from, Node to) =>

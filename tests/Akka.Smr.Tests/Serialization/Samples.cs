@@ -155,8 +155,8 @@ internal static class Samples
         new GetSupportedVersion(Group),
         new SupportedVersionResponse(Group, Ann, 3),
         new MessageBatch(
-            [new BatchedMessage(new("smr-replica-bank", 0), new("smr-proxy-bank", 77), "C1", [1, 2, 3]),
-                new BatchedMessage(new("smr-proxy-shop", -5), new("smr-replica-shop", 6), "R1", [])]),
+            [new BatchedMessage(new("smr-replica-bank", 0), new("smr-proxy-bank", 77), "C1", new byte[] { 1, 2, 3 }),
+                new BatchedMessage(new("smr-proxy-shop", -5), new("smr-replica-shop", 6), "R1", default)]),
         new HeartbeatBatch([new GroupHeartbeat("bank", SmallEnvelope)]),
         new LivenessProbe(12, [new GroupTerm("bank", 7), new GroupTerm("", 0)]),
         new LivenessProbeResponse(12, ["bank", ""]),

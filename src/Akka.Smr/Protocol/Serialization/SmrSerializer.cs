@@ -24,7 +24,7 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
     // never reused.
     private static readonly MessageCodec[] Codecs =
     [
-        Row<Envelope>("E1", EnvelopeCodec.Write, b => EnvelopeCodec.Read(b)),
+        FrequentRow<Envelope>("E1", EnvelopeCodec.WriterOf, b => EnvelopeCodec.Read(b)),
         Row<SnapshotChunk>("SC1", SnapshotCodec.Write, b => SnapshotCodec.ReadChunk(b)),
         Row<SnapshotChunkReceived>("SR1", SnapshotCodec.Write, b => SnapshotCodec.ReadReceived(b)),
         Row<ReadTablePage>("TR1", TableCodec.Write, b => TableCodec.ReadRequest(b)),
@@ -41,11 +41,11 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
         Row<LivenessProbe>("VP1", LivenessCodec.Write, b => LivenessCodec.ReadProbe(b)),
         Row<LivenessProbeResponse>("VO1", LivenessCodec.Write, b => LivenessCodec.ReadProbeResponse(b)),
 
-        Row<CommandBatch>("C1", RequestCodec.Write, b => RequestCodec.ReadCommands(b)),
+        FrequentRow<CommandBatch>("C1", RequestCodec.WriterOf, b => RequestCodec.ReadCommands(b)),
         Row<QueryBatch>("Q1", RequestCodec.Write, b => RequestCodec.ReadQueries(b)),
         Row<PastQuery>("QP1", HistoricalQueryCodec.Write, b => HistoricalQueryCodec.Read(b)),
         Row<ReplyDelegation>("RD1", ReplyDelegationCodec.Write, b => ReplyDelegationCodec.Read(b)),
-        Row<ReplyBatch>("R1", RequestCodec.Write, b => RequestCodec.ReadReplies(b)),
+        FrequentRow<ReplyBatch>("R1", RequestCodec.WriterOf, b => RequestCodec.ReadReplies(b)),
         Row<DescribeGroup>("DG1", DirectoryCodec.Write, b => DirectoryCodec.ReadDescribe(b)),
         Row<GroupDescription>("GD1", DirectoryCodec.Write, b => DirectoryCodec.ReadDescription(b)),
         Row<LeaderKnown>("LK1", DirectoryCodec.Write, b => DirectoryCodec.ReadLeaderKnown(b)),
@@ -133,20 +133,25 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
     public override string Manifest(object o) => CodecOf(o).Manifest;
 
     /// <inheritdoc />
-    public override byte[] ToBinary(object obj)
-    {
-        try
-        {
-            return CodecOf(obj).Write(obj);
-        }
-        catch (Exception failure) when (failure is not SerializationException)
-        {
-            throw new SerializationException($"A {obj?.GetType().Name} could not be written: {failure.Message}", failure);
-        }
-    }
+    public override byte[] ToBinary(object obj) => Write(obj, CodecOf(obj).Write);
 
     /// <inheritdoc />
-    public override object FromBinary(byte[] bytes, string manifest)
+    public override object FromBinary(byte[] bytes, string manifest) => Read(bytes, manifest);
+
+    /// <summary>Serializes a message into a short frame, whose buffer the caller must release.</summary>
+    internal static ProtoWriter WriterOfShortFrame(ActorEndpoint to, ActorEndpoint from, object message)
+    {
+        var codec = CodecOf(message);
+        if (codec.WriterOf is null)
+            return MessageBatchCodec.WriterOfShortFrame(new BatchedMessage(to, from, codec.Manifest, Write(message, codec.Write)));
+        var body = Write(message, codec.WriterOf);
+        var frame = MessageBatchCodec.WriterOfShortFrame(new BatchedMessage(to, from, codec.Manifest, body.WrittenMemory));
+        body.ReleaseBuffer();
+        return frame;
+    }
+
+    /// <summary>Like <see cref="FromBinary(byte[], string)"/>, for a part of an array. The bytes must never change.</summary>
+    internal object Read(ReadOnlyMemory<byte> bytes, string manifest)
     {
         try
         {
@@ -161,8 +166,25 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
         }
     }
 
-    private static MessageCodec Row<T>(string manifest, Func<T, byte[]> write, Func<byte[], T> read)
+    private static T Write<T>(object message, Func<object, T> write)
+        where T : allows ref struct
+    {
+        try
+        {
+            return write(message);
+        }
+        catch (Exception failure) when (failure is not SerializationException)
+        {
+            throw new SerializationException($"A {message.GetType().Name} could not be written: {failure.Message}", failure);
+        }
+    }
+
+    private static MessageCodec Row<T>(string manifest, Func<T, byte[]> write, Func<ReadOnlyMemory<byte>, T> read)
         where T : class => new(typeof(T), manifest, message => write((T)message), read);
+
+    /// <summary>Like <see cref="Row"/>, for a message on the path of each command. It reaches a short frame without an array.</summary>
+    private static MessageCodec FrequentRow<T>(string manifest, Func<T, ProtoWriter> write, Func<ReadOnlyMemory<byte>, T> read)
+        where T : class => Row(manifest, message => write(message).ToArray(), read) with { WriterOf = message => write((T)message) };
 
     private static MessageCodec CodecOf(object? message) => message is not null && ByType.TryGetValue(message.GetType(), out var codec)
         ? codec
@@ -173,5 +195,8 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
         : throw new SerializationException(
             $"Unknown manifest '{manifest}': a newer version, or another program, may have written the message.");
 
-    private sealed record MessageCodec(Type Type, string Manifest, Func<object, byte[]> Write, Func<byte[], object> Read);
+    private sealed record MessageCodec(Type Type, string Manifest, Func<object, byte[]> Write, Func<ReadOnlyMemory<byte>, object> Read)
+    {
+        public Func<object, ProtoWriter>? WriterOf { get; init; }
+    }
 }
