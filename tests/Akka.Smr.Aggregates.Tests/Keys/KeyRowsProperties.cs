@@ -54,6 +54,29 @@ public sealed class KeyRowsProperties
     }
 
     [Fact]
+    public void Rows_of_different_slices_and_kinds_stay_apart_in_the_shared_index()
+    {
+        // The index combines an id with its slice and kind, so many of these rows have the same tag and expiry.
+        var memory = new MemoryKeyRows();
+        List<KeyRow> rows =
+        [
+            .. from slice in Enumerable.Range(0, 4)
+               from kind in Enum.GetValues<KeyRowKind>()
+               from number in Enumerable.Range(0, 16)
+               select new KeyRow(slice, kind, expiresAt: number % 3, new UInt128((uint)number / 4, (uint)number % 4), [(byte)number]),
+        ];
+        var stored = rows.FindAll(static row => row.Body.Span[0] % 5 != 0);
+        stored.ForEach(row => memory.Put(row, isNew: true));
+
+        memory.Drop(1);
+        stored.RemoveAll(static row => row.Slice == 1);
+
+        Assert.All(rows, row => Assert.Equal(stored.Contains(row) ? row.Bytes : null, memory.Find(row.Slice, row.Kind, row.Id)?.Bytes));
+        Assert.Equal(stored.Count, memory.Count);
+        Assert.Equal(stored.Sum(static row => row.Bytes.Length), memory.Bytes);
+    }
+
+    [Fact]
     public void Index_on_disk_does_not_grow_while_keys_expire_as_fast_as_they_arrive()
     {
         var rows = new TableRows();
