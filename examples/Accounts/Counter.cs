@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Hosting;
 using Akka.Smr;
+using Akka.Smr.Calls;
 
 namespace Accounts;
 
@@ -32,24 +33,28 @@ internal sealed class Counter(IRequiredActor<Ledger> ledger)
         {
             return Results.Ok(await ledger.ActorRef.Ask<Balance>(message, AskTimeout));
         }
-        catch (SmrCommandFailedException refused)
+        catch (SmrCommandFailedException failed)
         {
-            return Results.Problem(refused.Message, statusCode: StatusCodes.Status409Conflict);
+            // Only the reason of a refusal is meant for the client. Any other text may quote an exception.
+            return failed.Failure == SmrFailure.Refused
+                ? Results.Problem(failed.Message, statusCode: StatusCodes.Status409Conflict)
+                : Results.Problem("The request has failed, and had no effect.");
         }
-        catch (SmrKeyReusedException reused)
+        catch (SmrKeyReusedException)
         {
-            return Results.Problem(reused.Message, statusCode: StatusCodes.Status422UnprocessableEntity);
+            return Results.Problem(
+                "The Idempotency-Key was first used for a different request.", statusCode: StatusCodes.Status422UnprocessableEntity);
         }
         catch (SmrRejectedException rejected)
         {
             return Results.Problem(
-                $"The request was not applied, and can be retried. {rejected.Message}",
+                $"The request was not applied ({rejected.Reason}), and can be retried.",
                 statusCode: StatusCodes.Status503ServiceUnavailable);
         }
         catch (Exception unknown) when (unknown is SmrUnknownOutcomeException or AskTimeoutException)
         {
             return Results.Problem(
-                $"The outcome of the request is unknown. Retry it with the same Idempotency-Key. {unknown.Message}",
+                "The outcome of the request is unknown. Retry it with the same Idempotency-Key.",
                 statusCode: StatusCodes.Status504GatewayTimeout);
         }
     }

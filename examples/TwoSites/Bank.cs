@@ -3,6 +3,7 @@ using Akka.Cluster.Sharding;
 using Akka.Hosting;
 using Akka.Smr;
 using Akka.Smr.Aggregates;
+using Akka.Smr.Calls;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 
@@ -68,11 +69,16 @@ internal static class Bank
         }
         catch (SmrRejectedException rejected)
         {
-            return Results.Text(rejected.Message, statusCode: StatusCodes.Status503ServiceUnavailable);
+            return Results.Text($"{rejected.Reason}", statusCode: StatusCodes.Status503ServiceUnavailable);
         }
     }
 
-    private static IResult NotDone(TransactionResult result) => Results.Text(result.Detail, statusCode: result switch
+    /// <summary>Only the reason of a refusal is meant for the client. Any other detail may quote an exception.</summary>
+    private static string ReasonOf(TransactionResult result) => result.Failure == SmrFailure.Refused ? $"{result.Detail}"
+        : result.Outcome == SmrOutcome.Rejected ? $"{result.Rejection}"
+        : $"{result.Outcome}";
+
+    private static IResult NotDone(TransactionResult result) => Results.Text(ReasonOf(result), statusCode: result switch
     {
         { Outcome: SmrOutcome.Failed } => StatusCodes.Status409Conflict,
         { Outcome: SmrOutcome.Rejected, Rejection: SmrRejection.KeyReused } => StatusCodes.Status422UnprocessableEntity,

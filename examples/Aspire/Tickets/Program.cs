@@ -41,8 +41,9 @@ app.MapPost("/tickets", async (IRequiredActor<TicketCounter> counter, Cancellati
     }
     catch (Exception failure) when (failure is SmrRejectedException or SmrUnknownOutcomeException)
     {
-        // A retry is safe. At worst it skips a number.
-        return Results.Problem(failure.Message, statusCode: StatusCodes.Status503ServiceUnavailable);
+        // A retry is safe. At worst it skips a number. The text may quote a replica's fault, so only the log gets it.
+        app.Logger.LogWarning("A request has failed: {Detail}", failure.Message);
+        return Results.Problem("No ticket is available now. Try again.", statusCode: StatusCodes.Status503ServiceUnavailable);
     }
 });
 app.Run();

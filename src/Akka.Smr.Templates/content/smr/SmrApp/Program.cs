@@ -161,7 +161,8 @@ IResult Respond(AggregateResult<Balance> result, HttpContext http)
 static object WithKey(object command, HttpContext http) =>
     http.Request.Headers["Idempotency-Key"].ToString() is { Length: > 0 } key ? new SmrKeyedCommand(command, key) : command;
 
-static async Task<IResult> Ask(IRequiredActor<Account> account, object message, HttpContext http)
+// Only the reason of a refusal is meant for the client. Any other text may quote an exception, so it goes to the log.
+async Task<IResult> Ask(IRequiredActor<Account> account, object message, HttpContext http)
 {
     try
     {
@@ -173,26 +174,31 @@ static async Task<IResult> Ask(IRequiredActor<Account> account, object message, 
     }
     catch (SmrCommandFailedException)
     {
-        // The handler has thrown. The log has that exception, whose text is not meant for the client.
+        // The handler has thrown, and the log has that exception.
         return Results.Problem("The request has failed, and had no effect.");
     }
-    catch (SmrKeyReusedException reused)
+    catch (SmrKeyReusedException)
     {
-        return Results.UnprocessableEntity(reused.Message);
+        return Results.UnprocessableEntity("The Idempotency-Key was first used for a different request.");
     }
     catch (SmrUnknownOutcomeException unknown)
     {
+        app.Logger.LogWarning("The outcome of a request is unknown: {Detail}", unknown.Message);
         return Results.Problem(
-            $"{unknown.Message} Retry only with the same Idempotency-Key.", statusCode: StatusCodes.Status504GatewayTimeout);
+            "The outcome is unknown. Retry only with the same Idempotency-Key.", statusCode: StatusCodes.Status504GatewayTimeout);
     }
     catch (SmrRejectedException invalid)
         when (invalid.Reason is SmrRejection.TooLarge or SmrRejection.NotSerializable or SmrRejection.InvalidKey)
     {
-        return Results.BadRequest(invalid.Message);
+        return Results.BadRequest($"The request is invalid: {invalid.Reason}.");
     }
     catch (SmrRejectedException rejected)
     {
-        return Results.Problem(rejected.Message, statusCode: StatusCodes.Status503ServiceUnavailable);
+        // An overloaded node rejects many requests, and must not spend its time on their log lines.
+        if (rejected.Reason != SmrRejection.Overloaded)
+            app.Logger.LogWarning("A request was rejected: {Detail}", rejected.Message);
+        return Results.Problem(
+            $"The request had no effect: {rejected.Reason}. Try again.", statusCode: StatusCodes.Status503ServiceUnavailable);
     }
 }
 #endif
