@@ -54,7 +54,7 @@ internal sealed class Consortium : IAsyncDisposable
                 (options.PolicyFile, options.KeyFiles) = (PathOf("policy.txt"), [PathOf($"{name}.key")]);
             }));
         var app = _running[name] = builder.Build();
-        app.MapLedger("/bank", "bank");
+        app.MapLedger("/bank", "bank").AllowAnonymous();
         await app.StartAsync();
         await Smr.Get(SystemOf(name)).WaitUntilServing();
     }

@@ -12,7 +12,7 @@ public static class RegionEndpointRouteBuilderExtensions
     /// Exposes a <see cref="RegionClient"/> as JSON: the plan, the status of the shards, aggregates, events, backups, and changes such
     /// as <c>admin/move</c> and <c>admin/split</c>. <c>MapSmr</c> serves the same routes for all regions, under <c>regions/NAME</c>.
     /// <para>
-    /// Call <c>RequireAuthorization</c> or <c>AllowAnonymous</c> on the result; otherwise every request gets status 403. A change needs an
+    /// Configure authorization as for <c>MapSmr</c>; otherwise every request gets status 403. A change needs an
     /// antiforgery token unless <c>DisableAntiforgery</c> is called on the result.
     /// </para>
     /// </summary>

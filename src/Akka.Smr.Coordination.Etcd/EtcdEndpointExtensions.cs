@@ -36,9 +36,9 @@ public static class EtcdEndpointExtensions
 
     /// <summary>
     /// Maps etcd's v3 gRPC API. The server must support HTTP/2, which without TLS requires <c>HttpProtocols.Http2</c>.
-    /// <para>Call <c>RequireAuthorization</c> or <c>AllowAnonymous</c> on the result; otherwise every request is refused. If users are
-    /// configured in <c>akka.smr.coordination.etcd.users</c>, or after <c>etcdctl auth enable</c>, clients must present a token
-    /// in either case.</para>
+    /// <para>Call <c>RequireAuthorization</c> with a named policy or a role, or <c>AllowAnonymous</c>, on the result; otherwise every
+    /// request is refused. If users are configured in <c>akka.smr.coordination.etcd.users</c>, or after <c>etcdctl auth enable</c>,
+    /// clients must present a token in either case, and a policy that only demands a login suffices.</para>
     /// </summary>
     /// <param name="endpoints">The application, after <see cref="AddEtcd"/>.</param>
     /// <returns>A builder for conventions that apply to all etcd routes.</returns>

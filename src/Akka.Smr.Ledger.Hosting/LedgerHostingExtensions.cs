@@ -1,5 +1,6 @@
 using Akka.Hosting;
 using Akka.Smr.Hosting;
+using Akka.Smr.Hosting.Dashboard.Access;
 using Akka.Smr.Hosting.Startup;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -29,8 +30,9 @@ public static class LedgerHostingExtensions
         where TContract : LedgerContract, new() => Add(builder, name, configure, ledgers => ledgers.Start<TContract>(name));
 
     /// <summary>
-    /// Serves the checkpoint, the tiles and all entries of a ledger, as c2sp.org/tlog-tiles defines. The routes change nothing, and are
-    /// public unless you add <c>RequireAuthorization</c>. They read this node's copy, also without a majority.
+    /// Serves the checkpoint, the tiles and all entries of a ledger, as c2sp.org/tlog-tiles defines. The routes change nothing, and read
+    /// this node's copy, also without a majority. They answer with status 403 until you call <c>RequireAuthorization</c> or
+    /// <c>RequireBearerToken</c> on the result, or <c>AllowAnonymous</c> for a public ledger.
     /// </summary>
     /// <param name="routes">The application.</param>
     /// <param name="prefix">The path of the ledger's URL.</param>
@@ -39,7 +41,8 @@ public static class LedgerHostingExtensions
     {
         ArgumentNullException.ThrowIfNull(routes);
         ArgumentException.ThrowIfNullOrEmpty(name);
-        return routes.MapGroup(prefix).MapMethods("/{**path}", [HttpMethods.Get, HttpMethods.Head], new PublicLedgerRoute(name).Serve);
+        return AccessFilter.MapGuardedGroup(routes, prefix, AccessLevel.Published, nameof(MapLedger))
+            .MapMethods("/{**path}", [HttpMethods.Get, HttpMethods.Head], new PublicLedgerRoute(name).Serve);
     }
 
     private static AkkaConfigurationBuilder Add(

@@ -7,7 +7,7 @@ using Microsoft.Net.Http.Headers;
 
 namespace Akka.Smr.Ledger.Hosting;
 
-/// <summary>Serves one ledger to anonymous readers, from this node's copy and within fixed limits. Thread-safe.</summary>
+/// <summary>Serves one ledger to readers that may be anonymous, from this node's copy and within fixed limits. Thread-safe.</summary>
 internal sealed class PublicLedgerRoute(string name)
 {
     private const int MaxRequests = 512;
@@ -69,7 +69,10 @@ internal sealed class PublicLedgerRoute(string name)
     {
         // Without an origin's id in its path, a tile may change at a fork.
         var tag = new EntityTagHeaderValue($"\"{originId}\"");
-        http.Response.Headers.CacheControl = ResourceReader.HasOrigin(path) ? "max-age=31536000, immutable" : "max-age=60";
+        var lifetime = ResourceReader.HasOrigin(path) ? "max-age=31536000, immutable" : "max-age=60";
+
+        // A shared cache would pass a tile that needs a login on to other clients.
+        http.Response.Headers.CacheControl = http.User.Identity is { IsAuthenticated: true } ? $"private, {lifetime}" : lifetime;
         http.Response.Headers.ETag = tag.ToString();
         return http.Request.GetTypedHeaders().IfNoneMatch.Any(known => known.Compare(tag, useStrongComparison: false));
     }

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization.Metadata;
 using Akka.Actor;
 using Akka.Smr.Hosting.Dashboard;
+using Akka.Smr.Hosting.Dashboard.Access;
 using Akka.Smr.Hosting.Dashboard.Api;
 using Akka.Smr.Topics.Clients;
 using Akka.Smr.Topics.Consumers;
@@ -14,14 +15,22 @@ namespace Akka.Smr.Topics.Hosting;
 /// <summary>The routes of a group of topics, for the tool and the dashboard.</summary>
 internal sealed class TopicsEndpoints : ITopicsEndpoints
 {
+    private const int MaxRecords = 100_000;
+
+    private static readonly OpenFields Open = StatusFields.All
+        .Open<TopicsView>("leader", "replicas", "in_sync_replicas", "losses")
+        .Open<TopicView>("name")
+        .Open<ConsumerGroupStatus>("name", "state")
+        .Open<ConsumerOffsetStatus>("topic");
+
     public bool HasTopics(ActorSystem system, string group) => TopicGroups.FindStarted(system, group) is not null;
 
     public void Map(IEndpointRouteBuilder routes, JsonResponder responder, Func<HttpContext, string> groupOf)
     {
         var json = TopicsJson.Default;
-        routes.MapGet("/topics", responder.Handle(http => Serve(http, Status)));
-        routes.MapGet("/topics/records", responder.HandleProtected(http => Serve(http, Read)));
-        routes.MapPost("/admin/topics/produce", responder.HandleProtected(http => Serve(AuditLog.OmitBody(http), Produce)));
+        routes.MapGet("/topics", responder.HandleStatus(http => Serve(http, Status), Open));
+        routes.MapGet("/topics/records", responder.Handle(http => Serve(http, Read), RouteLimit.Streams));
+        routes.MapPost("/admin/topics/produce", responder.Handle(http => Serve(AuditLog.OmitBody(http), Produce), RouteLimit.Uploads));
         MapChange("create", json.NewTopic, static (topics, topic) => topics.Create(topic.Topic, topic.Partitions, topic.ToOptions()));
         MapChange("delete", json.NamedTopic, static (topics, request) => topics.Delete(request.Topic));
         MapChange("seek", json.SeekRequest, Seek);
@@ -29,7 +38,7 @@ internal sealed class TopicsEndpoints : ITopicsEndpoints
         MapChange("delete-consumers", json.NamedConsumers, static (topics, request) => topics.DeleteGroup(request.ConsumerGroup));
 
         void MapChange<T>(string name, JsonTypeInfo<T> body, Func<TopicsClient, T, Task> change) =>
-            routes.MapPost($"/admin/topics/{name}", responder.HandleProtected(http => Serve(http, async (topics, _) =>
+            routes.MapPost($"/admin/topics/{name}", responder.Handle(http => Serve(http, async (topics, _) =>
             {
                 await change(topics, await Json.Read(http, body).ConfigureAwait(false)).ConfigureAwait(false);
                 return Json.Of(new OperatorDone());
@@ -59,6 +68,12 @@ internal sealed class TopicsEndpoints : ITopicsEndpoints
         var request = await Json.Read(http, TopicsJson.Default.NewRecords).ConfigureAwait(false);
         if (request.Records is null || request.Records.Contains(null))
             throw new BadRequestException("records must be an array of objects");
+        if (request.Records.Count > MaxRecords)
+        {
+            throw new BadRequestException(
+                $"The request has {request.Records.Count} records, and the limit is {MaxRecords}. Send fewer in one request.",
+                StatusCodes.Status413PayloadTooLarge);
+        }
 
         // A refusal must not leave a part of the records stored.
         var records = request.Records.ConvertAll(record => record!.ToRecord(request.Topic));

@@ -21,6 +21,7 @@ namespace Akka.Smr.Cli.Tests;
 public sealed class WarningTests
 {
     private const string Loss = "Notes._numbers does not survive serialization";
+    private const string Kind = "A member of a state or message does not survive serialization";
 
     [Fact]
     public async Task Serialization_loss_degrades_a_group_and_a_region_and_keeps_the_node_ready()
@@ -41,8 +42,8 @@ public sealed class WarningTests
             () => app.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(),
             static report => report.Entries.Values.All(static check =>
                 check.Status == (check.Tags.Contains("ready") ? HealthStatus.Healthy : HealthStatus.Degraded)))).Entries;
-        Assert.Contains(Loss, checks["akka.smr.notes.live"].Description, StringComparison.Ordinal);
-        Assert.Contains(Loss, checks["akka.smr.regions.diaries.live"].Description, StringComparison.Ordinal);
+        Assert.Contains(Kind, checks["akka.smr.notes.live"].Description, StringComparison.Ordinal);
+        Assert.Contains(Kind, checks["akka.smr.regions.diaries.live"].Description, StringComparison.Ordinal);
         Assert.Equal(["diaries.1 n1 serialization", "notes n1 serialization"], MeasuredWarnings().Order());
         await app.StopAsync();
     }

@@ -97,8 +97,20 @@ public sealed class SiteTests : IAsyncLifetime
         await Deposit(await Start(0), 20);
         west = await Start(1);
 
-        await Polling.Until("stopped", () => west.Health("site"), static health =>
-            health.Description?.Contains("has another entry at index", StringComparison.Ordinal) == true);
+        await using var api = await Site.Start(west.System(), static app =>
+        {
+            app.MapSmr().AllowAnonymousFullAccess();
+            app.MapSmr("/public").AllowAnonymousReadOnly();
+        });
+        await Polling.Until("stopped", () => Problems("smr"), static text => text.Contains("has another entry at index"));
+
+        // A replica's own text could quote the application's data.
+        Assert.Matches("The replica of .*: A problem is reported", await Problems("public"));
+        var health = await Polling.Until("the check", () => west.Health("site"), static seen =>
+            seen.Description?.Contains("A problem is reported", StringComparison.Ordinal) == true);
+        Assert.DoesNotContain("has another entry", health.Description, StringComparison.Ordinal);
+
+        async Task<string> Problems(string prefix) => await (await api.Http.GetAsync($"{prefix}/site")).Content.ReadAsStringAsync();
 
         static async Task Deposit(IHost host, int times)
         {

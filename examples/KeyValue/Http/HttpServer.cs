@@ -78,8 +78,8 @@ internal sealed class HttpServer : IAsyncDisposable
         _app.MapGet("/v1/metrics", () => Results.Text(_metrics.Write(), "text/plain; version=0.0.4; charset=utf-8"));
         new StoreApi(client, options).Map(_app);
         // Any client that can reach this server can already write to the store, so the admin API needs no token and works from a shell.
-        _app.MapSmr().AllowAnonymous();
-        _app.MapSmrGroup("/v1", NodeConfiguration.Group).AllowAnonymous().DisableAntiforgery();
+        _app.MapSmr().AllowAnonymousFullAccess();
+        _app.MapSmrGroup("/v1", NodeConfiguration.Group).AllowAnonymousFullAccess().DisableAntiforgery();
         if (options.TestHooks)
             TestApi.Map(_app, system);
     }

@@ -4,6 +4,7 @@ using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Hosting.Dashboard;
+using Akka.Smr.Hosting.Dashboard.Access;
 using Akka.Smr.Hosting.Dashboard.Api;
 using Akka.Smr.Hosting.Sites;
 using Microsoft.AspNetCore.Builder;
@@ -17,6 +18,15 @@ internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, st
 {
     private static readonly TimeSpan PlanTimeout = TimeSpan.FromSeconds(1.5);
 
+    private static readonly OpenFields Open = StatusFields.All
+        .Open<PlanView>("restored_from")
+        .Open<PlannedNode>("name", "address", "zone")
+        .Open<PlannedGroup>("members", "joining", "leaving")
+        .Open<ShardsView>("region", "health", "detail")
+        .Open<NodeView>("name", "address", "zone")
+        .Open<ShardView>("group", "health", "leader", "joining", "leaving")
+        .Open<ShardMemberView>("name", "role", "fault_kind", "handler_change_warning");
+
     private readonly ConcurrentDictionary<string, ShardSurvey> _surveys = new(StringComparer.Ordinal);
 
     private delegate Task<SmrResult<RegionPlan>> Change(RegionClient region, RegionAdminRequest request, CancellationToken aborted);
@@ -25,10 +35,14 @@ internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, st
 
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.MapGet("/token", responder.Handle(responder.Token));
-        routes.MapGet("/plan", responder.Handle(http => WithPlan(http, static plan =>
+        routes.MapGet("/token", ForReaders(responder.Token));
+        routes.MapGet("/plan", ForReaders(http => WithPlan(http, static plan =>
             Task.FromResult(Results.Json(PlanView.Of(plan), RegionJson.Default)))));
-        routes.MapGet("/load", responder.Handle(http => Respond(Region(http).GetLoad(http.RequestAborted), static load => load)));
+        routes.MapGet("/load", ForReaders(http => Respond(Region(http).GetLoad(http.RequestAborted), static load => load)));
+        routes.MapGet("/shards", ForReaders(Shards));
+        routes.MapGet("/decisions", ForReaders(async http =>
+            Results.Json(await Region(http).GetDecisions(http.RequestAborted).ConfigureAwait(false), RegionJson.Default)));
+
         routes.MapPost("/admin/hold", responder.Handle(http => Respond(Region(http).PauseRebalancing(http.RequestAborted), PlanView.Of)));
         routes.MapPost(
             "/admin/release", responder.Handle(http => Respond(Region(http).ResumeRebalancing(http.RequestAborted), PlanView.Of)));
@@ -45,26 +59,23 @@ internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, st
 
         routes.MapPost("/admin/drain-pods", WithBody(DrainPods(isLeaving: true)));
         routes.MapPost("/admin/undrain-pods", WithBody(DrainPods(isLeaving: false)));
-        routes.MapGet("/shards", responder.Handle(Shards));
-        routes.MapGet("/decisions", responder.Handle(async http =>
-            Results.Json(await Region(http).GetDecisions(http.RequestAborted).ConfigureAwait(false), RegionJson.Default)));
-        routes.MapGet("/aggregate", responder.HandleProtected(Aggregate));
-        routes.MapGet("/transactions", responder.HandleProtected(http =>
+        routes.MapGet("/aggregate", responder.Handle(Aggregate));
+        routes.MapGet("/transactions", responder.Handle(http =>
             Respond(Region(http).GetTransactions(http.RequestAborted), TransactionsView.Of)));
-        routes.MapGet("/set-aside", responder.HandleProtected(http =>
+        routes.MapGet("/set-aside", responder.Handle(http =>
             Respond(Region(http).GetSetAsideWork(http.RequestAborted), static report => report)));
-        routes.MapPost("/admin/retry-work", responder.HandleProtected(http => Resolve(http, Region(http).RetrySetAsideWork)));
-        routes.MapPost("/admin/discard-work", responder.HandleProtected(http => Resolve(http, Region(http).DiscardSetAsideWork)));
-        routes.MapPost("/admin/rebuild", responder.HandleProtected(http => RebuildRoute.Serve(Smr, Name(http), http)));
-        routes.MapGet("/events", responder.HandleProtected(Events));
-        routes.MapGet("/backup", responder.HandleProtected(http => BackupDownload.Serve(http, Name(http), Region(http).Backup)));
-        routes.MapPost("/admin/retire", responder.HandleProtected(Retire));
-        routes.MapGet("/survivors", responder.HandleProtected(http =>
+        routes.MapPost("/admin/retry-work", responder.Handle(http => Resolve(http, Region(http).RetrySetAsideWork)));
+        routes.MapPost("/admin/discard-work", responder.Handle(http => Resolve(http, Region(http).DiscardSetAsideWork)));
+        routes.MapPost("/admin/rebuild", responder.Handle(http => RebuildRoute.Serve(Smr, Name(http), http), RouteLimit.Rebuilds));
+        routes.MapGet("/events", responder.Handle(Events, RouteLimit.Streams));
+        routes.MapGet("/backup", responder.Handle(http => BackupDownload.Serve(http, Name(http), Region(http).Backup), RouteLimit.Backups));
+        routes.MapPost("/admin/retire", responder.Handle(Retire));
+        routes.MapGet("/survivors", responder.Handle(http =>
             RecoveryRoutes.Inspect(http, responder.Node.System, Region(http).InspectSurvivors)));
-        routes.MapPost("/admin/recover", responder.HandleProtected(http =>
-            RecoveryRoutes.Recover<RegionRecoveryPlan, RegionRecoveryReport>(http, Region(http).Recover)));
-        routes.MapPost("/admin/discard-replicas", responder.HandleProtected(DiscardReplicas));
-        routes.MapPost("/admin/resume", responder.HandleProtected(http => RegionResumeRoute.Serve(Smr, Name(http), http.RequestAborted)));
+        routes.MapPost("/admin/recover", responder.Handle(
+            http => RecoveryRoutes.Recover<RegionRecoveryPlan, RegionRecoveryReport>(http, Region(http).Recover), RouteLimit.Uploads));
+        routes.MapPost("/admin/discard-replicas", responder.Handle(DiscardReplicas));
+        routes.MapPost("/admin/resume", responder.Handle(http => RegionResumeRoute.Serve(Smr, Name(http), http.RequestAborted)));
     }
 
     private static async Task<IResult> Respond<T, TView>(Task<SmrResult<T>> call, Func<T, TView> view)
@@ -106,6 +117,8 @@ internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, st
     }
 
     private RegionClient Region(HttpContext http) => Smr.Region(Name(http));
+
+    private RequestDelegate ForReaders(Func<HttpContext, Task<IResult>> handler) => responder.HandleStatus(handler, Open);
 
     private RequestDelegate WithBody(Change change) => responder.Handle(async http =>
     {

@@ -24,7 +24,10 @@ internal sealed class ProjectionsCheck : IAkkaHealthCheck
         return Task.FromResult(new HealthCheckResult(health, string.Join(' ', all.Select(Describe))));
     }
 
-    private static string Describe(ProjectionStatus status) => (status.State == ProjectionState.Stopped
-        ? $"{status.Name} has stopped. {status.Problem}"
-        : string.Create(CultureInfo.InvariantCulture, $"{status.Name} lags by {status.Lag.TotalSeconds:0.0} s. {status.Problem}")).Trim();
+    // A problem can name an aggregate, and applications serve these descriptions without a login.
+    private static string Describe(ProjectionStatus status) =>
+        (status.State == ProjectionState.Stopped
+            ? $"{status.Name} has stopped."
+            : string.Create(CultureInfo.InvariantCulture, $"{status.Name} lags by {status.Lag.TotalSeconds:0.0} s."))
+        + (status.Problem is null ? "" : " The dashboard shows its problem to operators.");
 }

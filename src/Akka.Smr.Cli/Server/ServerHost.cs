@@ -5,6 +5,7 @@ using Akka.Shared.Listeners;
 using Akka.Smr.Coordination.Etcd;
 using Akka.Smr.Coordination.Etcd.Server;
 using Akka.Smr.Hosting;
+using Akka.Smr.Hosting.Dashboard.Access;
 using Akka.Smr.Ledger.Hosting;
 using Akka.Smr.Persistence.Hosting;
 using Akka.Smr.Topics.Hosting;
@@ -91,16 +92,21 @@ internal static class ServerHost
         app.MapHealthChecks("/healthz/ready", new() { Predicate = static check => check.Tags.Contains("ready") });
         app.MapSmrPrimaryProbe();
         if (server.IsLedgerPublic)
-            app.MapLedger("/ledger", ServerSettings.LedgerName);
-        app.MapPrometheusScrapingEndpoint();
+            app.MapLedger("/ledger", ServerSettings.LedgerName).AllowAnonymous();
         app.MapGet("/", static () => Results.Redirect("smr"));
+
+        // The metrics name the groups, topics and consumer groups, so they need the same token as the status.
+        var metrics = AccessFilter.MapGuardedGroup(app, "", AccessLevel.Status, "MapSmr").MapPrometheusScrapingEndpoint();
+        IEndpointConventionBuilder[] guarded = [metrics, app.MapSmr()];
         if ((server.Token ?? server.ReadOnlyToken) is not null)
         {
-            app.MapSmr().RequireBearerToken(server.Token).AllowReadOnlyToken(server.ReadOnlyToken);
+            foreach (var routes in guarded)
+                routes.RequireBearerToken(server.Token).AllowReadOnlyToken(server.ReadOnlyToken);
             return;
         }
 
-        app.MapSmr().AllowAnonymousFullAccess();
+        foreach (var routes in guarded)
+            routes.AllowAnonymousFullAccess();
 
         // A web page can reach a loopback port by letting its own host name resolve to that address.
         app.Use((http, next) => server.AllowsUnauthenticated || IsOwnName(http.Request.Host.Host, server)

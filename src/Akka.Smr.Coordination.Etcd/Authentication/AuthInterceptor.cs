@@ -1,10 +1,9 @@
 using Akka.Event;
+using Akka.Shared.Access;
 using Akka.Smr.Coordination.Etcd.Errors;
 using Akka.Smr.Coordination.Protos;
 using Grpc.Core;
 using Grpc.Core.Interceptors;
-using Microsoft.AspNetCore.Authorization;
-using Microsoft.AspNetCore.Http;
 
 namespace Akka.Smr.Coordination.Etcd.Authentication;
 
@@ -53,12 +52,18 @@ internal sealed class AuthInterceptor(EtcdServiceContext front) : Interceptor
         var hasBegun = false;
         try
         {
-            RequirePolicy(context);
+            var audience = await EndpointAudience.Of(context.GetHttpContext()).ConfigureAwait(false);
+            if (audience == Audience.Undecided)
+                throw Closed("No authorization is configured for the etcd API.");
             if (NeedsLeader(context))
                 await front.Members.RequireLeader(context.CancellationToken).ConfigureAwait(false);
             if (!MethodRules.IsOpen(context.Method))
             {
-                var principal = await front.Users.Identify(Credentials.Of(context), context.CancellationToken).ConfigureAwait(false);
+                var needsUser = audience == Audience.LoggedIn;
+                if (needsUser && !await front.Users.AreRequired(context.CancellationToken).ConfigureAwait(false))
+                    throw Closed("Without etcd's users, a policy that admits every user who is logged in does not open the etcd API.");
+                var principal =
+                    await front.Users.Identify(Credentials.Of(context), needsUser, context.CancellationToken).ConfigureAwait(false);
                 call = call.As(principal);
                 await Authorize(context, request, principal).ConfigureAwait(false);
             }
@@ -82,19 +87,10 @@ internal sealed class AuthInterceptor(EtcdServiceContext front) : Interceptor
         }
     }
 
-    private static void RequirePolicy(ServerCallContext context)
-    {
-        var metadata = context.GetHttpContext().GetEndpoint()?.Metadata;
-        var hasPolicy = metadata is not null && (metadata.GetMetadata<IAllowAnonymous>() ?? metadata.GetMetadata<IAuthorizeData>()
-            ?? metadata.GetMetadata<AuthorizationPolicy>() ?? (object?)metadata.GetMetadata<IAuthorizationRequirementData>()) is not null;
-        if (!hasPolicy)
-        {
-            throw new RpcException(new Status(
-                StatusCode.PermissionDenied,
-                $"No authorization is configured for the etcd API. Call {nameof(EtcdEndpointExtensions.MapEtcd)}().RequireAuthorization() "
-                + "in the application, or .AllowAnonymous() to leave access to etcd's users, if any. The same applies to the gateway."));
-        }
-    }
+    private static RpcException Closed(string cause) => new(new Status(
+        StatusCode.PermissionDenied,
+        $"{cause} In the application, call {nameof(EtcdEndpointExtensions.MapEtcd)}().RequireAuthorization(POLICY) with a named policy or "
+        + "a role, or .AllowAnonymous() to leave access to etcd's users, if any. The same applies to the gateway."));
 
     private async Task Authorize(ServerCallContext context, object? request, Principal? principal)
     {

@@ -65,8 +65,15 @@ internal sealed class Users(EtcdSettings settings, Func<string, CancellationToke
         return proved?.Text ?? throw new RpcException(EtcdError.AuthenticationFailed);
     }
 
+    /// <summary>Returns true if the settings have users, or the store has enabled authentication.</summary>
+    public async ValueTask<bool> AreRequired(CancellationToken cancellationToken) =>
+        AreConfigured || _wasEnabled || (await Read("", cancellationToken).ConfigureAwait(false)).Enabled;
+
     /// <summary>Returns the principal of a call; null for a user in the settings. A token has precedence over a certificate.</summary>
-    public async ValueTask<Principal?> Identify(Credentials credentials, CancellationToken cancellationToken)
+    /// <param name="credentials">The call's credentials.</param>
+    /// <param name="needsUser">True to require authentication, whatever the store says.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public async ValueTask<Principal?> Identify(Credentials credentials, bool needsUser, CancellationToken cancellationToken)
     {
         var principal = credentials switch
         {
@@ -74,7 +81,7 @@ internal sealed class Users(EtcdSettings settings, Func<string, CancellationToke
             { CommonName: { Length: > 0 } name } => new Principal { User = name },
             _ => Anonymous,
         };
-        if (principal is null || !AreConfigured)
+        if (principal is null || !(AreConfigured || needsUser))
             return principal;
 
         // A member of version 1.2.0 ignores principals. No such member is left once authentication has been enabled.

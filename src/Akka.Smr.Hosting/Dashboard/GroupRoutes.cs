@@ -1,6 +1,4 @@
 using System.Globalization;
-using System.Security.Cryptography;
-using System.Text;
 using Akka.Actor;
 using Akka.Smr.Hosting.Dashboard.Api;
 using Akka.Smr.Hosting.Dashboard.Monitoring;
@@ -21,42 +19,42 @@ internal static class GroupRoutes
 
     public static void Map(IEndpointRouteBuilder routes, JsonResponder responder, Func<HttpContext, string> groupOf)
     {
-        routes.MapGet("/token", responder.Handle(responder.Token));
-        routes.MapGet("/members", responder.Handle(http => Members(responder.Node.Group(groupOf(http)))));
-        routes.MapGet("/status", With(Status));
-        routes.MapGet("/digest", With(Digest));
-        routes.MapGet("/log", With(Log));
+        routes.MapGet("/token", responder.HandleStatus(responder.Token));
+        routes.MapGet("/members", responder.HandleStatus(http => Members(responder.Node.Group(groupOf(http)))));
+        routes.MapGet("/status", ForReaders(Status));
+        routes.MapGet("/digest", ForReaders(Digest));
+        routes.MapGet("/log", ForReaders(Log));
+
         routes.MapPost("/admin/transfer", With(Transfer));
         routes.MapPost("/admin/snapshot", With(TakeSnapshot));
         routes.MapPost("/admin/members", With((client, http) => ChangeMembers(client, responder.Node.System, http)));
         routes.MapPost("/admin/lease", With(ChangeLease));
         routes.MapPost("/admin/commit-quorum", With(ChangeCommitQuorum));
         routes.MapPost("/admin/sessions", With(ChangeSessions));
-
-        routes.MapGet("/events", Protected(GroupEvents.Serve));
-        routes.MapGet("/journal", Protected(IJournalEndpoint.Handle));
-        routes.MapGet("/backup", Protected(Backup));
-        routes.MapGet("/survivors", Protected((client, http) => RecoveryRoutes.Inspect(http, client.System, client.InspectSurvivors)));
-        routes.MapPost(
-            "/admin/recover", Protected((client, http) => RecoveryRoutes.Recover<RecoveryPlan, RecoveryReport>(http, client.Recover)));
+        routes.MapGet("/events", With(GroupEvents.Serve, RouteLimit.Streams));
+        routes.MapGet("/journal", With(IJournalEndpoint.Handle));
+        routes.MapGet("/backup", With(Backup, RouteLimit.Backups));
+        routes.MapGet("/survivors", With((client, http) => RecoveryRoutes.Inspect(http, client.System, client.InspectSurvivors)));
+        routes.MapPost("/admin/recover", With(
+            static (client, http) => RecoveryRoutes.Recover<RecoveryPlan, RecoveryReport>(http, client.Recover), RouteLimit.Uploads));
         routes.MapPost("/admin/replace-state", With(static (client, http) => OnMember(client, http, client.ReplaceDivergedState)));
-        routes.MapPost("/admin/accept-results", Protected(static (client, http) => OnMember(client, http, client.AcceptChangedResults)));
-        routes.MapPost("/admin/discard-replica", Protected(DiscardRoutes.Replica));
-        routes.MapPost("/admin/discard-lost-events", Protected(DiscardRoutes.LostEvents));
-        routes.MapPost("/admin/retry-work", Protected(static (client, http) => ResolveWork(client.RetrySetAsideWork(http.RequestAborted))));
-        routes.MapPost(
-            "/admin/discard-work", Protected(static (client, http) => ResolveWork(client.DiscardSetAsideWork(http.RequestAborted))));
-        routes.MapPost("/admin/resume", Protected(ResumeRoute.Serve));
-        routes.MapPost("/admin/import-etcd", Protected(ImportRoute.Serve));
-        routes.MapGet("/ledger", Protected(ILedgerEndpoint.Handle));
-        routes.MapPost("/admin/ledger", Protected(ILedgerEndpoint.Handle));
+        routes.MapPost("/admin/accept-results", With(static (client, http) => OnMember(client, http, client.AcceptChangedResults)));
+        routes.MapPost("/admin/discard-replica", With(DiscardRoutes.Replica));
+        routes.MapPost("/admin/discard-lost-events", With(DiscardRoutes.LostEvents));
+        routes.MapPost("/admin/retry-work", With(static (client, http) => ResolveWork(client.RetrySetAsideWork(http.RequestAborted))));
+        routes.MapPost("/admin/discard-work", With(static (client, http) => ResolveWork(client.DiscardSetAsideWork(http.RequestAborted))));
+        routes.MapPost("/admin/resume", With(ResumeRoute.Serve));
+        routes.MapPost("/admin/import-etcd", With(ImportRoute.Serve, RouteLimit.Uploads));
+        routes.MapGet("/ledger", With(ILedgerEndpoint.Handle));
+        routes.MapPost("/admin/ledger", With(ILedgerEndpoint.Handle));
         routes.MapPost("/admin/scrub", responder.Handle(http => ScrubRoute.Serve(responder.Node.Group(groupOf(http)), http)));
         ITopicsEndpoints.Installed?.Map(routes, responder, groupOf);
 
-        RequestDelegate With(RouteHandler handler) => responder.Handle(http => handler(responder.Node.Group(groupOf(http)).Client, http));
+        RequestDelegate With(RouteHandler handler, RouteLimit? limit = null) =>
+            responder.Handle(http => handler(responder.Node.Group(groupOf(http)).Client, http), limit);
 
-        RequestDelegate Protected(RouteHandler handler) =>
-            responder.HandleProtected(http => handler(responder.Node.Group(groupOf(http)).Client, http));
+        RequestDelegate ForReaders(RouteHandler handler) =>
+            responder.HandleStatus(http => handler(responder.Node.Group(groupOf(http)).Client, http));
     }
 
     private static async Task<IResult> Members(GroupMonitor group)
@@ -79,8 +77,7 @@ internal static class GroupRoutes
     private static async Task<IResult> Digest(SmrClient client, HttpContext http)
     {
         var digest = await client.Digest(http.RequestAborted).ConfigureAwait(false);
-        var whole = SHA256.HashData(Encoding.UTF8.GetBytes($"{digest.Chain} {digest.Sessions} {digest.State}"));
-        return Json.Of(new DigestView(digest.AppliedIndex, Convert.ToHexStringLower(whole), digest.Chain, digest.Sessions, digest.State));
+        return Json.Of(DigestView.Of(digest.AppliedIndex, digest.Chain, digest.Sessions, digest.State));
     }
 
     private static async Task<IResult> Log(SmrClient client, HttpContext http)

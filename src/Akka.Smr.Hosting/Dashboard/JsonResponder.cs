@@ -1,70 +1,84 @@
-using Akka.Smr.Observability;
+using Akka.Smr.Hosting.Dashboard.Access;
 using Microsoft.AspNetCore.Http;
 
 namespace Akka.Smr.Hosting.Dashboard;
 
-/// <summary>Runs route handlers and converts their errors to JSON responses.</summary>
-internal sealed class JsonResponder(AccessFilter accessFilter, AuditLog audit, NodeMonitor node)
+/// <summary>Runs route handlers for the callers that may use them, and converts their errors to JSON responses.</summary>
+internal sealed class JsonResponder(AccessFilter access, NodeMonitor node)
 {
     public NodeMonitor Node => node;
 
-    /// <summary>Wraps a route's handler with the access check and error handling.</summary>
-    public RequestDelegate Handle(Func<HttpContext, Task<IResult>> handler) => http => Respond(http, handler, isProtected: false);
+    /// <summary>Wraps the handler of a route that only operators may use. Each request is audited.</summary>
+    /// <param name="handler">The handler.</param>
+    /// <param name="limit">The route's limits; by default <see cref="RouteLimit.Ordinary"/>.</param>
+    public RequestDelegate Handle(Func<HttpContext, Task<IResult>> handler, RouteLimit? limit = null) => async http =>
+    {
+        if (await access.Admit(http, AccessLevel.Operator).ConfigureAwait(false) == AccessLevel.None)
+            return;
+        var (limits, source) = (limit ?? RouteLimit.Ordinary, http.Request.Body);
+        var body = new RequestBody(source, http.Request.ContentLength, limits.MaxBodyBytes);
+        http.Request.Body = body;
+        try
+        {
+            await access.Audit.Record(http, body, () => RunWithin(limits, http, handler)).ConfigureAwait(false);
+        }
+        finally
+        {
+            // The application's middleware may rewind the body that it has buffered.
+            http.Request.Body = source;
+        }
+    };
 
-    /// <summary>As <see cref="Handle"/>, for a route that returns the application's data or can discard it.</summary>
-    public RequestDelegate HandleProtected(Func<HttpContext, Task<IResult>> handler) => http => Respond(http, handler, isProtected: true);
+    /// <summary>Wraps the handler of a route that read-only callers may also use.</summary>
+    /// <param name="handler">The handler, which must return JSON.</param>
+    /// <param name="open">The texts that such callers see; by default <see cref="StatusFields.All"/>.</param>
+    public RequestDelegate HandleStatus(Func<HttpContext, Task<IResult>> handler, OpenFields? open = null) => async http =>
+    {
+        var level = await access.Admit(http, AccessLevel.Status).ConfigureAwait(false);
+        if (level == AccessLevel.None)
+            return;
+        var response = await Run(http, handler).ConfigureAwait(false);
+        await Send(http, level == AccessLevel.Operator ? response : (open ?? StatusFields.All).Filter(response)).ConfigureAwait(false);
+    };
+
+    /// <summary>Serves the dashboard's page, which is the same for all callers.</summary>
+    public async Task Page(HttpContext http)
+    {
+        if (await access.Admit(http, AccessLevel.Status).ConfigureAwait(false) != AccessLevel.None)
+            await Send(http, DashboardDocument.For(http)).ConfigureAwait(false);
+    }
 
     /// <summary>Returns the token that a change request must send.</summary>
-    public Task<IResult> Token(HttpContext http) => Task.FromResult(Json.Of(accessFilter.Issue(http)));
+    public Task<IResult> Token(HttpContext http) => Task.FromResult(Json.Of(access.Issue(http)));
 
     /// <summary>Returns a summary of each group on this node.</summary>
     public async Task<IResult> Groups(HttpContext http) =>
         Json.Of(new GroupsView(await Task.WhenAll(node.Groups.Select(group => group.Summarize())).ConfigureAwait(false)));
 
-    private async Task Respond(HttpContext http, Func<HttpContext, Task<IResult>> handler, bool isProtected)
+    private static async Task<IResult> Run(HttpContext http, Func<HttpContext, Task<IResult>> handler)
     {
-        var isAudited = isProtected || AccessFilter.IsChange(http.Request);
-        if (await accessFilter.Check(http, isProtected).ConfigureAwait(false) is { } denial)
-        {
-            // A token can also be guessed at the status. A browser's first request has no token yet.
-            if (isAudited || http.Request.Headers.Authorization.Count > 0)
-                audit.Deny(http, AuditTrail.Of(node.System));
-            await Send(http, denial).ConfigureAwait(false);
-            return;
-        }
-
-        await (isAudited ? audit.Record(http, () => Run(http, handler)) : Run(http, handler)).ConfigureAwait(false);
-    }
-
-    private static async Task Run(HttpContext http, Func<HttpContext, Task<IResult>> handler)
-    {
-        IResult response;
         try
         {
-            response = await handler(http).ConfigureAwait(false);
+            return await handler(http).ConfigureAwait(false);
         }
         catch (BadRequestException invalid)
         {
-            response = Json.Failed(invalid.Status, invalid.Message);
-        }
-        catch (SmrRejectedException rejected) when (rejected.Reason == SmrRejection.NotPrimary)
-        {
-            response = Json.Failed(Json.StatusOf(rejected.Reason), Json.NameOf(rejected.Reason), rejected.Message);
+            return Json.Failed(invalid.Status, invalid.Message);
         }
         catch (SmrRejectedException rejected)
         {
-            response = Json.Failed(StatusCodes.Status503ServiceUnavailable, rejected.Message);
+            var isAtStandby = rejected.Reason == SmrRejection.NotPrimary;
+            var status = isAtStandby ? StatusCodes.Status409Conflict : StatusCodes.Status503ServiceUnavailable;
+            return Json.Failed(status, Json.NameOf(rejected.Reason), rejected.Message);
         }
         catch (SmrCommandFailedException failed)
         {
-            response = Json.Failed(StatusCodes.Status409Conflict, "failed", failed.Message);
+            return Json.Failed(StatusCodes.Status409Conflict, "failed", failed.Message);
         }
         catch (SmrUnknownOutcomeException unknown)
         {
-            response = Json.Failed(StatusCodes.Status504GatewayTimeout, "unknown", unknown.Message);
+            return Json.Failed(StatusCodes.Status504GatewayTimeout, "unknown", unknown.Message);
         }
-
-        await Send(http, response).ConfigureAwait(false);
     }
 
     private static Task Send(HttpContext http, IResult response)
@@ -73,5 +87,20 @@ internal sealed class JsonResponder(AccessFilter accessFilter, AuditLog audit, N
         if (!http.Response.HasStarted)
             http.Response.Headers.CacheControl = "no-store";
         return response.ExecuteAsync(http);
+    }
+
+    /// <summary>A request counts until its response has ended, because a stream does its work while it is sent.</summary>
+    private async Task RunWithin(RouteLimit limit, HttpContext http, Func<HttpContext, Task<IResult>> handler)
+    {
+        using var lease = node.LimiterOf(limit).AttemptAcquire();
+        if (lease.IsAcquired)
+        {
+            await Send(http, await Run(http, handler).ConfigureAwait(false)).ConfigureAwait(false);
+            return;
+        }
+
+        http.Response.Headers.RetryAfter = "1";
+        var detail = $"This node already serves its limit of {limit.MaxRunning} {limit.Name}. Wait until one ends, or use another node.";
+        await Send(http, Json.Failed(StatusCodes.Status503ServiceUnavailable, "overloaded", detail)).ConfigureAwait(false);
     }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
+using System.Threading.RateLimiting;
 using Akka.Actor;
 using Akka.Smr.Hosting.Dashboard.Api;
 using Akka.Smr.Hosting.Dashboard.Monitoring;
@@ -22,6 +23,7 @@ internal sealed class NodeMonitor
 
     private readonly Lazy<(ActorSystem System, TrafficListener Traffic, EventLog Events)> _watched;
     private readonly ConcurrentDictionary<string, GroupMonitor> _groups = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<RouteLimit, ConcurrencyLimiter> _limiters = new();
 
     private NodeMonitor(IServiceProvider services)
     {
@@ -42,6 +44,10 @@ internal sealed class NodeMonitor
 
     /// <summary>Returns the monitor of an application.</summary>
     public static NodeMonitor In(IServiceProvider services) => Monitors.GetValue(services, static services => new NodeMonitor(services));
+
+    /// <summary>Returns the limiter that all mapped routes of one kind share.</summary>
+    public RateLimiter LimiterOf(RouteLimit limit) =>
+        _limiters.GetOrAdd(limit, static limit => new(new ConcurrencyLimiterOptions { PermitLimit = limit.MaxRunning }));
 
     /// <summary>Returns a group by name. Throws <see cref="BadRequestException"/> if it was not started on this node.</summary>
     public GroupMonitor Group(string name)

@@ -1,4 +1,7 @@
 using System.Reflection;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json.Serialization;
 using Akka.Smr.Hosting.Sites;
 using Akka.Smr.Model.Health;
 using Akka.Smr.Raft.Membership;
@@ -6,7 +9,7 @@ using Akka.Smr.Raft.Sessions;
 
 namespace Akka.Smr.Hosting.Dashboard;
 
-/// <summary>The body of an error response.</summary>
+/// <summary>The body of an error response. Read-only callers see <c>Error</c>, so it must not quote a fault.</summary>
 internal sealed record Failure(string Error, string? Leader, string? Detail);
 
 /// <summary>The body of the response to a successful admin request.</summary>
@@ -40,6 +43,9 @@ internal sealed record StatusView(
 {
     private static readonly string OwnVersion =
         typeof(SmrClient).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion ?? "";
+
+    /// <inheritdoc cref="ReplicaView.FaultKind"/>
+    public string? FaultKind { get; init; }
 
     /// <summary>The member's zone; null for none.</summary>
     public string? Zone { get; init; }
@@ -78,6 +84,7 @@ internal sealed record StatusView(
         MemberView.Of(status.IntendedMembers),
         ReplicaView.MissingOf(status))
     {
+        FaultKind = ReplicaView.FaultKindOf(status),
         Zone = ReplicaView.NullIfEmpty(status.Zone),
         Release = ReleaseView.Of(status),
         Origin = OriginView.Of(status),
@@ -112,7 +119,11 @@ internal sealed record SessionsView(
 }
 
 /// <summary>The digest of the whole replicated state at an index. It is equal on all replicas.</summary>
-internal sealed record DigestView(long Applied, string Digest, string Chain, string Sessions, string? State);
+internal sealed record DigestView(long Applied, string Digest, string Chain, string Sessions, string? State)
+{
+    public static DigestView Of(long applied, string chain, string sessions, string? state) => new(
+        applied, Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{chain} {sessions} {state}"))), chain, sessions, state);
+}
 
 /// <summary>Entries that a replica still holds.</summary>
 internal sealed record LogView(IReadOnlyList<EntryView> Entries);
@@ -164,6 +175,10 @@ internal sealed record GroupView(
 
     /// <summary>See <see cref="GroupVerdict.Advice"/>.</summary>
     public required string Advice { get; init; }
+
+    /// <summary>True if <see cref="Advice"/> may contain the texts of faults.</summary>
+    [JsonIgnore]
+    public bool AdviceQuotesFaults { get; init; }
 
     /// <summary>The reasons why the group is not healthy.</summary>
     public required IReadOnlyList<ProblemView> Problems { get; init; }
@@ -317,7 +332,8 @@ internal sealed record DurationsView(long Count, double MedianMs, double P99Ms);
 /// <param name="At">The time, in UTC.</param>
 /// <param name="Weight">The severity: "good", "plain" or "bad".</param>
 /// <param name="Text">The description.</param>
-internal sealed record EventView(DateTimeOffset At, string Weight, string Text);
+/// <param name="OpenText">The description for read-only callers.</param>
+internal sealed record EventView(DateTimeOffset At, string Weight, string Text, [property: JsonIgnore] string OpenText);
 
 /// <summary>The state of an import from etcd, as a protobuf message.</summary>
 internal sealed record ImportView(byte[] Status);

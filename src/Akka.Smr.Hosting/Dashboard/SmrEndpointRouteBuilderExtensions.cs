@@ -1,16 +1,12 @@
 using Akka.Actor;
 using Akka.Smr.Hosting.Dashboard;
+using Akka.Smr.Hosting.Dashboard.Access;
 using Akka.Smr.Hosting.Dashboard.Api;
 using Akka.Smr.Hosting.Sites;
-using Akka.Smr.Observability;
-using Microsoft.AspNetCore.Antiforgery;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Options;
 
 namespace Akka.Smr.Hosting;
 
@@ -23,10 +19,9 @@ public static class SmrEndpointRouteBuilderExtensions
     /// references Akka.Smr.Aggregates.Hosting, its regions are served at <c>PATTERN/regions</c>. The primary and the standby site are
     /// served at <c>PATTERN/site</c>. The <c>smr</c> tool uses these routes.
     /// <para>
-    /// Call <c>RequireAuthorization</c>, <see cref="SmrAccessExtensions.RequireBearerToken"/> or <c>AllowAnonymous</c> on the result;
-    /// otherwise every request gets status 403. <c>AllowAnonymous</c> does not open backups, events, aggregates, disaster recovery or
-    /// changes of the sites, and has no effect on an outer route group. It does let a client add a member, which receives all data.
-    /// <see cref="SmrAccessExtensions.AllowAnonymousReadOnly"/> does not.
+    /// Every request gets status 403 until you call <c>RequireAuthorization</c> with a named policy or a role, or
+    /// <see cref="SmrAccessExtensions.RequireBearerToken"/>, on the result. A policy that only demands a login, and <c>AllowAnonymous</c>,
+    /// show the status, without the application's data and without changes. <c>AllowAnonymous</c> has no effect on an outer route group.
     /// </para>
     /// </summary>
     /// <param name="endpoints">
@@ -40,16 +35,16 @@ public static class SmrEndpointRouteBuilderExtensions
     public static IEndpointConventionBuilder MapSmr(this IEndpointRouteBuilder endpoints, string pattern = "/smr")
     {
         var (routes, responder) = CreateRouteGroup(endpoints, pattern, nameof(MapSmr));
-        routes.MapGet("", responder.Handle(http => Task.FromResult(DashboardDocument.For(http))));
-        routes.MapGet("/groups", responder.Handle(responder.Groups));
+        routes.MapGet("", responder.Page);
+        routes.MapGet("/groups", responder.HandleStatus(responder.Groups));
         GroupRoutes.Map(routes.MapGroup("/{group}"), responder, static http => (string)http.Request.RouteValues["group"]!);
 
         var regions = responder.Node.Regions;
-        routes.MapGet("/regions", responder.Handle(_ =>
+        routes.MapGet("/regions", responder.HandleStatus(_ =>
             Task.FromResult(Results.Json(new RegionsView(regions?.List(Smr.Get(responder.Node.System)) ?? []), ApiJson.Default))));
-        routes.MapGet("/overview", responder.Handle(_ => Overview.Serve(responder.Node, regions)));
-        routes.MapGet("/backup", responder.HandleProtected(http =>
-            BackupDownload.Serve(http, "cluster", Smr.Get(responder.Node.System).Backup)));
+        routes.MapGet("/overview", responder.HandleStatus(_ => Overview.Serve(responder.Node, regions)));
+        routes.MapGet("/backup", responder.Handle(
+            http => BackupDownload.Serve(http, "cluster", Smr.Get(responder.Node.System).Backup), RouteLimit.Backups));
         new SiteRoutes(responder).Map(routes);
         regions?.Map(routes.MapGroup("/regions/{region}"), responder);
         return routes;
@@ -87,28 +82,11 @@ public static class SmrEndpointRouteBuilderExtensions
         if (services.GetService<IServiceProviderIsService>()?.IsService(typeof(ActorSystem)) == false)
             throw new InvalidOperationException(
                 $"{mapMethod} finds no ActorSystem in the services: call AddAkka or services.AddSingleton(system) first.");
-        var antiforgery = services.GetService<IAntiforgery>();
-        var header = antiforgery is null
-            ? AccessFilter.FallbackHeader
-            : services.GetRequiredService<IOptions<AntiforgeryOptions>>().Value.HeaderName
-            ?? throw new InvalidOperationException(
+        var access = new AccessFilter(services, mapMethod);
+        if (access.Header is null)
+            throw new InvalidOperationException(
                 $"{mapMethod} needs a header for the antiforgery token, but AntiforgeryOptions.HeaderName is null. "
-                + $"Set it to a header name.");
-        var routes = endpoints.MapGroup(pattern);
-        ((IEndpointConventionBuilder)routes).Add(RemoveInheritedAllowAnonymous);
-        routes.WithMetadata(new OperatorRoute());
-        var audit = new AuditLog(services.GetRequiredService<ILoggerFactory>().CreateLogger(AuditTrail.Category));
-        return (routes, new JsonResponder(new AccessFilter(antiforgery, header, mapMethod), audit, NodeMonitor.In(services)));
-    }
-
-    /// <summary>
-    /// ASP.NET skips authorization for an endpoint with any <see cref="IAllowAnonymous"/>, even an inherited one. This
-    /// convention runs after
-    /// those of outer groups and before those that the application adds to the returned builder.
-    /// </summary>
-    private static void RemoveInheritedAllowAnonymous(EndpointBuilder endpoint)
-    {
-        foreach (var inherited in endpoint.Metadata.OfType<IAllowAnonymous>().ToArray())
-            endpoint.Metadata.Remove(inherited);
+                + "Set it to a header name.");
+        return (AccessFilter.MapGroup(endpoints, pattern), new JsonResponder(access, NodeMonitor.In(services)));
     }
 }

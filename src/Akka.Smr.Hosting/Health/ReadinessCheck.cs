@@ -45,7 +45,7 @@ internal sealed class ReadinessCheck(Func<ActorSystem, string> groupOf) : IAkkaH
         try
         {
             var status = await smr.Status(group).WaitAsync(MaxWait, cancellationToken).ConfigureAwait(false);
-            return status.IsStandby() ? status.Fault
+            return status.IsStandby() ? status.WithoutQuotations().Fault
                 : status.Leader is null ? $"{status.Node} knows no leader of {group}: a majority of the members must be up."
                 : null;
         }

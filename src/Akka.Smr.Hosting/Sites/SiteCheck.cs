@@ -51,7 +51,7 @@ internal sealed class SiteCheck : IAkkaHealthCheck
         {
             var view = SitesView.Of(await Smr.Get(system).Site.Status().ConfigureAwait(false), SiteSetup.MaxLagOf(system));
             return view.Problems.Count > 0
-                ? HealthCheckResult.Degraded(string.Join(' ', view.Problems))
+                ? HealthCheckResult.Degraded(string.Join(' ', view.OpenProblems))
                 : HealthCheckResult.Healthy(string.Create(
                     CultureInfo.InvariantCulture, $"Site {view.Primary} is the primary. The standby lags by {view.LagSeconds:0.0} s."));
         }

@@ -23,15 +23,15 @@ internal sealed class SiteRoutes(JsonResponder responder)
 
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.MapGet("/site", responder.Handle(Status));
-        routes.MapGet("/site/promotion", responder.Handle(async http =>
+        routes.MapGet("/site", responder.HandleStatus(Status));
+        routes.MapGet("/site/promotion", responder.HandleStatus(async http =>
             Results.Json(await Site.InspectPromotion(http.RequestAborted).ConfigureAwait(false), LongChange.Options)));
-        routes.MapPost("/site/promote", responder.HandleProtected(Promote));
-        routes.MapPost("/site/resume", responder.HandleProtected(http => Run(http, static (site, _, stopping) => site.Resume(stopping))));
+        routes.MapPost("/site/promote", responder.Handle(Promote));
+        routes.MapPost("/site/resume", responder.Handle(http => Run(http, static (site, _, stopping) => site.Resume(stopping))));
         routes.MapPost(
             "/site/switch-over",
-            responder.HandleProtected(http => Run(http, static (site, steps, stopping) => site.SwitchOver(steps, stopping))));
-        routes.MapPost("/site/rejoin", responder.HandleProtected(Rejoin));
+            responder.Handle(http => Run(http, static (site, steps, stopping) => site.SwitchOver(steps, stopping))));
+        routes.MapPost("/site/rejoin", responder.Handle(Rejoin));
     }
 
     private async Task<IResult> Status(HttpContext http)

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json.Serialization;
 using Akka.Smr.Hosting.Dashboard;
 
 namespace Akka.Smr.Hosting.Sites;
@@ -18,6 +19,12 @@ internal sealed record SitesView(
     string Site, SiteRole Role, string Primary, string Health, long LagEntries, double? LagSeconds, DateTimeOffset? CutAt,
     IReadOnlyList<SiteNodeStatus> Nodes, IReadOnlyList<FollowedGroup> Groups, IReadOnlyList<string> Problems)
 {
+    private const string Omitted = "A problem is reported, which \"smr site status\" shows to operators.";
+
+    /// <summary>The problems without the texts that nodes and replicas have reported, which can quote the application's data.</summary>
+    [JsonIgnore]
+    public IReadOnlyList<string> OpenProblems { get; private init; } = [];
+
     public static SitesView Of(SiteStatus status, TimeSpan maxLag)
     {
         List<string> problems = [.. ProblemsOfNodes(status).Concat(status.Problems).Concat(ProblemsOfLag(status, maxLag)).Distinct()];
@@ -34,7 +41,13 @@ internal sealed record SitesView(
             [.. status.Groups.Select(static group => new FollowedGroup(
                 group.Group, group.PrimaryIndex, group.StoredIndex, group.AppliedIndex, group.LagEntries, SecondsOf(group.Lag),
                 group.IsCopying, group.Replicas))],
-            problems);
+            problems)
+        {
+            OpenProblems = [.. problems.Select(WithoutQuotations).Distinct()],
+        };
+
+        string WithoutQuotations(string problem) => status.Quotations.OrderByDescending(static quoted => quoted.Length)
+            .Aggregate(problem, static (text, quoted) => text.Replace(quoted, Omitted, StringComparison.Ordinal));
     }
 
     private static double? SecondsOf(TimeSpan? lag) => lag is { } time ? Math.Round(time.TotalSeconds, 3) : null;

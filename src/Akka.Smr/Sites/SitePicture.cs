@@ -105,6 +105,12 @@ internal sealed class SitePicture
                 : [],
             CutAt = cut?.At,
             Problems = [.. ProblemsOf(standby, isFollowing).Distinct()],
+            Quotations =
+            [
+                .. Own.Concat(Others)
+                    .SelectMany(static node => node.Replicas.Select(static one => one.Problem).Append(node.IsWaiting ? null : node.Problem))
+                    .OfType<string>().Where(static text => text.Length > 0).Distinct(),
+            ],
         };
     }
 

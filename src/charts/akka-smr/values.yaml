@@ -94,7 +94,8 @@ zones:
 
 # These need the Prometheus Operator.
 monitoring:
-  # Scrapes /metrics. An application from "dotnet new smr" then serves that path, without a token.
+  # Scrapes /metrics. For the server, tokenSecret then needs a second key, "read-only-token", with another token. An application from
+  # "dotnet new smr" serves that path without a token.
   serviceMonitor: false
   # The rules cover all releases that a Prometheus scrapes, so turn them on in only one.
   alerts: false

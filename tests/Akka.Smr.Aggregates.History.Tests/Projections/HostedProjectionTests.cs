@@ -66,7 +66,7 @@ public sealed class HostedProjectionTests
             static check => check.Status == HealthStatus.Degraded);
 
         Assert.Contains("entries has stopped", degraded.Description);
-        Assert.Contains("Raise its version", degraded.Description);
+        Assert.DoesNotContain("Raise its version", degraded.Description);
         Assert.Equal(HealthStatus.Healthy, (await health.CheckHealthAsync(static check => check.Tags.Contains("ready"))).Status);
         await Assert.ThrowsAnyAsync<InvalidOperationException>(() => smr.Projection("entries").WaitUntilCurrent(deadline.Token));
         using var http = new HttpClient();
@@ -75,6 +75,8 @@ public sealed class HostedProjectionTests
             ["balances False", "entries True"],
             overview.GetProperty("projections").EnumerateArray()
                 .Select(static one => $"{one.GetProperty("name")} {one.GetProperty("degraded")}"));
+        Assert.DoesNotContain("Raise its version", $"{overview}");
+        Assert.Contains("Raise its version", await http.GetStringAsync($"{app.Urls.Single()}/operators/overview"));
         await app.StopAsync();
         Assert.Equal([""], await database.Query<string>("select runner from smr_projections where name = 'balances'"));
     }
@@ -111,6 +113,7 @@ public sealed class HostedProjectionTests
             .WithProjection<Entries>("diary", database.Source));
         var app = builder.Build();
         app.MapSmr().AllowAnonymous();
+        app.MapSmr("/operators").AllowAnonymousFullAccess();
         await app.StartAsync();
         return app;
     }

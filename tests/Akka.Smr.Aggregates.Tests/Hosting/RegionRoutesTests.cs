@@ -4,8 +4,8 @@ using System.Text.Json.Nodes;
 using Akka.Smr.Aggregates.Hosting;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Aggregates.Tests.Regions;
+using Akka.Smr.Hosting;
 using Akka.Smr.Hosting.Tests.Dashboard;
-using Microsoft.AspNetCore.Builder;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Hosting;
@@ -73,7 +73,7 @@ public sealed class RegionRoutesTests
         var before = await nodes.Until("n1", plan => plan.IsFounded);
 
         await AssertError(
-            site.Post("closed/admin/hold", "", "Smr-Change", "yes"), HttpStatusCode.Forbidden, "MapSmrRegion(...).RequireAuthorization()");
+            site.Post("closed/admin/hold", "", "Smr-Change", "yes"), HttpStatusCode.Forbidden, "MapSmrRegion(...).RequireAuthorization(");
         await AssertError(site.Post("orders/admin/hold", ""), HttpStatusCode.BadRequest, "needs a token");
         await AssertError(site.Change("seats", "hold", ""), HttpStatusCode.NotFound, "was not started on this node");
         await AssertError(site.Change("orders", "split", "{"), HttpStatusCode.BadRequest, "is not JSON");
@@ -129,8 +129,8 @@ public sealed class RegionRoutesTests
             "all shards are weighed", () => region.GetLoad(), load => load is { Value.Shards.Count: 4 }, RegionNodes.DefaultTimeout);
         return await Site.Start(nodes.System("n1"), app =>
         {
-            app.MapSmrRegion("/orders", RegionNodes.Region).AllowAnonymous();
-            app.MapSmrRegion("/seats", "seats").AllowAnonymous();
+            app.MapSmrRegion("/orders", RegionNodes.Region).AllowAnonymousFullAccess();
+            app.MapSmrRegion("/seats", "seats").AllowAnonymousFullAccess();
             app.MapSmrRegion("/closed", RegionNodes.Region);
         });
     }

@@ -14,13 +14,8 @@ namespace Akka.Smr.Aggregates.Tests.Hosting;
 /// <summary>Requests every mapped route, so that a new route cannot be open or undocumented by accident.</summary>
 public sealed class RouteAccessTests : IAsyncLifetime
 {
-    private static readonly string[] Protected =
-    [
-        "admin/discard-lost-events", "admin/discard-replica", "admin/import-etcd", "admin/ledger", "ledger",
-        "admin/accept-results", "admin/recover", "admin/resume", "admin/retire", "aggregate", "backup",
-        "admin/discard-replicas", "admin/discard-work", "admin/rebuild", "admin/retry-work", "set-aside",
-        "events", "journal", "survivors", "transactions", "site/promote", "site/rejoin", "site/resume", "site/switch-over",
-    ];
+    private static readonly string[] ReadsOfData =
+        ["aggregate", "backup", "events", "journal", "ledger", "set-aside", "survivors", "transactions"];
 
     private readonly ActorSystem _system = ActorSystem.Create("shop", "akka.loglevel = OFF");
 
@@ -34,15 +29,15 @@ public sealed class RouteAccessTests : IAsyncLifetime
         static route => Assert.Equal(HttpStatusCode.Unauthorized, route.Status));
 
     [Fact]
-    public async Task Anonymous_access_opens_all_routes_but_those_that_the_reference_marks()
+    public async Task Anonymous_access_opens_no_change_and_no_read_that_the_reference_marks()
     {
         var page = ReadReference();
 
         Assert.All(await RequestAll(static routes => routes.AllowAnonymous()), route =>
         {
-            var isProtected = Protected.Contains(route.Name);
-            Assert.Equal(isProtected, route.Status == HttpStatusCode.Forbidden);
-            Assert.Matches($@"`(GET|POST) (/smr/)?{route.Name}[^`]*`{(isProtected ? @"[^|]*\*" : @"(?! \*)")}", page);
+            var isMarked = ReadsOfData.Contains(route.Name);
+            Assert.Equal(isMarked || route.Method == "POST", route.Status == HttpStatusCode.Forbidden);
+            Assert.Matches($@"`{route.Method} (/smr/)?{route.Name}[^`]*`{(isMarked ? @"[^|]*\*" : @"(?! \*)")}", page);
         });
     }
 
@@ -53,7 +48,7 @@ public sealed class RouteAccessTests : IAsyncLifetime
     private static string ReadReference([CallerFilePath] string here = "") =>
         File.ReadAllText(Path.Combine(Path.GetDirectoryName(here)!, "../../../docs/reference/http-api.md"));
 
-    private async Task<List<(string Name, HttpStatusCode Status)>> RequestAll(Action<IEndpointConventionBuilder> open)
+    private async Task<List<(string Method, string Name, HttpStatusCode Status)>> RequestAll(Action<IEndpointConventionBuilder> open)
     {
         IEndpointRouteBuilder? mapped = null;
         await using var site = await Site.Start(_system, app =>
@@ -63,15 +58,16 @@ public sealed class RouteAccessTests : IAsyncLifetime
             open(app.MapSmrGroup("/group", "accounts"));
             open(app.MapSmrRegion("/region", "orders"));
         });
-        List<(string, HttpStatusCode)> results = [];
+        List<(string, string, HttpStatusCode)> results = [];
         foreach (var endpoint in mapped!.DataSources.SelectMany(static source => source.Endpoints).Cast<RouteEndpoint>())
         {
             var pattern = endpoint.RoutePattern.RawText!;
             var path = Regex.Replace(pattern, "{.*?}", "any");
-            using var response = endpoint.Metadata.GetMetadata<IHttpMethodMetadata>()!.HttpMethods is ["GET"]
+            var method = endpoint.Metadata.GetMetadata<IHttpMethodMetadata>()!.HttpMethods.Single();
+            using var response = method == "GET"
                 ? await site.Http.GetAsync(path)
                 : await site.Post(path, "{}", "Smr-Change", "yes");
-            results.Add((Regex.Replace(pattern, @"^/\w+/?(.*}/)?", ""), response.StatusCode));
+            results.Add((method, Regex.Replace(pattern, @"^/\w+/?(.*}/)?", ""), response.StatusCode));
         }
 
         Assert.NotEmpty(results);

@@ -132,6 +132,18 @@ public sealed class ChartTests(ITestOutputHelper output) : IDisposable
         Assert.Single(objects["Service"].SelectMany(static service => service["spec"].Items("ports")), each => each.Text("name") == port);
     }
 
+    [NeedsFact("helm")]
+    public async Task Server_is_scraped_with_a_token_that_it_accepts_as_read_only()
+    {
+        var objects = await _bench.Render("monitoring.serviceMonitor=true");
+
+        var sent = objects["ServiceMonitor"].Single()["spec"].Items("endpoints").Single()["authorization"]!["credentials"];
+        var variables = objects["StatefulSet"].Single()["spec"]!["template"]!["spec"].Items("containers")[0].Items("env");
+        Assert.Equal(
+            ["SMR_READ_ONLY_TOKEN"],
+            variables.Where(one => JsonNode.DeepEquals(one["valueFrom"]?["secretKeyRef"], sent)).Select(static one => one.Text("name")));
+    }
+
     [NeedsFact("helm kubectl kube-apiserver etcd")]
     [Trait("Category", "Long")]
     public async Task API_server_accepts_the_chart_and_its_upgrades_and_removes_no_pod_without_a_drain()

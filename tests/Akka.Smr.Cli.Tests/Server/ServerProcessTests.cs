@@ -75,6 +75,7 @@ public sealed class ServerProcessTests : IDisposable
         await Etcdctl("OK", [first[2]], [.. identity, "put", "shop", "open"]);
         using var http = new HttpClient(new SocketsHttpHandler { SslOptions = ClientTls.Read(files.Authority, null, null) });
         await Polling.Until("readiness", () => http.GetAsync($"{url}/healthz/ready"), static response => response.IsSuccessStatusCode);
+        http.DefaultRequestHeaders.Authorization = new("Bearer", DepotApp.Token);
         var metrics = await http.GetStringAsync($"{url}/metrics");
         Assert.Contains("smr_requests_total", metrics, StringComparison.Ordinal);
         Assert.Equal(

@@ -36,7 +36,7 @@ public class ApplicationTests
         {
             var refused = await Assert.ThrowsAsync<RpcException>(asking);
             Assert.Equal(StatusCode.PermissionDenied, refused.StatusCode);
-            Assert.Contains("MapEtcd().RequireAuthorization()", refused.Status.Detail, StringComparison.Ordinal);
+            Assert.Contains("MapEtcd().RequireAuthorization(POLICY)", refused.Status.Detail, StringComparison.Ordinal);
         }
 
         await application.StopAsync();

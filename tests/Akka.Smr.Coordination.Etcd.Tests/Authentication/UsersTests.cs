@@ -91,7 +91,7 @@ public class UsersTests
             bytes => Identify(users, Encoding.Latin1.GetString(bytes)),
             static e => e is RpcException);
         _now += TimeSpan.FromMinutes(6);
-        await users.Identify(new Credentials(token, MayBeExpired: true), CancellationToken.None);
+        await users.Identify(new Credentials(token, MayBeExpired: true), needsUser: false, CancellationToken.None);
         Assert.Equal(StatusCode.Unauthenticated, Refusal(users, token).StatusCode);
     }
 
@@ -108,7 +108,7 @@ public class UsersTests
 
     // The stored user is at hand, so the call does not wait.
     private static void Identify(Users users, string? token) =>
-        users.Identify(new Credentials(token), CancellationToken.None).AsTask().GetAwaiter().GetResult();
+        users.Identify(new Credentials(token), needsUser: false, CancellationToken.None).AsTask().GetAwaiter().GetResult();
 
     private static Status Refusal(Users users, string? token) => Assert.Throws<RpcException>(() => Identify(users, token)).Status;
 

@@ -15,7 +15,7 @@ public static class EtcdHost
         builder.WebHost.ConfigureKestrel(server => server.ListenLocalhost(2379, listen => listen.Protocols = HttpProtocols.Http2));
 
         var app = builder.Build();
-        app.MapEtcd().AllowAnonymous();        // in production: RequireAuthorization
+        app.MapEtcd().AllowAnonymous();        // in production: RequireAuthorization("etcd-clients")
         return app.RunAsync();
     }
 }

@@ -1,7 +1,11 @@
 using System.Net;
 using System.Security.Claims;
+using System.Text.Json;
+using Akka.Smr.Hosting.Dashboard.Access;
+using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.Extensions.DependencyInjection;
 using Xunit;
 
@@ -23,7 +27,7 @@ public sealed class AccessTests(GroupOfOne group) : IClassFixture<GroupOfOne>
         {
             var answer = await site.Http.GetAsync(path);
             Assert.Equal(HttpStatusCode.Forbidden, answer.StatusCode);
-            Assert.Contains(").RequireAuthorization()", await answer.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+            Assert.Contains(").RequireAuthorization(POLICY)", await answer.Content.ReadAsStringAsync(), StringComparison.Ordinal);
         }
 
         Assert.Equal(HttpStatusCode.Forbidden, (await site.Post("smr/store/admin/snapshot", "")).StatusCode);
@@ -93,6 +97,44 @@ public sealed class AccessTests(GroupOfOne group) : IClassFixture<GroupOfOne>
     }
 
     [Theory]
+    [InlineData(ClaimTypes.Role, HttpStatusCode.OK)]
+    [InlineData("scope", HttpStatusCode.Forbidden)]
+    public async Task Default_policy_makes_operators_only_by_a_role(string claim, HttpStatusCode backup)
+    {
+        await using var site = await Site.Start(
+            group.System,
+            app =>
+            {
+                app.MapGet("/enter", () => Results.SignIn(new(new ClaimsIdentity([new(claim, "shop")], "Cookies")), null, "Cookies"));
+                app.MapSmr().RequireAuthorization();
+            },
+            services =>
+            {
+                var policy = new AuthorizationPolicyBuilder();
+                services.AddAuthentication("Cookies").AddCookie();
+                services.AddAuthorizationBuilder()
+                    .SetDefaultPolicy((claim == ClaimTypes.Role ? policy.RequireRole("shop") : policy.RequireClaim(claim)).Build());
+            });
+        await site.Http.GetAsync("enter");
+
+        Assert.Equal(HttpStatusCode.OK, (await site.Http.GetAsync("smr/store/status")).StatusCode);
+        Assert.Equal(backup, (await site.Http.GetAsync("smr/store/backup")).StatusCode);
+    }
+
+    [Fact]
+    public void Field_that_is_not_declared_is_closed_to_a_read_only_caller()
+    {
+        var view = new NewView(7, "ann", "ann", null, ["ann", "bob"], "ann"u8.ToArray(), "ann", new() { ["ann"] = 1 }, [new("ann")]);
+
+        var shown = Assert.IsType<JsonHttpResult<object>>(OpenFields.None.Open<NewView>("name").Filter(Results.Json(view)));
+
+        Assert.Equal(
+            """{"count":7,"name":"ann","text":"?","absent":null,"texts":["?"],"nested":[{"value":"?"}]}""",
+            JsonSerializer.Serialize(shown.Value, shown.JsonSerializerOptions).Replace(OpenFields.Hidden, "?", StringComparison.Ordinal));
+        Assert.Throws<InvalidOperationException>(() => OpenFields.None.Filter(Results.Text("ann")));
+    }
+
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Admin_request_requires_the_antiforgery_token(bool hasAntiforgery)
@@ -137,4 +179,8 @@ public sealed class AccessTests(GroupOfOne group) : IClassFixture<GroupOfOne>
         Assert.DoesNotContain(
             nonce, (await site.Http.GetAsync("smr")).Headers.GetValues("Content-Security-Policy").Single(), StringComparison.Ordinal);
     }
+
+    private sealed record NewView(
+        int Count, string Name, string Text, string? Absent, IReadOnlyList<string> Texts, byte[] Bytes, object Any,
+        Dictionary<string, int> Map, Text[] Nested);
 }

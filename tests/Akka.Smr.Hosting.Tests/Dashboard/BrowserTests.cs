@@ -130,16 +130,16 @@ public sealed class BrowserTests(GroupOfThree group) : IClassFixture<GroupOfThre
     [BrowserFact]
     public async Task Backup_is_downloaded_if_access_allows_it_and_the_refusal_is_shown_otherwise()
     {
-        await using var open = await Site.Start(group.Nodes["n1"], app => app.MapSmr().AllowAnonymousFullAccess());
+        await using var readOnly = await Site.Start(group.Nodes["n1"], app => app.MapSmr().AllowAnonymousReadOnly());
         await using var tab = await Tab.Open();
-        await tab.Page.GotoAsync($"{open.Url}smr#store");
+        await tab.Page.GotoAsync($"{_site.Url}smr#store");
         await tab.Press("Back up");
         var download = await tab.Page.RunAndWaitForDownloadAsync(() => tab.Press("Download"));
         Assert.Matches(@"^store-\w+\.backup$", download.SuggestedFilename);
         Assert.NotEmpty(await File.ReadAllBytesAsync(await download.PathAsync()));
 
         tab.Tolerate("Failed to load resource");
-        await tab.Page.GotoAsync($"{_site.Url}smr#store");
+        await tab.Page.GotoAsync($"{readOnly.Url}smr#store");
         await tab.Press("Back up");
         await tab.Press("Download");
         await tab.Shows("No backup of store:");

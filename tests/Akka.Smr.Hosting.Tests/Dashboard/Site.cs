@@ -15,7 +15,7 @@ internal sealed class Site(WebApplication app) : IAsyncDisposable
 
     public string Url => Http.BaseAddress!.ToString();
 
-    /// <summary>Starts the application. By default it maps the dashboard with anonymous access.</summary>
+    /// <summary>Starts the application. By default it maps the dashboard with full access for every client.</summary>
     public static async Task<Site> Start(ActorSystem system, Action<WebApplication>? map = null, Action<IServiceCollection>? add = null)
     {
         var builder = WebApplication.CreateSlimBuilder();
@@ -24,7 +24,7 @@ internal sealed class Site(WebApplication app) : IAsyncDisposable
         builder.Services.AddSingleton(system);
         add?.Invoke(builder.Services);
         var app = builder.Build();
-        (map ?? (static app => app.MapSmr().AllowAnonymous()))(app);
+        (map ?? (static app => app.MapSmr().AllowAnonymousFullAccess()))(app);
         await app.StartAsync();
         return new Site(app);
     }

@@ -42,7 +42,7 @@ public sealed class ManualTests
             options.PolicyFile = "policy.txt";
             options.KeyFiles = ["n1.key"];
         });
-        app.MapLedger("/audit", "audit");
+        app.MapLedger("/audit", "audit").AllowAnonymous();
     }
 
     internal static async Task Use(ActorSystem system, byte[] entry, LedgerCheckpoint lastCheckpoint, HttpClient http, Uri url)

@@ -67,7 +67,7 @@ public sealed class ReadinessRulesTests
     [InlineData("", 3, "new", "Wait g has no leader.")]
     [InlineData("", 3, "new added", "Excused g is new")]
     [InlineData("", 3, "new excused", "Excused")]
-    [InlineData("failed", 1, "new excused", "Wait g has no leader. n1 reports: Bug")]
+    [InlineData("failed", 1, "new excused", "Wait g has no leader. n1 reports: It has a fault (MachineFailed).")]
     [InlineData("alone down down", 1, "storage", "Excused")]
     [InlineData("alone down down", 3, "storage", "Wait")]
     [InlineData("alone down down", 2, "added", "Wait")]

@@ -1,6 +1,7 @@
 using Akka.Smr.Coordination;
 using Akka.Smr.Coordination.Clients;
 using Akka.Smr.Coordination.Protos;
+using Akka.Smr.Hosting.Dashboard.Access;
 using Google.Protobuf;
 using Microsoft.AspNetCore.Http;
 

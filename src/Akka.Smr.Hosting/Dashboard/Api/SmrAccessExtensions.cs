@@ -1,11 +1,11 @@
-using Akka.Smr.Hosting.Dashboard.Api;
+using Akka.Smr.Hosting.Dashboard.Access;
 using Microsoft.AspNetCore.Builder;
 
 namespace Akka.Smr.Hosting;
 
 /// <summary>
-/// Controls access to the routes of <c>MapSmr</c>, <c>MapSmrGroup</c> and <c>MapSmrRegion</c> in applications without ASP.NET
-/// authentication.
+/// Controls access to the routes of <c>MapSmr</c>, <c>MapSmrGroup</c>, <c>MapSmrRegion</c> and <c>MapLedger</c> in applications without
+/// ASP.NET authentication.
 /// </summary>
 public static class SmrAccessExtensions
 {
@@ -35,8 +35,8 @@ public static class SmrAccessExtensions
         Apply(routes, new ReadOnlyTokens(new BearerTokens(tokens ?? [])), nameof(AllowReadOnlyToken));
 
     /// <summary>
-    /// Opens all routes to every client that can reach them, for development. Unlike <c>AllowAnonymous</c>, this includes the routes that
-    /// return the application's data or can discard it: backups, events, aggregates and disaster recovery.
+    /// Opens all routes to every client that can reach them, for development. Unlike <c>AllowAnonymous</c>, this includes all changes,
+    /// and the routes that return the application's data.
     /// </summary>
     /// <param name="routes">The result of <c>MapSmr</c>, <c>MapSmrGroup</c> or <c>MapSmrRegion</c>.</param>
     /// <returns>The same builder.</returns>
@@ -44,8 +44,8 @@ public static class SmrAccessExtensions
         Apply(routes, new AnonymousFullAccess(), nameof(AllowAnonymousFullAccess)).AllowAnonymous();
 
     /// <summary>
-    /// Lets every client see the status, but neither read the application's data nor change anything. With <c>AllowAnonymous</c>, a client
-    /// can add a member of its own, which receives all data.
+    /// Lets every client see the status, but neither read the application's data nor change anything. A fault is shown by its kind, without
+    /// its text. On these routes, <c>AllowAnonymous</c> without a token has the same effect.
     /// </summary>
     /// <param name="routes">The result of <c>MapSmr</c>, <c>MapSmrGroup</c> or <c>MapSmrRegion</c>.</param>
     /// <returns>The same builder.</returns>
@@ -60,8 +60,8 @@ public static class SmrAccessExtensions
             // Only these routes evaluate the metadata. Any other endpoint would appear to be protected, and be open.
             if (!endpoint.Metadata.OfType<OperatorRoute>().Any())
                 throw new InvalidOperationException(
-                    $"{method} cannot be applied to {endpoint.DisplayName}: call it directly on the result of MapSmr, MapSmrGroup or "
-                    + "MapSmrRegion.");
+                    $"{method} cannot be applied to {endpoint.DisplayName}: call it directly on the result of MapSmr, MapSmrGroup, "
+                    + "MapSmrRegion or MapLedger.");
             endpoint.Metadata.Add(metadata);
         });
         return routes;

@@ -35,7 +35,7 @@ internal sealed class EventLog(TimeProvider time)
                 _events.Add(smrEvent.Group, events = []);
             if (events.First?.Value.Text == text)
                 return;
-            events.AddFirst(new EventView(time.GetUtcNow(), severity, text));
+            events.AddFirst(new EventView(time.GetUtcNow(), severity, text, WithoutQuotations(smrEvent, text)));
             if (events.Count > MaxEventsPerGroup)
                 events.RemoveLast();
         }
@@ -61,6 +61,14 @@ internal sealed class EventLog(TimeProvider time)
         SmrDiverged diverged =>
             ("bad", string.Create(null, $"The state of {diverged.Member} differs from the others' at {diverged.Index:N0}.")),
         _ => ("plain", smrEvent.ToString()),
+    };
+
+    private static string WithoutQuotations(SmrEvent smrEvent, string text) => smrEvent switch
+    {
+        SmrRoleChanged or SmrReplicaRecovered or SmrSnapshotTaken or SmrMembershipChanged or SmrDiverged => text,
+        SmrReplicaFaulted fault => $"This node's replica has a fault ({fault.Kind}).",
+        SmrSnapshotFailed => "The snapshot failed.",
+        _ => smrEvent.GetType().Name,
     };
 
     private static string Describe(GroupMember member) =>

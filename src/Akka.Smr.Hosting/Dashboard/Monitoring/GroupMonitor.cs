@@ -115,6 +115,8 @@ internal sealed class GroupMonitor(StartedGroup group, SmrClient client, GroupSt
             Health = verdict.Health,
             Summary = verdict.Summary,
             Advice = verdict.Advice,
+            AdviceQuotesFaults = seen.Statuses.SelectMany(static status => new[] { status.Fault, status.Validators?.Problem })
+                .Any(fault => fault is not null && verdict.Advice.Contains(fault, StringComparison.Ordinal)),
             Problems = ProblemView.Of(verdict),
 
             // This node also answers after its removal, when its version and hold no longer matter.

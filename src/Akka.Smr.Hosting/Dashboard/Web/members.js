@@ -74,7 +74,7 @@ function memberRow(first) {
       const detail = problemOfMember(member, view)?.detail;
       if (detail && !wrong.includes(detail)) wrong.unshift(detail);
       notes.hidden = !wrong.length;
-      setText(note, wrong.join(" "));
+      setText(note, [...new Set(wrong)].join(" "));
     },
   };
 }

@@ -26,6 +26,9 @@ public sealed record SiteStatus
     /// <summary>The reasons why the standby does not keep up, each with its remedy.</summary>
     public IReadOnlyList<string> Problems { get; init; } = [];
 
+    /// <summary>The parts of <see cref="Problems"/> that nodes and replicas have reported. They can quote the application's data.</summary>
+    internal IReadOnlyList<string> Quotations { get; init; } = [];
+
     /// <summary>The sum of the groups' lags in entries.</summary>
     public long LagEntries => Groups.Sum(static group => group.LagEntries);
 

@@ -70,7 +70,7 @@ internal static class ReadinessRules
     {
         var statuses = leaderless.SelectMany(static group => group.Statuses);
         if (statuses.FirstOrDefault(static status => status.Fault is not null && !Smr.IsSpare(status)) is { } faulty)
-            return new(ReadinessStep.Wait, $"{faulty.Group} has no leader. {faulty.Node} reports: {faulty.Fault}");
+            return new(ReadinessStep.Wait, $"{faulty.Group} has no leader. {faulty.Node} reports: {faulty.WithoutQuotations().Fault}");
         var lacksNodes = facts.Hosts < facts.Size;
         var count = lacksNodes ? $" It waits for further nodes: {facts.Hosts} of {facts.Size} are up and run it." : "";
         var state = leaderless is [var first, ..] ? $"{first.Name} has no leader." : $"This node has no plan of {facts.Name} yet.";

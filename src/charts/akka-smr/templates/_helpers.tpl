@@ -35,6 +35,11 @@ labels: {{- include "smr.selector" . | nindent 2 }}
 { name: {{ .Values.tokenSecret | quote }}, key: token }
 {{- end }}
 
+{{/* The token with which Prometheus scrapes the server. It can neither read data nor change anything. */}}
+{{- define "smr.readOnlyToken" -}}
+{ name: {{ .Values.tokenSecret | quote }}, key: read-only-token }
+{{- end }}
+
 {{/* The Secrets with the authorities of the server's clients, by port. */}}
 {{- define "smr.clientSecrets" -}}
 {{- with (.Values.server | default dict).etcdClientsSecret }}

@@ -88,6 +88,9 @@
 - { name: SMR_CONFIG, value: /etc/smr/settings/node.conf }
 - { name: SMR_JOURNALS, value: {{ join "," .Values.server.journals | quote }} }
 - { name: SMR_TOKEN, valueFrom: { secretKeyRef: {{ include "smr.token" . }} } }
+{{- if .Values.monitoring.serviceMonitor }}
+- { name: SMR_READ_ONLY_TOKEN, valueFrom: { secretKeyRef: {{ include "smr.readOnlyToken" . }} } }
+{{- end }}
 {{- if .Values.tlsSecret }}
 - { name: SMR_TLS, value: /etc/smr/tls }
 {{- else if eq (toString .Values.server.allowUnauthenticated) "true" }}

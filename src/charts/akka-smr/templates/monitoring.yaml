@@ -13,6 +13,9 @@ spec:
       path: /metrics
       interval: 15s
       scheme: {{ include "smr.scheme" . }}
+      {{- if empty .Values.application.image }}
+      authorization: { credentials: {{ include "smr.readOnlyToken" . }} }
+      {{- end }}
       {{- with .Values.tlsSecret }}
       tlsConfig:
         serverName: {{ include "smr.serviceHost" $ }}

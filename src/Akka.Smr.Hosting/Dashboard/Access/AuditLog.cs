@@ -1,17 +1,13 @@
 using System.Security.Claims;
-using System.Text;
-using Akka.Smr.Hosting.Dashboard.Api;
 using Akka.Smr.Observability;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 
-namespace Akka.Smr.Hosting.Dashboard;
+namespace Akka.Smr.Hosting.Dashboard.Access;
 
 /// <summary>Logs each request for a change or for the application's data, with its caller and its outcome.</summary>
 internal sealed class AuditLog(ILogger log)
 {
-    private const int MaxBodyBytes = 2048;
-
     private static readonly object LateStatus = new(), BodySummary = new();
 
     private static readonly Action<ILogger, string, string, Exception?> Requested =
@@ -44,13 +40,10 @@ internal sealed class AuditLog(ILogger log)
     }
 
     /// <summary>Serves a request. The first line precedes the action, which may outlast the process.</summary>
-    public async Task Record(HttpContext http, Func<Task> serve)
+    public async Task Record(HttpContext http, RequestBody body, Func<Task> serve)
     {
         var (caller, action, status) = (CallerOf(http), ActionOf(http.Request), StatusCodes.Status500InternalServerError);
         Requested(log, caller, action, null);
-
-        // The server limits the body's size. A threshold would need a writable temporary folder.
-        http.Request.EnableBuffering(bufferThreshold: int.MaxValue);
         try
         {
             await serve().ConfigureAwait(false);
@@ -58,17 +51,8 @@ internal sealed class AuditLog(ILogger log)
         }
         finally
         {
-            var body = http.Items[BodySummary] as string ?? await ConsumedPartOf(http.Request.Body).ConfigureAwait(false);
-            Ended(log, caller, action, status, body, null);
+            Ended(log, caller, action, status, http.Items[BodySummary] as string ?? OnOneLine(body.Start), null);
         }
-    }
-
-    private static async Task<string> ConsumedPartOf(Stream body)
-    {
-        var bytes = new byte[Math.Min(body.Position, MaxBodyBytes)];
-        body.Position = 0;
-        await body.ReadExactlyAsync(bytes).ConfigureAwait(false);
-        return OnOneLine(Encoding.UTF8.GetString(bytes));
     }
 
     // The query of a read can name an aggregate, which a purge could not remove from the log.

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Microsoft.AspNetCore.Http;
 
-namespace Akka.Smr.Hosting.Dashboard.Api;
+namespace Akka.Smr.Hosting.Dashboard.Access;
 
 /// <summary>Endpoint metadata: the tokens that open a route.</summary>
 internal sealed class BearerTokens
@@ -80,11 +80,11 @@ internal enum TokenProof
 /// <summary>Endpoint metadata: the route is guarded by <see cref="AccessFilter"/>.</summary>
 internal sealed class OperatorRoute;
 
-/// <summary>Endpoint metadata: anonymous clients may also use the protected routes.</summary>
+/// <summary>Endpoint metadata: anonymous clients are operators.</summary>
 internal sealed class AnonymousFullAccess;
 
 /// <summary>Endpoint metadata: the tokens that show only the status.</summary>
 internal sealed record ReadOnlyTokens(BearerTokens Tokens);
 
-/// <summary>Endpoint metadata: no client may make a change.</summary>
+/// <summary>Endpoint metadata: every client sees only the status.</summary>
 internal sealed class ReadOnlyAccess;
