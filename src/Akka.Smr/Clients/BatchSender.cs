@@ -16,7 +16,7 @@ internal sealed class BatchSender(ProxyContext proxy, ProxyQueues queues, Pendin
 
     public void Send(RequestQueue queue, TimeSpan now)
     {
-        while (now >= queue.PausedUntil && queue.HasWork
+        while (now >= queue.PausedUntil && queue.HasWork && RoomIn(queue) is > 0 and var room
             && proxy.Routing.TargetOf(queue, now) is { } target && queue.ActiveBatches < proxy.Routing.MaxInflightBatches(queue, target))
         {
             if (proxy.Routing.Replicas.At(target) is not { } replica)
@@ -26,9 +26,11 @@ internal sealed class BatchSender(ProxyContext proxy, ProxyQueues queues, Pendin
                 continue;
             }
 
-            var batch = queue.TakeBatch(proxy.Settings.MaxBatchRequests, proxy.Settings.MaxBatchBytes);
+            var batch = queue.TakeBatch(Math.Min(room, proxy.Settings.MaxBatchRequests), proxy.Settings.MaxBatchBytes);
             proxy.Order.RenewEpochs(batch);
             var inflight = proxy.Inflight.Send(queue, target, batch, now + queues.ReplyTimeoutOf(queue));
+            inflight.SentAt = proxy.PreciseNow;
+            inflight.SentAmong = queue.ActiveRequests;
             var requests = inflight.Attempts.ConvertAll(sent => new Request(sent.Id, KindOf(sent.Request), sent.Request.Payload)
             {
                 Bound = sent.Request.Bound,
@@ -61,6 +63,9 @@ internal sealed class BatchSender(ProxyContext proxy, ProxyQueues queues, Pendin
         var request = new Request(proxy.Inflight.NextId(), EntryKind.CloseSession, id) { SessionRootId = proxy.Session.RootId };
         replica.Tell(new CommandBatch([request]), ActorRefs.NoSender);
     }
+
+    private int RoomIn(RequestQueue queue) =>
+        queue == queues.Commands ? proxy.Window.LimitAt(proxy.PreciseNow) - queue.ActiveRequests : int.MaxValue;
 
     private static Dictionary<long, string>? SpansOf(InflightBatch inflight)
     {

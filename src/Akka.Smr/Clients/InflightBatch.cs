@@ -26,6 +26,12 @@ internal sealed class InflightBatch(RequestQueue queue, string target)
     /// <summary>The time at which the batch is abandoned unless a reply arrives first.</summary>
     public TimeSpan Deadline { get; set; }
 
+    /// <summary>The time at which it was sent, by the precise clock; null once its latency is measured.</summary>
+    public TimeSpan? SentAt { get; set; }
+
+    /// <summary>The <see cref="RequestQueue.ActiveRequests"/> just after it was sent.</summary>
+    public int SentAmong { get; set; }
+
     /// <summary>All send attempts of the batch, including answered ones.</summary>
     public List<SendAttempt> Attempts { get; } = [];
 

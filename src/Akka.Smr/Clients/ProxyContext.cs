@@ -68,6 +68,8 @@ internal sealed class ProxyContext
 
     public LoadShedder Shedder { get; }
 
+    public CommandWindow Window { get; } = new();
+
     public InflightTable Inflight { get; } = new();
 
     public IActorRef Self => _actor.Self;

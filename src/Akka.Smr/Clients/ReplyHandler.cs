@@ -25,6 +25,8 @@ internal sealed class ReplyHandler(ProxyContext proxy, RequestTracker tracker, P
                 continue;
             waiting.Deadline = now + queues.ReplyTimeoutOf(waiting.Queue);
             waiting.Queue.OnReply();
+            if (waiting.Queue == queues.Commands)
+                MeasureIfAnswered(waiting);
         }
 
         // Refusals affect routing once per batch, after all its replies have been processed.
@@ -40,7 +42,11 @@ internal sealed class ReplyHandler(ProxyContext proxy, RequestTracker tracker, P
             OnReply(
                 attempt.Request, reply, isWithheld ? batch with { Fault = SiteLease.Missing, FaultCode = ReasonCode.NoSiteLease } : batch);
             if (inflight.Queue == queues.Commands && reply.Kind is not (ReplyKind.Refused or ReplyKind.Unknown or ReplyKind.OutOfOrder))
+            {
                 servedCommands++;
+                MeasureIfAnswered(inflight);
+            }
+
             if (inflight.IsAbandoned)
                 continue;
             inflight.Deadline = now + queues.ReplyTimeoutOf(inflight.Queue);
@@ -58,8 +64,10 @@ internal sealed class ReplyHandler(ProxyContext proxy, RequestTracker tracker, P
 
         foreach (var (inflight, reason) in refused)
             retries.OnRefused(inflight, reason, batch, now);
-        if (servedCommands > 0)
-            proxy.Shedder.OnServed(now, servedCommands, (proxy.PreciseNow - queues.Commands.Oldest?.ArrivedAt) ?? TimeSpan.Zero);
+        if (servedCommands == 0)
+            return;
+        proxy.Shedder.OnServed(now, servedCommands, (proxy.PreciseNow - queues.Commands.Oldest?.ArrivedAt) ?? TimeSpan.Zero);
+        tracker.RejectLate(now);
     }
 
     /// <summary>
@@ -78,6 +86,15 @@ internal sealed class ReplyHandler(ProxyContext proxy, RequestTracker tracker, P
 
         reply = new Reply(reply.Id, isQuery ? ReplyKind.Refused : ReplyKind.Unknown, reply.At, RefusalReason.Halted, default);
         return true;
+    }
+
+    /// <summary>A deferred command counts as answered, because other requests do not wait for its handler or its lock.</summary>
+    private void MeasureIfAnswered(InflightBatch commands)
+    {
+        if (commands.Unanswered > commands.Deferred || commands.SentAt is not { } sentAt)
+            return;
+        commands.SentAt = null;
+        proxy.Window.OnAnswered(proxy.PreciseNow, proxy.PreciseNow - sentAt, commands.SentAmong);
     }
 
     private void OnReply(PendingRequest request, in Reply reply, ReplyBatch batch)

@@ -28,6 +28,9 @@ internal class RequestQueue(Backoff backoff, ReadConsistency? consistency)
     /// <summary>The number of batches in flight that count towards <c>max-inflight-batches</c>.</summary>
     public int ActiveBatches => InflightBatches.Count(static batch => batch.Unanswered > batch.Deferred);
 
+    /// <summary>The number of requests in flight that are not deferred.</summary>
+    public int ActiveRequests => InflightBatches.Sum(static batch => batch.Unanswered - batch.Deferred);
+
     /// <summary>The number of requests that wait to be sent.</summary>
     public virtual int Count => CountOf(_ready);
 

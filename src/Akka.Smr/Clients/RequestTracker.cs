@@ -82,11 +82,34 @@ internal sealed class RequestTracker(ProxyContext proxy, CommandQueue commands)
                 request.Fault = Opening?.Fault ?? request.Fault;
             if (request.Kind != RequestKind.Query)
                 proxy.Shedder.OnLimitReached(now);
+            if (request is { Kind: not RequestKind.Query, InDoubt: true } && commands.Count > CommandWindow.InitialLimit)
+                HoldBacklog(now);
             if (!request.WasSent)
                 request.LacksSiteLease = Opening?.LacksSiteLease == true || proxy.Lease is { IsHeld: false };
             Finish(request, RetryDecision.TimedOut(
                 request, proxy.Routing.Finder.IsConfirmed, proxy.Routing.LeaderName, proxy.Settings.RetryInterval));
         }
+    }
+
+    /// <summary>
+    /// Rejects the commands of a backlog that would get no reply before their deadline. Their outcome would be unknown, and each would make
+    /// room for the next while the group still has to run it. The whole backlog would thus enter the log, ahead of other nodes' requests.
+    /// </summary>
+    public void RejectLate(TimeSpan now)
+    {
+        var margin = TimeSpan.FromTicks(Math.Min(2 * proxy.Window.Latency.Ticks, proxy.Settings.RequestTimeout.Ticks / 4));
+        while (commands.Oldest is { WasSent: false, Kind: not RequestKind.Opening } request && request.Deadline - now < margin)
+        {
+            proxy.Shedder.OnLimitReached(now);
+            Finish(request, RetryDecision.TimedOut(request, hasLeader: true, proxy.Routing.LeaderName, proxy.Settings.RetryInterval));
+        }
+    }
+
+    /// <summary>The group may still have to run a command that has timed out, so the next ones must not take its place at once.</summary>
+    private void HoldBacklog(TimeSpan now)
+    {
+        proxy.Window.OnTimedOut();
+        commands.Pause(now, atLeast: CommandWindow.MaxWait, atMost: CommandWindow.MaxWait);
     }
 
     private void OnOpeningEnded(in SmrResult<object?> result)

@@ -1,9 +1,11 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Dispatch;
 using Akka.Dispatch.MessageQueues;
 using Akka.Smr.Observability;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Clients;
@@ -12,6 +14,9 @@ namespace Akka.Smr.Clients;
 /// The mailbox of a proxy. Akka.NET does not propagate a sender's span to an actor, and the mailbox is the only code that runs on the
 /// sender's thread. It therefore wraps the message in a <see cref="TracedMessage"/> when tracing is active.
 /// </summary>
+/// <remarks>
+/// Replies overtake a burst of requests. The group would otherwise be idle while the proxy takes the burst in, and would seem to be slow.
+/// </remarks>
 internal sealed class TracedMailbox : MailboxType, IProducesMessageQueue<UnboundedMessageQueue>
 {
     /// <summary>The mailbox's configuration path.</summary>
@@ -26,13 +31,33 @@ internal sealed class TracedMailbox : MailboxType, IProducesMessageQueue<Unbound
     /// <inheritdoc />
     public override IMessageQueue Create(IActorRef owner, ActorSystem system) => new Queue();
 
-    private sealed class Queue : UnboundedMessageQueue, IMessageQueue
+    private sealed class Queue : IMessageQueue
     {
-        void IMessageQueue.Enqueue(IActorRef receiver, Envelope envelope)
+        private const int MaxAheadOfReply = 128;
+
+        private readonly ConcurrentQueue<Envelope> _messages = new();
+        private readonly ConcurrentQueue<Envelope> _replies = new();
+
+        public bool HasMessages => !_messages.IsEmpty || !_replies.IsEmpty;
+
+        public int Count => _messages.Count + _replies.Count;
+
+        public void Enqueue(IActorRef receiver, Envelope envelope)
         {
-            if (SmrTracing.CallersSpan is { } caller && envelope.Message is not IAutoReceivedMessage)
-                envelope = new Envelope(new TracedMessage(envelope.Message, caller.Context), envelope.Sender);
-            Enqueue(receiver, envelope);
+            if (envelope.Message is ReplyBatch && _messages.Count > MaxAheadOfReply)
+                _replies.Enqueue(envelope);
+            else if (SmrTracing.CallersSpan is { } caller && envelope.Message is not IAutoReceivedMessage)
+                _messages.Enqueue(new Envelope(new TracedMessage(envelope.Message, caller.Context), envelope.Sender));
+            else
+                _messages.Enqueue(envelope);
+        }
+
+        public bool TryDequeue(out Envelope envelope) => _replies.TryDequeue(out envelope) || _messages.TryDequeue(out envelope);
+
+        public void CleanUp(IActorRef owner, IMessageQueue deadletters)
+        {
+            while (TryDequeue(out var envelope))
+                deadletters.Enqueue(owner, envelope);
         }
     }
 }
