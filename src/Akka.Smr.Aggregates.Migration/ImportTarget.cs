@@ -4,6 +4,7 @@ using Akka.Cluster.Sharding;
 using Akka.Event;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Clients;
+using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Aggregates.Migration;
 
@@ -46,7 +47,7 @@ internal sealed class ImportTarget(ActorSystem system, IActorRef region)
         catch (SmrCommandFailedException refused)
         {
             if (!Interlocked.Exchange(ref _hasWarnedOfTimers, true))
-                _log.Warning("Finish will fail unless later events cancel all timers. {0}", refused.Message);
+                _log.Warning("Finish will fail unless later events cancel all timers. {0}", Identifiers.OnOneLine(refused.Message));
         }
     }
 
@@ -62,7 +63,7 @@ internal sealed class ImportTarget(ActorSystem system, IActorRef region)
             // A refusal for any other reason recurs here.
             var reply = await SendImport(id, completion, cancellationToken).ConfigureAwait(false);
             _withSkippedTimers.Enqueue(id);
-            _log.Warning("{0}", refused.Message);
+            _log.Warning("{0}", Identifiers.OnOneLine(refused.Message));
             return reply;
         }
     }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Akka.Event;
 using Akka.Persistence;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Aggregates.Migration;
 
@@ -36,7 +37,7 @@ internal sealed class SnapshotImporter(ImportTarget target, IPastAdapter adapter
                 + $"state, but leaves the events {lastImported + 1} to {found.Metadata.SequenceNr} out of the region's feed.";
             if (FailOnFeedGap)
                 throw new MissingPastException($"{gap} To accept that, migrate this actor without {nameof(FailOnFeedGap)}.");
-            log.Warning("{0} To fail instead, set {1}.", gap, nameof(FailOnFeedGap));
+            log.Warning("{0} To fail instead, set {1}.", Identifiers.OnOneLine(gap), nameof(FailOnFeedGap));
         }
 
         var import = new ImportEvents(found.Metadata.SequenceNr, []) { Snapshot = adapter.State(found.Snapshot), SnapshotId = IdOf(found) };

@@ -1,5 +1,6 @@
 using Akka.Event;
 using Akka.Smr.Projections;
+using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Aggregates.Projections;
 
@@ -187,11 +188,12 @@ internal sealed class ProjectionRunner(ProjectionContext context)
     private void LogFailure(Exception failure)
     {
         const string Text = "{0} cannot advance, and will try again: {1}";
+        var cause = Identifiers.OnOneLine(failure.Message);
         if (failure is EventFailedException)
-            context.Log.Error(failure.InnerException, Text, Projection.Subject, failure.Message);
+            context.Log.Error(failure.InnerException, Text, Projection.Subject, cause);
         else if (failure is SmrRejectedException or SmrUnknownOutcomeException)
-            context.Log.Info(Text, Projection.Subject, failure.Message);
+            context.Log.Info(Text, Projection.Subject, cause);
         else
-            context.Log.Warning(failure, Text, Projection.Subject, failure.Message);
+            context.Log.Warning(failure, Text, Projection.Subject, cause);
     }
 }

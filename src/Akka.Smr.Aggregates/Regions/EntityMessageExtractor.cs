@@ -12,7 +12,7 @@ internal sealed class EntityMessageExtractor(IMessageExtractor? extractor)
     /// <summary>Extracts the id and builds the shard's message.</summary>
     /// <param name="message">The message that the user sent to the region.</param>
     /// <param name="id">The aggregate's id; empty if the message has none.</param>
-    /// <returns>The message for the shard; null if there is no id or no content.</returns>
+    /// <returns>The message for the shard; null if there is no content, or the id is missing or far too long.</returns>
     /// <exception cref="Exception">Any exception that the user's extractor throws.</exception>
     public object? Read(object message, out string id)
     {
@@ -25,8 +25,11 @@ internal sealed class EntityMessageExtractor(IMessageExtractor? extractor)
         }
 
         id = found;
-        return found.Length == 0 || content is null ? null : Address(found, content);
+        return found.Length == 0 || content is null || IdLength.Excess(found) is not null ? null : Address(found, content);
     }
+
+    /// <summary>Returns true if a message has an envelope, whose id is not left to the user's extractor.</summary>
+    public static bool HasEnvelope(object message) => message is ShardingEnvelope || Unwrap(message) is ShardingEnvelope;
 
     /// <summary>Converts an extracted query to a linearizable one, whatever consistency the caller requested.</summary>
     public static SmrQuery AsLinearizable(object query) => new(Unwrap(query) ?? query, ReadConsistency.Linearizable);

@@ -57,11 +57,10 @@ internal sealed class RequestRouter(
 
         if (payload is null)
         {
-            var what = id.Length == 0 ? "names no aggregate" : "has no content";
-            Reject(
-                SenderCompletion, SmrRejection.NotHandled,
-                $"{message.GetType()} {what}, according to the extractor of the region \"{settings.Name}\". "
-                + $"Send a ShardingEnvelope, or handle the type in the extractor.");
+            if (IdLength.Excess(id) is { } excess)
+                Reject(SenderCompletion, SmrRejection.TooLarge, excess);
+            else
+                Reject(SenderCompletion, SmrRejection.NotHandled, DescribeUnaddressed(message, id));
             return;
         }
 
@@ -136,6 +135,15 @@ internal sealed class RequestRouter(
     {
         foreach (var request in waiting.RemoveWhere(static _ => true))
             Reject(request, SmrRejection.Unavailable, "The region has stopped on this node.");
+    }
+
+    private string DescribeUnaddressed(object message, string id)
+    {
+        if (id.Length == 0 && EntityMessageExtractor.HasEnvelope(message))
+            return $"The aggregate id in the ShardingEnvelope for the region \"{settings.Name}\" is null or empty. Name the aggregate.";
+        var what = id.Length == 0 ? "names no aggregate, because its id is null or empty" : "has no content";
+        return $"{message.GetType()} {what}, according to the extractor of the region \"{settings.Name}\". "
+            + "Send a ShardingEnvelope, or handle the type in the extractor.";
     }
 
     /// <summary>Returns true if this site would reject a request, so that it need not wait for its shard.</summary>

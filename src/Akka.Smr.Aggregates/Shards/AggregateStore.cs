@@ -3,6 +3,8 @@ using Akka.Smr.Aggregates.Shards.Disk;
 using Akka.Smr.Aggregates.Shards.Keys;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Fidelity;
+using Akka.Smr.Runtime.Names;
+using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Shards;
 
@@ -211,7 +213,7 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int maxActive, 
         }
         catch (UnreadableStateException unreadable)
         {
-            throw new UnreadableStateException($"aggregate \"{id}\"", unreadable);
+            throw new UnreadableStateException($"aggregate \"{Identifiers.OnOneLine(id)}\"", unreadable);
         }
     }
 

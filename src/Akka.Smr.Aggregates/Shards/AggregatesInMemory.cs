@@ -1,5 +1,6 @@
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Shards.Disk;
+using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Aggregates.Shards;
 
@@ -102,6 +103,7 @@ internal sealed class AggregatesInMemory(ResidentAggregates resident, AggregateR
 
     private string? FindOversized() => resident.BySlice.Values.SelectMany(static slice => slice)
         .Where(static pair => ((pair.Value as byte[])?.Length ?? ((ActiveAggregate)pair.Value).Bytes) > ShardTable.MaxRecordBytes)
-        .Select(static pair => $"The aggregate {pair.Key} exceeds the limit of {ShardTable.MaxRecordBytes} bytes. Shrink or end it.")
+        .Select(static pair => Identifiers.OnOneLine(pair.Key))
+        .Select(static id => $"The aggregate {id} exceeds the limit of {ShardTable.MaxRecordBytes} bytes. Shrink or end it.")
         .FirstOrDefault();
 }

@@ -24,10 +24,16 @@ internal sealed class ChangeWriter(
     // The questions about timers, and about events with new kinds of values.
     private List<RequiredMessage>? _others;
 
+    // The aggregate before a caller's command; null for an import, a timer or an effect's result, whose names come from stored data.
+    private AggregateMetadata? _beforeCall;
+
     public AggregateChange Change => change;
 
     /// <summary>The metadata of the command, which its events get; null for none.</summary>
     public IReadOnlyDictionary<string, string>? Metadata { get; init; }
+
+    /// <summary>Applies <see cref="Identifiers.MaxBytes"/> to the tags, and to the keys of timers that are not yet pending.</summary>
+    public void LimitNames(AggregateMetadata before) => _beforeCall = before;
 
     /// <summary>Returns the <see cref="DecisionDraft.Required"/> of the complete change.</summary>
     public List<RequiredMessage> Required()
@@ -51,7 +57,12 @@ internal sealed class ChangeWriter(
     {
         var tags = definition.TagsOf(read.Event);
         for (var i = 0; i < tags.Count; i++)
+        {
+            if (_beforeCall is not null && tags[i] is { } tag)
+                Identifiers.ThrowIfTooLong(tag, "tag", change.Id);
             Identifiers.ThrowIfMalformed(tags[i], "tag", parameter: null);
+        }
+
         var published = StateMachineApi.CheckEventSize(EventCodec.WritePayload(
             read.Body,
             new AggregateEvent(change.Id, sequence, read.Event)
@@ -83,6 +94,8 @@ internal sealed class ChangeWriter(
     {
         foreach (var (key, message, delay, interval) in CollectionsMarshal.AsSpan(turn.Timers))
         {
+            if (message is not null && _beforeCall is { } before && before.Timers?.Contains(key) != true)
+                Identifiers.ThrowIfTooLong(key, "timer key", change.Id);
             Identifiers.ThrowIfMalformed(key, "timer key");
             byte[] command = [];
             if (message is not null)

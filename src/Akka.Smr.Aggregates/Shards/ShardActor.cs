@@ -8,6 +8,7 @@ using Akka.Smr.Aggregates.Shards.Stamps;
 using Akka.Smr.Aggregates.Shards.Transactions;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Fidelity;
+using Akka.Smr.Runtime.Names;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Watchdog;
 
@@ -117,7 +118,7 @@ internal sealed class ShardActor : StateMachineBase
             }
             catch (Exception thrown)
             {
-                throw new InvalidDataException($"Aggregate \"{id}\": {thrown.Message}", thrown);
+                throw new InvalidDataException($"Aggregate \"{Identifiers.OnOneLine(id)}\": {thrown.Message}", thrown);
             }
         }
 
@@ -199,6 +200,6 @@ internal sealed class ShardActor : StateMachineBase
         if (thrown is not LossyStateException && _passivationFailures++ % LogEvery == 0)
             Log.Warning(
                 "The aggregate {0} cannot be passivated, and no snapshot can be taken, because its state cannot be serialized: {1} ({2} "
-                + "times so far)", id, thrown.Message, _passivationFailures);
+                + "times so far)", Identifiers.OnOneLine(id), thrown.Message, _passivationFailures);
     }
 }

@@ -3,6 +3,7 @@ using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Shards.Rebuilds;
 using Akka.Smr.Fidelity;
+using Akka.Smr.Runtime.Names;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Decisions;
 
@@ -59,7 +60,7 @@ internal sealed class ShardDecider(
             CommandMetadata = MetadataOf(command),
         };
         var state = states.PrivateState(record);
-        var decision = ((Prepared)prepared).IsForEnded || record is { Metadata.IsImporting: true }
+        var decision = ((Prepared)prepared).IsForEnded || RefusalOf(command, id, record) is not null
             ? Task.FromResult<IDecision?>(null)
             : aggregate.AggregateContext.Run(turn, () => ((AsyncHandler)HandlerOf(message)!).Start(state, message, cancellationToken));
         return new StartedHandler(decision, turn, state, IsCurrent);
@@ -95,12 +96,11 @@ internal sealed class ShardDecider(
             return Draft(writer, reply, before, state, turn: null);
         }
 
-        if (record is { Metadata.IsImporting: true })
-        {
-            refusal = new CommandFailure(ImportBatch.StillImporting(change.Id));
+        refusal = RefusalOf(command, change.Id, record);
+        if (refusal is not null)
             return null;
-        }
-
+        if (command is AggregateCommand)
+            writer.LimitNames(metadata);
         var turn = new RecordingTurn(change.Id, metadata, apply) { Sequence = record?.Sequence ?? 0, CommandMetadata = writer.Metadata };
         aggregate.AggregateContext.Enter(turn);
         try
@@ -138,6 +138,15 @@ internal sealed class ShardDecider(
         EffectGivenUp { Message: AggregateEffect effect } givenUp => givenUp with { Message = effect.Message },
         AggregateTimer { Message: EffectGivenUp { Message: AggregateEffect } retried } => MessageOf(retried),
         _ => ((AggregateEnvelope)command).Message,
+    };
+
+    /// <summary>Returns the reason why no handler may run, or null. An id is new only if a caller's command would create it.</summary>
+    private static CommandFailure? RefusalOf(object command, string id, AggregateRecord? record) => record switch
+    {
+        { Metadata.IsImporting: true } => new CommandFailure(ImportBatch.StillImporting(id)),
+        null when command is AggregateCommand { Message: not EraseAggregate } && Identifiers.Excess(id, "aggregate id") is { } excess =>
+            CommandFailure.Error(excess),
+        _ => null,
     };
 
     private static IReadOnlyDictionary<string, string>? MetadataOf(object command) => command switch

@@ -3,6 +3,7 @@ using System.Buffers.Binary;
 using System.Text;
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Runtime.Names;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Shards;
@@ -81,7 +82,8 @@ internal static class ShardParts
     }
 
     public static InvalidOperationException UpgradeFailed(string id, Exception thrown) => new(
-        $"The aggregate {id} can't be upgraded: {thrown.Message} Fix the Upgrade function and restart the nodes. No data is lost.", thrown);
+        $"The aggregate {Identifiers.OnOneLine(id)} can't be upgraded: {thrown.Message} Fix the Upgrade function and restart the nodes. "
+        + "No data is lost.", thrown);
 
     private static void Write(IBufferWriter<byte> destination, string text)
     {

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Akka.Smr.Runtime.Names;
 using Spectre.Console;
 using Spectre.Console.Rendering;
 
@@ -27,8 +28,7 @@ internal sealed class Printer(Terminal terminal, bool isJson)
     private IAnsiConsole Screen => field ??= CreateConsole(terminal.Out, terminal.IsScreen);
 
     /// <summary>Replaces control characters, because ids and events come from users and could contain commands for the terminal.</summary>
-    public static string Printable(string text) =>
-        text.Any(char.IsControl) ? string.Concat(text.Select(static each => char.IsControl(each) ? ' ' : each)) : text;
+    public static string Printable(string text) => Identifiers.OnOneLine(text);
 
     public static string Compact(object? value) => JsonSerializer.Serialize(value, OneLine);
 

@@ -139,4 +139,7 @@ internal sealed record Feature(string Name, int Level)
 
     /// <summary>An actor's log lists the properties that a command fills, and its timers, effects and events keep private fields.</summary>
     public static Feature WholeRequests { get; } = new("Logging the filled properties of a command", 10);
+
+    /// <summary>A caller's command fails if it starts a timer of an actor under a new key that is too long.</summary>
+    public static Feature LimitedTimerKeys { get; } = new("The limit on the length of a timer key", 10);
 }

@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Remote.Sockets.Tls;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Observability;
@@ -41,12 +42,9 @@ internal sealed class AuditTrail : IExtension
     /// <summary>Describes a caller by its certificate.</summary>
     public static string CallerOf(X509Certificate? certificate) => certificate is null ? "anonymous" : $"certificate {certificate.Subject}";
 
-    /// <summary>Keeps a client's text from forging a further line.</summary>
-    public static string OnOneLine(string text) => string.Concat(text.Select(static one => char.IsControl(one) ? ' ' : one));
-
     /// <summary>Logs an action of an admitted caller. These lines are never omitted.</summary>
     public void Record(string line, LogLevel level = LogLevel.InfoLevel) =>
-        Write(level, OnOneLine(line.Length > MaxLineLength ? line[..MaxLineLength] : line));
+        Write(level, Identifiers.OnOneLine(line.Length > MaxLineLength ? line[..MaxLineLength] : line));
 
     /// <summary>Logs a refusal, unless the limit is reached.</summary>
     /// <param name="caller">The caller's credentials.</param>

@@ -6,6 +6,7 @@ using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
+using Akka.Smr.Runtime.Names;
 using Akka.Smr.StateMachines.Keys;
 using Akka.Smr.StateMachines.Pipeline;
 using Akka.Smr.StateMachines.Scheduling;
@@ -222,7 +223,7 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
         catch (UnknownCommandException unknown)
         {
             throw new UnknownCommandException(
-                $"{unknown.Message} This is the command of the timer \"{timer.Key}\". "
+                $"{unknown.Message} This is the command of the timer \"{Identifiers.OnOneLine(timer.Key)}\". "
                 + $"Its type must be deserializable and must have a handler for as long as such timers are pending.", unknown);
         }
     }

@@ -4,6 +4,7 @@ using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Aggregates.Protocol.Serialization;
 
@@ -163,7 +164,7 @@ internal static class EventCodec
         }
         catch (Exception cause) when (cause is not OutOfMemoryException)
         {
-            var message = $"Event {sequence} of aggregate \"{id}\" cannot be deserialized: {cause.Message}";
+            var message = $"Event {sequence} of aggregate \"{Identifiers.OnOneLine(id)}\" cannot be deserialized: {cause.Message}";
             throw EventTypeName.Attach(new SerializationException(message, cause), body);
         }
     }

@@ -1,3 +1,5 @@
+using Akka.Smr.Runtime.Names;
+
 namespace Akka.Smr.Aggregates.Protocol.Transactions;
 
 /// <summary>Identifies one attempt to commit a transaction. Locks and commit records belong to an attempt.</summary>
@@ -12,7 +14,7 @@ internal readonly record struct AttemptId(long Begun, long Nonce)
 /// <summary>Names an aggregate of any region.</summary>
 internal readonly record struct AggregateAddress(string Region, string Id)
 {
-    public override string ToString() => $"\"{Id}\" of the region \"{Region}\"";
+    public override string ToString() => $"\"{Identifiers.OnOneLine(Id)}\" of the region \"{Region}\"";
 }
 
 /// <summary>The kinds of <see cref="Step"/>. The values are stored.</summary>

@@ -1,5 +1,6 @@
 using System.Security.Claims;
 using Akka.Smr.Observability;
+using Akka.Smr.Runtime.Names;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 
@@ -70,5 +71,5 @@ internal sealed class AuditLog(ILogger log)
         return OnOneLine($"{string.Join(", ", names.DefaultIfEmpty("anonymous"))} at {http.Connection.RemoteIpAddress}");
     }
 
-    private static string OnOneLine(string text) => AuditTrail.OnOneLine(text);
+    private static string OnOneLine(string text) => Identifiers.OnOneLine(text);
 }

@@ -8,6 +8,7 @@ using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Dispatchers;
+using Akka.Smr.Runtime.Names;
 using Akka.Smr.Runtime.Randomness;
 using Akka.Smr.Runtime.Timers;
 using Akka.Smr.StateMachines;
@@ -205,7 +206,8 @@ internal sealed class EffectExecutor : TimerActor
         var isLast = call.Attempts >= _settings.Effects.MaxAttempts;
         _log.Warning(
             "Group {0}: attempt {1} of effect {2} has failed{3}: {4}",
-            _settings.Name, call.Attempts, call.Pending.Id, isLast ? ", and effects.max-attempts is reached" : "", reason);
+            _settings.Name, call.Attempts, call.Pending.Id, isLast ? ", and effects.max-attempts is reached" : "",
+            Identifiers.OnOneLine(reason));
         if (isLast)
         {
             GiveUp(call, reason);
@@ -282,7 +284,8 @@ internal sealed class EffectExecutor : TimerActor
                 break;
             case ReplyKind.Failed:
                 _log.Warning(
-                    "Group {0}: the result of effect {1} was not applied: {2}", _settings.Name, call.Pending.Id, Text(reply));
+                    "Group {0}: the result of effect {1} was not applied: {2}", _settings.Name, call.Pending.Id,
+                    Identifiers.OnOneLine(Text(reply)));
                 break;
             case ReplyKind.Invalid when call.IsGivenUp:
                 KeepTrying(call);

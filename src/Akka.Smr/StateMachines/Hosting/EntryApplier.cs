@@ -4,6 +4,7 @@ using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Names;
 using Akka.Smr.Runtime.Platforms;
 using Akka.Smr.StateMachines.Pipeline;
 
@@ -148,7 +149,7 @@ internal sealed class EntryApplier(
                     "The state machine of group {0} failed to run a timer's command at {1}. Its state is unchanged: {2}",
                     _settings.Name,
                     entry.Id,
-                    Encoding.UTF8.GetString(outcome.Payload.Span));
+                    Identifiers.OnOneLine(Encoding.UTF8.GetString(outcome.Payload.Span)));
             if (_settings.DigestIntervalEntries > 0 && entry.Index.Value % _settings.DigestIntervalEntries == 0
                 && (!_entries.Results.ExpectsReceipts || _entries.ReplicatesDecisions) && _entries.Results.PendingAcceptance is null)
                 context.Report(new DigestReached(entry.Index, _entries.Chain.Digest()));

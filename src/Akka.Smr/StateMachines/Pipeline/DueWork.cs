@@ -1,6 +1,7 @@
 using Akka.Event;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Runtime.Names;
 using Akka.Smr.StateMachines.Scheduling;
 
 namespace Akka.Smr.StateMachines.Pipeline;
@@ -64,7 +65,7 @@ internal sealed class DueWork(PipelineContext context)
     {
         if ((command.Timer?.Id ?? command.Trigger.Effect) is not { } id || !_blocked.TryAdd(id, command.Timer) || _blocked.Count > 1)
             return;
-        var what = command.Timer is { } timer ? $"The timer \"{timer.Key}\"" : $"The result of effect {id}";
+        var what = command.Timer is { } timer ? $"The timer \"{Identifiers.OnOneLine(timer.Key)}\"" : $"The result of effect {id}";
         var report = $"{what} cannot be run: {reason.TrimEnd('.')}. It stays pending until a version that can run it is deployed.";
         context.Log.Error("Group {0}: {1}", context.Settings.Name, report);
         context.Replica.Tell(new ScheduledWorkBlocked(report), context.Self);

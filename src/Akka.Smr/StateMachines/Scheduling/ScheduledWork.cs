@@ -64,6 +64,9 @@ internal sealed class ScheduledWork
 
     public FailedWork Failed { get; }
 
+    /// <summary>True if <see cref="Feature.LimitedTimerKeys"/> applies to the current command.</summary>
+    public bool LimitsKeys { get; set; }
+
     /// <summary>All timers, ordered by due time.</summary>
     public IReadOnlyCollection<PendingTimer> Timers => _timers.ByDue;
 
@@ -154,6 +157,8 @@ internal sealed class ScheduledWork
         MustBeCommand(message);
         if (ShouldSkipChange("started"))
             return;
+        if (LimitsKeys && !HasTimer(key))
+            Identifiers.ThrowIfTooLong(key, "timer key");
         Failed.DiscardTimer(key);
         AddTimer(key, Encoder.Encode(message, "timer message", isCommand: true), delay.Ticks, interval.Ticks);
     }
@@ -216,7 +221,7 @@ internal sealed class ScheduledWork
     }
 
     /// <summary>Reports that a failed handler has consumed a timer or an effect's result. This is not replicated state.</summary>
-    public void ReportLoss(string description) => _updates.OnLost(description);
+    public void ReportLoss(string description) => _updates.OnLost(Identifiers.OnOneLine(description));
 
     /// <summary>Returns false if a timer has fired, or has been cancelled or replaced.</summary>
     public bool IsPending(PendingTimer timer) => ReferenceEquals(_timers.Find(timer.Key), timer);
