@@ -69,6 +69,19 @@ internal sealed class AggregateRecordCodec
         return record.Bytes = writer.ToArray();
     }
 
+    /// <summary>Returns the serialized size of a record's state; null if it cannot be serialized, which a snapshot reports.</summary>
+    public int? MeasureState(AggregateRecord record)
+    {
+        try
+        {
+            return _states.EncodeWith(Feature.CommonTypes, record.State).Length;
+        }
+        catch (Exception thrown) when (thrown is not OutOfMemoryException)
+        {
+            return null;
+        }
+    }
+
     /// <inheritdoc cref="EntityStateCodec.FindInitialLoss" />
     public string? FindInitialLoss(Type aggregate) => _states.FindInitialLoss(_definition.Initial, aggregate);
 

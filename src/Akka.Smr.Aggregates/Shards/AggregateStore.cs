@@ -50,6 +50,11 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int maxActive, 
     /// <summary>A cheap estimate of the memory that no setting bounds. It leaves out the states of the active aggregates.</summary>
     public long BytesInMemory => OnDisk is null ? _resident.PassivatedBytes + (Count * OverheadBytes) + Keys.BytesInMemory : 0;
 
+    /// <summary>An estimate of the states of the active aggregates.</summary>
+    public ObjectMemory Objects => _resident.Objects;
+
+    public GrowthCheck Growth { get; } = new(codec);
+
     /// <summary>The number of active aggregates.</summary>
     public int ActiveCount => _resident.ActiveCount;
 
@@ -98,6 +103,18 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int maxActive, 
             Remove(id);
         else
             Passivated.Put(id, record);
+    }
+
+    /// <summary>Updates the estimated size of an aggregate after <see cref="Put"/>, given the bytes of its new events.</summary>
+    /// <remarks>Only a measurement shows that a state has shrunk.</remarks>
+    public void OnEvents(string id, long bytes, bool mustMeasure)
+    {
+        if (_resident.ActiveOf(id) is not { } active)
+            return;
+        var size = active.Size.After(bytes);
+        if (mustMeasure || size.IsDue)
+            size = size.With(codec.MeasureState(active.Record) ?? size.Bytes, size.Unmeasured);
+        _resident.Resize(active, size);
     }
 
     /// <summary>Removes an aggregate.</summary>

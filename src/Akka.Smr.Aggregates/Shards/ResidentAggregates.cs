@@ -1,5 +1,7 @@
 using System.Runtime.InteropServices;
 using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Runtime.Heaps;
+using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Shards;
 
@@ -7,6 +9,10 @@ namespace Akka.Smr.Aggregates.Shards;
 internal sealed class ResidentAggregates(int maxActive, Action<string, Exception> onPassivationFailed)
 {
     private ActiveAggregate? _newest;
+
+    // The sum of the sizes of the active aggregates, and the largest of those that have changed since the previous one left.
+    private long _activeBytes;
+    private ActiveAggregate? _largest;
 
     /// <summary>By slice and id: an <see cref="ActiveAggregate"/>, or a serialized record. A shard on disk has only the former.</summary>
     public Dictionary<int, Dictionary<string, object>> BySlice { get; } = [];
@@ -23,6 +29,8 @@ internal sealed class ResidentAggregates(int maxActive, Action<string, Exception
     /// <summary>The number of active aggregates.</summary>
     public int ActiveCount { get; private set; }
 
+    public ObjectMemory Objects => new(_activeBytes, _largest?.Size.Bytes ?? 0);
+
     public Dictionary<string, object> SliceOf(string id) =>
         CollectionsMarshal.GetValueRefOrAddDefault(BySlice, Slices.Of(id), out _) ??= new(StringComparer.Ordinal);
 
@@ -35,6 +43,14 @@ internal sealed class ResidentAggregates(int maxActive, Action<string, Exception
         Link(active);
     }
 
+    public void Resize(ActiveAggregate active, SizeEstimate size)
+    {
+        _activeBytes += size.Bytes - active.Size.Bytes;
+        active.Size = size;
+        if (size.Bytes > (_largest?.Size.Bytes ?? 0))
+            _largest = active;
+    }
+
     /// <summary>Adds an active aggregate in place of any serialized record, and passivates another if there are too many.</summary>
     public void Activate(ActiveAggregate active, IPassivatedAggregates passivated)
     {
@@ -43,6 +59,7 @@ internal sealed class ResidentAggregates(int maxActive, Action<string, Exception
         Count += stored is null ? 1 : 0;
         stored = active;
         Link(active);
+        Resize(active, new SizeEstimate(active.Bytes));
         if (ActiveCount > maxActive)
             Passivate(Oldest!, passivated);
     }
@@ -67,6 +84,7 @@ internal sealed class ResidentAggregates(int maxActive, Action<string, Exception
     {
         BySlice.Clear();
         (_newest, Oldest, ActiveCount, Count, PassivatedBytes) = (null, null, 0, 0, 0);
+        (_largest, _activeBytes) = (null, 0);
     }
 
     /// <summary>Returns a <see cref="AggregateStore.View()"/> of the given slices.</summary>
@@ -114,10 +132,21 @@ internal sealed class ResidentAggregates(int maxActive, Action<string, Exception
     private void Forget(object stored)
     {
         Count--;
-        if (stored is ActiveAggregate active)
-            Unlink(active);
-        else
+        if (stored is not ActiveAggregate active)
+        {
             PassivatedBytes -= ((byte[])stored).Length;
+            return;
+        }
+
+        Unlink(active);
+        ForgetSize(active);
+    }
+
+    private void ForgetSize(ActiveAggregate active)
+    {
+        Resize(active, default);
+        if (_largest == active)
+            _largest = null;
     }
 
     private void Passivate(ActiveAggregate active, IPassivatedAggregates passivated)
@@ -126,6 +155,7 @@ internal sealed class ResidentAggregates(int maxActive, Action<string, Exception
         try
         {
             passivated.Passivate(active);
+            ForgetSize(active);
         }
         catch (Exception thrown) when (thrown is not (OutOfMemoryException or InsufficientExecutionStackException))
         {

@@ -68,7 +68,8 @@ internal sealed class ShardActor : StateMachineBase
             Pending = pending,
         };
         api.DeclareEntity(aggregate, () => store.Count > 0);
-        api.DeclareSize("aggregates and their keys", "Set state = disk for the region, or add nodes.", () => store.BytesInMemory);
+        api.DeclareSize(
+            "aggregates and their keys", "Set state = disk for the region, or add nodes.", () => store.BytesInMemory, () => store.Objects);
         api.DeclareSourceCheck(() => Shard.Handovers.IsSourceChecked);
         _commands = new LoggedCommands(Shard, Publish);
         var queries = new AggregateQueries(Shard, system.Serialization);
@@ -152,7 +153,7 @@ internal sealed class ShardActor : StateMachineBase
         var steps = new StepRunner(commands, aggregate, Apply, slices, serialization, api);
         var transactions = new TransactionDecider(
             commands, changes, steps, new TransactionProtocol(steps, Apply, store, slices, Shard.Options, system),
-            new TransactionApplier(changes, api, Apply, store, slices, serialization));
+            new TransactionApplier(changes, api, Apply, store, slices, serialization), store.Growth);
         var keys = new KeyDecider(transactions, new KeyContext(store, slices, api, Shard.Options), Apply, serialization);
         api.DeclareDecider(new StampDecider(keys, Shard), new FailedWorkKeeper());
         return (changes, steps);

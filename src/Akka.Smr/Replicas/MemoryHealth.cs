@@ -23,9 +23,8 @@ internal sealed class MemoryHealth(ReplicaContext host)
     public bool IsLow => _condition != HeapCondition.Healthy;
 
     /// <summary>
-    /// True if this replica has no room to retain more. Keys and shards count together with those of all other groups. Any other state must
-    /// be large by itself, because nearly all its commands would be rejected. Timers and effects count only in a shard, which can tell the
-    /// commands for new aggregates from those that may cancel a timer.
+    /// True if this replica has no room to retain more. Keys, shards, timers, effects and the user's states count together with those of
+    /// all other groups. A package's state must be large by itself, because nearly all its commands are rejected at once.
     /// </summary>
     public bool IsFull { get; private set; }
 
@@ -39,17 +38,29 @@ internal sealed class MemoryHealth(ReplicaContext host)
     /// <summary>See <see cref="SmrStorageStatus.MemoryWarning"/>.</summary>
     public string? Warning => IsLow && _use is { } use
         ? $"The heap of {host.Settings.NodeName} has {use.Live >> 20} of {use.Limit >> 20} MiB in use"
-            + (Work.SnapshotBytes >> 20 is > 0 and var more ? $", and a snapshot of this group needs {more} MiB more" : "")
+            + (SnapshotBytes >> 20 is > 0 and var more ? $", and a snapshot of this group needs {more} MiB more" : "")
             + $". {DescribeGrowth(use)} Otherwise give the process more memory."
         : null;
 
+    /// <summary>The limit of the heap; zero if it is not measured.</summary>
+    public long HeapLimit => _use?.Limit ?? 0;
+
+    /// <summary>True if the user's states in this group share the blame for a shortage.</summary>
+    public bool HasLargeObjects => Objects.Bytes > 0 && _use is { } use && use.IsLarge(use.Objects + Objects.SnapshotBytes);
+
     private WorkMemory Work => Retained?.Work ?? default;
+
+    private ObjectMemory Objects => Retained?.Objects ?? default;
+
+    private long SnapshotBytes => Retained?.SnapshotBytes ?? 0;
 
     /// <summary>Accounts for a report of the state machine; null also when its state is discarded.</summary>
     public void Record(RetainedMemory? retained, bool isGrowth)
     {
-        var work = retained?.Work ?? default;
-        _heap.Add((retained?.Bytes ?? 0) - (Retained?.Bytes ?? 0), isGrowth, work.Bytes - Work.Bytes, work.ChunkBytes - Work.ChunkBytes);
+        var now = retained ?? RetainedMemory.None;
+        _heap.Add(
+            now.Bytes - (Retained?.Bytes ?? 0), isGrowth, now.Work.Bytes - Work.Bytes, now.Work.ChunkBytes - Work.ChunkBytes,
+            now.Objects.Bytes - Objects.Bytes);
         Retained = retained;
     }
 
@@ -57,7 +68,7 @@ internal sealed class MemoryHealth(ReplicaContext host)
     {
         var wasLow = IsLow;
         _use = _heap.Measure();
-        _condition = _use?.Judge(_condition, Work.SnapshotBytes) ?? HeapCondition.Healthy;
+        _condition = _use?.Judge(_condition, SnapshotBytes) ?? HeapCondition.Healthy;
         IsFull = _condition == HeapCondition.Full && SharesBlame(_use!);
         if (IsLow)
             _heap.Source.Renew(IsFull ? MaxAgeWhileFull : MaxAgeWhileLow, mayPause: IsFull);
@@ -69,11 +80,14 @@ internal sealed class MemoryHealth(ReplicaContext host)
 
     private bool SharesBlame(HeapUse use) =>
         (Retained is { Bytes: > 0 } own && use.IsLarge(own.State is null || host.Settings.IsShard ? use.Retained : own.Bytes))
-        || (host.Settings.IsShard && Work.IsMostlyPending && use.IsLarge(use.Work))
+        || ((host.Settings.IsShard || Retained?.State is null) && Work.IsMostlyPending && use.IsLarge(use.Work))
+        || HasLargeObjects
         || HasLongChunkList;
 
     private string DescribeGrowth(HeapUse use)
     {
+        if (HasLargeObjects && use.Objects > 2 * Math.Max(use.Work, use.Retained))
+            return $"The states of the node's actors and active aggregates take about {use.Objects >> 20} MiB. {DescribeObjects()}";
         if (use.IsLarge(use.Work) && use.Work > use.Retained)
             return $"The timers, effects and lists of retained events of the node's groups take {use.Work >> 20} MiB. {DescribeWork()}";
         if (!use.IsLarge(use.Retained))
@@ -94,6 +108,12 @@ internal sealed class MemoryHealth(ReplicaContext host)
             _ => $"{all} Their own warnings name the remedy.",
         };
     }
+
+    private string DescribeObjects() => host.Settings.IsShard
+        ? $"This shard's have {Objects.SerializedBytes >> 20} MiB when serialized, and the largest has "
+            + $"{Objects.LargestPart >> 10} KiB. Make them smaller, or lower awake-aggregates."
+        : $"This actor's has {Objects.SerializedBytes >> 20} MiB when serialized. Make it smaller, write its snapshot in parts, or keep "
+            + "it in tables.";
 
     private string DescribeWork() => Work switch
     {

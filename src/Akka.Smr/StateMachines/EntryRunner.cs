@@ -39,6 +39,8 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
 
     public AppliedLevel Level { get; } = new();
 
+    public StateGrowth Growth { get; } = new();
+
     public DigestChain Chain { get; } = new();
 
     /// <summary>The command that the last entry ran, whether or not it completed; see <see cref="CommandRunner"/>.</summary>

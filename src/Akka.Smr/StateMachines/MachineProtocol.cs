@@ -17,6 +17,9 @@ namespace Akka.Smr.StateMachines;
 /// <param name="WantReplies">True if any request on this replica waits for one of the outcomes.</param>
 internal sealed record ApplyEntries(ReadOnlyMemory<Entry> Entries, bool WantReplies) : ILocalMessage
 {
+    /// <summary>True while this replica has no room, so that exact sizes are worth their cost. No result may depend on it.</summary>
+    public bool IsMemoryFull { get; init; }
+
     /// <summary>
     /// The deserialized commands, with null for each that is not deserialized yet; empty if none is. The state machine takes ownership of
     /// the objects, and may mutate or keep them.
@@ -266,3 +269,6 @@ internal sealed record PlatformChecked : ILocalMessage;
 /// <summary>From the state machine: a state or message loses content in serialization.</summary>
 /// <param name="Report">The member, the consequence and the remedy.</param>
 internal sealed record SerializationLossFound(string Report) : ILocalMessage;
+
+/// <summary>Tells the replica that a snapshot has measured the state.</summary>
+internal sealed record StateMeasured(RetainedMemory? Retained) : ILocalMessage;

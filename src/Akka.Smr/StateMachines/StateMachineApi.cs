@@ -156,9 +156,12 @@ internal sealed class StateMachineApi(StateMachineBase machine)
         (_definition.Rows!.RecordsIndexes, _definition.UsesRows) = (recordsIndexes, isInUse);
     }
 
+    /// <inheritdoc cref="ApplyEntries.IsMemoryFull" />
+    public bool IsMemoryFull => _definition.Runner?.Growth.IsMemoryFull == true;
+
     /// <summary>Declares the size of the state in memory; see <see cref="MeasuredState"/>.</summary>
-    public void DeclareSize(string name, string remedy, Func<long> measure) =>
-        _definition.MeasuredState = new MeasuredState(name, remedy, measure);
+    public void DeclareSize(string name, string remedy, Func<long> measure, Func<ObjectMemory>? objects = null) =>
+        _definition.MeasuredState = new MeasuredState(name, remedy, measure) { MeasureObjects = objects };
 
     /// <summary>Declares how to write the state in a form that is the same on every replica.</summary>
     public void DeclareDigest(Action<IBufferWriter<byte>> write) => _definition.Declare(write);

@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Smr.TestKit;
 using Xunit;
 
@@ -113,6 +114,33 @@ public sealed class CapacityTests
     [InlineData("memory", 1 << 20)]
     public void Shard_is_not_blocked_by_a_heap_that_the_host_has_filled(string state, int limit) =>
         SimulatedWorld.Run(1, world => Assert.Null(Rejection(WithFullHeap(world, state, limit), "new", new Add(1))));
+
+    [Theory]
+    [InlineData("memory")]
+    [InlineData("disk")]
+    public void Aggregate_that_fills_the_heap_may_shrink_but_not_grow(string state) => SimulatedWorld.Run(1, world =>
+    {
+        var region = new SimulatedRegion(world, 3, $"shards = 1, state = {state}") { Aggregate = Props.Create<Diary>() }.StartAll();
+        world.RunFor(TimeSpan.FromSeconds(15));
+        Collect(world, live: 200_000, limit: 1_000_000);
+        var (page, accepted) = (new Jot(new string('x', 4000)), 0);
+        region.Ask<int>("small", new Jot("x"));
+
+        for (; accepted < 100 && Rejection(region, "a", page) is null; accepted++)
+            world.RunFor(TimeSpan.FromSeconds(0.1));
+
+        Assert.InRange(accepted, 15, 25);
+        Assert.Contains("enlarge a state", Rejection(region, "a", new SmrKeyedCommand(page, "key"))?.Message, StringComparison.Ordinal);
+        Assert.Equal(SmrRejection.Overloaded, Rejection(region, "small", new SetAlarm("timer"))?.Reason);
+        var transaction = Smr.Get(world["n1"].System).Transaction().Execute("orders", "a", page).Execute("orders", "small", page);
+        Assert.Equal(SmrRejection.Overloaded, world.RunUntil(transaction.Commit(), TimeSpan.FromMinutes(1)).Rejection);
+        Assert.Equal(4000 * accepted, region.Ask<int>("a", new GetLength()));
+        Assert.Null(Rejection(region, "small", new Label("tag")));
+        Assert.Equal(0, region.Ask<int>("a", new Tear()));
+
+        world.RunFor(TimeSpan.FromSeconds(3));
+        Assert.Equal(4000, region.Ask<int>("a", new SmrKeyedCommand(page, "key")));
+    });
 
     [Fact]
     public void Command_allocates_as_much_beside_ten_times_the_aggregates_keys_and_events() => SimulatedWorld.Run(1, world =>

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Smr.Model.Health;
 using Akka.Smr.StateMachines;
 using Akka.Smr.TestKit.Scenarios.Zones;
@@ -108,6 +109,69 @@ public sealed class FullHeapTests
         SmrResult<int> Execute(object command, string key) => world.RunUntil(client.ExecuteWithKey<int>(command, key), Seconds(30));
     });
 
+    [Fact]
+    public void State_that_grows_is_stopped_until_a_deletion_has_made_room() => SimulatedWorld.Run(6, world =>
+    {
+        var text = new TextGroup(world, live: 200_000);
+
+        var (accepted, rejected) = text.Repeat(_ => new string('x', 4000));
+
+        // The state is one part, which a snapshot copies. Its estimate reaches 80 % of the heap at 86 KB.
+        Assert.InRange(accepted, 20, 26);
+        Assert.Equal(SmrRejection.Overloaded, rejected.Rejection);
+        Assert.Contains("write its snapshot in parts", rejected.Detail, StringComparison.Ordinal);
+        Assert.Equal(4000 * accepted, text.Length);
+        world.RunFor(Seconds(30));
+        Assert.Equal(SmrRejection.Overloaded, text.Execute("x").Rejection);
+        Assert.True(text.Execute(new Clear()).IsDone);
+        world.RunFor(Seconds(2));
+        Assert.Equal(1, text.Execute("x").Value);
+    });
+
+    [Fact]
+    public void Large_state_that_is_updated_in_place_is_not_stopped() => SimulatedWorld.Run(7, world =>
+    {
+        var text = new TextGroup(world, live: 0);
+        Assert.Equal(20, text.Repeat(_ => new Replace(new string('y', 30_000)), max: 20).Accepted);
+        world["n1"].Heap.Collect(900_000, TextGroup.HeapLimit);
+
+        Assert.Equal(20, text.Repeat(_ => new Replace(new string('z', 30_000)), max: 20).Accepted);
+        Assert.True(world.RunUntil(text.Client.Status(), Seconds(30)).Storage!.IsMemoryFull);
+    });
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Only_the_commands_that_add_timers_or_effects_are_stopped(bool isEffect) => SimulatedWorld.Run(8, world =>
+    {
+        var text = new TextGroup(world, live: 200_000);
+
+        var (accepted, rejected) = text.Repeat(number => new Schedule($"{number}", new string('x', 4000), isEffect));
+
+        Assert.InRange(accepted, 30, 45);
+        Assert.Equal(SmrRejection.Overloaded, rejected.Rejection);
+        Assert.Contains("commands that add timers or effects", rejected.Detail, StringComparison.Ordinal);
+        Assert.Equal(1, text.Execute("x").Value);
+        Assert.True(text.Execute(new CancelAll()).IsDone);
+        world.RunFor(Seconds(2));
+        Assert.Equal(!isEffect, text.Execute(new Schedule("again", "", isEffect)).IsDone);
+    });
+
+    [Theory]
+    [InlineData("off", SmrOutcome.Failed)]
+    [InlineData("9", SmrOutcome.Done)]
+    public void Long_timer_key_fails_only_where_no_earlier_version_applies_the_command(string hold, SmrOutcome outcome) =>
+        SimulatedWorld.Run(9, world =>
+        {
+            var text = new TextGroup(world, live: 0, $"akka.smr-upgrade.hold-feature-level = {hold}");
+            Assert.True(text.Execute(new Schedule(new string('k', 4096), "", IsEffect: false)).IsDone);
+
+            var result = text.Execute(new Schedule(new string('k', 4097), "", IsEffect: false));
+
+            Assert.Equal(outcome, result.Outcome);
+            Assert.Equal(!result.IsDone, result.Detail?.Contains("limit of 4096 bytes", StringComparison.Ordinal) == true);
+        });
+
     private static SmrResult<int> Send(ZoneWorld group, string key) =>
         group.Await(group[group.Leader].ExecuteWithKey<int>(new Increment(), key));
 
@@ -128,6 +192,50 @@ public sealed class FullHeapTests
 
     private sealed record Clear : ISmrDeletion;
 
+    private sealed record Replace(string Text);
+
+    private sealed record Schedule(string Key, string Text, bool IsEffect);
+
+    private sealed record CancelAll;
+
+    private sealed record GetLength;
+
+    /// <summary>A group of one member with a heap of a megabyte, which takes a snapshot after every eight entries.</summary>
+    private sealed class TextGroup
+    {
+        public const long HeapLimit = 1_000_000;
+
+        private readonly SimulatedWorld _world;
+
+        public TextGroup(SimulatedWorld world, long live, string settings = "")
+        {
+            var config = ConfigurationFactory.ParseString($"akka.smr.group.raft.snapshot-after-entries = 8\n{settings}");
+            new SimulatedGroup(world, "text", Props.Create<Text>(), ["n1"], config) { Effects = Props.Empty }.Start();
+            _world = world;
+            Client = Smr.Get(world["n1"].System).Client("text");
+            world["n1"].Heap.Collect(live, HeapLimit);
+            world.RunFor(Seconds(5));
+        }
+
+        public SmrClient Client { get; }
+
+        public int Length => _world.RunUntil(Client.Query<int>(new GetLength()), Seconds(30)).Value;
+
+        public SmrResult<int> Execute(object command) => _world.RunUntil(Client.Execute<int>(command), Seconds(30));
+
+        /// <summary>Sends commands until one is not accepted, and returns the last result.</summary>
+        public (int Accepted, SmrResult<int> Last) Repeat(Func<int, object> command, int max = 100)
+        {
+            for (var accepted = 0; ; accepted++)
+            {
+                var result = Execute(command(accepted));
+                if (!result.IsDone || accepted == max)
+                    return (accepted, result);
+                _world.RunFor(Seconds(0.1));
+            }
+        }
+    }
+
     private sealed class Text : StateMachineActor
     {
         private string _text = "";
@@ -136,6 +244,21 @@ public sealed class FullHeapTests
         {
             Command<string>(more => (_text += more).Length);
             Command<Clear>(_ => (_text = "").Length);
+            Command<Replace>(replace => (_text = replace.Text).Length);
+            Command<Schedule>(schedule =>
+            {
+                if (schedule.IsEffect)
+                    Effects.Run(schedule.Text);
+                else
+                    Timers.StartSingleTimer(schedule.Key, schedule.Text, TimeSpan.FromDays(1));
+                return 0;
+            });
+            Command<CancelAll>(_ =>
+            {
+                Timers.CancelAll();
+                return 0;
+            });
+            Query<GetLength>(_ => _text.Length);
             Snapshot(() => _text, saved => _text = saved);
         }
     }

@@ -39,8 +39,7 @@ internal sealed class KeyDecider(
 
     public bool NeedsMemory(object command, object prepared, long clusterTimeTicks)
     {
-        if (command is not (AggregateCommand { Message: not (ISmrDeletion or EraseAggregate) } or PrepareSteps or CommitSteps or ClaimKey)
-            || (command is not ClaimKey && IsAnsweredByKey(command, prepared, clusterTimeTicks)))
+        if (!MayBeRejected(command) || (command is not ClaimKey && IsAnsweredByKey(command, prepared, clusterTimeTicks)))
             return false;
         var isNewAggregate = command is not ClaimKey && ((Prepared)prepared).Before is null;
         var slice = inner.TargetOf(command)!.Value.Partition;
@@ -54,6 +53,9 @@ internal sealed class KeyDecider(
             ? expired < ShardKeys.ExpiredAtOnce || shard.Keys.BytesInMemory * ShardKeys.ExpiredAtOnce < shard.Store.BytesInMemory
             : expired == 0;
     }
+
+    public bool Grows(object command, object? staged) =>
+        MayBeRejected(command) && inner.Grows(command, staged is KeyChange keyed ? keyed.Staged : staged);
 
     public bool IsAsync(object command) => inner.IsAsync(command);
 
@@ -117,6 +119,10 @@ internal sealed class KeyDecider(
         if (shard.Slices.Serves(keyed.SweptSlice))
             shard.Keys.Expire(keyed.SweptSlice, keyed.Time + shard.Slices.OffsetsOf(keyed.SweptSlice).Ticks);
     }
+
+    /// <summary>Returns false for a command that frees memory, or ends what an earlier one has begun.</summary>
+    private static bool MayBeRejected(object command) =>
+        command is AggregateCommand { Message: not (ISmrDeletion or EraseAggregate) } or PrepareSteps or CommitSteps or ClaimKey;
 
     private static RequestKey? KeyOf(object command) => command switch
     {

@@ -33,6 +33,8 @@ internal sealed class StampDecider(ICommandDecider inner, ShardContext shard) : 
     public bool NeedsMemory(object command, object prepared, long clusterTimeTicks) =>
         inner.NeedsMemory(command, prepared, clusterTimeTicks);
 
+    public bool Grows(object command, object? staged) => inner.Grows(command, staged is StampedChange stamped ? stamped.Staged : staged);
+
     public bool IsAsync(object command) => command is not CloseStamp && inner.IsAsync(command);
 
     public IAsyncDecision Start(object command, object prepared, ApplyContext context, CancellationToken cancellationToken) =>

@@ -10,8 +10,8 @@ namespace Akka.Smr.Aggregates.Shards.Transactions;
 /// which never sees a record with <see cref="OpenTransactions"/>. It divides logged decisions between the two appliers in the same way.
 /// </summary>
 internal sealed class TransactionDecider(
-    ShardDecider commands, ChangeApplier changes, StepRunner steps, TransactionProtocol protocol, TransactionApplier transactions)
-    : ICommandDecider
+    ShardDecider commands, ChangeApplier changes, StepRunner steps, TransactionProtocol protocol, TransactionApplier transactions,
+    GrowthCheck growth) : ICommandDecider
 {
     public bool MustDecide(ReadOnlyMemory<byte> command) => AggregateEnvelopeCodec.SliceOf(command) is not null;
 
@@ -46,6 +46,8 @@ internal sealed class TransactionDecider(
             TransactionMessage => null,
             _ => TimeSpan.MaxValue,
         };
+
+    public bool Grows(object command, object? staged) => growth.Grows(staged);
 
     public bool IsAsync(object command) => command is TransactionMessage
         ? command is StepsMessage { Participants: [var only] } && steps.AsyncCommandOf(only) is not null

@@ -17,17 +17,29 @@ internal sealed class MemoryGuard(IReplicaIncarnation incarnation, CapacityRefus
     // A busy group retains about a megabyte more in this time.
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(50);
 
+    // The snapshots that only measure a state take a small part of the time.
+    private const int SnapshotBytesPerSecond = 2 << 20;
+    private static readonly TimeSpan SnapshotPause = TimeSpan.FromSeconds(10);
+
     private readonly ReplicaContext _host = incarnation.Host;
     private readonly MemoryHealth _memory = incarnation.Host.Health.Storage.Memory;
     private readonly FullMembers _fullMembers = new(incarnation);
     private TimeSpan _checkAt;
+    private TimeSpan _snapshotAt;
+
+    // The group's memory at the last check that found room; null if there was none.
+    private RetainedMemory? _withRoom;
 
     // True on a leader that lacks memory, or needs a member that does.
     private bool _isShort;
 
     private bool IsLeader => incarnation is { Role: RoleKind.Leader, HasEnded: false };
 
+    private RetainedMemory Retained => _memory.Retained ?? RetainedMemory.None;
+
     private ReplicaTimer Timer => field ??= new(incarnation, Check);
+
+    private ReplicaTimer SnapshotTimer => field ??= new(incarnation, TakeSnapshot);
 
     public override void OnStarted() => nextLeaders.StatusReceived += OnStatus;
 
@@ -48,6 +60,12 @@ internal sealed class MemoryGuard(IReplicaIncarnation incarnation, CapacityRefus
             Check();
     }
 
+    public void OnMeasured(StateMeasured measured)
+    {
+        _memory.Record(measured.Retained, isGrowth: true);
+        Check();
+    }
+
     private void Check()
     {
         _checkAt = _host.Clock + CheckInterval;
@@ -55,6 +73,9 @@ internal sealed class MemoryGuard(IReplicaIncarnation incarnation, CapacityRefus
         _fullMembers.ExchangeReports(_memory.IsFull);
         if (IsLeader)
             UpdateRefusal();
+        else if (!_memory.IsFull)
+            _withRoom = Retained;
+        MeasureState();
     }
 
     private void OnStatus(GroupStatus status)
@@ -68,19 +89,33 @@ internal sealed class MemoryGuard(IReplicaIncarnation incarnation, CapacityRefus
     private void UpdateRefusal()
     {
         var cause = _memory.IsFull ? _memory.Warning : _fullMembers.FindNeeded();
-        if (cause is not null && !_isShort)
-            _host.Announce(LogLevel.WarningLevel, "commands that need more memory are refused.", cause);
-        else if (cause is null && _isShort)
+        var (isShard, time) = (_host.Settings.IsShard, incarnation.Core.ClusterTimeAt(_host.Now).Ticks);
+        var shortage = MemoryShortage.OfLimits(Retained, isShard, time);
+        if (cause is null)
+            _withRoom = Retained;
+        else
+            shortage = MemoryShortage.OfHeap(cause, Retained, _withRoom ??= Retained, isShard, _memory.HeapLimit, time).And(shortage);
+        if (shortage is not null && !_isShort)
+            _host.Announce(LogLevel.WarningLevel, "commands that need more memory are refused.", shortage.Cause);
+        else if (shortage is null && _isShort)
             _host.Announce(LogLevel.InfoLevel, "commands that need more memory are accepted again.");
-        _isShort = cause is not null;
-        refusals.FullMemory = cause is null ? null : ShortageFor(cause);
+        _isShort = shortage is not null;
+        refusals.FullMemory = shortage is null || _memory.Retained is null
+            ? null
+            : shortage with { IsOfEvents = cause is not null && _memory.HasLongChunkList };
         if (_isShort && !Timer.IsActive)
             Timer.Start(FullMembers.ReportInterval);
     }
 
-    /// <summary>Only entries remove expired keys. So new keys are admitted while enough old ones are waiting for that.</summary>
-    private MemoryShortage? ShortageFor(string cause) => _memory.Retained is { } retained
-        && (retained.State is not null || incarnation.Core.ClusterTimeAt(_host.Now).Ticks < retained.KeysShrinkAt)
-            ? new MemoryShortage(cause, IsOfKeysOnly: retained.State is null) { IsOfEvents = _memory.HasLongChunkList }
-            : null;
+    /// <summary>Only a snapshot measures an actor's state. It corrects an estimate that is too high, and shows what was deleted.</summary>
+    private void MeasureState()
+    {
+        var isBlamed = _memory is { IsFull: true, HasLargeObjects: true } && !_host.Settings.IsShard;
+        if (!isBlamed || _host.Clock < _snapshotAt || incarnation.Core.SnapshotId.Index == incarnation.Core.AppliedIndex)
+            return;
+        _snapshotAt = _host.Clock + SnapshotPause + TimeSpan.FromSeconds(Retained.Objects.SerializedBytes / SnapshotBytesPerSecond);
+        SnapshotTimer.Post();
+    }
+
+    private void TakeSnapshot() => incarnation.Step(Input.OptionalSnapshotWanted());
 }

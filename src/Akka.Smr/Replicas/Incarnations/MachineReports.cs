@@ -18,6 +18,7 @@ internal sealed class MachineReports(ReplicaIncarnation incarnation, ReplicaComp
     {
         routes.From<MachineStarted>(components.Machine, OnMachineStarted);
         routes.From<MachineFailed>(components.Machine, OnMachineFailed);
+        routes.From<StateMeasured>(components.Machine, components.Memory.OnMeasured);
         routes.From<SerializationLossFound>(components.Machine, found => _host.Health.ReportLoss(found.Report));
     }
 

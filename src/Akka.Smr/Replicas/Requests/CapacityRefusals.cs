@@ -22,7 +22,14 @@ internal sealed class CapacityRefusals(GroupSettings settings)
 
     /// <summary>The reason for a shard to reject new aggregates and keys. Only its state machine knows which are new.</summary>
     public string? OfNewEntities =>
-        FullMemory is { } full ? $"The shard rejects new aggregates and idempotency keys, because memory is short. {full.Cause}" : null;
+        FullMemory is { IsOfNewEntities: true } full
+            ? $"The shard rejects new aggregates and idempotency keys, because memory is short. {full.Cause}"
+            : null;
+
+    /// <summary>The reason for a shard to reject the decisions that enlarge an aggregate.</summary>
+    public string? OfGrowth => FullMemory is { IsOfState: true } full
+        ? $"The shard rejects commands that enlarge a state or add timers or effects, because memory is short. {full.Cause}"
+        : null;
 
     private (ReasonCode, string)? OfArchive => ArchiveBacklog is { } text ? (ReasonCode.ArchiveBacklog, text) : null;
 
@@ -44,8 +51,11 @@ internal sealed class CapacityRefusals(GroupSettings settings)
 
     private (ReasonCode, string)? OfMemory(in CommandCandidate candidate) => FullMemory switch
     {
-        { IsOfKeysOnly: false } full => (ReasonCode.FullMemory, $"The group rejects commands, because memory is short. {full.Cause}"),
-        { } full when KeyedPayload.HasKey(CommandKinds.BodyOf(candidate.Proposal)!.Value.Span) =>
+        { IsOfState: true } full =>
+            (ReasonCode.FullMemory, $"The group rejects commands, because memory is short. It accepts an ISmrDeletion. {full.Cause}"),
+        { } full when full.AddingWork.Contains(candidate.Command!.GetType()) =>
+            (ReasonCode.FullMemory, $"The group rejects commands that add timers or effects, because memory is short. {full.Cause}"),
+        { IsOfKeys: true } full when KeyedPayload.HasKey(CommandKinds.BodyOf(candidate.Proposal)!.Value.Span) =>
             (ReasonCode.FullMemory, $"The group rejects new idempotency keys, because memory is short. {full.Cause}"),
         _ => null,
     };
@@ -54,13 +64,4 @@ internal sealed class CapacityRefusals(GroupSettings settings)
     private bool MayUseReserve(object command) => command is IReserveUser declared
         ? declared.MayUseReserve
         : settings.Region.Length > 0 || command.GetType().Assembly == typeof(FeedCommand).Assembly;
-}
-
-/// <summary>A lack of memory on the leader, or on a member that it needs.</summary>
-/// <param name="Cause">That member's warning.</param>
-/// <param name="IsOfKeysOnly">True if a command without an idempotency key makes the product retain nothing.</param>
-internal sealed record MemoryShortage(string Cause, bool IsOfKeysOnly)
-{
-    /// <summary>True if a shard must publish no more events; see <see cref="MemoryHealth.HasLongChunkList"/>.</summary>
-    public bool IsOfEvents { get; init; }
 }

@@ -145,7 +145,11 @@ internal sealed class CommandHandler : ReplicaComponent
         _machine.Tell(
             new ApplyEntries(entries,
                 WantReplies: !waiters.IsEmpty || _replier is { IsWaiting: true } || _host.Settings.ExternalOrder is not null)
-            { DecodedCommands = Admission.TakeDecoded(entries.Span), Waiters = waiters }, _host.Me);
+            {
+                DecodedCommands = Admission.TakeDecoded(entries.Span),
+                Waiters = waiters,
+                IsMemoryFull = _host.Health.Storage.Memory.IsFull,
+            }, _host.Me);
         Queries.OnEntriesDispatched(entries.Span[^1].Index);
     }
 

@@ -21,6 +21,9 @@ internal sealed record HeapUse(long Live, long Limit, long Retained, long Work)
     /// <summary>The part of <see cref="Work"/> that the lists of event chunks take.</summary>
     public long Chunks { get; init; }
 
+    /// <summary>A rough estimate of the part of <see cref="Live"/> that the states of actors and of active aggregates take.</summary>
+    public long Objects { get; init; }
+
     /// <summary>Judges the live bytes. Leaving a condition takes a little more room than entering it, so that it does not flap.</summary>
     /// <param name="before">The last verdict.</param>
     /// <param name="reserved">The bytes that the next snapshot needs.</param>

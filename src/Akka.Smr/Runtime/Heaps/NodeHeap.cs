@@ -18,6 +18,7 @@ internal sealed class NodeHeap(IHeapSource source) : Setup
     private long _retained;
     private long _work;
     private long _chunks;
+    private long _objects;
     private long _grown;
     private MemoryBudget? _budget;
 
@@ -39,16 +40,18 @@ internal sealed class NodeHeap(IHeapSource source) : Setup
     /// <param name="isGrowth">False if a whole state was loaded or discarded. The last collection may have seen any part of that.</param>
     /// <param name="workBytes">The difference in <see cref="HeapUse.Work"/>.</param>
     /// <param name="chunkBytes">The difference in <see cref="HeapUse.Chunks"/>.</param>
-    public void Add(long bytes, bool isGrowth, long workBytes = 0, long chunkBytes = 0)
+    /// <param name="objectBytes">The difference in <see cref="HeapUse.Objects"/>.</param>
+    public void Add(long bytes, bool isGrowth, long workBytes = 0, long chunkBytes = 0, long objectBytes = 0)
     {
-        if (bytes == 0 && workBytes == 0 && chunkBytes == 0)
+        if (bytes == 0 && workBytes == 0 && chunkBytes == 0 && objectBytes == 0)
             return;
         lock (_gate)
         {
             _retained += bytes;
             _work += workBytes;
             _chunks += chunkBytes;
-            _grown += isGrowth ? bytes + workBytes : 0;
+            _objects += objectBytes;
+            _grown += isGrowth ? bytes + workBytes + objectBytes : 0;
         }
     }
 
@@ -73,6 +76,7 @@ internal sealed class NodeHeap(IHeapSource source) : Setup
                 Collection = sample.Collection,
                 Overhead = sample.Overhead,
                 Chunks = _chunks,
+                Objects = _objects,
             };
         }
     }

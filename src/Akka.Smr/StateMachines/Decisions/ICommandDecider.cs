@@ -36,6 +36,9 @@ internal interface ICommandDecider
     /// <summary>Returns true if a client's command may add an entity or a key to the memory.</summary>
     bool NeedsMemory(object command, object prepared, long clusterTimeTicks) => false;
 
+    /// <summary>Returns true if the <see cref="DecisionDraft.Staged"/> of a client's command takes more memory than it frees.</summary>
+    bool Grows(object command, object? staged) => false;
+
     /// <summary>Returns true if a command's handler is asynchronous.</summary>
     bool IsAsync(object command);
 

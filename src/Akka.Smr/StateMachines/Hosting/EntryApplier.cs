@@ -30,6 +30,8 @@ internal sealed class EntryApplier(
 
     public void Apply(ApplyEntries request)
     {
+        _entries.Growth.IsMemoryFull = request.IsMemoryFull;
+
         // A snapshot begins only between batches.
         if (saver.TryPause())
         {

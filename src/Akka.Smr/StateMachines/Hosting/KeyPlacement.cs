@@ -35,7 +35,7 @@ internal sealed class KeyPlacement(MachineContext context, TableCheckpoints tabl
         var keys = context.Entries.Keys;
         reporter.IsSnapshotOutdated |= keys.Past.IsExhausted;
         keys.Past.IsExhausted = false;
-        var load = new KeyLoad(keys.Count, keys.RecordBytes, context.StateBytes, _heapBytes);
+        var load = new KeyLoad(keys.Count, keys.RecordBytes, context.Entries.Growth.SavedBytes, _heapBytes);
         if (keys.AreInKeyFile)
         {
             // A later version with tables continues in the same file.

@@ -32,9 +32,6 @@ internal sealed class MachineContext(
     /// <inheritdoc cref="StartMachine.Platform" />
     public NodePlatform? Platform => start.Platform;
 
-    /// <summary>The size of the user's state in the last snapshot or root.</summary>
-    public long StateBytes { get; set; }
-
     public IActorContext Actor => actor;
 
     public IActorRef Self { get; } = actor.Self;
@@ -65,7 +62,7 @@ internal sealed class MachineContext(
     /// <param name="hasRows">False if the reader already has all keys that are needed.</param>
     public void Adopt(SnapshotRestorer restorer, bool hasRows = false)
     {
-        StateBytes = restorer.StateBytes;
+        entries.Growth.OnRestored(restorer.StateSize);
         entries.Restore(restorer.Header.Position, restorer.Sessions, restorer.Header.Chain, restorer.ScheduledWork);
         entries.Results.Reset(restorer.Header.ExpectsReceipts);
         entries.Forks = restorer.Header.Forks;

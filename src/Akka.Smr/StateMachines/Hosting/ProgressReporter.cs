@@ -7,10 +7,13 @@ namespace Akka.Smr.StateMachines.Hosting;
 /// <summary>Reports the active version, the applied entries and their results to the replica.</summary>
 internal sealed class ProgressReporter(MachineContext context, TableCheckpoints tables, EventWindows events)
 {
+    private const int MinCorrectionBytes = 16 << 10;
+
     private readonly StateMachineVersions _versions = context.Versions;
     private readonly EntryRunner _entries = context.Entries;
     private readonly UserJson _json = UserJson.Of(context.Actor.System.Serialization);
     private (int Version, bool AwaitsBackup, RestoreIndexGap IndexGap, bool UsesTables) _reported;
+    private ObjectMemory _objects;
 
     /// <summary>True if the last snapshot has an earlier format or the keys have moved, and the replica has not been told yet.</summary>
     public bool IsSnapshotOutdated { get; set; }
@@ -67,6 +70,15 @@ internal sealed class ProgressReporter(MachineContext context, TableCheckpoints 
         context.Report(WithResults(restored) with { Checkpoint = tables.HasCheckpoint ? _entries.Position : null });
     }
 
+    /// <summary>Reports the size of a state if its snapshot has corrected the estimate, because no further entry may follow.</summary>
+    public void ReportMeasured()
+    {
+        var before = _objects.SerializedBytes;
+        if (context.Mode is MachineMode.Running && MeasureRetained() is var retained
+            && Math.Abs(_objects.SerializedBytes - before) >= MinCorrectionBytes)
+            context.Report(new StateMeasured(retained));
+    }
+
     private EntriesApplied WithResults(EntriesApplied applied) => applied with
     {
         Confirmed = _entries.Results.ConfirmedUpTo(applied.UpTo),
@@ -85,9 +97,15 @@ internal sealed class ProgressReporter(MachineContext context, TableCheckpoints 
     {
         var (keys, state) = (_entries.Keys, _versions.CurrentOrNull?.Definition.MeasuredState);
         var (stateBytes, work) = (state?.Measure() ?? 0, _entries.ScheduledWork.Memory);
-        return keys.RetainedBytes == 0 && stateBytes == 0 && work.Bytes == 0
-            ? null
-            : new RetainedMemory(keys.Count - keys.CountOnDisk, keys.RetainedBytes, keys.ShrinksAt, state, stateBytes) { Work = work };
+        _objects = state is null ? _entries.Growth.Objects : state.MeasureObjects?.Invoke() ?? default;
+        if (keys.RetainedBytes == 0 && stateBytes == 0 && work.Bytes == 0 && _objects.Bytes == 0)
+            return null;
+        return new RetainedMemory(keys.Count - keys.CountOnDisk, keys.RetainedBytes, keys.ShrinksAt, state, stateBytes)
+        {
+            Work = work,
+            Objects = _objects,
+            AddingWork = _entries.Growth.AddingWork,
+        };
     }
 
     /// <summary>

@@ -20,6 +20,9 @@ internal sealed class StateSaver(MachineContext context, StateRollback rollback,
     private SnapshotTaker? _taker;
     private bool _hasWarned;
 
+    // The bytes of the commands between the previous snapshot and the one in progress.
+    private long _covered;
+
     // True once a proof has failed too late to hash the parts instead.
     private bool _mustHash;
 
@@ -65,6 +68,7 @@ internal sealed class StateSaver(MachineContext context, StateRollback rollback,
             return;
         }
 
+        _covered = context.Entries.Growth.Unsaved;
         ContinueTaking(request.Snapshot.Id);
     }
 
@@ -107,7 +111,7 @@ internal sealed class StateSaver(MachineContext context, StateRollback rollback,
         if (_taker is not { IsComplete: true } taker || taker.Id != snapshot.Id)
             return;
         ReleaseTaker(snapshot.Id);
-        context.StateBytes = taker.StateBytes;
+        context.Entries.Growth.OnSaved(taker.StateSize, _covered);
         if (!rollback.IsEnabled || taker.Checkpoint is not null)
             return;
         rollback.Advance(snapshot, taker.Store);

@@ -249,7 +249,8 @@ internal sealed class TableCheckpoints(MachineContext context, StateRollback rol
         if (isKeyFile && !context.TrustsCheckpoints)
             throw new InvalidOperationException(StateSaver.UntrustedState);
         var isOptional = isKeyFile && _marker is { IsOptional: true };
-        (var root, var state, context.StateBytes) = SnapshotTaker.TakeWhole(at, isOptional, _entries, _versions, _settings);
+        var (root, state, size) = SnapshotTaker.TakeWhole(at, isOptional, _entries, _versions, _settings);
+        _entries.Growth.OnSaved(size, _entries.Growth.Unsaved);
         if (isKeyFile)
         {
             rollback.Advance(state!);

@@ -66,8 +66,9 @@ internal sealed class DecisionMaker(PipelineContext context, EntityQueues queues
 
     /// <summary>
     /// Decides a command for the index of its last entry. That index depends on the decision's size, so a large one is made again.
+    /// Returns false if the command is rejected instead, because its decision needs memory that the group lacks.
     /// </summary>
-    public void Decide(EntityQueue queue, PendingCommand command, object prepared)
+    public bool Decide(EntityQueue queue, PendingCommand command, object prepared)
     {
         for (var parts = 1; ;)
         {
@@ -81,7 +82,13 @@ internal sealed class DecisionMaker(PipelineContext context, EntityQueues queues
                 : context.Runner.Decide(
                     message, prepared, command.Handler?.Decision, command.Failure, UserPayload.FormatOf(command.Body));
             error ??= context.Runner.Thrown;
+            var refusal = command.IsFromClient && draft is not null ? RefusalOfGrowth(message, draft) : null;
             context.Versions.Current.Definition.Watch.Exit();
+            if (refusal is not null)
+            {
+                results.RejectForMemory(command, refusal);
+                return false;
+            }
 
             // Most decisions fit in one entry, and are logged without another copy.
             var single = decision.EncodeAfter([DecisionParts.First]);
@@ -118,9 +125,12 @@ internal sealed class DecisionMaker(PipelineContext context, EntityQueues queues
             if (draft?.Others is { } others)
                 queues.Join(command, others);
             results.Send(command, parts == 1 ? [single] : DecisionParts.Split(bytes, parts), draft?.Required ?? []);
-            return;
+            return true;
         }
     }
+
+    private string? RefusalOfGrowth(object message, DecisionDraft draft) =>
+        context.GrowthRefusal is { } refusal && context.Runner.Decider.Grows(message, draft.Staged) ? refusal : null;
 
     private KeptWork SetAside(PendingCommand command, object message, object prepared, string reason)
     {

@@ -55,6 +55,7 @@ internal sealed class DecisionPipeline
     {
         _results.SkipTo(request.NextIndex);
         _context.MemoryRefusal = request.MemoryRefusal;
+        _context.GrowthRefusal = request.GrowthRefusal;
         var now = _context.Clock;
         foreach (var (proposal, command) in request.Commands)
             _arrivals.Enqueue(new PendingCommand(_context.NextNumber(), proposal, now) { Command = command });

@@ -28,6 +28,9 @@ internal sealed record DecideCommands((Proposal Proposal, object? Command)[] Com
 {
     /// <summary>The reason to reject those that <see cref="ICommandDecider.NeedsMemory"/> selects; null if there is room.</summary>
     public string? MemoryRefusal { get; init; }
+
+    /// <summary>The reason to reject those whose decision <see cref="ICommandDecider.Grows"/>; null if there is room.</summary>
+    public string? GrowthRefusal { get; init; }
 }
 
 /// <summary>To the state machine: not all results were logged. All later ones of the same round are ignored.</summary>
@@ -56,7 +59,7 @@ internal sealed record CommandsDecided(long Round, IReadOnlyList<DecidedCommand>
     /// <summary>The waiters of the commands that were dropped without a result, and must be refused.</summary>
     public IReadOnlyList<long> Dropped { get; init; } = [];
 
-    /// <summary>The commands that must be rejected for their <see cref="DecideCommands.MemoryRefusal"/>; null for none.</summary>
+    /// <summary>The commands that must be rejected for a lack of memory; null for none.</summary>
     public IReadOnlyList<(Proposal Proposal, string Refusal)>? WithoutMemory { get; init; }
 
     /// <summary>True if the state machine was slow to decide its latest commands; see <see cref="DecisionPipeline.IsSlow"/>.</summary>

@@ -28,6 +28,9 @@ internal sealed class PipelineContext(
     /// <summary>The latest <see cref="DecideCommands.MemoryRefusal"/>.</summary>
     public string? MemoryRefusal { get; set; }
 
+    /// <summary>The latest <see cref="DecideCommands.GrowthRefusal"/>.</summary>
+    public string? GrowthRefusal { get; set; }
+
     public DecisionRunner Runner => versions.Current.Decisions!;
 
     public TimeSpan Clock => Scheduler.MonotonicClock;

@@ -89,8 +89,7 @@ internal sealed class QueueRunner(
             }
         }
 
-        maker.Decide(queue, command, prepared);
-        if (sessionKey is { } key)
+        if (maker.Decide(queue, command, prepared) && sessionKey is { } key)
             results.AddSession(command, key);
         return true;
     }

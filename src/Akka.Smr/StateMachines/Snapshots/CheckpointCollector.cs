@@ -10,6 +10,11 @@ internal sealed class CheckpointCollector(LogIndex at, long maxBytes)
     /// <summary>The size of all parts so far.</summary>
     public long Bytes { get; private set; }
 
+    /// <summary>The size of the largest part so far.</summary>
+    public long LargestPart { get; private set; }
+
+    public ObjectMemory Size => new(Bytes, LargestPart);
+
     /// <summary>True until the parts exceed the size limit.</summary>
     public bool Fits => Bytes <= maxBytes;
 
@@ -20,6 +25,7 @@ internal sealed class CheckpointCollector(LogIndex at, long maxBytes)
     public bool Add(ReadOnlyMemory<byte> part)
     {
         Bytes += part.Length;
+        LargestPart = Math.Max(LargestPart, part.Length);
         if (Bytes > maxBytes)
         {
             _parts.Clear();

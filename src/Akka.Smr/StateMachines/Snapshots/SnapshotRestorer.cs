@@ -44,7 +44,7 @@ internal sealed class SnapshotRestorer(
     public Checkpoint? Checkpoint => _checkpoint.Checkpoint;
 
     /// <summary>The size of the user's state.</summary>
-    public long StateBytes => _checkpoint.Bytes;
+    public ObjectMemory StateSize => _checkpoint.Size;
 
     /// <summary>True if an earlier version has stored the user's state without its unset members.</summary>
     public bool OmitsMembers { get; private set; }

@@ -105,10 +105,10 @@ internal sealed class SnapshotTaker
     public Checkpoint? Checkpoint => _checkpoint.Checkpoint;
 
     /// <summary>The size of the user's state in the pieces so far.</summary>
-    public long StateBytes => _checkpoint.Bytes;
+    public ObjectMemory StateSize => _checkpoint.Size;
 
     /// <summary>Takes and verifies a snapshot of the current state in one piece, as the root of a checkpoint.</summary>
-    public static (byte[] Root, Checkpoint? State, long StateBytes) TakeWhole(
+    public static (byte[] Root, Checkpoint? State, ObjectMemory StateSize) TakeWhole(
         EntryId at, bool isOptional, EntryRunner runner, StateMachineVersions versions, GroupSettings settings)
     {
         var request = new TakeSnapshot(SnapshotMeta.Founding(runner.Group, null!) with { Id = at }, ActorRefs.Nobody);
@@ -131,7 +131,7 @@ internal sealed class SnapshotTaker
         var root = new byte[pieces.Sum(static piece => piece.Length)];
         using var writer = new MemoryStream(root);
         pieces.ForEach(piece => writer.Write(piece.Span));
-        return (root, taker.Checkpoint, taker.StateBytes);
+        return (root, taker.Checkpoint, taker.StateSize);
     }
 
     public AppendSnapshot Next()
