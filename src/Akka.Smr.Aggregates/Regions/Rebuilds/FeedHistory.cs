@@ -38,7 +38,7 @@ internal sealed class FeedHistory(Smr smr, string region, long windowBytes) : IH
 
     public async Task<HistoryRows> RowsOf(string id, IReadOnlyList<int> shards, CancellationToken cancellationToken)
     {
-        var feeds = await RegionFeeds.Of(smr, region, cancellationToken).ConfigureAwait(false);
+        var feeds = shards.Count == 0 ? [] : await RegionFeeds.Of(smr, region, cancellationToken).ConfigureAwait(false);
         while (true)
         {
             var window = WindowOf(id)

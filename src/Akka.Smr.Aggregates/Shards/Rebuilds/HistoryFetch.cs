@@ -31,6 +31,9 @@ internal sealed class HistoryFetch(string id, AggregateRecord record, PartialReb
     /// <summary>The shards whose feeds the history must have caught up with; none to take the rows as they are.</summary>
     public required IReadOnlyList<int> AwaitedShards { get; init; }
 
+    /// <summary>True to skip that wait if the present rows have the aggregate's hash. The wait costs two linearizable reads.</summary>
+    public bool TriesPresentRows { get; init; }
+
     /// <summary>The progress that <see cref="Rows"/> continue; null if they are the first.</summary>
     public PartialRebuild? Continued { get; private set; }
 
@@ -54,13 +57,28 @@ internal sealed class HistoryFetch(string id, AggregateRecord record, PartialReb
         using var timeout = clock.Timeout(patience);
         try
         {
-            await Read(await history.RowsOf(id, AwaitedShards, timeout.Token).ConfigureAwait(false)).ConfigureAwait(false);
+            if (!await TryReadPresentRows(history, timeout.Token).ConfigureAwait(false))
+                await Read(await history.RowsOf(id, AwaitedShards, timeout.Token).ConfigureAwait(false)).ConfigureAwait(false);
         }
         catch (Exception failure) when (failure is AkkaException or OperationCanceledException)
         {
             // The caller gets the cause when it waits for the history itself.
             IsScanning = history.IsScanning(id, AwaitedShards);
         }
+    }
+
+    /// <summary>Keeps the rows only if they are complete, because those of a later command might be numbered differently.</summary>
+    private async Task<bool> TryReadPresentRows(IHistoryReader history, CancellationToken cancellationToken)
+    {
+        var isProvable = record is { Sequence: <= MaxEvents, Metadata.EventHash: not EventHash.None };
+        if (!TriesPresentRows || !isProvable || known is not null)
+            return false;
+        await Read(await history.RowsOf(id, [], cancellationToken).ConfigureAwait(false)).ConfigureAwait(false);
+        var hash = Rows.Aggregate(EventHash.Empty, static (before, row) => EventHash.Add(before, row.UtcTicks, row.Body.Span));
+        IsAtEnd &= hash == record.Metadata.EventHash;
+        if (!IsAtEnd)
+            Rows.Clear();
+        return IsAtEnd;
     }
 
     private async Task Read(HistoryRows stored)

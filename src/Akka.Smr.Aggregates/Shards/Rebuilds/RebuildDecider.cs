@@ -50,7 +50,11 @@ internal sealed class RebuildDecider(ShardContext shard, StateBuilder states, Ac
         // Without a hash, only a current history shows that it has no further rows. Feeds are read only on demand.
         var waits = command.WaitsForHistory || shard.Options.History is null || record!.Metadata.EventHash == EventHash.None;
         var earlierShards = shard.Handovers.OffsetsOf(Slices.Of(id)).PreviousFeedOffsets.Select(static feed => feed.Shard);
-        var fetch = new HistoryFetch(id, record!, known) { AwaitedShards = waits ? [shard.Options.Number, .. earlierShards] : [] };
+        var fetch = new HistoryFetch(id, record!, known)
+        {
+            AwaitedShards = waits ? [shard.Options.Number, .. earlierShards] : [],
+            TriesPresentRows = shard.Options.History is null,
+        };
         return new StartedFetch(fetch.Run(history, new TaskClock(system), command.Patience), fetch, isCurrent);
     }
 
