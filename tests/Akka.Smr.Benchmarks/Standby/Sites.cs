@@ -104,7 +104,8 @@ internal sealed class Sites : IDisposable
     private async Task StartNodes(Options options, bool hasStandby)
     {
         var (east, west) = (Deployment.NewPeers("n", 3), Deployment.NewPeers("s", 1));
-        string[] common = [.. NodeConfiguration.Journal("log"), NodeConfiguration.FixedShards, .. options.Settings("with")];
+        string[] common =
+            [.. NodeConfiguration.Journal("log"), NodeOptions.WithShards(3), NodeConfiguration.FixedShards, .. options.Settings("with")];
         if (!hasStandby)
         {
             await Add(east, LinkTransport.Settings([]));
