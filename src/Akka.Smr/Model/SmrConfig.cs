@@ -17,7 +17,7 @@ public static partial class SmrConfig
     /// </list>
     /// </summary>
     /// <param name="hocon">The text. It may contain any settings, not only those of this plugin.</param>
-    /// <exception cref="FormatException">The text has a fault. The message gives the line.</exception>
+    /// <exception cref="FormatException">The text has a fault, or exceeds a limit. The message gives the line.</exception>
     public static Config Parse(string hocon) => Parse(hocon, Environment.GetEnvironmentVariable, hasOtherReaders: true);
 
     /// <summary>Parses a text with the given environment.</summary>
@@ -27,6 +27,13 @@ public static partial class SmrConfig
     internal static Config Parse(string hocon, Func<string, string?> variable, bool hasOtherReaders)
     {
         ArgumentNullException.ThrowIfNull(hocon);
+        if (hocon.Length > HoconLimits.Length)
+        {
+            throw new FormatException(
+                $"The HOCON text has {hocon.Length} characters, and the limit is {HoconLimits.Length}. Split it, and join the results with "
+                + "WithFallback.");
+        }
+
         var text = new HoconText(
             Token().Replace(hocon, static token => token.Groups[1].Success ? " " : token.Value == "\r" ? "\n" : token.Value) + "\n");
         new HoconScanner(text).Scan();
@@ -35,6 +42,7 @@ public static partial class SmrConfig
     }
 
     // A triple-quoted string, a quoted string, a comment, a carriage return that ends a line by itself, or an invisible character.
-    [GeneratedRegex(""""(?s:""".*?""")|"(?:\\.|[^"\\])*"|(?:#|//)[^\r\n]*|\r(?!\n)|([\p{Zs}\u200B\uFEFF])"""")]
+    // A string need not be closed, because a search from each of its escaped quotes would take quadratic time.
+    [GeneratedRegex(""""(?s:""".*?""")|"(?>\\.|[^"\\]+)*"?|(?:#|//)[^\r\n]*|\r(?!\n)|([\p{Zs}\u200B\uFEFF])"""")]
     private static partial Regex Token();
 }

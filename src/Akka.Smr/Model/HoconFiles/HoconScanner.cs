@@ -78,7 +78,7 @@ internal sealed partial class HoconScanner(HoconText text)
             throw Error(start, "+= is not supported. Write the whole list after =.");
         _braces.Key(start, key[0]);
         var setting = new HoconSetting([.. section, .. key], start);
-        text.Settings.Add(setting);
+        text.Add(setting);
         if (Next == '{')
         {
             ReadSection(setting);
@@ -154,7 +154,7 @@ internal sealed partial class HoconScanner(HoconText text)
         while (!IsAtEnd && Next != ']')
         {
             var element = new HoconSetting([.. list.Path, $"[{_at}]"], _at);
-            text.Settings.Add(element);
+            text.Add(element);
             ReadValue(element);
             if (element.Parts == 0)
             {

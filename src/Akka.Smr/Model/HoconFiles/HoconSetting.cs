@@ -21,8 +21,6 @@ internal sealed record HoconSetting(string[] Path, int Start)
 
     public bool IsAtOrBelow(ReadOnlySpan<string> path) => Path.AsSpan().StartsWith(path);
 
-    public bool IsAtOrAbove(ReadOnlySpan<string> path) => path.StartsWith(Path);
-
     /// <summary>A <c>${NAME}</c>, or an optional <c>${?NAME}</c>, and its range in the text.</summary>
     internal sealed record Substitution(string Name, bool IsOptional, int Start, int End)
     {

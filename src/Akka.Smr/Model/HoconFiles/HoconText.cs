@@ -7,20 +7,33 @@ namespace Akka.Smr.Model.HoconFiles;
 internal sealed class HoconText(string text)
 {
     private readonly List<(int Start, int End, string Text)> _replacements = [];
+    private readonly List<HoconSetting> _settings = [];
+    private readonly List<int> _lineStarts = [0, .. Enumerable.Range(1, text.Length).Where(next => text[next - 1] == '\n')];
 
     public string Text => text;
 
     /// <summary>All settings, sections and list elements, in the order of their starts.</summary>
-    public List<HoconSetting> Settings { get; } = [];
+    public IReadOnlyList<HoconSetting> Settings => _settings;
+
+    /// <summary>The same settings by their paths. Those that turn out to have no value are removed from it.</summary>
+    public PathIndex<HoconSetting> ByPath { get; } = new();
 
     /// <summary>The strings among the values. One of them may be the path of a section, as that of a dispatcher is.</summary>
     public List<string> Strings { get; } = [];
 
     public List<string> Warnings { get; } = [];
 
-    public int LineOf(int position) => text.AsSpan(0, position).Count('\n') + 1;
+    public void Add(HoconSetting setting)
+    {
+        if (setting.Path.Length > HoconLimits.Depth)
+            throw Error(setting.Start, $"keys and lists are nested deeper than the limit of {HoconLimits.Depth}. Use shorter paths.");
+        _settings.Add(setting);
+        ByPath.Add(setting.Path, setting);
+    }
 
-    public int ColumnOf(int position) => position - text.AsSpan(0, position).LastIndexOf('\n') - 1;
+    public int LineOf(int position) => _lineStarts.BinarySearch(position) is var found && found >= 0 ? found + 1 : ~found;
+
+    public int ColumnOf(int position) => position - _lineStarts[LineOf(position) - 1];
 
     /// <summary>Returns the column at which the text of a position's line starts.</summary>
     public int IndentOf(int position) => text.AsSpan(position - ColumnOf(position)).IndexOfAnyExcept(' ', '\t');

@@ -27,6 +27,7 @@ internal static class MisplacedSettings
         }
 
         var (akka, smr) = hasOtherReaders ? (OwnSections, Array.Empty<string>()) : KnownSections();
+        HashSet<string> used = [];
         foreach (var setting in text.Settings)
         {
             var (written, intended) = setting.Path switch
@@ -37,7 +38,7 @@ internal static class MisplacedSettings
                 [var key, ..] when akka.Contains(key) => (key, $"akka.{key}"),
                 _ => ("", (string?)null),
             };
-            if (intended is null || IsUsed(text, written))
+            if (intended is null || !used.Add(written) || IsUsed(text, written))
                 continue;
             var problem = $"Akka.NET and Akka.Smr do not read the settings under {written}. Write {intended} instead.";
             if (!hasOtherReaders)
@@ -58,5 +59,5 @@ internal static class MisplacedSettings
         text.Settings.SelectMany(static setting => setting.Substitutions)
             .Any(substitution => $"{substitution.Name}.".StartsWith($"{section}.", StringComparison.Ordinal))
         || text.Strings.Exists(value => value.StartsWith($"{section}.", StringComparison.Ordinal)
-            && text.Settings.Exists(setting => setting.IsAtOrBelow(value.Split('.'))));
+            && text.ByPath.AtOrBelow(value.Split('.')).Any());
 }

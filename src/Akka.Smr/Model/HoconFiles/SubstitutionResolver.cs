@@ -14,27 +14,25 @@ internal sealed class SubstitutionResolver(HoconText text, Func<string, string?>
     // Holds the values of variables during parsing. In place, their quotes could join neighboring ones to a triple quote.
     private const string Variables = "smr-variables";
 
-    private readonly List<HoconSetting> _settings = [.. text.Settings];
-    private readonly Dictionary<HoconSetting, bool> _isFreeOfCycles = new(ReferenceEqualityComparer.Instance);
+    private readonly PathIndex<HoconSetting> _byPath = text.ByPath;
+
+    // The settings that have substitutions and a value.
+    private readonly List<HoconSetting> _users = [.. text.Settings.Where(static setting => setting.Substitutions.Count > 0)];
+
+    // An entry is null while its substitutions are being followed.
+    private readonly Dictionary<HoconSetting, Expansion?> _expansions = new(ReferenceEqualityComparer.Instance);
+
+    private long _substituted;
 
     public Config Parse()
     {
-        List<HoconSetting> omitted = [];
-        while (_settings.FindIndex(HasNoValue) is >= 0 and var index)
-        {
-            omitted.Add(_settings[index]);
-            _settings.RemoveAt(index);
-            text.Replace(omitted[^1].Start, omitted[^1].End, "");
-        }
-
-        omitted.ForEach(CheckUsers);
+        OmitEmptySettings().ForEach(CheckUsers);
         var variables = new StringBuilder();
-        foreach (var setting in _settings)
+        foreach (var setting in _users)
         {
             foreach (var substitution in setting.Substitutions)
                 text.Replace(substitution.Start, substitution.End, $"${{{Resolve(setting, substitution, variables)}}}");
-            if (setting.Substitutions.Count > 0)
-                CheckCycles(setting);
+            Expand(setting, depth: 1);
         }
 
         try
@@ -49,7 +47,28 @@ internal sealed class SubstitutionResolver(HoconText text, Func<string, string?>
         }
     }
 
-    private Substitution? NamedIn(string message) => _settings.SelectMany(static setting => setting.Substitutions)
+    private List<HoconSetting> OmitEmptySettings()
+    {
+        var targets = new PathIndex<Substitution>();
+        foreach (var substitution in _users.SelectMany(static setting => setting.Substitutions))
+            targets.Add(substitution.Target, substitution);
+        List<HoconSetting> omitted = [];
+        for (var from = 0; _users.FindIndex(from, HasNoValue) is >= 0 and var index;)
+        {
+            var setting = _users[index];
+            omitted.Add(setting);
+            _users.RemoveAt(index);
+            _byPath.Remove(setting.Path, setting);
+            text.Replace(setting.Start, setting.End, "");
+
+            // An earlier setting may have had its value from this one.
+            from = targets.AtOrAbove(setting.Path).Concat(targets.AtOrBelow(setting.Path)).Any() ? 0 : index;
+        }
+
+        return omitted;
+    }
+
+    private Substitution? NamedIn(string message) => _users.SelectMany(static setting => setting.Substitutions)
         .FirstOrDefault(substitution => message.EndsWith($": {substitution.Name}", StringComparison.Ordinal));
 
     // As HOCON specifies, such a setting leaves the earlier value or the default in effect.
@@ -58,8 +77,12 @@ internal sealed class SubstitutionResolver(HoconText text, Func<string, string?>
             ? setting.Parts == 1 && setting.IsAt(one.Target)
             : one.IsOptional && variable(one.Name) is null);
 
-    private bool IsDefined(Substitution substitution, HoconSetting user) => _settings.Exists(other => !ReferenceEquals(other, user)
-        && (other.IsAtOrBelow(substitution.Target) || (other.Substitutions.Count > 0 && other.IsAtOrAbove(substitution.Target))));
+    private bool IsDefined(Substitution substitution, HoconSetting user) =>
+        SourcesOf(substitution).Any(other => !ReferenceEquals(other, user));
+
+    // The settings at and below the target, and those above it that may get it through a substitution of their own.
+    private IEnumerable<HoconSetting> SourcesOf(Substitution substitution) => _byPath.AtOrBelow(substitution.Target)
+        .Concat(_byPath.AtOrAbove(substitution.Target[..^1]).Where(static other => other.Substitutions.Count > 0));
 
     // Returns the path that Akka.NET's parser is to substitute.
     private string Resolve(HoconSetting setting, Substitution substitution, StringBuilder variables)
@@ -85,31 +108,46 @@ internal sealed class SubstitutionResolver(HoconText text, Func<string, string?>
         return path;
     }
 
-    private bool IsSection(string[] path) =>
-        _settings.Exists(other => other.IsAtOrBelow(path) && (other.IsAt(path) ? other.IsSection : other.Path[path.Length] is not ['[', ..])
-            && !IsOverridden(other));
+    private bool IsSection(string[] path) => _byPath.AtOrBelow(path)
+        .Any(other => (other.IsAt(path) ? other.IsSection : other.Path[path.Length] is not ['[', ..]) && !IsOverridden(other));
 
     // A later string replaces a setting, also with the section or list that contains it.
     private bool IsOverridden(HoconSetting setting) =>
-        _settings.Exists(later => later.Start > setting.Start && later.HasString && later.IsAtOrAbove(setting.Path));
+        _byPath.AtOrAbove(setting.Path).Any(later => later.Start > setting.Start && later.HasString);
 
-    private void CheckCycles(HoconSetting setting)
+    /// <summary>Follows a setting's substitutions. Throws at a cycle, and past the limits.</summary>
+    private Expansion Expand(HoconSetting setting, int depth)
     {
-        if (!_isFreeOfCycles.TryAdd(setting, false))
+        if (!_expansions.TryAdd(setting, null))
         {
-            if (_isFreeOfCycles[setting])
-                return;
-            throw text.Error(setting.Start, "the value depends on itself through a substitution. Write the whole value instead.");
+            return _expansions[setting]
+                ?? throw text.Error(setting.Start, "the value depends on itself through a substitution. Write the whole value instead.");
         }
 
-        foreach (var substitution in setting.Substitutions.Where(one => IsDefined(one, setting)))
+        CheckDepth(setting, depth);
+        var whole = new Expansion(Length: 0, Depth: 1);
+        foreach (var source in setting.Substitutions.Where(one => IsDefined(one, setting)).SelectMany(SourcesOf))
         {
-            var used = _settings.Where(other => other.IsAtOrBelow(substitution.Target) || other.IsAtOrAbove(substitution.Target));
-            foreach (var other in used.Where(other => other.Substitutions.Count > 0 && !IsOverridden(other)))
-                CheckCycles(other);
+            var inner = source.Substitutions.Count > 0 && !IsOverridden(source) ? Expand(source, depth + 1) : default;
+            var length = inner.Length + (source.IsSection ? source.Path[^1].Length + 1 : source.End - source.Start);
+            whole = new Expansion(whole.Length + length, Math.Max(whole.Depth, inner.Depth + 1));
+            _substituted += length;
+            if (_substituted > HoconLimits.Substituted)
+            {
+                throw text.Error(
+                    setting.Start, $"the substitutions copy more than the limit of {HoconLimits.Substituted} characters. Copy less.");
+            }
         }
 
-        _isFreeOfCycles[setting] = true;
+        CheckDepth(setting, whole.Depth);
+        _expansions[setting] = whole;
+        return whole;
+    }
+
+    private void CheckDepth(HoconSetting setting, int depth)
+    {
+        if (depth > HoconLimits.Depth)
+            throw text.Error(setting.Start, $"a chain of substitutions exceeds the limit of {HoconLimits.Depth}. Shorten it.");
     }
 
     // A listener without users asks for no password.
@@ -117,7 +155,7 @@ internal sealed class SubstitutionResolver(HoconText text, Func<string, string?>
     {
         foreach (var users in KnownKeys.UserSections.Select(static path => path.Split('.')))
         {
-            if (omitted.IsAtOrBelow(users) && !_settings.Exists(other => other.IsAtOrBelow(users) && other.Path.Length > users.Length))
+            if (omitted.IsAtOrBelow(users) && !_byPath.AtOrBelow(users).Any(other => other.Path.Length > users.Length))
             {
                 throw text.Error(
                     omitted.Start,
@@ -126,4 +164,7 @@ internal sealed class SubstitutionResolver(HoconText text, Func<string, string?>
             }
         }
     }
+
+    /// <summary>The characters that a setting's substitutions copy, and the length of their longest chain.</summary>
+    private readonly record struct Expansion(long Length, int Depth);
 }
