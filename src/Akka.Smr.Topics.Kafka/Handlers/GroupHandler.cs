@@ -35,6 +35,7 @@ internal sealed class GroupHandler(ListenerContext listener, ConnectionOrigin or
         };
         var joined = await Topics.Consumers.Join(command, disconnected)
             .Or(Retry, (error, _) => new Joined { Error = error, Member = request.Member }).ConfigureAwait(false);
+        ReportLimit(request.Group, joined.Error);
         var hasJoined = joined.Error == ErrorCode.None;
         return new(
             ThrottleMs: 0, origin.Translate(joined.Error, Retry), hasJoined ? joined.Generation : -1,
@@ -98,6 +99,7 @@ internal sealed class GroupHandler(ListenerContext listener, ConnectionOrigin or
             new GroupOffset { Topic = topic, Partition = one.Partition, Offset = one.Offset, Metadata = one.Metadata }));
         var errors = await Topics.Consumers.Commit(command)
             .Or(Retry, (error, _) => [.. Enumerable.Repeat(error, command.Offsets.Count)]).ConfigureAwait(false);
+        ReportLimit(request.Group, errors.FirstOrDefault());
         return new(ThrottleMs: 0, request.Topics.Answer((one, i) => new PartitionError(one.Partition, origin.Translate(errors[i], Retry))));
     }
 
@@ -190,4 +192,11 @@ internal sealed class GroupHandler(ListenerContext listener, ConnectionOrigin or
 
     private async Task<KafkaError> Execute(IMessage command) => (KafkaError)(await Topics.Execute<Ack>(command)
         .Or(Retry, static (error, _) => new Ack { Error = error }).ConfigureAwait(false)).Error;
+
+    // Kafka's protocol has only a code for this error.
+    private void ReportLimit(string group, ErrorCode error)
+    {
+        if (error == ErrorCode.GroupMaxSizeReached)
+            listener.Warn(TopicException.Of(error, $"admit a client to the consumer group \"{group}\"").Message);
+    }
 }

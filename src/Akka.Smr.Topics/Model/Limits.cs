@@ -28,6 +28,9 @@ internal static class Limits
     public const int OpenTransactions = 10_000;
     public const int MaxTransactionMs = 24 * 60 * 60 * 1000;
 
+    /// <summary>The number of consumer groups, including those that have only offsets.</summary>
+    public const int Groups = 100_000;
+
     /// <summary>The number of partitions and groups in a transaction, and that of its offsets. It bounds the work of a commit.</summary>
     public const int TransactionParts = 2048;
 

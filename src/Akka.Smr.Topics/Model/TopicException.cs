@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Topics.Model;
 using Akka.Smr.Topics.Protos;
 
 namespace Akka.Smr.Topics;
@@ -75,7 +76,8 @@ public sealed class TopicException(TopicError error, string message) : AkkaExcep
         ErrorCode.RecordsLost => "a restore, recovery or promotion has lost the record, or the topic was created again.",
         ErrorCode.NonEmptyGroup => "the consumer group has members. Stop them first.",
         ErrorCode.InconsistentGroupProtocol => "its members must all call Process, or all use the range assignor. Use another group.",
-        ErrorCode.GroupMaxSizeReached => "it has too many members, or too many groups are active. Stop some consumers.",
+        ErrorCode.GroupMaxSizeReached => $"a consumer group can have {Limits.Members} members, and the topics {Limits.ActiveGroups} "
+            + $"groups with members and {Limits.Groups} in all. Stop some consumers, or delete unused groups.",
         _ => $"{error}.",
     });
 

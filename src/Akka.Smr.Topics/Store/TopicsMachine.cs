@@ -15,6 +15,12 @@ internal sealed class TopicsMachine : TableStateMachine
 {
     /// <summary>Called by the actor system.</summary>
     public TopicsMachine()
+        : this(Limits.Groups)
+    {
+    }
+
+    /// <summary>Lets a test reach the limit of consumer groups.</summary>
+    public TopicsMachine(int maxGroups)
     {
         // The log cannot be read without this package's serializer, and the extension may not have been started on this node.
         if (!ActorBase.Context.System.Settings.Config.HasPath("akka.actor.serializers.smr-topics"))
@@ -42,7 +48,7 @@ internal sealed class TopicsMachine : TableStateMachine
         Query<Fetch>(reader.Fetch);
         Query<FindTime>(reader.FindTime);
 
-        var groups = new GroupTable(tables, Apply, Timers);
+        var groups = new GroupTable(tables, Apply, Timers, api, maxGroups);
         var (coordinator, offsets) = (new GroupCoordinator(tables, groups, Apply, api), new OffsetTable(tables, groups, Apply, api));
         Command<JoinGroup>(coordinator.Join);
         Command<SyncGroup>(coordinator.Sync);

@@ -134,6 +134,9 @@ internal sealed record Feature(string Name, int Level)
     /// </summary>
     public static Feature KeptWork { get; } = new("Retrying or discarding the work of a replicated actor", 10);
 
+    /// <summary>Topics count their consumer groups, and refuse a new one past a limit.</summary>
+    public static Feature CountedConsumerGroups { get; } = new("A limit on the number of consumer groups", 10);
+
     /// <summary>A shard records that an imported snapshot has replaced events.</summary>
     public static Feature RecordedImportGaps { get; } = new("Recording the gaps of an import", 10);
 

@@ -12,18 +12,18 @@ using Xunit;
 namespace Akka.Smr.Topics.Tests.Support;
 
 /// <summary>The state machine without a replica. The test moves the time, and sends the cleaner's commands itself.</summary>
-internal sealed class Machine
+internal sealed class Machine(int maxGroups = Limits.Groups)
 {
-    private readonly InMemoryStateMachine _machine = new(Props.Create<TopicsMachine>(), TopicsSettings.Reference);
+    private readonly InMemoryStateMachine _machine = new(Props.Create<TopicsMachine>(maxGroups), TopicsSettings.Reference);
     private long _index;
     private long _ticks;
 
     /// <summary>The log index of the last command.</summary>
     public long Index => _machine.Position.At.Index.Value;
 
-    public static void Run(Action<Machine> script) => SimulatedWorld.Run(() =>
+    public static void Run(Action<Machine> script, int maxGroups = Limits.Groups) => SimulatedWorld.Run(() =>
     {
-        script(new Machine());
+        script(new Machine(maxGroups));
         return true;
     });
 

@@ -206,6 +206,7 @@ internal sealed class GroupCoordinator(TopicTables tables, GroupTable groups, Ap
             || !command.Protocols.Any(protocol => others.TrueForAll(member => member.Protocols.Contains(protocol.Name))))
             return ErrorCode.InconsistentGroupProtocol;
         var isFull = (isNew && others.Count + row.Invited.Count >= Limits.Members)
+            || !groups.HasRoomFor(group.Name)
             || (row.CheckAt == 0 && tables.Head.ActiveGroups >= Limits.ActiveGroups)
             || others.Sum(static member => member.Bytes) + SizeOf(command) > Math.Max(command.MaxBytes, Limits.PageBytes);
         return isFull ? ErrorCode.GroupMaxSizeReached : ErrorCode.None;

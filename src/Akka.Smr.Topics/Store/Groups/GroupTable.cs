@@ -8,11 +8,14 @@ using Google.Protobuf;
 namespace Akka.Smr.Topics.Store.Groups;
 
 /// <summary>Loads, saves and describes consumer groups, and keeps one timer for each group that has members.</summary>
-internal sealed class GroupTable(TopicTables tables, ApplyContext apply, ReplicatedTimers timers)
+internal sealed class GroupTable(TopicTables tables, ApplyContext apply, ReplicatedTimers timers, StateMachineApi api, int maxGroups)
 {
     private const int PageGroups = 64;
 
     public static bool IsValidName(string name) => name.Length > 0 && Encoding.UTF8.GetByteCount(name) <= Limits.GroupNameBytes;
+
+    /// <summary>Returns false if a group would be new, and no further one is allowed.</summary>
+    public bool HasRoomFor(string name) => tables.Head.CountedGroups < maxGroups || tables.Groups.Contains(name);
 
     /// <summary>Loads a group. An unknown one is empty.</summary>
     public ConsumerGroup Load(string name)
@@ -46,7 +49,7 @@ internal sealed class GroupTable(TopicTables tables, ApplyContext apply, Replica
     public ConsumerGroup LoadFor(string name, string member)
     {
         var group = Load(name);
-        if (member.Length > 0 && !member.EndsWith(group.IdSuffix, StringComparison.Ordinal) && IsValidName(name))
+        if (member.Length > 0 && !member.EndsWith(group.IdSuffix, StringComparison.Ordinal) && IsValidName(name) && HasRoomFor(name))
         {
             group.Row.AwaitsResumption = true;
             Save(group);
@@ -72,6 +75,10 @@ internal sealed class GroupTable(TopicTables tables, ApplyContext apply, Replica
         }
 
         group.UpdateResumption();
+        var isCounted = !group.IsUnused && (row.IsCounted || api.CommandHas(Feature.CountedConsumerGroups));
+        if (isCounted != row.IsCounted)
+            tables.ChangeHead(head => head.CountedGroups += isCounted ? 1 : -1);
+        row.IsCounted = isCounted;
         if (group.IsUnused)
             tables.Groups.Remove(group.Name);
         else

@@ -25,6 +25,7 @@ internal sealed class OffsetTable(TopicTables tables, GroupTable groups, ApplyCo
     {
         var (group, reply) = (groups.LoadFor(command.Group, command.Member), new Committed());
         var refusal = !GroupTable.IsValidName(command.Group) ? ErrorCode.InvalidGroupId
+            : !groups.HasRoomFor(command.Group) ? ErrorCode.GroupMaxSizeReached
             : command is { Generation: < 0, Member: "" } && group.Row.Members.Count == 0 ? ErrorCode.None
             : group.Check(command.Member, command.Generation, command.Instance);
         if (refusal == ErrorCode.None && group.Row.Phase == GroupPhase.CompletingRebalance)
@@ -67,7 +68,8 @@ internal sealed class OffsetTable(TopicTables tables, GroupTable groups, ApplyCo
     {
         var (group, reply) = (groups.LoadFor(command.Group, command.Member), new Committed());
         var generation = command.Generation < 0 ? group.Row.Generation : command.Generation;
-        var refusal = command.Member.Length > 0 ? group.Check(command.Member, generation, command.Instance)
+        var refusal = !groups.HasRoomFor(command.Group) ? ErrorCode.GroupMaxSizeReached
+            : command.Member.Length > 0 ? group.Check(command.Member, generation, command.Instance)
             : generation == group.Row.Generation ? ErrorCode.None : ErrorCode.IllegalGeneration;
         foreach (var offset in command.Offsets)
         {
